@@ -1,6 +1,10 @@
 import type { Effect } from '../../../../src/operations/model/consequences.ts';
 import type { Plan } from '../../../../src/operations/plan/protocol.ts';
 import { isReady, type Live, type View } from './observer.ts';
+import { creationObstacles, startObstacles } from './realObstacles.ts';
+import type { Scenario } from './scenarios.ts';
+import { unlistedChanges } from './specChanges.ts';
+import type { World } from './world.ts';
 
 // Compares a plan with what has happened. Each function returns the differences.
 
@@ -21,6 +25,29 @@ export function hasLastingObstacle({ effects, risks }: Plan): boolean {
   return risks.some(({ code }) => code === 'obstacle') && !isOnlyWaiting;
 }
 
+/**
+ * Returns what is left to chance, so that only numbers can be compared. A DaemonSet replaces its pods in random order, so no plan can say at
+ * which pod its rollout gets stuck. And any pod or claim of a batch can get the last of a quota.
+ */
+function chanceIn({ steps, effects, risks }: Plan, { set, obstacles }: Scenario): Chance {
+  if (!risks.some(({ code }) => code === 'obstacle')) return 'nothing';
+  const isByController = ({ kind, uid }: Effect): boolean =>
+    kind === 'Pod' && uid !== undefined && !steps.some(({ object }) => object.uid === uid);
+  if (set.kind === 'DaemonSet' && effects.some(isByController)) return 'deletions and creations';
+  const hasBatches = set.kind === 'DaemonSet' || set.podManagementPolicy === 'Parallel';
+  return hasBatches && obstacles.quota ? 'creations' : 'nothing';
+}
+
+type Chance = 'nothing' | 'creations' | 'deletions and creations';
+
+/** Returns whether an object is a pod, or is deleted with one. */
+function goesWithPod({ kind, name }: { readonly kind: string; readonly name: string }): boolean {
+  return kind === 'Pod' || kind === 'PersistentVolume' || name === 'certificate' || name.endsWith('-scratch');
+}
+
+/** The kinds whose spec only the operation changes. */
+const kindsWithSpec = ['StatefulSet', 'DaemonSet', 'PersistentVolumeClaim', 'PersistentVolume', 'Service'];
+
 /** The delayed effects are due only after the broken pods and nodes are repaired. */
 interface Moment {
   readonly includesDelayed: boolean;
@@ -30,12 +57,17 @@ export class Comparison {
   /** The number of replicas before the change. */
   readonly replicas: number | undefined;
   readonly #plan: Plan;
+  readonly #world: World;
   readonly #view: View;
+  readonly #chance: Chance;
   readonly #before: ReadonlyMap<string, Live>;
 
   /** Remembers the objects as they are now. */
-  constructor(plan: Plan, view: View) {
+  constructor(plan: Plan, world: World) {
+    const { view } = world;
     this.#plan = plan;
+    this.#world = world;
+    this.#chance = chanceIn(plan, world.scenario);
     this.#view = view;
     this.#before = new Map(view.objects);
     this.replicas = view.named('StatefulSet', 'db')?.spec?.replicas;
@@ -43,17 +75,127 @@ export class Comparison {
 
   /** Finds the effects that haven't happened. */
   missing(moment: Moment): readonly string[] {
-    return this.#dueEffects(moment).flatMap((effect) =>
-      this.#hasHappened(effect, moment) ? [] : `predicted, but didn't happen: ${JSON.stringify(effect)}`,
-    );
+    return [
+      ...this.#dueEffects(moment).flatMap((effect) =>
+        this.#hasHappened(effect, moment) ? [] : `predicted, but didn't happen: ${JSON.stringify(effect)}`,
+      ),
+      ...this.#counts(moment).flatMap(({ what, actual, predicted }) =>
+        actual < predicted ? `only ${actual} ${what}, not ${predicted}` : [],
+      ),
+    ];
   }
 
-  /** Finds the pods that have started although the plan names an obstacle. */
-  falseObstacles(moment: Moment): readonly string[] {
-    return this.#dueEffects(moment)
-      .filter((effect) => effect.obstacle && !this.#promisesStart(effect, moment))
-      .filter((effect) => this.#newObjects(effect).some(isReady))
-      .map((effect) => `started despite an obstacle: ${JSON.stringify(effect)}`);
+  /** Finds everything that has happened against the plan. Call it when the controllers have settled. */
+  surprises(moment: Moment): readonly string[] {
+    return [
+      ...this.#unlistedObjects(),
+      ...this.#unlistedChanges(),
+      ...this.#dueEffects(moment).flatMap((effect) => this.#falseObstacle(effect, moment)),
+      ...this.#counts({ includesDelayed: true }).flatMap(({ what, actual, predicted }) =>
+        actual > predicted ? `${actual} ${what}, not ${predicted}` : [],
+      ),
+    ];
+  }
+
+  /** Compares the risk `obstacle` with the set after all repairs. It is all that a plan says about a new pod that the server rejects. */
+  obstacleRisk(): readonly string[] {
+    const { set, pods } = this.#world;
+    if (!set || set.metadata.deletionTimestamp || this.#plan.availability.length === 0) return [];
+    const { spec = {}, status = {} } = set;
+    if (hasLastingObstacle(this.#plan)) {
+      const isComplete =
+        pods.every(isReady) &&
+        (set.kind === 'StatefulSet'
+          ? pods.length === spec.replicas
+          : (status.updatedNumberScheduled ?? 0) === status.desiredNumberScheduled);
+      return isComplete ? ['the plan names an obstacle, but all pods have started'] : [];
+    }
+    const start = spec.ordinals?.start ?? 0;
+    return Array.from({ length: spec.replicas ?? 0 }, (_, offset) => `db-${start + offset}`)
+      .filter((name) => !this.#view.named('Pod', name))
+      .flatMap((name) =>
+        creationObstacles(set, name, this.#view)
+          .filter((code) => code !== 'claim-terminating')
+          .map((code) => `the plan names no obstacle, but ${name} has one: ${code}`),
+      );
+  }
+
+  /** Returns the numbers that are compared instead of names. */
+  #counts(moment: Moment): readonly { what: string; actual: number; predicted: number }[] {
+    if (this.#chance === 'nothing') return [];
+    const effects = this.#dueEffects(moment);
+    const pods = effects.filter(({ kind }) => kind === 'Pod');
+    const claims = effects.filter(({ kind }) => kind === 'PersistentVolumeClaim');
+    return [
+      {
+        what: 'deleted pods',
+        actual: this.#gone().filter(({ kind }) => kind === 'Pod').length,
+        predicted: pods.filter(({ action }) => action === 'delete' || action === 'recreate').length,
+      },
+      {
+        what: 'new ready pods',
+        actual: this.#added('Pod').filter(isReady).length,
+        predicted: pods.filter((effect) => this.#promisesStart(effect, moment)).length,
+      },
+      {
+        what: 'new claims',
+        actual: this.#added('PersistentVolumeClaim').length,
+        predicted: claims.filter(({ action }) => action === 'create').length,
+      },
+    ];
+  }
+
+  #isCreationRandom({ kind }: { readonly kind: string }): boolean {
+    return this.#chance !== 'nothing' && (kind === 'Pod' || kind === 'PersistentVolumeClaim');
+  }
+
+  #isDeletionRandom(object: { readonly kind: string; readonly name: string }): boolean {
+    return this.#chance === 'deletions and creations' && goesWithPod(object);
+  }
+
+  /** Returns the objects that have been deleted, even if they are still terminating. */
+  #gone(): readonly Live[] {
+    return [...this.#before.values()].filter(({ metadata: { uid, deletionTimestamp } }) => {
+      const now = this.#view.objects.get(uid);
+      return !now || (now.metadata.deletionTimestamp !== undefined && deletionTimestamp === undefined);
+    });
+  }
+
+  #added(kind: string): readonly Live[] {
+    return this.#view.all(kind).filter(({ metadata }) => !this.#before.has(metadata.uid));
+  }
+
+  #unlistedChanges(): readonly string[] {
+    return [...this.#before.values()].flatMap((old) => {
+      if (!kindsWithSpec.includes(old.kind)) return [];
+      const { uid, name } = old.metadata;
+      const now = old.kind === 'StatefulSet' ? this.#view.named(old.kind, name) : this.#view.objects.get(uid);
+      const effect = this.#plan.effects.find((one) => one.uid === uid);
+      if (!now || effect?.action === 'delete') return [];
+      // A webhook that has appeared after the plan needs no new confirmation if it only changes a new value.
+      const hasValues = !this.#world.scenario.colleague;
+      const listed = (effect?.changes ?? []).map((change) => (hasValues ? change : { path: change.path }));
+      return unlistedChanges(old, now, listed).map(
+        (text) => `changed, but not listed: ${label(old)} ${text}`,
+      );
+    });
+  }
+
+  /** Reports a pod that has started despite its obstacle, or that has another one. */
+  #falseObstacle(effect: Effect, moment: Moment): readonly string[] {
+    const { obstacle, name } = effect;
+    if (!obstacle || this.#promisesStart(effect, moment)) return [];
+    const [pod] = this.#newObjects(effect);
+    if (pod && isReady(pod))
+      return this.#isCreationRandom(pod) ? [] : [`started despite an obstacle: ${JSON.stringify(effect)}`];
+    if (obstacle.code === 'waiting') return [];
+    const { set, obstacles } = this.#world;
+    const codes = pod
+      ? startObstacles(pod, this.#view, obstacles.isPoolTainted)
+      : creationObstacles(set, name, this.#view);
+    // There is no event for a pod that the controller hasn't tried to create.
+    if (codes.length === 0 || codes.includes(obstacle.code)) return [];
+    return [`the obstacle of ${name} is ${[...new Set(codes)].join(' or ')}, not ${obstacle.code}`];
   }
 
   #dueEffects({ includesDelayed }: Moment): readonly Effect[] {
@@ -67,14 +209,13 @@ export class Comparison {
     return obstacle.code === 'waiting' && revision !== undefined && includesDelayed;
   }
 
-  /** Finds what has happened although the plan doesn't list it, or lists it differently. */
-  surprises(): readonly string[] {
+  /** Finds the deleted and created objects that the plan doesn't list, or lists differently. */
+  #unlistedObjects(): readonly string[] {
     const { effects, kept } = this.#plan;
     const { objects } = this.#view;
-    const gone = [...this.#before.values()].filter(({ metadata: { uid, deletionTimestamp } }) => {
-      const now = objects.get(uid);
-      return !now || (now.metadata.deletionTimestamp !== undefined && deletionTimestamp === undefined);
-    });
+    const gone = this.#gone().filter(
+      ({ kind, metadata: { name } }) => !this.#isDeletionRandom({ kind, name }),
+    );
     // The pods of a DaemonSet are identified by their nodes. A node without a pod has failed, and gets one when it is repaired.
     const effectOn = (object: Live): Effect | undefined =>
       effects.find(
@@ -87,6 +228,7 @@ export class Comparison {
       (object) =>
         !this.#before.has(object.metadata.uid) &&
         ['Pod', 'PersistentVolumeClaim', 'StatefulSet'].includes(object.kind) &&
+        !this.#isCreationRandom(object) &&
         nodes.has(nodeOf(object)),
     );
     const announced = new Set(
@@ -130,19 +272,20 @@ export class Comparison {
 
   #hasHappened(effect: Effect, moment: Moment): boolean {
     const { action, uid = '', isDelayed } = effect;
-    if (action === 'update') return true;
+    if (action === 'update' || this.#isDeletionRandom(effect)) return true;
     const old = this.#view.objects.get(uid);
     // A claim stays for as long as a pod of someone else uses it.
     const isHeld =
       isDelayed && this.#plan.risks.some(({ code }) => code === 'claim-terminating') && effect.kind !== 'Pod';
     if (old && !(isHeld && old.metadata.deletionTimestamp)) return false;
+    if (this.#isCreationRandom(effect)) return true;
     const added = this.#newObjects(effect).filter((object) => this.#hasRevision(object, effect));
     if (!this.#promisesStart(effect, moment)) return action === 'delete' || added.length > 0;
     return added.some((object) => object.kind !== 'Pod' || isReady(object));
   }
 
   #newObjects({ kind, name, node }: Effect): readonly Live[] {
-    const added = this.#view.all(kind).filter(({ metadata }) => !this.#before.has(metadata.uid));
+    const added = this.#added(kind);
     if (node !== undefined) return added.filter((pod) => nodeOf(pod) === node);
     // The claims of a DaemonSet's new pods have random names, too.
     const pattern = new RegExp(`^${name.replace('*', '\\w+')}$`);

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type {
   V1DaemonSet,
   V1OwnerReference,
@@ -5,6 +6,7 @@ import type {
   V1PersistentVolumeClaim,
   V1Pod,
   V1PodDisruptionBudget,
+  V1ResourceQuota,
   V1StatefulSet,
 } from '@kubernetes/client-node';
 import type { Api } from '../../../../dev/cluster/api.ts';
@@ -34,9 +36,18 @@ export type Live = {
     Json<V1DaemonSet> &
     Json<V1PersistentVolume> &
     Json<V1PersistentVolumeClaim> &
-    Json<V1PodDisruptionBudget>,
+    Json<V1PodDisruptionBudget> &
+    Json<V1ResourceQuota>,
   'spec' | 'status'
 >;
+
+/** An event of the type Warning. */
+export interface Warning {
+  readonly metadata: { readonly namespace: string; readonly uid: string };
+  readonly involvedObject: { readonly uid?: string };
+  readonly reason: string;
+  readonly message: string;
+}
 
 const namespaced = [
   ['/api/v1', 'pods'],
@@ -44,6 +55,7 @@ const namespaced = [
   ['/api/v1', 'secrets'],
   ['/api/v1', 'configmaps'],
   ['/api/v1', 'services'],
+  ['/api/v1', 'resourcequotas'],
   ['/apis/apps/v1', 'statefulsets'],
   ['/apis/apps/v1', 'daemonsets'],
   ['/apis/apps/v1', 'controllerrevisions'],
@@ -70,8 +82,11 @@ export function isReady({ metadata, status }: Live): boolean {
 /** The objects of one namespace, with its volumes and the cluster-scoped objects that have its name. */
 export class View {
   readonly objects = new Map<string, Live>();
+  /** By UID. */
+  readonly warnings = new Map<string, Warning>();
   onPod: (pod: Live) => void = () => undefined;
   onClaimGone: () => void = () => undefined;
+  onQuotaUsage: () => void = () => undefined;
   onChange: (object: Live) => void = () => undefined;
 
   all(kind: string): readonly Live[] {
@@ -83,6 +98,10 @@ export class View {
   named(kind: string, name: string): Live | undefined {
     return this.all(kind).find(({ metadata }) => metadata.name === name);
   }
+
+  warningsOf(object: Live | undefined): readonly Warning[] {
+    return [...this.warnings.values()].filter((one) => one.involvedObject.uid === object?.metadata.uid);
+  }
 }
 
 /** Watches all objects, and passes each change to the view of its namespace. */
@@ -93,14 +112,18 @@ export class Observer implements Disposable {
 
   constructor({ api }: Cluster) {
     this.#api = api;
+    for (const [group, resource] of [...namespaced, ...clusterScoped])
+      this.#watch<Live>(`${group}/${resource}?watch=1`, (type, object) => this.#see(type, object));
+    this.#watch<Warning>('/api/v1/events?watch=1&fieldSelector=type=Warning', (_type, warning) => {
+      this.views.get(warning.metadata.namespace)?.warnings.set(warning.metadata.uid, warning);
+    });
+  }
+
+  #watch<T>(path: string, onEvent: (type: string, object: T) => void): void {
     const { signal } = this.#abort;
-    for (const [group, resource] of [...namespaced, ...clusterScoped]) {
-      api
-        .watch<Live>(`${group}/${resource}?watch=1`, (type, object) => this.#see(type, object), signal)
-        .catch((error: unknown) => {
-          if (!signal.aborted) throw error;
-        });
-    }
+    this.#api.watch(path, onEvent, signal).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+    });
   }
 
   /** Returns the objects of a view as the server has them now. The view itself can be behind. */
@@ -120,10 +143,12 @@ export class Observer implements Disposable {
     const { uid } = object.metadata;
     const view = this.views.get(viewNameOf(object));
     if (!view) return;
+    const usage = view.objects.get(uid)?.status?.used;
     if (type === 'DELETED') view.objects.delete(uid);
     else view.objects.set(uid, object);
     if (object.kind === 'Pod' && type !== 'DELETED') view.onPod(object);
     if (object.kind === 'PersistentVolumeClaim' && type === 'DELETED') view.onClaimGone();
+    if (!isDeepStrictEqual(usage, object.status?.used)) view.onQuotaUsage();
     view.onChange(object);
   }
 

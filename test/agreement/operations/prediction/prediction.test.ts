@@ -13,22 +13,25 @@ import {
 import { savedSetChanged } from '../../../../src/operations/volumes/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { expandableClass } from '../../../support/fakeResizer.ts';
-import { fc } from '../../../support/fastCheck.ts';
 import { rounds, seed } from '../../../support/seed.ts';
 import { TestWorker } from '../../../support/worker.ts';
 import { Comparison, hasLastingObstacle } from './comparison.ts';
 import { isReady, Observer, type Live } from './observer.ts';
-import { scenarioArbitrary, type Scenario } from './scenarios.ts';
-import { addPool, PATIENCE, poolNodes, World } from './world.ts';
+import { PATIENCE } from './obstacles.ts';
+import { isRejectedByServer } from './rejections.ts';
+import { sampleScenarios, type Scenario } from './scenarios.ts';
+import { Webhook } from './webhook.ts';
+import { addPool, poolNodes, World } from './world.ts';
 
 // Builds random worlds, runs a random operation in each, and compares what the real controllers then do with the plan. If the plan says that
-// effects wait for something that is broken, the test repairs it and compares again.
+// effects wait for something that is broken, the test repairs it and compares again. Obstacles, such as quotas, are never repaired.
 
 const WORLDS = Number(process.env['KUBESETS_WORLDS'] ?? rounds(40, 500));
 const POOL = 'prediction';
 
 const cluster = await exclusiveCluster();
 const observer = new Observer(cluster);
+const webhook = await Webhook.start(cluster);
 const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: ['default'] });
 worker.client.on(savedSetChanged, () => undefined);
 /** By the ID of a run that has begun. */
@@ -40,18 +43,30 @@ await addPool(cluster, POOL);
 after(async () => {
   worker.dispose();
   observer[Symbol.dispose]();
+  await webhook[Symbol.asyncDispose]();
   for (const name of poolNodes(POOL)) await cluster.delete('node', name);
   await cluster.stop();
 });
 
-/** A DaemonSet replaces its pods in random order, so no plan can say at which pod its rollout gets stuck. */
-function isRandom({ effects, risks }: Plan): boolean {
-  const isUpdate = effects.some(({ kind, action }) => kind === 'DaemonSet' && action === 'update');
-  return isUpdate && risks.some(({ code }) => code === 'obstacle');
+/** The obstacles and rejections that were compared with the cluster. */
+const verified: string[] = [];
+
+/** If a DaemonSet with a pod on a tainted node gets stuck, even the number of deleted pods depends on the order of its rollout. */
+function isUnpredictable({ set, obstacles }: Scenario, plan: Plan): boolean {
+  return set.kind === 'DaemonSet' && obstacles.taint !== undefined && hasLastingObstacle(plan);
 }
 
-function isPossible(plan: Plan): boolean {
-  return plan.steps.length > 0 && plan.risks[0]?.level !== 'refusal' && !isRandom(plan);
+/** Returns whether a plan can run. Fails if it reports a rejection that the server doesn't confirm. */
+async function isPossible(world: World, operation: Operation, plan: Plan): Promise<boolean> {
+  const rejection = plan.risks.find(({ code }) => code === 'rejected');
+  if (rejection) {
+    const details = JSON.stringify({ scenario: world.scenario, operation: operation.type, rejection });
+    assert.ok(await isRejectedByServer(cluster, world, operation), `the server accepts it: ${details}`);
+    verified.push('rejected');
+  }
+  return (
+    plan.steps.length > 0 && plan.risks[0]?.level !== 'refusal' && !isUnpredictable(world.scenario, plan)
+  );
 }
 
 async function firstPossible(world: World): Promise<{ operation: Operation; plan: Plan } | undefined> {
@@ -61,7 +76,7 @@ async function firstPossible(world: World): Promise<{ operation: Operation; plan
     if (!wanted) continue;
     const operation = { ...wanted, retainVolumes: retainsVolumes };
     const { plan } = await worker.client.request(planRequests.plan, { target, operation });
-    if (isPossible(plan)) return { operation, plan };
+    if (await isPossible(world, operation, plan)) return { operation, plan };
   }
   return undefined;
 }
@@ -83,7 +98,8 @@ function resize({ kind, metadata, spec, status }: Live): void {
 /** Confirms a plan, and checks its prediction. Returns the new plan instead if the worker asks again. */
 async function confirm(world: World, operation: Operation, plan: Plan): Promise<Plan | undefined> {
   const { view } = world;
-  const comparison = new Comparison(plan, view);
+  const comparison = new Comparison(plan, world);
+  const claims = view.all('PersistentVolumeClaim');
   const ready = world.pods.filter(isReady).length;
   const required = view.named('PodDisruptionBudget', 'db')?.status?.desiredHealthy ?? 0;
   let fewest = ready;
@@ -119,7 +135,7 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
     await eventually('the effects', isDone, PATIENCE).catch(() => undefined);
     if (isRejected()) return;
     if (isDone()) await world.settle();
-    assert.deepEqual([...missing(), ...comparison.surprises(), ...comparison.falseObstacles(moment)], []);
+    assert.deepEqual([...missing(), ...comparison.surprises(moment)], []);
     await eventually('the steps have ended', isDone);
   };
   try {
@@ -134,6 +150,8 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
   }
   if (result && 'changed' in result) return result.changed;
   assert.ok(!isRejected(), result instanceof Error ? result : JSON.stringify(result));
+  assert.deepEqual(comparison.obstacleRisk(), []);
+  verified.push(...new Set(plan.effects.flatMap(({ obstacle }) => obstacle?.code ?? [])));
   for (const predicted of plan.availability)
     assert.ok(fewest >= predicted.fewest, `only ${fewest} pods were ready, not ${predicted.fewest}`);
   // Scaling also changes what a budget requires.
@@ -146,7 +164,26 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
       plan.risks.some(({ code }) => code === 'budget'),
       'the budget was violated without a warning',
     );
+  await checkAutoscaler(world, plan, claims);
   return undefined;
+}
+
+/** Lets the autoscaler react to the change. The plan must have warned of that, and of the loss of any of the earlier `claims`. */
+async function checkAutoscaler(world: World, { risks, kept }: Plan, claims: readonly Live[]): Promise<void> {
+  const exists = ({ metadata }: Live): boolean => world.view.objects.has(metadata.uid);
+  const remaining = claims.filter(exists);
+  if (!(await world.obstacles.releaseAutoscaler())) return;
+  await world.settle();
+  verified.push('autoscaler');
+  assert.ok(
+    risks.some(({ message }) => /autoscaler/i.test(message)),
+    'the autoscaler has reverted the change without a warning',
+  );
+  for (const { metadata } of remaining.filter((claim) => !exists(claim))) {
+    const isWarned =
+      risks.some(({ level }) => level === 'data') && !kept.some(({ uid }) => uid === metadata.uid);
+    assert.ok(isWarned, `the autoscaler has deleted ${metadata.name} without a warning`);
+  }
 }
 
 /** Returns whether the plan says that its steps can't end at this point. */
@@ -160,14 +197,14 @@ const withoutOperation = ['nothing possible', 'canceled', 'refused after a chang
 
 /** Returns the operation that has run, or why none has. */
 async function check(scenario: Scenario): Promise<Operation['type'] | (typeof withoutOperation)[number]> {
-  await using world = new World(cluster, observer, scenario, POOL);
+  await using world = new World(cluster, observer, webhook, scenario, POOL);
   await world.build();
   const first = await firstPossible(world);
   if (!first) return 'nothing possible';
   const { operation } = first;
   await world.interfere();
   let plan: Plan | undefined = first.plan;
-  for (let asked = 1; plan && isPossible(plan); asked++) {
+  for (let asked = 1; plan && (await isPossible(world, operation, plan)); asked++) {
     const shown: Plan = plan;
     assert.ok(asked <= 3, 'the plan keeps changing');
     try {
@@ -186,6 +223,7 @@ async function check(scenario: Scenario): Promise<Operation['type'] | (typeof wi
         ),
         risks: shown.risks.map(({ message }) => message),
         state,
+        warnings: [...new Set([...world.view.warnings.values()].map(({ message }) => message))],
       };
       throw new Error(`${(error as Error).message}\n${JSON.stringify(details)}`, { cause: error });
     }
@@ -207,16 +245,19 @@ function describe(object: Live): string {
     .join(' ');
 }
 
+function tally(names: readonly string[]): string {
+  return [...Map.groupBy(names.toSorted(), String)].map(([what, all]) => `${what}: ${all.length}`).join(', ');
+}
+
 test('plans predict what the controllers do', { concurrency: 12 }, async (t) => {
-  const scenarios = fc.sample(scenarioArbitrary, { seed, numRuns: WORLDS, unbiased: true });
+  const scenarios = sampleScenarios(seed, WORLDS);
   const tried: string[] = [];
   await Promise.all(
     scenarios.map((scenario, i) => t.test(`world ${i}`, async () => void tried.push(await check(scenario)))),
   );
-  const summary = [...Map.groupBy(tried.sort(), String)]
-    .map(([what, all]) => `${what}: ${all.length}`)
-    .join(', ');
+  const summary = tally(tried);
   t.diagnostic(summary);
+  t.diagnostic(tally(verified));
   // Otherwise, a product that refuses everything would pass.
   const ran = tried.filter((what) => !withoutOperation.some((reason) => reason === what));
   assert.ok(

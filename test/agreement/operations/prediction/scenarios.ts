@@ -94,7 +94,7 @@ const changeArbitrary = fc.oneof(
   },
 );
 
-export const scenarioArbitrary = fc.record({
+const scenarioArbitrary = fc.record({
   set: setArbitrary,
   history: historyArbitrary,
   /** The first of these changes that is possible is made. */
@@ -112,4 +112,69 @@ export const scenarioArbitrary = fc.record({
   debugged: sometimes(5, index),
 });
 
-export type Scenario = typeof scenarioArbitrary extends fc.Arbitrary<infer T> ? T : never;
+const policyArbitrary = fc.oneof(
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      type: fc.constant('mutate'),
+      field: fc.constantFrom('image', 'image', 'whenScaled', 'sidecar', 'size'),
+    }),
+  },
+  {
+    weight: 5,
+    arbitrary: fc.record({
+      type: fc.constant('deny'),
+      write: fc.constantFrom(
+        ...['CREATE', 'UPDATE', 'DELETE'].flatMap((verb) => [`${verb} set`, `${verb} claim`]),
+        'UPDATE scale',
+        'CREATE pod',
+        'DELETE pod',
+      ),
+    }),
+  },
+  { weight: 1, arbitrary: fc.record({ type: fc.constant('fail'), write: fc.constant('CREATE pod') }) },
+);
+
+/** What appears after the history. If the world has a colleague, it appears only between the plan and the confirmation. */
+const obstaclesArbitrary = fc.record({
+  quota: sometimes(
+    30,
+    fc.record({
+      resource: fc.constantFrom(
+        'pods',
+        'count/pods',
+        'requests.cpu',
+        'limits.memory',
+        'persistentvolumeclaims',
+        'requests.storage',
+      ),
+      /** How many more pods or claims fit. A quota can also be lower than what is used. */
+      room: fc.constantFrom(-1, 0, 0, 1, 2),
+    }),
+  ),
+  podSecurity: sometimes(10, fc.constantFrom('baseline', 'restricted')),
+  policy: sometimes(35, policyArbitrary),
+  missing: sometimes(
+    12,
+    fc.record({ kind: fc.constantFrom('ServiceAccount', 'Secret', 'ConfigMap'), isOptional: chance(25) }),
+  ),
+  taint: sometimes(12, fc.record({ nodes: fc.constantFrom('all', 'one', 'withLocalVolumes'), pod: index })),
+  /** The range of an autoscaler, relative to the number of replicas. */
+  autoscaler: sometimes(20, fc.record({ below: fc.nat(1), above: fc.nat(1) })),
+});
+
+type Generated<A> = A extends fc.Arbitrary<infer T> ? T : never;
+
+export type Policy = Generated<typeof policyArbitrary>;
+export type Scenario = Generated<typeof scenarioArbitrary> & {
+  readonly obstacles: Generated<typeof obstaclesArbitrary>;
+};
+
+/** The obstacles come from their own sample, so that a change of them leaves the rest of each scenario as it is. */
+export function sampleScenarios(seed: number, count: number): readonly Scenario[] {
+  const options = { numRuns: count, unbiased: true };
+  const obstacles = fc.sample(obstaclesArbitrary, { ...options, seed: seed ^ 0x5bd1e995 });
+  return fc
+    .sample(scenarioArbitrary, { ...options, seed })
+    .map((scenario, at) => ({ ...scenario, obstacles: obstacles[at] as Scenario['obstacles'] }));
+}

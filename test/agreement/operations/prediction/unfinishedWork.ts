@@ -1,5 +1,6 @@
 import { unreadyLabel } from '../../../../dev/cluster/kwok.ts';
 import { isReady, type Live, type View } from './observer.ts';
+import { failedCreations, startObstacles } from './realObstacles.ts';
 
 // The end conditions of the controllers, the scheduler and the simulated kubelet. Nothing here uses the code under test.
 
@@ -7,11 +8,15 @@ import { isReady, type Live, type View } from './observer.ts';
 export const FINALIZER = 'example.com/hold';
 
 /** Lists the objects on which a controller still has to act. `stranded` has the UIDs of the pods whose kubelet has failed. */
-export function unfinishedWork(view: View, stranded: ReadonlySet<string>): readonly string[] {
+export function unfinishedWork(
+  view: View,
+  stranded: ReadonlySet<string>,
+  isPoolTainted: boolean,
+): readonly string[] {
   const isUnfinished = (object: Live): boolean => {
     switch (object.kind) {
       case 'Pod':
-        return isPodChanging(object, view, stranded);
+        return isPodChanging(object, view, stranded, isPoolTainted);
       case 'PersistentVolumeClaim':
         return isClaimChanging(object, view);
       case 'PersistentVolume':
@@ -32,14 +37,16 @@ export function unfinishedWork(view: View, stranded: ReadonlySet<string>): reado
 
 const isTerminating = (object: Live | undefined): boolean => object?.metadata.deletionTimestamp !== undefined;
 
-function isPodChanging(pod: Live, view: View, stranded: ReadonlySet<string>): boolean {
-  const { metadata, spec } = pod;
+function isPodChanging(
+  pod: Live,
+  view: View,
+  stranded: ReadonlySet<string>,
+  isPoolTainted: boolean,
+): boolean {
+  const { metadata } = pod;
   if (isTerminating(pod)) return !metadata.finalizers?.includes(FINALIZER) && !stranded.has(metadata.uid);
   if (metadata.labels?.[unreadyLabel] !== undefined) return isReady(pod);
-  const shared = view.named('PersistentVolumeClaim', 'shared');
-  const lacksClaim =
-    spec?.volumes?.some(({ name }) => name === 'shared') && (!shared || isTerminating(shared));
-  return !isReady(pod) && !lacksClaim;
+  return !isReady(pod) && startObstacles(pod, view, isPoolTainted).length === 0;
 }
 
 function isClaimChanging(claim: Live, view: View): boolean {
@@ -68,17 +75,26 @@ function isSetBehind(set: Live, view: View): boolean {
   const isOwn = (pod: Live): boolean =>
     !isTerminating(pod) || pod.metadata.ownerReferences?.[0]?.uid === metadata.uid;
   const pods = view.all('Pod').filter((pod) => pod.metadata.labels?.['app'] === metadata.name && isOwn(pod));
-  const isStateful = kind === 'StatefulSet';
+  if (kind === 'DaemonSet') return isDaemonSetBehind(set, pods, view);
   // A StatefulSet counts a terminating pod as ready for as long as the pod has the condition.
   const ready = pods.filter((pod) => isReady({ ...pod, metadata }));
-  const isCounted = isStateful
-    ? status.replicas === pods.length && (status.readyReplicas ?? 0) === ready.length
-    : pods.length >= (status.desiredNumberScheduled ?? 0);
-  if (!isCounted) return true;
-  const { type, rollingUpdate } = spec.updateStrategy ?? {};
-  if (type === 'OnDelete' || pods.length !== (spec.replicas ?? 3) || !pods.every(isReady)) return false;
-  const updated = (isStateful ? status.updatedReplicas : status.updatedNumberScheduled) ?? 0;
-  return updated < pods.length - (rollingUpdate?.partition ?? 0);
+  if (status.replicas !== pods.length || (status.readyReplicas ?? 0) !== ready.length) return true;
+  return pods.length === spec.replicas && canUpdate(set, pods, status.updatedReplicas);
+}
+
+function isDaemonSetBehind(set: Live, pods: readonly Live[], view: View): boolean {
+  const { desiredNumberScheduled = 0, updatedNumberScheduled } = set.status ?? {};
+  // If the server rejects its pods, only another sync shows whether the controller is done.
+  if (failedCreations(set, view).length > 0) return false;
+  if (pods.length < desiredNumberScheduled) return true;
+  return pods.length === desiredNumberScheduled && canUpdate(set, pods, updatedNumberScheduled);
+}
+
+function canUpdate({ spec }: Live, pods: readonly Live[], updated = 0): boolean {
+  const { type, rollingUpdate } = spec?.updateStrategy ?? {};
+  return (
+    type !== 'OnDelete' && pods.every(isReady) && updated < pods.length - (rollingUpdate?.partition ?? 0)
+  );
 }
 
 /** The namespace controller deletes the pods first, and everything else after they are gone. */

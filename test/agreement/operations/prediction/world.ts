@@ -6,11 +6,12 @@ import { eventually } from '../../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../../src/operations/model/operation.ts';
 import type { NamedSet } from '../../../../src/operations/model/refs.ts';
 import { isReady, View, type Live, type Observer } from './observer.ts';
+import { Obstacles, PATIENCE } from './obstacles.ts';
 import type { Scenario } from './scenarios.ts';
 import { FINALIZER, unfinishedWork } from './unfinishedWork.ts';
+import type { Webhook } from './webhook.ts';
 
 const POOL = 'kubesets.test/pool';
-export const PATIENCE = 90_000;
 
 export const poolNodes = (pool: string): readonly string[] =>
   ['a', 'b', 'c'].map((suffix) => `${pool}-${suffix}`);
@@ -25,7 +26,8 @@ export async function addPool(cluster: Cluster, pool: string): Promise<void> {
 async function untilTaints(cluster: Cluster, node: string, isFailed: boolean): Promise<void> {
   const hasOutage = async (): Promise<boolean> => {
     const live = await cluster.get<{ spec: { taints: { key: string; effect: string }[] } }>('node', node);
-    return live?.spec.taints.some(({ key, effect }) => key !== POOL && effect === 'NoSchedule') === true;
+    const taints = live?.spec.taints ?? [];
+    return taints.some(({ key, effect }) => key.startsWith('node.kubernetes.io/') && effect === 'NoSchedule');
   };
   await eventually(`the taints of ${node}`, async () => (await hasOutage()) === isFailed, PATIENCE);
 }
@@ -49,6 +51,7 @@ export class World implements AsyncDisposable {
   readonly namespace = `world-${crypto.randomUUID().slice(0, 8)}`;
   readonly view = new View();
   readonly scenario: Scenario;
+  readonly obstacles: Obstacles;
   readonly #cluster: Cluster;
   readonly #observer: Observer;
   readonly #pool: string;
@@ -57,14 +60,28 @@ export class World implements AsyncDisposable {
   #failedNode: string | undefined;
   #images = 0;
 
-  /** A world that lets a node fail has its own nodes. The others use those of `sharedPool`. */
-  constructor(cluster: Cluster, observer: Observer, scenario: Scenario, sharedPool: string) {
+  /** A world that taints a node or lets one fail has its own nodes. The others use those of `sharedPool`. */
+  constructor(
+    cluster: Cluster,
+    observer: Observer,
+    webhook: Webhook,
+    scenario: Scenario,
+    sharedPool: string,
+  ) {
     this.#cluster = cluster;
     this.#observer = observer;
     this.scenario = scenario;
-    this.#pool = scenario.history.failedNode === undefined ? sharedPool : this.namespace;
+    const { namespace, view } = this;
+    const changesNodes = scenario.history.failedNode !== undefined || scenario.obstacles.taint !== undefined;
+    this.#pool = changesNodes ? namespace : sharedPool;
+    this.obstacles = new Obstacles(
+      { cluster, webhook, namespace, view, nodes: poolNodes(this.#pool) },
+      scenario,
+    );
     this.view.onPod = (pod) => this.#end(pod);
-    this.view.onClaimGone = () => this.#wakeController();
+    this.view.onClaimGone = () => this.#wakeAfterStaleClaim();
+    // The controller doesn't watch quotas, and its pause after a rejected pod grows with each sync.
+    this.view.onQuotaUsage = () => this.#wakeController();
     observer.views.set(this.namespace, this.view);
   }
 
@@ -84,8 +101,9 @@ export class World implements AsyncDisposable {
   async build(): Promise<void> {
     const { history, set } = this.scenario;
     if (this.#pool === this.namespace) await addPool(this.#cluster, this.#pool);
-    await this.#create('v1', 'Namespace', this.namespace);
+    await this.#create('v1', 'Namespace', this.namespace, {}, { labels: this.obstacles.namespaceLabels });
     await this.#create('v1', 'ServiceAccount', 'pods');
+    await this.obstacles.prepare();
     await this.#create('v1', 'Service', 'db', { spec: { clusterIP: 'None', selector: { app: 'db' } } });
     if (set.hasShared) await this.#create('v1', 'PersistentVolumeClaim', 'shared', { spec: claimSpec });
     await this.#cluster.apply(this.#manifest());
@@ -100,11 +118,18 @@ export class World implements AsyncDisposable {
     if (history.hasPendingRevision) await this.#update();
     await this.settle();
     if (history.terminatingClaim !== undefined) await this.#deleteClaim(history.terminatingClaim);
+    if (!this.scenario.colleague) await this.#addObstacles();
+  }
+
+  async #addObstacles(): Promise<void> {
+    if (!Object.values(this.scenario.obstacles).some(Boolean)) return;
+    await this.obstacles.add();
+    await this.settle();
   }
 
   /** Waits until the controllers have nothing left to do: no work is unfinished, and another sync of each changes nothing. */
   async settle(): Promise<void> {
-    const unfinished = () => unfinishedWork(this.view, this.#stranded);
+    const unfinished = () => unfinishedWork(this.view, this.#stranded, this.obstacles.isPoolTainted);
     const isSettled = async () =>
       unfinished().length === 0 && (await this.#isStable()) && unfinished().length === 0;
     await eventually('the controllers have settled', isSettled, PATIENCE).catch((error: Error) => {
@@ -114,9 +139,10 @@ export class World implements AsyncDisposable {
 
   /** Makes the controllers sync again. Returns whether they have changed nothing else, and the view has missed nothing. */
   async #isStable(): Promise<boolean> {
-    const expected = new Map(this.view.objects);
-    // A controller can't complete a sync for an object that is being deleted, or whose pods the server rejects.
+    // A controller can't complete a sync for an object that is being deleted, or in a namespace that is.
     const isClosing = this.view.named('Namespace', this.namespace)?.metadata.deletionTimestamp !== undefined;
+    if (!isClosing) await this.obstacles.recount();
+    const expected = new Map(this.view.objects);
     for (const [uid, object] of expected) {
       if (!isClosing && synced.includes(object.kind) && !object.metadata.deletionTimestamp)
         expected.set(uid, await this.#sync(object));
@@ -161,7 +187,9 @@ export class World implements AsyncDisposable {
     if (does === 'breakPod') await this.#makeUnready(at(this.pods, index));
     if (does === 'useClaim') await this.#addForeignPod('restore', index);
     if (does === 'update') await this.#update();
-    if (does) await this.settle();
+    if (!does) return;
+    await this.settle();
+    await this.#addObstacles();
   }
 
   /** Plays the kubelet, which is a fake: it ends a terminating pod. KWOK would delete it by name, which can hit its successor. */
@@ -174,13 +202,19 @@ export class World implements AsyncDisposable {
   }
 
   /** The controller doesn't watch claims. If it waits for a stale one, only another change of the set wakes it (see docs/plans.md). */
-  #wakeController(): void {
+  #wakeAfterStaleClaim(): void {
     const { set, history } = this.scenario;
     // A claim becomes stale if its ordinal returns while the removed pod is still terminating.
     const isPodHeld = history.finalizer !== undefined || history.failedNode !== undefined;
     if (!this.#isStateful || set.whenScaled !== 'Delete' || !history.wasScaledDown || !isPodHeld) return;
-    const metadata = { annotations: { 'kubesets.test/woken': String(Date.now()) } };
-    void this.#cluster.patch('statefulset', 'db', this.namespace, { metadata }).catch(ignoreReplaced);
+    this.#wakeController();
+  }
+
+  /** Changes the status, because admission would see any other change. */
+  #wakeController(): void {
+    const kind = this.scenario.set.kind.toLowerCase();
+    const status = { observedGeneration: 0 };
+    void this.#cluster.patch(kind, 'db/status', this.namespace, { status }).catch(ignoreReplaced);
   }
 
   /** Repairs everything that controllers can wait for. Returns whether anything was broken. */
@@ -249,6 +283,7 @@ export class World implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     const cluster = this.#cluster;
+    await this.obstacles[Symbol.asyncDispose]();
     await this.repair();
     for (const { metadata, spec } of this.view.all('PersistentVolume')) {
       if (spec?.persistentVolumeReclaimPolicy === 'Retain')
@@ -314,7 +349,7 @@ export class World implements AsyncDisposable {
       serviceAccountName: 'pods',
       nodeSelector: { [POOL]: this.#pool },
       tolerations: [{ key: POOL, operator: 'Exists' }],
-      containers: [{ name: 'main', image: `db:${this.#images}` }],
+      containers: [{ name: 'main', image: `db:${this.#images}`, ...this.obstacles.containerFields }],
     };
   }
 

@@ -18,10 +18,15 @@ function nodeOf({ spec }: Live): string | undefined {
   return terms?.[0]?.matchFields?.[0]?.values?.[0];
 }
 
+/** A pod that waits for one with a lasting obstacle never gets a revision. */
+function returnsAfterRepair({ obstacle, revision }: Effect): boolean {
+  return obstacle?.code === 'waiting' && revision !== undefined;
+}
+
 /** Returns whether a plan names an obstacle that stays when the broken pods and nodes are repaired. */
 export function hasLastingObstacle({ effects, risks }: Plan): boolean {
-  const codes = effects.flatMap(({ obstacle }) => obstacle?.code ?? []);
-  const isOnlyWaiting = codes.length > 0 && codes.every((code) => code === 'waiting');
+  const blocked = effects.filter(({ obstacle }) => obstacle);
+  const isOnlyWaiting = blocked.length > 0 && blocked.every(returnsAfterRepair);
   return risks.some(({ code }) => code === 'obstacle') && !isOnlyWaiting;
 }
 
@@ -203,10 +208,9 @@ export class Comparison {
   }
 
   /** Returns whether the plan says that an effect has led to a new object by now, and to a ready one if it is a pod. */
-  #promisesStart({ action, obstacle, revision }: Effect, { includesDelayed }: Moment): boolean {
-    if (!obstacle) return action === 'create' || action === 'recreate';
-    // A pod that waits for one with a lasting obstacle never gets a revision.
-    return obstacle.code === 'waiting' && revision !== undefined && includesDelayed;
+  #promisesStart(effect: Effect, { includesDelayed }: Moment): boolean {
+    if (effect.obstacle) return includesDelayed && returnsAfterRepair(effect);
+    return effect.action === 'create' || effect.action === 'recreate';
   }
 
   /** Finds the deleted and created objects that the plan doesn't list, or lists differently. */

@@ -2,6 +2,7 @@ import type { V1DaemonSet, V1LabelSelector, V1Pod, V1PodSpec, V1StatefulSet } fr
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../../state/needs/claims.ts';
 import { matchesLabels } from '../../state/needs/placement.ts';
+import { prunerOf, type Manager } from '../../state/objects/managers.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
 import { targetNode } from '../../state/objects/trim.ts';
 import type { ObjectRef, StepObject } from './refs.ts';
@@ -23,6 +24,8 @@ export interface Item<Raw = RawObject> extends ObjectRef {
   readonly labels: Readonly<Record<string, string | undefined>>;
   /** The finalizers that Kubernetes doesn't remove itself. */
   readonly finalizers: readonly string[];
+  /** The resource of Flux or Argo CD whose deletion also deletes this object. */
+  readonly prunedBy?: Manager | undefined;
   owners: readonly OwnerRef[];
   isTerminating: boolean;
   /** The whole object. Empty for pods, and if only the metadata was read. */
@@ -37,6 +40,8 @@ export interface PodItem extends Item {
   /** The names of its claims, including those of `ephemeralClaims`. */
   readonly claims: readonly string[];
   readonly ephemeralClaims: readonly string[];
+  /** Increases with each change of the spec, such as a resize. */
+  readonly generation: number;
   readonly hasEnded: boolean;
   readonly hostNetwork?: boolean;
   /** False if the server removes the pod without waiting for its node. */
@@ -132,6 +137,7 @@ export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = 
     uid,
     labels,
     finalizers: finalizers.filter((finalizer) => !BUILT_IN_FINALIZER.test(finalizer)),
+    prunedBy: prunerOf(kind, metadata),
     owners: account ? [...owners, { uid: account, kind: 'ServiceAccount', controller: false }] : owners,
     isTerminating: Boolean(metadata.deletionTimestamp),
     raw: {},
@@ -154,6 +160,7 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     node: targetNode(spec),
     claims: claimsOfPod(item.name, spec),
     ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),
+    generation: metadata?.generation ?? 0,
     hostNetwork: spec.hostNetwork ?? false,
     hasEnded: status.phase === 'Failed' || status.phase === 'Succeeded',
     // Protobuf lists omit zeros.

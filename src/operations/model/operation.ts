@@ -47,7 +47,7 @@ export type Operation = (
   /** Can be planned, but not run. */
   | { readonly type: 'drain'; readonly node: string }
 ) & {
-  /** First sets the reclaim policy of the volumes that would be deleted to `Retain`. */
+  /** First sets the reclaim policy of the volumes that would or may be deleted to `Retain`. */
   readonly retainVolumes?: boolean;
 };
 

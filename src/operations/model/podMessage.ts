@@ -27,6 +27,7 @@ export const POD: Message = {
       1: ['name', 'string'],
       3: ['namespace', 'string'],
       5: ['uid', 'string'],
+      7: ['generation', 'number'],
       9: ['deletionTimestamp', 'time'],
       10: ['deletionGracePeriodSeconds', 'number'],
       11: ['labels', 'strings'],

@@ -11,6 +11,9 @@ import { planCordon, planDrain } from '../nodes/planNodes.worker.ts';
 import { planDeletePods, planDrill } from '../pods/planPods.worker.ts';
 import { availabilityOf, effectsOf, keptClaims } from '../prediction/effects.ts';
 import { hasType, isClaim, nameKey, refOf, stepObject, types } from '../model/item.ts';
+import { threatenedUids, threatenedVolumes } from '../prediction/claimThreats.ts';
+import { readSurroundings } from '../prediction/surroundings.worker.ts';
+import { reclaimPolicyOf } from '../model/model.ts';
 import { predict } from '../prediction/predict.worker.ts';
 import { risksOf, type Prediction } from '../prediction/risks.ts';
 import { inParallel, Snapshot } from '../prediction/snapshot.worker.ts';
@@ -43,7 +46,7 @@ export async function makePlan(
   const snapshot = new Snapshot(client, signal, readSecrets);
   const draft = await draftOf(snapshot, operation);
   const steps = [
-    ...(operation.retainVolumes ? await retainSteps(snapshot, draft.steps) : []),
+    ...(operation.retainVolumes ? await retainSteps(snapshot, operation, draft.steps) : []),
     ...draft.steps,
   ];
   const prediction = await assess(snapshot, operation, steps);
@@ -55,7 +58,10 @@ export async function makePlan(
     ...(draft.risks ?? []),
     ...(await denied(snapshot, permissionsOf(checked))),
   ]);
-  const kept = [...(draft.kept ?? []), ...keptClaims(prediction)].map(refOf);
+  const threatened = threatenedUids(prediction);
+  const kept = [...(draft.kept ?? []), ...keptClaims(prediction)]
+    .filter(({ uid = '' }) => !threatened.has(uid))
+    .map(refOf);
   return {
     steps: steps.map(plannedStep),
     effects,
@@ -136,15 +142,30 @@ export async function assess(
     ).then((found) => found.map((user) => ({ ...user, namespace }))),
   );
   const claimUsers = (await Promise.all(users)).flat();
-  return { model, rollouts, operation, steps, effects, availability: availabilityOf(outcome), claimUsers };
+  const change = { model, rollouts, operation, steps };
+  const surroundings = await readSurroundings(snapshot, change);
+  return { ...change, effects, availability: availabilityOf(outcome), claimUsers, surroundings };
 }
 
-async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<readonly Step[]> {
-  const { model } = await predict(snapshot, steps);
+/** Returns the steps that retain the volumes which Kubernetes will delete after these steps, and those which others may delete. */
+async function retainSteps(
+  snapshot: Snapshot,
+  operation: Operation,
+  steps: readonly Step[],
+): Promise<readonly Step[]> {
+  const { model, surroundings } = await assess(snapshot, operation, steps);
+  const reclaimed = [...model.fates].flatMap(([item, { cause }]) =>
+    hasType(item, types.Volume) && cause === 'reclaim' ? item : [],
+  );
+  const threatened = threatenedVolumes(model, surroundings.threats).filter(
+    (volume) => reclaimPolicyOf(volume) !== 'Retain',
+  );
   const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };
-  return [...model.fates]
-    .filter(([item, { cause }]) => hasType(item, types.Volume) && cause === 'reclaim')
-    .map(([volume]) => ({ type: 'patch', object: stepObject(volume), patch }));
+  return [...reclaimed, ...threatened].map((volume) => ({
+    type: 'patch',
+    object: stepObject(volume),
+    patch,
+  }));
 }
 
 function permissionsOf(steps: readonly Step[]): readonly Permission[] {

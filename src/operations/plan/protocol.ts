@@ -19,7 +19,7 @@ export interface Plan {
   readonly effects: readonly Effect[];
   /** Sorted by level. */
   readonly risks: readonly Risk[];
-  /** The claims of deleted pods that stay, and the objects that a deletion skips to keep data. */
+  /** The claims of deleted pods that stay, and the objects that a deletion skips to keep data. Omits what somebody else may delete. */
   readonly kept: readonly ObjectRef[];
   readonly availability: readonly Availability[];
   readonly permissions: readonly Permission[];

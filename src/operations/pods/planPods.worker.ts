@@ -75,7 +75,8 @@ function desiredPods({ kind, raw }: SetItem): number {
 
 /** Returns the steps that replace pods one at a time: the highest ordinal first, but a primary last. */
 export function replacements(set: SetItem & Item, pods: readonly PodItem[]): readonly Step[] {
-  const rank = ({ labels }: PodItem): number => Number(roleOf(labels) === 'primary');
+  const fixed = set.raw.spec?.template?.metadata?.labels;
+  const rank = ({ labels }: PodItem): number => Number(roleOf(labels, fixed) === 'primary');
   const position = ({ name, node = '' }: PodItem): string => (set.kind === 'StatefulSet' ? name : node);
   const common = {
     type: 'replacePod',

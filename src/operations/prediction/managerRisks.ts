@@ -4,35 +4,69 @@ import type { Risk } from '../model/consequences.ts';
 import type { Operation } from '../model/operation.ts';
 import { isSet, refOf, type Item, type SetItem } from '../model/item.ts';
 import type { Fate, Model } from '../model/model.ts';
-import type { Step } from '../steps/table.worker.ts';
-import type { Outcome } from './simulate.worker.ts';
+import type { Prediction } from './risks.ts';
+import type { SimulatedChange } from './surroundings.ts';
 
 /** What a change does to a managed object. `pods` means that only pods are replaced. */
 type Change = 'delete' | 'immutable' | 'replicas' | 'partition' | 'rollBack' | 'fields' | 'pods';
 
-/** Says what the managers of the affected objects will do to a change, and how to make it last. Refuses to fight an operator. */
-export function* managerRisks(
-  operation: Operation,
-  steps: readonly Step[],
-  { model, rollouts }: Outcome,
-): Iterable<Risk> {
+export interface ManagedChange {
+  readonly operation: Operation;
+  readonly item: Item;
+  readonly manager: Manager;
+  readonly change: Change;
+}
+
+/**
+ * Why a manager may not react as usual. `mark` is the field, label or annotation that says so.
+ * - `gone`, `terminating`, `unknown`: its resource doesn't exist, is being deleted, or couldn't be read.
+ * - `replaces`: it deletes the set and creates it again, instead of updating it.
+ */
+export type ManagerState =
+  | { readonly type: 'gone' | 'terminating' | 'unknown' }
+  | { readonly type: 'paused' | 'replaces'; readonly mark: string };
+
+/** Returns the affected objects that have a manager, unless the change deletes the operator's resource, too. */
+export function managedChanges({
+  operation,
+  steps,
+  model,
+  rollouts,
+}: SimulatedChange): readonly ManagedChange[] {
   const targets = new Set(steps.map(({ object }) => object.uid));
   const changed = [...model.fates].flatMap(([item, { isCreated }]) =>
     !isCreated && targets.has(item.uid) ? item : [],
   );
-  const said = new Set<string>();
-  for (const item of new Set([...rollouts.map(({ set }) => set), ...changed])) {
+  return [...new Set([...rollouts.map(({ set }) => set), ...changed])].flatMap((item) => {
     const manager = managerOf(item.kind, item.raw.metadata);
     const fate = model.fates.get(item) ?? {};
-    if (!manager || fate.isCreated || (fate.isDeleted && !targets.has(item.uid))) continue;
-    if (manager.type === 'operator' && (!isSet(item) || isDeleted(model, manager))) continue;
-    const change = changeOf(operation, fate);
-    const message =
-      `${l10n.t('Managed by {0}.', managerText(manager))} ${consequence(manager, change, item)}`.trim();
+    if (!manager || fate.isCreated || (fate.isDeleted && !targets.has(item.uid))) return [];
+    if (manager.type === 'operator' && (!isSet(item) || isDeleted(model, manager))) return [];
+    return { operation, item, manager, change: changeOf(operation, fate) };
+  });
+}
+
+/** Returns whether a running operator would undo the change. */
+export function fightsOperator({ operation, manager, change }: ManagedChange): boolean {
+  return (
+    manager.type === 'operator' && change !== 'pods' && change !== 'fields' && operation.type !== 'resume'
+  );
+}
+
+/** Says what the managers of the affected objects will do to a change, and how to make it last. Refuses to fight a running operator. */
+export function* managerRisks(prediction: Prediction): Iterable<Risk> {
+  const { model, surroundings } = prediction;
+  const said = new Set<string>();
+  for (const managed of managedChanges(prediction)) {
+    const { item, manager, change } = managed;
+    const state = surroundings.managers.get(item.uid);
+    const text = (state && stateText(managed, state)) ?? consequence(manager, change, item);
+    const message = `${l10n.t('Managed by {0}.', managerText(manager))} ${text}`.trim();
     if (said.has(message)) continue;
     said.add(message);
-    yield { ...classify(manager, change, operation), message, objects: [refOf(item)] };
-    if (change === 'replicas' && isSet(item)) yield* revertedGrowth(item, fate);
+    yield { ...classify(managed, state), message, objects: [refOf(item)] };
+    if (change === 'replicas' && isSet(item) && state?.type !== 'gone')
+      yield* revertedGrowth(item, model.fates.get(item) ?? {});
   }
 }
 
@@ -62,10 +96,33 @@ function changeOf({ type }: Operation, { isDeleted, successor, changes = [] }: F
   return type === 'restart' || changes.length === 0 ? 'pods' : 'fields';
 }
 
-function classify({ type }: Manager, change: Change, operation: Operation): Omit<Risk, 'message'> {
-  const fights = change !== 'pods' && change !== 'fields' && operation.type !== 'resume';
-  if (type === 'operator' && fights) return { code: 'managed', level: 'refusal' };
-  return { code: change === 'immutable' ? 'breaks-deploy' : 'managed', level: 'other' };
+function classify(managed: ManagedChange, state: ManagerState | undefined): Omit<Risk, 'message'> {
+  if (fightsOperator(managed) && !state) return { code: 'managed', level: 'refusal' };
+  if (state?.type === 'replaces') return { code: 'managed', level: 'availability' };
+  const breaks = managed.change === 'immutable' && managed.manager.type !== 'operator';
+  return { code: breaks ? 'breaks-deploy' : 'managed', level: 'other' };
+}
+
+/** Returns undefined if the usual text applies. */
+function stateText({ manager, item }: ManagedChange, state: ManagerState): string | undefined {
+  switch (state.type) {
+    case 'gone':
+      return l10n.t('That resource no longer exists.');
+    case 'terminating':
+      return l10n.t('That resource is being deleted.');
+    case 'paused':
+      return l10n.t('Its operator is paused ({0}), and may revert this change when it resumes.', state.mark);
+    case 'replaces':
+      return l10n.t(
+        'Because of {0}, it may delete {1} with all pods and create it again. Make the change in its source first.',
+        state.mark,
+        item.name,
+      );
+    case 'unknown':
+      return manager.type === 'operator'
+        ? l10n.t("Couldn't read that resource. Unless its operator is paused, it reverts this change.")
+        : undefined;
+  }
 }
 
 function consequence(manager: Manager, change: Change, { raw }: Item): string {

@@ -29,6 +29,10 @@ import {
   types,
 } from '../model/item.ts';
 import type { Item, PodItem, SetItem } from '../model/item.ts';
+import { claimsAtRisk } from './claimThreats.ts';
+import { emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
+import { lostEndpoints, objectsInUse } from './neighborRisks.ts';
+import type { Surroundings } from './surroundings.ts';
 import { managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
 import { isUnchecked, volumeOf, type Blocker, type Model } from '../model/model.ts';
@@ -40,6 +44,7 @@ import { lacksClaims, MAX_REPLICAS } from './statefulSetController.ts';
 export interface Prediction extends Outcome {
   readonly operation: Operation;
   readonly steps: readonly Step[];
+  readonly surroundings: Surroundings;
   readonly effects: readonly Effect[];
   readonly availability: readonly Availability[];
   /** The workloads whose next pods need claims that the change deletes. */
@@ -50,10 +55,12 @@ export interface Prediction extends Outcome {
 const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   claimsInUse,
   dataLoss,
+  claimsAtRisk,
   releasedVolumes,
   retention,
   terminatingClaims,
   emptyDirs,
+  hostPaths,
   forcedDeletion,
   readiness,
   memberRisks,
@@ -65,12 +72,15 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   takenNames,
   hostPorts,
   networkPlugins,
+  objectsInUse,
+  lostEndpoints,
+  lostResizes,
   delays,
   pendingRevisions,
   runningRollouts,
   outdatedPods,
   staleEnvironment,
-  ({ operation, steps, ...outcome }) => managerRisks(operation, steps, outcome),
+  managerRisks,
   autoscalers,
   unchecked,
 ];
@@ -260,24 +270,6 @@ function* terminatingClaims({ model }: Prediction): Iterable<Risk> {
   }
 }
 
-/** Finds StatefulSets that keep their files only in `emptyDir` volumes, as many charts do if persistence is off. */
-function* emptyDirs({ operation, model, rollouts }: Prediction): Iterable<Risk> {
-  if (operation.type === 'delete') return;
-  for (const { set, template, initialPods } of rollouts) {
-    const volumes = template.spec?.volumes ?? [];
-    const names = volumes.flatMap(({ name, emptyDir }) => (emptyDir && name) || []);
-    const pods = initialPods.filter((pod) => model.fates.get(pod)?.isDeleted && pod.claims.length === 0);
-    const isStored = set.kind === 'DaemonSet' || volumes.some((one) => one.hostPath ?? one.nfs);
-    if (isStored || names.length === 0 || pods.length === 0) continue;
-    const message = l10n.t(
-      '{0} has no persistent volume. The files in these emptyDir volumes are lost with each pod: {1}.',
-      set.name,
-      namesText(names),
-    );
-    yield risk('data', 'empty-dir', message);
-  }
-}
-
 function* forcedDeletion({ steps, model }: Prediction): Iterable<Risk> {
   const pods = steps
     .flatMap(
@@ -396,9 +388,16 @@ function* budgets({ model, operation, steps }: Prediction): Iterable<Risk> {
   }
 }
 
-function* primaries({ model, operation }: Prediction): Iterable<Risk> {
+function* primaries({ model, operation, rollouts }: Prediction): Iterable<Risk> {
   if (operation.type === 'delete') return;
-  const pods = deleted(model).filter((item) => isPod(item) && roleOf(item.labels) === 'primary');
+  const templates = new Map(
+    rollouts.flatMap((rollout) =>
+      rollout.initialPods.map((pod) => [pod.uid, rollout.templateOf(revisionOf(pod)) ?? rollout.template]),
+    ),
+  );
+  const pods = deleted(model).filter(
+    (item) => isPod(item) && roleOf(item.labels, templates.get(item.uid)?.metadata?.labels) === 'primary',
+  );
   if (pods.length === 0) return;
   yield risk(
     'availability',

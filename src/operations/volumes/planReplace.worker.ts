@@ -2,11 +2,13 @@ import * as l10n from '@vscode/l10n';
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { ifForbidden } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
-import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimName, podName } from '../../domain/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
+import { membershipOf } from '../../systems/members.ts';
+import { bytes } from '../steps/growClaim.worker.ts';
 import { objectsText } from '../model/changeText.ts';
 import type { Risk } from '../model/consequences.ts';
 import type { OperationOf } from '../model/operation.ts';
@@ -160,13 +162,58 @@ async function keepVolume(snapshot: Snapshot, claim: Item, volume: Item | undefi
 interface NewClaim {
   readonly needsVolume: boolean;
   readonly message: string;
+  /** Says how it differs from the old claim, if it does. */
+  readonly differences: readonly string[];
 }
 
-/** Finds out whether the new claim gets a volume, and whether that is empty. */
-async function checkNewClaim({ client, signal }: Snapshot, member: Member, claim: Item): Promise<NewClaim> {
+/** Finds out what the controller makes of the claim template today. */
+async function checkNewClaim(snapshot: Snapshot, member: Member, claim: Item): Promise<NewClaim> {
   const { spec = {} } = member.templates.get(claim.name) ?? {};
-  // The old claim has got the default class.
-  const name = spec.storageClassName ?? (claim.raw as Template).spec?.storageClassName ?? '';
+  const { spec: old = {} } = claim.raw as Template;
+  const oldClass = old.storageClassName ?? '';
+  const newClass = spec.storageClassName ?? (await defaultClass(snapshot)) ?? oldClass;
+  const [oldSize = '', newSize = ''] = [old, spec].map(({ resources }) => resources?.requests?.['storage']);
+  const differences = [
+    bytes(newSize) < bytes(oldSize) &&
+      l10n.t(
+        'The new claim {0} has only {1} instead of {2}, as its template says. To keep the size, run Grow Volumes.',
+        claim.name,
+        newSize,
+        oldSize,
+      ),
+    newClass !== oldClass &&
+      l10n.t('The new claim {0} has storage class "{1}" instead of "{2}".', claim.name, newClass, oldClass),
+  ].filter((text) => text !== false);
+  return { ...(await checkNewVolume(snapshot, member, claim, newClass)), differences };
+}
+
+/**
+ * Returns the class that admission gives a claim without one: the newest default class (`GetDefaultClass` in pkg/volume/util), or '' if there
+ * is none. Returns undefined if classes can't be listed.
+ */
+async function defaultClass({ client, signal }: Snapshot): Promise<string | undefined> {
+  const { storage } = await typedClients(client, { signal });
+  const classes = await allItems((page) => storage.listStorageClass(page)).catch(ifForbidden(undefined));
+  if (!classes) return undefined;
+  const keys = [
+    'storageclass.kubernetes.io/is-default-class',
+    'storageclass.beta.kubernetes.io/is-default-class',
+  ];
+  const [newest] = classes
+    .flatMap(({ metadata }) => metadata ?? [])
+    .filter(({ annotations }) => keys.some((key) => annotations?.[key] === 'true'))
+    .sort((a, b) => Number(b.creationTimestamp) - Number(a.creationTimestamp));
+  return newest?.name ?? '';
+}
+
+/** Finds out whether the new claim gets a volume of the storage class `name`, and whether that is empty. */
+async function checkNewVolume(
+  { client, signal }: Snapshot,
+  member: Member,
+  claim: Item,
+  name: string,
+): Promise<Omit<NewClaim, 'differences'>> {
+  const { spec = {} } = member.templates.get(claim.name) ?? {};
   const { storage } = await typedClients(client, { signal });
   const found = name && (await ifExists(storage.readStorageClass({ name })).catch(ifForbidden(null)));
   const isStatic = found !== null && (!found || found.provisioner === 'kubernetes.io/no-provisioner');
@@ -206,9 +253,11 @@ function* dataRisks(
         name,
         set.name,
       )
-    : l10n.t("{0} must get its data back from its peers. Kubernetes doesn't copy data between pods.", name);
+    : recoveryText(set, name);
   const contents = newClaims.flatMap(({ needsVolume, message }) => (needsVolume ? [] : message));
   yield { code: 'empty-volume', level: 'data', message: [...contents, recovery].join(' ') };
+  for (const message of newClaims.flatMap(({ differences }) => differences))
+    yield { code: 'claim-differs', level: 'data', message };
   if (!hasReadyPeer && !isAlone) {
     const message = l10n.t(
       'No other pod of {0} is ready, so you may have to restore a backup. Pods that start later may copy the incomplete state of {1}.',
@@ -223,6 +272,28 @@ function* dataRisks(
       level: 'data',
       message: l10n.t("{0} is ready, so its volume isn't lost.", name),
     };
+}
+
+/** Says where the data of one of several pods can come from. */
+function recoveryText(set: SetItem, pod: string): string {
+  const membership = membershipOf(set.raw);
+  if (membership?.type !== 'separate')
+    return l10n.t(
+      "{0} must get its data back from its peers. Kubernetes doesn't copy data between pods.",
+      pod,
+    );
+  const { title } = membership.server.facts;
+  return membership.isCertain
+    ? l10n.t(
+        '{0} is a separate {1} server, so no other pod has its data. Only a backup can restore it.',
+        pod,
+        title,
+      )
+    : l10n.t(
+        'Unless a script or file sets up replication, {0} is a separate {1} server, and only a backup can restore its data.',
+        pod,
+        title,
+      );
 }
 
 /** Finds the member's other claims that are lost with the same node or zone. */

@@ -211,11 +211,16 @@ export function strandedSince(pod: Pod, node: Node | undefined): number | undefi
   return since === undefined ? undefined : Math.max(since, nodeChangedAt(node) ?? since);
 }
 
-/** `updated` means that the pod was created from the latest template of its set. */
-export function podFacts(pod: Pod, target: ClusterRef, updated: boolean): PodFacts {
+/** `updated` means that the pod was created from the latest template of its set. `fixedRoles` is that of the set. */
+export function podFacts(
+  pod: Pod,
+  target: ClusterRef,
+  updated: boolean,
+  fixedRoles?: Pod['meta']['labels'],
+): PodFacts {
   const { status, ready, total, restarts } = podStatus(pod);
   const { created, deleting, labels } = pod.meta;
-  const role = roleOf(labels);
+  const role = roleOf(labels, fixedRoles);
   return {
     ref: podRef(pod, target),
     status,

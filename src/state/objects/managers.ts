@@ -86,6 +86,21 @@ export function managerOf(kind: string, metadata: Metadata = {}): Manager | unde
   );
 }
 
+/** Returns the resource of Flux or Argo CD that deletes an object when it is deleted itself, unless the object is exempt. */
+export function prunerOf(kind: string, metadata: Metadata): Manager | undefined {
+  const manager = fluxOf(metadata) ?? argoOf(kind, metadata);
+  if (!manager) return undefined;
+  const { labels, annotations } = metadata;
+  if (manager.kind === 'Flux Kustomization') {
+    const key = 'kustomize.toolkit.fluxcd.io/prune';
+    return [labels?.[key], annotations?.[key]].includes('disabled') ? undefined : manager;
+  }
+  const isExempt =
+    annotations?.['helm.sh/resource-policy'] === 'keep' ||
+    (manager.type === 'argocd' && annotations?.['argocd.argoproj.io/sync-options']?.includes('Delete=false'));
+  return isExempt ? undefined : manager;
+}
+
 type Resource = Json<Pick<V1OwnerReference, 'apiVersion' | 'kind' | 'name'>>;
 
 function ownerOf({ ownerReferences: all = [] }: Metadata): Resource | undefined {
@@ -120,8 +135,9 @@ function fluxOf({ labels = {} }: Metadata): Manager | undefined {
 function argoOf(kind: string, metadata: Metadata): Manager | undefined {
   const { annotations = {}, labels = {}, managedFields = [], namespace, name } = metadata;
   const [application = '', type, path] = annotations['argocd.argoproj.io/tracking-id']?.split(':') ?? [];
-  if (type?.endsWith(`/${kind}`) && path === `${namespace}/${name}`)
-    return { type: 'argocd', kind: 'Argo CD', name: application };
+  // A cluster-scoped object gets the namespace of the application's destination.
+  const isOwn = namespace === undefined ? path?.endsWith(`/${name}`) : path === `${namespace}/${name}`;
+  if (type?.endsWith(`/${kind}`) && isOwn) return { type: 'argocd', kind: 'Argo CD', name: application };
   if (!managedFields.some(({ manager }) => manager === 'argocd-controller')) return undefined;
   const instance = labels['argocd.argoproj.io/instance'] ?? labels['app.kubernetes.io/instance'];
   return { type: 'argocd', kind: 'Argo CD', name: instance ?? '' };
@@ -159,11 +175,13 @@ const REPLICA_VALUES = ['replica', 'slave', 'secondary', 'follower', 'standby', 
 
 export const ROLE_LABELS = Object.keys(PRIMARY_VALUES);
 
-/** Returns the role of a pod according to its labels, or undefined. */
-export function roleOf(labels: Readonly<Record<string, string | undefined>>): Role | undefined {
+type Labels = Readonly<Record<string, string | undefined>>;
+
+/** Returns the role of a pod according to its labels, or undefined. Ignores the labels from its template, because all pods have them. */
+export function roleOf(labels: Labels, templateLabels: Labels = {}): Role | undefined {
   for (const label of ROLE_LABELS) {
     const value = labels[label];
-    if (value === undefined) continue;
+    if (value === undefined || value === templateLabels[label]) continue;
     if (PRIMARY_VALUES[label]?.includes(value)) return 'primary';
     if (REPLICA_VALUES.includes(value)) return 'replica';
   }

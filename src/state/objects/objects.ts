@@ -62,6 +62,8 @@ export interface StatefulSet {
   readonly kind: 'StatefulSet';
   readonly meta: Meta;
   readonly manager?: Manager;
+  /** The labels of the pod template that look like a role. Absent if there are none. */
+  readonly fixedRoles?: Readonly<Record<string, string>>;
   readonly generation: number;
   readonly replicas: number;
   /** `spec.ordinals.start`. */
@@ -92,6 +94,8 @@ export interface DaemonSet {
   readonly kind: 'DaemonSet';
   readonly meta: Meta;
   readonly manager?: Manager;
+  /** The labels of the pod template that look like a role. Absent if there are none. */
+  readonly fixedRoles?: Readonly<Record<string, string>>;
   readonly generation: number;
   readonly placement: PlacementSpec;
   readonly isNetworkPlugin?: true;

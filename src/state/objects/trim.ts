@@ -262,6 +262,7 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
     kind: 'StatefulSet',
     meta: trimMeta(set.metadata),
     ...(manager && { manager }),
+    ...fixedRolesOf(spec?.template?.metadata),
     generation: set.metadata?.generation ?? 0,
     replicas: spec?.replicas ?? 1,
     start: spec?.ordinals?.start ?? 0,
@@ -287,6 +288,11 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
   };
 }
 
+function fixedRolesOf(template: Json<V1ObjectMeta> | undefined): Pick<StatefulSet, 'fixedRoles'> {
+  const fixedRoles = trimLabels(template?.labels, ROLE_LABELS);
+  return Object.keys(fixedRoles).length > 0 ? { fixedRoles } : {};
+}
+
 function trimClaimTemplate(raw: Json<V1PersistentVolumeClaim>): ClaimTemplate {
   const storageClass = raw.spec?.storageClassName;
   return {
@@ -304,6 +310,7 @@ export function trimDaemonSet(raw: unknown): DaemonSet {
     kind: 'DaemonSet',
     meta: trimMeta(set.metadata),
     ...(manager && { manager }),
+    ...fixedRolesOf(spec?.template?.metadata),
     generation: set.metadata?.generation ?? 0,
     placement: placementSpec(spec?.template?.spec),
     ...(isNetworkPlugin(set) && { isNetworkPlugin: true }),

@@ -150,7 +150,7 @@ function commonFields(
     set: ref,
     state,
     reasons,
-    ...(pod ? { pod: podFacts(pod, ref, isUpdated(set, pod)) } : {}),
+    ...(pod ? { pod: podFacts(pod, ref, isUpdated(set, pod), set.fixedRoles) } : {}),
     ports: (pod ?? set).ports,
     ...terminatingClaim([member], sources.view),
     ...(recreatedIn === undefined ? {} : { recreatedIn }),

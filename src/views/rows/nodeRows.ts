@@ -69,7 +69,7 @@ function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): 
     member: memberOf(pod),
     ...facts,
     ...terminatingClaim([{ pod }], view),
-    pod: podFacts(pod, view, set ? isUpdated(set, pod) : true),
+    pod: podFacts(pod, view, set ? isUpdated(set, pod) : true, set?.fixedRoles),
   };
 }
 

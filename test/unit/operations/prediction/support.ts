@@ -3,6 +3,7 @@ import type { Plan } from '../../../../src/operations/plan/protocol.ts';
 import { availabilityOf, effectsOf } from '../../../../src/operations/prediction/effects.ts';
 import { itemOf, stepObject, types, type Item } from '../../../../src/operations/model/item.ts';
 import type { ClusterState } from '../../../../src/operations/model/model.ts';
+import { threatsOf } from '../../../../src/operations/prediction/claimThreats.ts';
 import { risksOf } from '../../../../src/operations/prediction/risks.ts';
 import { simulate } from '../../../../src/operations/prediction/simulate.worker.ts';
 import type { Step } from '../../../../src/operations/steps/table.worker.ts';
@@ -105,7 +106,10 @@ export function predicted(
   const outcome = simulate(state, steps);
   const { model, rollouts } = outcome;
   const [effects, availability] = [effectsOf(outcome), availabilityOf(outcome)];
-  const risks = risksOf({ model, rollouts, operation, steps, effects, availability, claimUsers: [] }, []);
+  const simulated = { model, rollouts, operation, steps };
+  const threats = threatsOf(simulated, { managers: new Map(), pruners: [] });
+  const surroundings = { managers: new Map(), threats, neighbors: [] };
+  const risks = risksOf({ ...simulated, effects, availability, claimUsers: [], surroundings }, []);
   return planWith({ steps, effects, availability, risks });
 }
 

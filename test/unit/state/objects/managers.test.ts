@@ -91,6 +91,11 @@ describe('managerOf', () => {
 });
 
 describe('roleOf', () => {
+  test('ignores a role that the template gives all pods', () => {
+    assert.equal(roleOf({ role: 'master' }, { role: 'master' }), undefined);
+    assert.equal(roleOf({ role: 'master' }, { role: 'replica' }), 'primary');
+  });
+
   test('reads the role labels of operators and charts', () => {
     for (const [label, primary, replica] of [
       ['spilo-role', 'master', 'replica'],

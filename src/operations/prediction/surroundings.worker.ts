@@ -1,0 +1,64 @@
+import { ifForbidden } from '../../base/errors.ts';
+import { listAll } from '../../kube/api/list.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import type { RawObject } from '../../kube/api/types.ts';
+import { isClaim, isSet, itemOf, type Item, type Type } from '../model/item.ts';
+import { volumeOf } from '../model/model.ts';
+import { canPrune, threatsOf } from './claimThreats.ts';
+import { podsLeavingHostPaths } from './localDataRisks.ts';
+import { managedChanges, type ManagerState } from './managerRisks.ts';
+import { leavesObjects, readManagerState } from './managerStates.worker.ts';
+import { neighborsToRead } from './neighborRisks.ts';
+import { inParallel, type Snapshot } from './snapshot.worker.ts';
+import { deletedBy, type SimulatedChange, type Surroundings } from './surroundings.ts';
+
+/**
+ * Reads what the simulation doesn't follow, but what may react to a change or suffer from it. Sends no request for a routine change.
+ * @throws UserError if the server can't be reached. What the user may not read is noted in `snapshot.unchecked`.
+ */
+export async function readSurroundings(snapshot: Snapshot, change: SimulatedChange): Promise<Surroundings> {
+  const [managers, pruners, neighbors] = await Promise.all([
+    readManagers(snapshot, change),
+    readPruners(snapshot, change),
+    Promise.all(neighborsToRead(change).map(({ type, namespace }) => list(snapshot, type, namespace))),
+    podsLeavingHostPaths(change).length > 0 && snapshot.loadNodes(),
+  ]);
+  // Of the objects in other namespaces, only the metadata has been read so far.
+  const reached = threatsOf(change, { managers, pruners }).flatMap(({ objects }) => objects.filter(isClaim));
+  const namespaces = new Set(reached.flatMap(({ namespace }) => namespace ?? []));
+  await inParallel([...namespaces], (namespace) => snapshot.loadNamespace(namespace));
+  const threats = threatsOf(change, { managers, pruners });
+  const claims = threats.flatMap(({ objects }) => objects.filter(isClaim));
+  await snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || []));
+  return { managers, threats, neighbors: neighbors.flat() };
+}
+
+async function readManagers(snapshot: Snapshot, change: SimulatedChange): Promise<Surroundings['managers']> {
+  const managers = new Map<string, ManagerState>();
+  const sets = managedChanges(change).filter(({ item }) => isSet(item));
+  await inParallel(sets, async (managed) => {
+    const state = await readManagerState(snapshot, managed);
+    if (state) managers.set(managed.item.uid, state);
+  });
+  return managers;
+}
+
+/** Returns the deleted resources of Flux and Argo CD that take their objects with them, and reads these objects. */
+async function readPruners(snapshot: Snapshot, change: SimulatedChange): Promise<readonly Item[]> {
+  const pruners: Item[] = [];
+  for (const item of deletedBy(change).filter(canPrune)) {
+    if (item.kind !== 'Kustomization' || !(await leavesObjects(snapshot, item))) pruners.push(item);
+  }
+  // Their objects can be of any kind, and in any namespace.
+  if (pruners.length > 0) await snapshot.loadDependents(undefined);
+  return pruners;
+}
+
+async function list(snapshot: Snapshot, type: Type, namespace: string): Promise<readonly Item[]> {
+  const { client, signal } = snapshot;
+  const path = apiPath(type.apiVersion, type.resource, { namespace });
+  const trim = (raw: unknown): Item => itemOf(type, raw as RawObject);
+  const page = await listAll({ client, path, signal, trim }).catch(ifForbidden(undefined));
+  if (!page) snapshot.unchecked.push({ resource: type.resource, namespace, isForbidden: true });
+  return page?.objects ?? [];
+}

@@ -1,0 +1,280 @@
+import assert from 'node:assert/strict';
+import { after, suite, test } from 'node:test';
+import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import type { Operation } from '../../../src/operations/model/operation.ts';
+import { losesData, refusalOf } from '../../../src/operations/plan/planText.ts';
+import type { Plan } from '../../../src/operations/plan/protocol.ts';
+import { claimsIn, expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
+import { TestWorker } from '../../support/worker.ts';
+import { keptNames, perform, planOf } from './commandSupport.ts';
+import { definition, deleting, written, type Manifest } from './deleteSupport.ts';
+import { createMarked, fakeController, riskOf, withMetadata } from './othersSupport.ts';
+import { codesOf, Scenario } from './scenarioSupport.ts';
+
+// Others delete claims, or do nothing because they are paused or gone. The autoscaler is real. The operators and Flux are fakes that
+// follow the documentation of the real ones.
+
+const cluster = await sharedCluster();
+const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
+const GROUP = 'threats.example.com';
+const FLUX = 'kustomize.toolkit.fluxcd.io';
+
+function definitionOf(group: string, kind: string): Manifest {
+  const plural = `${kind.toLowerCase()}s`;
+  const base = definition(group);
+  const spec = { ...(base['spec'] as object), names: { plural, kind } };
+  return { ...base, metadata: { name: `${plural}.${group}` }, spec };
+}
+
+const definitions = [
+  definitionOf(GROUP, 'Database'),
+  definitionOf('acid.zalan.do', 'postgresql'),
+  definitionOf(FLUX, 'Kustomization'),
+];
+await cluster.apply(expandableClass, ...definitions);
+after(async () => {
+  worker.dispose();
+  for (const { metadata } of definitions) await cluster.delete('crd', metadata.name);
+  await cluster.stop();
+});
+
+function atRisk(plan: Plan): readonly string[] {
+  const { level, objects = [] } = riskOf(plan, 'claims-at-risk');
+  assert.equal(level, 'data');
+  return objects.map(({ name }) => name).sort();
+}
+
+async function volumesOf({ namespace }: Scenario, claims: readonly string[]): Promise<readonly string[]> {
+  const all = await claimsIn(cluster, namespace);
+  return claims.map(
+    (name) => all.find(({ metadata }) => metadata.name === name)?.spec.volumeName ?? assert.fail(),
+  );
+}
+
+/** Runs an operation, and asserts that exactly the claims at risk then lose their volumes. */
+async function assertLoses(here: Scenario, operation: Operation, claims: readonly string[]): Promise<Plan> {
+  const volumes = await volumesOf(here, claims);
+  const others = (await claimsIn(cluster, here.namespace)).filter(
+    ({ metadata }) => !claims.includes(metadata.name),
+  );
+  const plan = await perform(worker, operation);
+  assert.deepEqual(atRisk(plan), claims);
+  assert.deepEqual([keptNames(plan), losesData(plan)], [[], false]);
+  assert.equal(riskOf(plan, 'claims-at-risk').headline, 'Volume data may be lost.');
+  for (const volume of volumes) await here.gone('pv', volume);
+  for (const { metadata } of others) assert.equal(await here.uid('pvc', metadata.name), metadata.uid);
+  return plan;
+}
+
+/** Creates the Database `main` and its StatefulSet `store`. */
+async function operated(here: Scenario, metadata: object, spec: object = {}) {
+  const resource = withMetadata(here.object(`${GROUP}/v1`, 'Database', 'main', { spec }), metadata);
+  await cluster.apply(resource);
+  const { apiVersion, kind } = resource;
+  const owner = {
+    apiVersion,
+    kind,
+    name: 'main',
+    uid: await here.uid('databases', 'main'),
+    controller: true,
+  };
+  const set = await createMarked(here, 'store', { ownerReferences: [owner] }, { replicas: 2 });
+  return { resource, set };
+}
+
+/** Cleans up once the resource `main` is being deleted, and then removes its finalizer. */
+function fakeFinalizer(here: Scenario, kind: string, cleanUp: () => Promise<void>): AsyncDisposable {
+  return fakeController(async () => {
+    if (!(await here.get(kind, 'main'))?.metadata.deletionTimestamp) return;
+    await cleanUp();
+    await cluster.patch(kind, 'main', here.namespace, { metadata: { finalizers: null } });
+  });
+}
+
+const STORE = ['data-store-0', 'data-store-1'];
+const finalizers = ['example.com/delete-pvc'];
+const fluxLabels = ({ namespace }: Scenario) => ({
+  [`${FLUX}/name`]: 'main',
+  [`${FLUX}/namespace`]: namespace,
+});
+const kustomization = (here: Scenario, spec: object) =>
+  here.object(`${FLUX}/v1`, 'Kustomization', 'main', { spec });
+
+suite('claims that others delete', { concurrency: 5 }, () => {
+  test('an autoscaler reverts scaling up, and the retained claims go with the pods', async () => {
+    await using here = await Scenario.start(cluster, 'threat-hpa');
+    const set = await here.create('db', { replicas: 4 });
+    await here.change('db', { replicas: 2 });
+    await here.ready('db');
+    await here.change('db', { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } });
+    const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db' };
+    const spec = { scaleTargetRef, minReplicas: 2, maxReplicas: 2 };
+    await cluster.apply(here.object('autoscaling/v2', 'HorizontalPodAutoscaler', 'load', { spec }));
+    // Its next run is 15 s after the first, so the new pods have time to start.
+    await eventually('the autoscaler has run', async () =>
+      JSON.stringify(await here.get('hpa', 'load')).includes('AbleToScale'),
+    );
+    assert.ok(!codesOf(await planOf(worker, { type: 'restart', sets: [set] })).includes('claims-at-risk'));
+    await assertLoses(here, { type: 'scale', set, replicas: 4 }, ['data-db-2', 'data-db-3']);
+  });
+
+  test('an operator deletes the claims in a finalizer', async () => {
+    await using here = await Scenario.start(cluster, 'threat-finalizer');
+    const { resource } = await operated(here, { finalizers });
+    await here.create('unrelated');
+    await using _operator = fakeFinalizer(here, 'databases', async () => {
+      for (const claim of STORE) await cluster.delete('pvc', claim, here.namespace);
+    });
+    await assertLoses(here, deleting(here.namespace, [resource], 'data'), STORE);
+  });
+
+  test('Retain Volumes First saves the data from a finalizer', async (t) => {
+    await using here = await Scenario.start(cluster, 'threat-retain');
+    const { resource } = await operated(here, { finalizers });
+    const volumes = await volumesOf(here, STORE);
+    t.after(() => Promise.all(volumes.map((volume) => cluster.delete('pv', volume))));
+    await using _operator = fakeFinalizer(here, 'databases', () => cluster.delete('pvc', '', here.namespace));
+    const plan = await perform(worker, {
+      ...deleting(here.namespace, [resource], 'data'),
+      retainVolumes: true,
+    });
+    const { message, headline } = riskOf(plan, 'claims-at-risk');
+    assert.match(message, /Their data stays in released PersistentVolumes/);
+    assert.deepEqual([headline, keptNames(plan)], [undefined, []]);
+    for (const name of volumes) {
+      await eventually('the volume is released and retained', async () => {
+        const volume = JSON.stringify(await here.get('pv', name));
+        return volume.includes('"Released"') && volume.includes('"Retain"');
+      });
+    }
+  });
+
+  test("Zalando's operator deletes a set and claims that have no owner", async () => {
+    await using here = await Scenario.start(cluster, 'threat-zalando');
+    const resource = here.object('acid.zalan.do/v1', 'postgresql', 'main');
+    await cluster.apply(resource);
+    const labels = { application: 'spilo', 'cluster-name': 'main' };
+    const set = await createMarked(here, 'store', { labels }, { replicas: 2 });
+    const refusal = refusalOf(await planOf(worker, { type: 'scale', set, replicas: 1 }));
+    assert.equal(refusal?.code, 'managed');
+    await using _operator = fakeController(async () => {
+      if (await here.get('postgresqls', 'main')) return;
+      for (const kind of ['sts', 'pvc']) await cluster.delete(kind, '', here.namespace);
+    });
+    await assertLoses(here, deleting(here.namespace, [resource], 'data'), STORE);
+  });
+
+  test('fewer members in the resource of an operator put its claims at risk', async () => {
+    await using here = await Scenario.start(cluster, 'threat-shrink');
+    const { resource } = await operated(here, {}, { nodeSets: [{ name: 'data', count: 2 }] });
+    const applying = (count: number): Operation => {
+      const objects = [written({ ...resource, spec: { nodeSets: [{ name: 'data', count }] } })];
+      return { type: 'apply', objects, namespace: here.namespace };
+    };
+    assert.ok(!codesOf(await planOf(worker, applying(3))).includes('claims-at-risk'));
+    assert.deepEqual(atRisk(await planOf(worker, applying(1))), STORE);
+  });
+
+  for (const [title, annotations, force] of [
+    ['annotation', { [`${FLUX}/force`]: 'enabled' }, false],
+    ['Kustomization', {}, true],
+  ] as const) {
+    test(`Flux deletes a grown set, because its ${title} forces that`, async () => {
+      await using here = await Scenario.start(cluster, 'threat-force');
+      await cluster.apply(kustomization(here, { force }));
+      const set = await createMarked(
+        here,
+        'db',
+        { labels: fluxLabels(here), annotations },
+        { whenDeleted: 'Delete' },
+      );
+      const [volume = ''] = await volumesOf(here, ['data-db-0']);
+      {
+        await using _resizer = fakeResizer(cluster, here.namespace);
+        const plan = await perform(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
+        assert.deepEqual(atRisk(plan), ['data-db-0']);
+        assert.match(riskOf(plan, 'managed').message, /may delete db with all pods/);
+      }
+      await eventually('the new set owns the claim', async () =>
+        JSON.stringify(await here.get('pvc', 'data-db-0')).includes(await here.uid('sts', 'db')),
+      );
+      // This is a fake reconciliation.
+      await assert.rejects(
+        cluster.apply(here.manifest('db', { whenDeleted: 'Delete' })),
+        /Forbidden|immutable/,
+      );
+      await cluster.delete('sts', 'db', here.namespace);
+      await here.gone('pv', volume);
+    });
+  }
+
+  test('Flux without force only fails to update a grown set', async () => {
+    await using here = await Scenario.start(cluster, 'threat-unforced');
+    await cluster.apply(kustomization(here, {}));
+    const set = await createMarked(here, 'db', { labels: fluxLabels(here) }, { whenDeleted: 'Delete' });
+    const plan = await planOf(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
+    assert.deepEqual(codesOf(plan), ['breaks-deploy']);
+  });
+
+  test('a deleted Kustomization prunes a set in another namespace', async () => {
+    await using system = await Scenario.start(cluster, 'threat-flux');
+    await using here = await Scenario.start(cluster, 'threat-pruned');
+    const labels = fluxLabels(system);
+    await createMarked(here, 'db', { labels }, { whenDeleted: 'Delete' });
+    await createMarked(here, 'retaining', { labels });
+    const resource = (prune: boolean) =>
+      withMetadata(kustomization(system, { prune }), { finalizers: ['finalizers.fluxcd.io'] });
+    const operation = deleting(system.namespace, [resource(true)], 'data');
+    await cluster.apply(resource(false));
+    assert.ok(!codesOf(await planOf(worker, operation)).includes('claims-at-risk'));
+    await cluster.apply(resource(true));
+    await using _flux = fakeFinalizer(system, 'kustomizations', () =>
+      cluster.delete('sts', '', here.namespace),
+    );
+    await assertLoses(here, operation, ['data-db-0']);
+  });
+});
+
+suite('an operator that does nothing', { concurrency: 3 }, () => {
+  async function assertGoesOn(here: Scenario, warning: RegExp): Promise<void> {
+    const set = await here.ready('store');
+    const scaling = await perform(worker, { type: 'scale', set, replicas: 1 });
+    assert.match(riskOf(scaling, 'managed').message, warning);
+    assert.deepEqual(keptNames(scaling), ['data-store-1']);
+    await here.ready('store');
+    const deletion = await perform(worker, deleting(here.namespace, [here.manifest('store')], 'data'));
+    assert.match(riskOf(deletion, 'managed').message, warning);
+    assert.deepEqual(keptNames(deletion), STORE);
+    await here.gone('sts', 'store');
+    for (const claim of STORE) await here.uid('pvc', claim);
+  }
+
+  for (const [mark, metadata, spec] of [
+    ['spec.paused', {}, { paused: true }],
+    ['pauseReconciliation', { labels: { 'rabbitmq.com/pauseReconciliation': 'true' } }, {}],
+  ] as const) {
+    test(`Scale and Delete only warn if it is paused with ${mark}`, async () => {
+      await using here = await Scenario.start(cluster, 'paused');
+      await operated(here, metadata, spec);
+      await assertGoesOn(here, new RegExp(`is paused .*${mark}`));
+    });
+  }
+
+  for (const [title, labels] of [
+    ['resource', { application: 'spilo', 'cluster-name': 'main' }],
+    ['kind', { 'clickhouse.altinity.com/chi': 'main' }],
+  ] as const) {
+    test(`Scale and Delete only warn if its ${title} is gone`, async () => {
+      await using here = await Scenario.start(cluster, 'gone');
+      await createMarked(here, 'store', { labels }, { replicas: 2 });
+      await assertGoesOn(here, /no longer exists/);
+    });
+  }
+
+  test("spec.pause stops the database, so it doesn't lift the refusal", async () => {
+    await using here = await Scenario.start(cluster, 'stopped');
+    const { set } = await operated(here, {}, { pause: true });
+    assert.equal(refusalOf(await planOf(worker, { type: 'scale', set, replicas: 3 }))?.code, 'managed');
+  });
+});

@@ -274,19 +274,14 @@ function claimsGivenUp(model: Model, set: SetItem & Item, from: AnySet, to: AnyS
   return templateClaims(model, set).filter((claim) => uses(from, claim) && !uses(to, claim));
 }
 
-/** Finds the claims that come within reach of an autoscaler: it can remove every pod above `minReplicas`. */
+/** Finds the claims that come within reach of an autoscaler. */
 function* autoscalings({ model }: SimulatedChange): Iterable<Threat> {
   for (const autoscaler of [...model.items.values()].filter((item) => hasType(item, types.Autoscaler))) {
-    const { scaleTargetRef, minReplicas = 1 } =
-      (autoscaler.raw as Json<V1HorizontalPodAutoscaler>).spec ?? {};
-    const set = model.named(types.StatefulSet, autoscaler.namespace, scaleTargetRef?.name ?? '');
-    if (scaleTargetRef?.kind !== 'StatefulSet' || !set || !isSet(set)) continue;
+    const { kind, name = '' } = (autoscaler.raw as Autoscaler).spec?.scaleTargetRef ?? {};
+    const set = model.named(types.StatefulSet, autoscaler.namespace, name);
+    if (kind !== 'StatefulSet' || !set || !isSet(set)) continue;
     if (policyOf(set.raw).whenScaled !== 'Delete') continue;
-    const { isCreated, changes = [] } = model.fates.get(autoscaler) ?? {};
-    const reachesFurther = isCreated ?? changes.some(isLowered);
-    const before: AnySet | undefined = model.state.items.get(set.uid)?.raw;
-    // The claims that it could already take aren't at risk because of this change.
-    const replicas = reachesFurther ? minReplicas : Math.max(minReplicas, before?.spec?.replicas ?? 0);
+    const replicas = unaffectedReplicas(model, autoscaler, set);
     const reason = l10n.t(
       'HorizontalPodAutoscaler {0} may scale {1} down, which has whenScaled: Delete.',
       autoscaler.name,
@@ -294,6 +289,17 @@ function* autoscalings({ model }: SimulatedChange): Iterable<Threat> {
     );
     yield { reason, objects: claimsGivenUp(model, set, set.raw, { spec: { ...set.raw.spec, replicas } }) };
   }
+}
+
+type Autoscaler = Json<V1HorizontalPodAutoscaler>;
+
+/** Returns the number of pods that an autoscaler can't remove, or that it could just as well remove without the change. */
+function unaffectedReplicas(model: Model, autoscaler: Item, set: Item): number {
+  const { minReplicas = 1 } = (autoscaler.raw as Autoscaler).spec ?? {};
+  const { isCreated, changes = [] } = model.fates.get(autoscaler) ?? {};
+  if (isCreated || changes.some(isLowered)) return minReplicas;
+  const before: AnySet | undefined = model.state.items.get(set.uid)?.raw;
+  return Math.max(minReplicas, before?.spec?.replicas ?? 0);
 }
 
 /** Finds the claims that go when the manager of a set reacts to its change. */

@@ -22,7 +22,15 @@ function atRisk(...args: Parameters<typeof predicted>): readonly string[] {
 /** Returns the claims that the deletion of a resource of Flux or Argo CD puts at risk. */
 function pruned(resource: Item, ...others: readonly Item[]): readonly string[] {
   const items = new Map([resource, ...others].map((one) => [one.uid, one]));
-  const state = { items, nodes: new Map(), hasAllNodes: false, unchecked: [], minorVersion: 36, date: 0 };
+  const state = {
+    items,
+    nodes: new Map(),
+    hasAllNodes: false,
+    unchecked: [],
+    verdicts: new Map(),
+    minorVersion: 36,
+    date: 0,
+  };
   const { operation } = remove(resource);
   const steps = [{ type: 'delete', object: stepObject(resource) } as const];
   const { model, rollouts } = simulate(state, steps);

@@ -11,6 +11,9 @@ import { planCordon, planDrain } from '../nodes/planNodes.worker.ts';
 import { planDeletePods, planDrill } from '../pods/planPods.worker.ts';
 import { availabilityOf, effectsOf, keptClaims } from '../prediction/effects.ts';
 import { hasType, isClaim, nameKey, refOf, stepObject, types } from '../model/item.ts';
+import { threatenedUids, threatenedVolumes } from '../prediction/claimThreats.ts';
+import { readSurroundings } from '../prediction/surroundings.worker.ts';
+import { reclaimPolicyOf } from '../model/model.ts';
 import { predict } from '../prediction/predict.worker.ts';
 import { risksOf, type Prediction } from '../prediction/risks.ts';
 import { Snapshot } from '../prediction/snapshot.worker.ts';
@@ -26,7 +29,7 @@ import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
 import { type Step, handlerOf } from '../steps/table.worker.ts';
 import { planReplaceVolume } from '../volumes/planReplace.worker.ts';
 import { planDiscard, planGrow, planResume } from '../volumes/planVolumes.worker.ts';
-import { combined, type Draft } from './draft.worker.ts';
+import { type Draft, combined } from './draft.worker.ts';
 import { emptiedNamespaces, isDerived } from './planText.ts';
 import type { Confirmed, Plan, PlannedStep } from './protocol.ts';
 import { permissionsOf, trySteps } from './trySteps.worker.ts';
@@ -44,7 +47,7 @@ export async function makePlan(
   const snapshot = new Snapshot(client, signal, readSecrets);
   const draft = await draftOf(snapshot, operation);
   const tried = await trySteps(snapshot, draft.steps);
-  const retaining = operation.retainVolumes ? await retainSteps(snapshot, tried.steps) : [];
+  const retaining = operation.retainVolumes ? await retainSteps(snapshot, operation, tried.steps) : [];
   const { steps, risks: stepRisks = [] } = combined([await trySteps(snapshot, retaining), tried]);
   const prediction = await assess(snapshot, operation, steps);
   const { effects } = prediction;
@@ -55,7 +58,11 @@ export async function makePlan(
     ...stepRisks,
     ...[...snapshot.warnings].map(warningRisk),
   ]);
-  const kept = [...(draft.kept ?? []), ...keptClaims(prediction)].map(refOf);
+  const threatened = threatenedUids(prediction);
+  const deleted = new Set(effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
+  const kept = [...(draft.kept ?? []), ...keptClaims(prediction)]
+    .filter(({ uid = '' }) => !threatened.has(uid) && !deleted.has(uid))
+    .map(refOf);
   return {
     steps: steps.map(plannedStep),
     effects,
@@ -140,15 +147,30 @@ export async function assess(
     ).then((found) => found.map((user) => ({ ...user, namespace }))),
   );
   const claimUsers = (await Promise.all(users)).flat();
-  return { model, rollouts, operation, steps, effects, availability: availabilityOf(outcome), claimUsers };
+  const change = { model, rollouts, operation, steps };
+  const surroundings = await readSurroundings(snapshot, change);
+  return { ...change, effects, availability: availabilityOf(outcome), claimUsers, surroundings };
 }
 
-async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<readonly Step[]> {
-  const { model } = await predict(snapshot, steps);
+/** Returns the steps that retain the volumes which Kubernetes will delete after these steps, and those which others may delete. */
+async function retainSteps(
+  snapshot: Snapshot,
+  operation: Operation,
+  steps: readonly Step[],
+): Promise<readonly Step[]> {
+  const { model, effects, surroundings } = await assess(snapshot, operation, steps);
+  const reclaimed = effects.flatMap(
+    ({ cause, uid = '' }) => (cause === 'reclaim' && snapshot.items.get(uid)) || [],
+  );
+  const threatened = threatenedVolumes(model, surroundings.threats).filter(
+    (volume) => reclaimPolicyOf(volume) !== 'Retain',
+  );
   const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };
-  return [...model.fates]
-    .filter(([item, { cause }]) => hasType(item, types.Volume) && cause === 'reclaim')
-    .map(([volume]) => ({ type: 'patch', object: stepObject(volume), patch }));
+  return [...reclaimed, ...threatened].map((volume) => ({
+    type: 'patch',
+    object: stepObject(volume),
+    patch,
+  }));
 }
 
 function warningRisk(warning: string): Risk {

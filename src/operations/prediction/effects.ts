@@ -29,8 +29,24 @@ import { templateChanges } from './revisions.ts';
 import type { Rollout } from './rollout.ts';
 import type { Outcome } from './simulate.worker.ts';
 
+/** Returns the effects of a simulation. Of those that an obstacle holds back, it has only the deletions of claims and data. */
+export function effectsOf(outcome: Outcome): readonly Effect[] {
+  const effects = differences(outcome);
+  if (!outcome.unblocked) return effects;
+  const [blocked] = outcome.rollouts.flatMap((rollout) => [...blockedPods(rollout).values()]);
+  const deleted = new Set(effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
+  const later = differences(outcome.unblocked).filter(
+    (effect) =>
+      effect.action === 'delete' && (effect.losesData || isClaim(effect)) && !deleted.has(effect.uid),
+  );
+  return [
+    ...effects,
+    ...later.map((effect) => ({ ...effect, isDelayed: true as const, ...obstacleOf(blocked) })),
+  ];
+}
+
 /** Compares the end of a simulation with its beginning. Objects that exist only in between have no effect. */
-export function effectsOf({ model, rollouts }: Outcome): readonly Effect[] {
+function differences({ model, rollouts }: Outcome): readonly Effect[] {
   const fates = [...model.fates].filter(([, { isCreated, isDeleted }]) => !(isCreated && isDeleted));
   const newPods = new Map(fates.flatMap(([item, { member }]) => (member ? [[member, item] as const] : [])));
   const rolloutOf = new Map(rollouts.flatMap((one) => one.initialPods.map((pod) => [pod, one] as const)));

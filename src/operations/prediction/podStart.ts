@@ -18,7 +18,9 @@ import type { Rollout } from './rollout.ts';
  * it refers to, or the failure of a peer. Ignores free resources and pod affinity. Without a `rollout`, only the claims are checked.
  */
 export function preparePod(model: Model, pod: PodItem, rollout: Rollout | undefined): Blockage | undefined {
-  const claimReason = createEphemeralClaims(model, pod) ?? unusableClaim(model, pod);
+  const rejection = createEphemeralClaims(model, pod);
+  if (model.ignoresObstacles) return undefined;
+  const claimReason = rejection ?? unusableClaim(model, pod);
   if (claimReason) return { reason: claimReason };
   if (!rollout) return undefined;
   const reason = missingNode(model, pod) ?? missingReference(rollout, pod);
@@ -85,8 +87,11 @@ function missingNode(model: Model, pod: PodItem): Reason | undefined {
 function missingReference(rollout: Rollout, pod: PodItem): Reason | undefined {
   const { model } = rollout;
   const { namespace = '' } = pod;
-  const required = referencesOf(rollout.templateOf(revisionOf(pod))?.spec).filter(
-    ({ isOptional }) => !isOptional,
+  const { spec } = rollout.templateOf(revisionOf(pod)) ?? {};
+  // This driver creates Secrets when it mounts a volume.
+  const createsSecrets = spec?.volumes?.some(({ csi }) => csi?.driver === 'secrets-store.csi.k8s.io');
+  const required = referencesOf(spec).filter(
+    ({ kind, isOptional }) => !isOptional && !(createsSecrets && kind === 'Secret'),
   );
   return firstReason(required, (reference) => {
     const verdict = model.ask({ type: 'reference', namespace, reference });
@@ -103,31 +108,29 @@ function firstReason<T>(values: readonly T[], check: (value: T) => Reason | unde
   return values.map(check).find((reason) => reason !== undefined);
 }
 
-/** These causes don't depend on the node. Running pods prove nothing, because their nodes may have a copy of the image. */
-const BAD_IMAGE = ['image-not-found', 'image-denied', 'image-name-invalid'];
-
 /** Finds a pod of the set that can't pull an image of the new pod, or that shows that the new pod's revision doesn't work. */
 function failingPeer(rollout: Rollout, pod: PodItem): Blockage | undefined {
-  const images = containersOf(pod).map(({ image }) => image);
+  const { servingMembers, servingRevisions } = rollout;
+  // The pod replaces a working one, with a revision that works nowhere.
+  const isUnproven = servingMembers.has(rollout.memberOf(pod)) && !servingRevisions.has(revisionOf(pod));
   for (const peer of rollout.failingPods) {
-    for (const reason of peer.failures) {
-      const image = containersOf(peer).find(
-        ({ name }) => reason.type === 'container' && name === reason.name,
-      )?.image;
-      const hasBadImage =
-        image !== undefined && images.includes(image) && BAD_IMAGE.includes(causeOf(reason).code);
-      if (hasBadImage || (revisionOf(peer) === revisionOf(pod) && getsUnprovenRevision(rollout, pod)))
-        return { reason, peer: peer.name };
-    }
+    const provesFailure = isUnproven && revisionOf(peer) === revisionOf(pod);
+    const reason = peer.failures.find((failure) => provesFailure || hasSameBadImage(pod, peer, failure));
+    if (reason) return { reason, peer: peer.name };
   }
   return undefined;
 }
 
-/** Returns whether a pod replaces a working one, with a revision that works nowhere. */
-function getsUnprovenRevision(rollout: Rollout, pod: PodItem): boolean {
-  const serving = rollout.initialPods.filter((one) => rollout.model.wasServing(one));
-  if (serving.some((one) => revisionOf(one) === revisionOf(pod))) return false;
-  return serving.some((one) => rollout.memberOf(one) === rollout.memberOf(pod));
+/** Running pods prove nothing about an image, because their nodes may have a copy. */
+function hasSameBadImage(pod: PodItem, peer: PodItem, failure: Reason): boolean {
+  if (failure.type !== 'container') return false;
+  const { image } = containersOf(peer).find(({ name }) => name === failure.name) ?? {};
+  if (!containersOf(pod).some((container) => container.image === image)) return false;
+  const { code } = causeOf(failure);
+  if (code === 'image-not-found' || code === 'image-name-invalid') return true;
+  // Another revision may have a pull secret, and another node other credentials.
+  const isOnOtherNode = pod.node !== undefined && pod.node !== peer.node;
+  return code === 'image-denied' && revisionOf(peer) === revisionOf(pod) && !isOnOtherNode;
 }
 
 function containersOf({ spec }: PodItem) {

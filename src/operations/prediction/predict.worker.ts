@@ -23,10 +23,12 @@ export async function predict(
   for (;;) {
     const outcome = simulate(snapshot, steps);
     const { loads } = snapshot;
-    await Promise.all([
-      loadAffected(snapshot, outcome),
-      !isPreview && !skipsDependents && loadDependents(snapshot, outcome.model, steps),
-    ]);
+    for (const one of [outcome, outcome.unblocked ?? []].flat()) {
+      await Promise.all([
+        loadAffected(snapshot, one),
+        !isPreview && !skipsDependents && loadDependents(snapshot, one.model, steps),
+      ]);
+    }
     if (snapshot.loads !== loads) continue;
     const open = [...outcome.model.inquiries].filter(([key]) => !snapshot.verdicts.has(key));
     if (open.length === 0) return outcome;

@@ -36,6 +36,9 @@ export class Rollout {
   readonly initialPods: readonly PodItem[];
   /** Those of the initial pods that can't run. Only the first few, because each new pod is compared with them. */
   readonly failingPods: readonly PodItem[];
+  /** The members and the revisions of the initial pods that were ready for clients. */
+  readonly servingMembers: ReadonlySet<string>;
+  readonly servingRevisions: ReadonlySet<string>;
   /** The label of the latest revision before the change. */
   readonly initial: string;
   /** The label of the revision that all pods of a StatefulSet had before its update began. */
@@ -54,6 +57,9 @@ export class Rollout {
     this.failingPods = this.initialPods
       .filter(({ failures }) => failures.length > 0)
       .slice(0, MAX_FAILING_PODS);
+    const serving = this.initialPods.filter((pod) => model.wasServing(pod));
+    this.servingMembers = new Set(serving.map((pod) => this.memberOf(pod)));
+    this.servingRevisions = new Set(serving.map(revisionOf));
     const { spec: { template = {} } = {}, status = {} } = before.raw;
     this.initial = this.#reportedRevision(before) ?? this.#find(template);
     this.#labels.set(template, this.initial);

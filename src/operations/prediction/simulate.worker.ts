@@ -16,6 +16,8 @@ export interface Outcome {
   readonly model: Model;
   /** The sets that the steps affect. */
   readonly rollouts: readonly Rollout[];
+  /** If new pods have obstacles, the outcome without them. The controllers go on when an obstacle ends, which may be weeks later. */
+  readonly unblocked?: Outcome;
 }
 
 /**
@@ -24,7 +26,15 @@ export interface Outcome {
  * repaired, and marks all later effects as delayed. So are the effects of the steps that follow one which may never end.
  */
 export function simulate(state: ClusterState, steps: readonly Step[]): Outcome {
-  const simulation = new ControllerSimulation(state);
+  const { model, rollouts } = run(state, steps, false);
+  const isRejected = ({ uncreated }: Rollout): boolean =>
+    [...uncreated.values()].some(({ type }) => type === 'found');
+  if (model.blockages.size === 0 && !rollouts.some(isRejected)) return { model, rollouts };
+  return { model, rollouts, unblocked: run(state, steps, true) };
+}
+
+function run(state: ClusterState, steps: readonly Step[], ignoresObstacles: boolean): Outcome {
+  const simulation = new ControllerSimulation(state, ignoresObstacles);
   for (const step of steps) {
     handlerOf(step).simulate(step, simulation);
     mutate(simulation.model, step);
@@ -50,8 +60,9 @@ class ControllerSimulation implements Simulation, Outcome {
   readonly model: Model;
   readonly #rollouts = new Map<Item, Rollout>();
 
-  constructor(state: ClusterState) {
+  constructor(state: ClusterState, ignoresObstacles: boolean) {
     this.model = new Model(state, (pod) => preparePod(this.model, pod, this.#rolloutWith(pod)));
+    this.model.ignoresObstacles = ignoresObstacles;
   }
 
   get rollouts(): readonly Rollout[] {

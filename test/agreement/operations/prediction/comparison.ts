@@ -204,7 +204,10 @@ export class Comparison {
   }
 
   #dueEffects({ includesDelayed }: Moment): readonly Effect[] {
-    return this.#plan.effects.filter(({ isDelayed }) => includesDelayed || !isDelayed);
+    // Repairs don't remove the obstacles that hold back a loss of data.
+    return this.#plan.effects.filter(
+      ({ kind, isDelayed, obstacle }) => !isDelayed || (includesDelayed && (kind === 'Pod' || !obstacle)),
+    );
   }
 
   /** Returns whether the plan says that an effect has led to a new object by now, and to a ready one if it is a pod. */

@@ -199,7 +199,7 @@ async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<vo
   await window.command('workbench.action.closeActiveEditor');
   await window.palette('Delete Manifest Objects in Order');
   const dialog = page.locator('.monaco-dialog-box');
-  await window.dialog('Delete with Data…');
+  await window.choose('Delete with Data');
   await dialog.waitFor();
   await page.mouse.move(0, 0);
   await page.waitForTimeout(500);

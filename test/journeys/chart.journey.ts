@@ -131,6 +131,8 @@ journey(
     await window.quickFix(/Grow Volumes of shop-db to 2Mi/);
     await window.page.locator('.quick-input-title', { hasText: 'Grow Volumes of shop-db' }).waitFor();
     await window.accept();
+    await window.page.locator('.monaco-dialog-box').waitFor();
+    await window.milestone('grow');
     assert.match((await window.dialog('Grow')).message, /to 2Mi/);
     await window.toast(/Grew the volumes/);
     await errors(window, /^$/);

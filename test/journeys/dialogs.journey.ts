@@ -28,6 +28,8 @@ journey(
 
     await window.menu('db', 'Run Failover Drill');
     await window.choose('db-0');
+    await page.locator('.monaco-dialog-box').waitFor();
+    await window.milestone('drill-dialog');
     await window.dialog('Run Drill');
     const report = window.webview.locator('body');
     await report.getByRole('heading', { name: 'Failover drill: StatefulSet db' }).waitFor();
@@ -44,7 +46,7 @@ journey(
 
     await window.palette('Delete');
     await window.choose('db');
-    await window.dialog('Delete with Data…');
+    await window.choose('Delete with Data');
     await page.locator('.dialog-message-detail', { hasText: /^Data loss: / }).waitFor();
     await window.milestone('lose-data');
     await page.keyboard.press('Enter');

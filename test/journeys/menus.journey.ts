@@ -83,9 +83,11 @@ journey(
     await select(window.row('db-0'), window.row('db-1'));
     await window.menu('db-1', 'Delete Pod');
     await window.confirmSelection();
-    assert.match((await window.dialog('Cancel')).message, /^Delete 2 pods\?/);
+    await window.page.locator('.monaco-dialog-box').waitFor();
+    await window.milestone('delete-pods');
+    assert.match((await window.dialog('Cancel')).message, /^Delete 2 pods in /);
     await window.menu('web-0', 'Delete Pod');
-    assert.match((await window.dialog('Cancel')).message, /^Delete pod web-0\?/);
+    assert.match((await window.dialog('Cancel')).message, /^Delete pod web-0 in /);
     // If several selected rows disappear, VS Code keeps hiding the menu items for a single row in later journeys.
     await select(window.row('db-0'));
     await window.noToasts();

@@ -115,7 +115,7 @@ journey(
     await window.row('queue').locator('.label-name').click();
     await heading('queue');
     await page.getByRole('button', { name: 'Uncordon' }).click();
-    assert.equal((await window.dialog('Uncordon')).message, 'Uncordon node cordoned-1?');
+    assert.match((await window.dialog('Uncordon')).message, /^Uncordon node cordoned-1 in \S+\?$/);
     await page.getByText('1/1 ready').waitFor();
     assert.equal(await page.locator('.problem').count(), 0);
     assert.deepEqual(await window.tabs(), ['queue']);

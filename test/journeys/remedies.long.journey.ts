@@ -82,7 +82,7 @@ journey(
     await window.expand('queue');
     await window.until('queue-0', 'Node cordoned-1 is cordoned');
     await window.menu('queue', 'Uncordon');
-    assert.equal((await window.dialog('Cancel')).message, 'Uncordon node cordoned-1?');
+    assert.match((await window.dialog('Cancel')).message, /^Uncordon node cordoned-1 in \S+\?$/);
     await window.inline('queue-0', 'Uncordon');
     await window.dialog('Uncordon');
     await window.until('queue', '1/1 ready');
@@ -94,12 +94,12 @@ journey(
     // The repaired set moves to the end.
     await untilPasses(async () => assert.equal((await window.labels()).at(-1), 'queue-0'));
     await window.menu('data-db-1', 'Replace Volume');
-    const question = 'Replace volume data-db-1 of pod db-1?';
-    assert.equal((await window.dialog('Cancel')).message, question);
+    const question = /^Replace volume data-db-1 of pod db-1 in .*\? New pods won't get the old data\.$/;
+    assert.match((await window.dialog('Cancel')).message, question);
     await window.palette('Replace Volume');
     await window.choose('db');
     await window.choose('db-1');
-    assert.equal((await window.dialog('Cancel')).message, question);
+    assert.match((await window.dialog('Cancel')).message, question);
     await window.row('db-1').locator('.label-name').hover();
     await window.page.locator('.monaco-hover', { hasText: /Next step: .*Replace Volume/ }).waitFor();
     await window.milestone('next-step');
@@ -107,7 +107,7 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('replace-volume');
     const { message, detail } = await window.dialog('Replace');
-    assert.equal(message, question);
+    assert.match(message, question);
     assert.match(detail, /data-db-1 starts empty\. db-1 must get its data back from its peers/);
     await window.until('db', /^2\/2 ready/);
     assert.match(JSON.stringify(await cluster.get('pv', 'disk-in-c')), /"phase":"Released"/);

@@ -162,6 +162,8 @@ async function runCommandsDuringReloads(context: Journey): Promise<void> {
   const { window } = context;
   // A command for one row.
   await duringReload(context, beforeSets, () => window.menu('web', 'Restart'));
+  await window.page.locator('.monaco-dialog-box').waitFor();
+  await window.milestone('restart');
   assert.match(await question(window), /\bweb\b/);
 
   // A command for several rows, of which VS Code passes only one.
@@ -272,7 +274,7 @@ async function showProblems({ window, cluster }: Journey): Promise<void> {
   );
   await window.row('kafka').locator('.codicon-error').waitFor();
   await window.inline(incident, 'Uncordon');
-  assert.equal(await question(window), 'Uncordon node cordoned-1?');
+  assert.match(await question(window), /^Uncordon node cordoned-1 in \S+\?$/);
 
   await window.palette('Show Only Problems');
   await window.row(namespace).waitFor({ state: 'detached' });

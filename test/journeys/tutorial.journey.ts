@@ -102,7 +102,7 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('apply');
     const asked = await window.dialog('Apply');
-    assert.match(asked.message, /Apply 4 objects to kube-sets\?/);
+    assert.match(asked.message, /Apply 4 objects to kube-sets \(namespace mongodb\)\?$/);
     assert.match(asked.detail, /Will be created: .*StatefulSet mongodb/);
 
     // The pods appear in order, including those that don't exist yet.
@@ -146,7 +146,7 @@ journey(
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete-pod');
     const warned = await window.dialog('Delete');
-    assert.match(warned.message, /Delete pod mongodb-0\?/);
+    assert.match(warned.message, /Delete pod mongodb-0 in kube-sets \(namespace mongodb\)\?$/);
     assert.match(
       warned.detail,
       /Will be re-created: Pod mongodb-0\nWill be kept: PersistentVolumeClaim \S+-mongodb-0/,
@@ -190,9 +190,9 @@ journey(
     for (const file of ['mongodb.yaml', 'fluentd.yaml']) {
       await window.openFile(file);
       await window.palette('Delete Manifest Objects in Order');
+      if (file === 'mongodb.yaml') await window.choose('Delete with Data');
       await window.page.locator('.monaco-dialog-box').waitFor();
       await window.milestone(`delete-${file.replace('.yaml', '')}`);
-      if (file === 'mongodb.yaml') await window.dialog('Delete with Data…');
       await window.dialog(file === 'mongodb.yaml' ? 'Delete and Lose Data' : 'Delete');
       const name = file.replace('.yaml', '');
       await window.row(name).waitFor({ state: 'detached', timeout: 90_000 });

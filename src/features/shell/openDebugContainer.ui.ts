@@ -17,7 +17,8 @@ export async function openDebugContainer(deps: ConfirmDeps, arg?: unknown): Prom
   const { debugContainer: container = '' } = await confirmPlan(deps, {
     target: pod,
     operation: { type: 'debug', pod, container: name, image: settings.cluster.debugImage },
-    message: vscode.l10n.t('Add a debug container for {0} to pod {1}?', name, pod.name),
+    message: (place) =>
+      vscode.l10n.t('Add a debug container for {0} to pod {1} in {2}?', name, pod.name, place),
     action: vscode.l10n.t('Add'),
     name: pod.name,
   });

@@ -62,10 +62,10 @@ function question(
   return {
     target: where,
     operation: { type: 'apply', objects, namespace: where.namespace, problems, files: filesOf(manifests) },
-    message:
+    message: (place) =>
       objects.length === 1
-        ? vscode.l10n.t('Apply 1 object to {0}?', where.context)
-        : vscode.l10n.t('Apply {0} objects to {1}?', objects.length, where.context),
+        ? vscode.l10n.t('Apply 1 object to {0}?', place)
+        : vscode.l10n.t('Apply {0} objects to {1}?', objects.length, place),
     action: (plan) =>
       plan.risks.some(({ code }) => code === 'conflict') && !losesData(plan)
         ? vscode.l10n.t('Take Over and Apply')

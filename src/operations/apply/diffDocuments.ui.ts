@@ -44,11 +44,15 @@ export class DiffDocuments implements Disposable {
     await vscode.commands.executeCommand('vscode.changes', title, resources);
   }
 
-  /** Opens a read-only text. */
-  async showText(name: string, text: string): Promise<void> {
+  /** Opens a read-only text, in the active editor group or beside it. */
+  async showText(name: string, text: string, { isBeside }: { isBeside: boolean }): Promise<void> {
     const uri = vscode.Uri.from({ scheme: diffScheme, path: `/${name}`, query: String(++this.#count) });
     this.#keep(new Map([[uri.toString(), text]]));
-    await vscode.window.showTextDocument(await vscode.workspace.openTextDocument(uri), { preview: false });
+    const viewColumn = isBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
+    await vscode.window.showTextDocument(await vscode.workspace.openTextDocument(uri), {
+      preview: false,
+      viewColumn,
+    });
   }
 
   #keep(run: ReadonlyMap<string, string>): void {

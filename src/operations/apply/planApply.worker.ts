@@ -128,6 +128,7 @@ function conflictRisks({ object, conflict }: Planned): readonly Risk[] {
   return [...byManager].map(([manager, causes]) => ({
     code: 'conflict',
     level: 'data',
+    headline: l10n.t('Fields of another tool will be overwritten.'),
     message: l10n.t(
       'Takes over fields of {0} from {1}: {2}.',
       objectLabel(object),

@@ -6,10 +6,11 @@ import type { ManifestObject } from '../../kube/api/types.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
-import { objectLabel } from '../model/changeText.ts';
+import { objectsText } from '../model/changeText.ts';
 import type { OperationOf } from '../model/operation.ts';
-import { confirmPlan, targetOf, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
+import { confirmPlan, targetOf, type ConfirmDeps, type Decision, type Question } from '../plan/confirm.ui.ts';
 import { losesData } from '../plan/planText.ts';
+import type { Plan } from '../plan/protocol.ts';
 
 /** *Delete Manifest Objects in Order* deletes dependent objects first and waits until each is gone. */
 export async function deleteManifest(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
@@ -50,10 +51,13 @@ async function deleteObjects(
   canKeepPods = false,
 ): Promise<void> {
   const [only, ...more] = wanted.objects;
-  const what = only && more.length === 0 ? objectLabel(only) : vscode.l10n.t('these objects');
+  const what =
+    only && more.length === 0
+      ? `${only.kind} ${only.name}`
+      : vscode.l10n.t('{0} objects', wanted.objects.length);
   const question = (
     keep: OperationOf<'delete'>['keep'],
-    message: string,
+    message: Question['message'],
     action: Question['action'],
   ): Question => ({
     target,
@@ -61,27 +65,52 @@ async function deleteObjects(
     message,
     action,
   });
-  const plain = vscode.l10n.t('Delete');
-  const all = question('nothing', vscode.l10n.t('Delete {0} with all data?', what), plain);
+  const all = question(
+    'nothing',
+    (place) => vscode.l10n.t('Delete {0} with all data in {1}?', what, place),
+    vscode.l10n.t('Delete'),
+  );
   const keepPods = question(
     'pods',
-    vscode.l10n.t('Delete {0}, but keep the pods?', what),
+    (place) => vscode.l10n.t('Delete {0} without the pods in {1}?', what, place),
     vscode.l10n.t('Delete, Keep Pods'),
   );
   const { steps } = await confirmPlan(deps, {
-    ...question('data', vscode.l10n.t('Delete {0}?', what), (plan) =>
-      plan.kept.length > 0 && !losesData(plan) ? vscode.l10n.t('Delete, Keep Claims') : plain,
-    ),
+    ...question('data', (place) => vscode.l10n.t('Delete {0} in {1}?', what, place), keepingLabel),
     // If only data is left, there is nothing to choose.
     onPlan: (plan) => (plan.steps.length === 0 && plan.kept.length > 0 ? all : undefined),
-    alternatives: ({ kept }) => [
-      ...(kept.length > 0 ? [[vscode.l10n.t('Delete with Data…'), all] as const] : []),
-      ...(canKeepPods ? [[vscode.l10n.t('Delete Without Pods…'), keepPods] as const] : []),
-    ],
+    decision: (plan) => kindOfDeletion(plan, all, canKeepPods ? keepPods : undefined),
   });
   if (steps.length > 0) return;
   throw new UserError({
     code: 'not-found',
     message: vscode.l10n.t('Nothing to delete: none of these objects exists in {0}.', target.context),
   });
+}
+
+/** Returns the label of the deletion that skips data. It promises to keep the claims only if the plan does. */
+function keepingLabel(plan: Plan): string {
+  const isAtRisk = losesData(plan) || plan.risks.some(({ code }) => code === 'claims-at-risk');
+  return plan.kept.length > 0 && !isAtRisk ? vscode.l10n.t('Delete, Keep Claims') : vscode.l10n.t('Delete');
+}
+
+/** Offers the deletions that differ from `plan`, which is the one that skips data. */
+function kindOfDeletion(plan: Plan, all: Question, keepPods: Question | undefined): Decision | undefined {
+  const hasData = plan.kept.length > 0;
+  const data = objectsText(plan.kept, 3);
+  const others: Decision['choices'][number][] = [];
+  if (hasData) {
+    const detail = vscode.l10n.t('Also deletes {0}', data);
+    others.push({ label: vscode.l10n.t('Delete with Data'), detail, instead: all });
+  }
+  if (keepPods && plan.effects.some(({ kind }) => kind === 'Pod')) {
+    const detail = vscode.l10n.t('The pods keep running without their workload');
+    others.push({ label: vscode.l10n.t('Delete, Keep Pods'), detail, instead: keepPods });
+  }
+  if (others.length === 0) return undefined;
+  const detail = hasData ? vscode.l10n.t("Doesn't delete {0}", data) : vscode.l10n.t('Also deletes the pods');
+  return {
+    placeHolder: vscode.l10n.t('Select what to delete'),
+    choices: [{ label: keepingLabel(plan), detail }, ...others],
+  };
 }

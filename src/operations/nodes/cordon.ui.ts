@@ -8,7 +8,7 @@ import { viewRequests } from '../../views/protocol.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import type { Row } from '../../views/rows/rows.ts';
 import type { Named } from '../model/refs.ts';
-import { confirmPlan, targetOf, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
+import { confirmPlan, targetOf, type ConfirmDeps } from '../plan/confirm.ui.ts';
 
 export async function cordonNode(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
   await change(deps, await selectedNodes(deps, args, vscode.l10n.t('Cordon'), false), true);
@@ -28,7 +28,12 @@ function blockingNode(row: Row | undefined): NodeRef | undefined {
 
 export async function previewDrain(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const [node] = await selectedNodes(deps, [arg], vscode.l10n.t('Preview Drain'));
-  await confirmPlan(deps, drain(node));
+  await confirmPlan(deps, {
+    target: node,
+    operation: { type: 'drain', node: node.name },
+    message: (place) => vscode.l10n.t('Drain preview for node {0} in {1}', node.name, place),
+    action: undefined,
+  });
 }
 
 type Node = NodeRef & Named;
@@ -63,25 +68,11 @@ async function change(deps: ConfirmDeps, nodes: Nodes, unschedulable: boolean): 
   await confirmPlan(deps, {
     target: targetOf(nodes),
     operation: { type: 'cordon', nodes: nodes.map(({ name, uid }) => ({ name, uid })), unschedulable },
-    message: unschedulable ? vscode.l10n.t('Cordon {0}?', what) : vscode.l10n.t('Uncordon {0}?', what),
+    message: (place) =>
+      unschedulable
+        ? vscode.l10n.t('Cordon {0} in {1}?', what, place)
+        : vscode.l10n.t('Uncordon {0} in {1}?', what, place),
     action: unschedulable ? vscode.l10n.t('Cordon') : vscode.l10n.t('Uncordon'),
     name,
-    detail: unschedulable
-      ? vscode.l10n.t('No new pods will be scheduled there, except those of DaemonSets. Running pods stay.')
-      : vscode.l10n.t('New pods can be scheduled there again.'),
-    alternatives: () =>
-      unschedulable && name !== undefined ? [[vscode.l10n.t('Preview Drain'), drain(nodes[0])]] : [],
   });
-}
-
-function drain(node: NodeRef): Question {
-  return {
-    target: node,
-    operation: { type: 'drain', node: node.name },
-    message: vscode.l10n.t('Drain preview for node {0}', node.name),
-    action: undefined,
-    detail: vscode.l10n.t(
-      'A drain evicts all pods except those of DaemonSets. The kubectl command is a dry run.',
-    ),
-  };
 }

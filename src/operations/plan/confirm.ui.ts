@@ -2,8 +2,8 @@ import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
 import { diffScheme } from '../../host/contributions.ts';
-import { notify, showDialog, showStatus, withProgress, withStatus } from '../../host/notify.ts';
-import { askText } from '../../host/quickInput.ts';
+import { notify, showDialog, withProgress, withStatus } from '../../host/notify.ts';
+import { askText, pick, type Choice } from '../../host/quickInput.ts';
 import type { Settings } from '../../host/settings.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
@@ -13,8 +13,9 @@ import { objectLabel } from '../model/changeText.ts';
 import type { Risk } from '../model/consequences.ts';
 import type { Operation } from '../model/operation.ts';
 import { definitionOf } from '../model/savedSet.ts';
+import { dialogText, dialogTitle, fittingLines, headlineOf, namespaceOf, placeOf } from './dialogText.ts';
 import { kubectlText } from './kubectl.ui.ts';
-import { losesData, planText, refusalOf, summaryOf } from './planText.ts';
+import { losesData, planText, refusalOf } from './planText.ts';
 import { planProgress, planRequests } from './protocol.ts';
 import type { Failure, Plan, PlannedCluster, Progress, RunResult } from './protocol.ts';
 
@@ -28,15 +29,17 @@ export interface ConfirmDeps {
 export interface Question {
   readonly target: ClusterRef;
   readonly operation: Operation;
-  readonly message: string;
+  /** Returns the question for a place such as `prod (namespace shop)`. */
+  readonly message: (place: string) => string;
   /** The label of the button that runs the plan. The dialog extends it if data is lost. A preview has none. */
   readonly action: string | ((plan: Plan) => string) | undefined;
   /** The text that the user must type in a protected context. Defaults to the context. */
   readonly name?: string | undefined;
-  /** A paragraph below the summary. */
+  /** A line below the summary. It must say something about this case, not about the command. */
   readonly detail?: string | undefined;
-  /** Buttons that switch to another question. */
-  alternatives?(plan: Plan): readonly (readonly [label: string, question: Question])[];
+  /** Returns what the user must decide before the dialog, if anything. */
+  decision?(plan: Plan): Decision | undefined;
+  /** Opens a comparison, which *Show Plan* puts beside the plan. */
   showDiff?(): Promise<unknown>;
   /** Called with each plan before it is shown. Can return a question to ask instead. */
   onPlan?(plan: Plan): Question | undefined | Promise<Question | undefined>;
@@ -45,6 +48,13 @@ export interface Question {
   onProgress?(progress: Progress): void;
   /** Offers *Try Again* if only some steps fail. */
   readonly canRetry?: boolean;
+}
+
+/** A quick pick between variants of a change. Enter chooses the first one, so it must be the safest. */
+export interface Decision {
+  readonly placeHolder: string;
+  /** A choice without `instead` continues with the current question. */
+  readonly choices: readonly (Choice & { readonly instead?: Question })[];
 }
 
 /** Returns the cluster of the selected objects. @throws UserError (`invalid`) if they are in different clusters */
@@ -69,36 +79,22 @@ interface Asked {
 let runs = 0;
 
 /**
- * Plans an operation, shows the plan, and runs it after the user has confirmed it. Asks again if the plan has changed by then. Returns the
+ * Plans an operation, lets the user choose a variant, shows the plan, and runs it after the user has confirmed it. Asks again if the plan has changed by then. Returns the
  * plan that ran, without asking if it has no steps.
  * @throws UserError if the plan is refused or a step fails, or `cancelled`
  */
 export async function confirmPlan(deps: ConfirmDeps, first: Question): Promise<Plan> {
   let asked = await planned(deps, first);
+  asked = await decided(deps, asked, asked.question.decision?.(asked.plan));
+  asked = await decided(deps, asked, retainDecision(asked));
   for (;;) {
     const { question, plan, cluster } = asked;
-    const instead = await question.onPlan?.(plan);
-    if (instead) {
-      asked = await planned(deps, { ...instead, target: cluster });
-      continue;
-    }
-    const refusal = refusalOf(plan);
-    if (refusal) return refuse(refusal, cluster);
     if (plan.steps.length === 0 && question.action !== undefined) return plan;
-    const answer = await ask(deps, asked);
-    if (typeof answer === 'object') {
-      asked = await planned(deps, { ...answer, target: cluster });
-      continue;
-    }
-    const result = await run(deps, asked, answer === 'dryRun');
+    await ask(deps, asked);
+    const result = await run(deps, asked);
     if ('changed' in result) {
-      asked = {
-        ...asked,
-        plan: result.changed,
-        note: vscode.l10n.t('The cluster has changed. Review the new plan.'),
-      };
-    } else if (answer === 'dryRun') {
-      asked = { ...asked, note: vscode.l10n.t('Dry run: the API server accepts this change.') };
+      const note = vscode.l10n.t('The cluster has changed. Review the new plan.');
+      asked = await checked(deps, { ...asked, plan: result.changed, note });
     } else if (result.failures.length === 0) return plan;
     else {
       await assertRetry(asked, result);
@@ -107,14 +103,60 @@ export async function confirmPlan(deps: ConfirmDeps, first: Question): Promise<P
   }
 }
 
-async function planned({ worker }: ConfirmDeps, question: Question): Promise<Asked> {
+async function planned(deps: ConfirmDeps, question: Question): Promise<Asked> {
   const { operation } = question;
   const target = clusterRef(question.target);
   const title = vscode.l10n.t('Checking the effects in {0}…', target.context);
+  const response = await withStatus(title, () =>
+    deps.worker.request(planRequests.plan, { target, operation }),
+  );
+  return checked(deps, { question, ...response });
+}
+
+/** Lets the command react to a new plan. @throws UserError if the plan is refused */
+async function checked(deps: ConfirmDeps, asked: Asked): Promise<Asked> {
+  const { question, plan, cluster } = asked;
+  const instead = await question.onPlan?.(plan);
+  if (instead) return planned(deps, { ...instead, target: cluster });
+  const refusal = refusalOf(plan);
+  return refusal ? refuse(refusal, cluster) : asked;
+}
+
+/** Returns the plan of the variant that the user chooses. @throws UserError (`cancelled`) */
+async function decided(deps: ConfirmDeps, asked: Asked, decision: Decision | undefined): Promise<Asked> {
+  if (!decision || asked.plan.steps.length === 0) return asked;
+  const { choices, placeHolder } = decision;
+  const { instead } = await pick(choices, { title: messageOf(asked), placeHolder });
+  return instead ? planned(deps, { ...instead, target: asked.cluster }) : asked;
+}
+
+/** Offers to keep the volumes of claims that disappear, or may disappear, although the user didn't ask to delete them. */
+function retainDecision({ question, plan }: Asked): Decision | undefined {
+  const { operation, action } = question;
+  const isMeant = operation.type === 'delete' && operation.keep === 'nothing';
+  // Replace Volume already retains the volumes that it can.
+  const isSideEffect =
+    !isMeant && operation.type !== 'replaceVolume' && plan.effects.some(({ cause }) => cause === 'reclaim');
+  const isAtRisk = plan.risks.some(({ code }) => code === 'claims-at-risk');
+  if (action === undefined || !(isSideEffect || isAtRisk)) return undefined;
   return {
-    question,
-    ...(await withStatus(title, () => worker.request(planRequests.plan, { target, operation }))),
+    placeHolder: vscode.l10n.t('This change can delete volumes. Select what happens to their data'),
+    choices: [
+      {
+        label: vscode.l10n.t('Retain Volumes First'),
+        detail: vscode.l10n.t('Sets their reclaim policy to Retain, so the data stays if a claim is deleted'),
+        instead: { ...question, operation: { ...operation, retainVolumes: true } },
+      },
+      {
+        label: vscode.l10n.t("Don't Retain Volumes"),
+        detail: vscode.l10n.t('The data is deleted with its claim'),
+      },
+    ],
   };
+}
+
+function messageOf({ question, plan, cluster }: Asked): string {
+  return question.message(placeOf(plan, cluster));
 }
 
 /** Offers to open the resource of an operator, and throws. */
@@ -129,58 +171,28 @@ function refuse({ code, message, objects: [set] = [] }: Risk, cluster: ClusterRe
   throw cancelled();
 }
 
-type Answer = 'run' | 'dryRun' | Question;
-
-/** Shows the dialog until the user has decided. @throws UserError (`cancelled`) */
-async function ask(deps: ConfirmDeps, asked: Asked): Promise<Answer> {
-  const { question, plan, note } = asked;
-  const buttons = new Map(buttonsOf(deps, asked));
-  const detail = [note, ...summaryOf(plan), question.detail, location(asked)].filter(
-    (part) => part !== undefined,
-  );
-  for (;;) {
-    const label = await showDialog({ message: question.message, detail, actions: [...buttons.keys()] });
-    const click = buttons.get(label ?? '');
-    if (!click) throw cancelled();
-    const answer = await click();
-    if (answer) return answer;
-  }
-}
-
-/** Without an answer, the dialog is shown again. */
-type Button = readonly [label: string, click: () => Answer | Promise<Answer | undefined>];
-
-function buttonsOf(deps: ConfirmDeps, asked: Asked): readonly Button[] {
-  const { question, plan, cluster } = asked;
-  const { message, operation, action } = question;
-  const agree = async (): Promise<Answer> => {
-    if (cluster.isProtected) await confirmByName(message, question.name ?? cluster.context, cluster);
-    question.beforeRun?.();
-    return 'run';
-  };
-  // A dialog would cover the editor and prevent scrolling.
-  const review = (open: () => Promise<unknown> | undefined) => async (): Promise<undefined> => {
-    await open();
-    if (!(await wantsBack(message))) throw cancelled();
-  };
-  const changing = [
-    ...actionOf(asked).map((label): Button => [label, agree]),
-    ...[...retainOffer(asked), ...(question.alternatives?.(plan) ?? [])].map(([label, next]): Button => [
-      label,
-      () => next,
-    ]),
+/** Shows the dialog until the user has confirmed the plan. @throws UserError (`cancelled`) */
+async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
+  const { question, plan, cluster, note } = asked;
+  const message = dialogTitle(messageOf(asked), plan);
+  const detail = [
+    ...(note === undefined ? [] : [note]),
+    ...dialogText(plan, question.operation, question.detail),
   ];
-  const harmless: Button[] = [[vscode.l10n.t('Show Plan'), review(() => openPlan(deps, asked))]];
-  if (question.showDiff) harmless.push([vscode.l10n.t('Show Diff'), review(() => question.showDiff?.())]);
-  // The plan of a manifest is the result of a dry run.
-  if (action !== undefined && operation.type !== 'apply')
-    harmless.push([vscode.l10n.t('Dry Run'), () => 'dryRun']);
-  if (plan.kubectl.length > 0)
-    harmless.push([vscode.l10n.t('Copy as kubectl'), () => copyCommands(deps, asked)]);
+  const showPlan = vscode.l10n.t('Show Plan');
   // Enter chooses the first button.
-  return plan.risks.some(({ level }) => level === 'data')
-    ? [...harmless, ...changing]
-    : [...changing, ...harmless];
+  const actions =
+    headlineOf(plan) === undefined ? [...actionOf(asked), showPlan] : [showPlan, ...actionOf(asked)];
+  for (;;) {
+    const answer = await showDialog({ message, detail, actions });
+    if (answer === undefined) throw cancelled();
+    if (answer !== showPlan) break;
+    await openPlan(deps, asked);
+    // A dialog would cover the editor and prevent scrolling.
+    if (!(await wantsBack(message))) throw cancelled();
+  }
+  if (cluster.isProtected) await confirmByName(message, question.name ?? cluster.context, cluster);
+  question.beforeRun?.();
 }
 
 /** The notification hides after a few seconds, so closing the editor also returns to the dialog. */
@@ -207,61 +219,50 @@ function actionOf({ question: { action, operation }, plan }: Asked): readonly st
   return [operation.retainVolumes ? vscode.l10n.t('Retain and {0}', label) : label];
 }
 
-/** Offers to keep the volumes of claims that disappear although the user didn't ask to delete them. */
-function retainOffer({ question, plan }: Asked): readonly (readonly [string, Question])[] {
-  const { operation, action } = question;
-  const isMeant = operation.type === 'delete' && operation.keep === 'nothing';
-  // Replace Volume already retains the volumes that it can.
-  if (isMeant || operation.type === 'replaceVolume') return [];
-  if (action === undefined || !plan.effects.some(({ cause }) => cause === 'reclaim')) return [];
-  return [
-    [
-      vscode.l10n.t('Retain Volumes First…'),
-      { ...question, operation: { ...operation, retainVolumes: true } },
-    ],
-  ];
-}
-
-function location({ plan, cluster: { context, server }, question: { operation } }: Asked): string {
-  const [namespace, ...others] = new Set(plan.steps.flatMap(({ object }) => object.namespace ?? []));
-  const where =
-    namespace === undefined || others.length > 0
-      ? vscode.l10n.t('Context {0}', context)
-      : vscode.l10n.t('Context {0}, namespace {1}', context, namespace);
-  // A file doesn't say which cluster it is meant for.
-  return 'objects' in operation ? `${where} (${server})` : where;
+function location({ plan, cluster: { context, server } }: Asked): string {
+  const namespace = namespaceOf(plan);
+  return namespace === undefined
+    ? vscode.l10n.t('Context {0} ({1})', context, server)
+    : vscode.l10n.t('Context {0} ({1}), namespace {2}', context, server, namespace);
 }
 
 async function openPlan({ differences, settings }: ConfirmDeps, asked: Asked): Promise<void> {
-  const { question, plan, cluster } = asked;
-  const { operation, message } = question;
+  const { question, plan } = asked;
+  const { operation } = question;
   const definition =
     operation.type === 'resume' ? toYaml(definitionOf(operation.saved).spec).trimEnd().split('\n') : [];
   const text = planText(plan, [
-    [
-      'kubectl',
-      plan.kubectl.length === 0 ? [] : kubectlText(plan.kubectl, cluster, settings.cluster).split('\n'),
-    ],
+    ['kubectl', kubectlLines(settings, asked)],
+    [vscode.l10n.t('Note'), kubectlNotes(plan)],
     [vscode.l10n.t('Saved definition'), definition],
   ]);
+  const title = dialogTitle(messageOf(asked), plan);
   const hint = vscode.l10n.t('Nothing has changed yet. Close this editor to return to the dialog.');
-  await differences.showText(
-    vscode.l10n.t('Plan'),
-    `${visible(message)}\n${visible(location(asked))}\n${hint}\n\n${text}`,
-  );
+  const header = [title, location(asked), question.detail ?? [], hint].flat().map(visible).join('\n');
+  await question.showDiff?.();
+  await differences.showText(vscode.l10n.t('Plan'), `${header}\n\n${text}`, {
+    isBeside: question.showDiff !== undefined,
+  });
 }
 
-/** @throws UserError (`cancelled`), always */
-async function copyCommands({ settings }: ConfirmDeps, { plan, cluster }: Asked): Promise<never> {
-  await vscode.env.clipboard.writeText(kubectlText(plan.kubectl, cluster, settings.cluster));
-  const copied = vscode.l10n.t('Copied to the clipboard. Nothing was changed.');
-  if (plan.steps.some(({ type }) => type === 'releaseFields')) {
-    const warning = vscode.l10n.t(
+/** Returns the equivalent commands, or the reason why the user's shell can't run them. */
+function kubectlLines(settings: Settings, { plan, cluster }: Asked): readonly string[] {
+  if (plan.kubectl.length === 0) return [];
+  try {
+    return kubectlText(plan.kubectl, cluster, settings.cluster).split('\n');
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return [error.message, error.remedy ?? []].flat();
+  }
+}
+
+function kubectlNotes({ kubectl, steps }: Plan): readonly string[] {
+  if (kubectl.length === 0 || !steps.some(({ type }) => type === 'releaseFields')) return [];
+  return [
+    vscode.l10n.t(
       'After these commands, the next server-side apply, such as helm upgrade, may need --force-conflicts.',
-    );
-    void notify('information', `${copied} ${warning}`);
-  } else showStatus(copied);
-  throw cancelled();
+    ),
+  ];
 }
 
 async function confirmByName(title: string, name: string, { context }: ClusterRef): Promise<void> {
@@ -274,23 +275,16 @@ async function confirmByName(title: string, name: string, { context }: ClusterRe
   if (typed !== name) throw cancelled();
 }
 
-async function run(
-  { worker }: ConfirmDeps,
-  { question, plan, cluster }: Asked,
-  dryRun: boolean,
-): Promise<RunResult> {
+async function run({ worker }: ConfirmDeps, { question, plan, cluster }: Asked): Promise<RunResult> {
   const id = `run-${++runs}`;
   const request = {
     target: clusterRef(cluster),
     operation: question.operation,
     confirmed: { fingerprint: plan.fingerprint, availability: plan.availability },
     id,
-    dryRun,
   };
-  const title = dryRun
-    ? vscode.l10n.t('Dry run in {0}…', cluster.context)
-    : vscode.l10n.t('Changing {0}', cluster.context);
-  if (dryRun || !plan.steps.some(({ isSlow }) => isSlow))
+  const title = vscode.l10n.t('Changing {0}', cluster.label);
+  if (!plan.steps.some(({ isSlow }) => isSlow))
     return withStatus(title, () => worker.request(planRequests.run, request));
   return withProgress(title, async (report, token) => {
     let reported = 0;
@@ -320,7 +314,8 @@ async function assertRetry(
   const progress = vscode.l10n.t('Completed {0} of {1} steps.', done, plan.steps.length);
   if (question.canRetry && done > 0) {
     const actions = [vscode.l10n.t('Try Again')];
-    if (await showDialog({ message: progress, detail: [lines, error.remedy ?? []], actions })) return;
+    if (await showDialog({ message: progress, detail: [fittingLines(lines), error.remedy ?? []], actions }))
+      return;
     throw cancelled();
   }
   // Show a remedy only if it applies to all failures.

@@ -3,14 +3,15 @@ import { visible } from '../../base/visible.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { changeText, objectLabel, objectsText } from '../model/changeText.ts';
 import type { Effect, Risk } from '../model/consequences.ts';
+import type { FieldChange } from '../model/explainChange.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import type { Plan } from './protocol.ts';
 
 /** Kinds that controllers derive from other objects. */
 const DERIVED = ['ControllerRevision', 'EndpointSlice', 'Endpoints', 'Lease', 'CiliumEndpoint', 'ReplicaSet'];
 
-/** The maximum number of kinds or objects that a dialog lists for one action. */
-const MAX_LINES = 6;
+/** The maximum number of kinds that a summary lists for one action. */
+const MAX_KINDS = 12;
 
 export function isDerived({ kind, cause }: Effect): boolean {
   return cause !== undefined && DERIVED.includes(kind);
@@ -30,23 +31,23 @@ export function refusalOf({ risks }: Pick<Plan, 'risks'>): Risk | undefined {
   return risks.find(({ level }) => level === 'refusal');
 }
 
-/** Returns the paragraphs of a dialog: data first, then availability, then the effects and the other risks. */
+/** Returns a plan in paragraphs, for a language model: data first, then availability, then the effects and the other risks. */
 export function summaryOf(plan: Plan): readonly (readonly string[])[] {
   const risks = (level: Risk['level']): readonly string[] =>
     plan.risks.filter((risk) => risk.level === level).map(({ message }) => message);
-  const availability = risks('availability');
-  const saysCount = plan.risks.some(({ code }) => code === 'no-ready-pod' || code === 'majority');
+  const { changed, deleted, added, kept } = effectLines(plan);
   return [
     risks('data'),
-    shortened([...availability, ...(saysCount ? [] : availabilityLines(plan))]),
-    effectLines(plan),
-    shortened(risks('other')),
+    [...risks('availability'), ...readinessLines(plan)],
+    [...changed, ...deleted, ...added, ...kept],
+    risks('other'),
   ].filter((lines) => lines.length > 0);
 }
 
-function shortened(lines: readonly string[]): readonly string[] {
-  if (lines.length <= MAX_LINES + 1) return lines;
-  return [...lines.slice(0, MAX_LINES), l10n.t('Show Plan lists {0} more.', lines.length - MAX_LINES)];
+/** Says how many pods stay ready, unless a risk does. */
+export function readinessLines(plan: Plan): readonly string[] {
+  const saysCount = plan.risks.some(({ code }) => code === 'no-ready-pod' || code === 'majority');
+  return saysCount ? [] : availabilityLines(plan);
 }
 
 function availabilityLines({ availability }: Plan): readonly string[] {
@@ -57,7 +58,18 @@ function availabilityLines({ availability }: Plan): readonly string[] {
     );
 }
 
-function effectLines({ effects, kept, steps }: Plan): readonly string[] {
+interface SummaryOptions {
+  /** The maximum number of names or ranges for each kind. */
+  readonly maxNames?: number;
+  /** The changed fields that need no mention. */
+  readonly knownPaths?: readonly string[];
+}
+
+/** Summarizes the effects, with one line for each action and each distinct change. `added` has the re-created and the new objects. */
+export function effectLines(
+  { effects, kept, steps }: Plan,
+  { maxNames, knownPaths = [] }: SummaryOptions = {},
+): Readonly<Record<'changed' | 'deleted' | 'added' | 'kept', readonly string[]>> {
   const named = new Set(steps.map(({ object }) => object.uid));
   const emptied = emptiedNamespaces(effects);
   // The risks have already named the lost claims and their volumes.
@@ -68,38 +80,39 @@ function effectLines({ effects, kept, steps }: Plan): readonly string[] {
   );
   const isChange = ({ action, kind }: Effect): boolean =>
     action === 'update' || (action === 'recreate' && kind !== 'Pod');
-  const of = (action: Effect['action']): string =>
-    kindsText(
-      shown.filter((one) => one.action === action),
-      emptied,
-    );
-  const lines = [
-    of('delete') && l10n.t('Will be deleted: {0}', of('delete')),
-    of('recreate') && l10n.t('Will be re-created: {0}', of('recreate')),
-    of('create') && l10n.t('Will be created: {0}', of('create')),
-    kept.length > 0 && l10n.t('Will be kept: {0}', kindsText(kept, emptied)),
-  ];
-  const changed = Map.groupBy(
+  const isMixed = new Set([...shown, ...kept].flatMap(({ namespace }) => namespace ?? [])).size > 1;
+  const textOf = (objects: readonly ObjectRef[]): string => kindsText(objects, emptied, isMixed, maxNames);
+  const lineOf = (action: Effect['action'], format: (objects: string) => string): readonly string[] => {
+    const objects = shown.filter((one) => one.action === action);
+    return objects.length > 0 ? [format(textOf(objects))] : [];
+  };
+  const isNews = ({ path }: FieldChange): boolean =>
+    !path.endsWith('/restartedAt') && !knownPaths.includes(path);
+  const byChange = Map.groupBy(
     shown.filter(isChange),
-    ({ kind, changes = [] }) =>
-      `${kind}\n${changeText(changes.filter(({ path }) => !path.endsWith('/restartedAt')))}`,
+    ({ kind, changes = [] }) => `${kind}\n${changeText(changes.filter(isNews))}`,
   );
-  const changes = [...changed].flatMap(([key, all]) => {
-    const text = key.slice(key.indexOf('\n') + 1);
-    return text ? `${kindsText(all, emptied)}: ${text}` : [];
-  });
-  return [
-    ...shortened(changes),
-    ...lines.filter((line) => typeof line === 'string' && line !== ''),
-  ] as string[];
+  return {
+    changed: [...byChange].flatMap(([key, all]) => {
+      const text = key.slice(key.indexOf('\n') + 1);
+      return text ? `${textOf(all)}: ${text}` : [];
+    }),
+    deleted: lineOf('delete', (objects) => l10n.t('Will be deleted: {0}', objects)),
+    added: [
+      ...lineOf('recreate', (objects) => l10n.t('Will be re-created: {0}', objects)),
+      ...lineOf('create', (objects) => l10n.t('Will be created: {0}', objects)),
+    ],
+    kept: kept.length > 0 ? [l10n.t('Will be kept: {0}', textOf(kept))] : [],
+  };
 }
 
 /** For example `StatefulSet db · Pod db-0, db-1`. */
 function kindsText(
   objects: readonly (ObjectRef & Pick<Effect, 'node'>)[],
   emptied: ReadonlySet<string>,
+  isMixed: boolean,
+  maxNames: number | undefined,
 ): string {
-  const isMixed = new Set(objects.flatMap(({ namespace }) => namespace ?? [])).size > 1;
   const parts = [...Map.groupBy(objects, ({ kind, node }) => (node === undefined ? kind : ''))].map(
     ([kind, all]) => {
       if (kind === '') {
@@ -111,7 +124,7 @@ function kindsText(
           ? l10n.t('the pod on {0}', nodes)
           : l10n.t('{0} pods on {1}', all.length, nodes);
       }
-      const names = objectsText(all, undefined, isMixed);
+      const names = objectsText(all, maxNames, isMixed);
       return kind === 'Namespace' && emptied.has(all[0]?.name ?? '')
         ? l10n.t('Namespace {0} with all contents', names)
         : `${kind} ${names}`;
@@ -121,10 +134,10 @@ function kindsText(
   const sorted = parts.toSorted(
     (a, b) => Number(b.startsWith('Namespace')) - Number(a.startsWith('Namespace')),
   );
-  const hidden = sorted.length - MAX_LINES * 2;
+  const hidden = sorted.length - MAX_KINDS;
   return [
-    ...sorted.slice(0, MAX_LINES * 2),
-    ...(hidden > 1 ? [l10n.t('{0} more kinds', hidden)] : sorted.slice(MAX_LINES * 2)),
+    ...sorted.slice(0, MAX_KINDS),
+    ...(hidden > 1 ? [l10n.t('{0} more kinds', hidden)] : sorted.slice(MAX_KINDS)),
   ].join(' · ');
 }
 

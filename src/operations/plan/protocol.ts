@@ -53,8 +53,6 @@ export interface RunRequest extends PlanRequest {
   readonly confirmed: Confirmed;
   /** Identifies the notifications of this run. */
   readonly id: string;
-  /** Lets the server validate the steps without changing anything. */
-  readonly dryRun?: boolean;
 }
 
 export interface Failure {
@@ -68,6 +66,8 @@ export type RunResult =
 
 /** The cluster that a plan was made for. */
 export interface PlannedCluster extends ClusterRef {
+  /** The name of the context in titles. */
+  readonly label: string;
   readonly server: string;
   readonly isProtected: boolean;
 }

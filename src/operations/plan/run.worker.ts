@@ -1,7 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { dryRun } from '../../kube/api/api.ts';
-import type { Client } from '../../kube/client.ts';
 import { objectLabel, objectsText } from '../model/changeText.ts';
 import type { Effect } from '../model/consequences.ts';
 import { isClaim, nameKey } from '../model/item.ts';
@@ -96,11 +94,4 @@ function assertNoMoreLoss(prediction: Prediction, confirmed: Plan): void {
     message: l10n.t('Stopped, because the change would now also delete {0}.', what),
     remedy,
   });
-}
-
-/** Lets the server validate the steps without changing anything. Making the plan has already validated those of the type `apply`. */
-export async function tryPlan(client: Client, { steps }: Plan, signal: AbortSignal): Promise<RunResult> {
-  const api = dryRun(client);
-  for (const step of steps) await handlerOf(step).dryRun?.(step, api, signal);
-  return { done: steps.length, failures: [] };
 }

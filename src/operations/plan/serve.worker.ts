@@ -15,7 +15,7 @@ import { isConfirmed, makePlan } from './plan.worker.ts';
 import { refusalOf } from './planText.ts';
 import { planProgress, planRequests, type PlanRequest, type RunRequest, type RunResult } from './protocol.ts';
 import { readSet } from '../steps/helpers/requests.worker.ts';
-import { runPlan, tryPlan, type Runner } from './run.worker.ts';
+import { runPlan, type Runner } from './run.worker.ts';
 
 /** Serves the plans of all operations. The steps never come from the other thread: the worker runs only what it has just planned. */
 export function servePlans(services: ViewServices, forwards: ForwardList): void {
@@ -36,7 +36,12 @@ export function servePlans(services: ViewServices, forwards: ForwardList): void 
   router.on(planRequests.plan, async (request, signal) => {
     const session = await open(request);
     const { client, store } = session;
-    const cluster = { ...clusterRef(store), server: client.server, isProtected: isProtected(session) };
+    const cluster = {
+      ...clusterRef(store),
+      label: store.context,
+      server: client.server,
+      isProtected: isProtected(session),
+    };
     return {
       cluster,
       plan: await sessions.keepAliveDuring(session, () =>
@@ -57,14 +62,13 @@ async function run(
   { router, sessions, rows, clock }: ViewServices,
   forwards: ForwardList,
   session: Session,
-  { operation, confirmed, id, dryRun }: RunRequest,
+  { operation, confirmed, id }: RunRequest,
   signal: AbortSignal,
 ): Promise<RunResult> {
   const { client, store } = session;
   const { readSecrets } = sessions.settings;
   const plan = await makePlan(client, operation, signal, readSecrets);
   if (!isConfirmed(plan, confirmed) || refusalOf(plan)) return { changed: plan };
-  if (dryRun) return tryPlan(client, plan, signal);
   if (operation.type === 'delete') store.keepClaims(plan.kept.filter(isClaim).map(({ uid = '' }) => uid));
   // Replacing pods needs the watches of their namespace, even if the window shows another context.
   const watched = new Set(

@@ -15,14 +15,23 @@ export async function forceDeletePod(deps: ConfirmDeps, ...args: readonly unknow
   await confirmPlan(deps, {
     ...normal,
     operation: { type: 'deletePods', pods, force: true },
-    message:
+    message: (place) =>
       pods.length === 1
-        ? vscode.l10n.t('Force delete pod {0}?', pods[0].name)
-        : vscode.l10n.t('Force delete {0} pods?', pods.length),
+        ? vscode.l10n.t('Force delete pod {0} in {1}?', pods[0].name, place)
+        : vscode.l10n.t('Force delete {0} pods in {1}?', pods.length, place),
     action: vscode.l10n.t('Force Delete'),
-    detail: undefined,
-    alternatives: ({ risks }) =>
-      risks.some(({ code }) => code === 'node-ready') ? [[vscode.l10n.t('Delete Normally…'), normal]] : [],
+    decision({ risks }) {
+      const ready = risks.find(({ code }) => code === 'node-ready');
+      const choices = [
+        {
+          label: vscode.l10n.t('Delete Normally'),
+          detail: vscode.l10n.t('Waits until the containers have stopped'),
+          instead: normal,
+        },
+        { label: vscode.l10n.t('Force Delete'), detail: vscode.l10n.t('The containers may keep running') },
+      ];
+      return ready && { placeHolder: ready.message, choices };
+    },
   });
 }
 
@@ -37,14 +46,11 @@ function question(pods: Pods): Question {
   return {
     target: targetOf(pods),
     operation: { type: 'deletePods', pods },
-    message:
+    message: (place) =>
       name === undefined
-        ? vscode.l10n.t('Delete {0} pods?', pods.length)
-        : vscode.l10n.t('Delete pod {0}?', name),
+        ? vscode.l10n.t('Delete {0} pods in {1}?', pods.length, place)
+        : vscode.l10n.t('Delete pod {0} in {1}?', name, place),
     action: vscode.l10n.t('Delete'),
     name,
-    detail: vscode.l10n.t(
-      'Files in containers and emptyDir volumes are lost. Port forwards reconnect automatically.',
-    ),
   };
 }

@@ -32,9 +32,15 @@ export async function failoverDrill(deps: ConfirmDeps, arg?: unknown): Promise<v
     await confirmPlan(deps, {
       target: set,
       operation: { type: 'drill', set, pod },
-      message: pod
-        ? vscode.l10n.t('Delete pod {0} to test the failover of {1} {2}?', pod.name, set.kind, set.name)
-        : vscode.l10n.t('Delete each pod in turn to test the failover of {0} {1}?', set.kind, set.name),
+      message: (place) =>
+        pod
+          ? vscode.l10n.t('Delete pod {0} to test the failover in {1}?', pod.name, place)
+          : vscode.l10n.t(
+              'Delete each pod of {0} {1} in turn to test the failover in {2}?',
+              set.kind,
+              set.name,
+              place,
+            ),
       action: vscode.l10n.t('Run Drill'),
       onProgress: ({ recovery }) => recovery && recoveries.push(recovery),
     });

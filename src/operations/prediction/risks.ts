@@ -84,6 +84,8 @@ export function risksOf(prediction: Prediction, more: readonly Risk[]): readonly
 
 const risk = (level: Risk['level'], code: string, message: string): Risk => ({ code, level, message });
 
+const withHeadline = (headline: string, one: Risk): Risk => ({ ...one, headline });
+
 /** Returns the objects that exist now, and that the change deletes or re-creates. */
 function deleted(model: Model): readonly Item[] {
   return [...model.fates].flatMap(([item, { isDeleted, isCreated }]) =>
@@ -131,7 +133,10 @@ function* dataLoss({ effects, model, rollouts }: Prediction): Iterable<Risk> {
     return ephemeral.has(effect.name) ? 'ephemeral' : 'claims';
   });
   for (const [group, all] of groups)
-    yield risk('data', 'data-loss', lossText(group, all.length, objectsText(all)));
+    yield withHeadline(
+      l10n.t('Data will be lost.'),
+      risk('data', 'data-loss', lossText(group, all.length, objectsText(all))),
+    );
   for (const item of deleted(model).filter((one) => hasUnknownContents(model.state, one))) {
     const message = l10n.t(
       "Data loss is possible: couldn't check what is deleted along with {0}.",
@@ -198,7 +203,7 @@ function* releasedVolumes({ effects, model }: Prediction): Iterable<Risk> {
       'Volume claims will be deleted: {0}. Their PersistentVolumes are already gone, so no disk is deleted.',
       objectsText(lost),
     );
-    yield risk('data', 'volume-gone', message);
+    yield withHeadline(l10n.t('Volume claims will be deleted.'), risk('data', 'volume-gone', message));
   }
   if (claims.length === 0) return;
   const message = l10n.t(
@@ -209,7 +214,7 @@ function* releasedVolumes({ effects, model }: Prediction): Iterable<Risk> {
       3,
     ),
   );
-  yield risk('data', 'volume-released', message);
+  yield withHeadline(l10n.t("New pods won't get the old data."), risk('data', 'volume-released', message));
 }
 
 /** Finds policies that now delete data, even if nothing is deleted yet. */
@@ -237,7 +242,8 @@ function* retention({ effects, model, rollouts }: Prediction): Iterable<Risk> {
           label,
         ),
       }[path.slice(path.lastIndexOf('.') + 1)];
-      if (typeof message === 'string') yield risk('data', 'retention', message);
+      if (typeof message === 'string')
+        yield withHeadline(l10n.t('Data will no longer be retained.'), risk('data', 'retention', message));
     }
   }
 }
@@ -256,7 +262,10 @@ function* terminatingClaims({ model }: Prediction): Iterable<Risk> {
       claim.name,
       objectsText(model.usersOf(claim).filter(({ isScheduled }) => isScheduled)),
     );
-    yield risk('data', 'claim-terminating', message);
+    yield withHeadline(
+      l10n.t('A volume claim is being deleted.'),
+      risk('data', 'claim-terminating', message),
+    );
   }
 }
 
@@ -274,7 +283,7 @@ function* emptyDirs({ operation, model, rollouts }: Prediction): Iterable<Risk> 
       set.name,
       namesText(names),
     );
-    yield risk('data', 'empty-dir', message);
+    yield withHeadline(l10n.t('Files in emptyDir volumes will be lost.'), risk('data', 'empty-dir', message));
   }
 }
 
@@ -292,7 +301,10 @@ function* forcedDeletion({ steps, model }: Prediction): Iterable<Risk> {
     : l10n.t(
         'If the old containers are still running, two pods with the same name may write to one volume and damage its data.',
       );
-  yield risk('data', 'forced', message);
+  yield withHeadline(
+    l10n.t('Old containers may keep running and damage data.'),
+    risk('data', 'forced', message),
+  );
   const { nodes } = model.state;
   for (const name of new Set(pods.map(({ node = '' }) => node))) {
     if (!nodes.has(name))
@@ -333,7 +345,10 @@ function* readiness({ availability, rollouts, model }: Prediction): Iterable<Ris
       const message = rollout?.pods.some(({ isReady }) => isReady)
         ? l10n.t('{0} will have no ready pod until a new one has started.', label)
         : l10n.t('{0} will have no ready pod.', label);
-      yield risk('availability', 'no-ready-pod', message);
+      yield withHeadline(
+        l10n.t('No pod of {0} will be ready.', set.name),
+        risk('availability', 'no-ready-pod', message),
+      );
     } else if (rollout && fewest * 2 <= members && needsQuorum(rollout)) {
       const message = l10n.t(
         '{0} will lose its quorum: {1} of {2} ready pods is not a majority.',
@@ -341,7 +356,10 @@ function* readiness({ availability, rollouts, model }: Prediction): Iterable<Ris
         fewest,
         members,
       );
-      yield risk('availability', 'majority', message);
+      yield withHeadline(
+        l10n.t('{0} will lose its quorum.', set.name),
+        risk('availability', 'majority', message),
+      );
     }
   }
 }
@@ -457,7 +475,10 @@ function* takenNames({ model, rollouts }: Prediction): Iterable<Risk> {
       set.name,
       objectsText(pods),
     );
-    yield risk('availability', 'name-taken', message);
+    yield withHeadline(
+      l10n.t("{0} can't create some of its pods.", set.name),
+      risk('availability', 'name-taken', message),
+    );
   }
 }
 
@@ -481,7 +502,10 @@ function* networkPlugins({ model }: Prediction): Iterable<Risk> {
       '{0} is a network plugin. Without it, new pods on its nodes may not start, and running pods may lose their network.',
       set.name,
     );
-    yield risk('availability', 'network-plugin', message);
+    yield withHeadline(
+      l10n.t('Pods may lose their network.'),
+      risk('availability', 'network-plugin', message),
+    );
   }
 }
 
@@ -498,17 +522,27 @@ function* newClaimTemplates({ rollouts }: Prediction): Iterable<Risk> {
   }
 }
 
-function* delays({ model, effects }: Prediction): Iterable<Risk> {
+/** Returns whether the change deletes a pod right away, but its successor is delayed. */
+function delaysSuccessor({ model, effects, steps }: Prediction): boolean {
+  const named = steps.flatMap(({ type, object }) => (type === 'deletePod' ? object.uid : []));
+  const prompt = deleted(model).flatMap((item) => (model.fates.get(item)?.isDelayed ? [] : item.uid));
+  const uids = new Set([...named, ...prompt]);
+  return effects.some(({ action, uid, isDelayed }) => action === 'recreate' && isDelayed && uids.has(uid));
+}
+
+function* delays(prediction: Prediction): Iterable<Risk> {
+  const { model, effects } = prediction;
   if (!effects.some(({ isDelayed }) => isDelayed)) return;
   const blockers = [...model.blockers.values()];
   const namesOf = (type: Blocker['type']): string =>
     namesText(blockers.flatMap((one) => (one.type === type ? one.name : [])));
-  if (namesOf('node'))
-    yield risk(
-      'availability',
-      'waits-for-node',
-      l10n.t("The change can't finish while these nodes aren't ready: {0}.", namesOf('node')),
-    );
+  if (namesOf('node')) {
+    const message = l10n.t("The change can't finish while these nodes aren't ready: {0}.", namesOf('node'));
+    const waiting = risk('availability', 'waits-for-node', message);
+    yield delaysSuccessor(prediction)
+      ? withHeadline(l10n.t("A pod won't come back while a node isn't ready."), waiting)
+      : waiting;
+  }
   if (namesOf('pod'))
     yield risk(
       'availability',

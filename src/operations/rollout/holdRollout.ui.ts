@@ -11,7 +11,7 @@ export async function holdRollout(deps: ConfirmDeps, arg?: unknown): Promise<voi
   await confirmPlan(deps, {
     target: set,
     operation: { type: 'hold', set },
-    message: vscode.l10n.t('Hold the rollout of StatefulSet {0}?', set.name),
+    message: (place) => vscode.l10n.t('Hold the rollout of StatefulSet {0} in {1}?', set.name, place),
     action: vscode.l10n.t('Hold'),
     name: set.name,
   });
@@ -38,7 +38,7 @@ export async function continueRollout(deps: ConfirmDeps, arg?: unknown): Promise
   await confirmPlan(deps, {
     target: set,
     operation: { type: 'continue', set, pods },
-    message: vscode.l10n.t('Continue the rollout of StatefulSet {0}?', set.name),
+    message: (place) => vscode.l10n.t('Continue the rollout of StatefulSet {0} in {1}?', set.name, place),
     action: vscode.l10n.t('Continue'),
     name: set.name,
   });

@@ -18,13 +18,11 @@ export async function restart(
   await confirmPlan(deps, {
     target,
     operation: { type: 'restart', sets },
-    message: only
-      ? vscode.l10n.t('Restart the pods of {0} {1}?', only.kind, only.name)
-      : vscode.l10n.t('Restart the pods of {0} workloads?', sets.length),
+    message: (place) =>
+      only
+        ? vscode.l10n.t('Restart the pods of {0} {1} in {2}?', only.kind, only.name, place)
+        : vscode.l10n.t('Restart the pods of {0} workloads in {1}?', sets.length, place),
     action: vscode.l10n.t('Restart'),
     name: only?.name,
-    detail: vscode.l10n.t(
-      'Files in containers and emptyDir volumes are lost. Port forwards reconnect automatically.',
-    ),
   });
 }

@@ -4,6 +4,7 @@ import { showDialog } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { present } from '../../views/text/present.ts';
 import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import { fittingLines } from '../plan/dialogText.ts';
 import { rolloutRequests } from './protocol.ts';
 import { rollBack } from './revisions.ui.ts';
 
@@ -30,7 +31,7 @@ export async function unblockRollout(deps: ConfirmDeps, arg?: unknown): Promise<
         ? vscode.l10n.t("A pod with the new revision of StatefulSet {0} isn't ready yet.", set.name)
         : vscode.l10n.t("Pods with the new revision of StatefulSet {0} aren't becoming ready.", set.name),
       detail: [
-        causes,
+        fittingLines(causes),
         ...(blocked.starting
           ? [vscode.l10n.t('The pod may still be starting. Its probes fail until startup is complete.')]
           : []),
@@ -44,7 +45,12 @@ export async function unblockRollout(deps: ConfirmDeps, arg?: unknown): Promise<
   await confirmPlan(deps, {
     target: set,
     operation: { type: 'unblock', set },
-    message: vscode.l10n.t('Delete the outdated pods that block the rollout of StatefulSet {0}?', set.name),
+    message: (place) =>
+      vscode.l10n.t(
+        'Delete the outdated pods that block the rollout of StatefulSet {0} in {1}?',
+        set.name,
+        place,
+      ),
     action: vscode.l10n.t('Delete'),
     name: set.name,
     detail: causes.slice(0, 3).join('; '),

@@ -19,7 +19,7 @@ export async function scaleSet(deps: ConfirmDeps, arg?: unknown): Promise<void> 
   await confirmPlan(deps, {
     target: set,
     operation: { type: 'scale', set, replicas },
-    message: vscode.l10n.t('Scale StatefulSet {0} to {1}?', set.name, replicas),
+    message: (place) => vscode.l10n.t('Scale StatefulSet {0} to {1} in {2}?', set.name, replicas, place),
     action: vscode.l10n.t('Scale'),
     name: set.name,
   });

@@ -28,7 +28,10 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
   const template = await pickTemplate(deps, set, title, growth?.template);
   const text = await askText({
     title,
-    prompt: vscode.l10n.t('New size of each volume. Currently: {0}', template.storage),
+    prompt: vscode.l10n.t(
+      "New size of each volume. Currently: {0}. You can't reduce it later. The StatefulSet is re-created without its pods.",
+      template.storage,
+    ),
     value: growth?.size ?? template.storage,
     problemOf: (value) => sizeProblem(value.trim(), template.storage),
   });
@@ -38,12 +41,10 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
     const { steps } = await confirmRecreation(deps, {
       target: set,
       operation: { type: 'grow', set, template: template.name, size },
-      message: vscode.l10n.t('Grow the volumes of StatefulSet {0} to {1}?', set.name, size),
+      message: (place) =>
+        vscode.l10n.t('Grow the volumes of StatefulSet {0} to {1} in {2}?', set.name, size, place),
       action: vscode.l10n.t('Grow'),
       name: set.name,
-      detail: vscode.l10n.t(
-        "The pods keep running and aren't restarted. You can't reduce the size later. Also change it in your manifest.",
-      ),
       onProgress: () => (hasBegun = true),
     });
     // A file system can grow after its volume, and a crashing pod waits for its next restart.
@@ -51,7 +52,7 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
       steps.length === 0
         ? vscode.l10n.t('The volumes of {0} are already {1}.', set.name, size)
         : vscode.l10n.t(
-            'Grew the volumes of {0} to {1}. Pods may need a few minutes or a restart to use the new space.',
+            'Grew the volumes of {0} to {1}. Pods may need a few minutes or a restart to use the new space. Also change the size in your manifest.',
             set.name,
             size,
           );

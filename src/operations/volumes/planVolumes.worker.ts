@@ -135,7 +135,14 @@ export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<D
     const object = { ...types.StatefulSet, namespace, name };
     return {
       steps: [{ type: 'recreateSet', object, saved, isResumed: true }],
-      risks: [{ code: 'saved-definition', level: 'data', message }],
+      risks: [
+        {
+          code: 'saved-definition',
+          level: 'data',
+          message,
+          headline: l10n.t('Its definition may be outdated.'),
+        },
+      ],
     };
   }
   if (live.isTerminating)

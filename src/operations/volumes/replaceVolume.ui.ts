@@ -5,6 +5,7 @@ import { claimName, parseOrdinal, podName } from '../../domain/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow, type OrdinalRow, type Row } from '../../views/rows/rows.ts';
+import { objectsText } from '../model/changeText.ts';
 import type { Named } from '../model/refs.ts';
 import { confirmPlan, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
 import { pickTemplate } from './growVolumes.ui.ts';
@@ -55,10 +56,10 @@ function question({ set, ordinal }: Member, claims: readonly Named[]): Question 
   return {
     target: set,
     operation: { type: 'replaceVolume', set, ordinal, claims },
-    message:
+    message: (place) =>
       claims.length === 1
-        ? vscode.l10n.t('Replace volume {0} of pod {1}?', names, pod)
-        : vscode.l10n.t('Replace volumes {0} of pod {1}?', names, pod),
+        ? vscode.l10n.t('Replace volume {0} of pod {1} in {2}?', names, pod, place)
+        : vscode.l10n.t('Replace volumes {0} of pod {1} in {2}?', names, pod, place),
     action: ({ risks }) =>
       risks.some(({ code }) => code === 'forced') ? vscode.l10n.t('Force Replace') : vscode.l10n.t('Replace'),
     name: pod,
@@ -68,12 +69,23 @@ function question({ set, ordinal }: Member, claims: readonly Named[]): Question 
       const found = steps.flatMap(({ type, object }) => (type === 'deleteClaim' ? object : []));
       return found.length > 0 && claims.some(({ uid }) => !uid) ? withClaims(found) : undefined;
     },
-    alternatives: ({ risks }) =>
-      risks
-        .filter(({ code }) => code === 'same-place')
-        .map(({ objects = [] }) => [
-          vscode.l10n.t('Include These Volumes…'),
-          withClaims([...claims, ...objects]),
-        ]),
+    decision({ risks }) {
+      const { objects = [] } = risks.find(({ code }) => code === 'same-place') ?? {};
+      if (objects.length === 0) return undefined;
+      return {
+        placeHolder: vscode.l10n.t('{0} has more volumes on the same node or in the same zone', pod),
+        choices: [
+          {
+            label: vscode.l10n.t('Replace Only {0}', names),
+            detail: vscode.l10n.t("The pod still can't start without that node or zone"),
+          },
+          {
+            label: vscode.l10n.t('Include These Volumes'),
+            detail: objectsText(objects),
+            instead: withClaims([...claims, ...objects]),
+          },
+        ],
+      };
+    },
   };
 }

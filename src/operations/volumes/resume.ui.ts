@@ -59,7 +59,7 @@ async function resume(deps: RecreateDeps, saved: SavedSet): Promise<void> {
   const { steps } = await confirmPlan(deps, {
     target: saved.set,
     operation: { type: 'resume', saved },
-    message: vscode.l10n.t('Finish re-creating StatefulSet {0}?', name),
+    message: (place) => vscode.l10n.t('Finish re-creating StatefulSet {0} in {1}?', name, place),
     action: vscode.l10n.t('Resume'),
     name,
   });
@@ -70,7 +70,8 @@ async function resume(deps: RecreateDeps, saved: SavedSet): Promise<void> {
 /** Undoes the interrupted change if the set still exists. Otherwise, or if that is unknown, hands the definition to the user. */
 async function discard(deps: RecreateDeps, saved: SavedSet): Promise<void> {
   const { name } = saved.set;
-  const message = vscode.l10n.t('Discard the re-creation of StatefulSet {0}?', name);
+  const message = (place: string): string =>
+    vscode.l10n.t('Discard the re-creation of StatefulSet {0} in {1}?', name, place);
   const question = { target: saved.set, operation: { type: 'discard', saved } } as const;
   const warning = await deps.worker.request(planRequests.plan, question).then(
     ({ plan }) => plan.risks.find(({ code }) => code === 'only-copy')?.message,
@@ -84,7 +85,13 @@ async function discard(deps: RecreateDeps, saved: SavedSet): Promise<void> {
     return;
   }
   const detail = [warning, vscode.l10n.t('The definition opens in an editor. Save it if you still need it.')];
-  if (!(await showDialog({ message, detail, actions: [vscode.l10n.t('Open and Discard')] })))
+  if (
+    !(await showDialog({
+      message: message(saved.set.context),
+      detail,
+      actions: [vscode.l10n.t('Open and Discard')],
+    }))
+  )
     throw cancelled();
   const { metadata: { namespace, labels, annotations } = {}, spec } = definitionOf(saved);
   const content = toYaml(

@@ -13,6 +13,7 @@ import { commandDeps, perform, planOf } from './commandSupport.ts';
 import { simple } from './deleteSupport.ts';
 import {
   answering,
+  assertDangerous,
   codesOf,
   file,
   isReady,
@@ -133,6 +134,7 @@ test('Delete Pod and Failover Drill warn about a lost quorum, but not for Redis 
   const row = await here.podRow('trio-0');
   const [deletion] = await answering([], () => deletePod(deps, row));
   assert.match(deletion.text, /trio will lose its quorum: 1 of 3/);
+  assertDangerous(deletion, /^trio will lose its quorum\.$/);
 });
 
 test('Failover Drill says that it updates the pod of an OnDelete set', async () => {
@@ -153,7 +155,7 @@ test('a held rollout still holds after Grow Volumes', async () => {
   const old = await uidsOf('held');
   await using _resizer = fakeResizer(cluster, namespace);
   const [{ text }] = await answering(['2Mi', 'Grow'], () => growVolumes(deps, setRow(set)));
-  assert.match(text, /The pods keep running/);
+  assert.match(text, /^Will be re-created: StatefulSet held$/m);
   assert.match(fake.texts('information').join(), /^Grew the volumes of held to 2Mi\./);
   const grown = await here.ready('held');
   assert.notEqual(grown.uid, set.uid);
@@ -189,7 +191,7 @@ test('Force Delete names the finalizer that keeps a pod', async (t) => {
   t.after(() => setFinalizers([]));
   const [row, old] = [await here.podRow('final-0'), await uidsOf('final')];
   await cluster.delete('pod', 'final-0', namespace);
-  const [{ text }] = await answering(['Force Delete'], () => forceDeletePod(deps, row));
+  const [{ text }] = await answering(['Force Delete', 'Force Delete'], () => forceDeletePod(deps, row));
   assert.match(text, /Finalizer example.com\/backup keeps final-0 Terminating, even after a forced deletion/);
   assert.deepEqual(await uidsOf('final'), old);
 });

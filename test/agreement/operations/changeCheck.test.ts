@@ -133,7 +133,7 @@ describe('checks before a change', { concurrency: 3 }, () => {
     }
   });
 
-  test('a dry run sends no write request, and each write request of a run has the UID of its object', async () => {
+  test('planning sends no write request, and each write request of a run has the UID of its object', async () => {
     await using space = await testNamespace(cluster, 'dry-run');
     const namespace = space.name;
     const db = statefulSet('db', { namespace, whenDeleted: 'Delete' });
@@ -145,17 +145,14 @@ describe('checks before a change', { concurrency: 3 }, () => {
     const { worker, proxy } = product;
     const set = { kind: 'StatefulSet', namespace, name: 'db' } as const;
     const pods = [{ namespace, name: 'db-0' }];
-    const dryRun = async (operation: Operation) => {
-      const confirmed = await planOf(worker, operation);
-      return worker.client.request(planRequests.run, { target, operation, confirmed, id: 'r', dryRun: true });
-    };
     const settled = async (): Promise<void> => {
       for (const { metadata } of await cluster.list('statefulsets', namespace))
         await untilReady(cluster, namespace, metadata.name);
     };
 
     await settled();
-    await assert.rejects(dryRun({ type: 'scale', set, replicas: 2 ** 31 }), { code: 'invalid' });
+    await assert.rejects(perform(worker, { type: 'scale', set, replicas: 2 ** 31 }), { code: 'invalid' });
+    proxy.changes.splice(0);
     const operations: readonly Operation[] = [
       { type: 'scale', set, replicas: 2 },
       { type: 'restart', sets: [set] },
@@ -174,8 +171,7 @@ describe('checks before a change', { concurrency: 3 }, () => {
     ];
     for (const operation of operations) {
       await settled();
-      const result = await dryRun(operation);
-      assert.deepEqual('failures' in result && result.failures, [], operation.type);
+      await planOf(worker, operation);
       assert.deepEqual(proxy.changes.splice(0), [], operation.type);
       await perform(worker, operation);
       const writes = proxy.changes.splice(0).filter(({ method }) => method !== 'POST');

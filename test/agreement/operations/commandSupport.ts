@@ -36,7 +36,21 @@ export function savedSetsOf(worker: TestWorker): SavedSets {
   return savedSets;
 }
 
-/** Returns dependencies for commands, including the real worker. `before` is awaited before each request, except dry runs. */
+let planText = '';
+
+/** Returns the text that Show Plan has opened last. */
+export function shownPlan(): string {
+  return planText;
+}
+
+/** Returns the kubectl commands of that plan, as a user would copy them. */
+export function shownCommands(): string {
+  const section = planText.split('\n\n').find((one) => one.startsWith('kubectl\n'));
+  if (section === undefined) throw new Error(`The plan has no commands:\n${planText}`);
+  return section.slice('kubectl\n'.length);
+}
+
+/** Returns dependencies for commands, including the real worker. `before` is awaited before each request. */
 export function commandDeps(
   worker: TestWorker,
   before: (method: string) => Promise<void> | void = () => undefined,
@@ -44,17 +58,20 @@ export function commandDeps(
   const { client, settings } = worker;
   const request = async (
     type: typeof planRequests.run,
-    params: { readonly dryRun?: boolean; readonly operation?: Operation } | undefined,
+    params: { readonly operation?: Operation } | undefined,
     token: Token,
   ): Promise<unknown> => {
-    if (!params?.dryRun) await before(type.method);
+    await before(type.method);
     if (params?.operation) await untilPlannable(params.operation);
     return client.request(type, params as never, token);
   };
   const deps = {
     worker: { request, on: client.on.bind(client) },
     settings: { cluster: { kubeconfig: settings.kubeconfig, debugImage: busybox.name } },
-    differences: { show: () => Promise.resolve(), showText: () => Promise.resolve() },
+    differences: {
+      show: () => Promise.resolve(),
+      showText: (_name: string, text: string) => Promise.resolve(void (planText = text)),
+    },
     savedSets: savedSetsOf(worker),
     views: { openSets: () => Promise.resolve() },
     showServerFindings: () => undefined,

@@ -5,9 +5,17 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
-import { commandDeps } from './commandSupport.ts';
+import { commandDeps, shownCommands } from './commandSupport.ts';
 import { claim, service } from './deleteSupport.ts';
-import { answering, assertWarnsOfLoss, file, noClaims, Scenario, setRow } from './scenarioSupport.ts';
+import {
+  answering,
+  assertDangerous,
+  assertWarnsOfLoss,
+  file,
+  noClaims,
+  Scenario,
+  setRow,
+} from './scenarioSupport.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { deleteManifest, deleteRows } = await import('../../../src/operations/delete/delete.ui.ts');
@@ -35,7 +43,9 @@ test('Scale names the pods that it creates or deletes, and the claims that it ke
   assert.match(up.text, /Will be created: .*Pod scaled-1, scaled-2/);
   await here.runs('scaled', ['db:1', 'db:1', 'db:1']);
   const [down] = await answering(['1', 'Scale'], () => scaleSet(deps, row));
-  assert.match(down.text, /^Scale StatefulSet scaled to 1\?\n/);
+  assert.match(down.text, /^Scale StatefulSet scaled to 1 in \S+ \(namespace \S+\)\?\n/);
+  assert.deepEqual(down.buttons, ['Scale', 'Show Plan']);
+  assert.equal(down.text.split('\n').length, 4, 'the title and three lines');
   assert.match(down.text, /Will be deleted: Pod scaled-1, scaled-2/);
   assert.match(down.text, /Will be kept: PersistentVolumeClaim data-scaled-1, data-scaled-2/);
   await here.runs('scaled', ['db:1']);
@@ -45,14 +55,15 @@ test('Restart replaces the pods, and Roll Back shows its diff before it reverts 
   const row = setRow(await here.create('rolled', { spec: noClaims }));
   const uid = await here.uid('pod', 'rolled-0');
   const [restart] = await answering(['Restart'], () => restartSet(deps, row));
-  assert.match(restart.text, /^Restart the pods of StatefulSet rolled\?\n/);
+  assert.match(restart.text, /^Restart the pods of StatefulSet rolled in /);
+  assertDangerous(restart, /^No pod of rolled will be ready\.$/);
   await here.gone('pod', 'rolled-0', uid);
   await here.ready('rolled');
 
   const diff = t.mock.method(deps.differences, 'show');
-  const answers = ['Revision 1', 'Show Diff', 'Back to Dialog', 'Roll Back'];
+  const answers = ['Revision 1', 'Show Plan', 'Back to Dialog', 'Roll Back'];
   const [, again] = await answering(answers, () => rollBack(deps, row));
-  assert.match(again?.text ?? '', /^Roll back StatefulSet rolled to revision 1\?\n/);
+  assert.match(again?.text ?? '', /^Roll back StatefulSet rolled to revision 1 in /);
   assert.equal(diff.mock.calls[0]?.arguments[0], 'rolled: revision 2 ↔ revision 1');
   assert.equal((await here.set('rolled')).spec?.template?.metadata?.annotations, undefined);
 });
@@ -88,12 +99,15 @@ test('deletes one StatefulSet of a file, then the rest without its data, and the
   await Promise.all([here.ready('web'), here.ready('db')]);
 
   const lightbulb = { manifest: { kind: 'StatefulSet', namespace, name: 'web' } };
-  const [one] = await answering(['Delete'], () => deleteRows(deps, lightbulb));
-  assert.ok(one.text.startsWith(`Delete StatefulSet ${namespace}/web?\n`), one.text);
+  const [one] = await answering(['Delete', 'Delete'], () => deleteRows(deps, lightbulb));
+  assert.ok(
+    one.text.startsWith(`Delete StatefulSet web in ${here.context} (namespace ${namespace})?\n`),
+    one.text,
+  );
   await here.gone('sts', 'web');
 
   const deleteAll = () => deleteManifest(deps, file(...objects));
-  const [keeping] = await answering(['Delete, Keep Claims'], deleteAll);
+  const [keeping] = await answering(['Delete, Keep Claims', 'Delete, Keep Claims'], deleteAll);
   assert.match(keeping.text, /^Will be kept: PersistentVolumeClaim backup, data-db-0$/m);
   await Promise.all([here.gone('sts', 'db'), here.gone('service', 'db')]);
 
@@ -103,12 +117,11 @@ test('deletes one StatefulSet of a file, then the rest without its data, and the
   await assert.rejects(deleteAll(), { message: /^Nothing to delete/ });
 });
 
-test('Delete offers a dry run and kubectl commands for a set, and deletes one of its retained claims', async () => {
+test('Delete shows kubectl commands for a set, and deletes one of its retained claims', async () => {
   const row = setRow(await here.create('cache', { replicas: 2 }));
-  const [, tried] = await answering(['Dry Run', 'Copy as kubectl'], () => deleteRows(deps, row));
-  assert.match(tried?.text ?? '', /the API server accepts/);
-  assert.match(fake.clipboard, /delete statefulset\S*\/cache .*--cascade=foreground/);
-  await answering(['Delete, Keep Claims'], () => deleteRows(deps, row));
+  await answering(['Delete, Keep Claims', 'Show Plan'], () => deleteRows(deps, row));
+  assert.match(shownCommands(), /delete statefulset\S*\/cache .*--cascade=foreground/);
+  await answering(['Delete, Keep Claims', 'Delete, Keep Claims'], () => deleteRows(deps, row));
 
   await worker.client.show('sets', true);
   const retained = await eventually('the retained claim', async () =>

@@ -16,7 +16,7 @@ import { claimsIn, expandableClass, type Claim } from '../../support/fakeResizer
 import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
-import { commandDeps, planOf } from './commandSupport.ts';
+import { commandDeps, planOf, shownCommands, shownPlan } from './commandSupport.ts';
 import { definition, gadget, simple, written } from './deleteSupport.ts';
 import {
   answering,
@@ -52,10 +52,7 @@ after(async () => {
   await cluster.stop();
 });
 
-/** The text that Show Plan has opened last. */
-let shownPlan = '';
-const differences = { showText: (_title: string, text: string) => Promise.resolve(void (shownPlan = text)) };
-const deps = { ...commandDeps(worker), differences: differences as never };
+const deps = commandDeps(worker);
 
 async function volumeOf(claim: string): Promise<string> {
   return (await here.get<Claim>('pvc', claim))?.spec.volumeName ?? assert.fail(`${claim} isn't bound`);
@@ -66,7 +63,9 @@ test('Restart warns that terminating claims disappear with their pods', async ()
   const claims = ['data-doomed-0', 'data-doomed-1'];
   const volumes = await Promise.all(claims.map(volumeOf));
   for (const claim of claims) await cluster.delete('pvc', claim, namespace);
-  const [dialog] = await answering(['Restart and Lose Data'], () => restartSet(deps, setRow(set)));
+  const [dialog] = await answering(["Don't Retain Volumes", 'Restart and Lose Data'], () =>
+    restartSet(deps, setRow(set)),
+  );
   assertWarnsOfLoss(dialog, /2 volume claims are being deleted.*data-doomed-0, data-doomed-1/);
   for (const volume of volumes) await here.gone('pv', volume);
 });
@@ -77,11 +76,10 @@ test('Delete Pod offers to retain a volume that only the pod keeps', async (t) =
   t.after(() => cluster.delete('pv', volume));
   await cluster.delete('pvc', 'data-last-0', namespace);
   const row = await here.podRow('last-0');
-  const [first, second] = await answering(['Retain Volumes First…', 'Retain and Delete'], () =>
-    deletePod(deps, row),
-  );
+  const [first] = await answering(["Don't Retain Volumes"], () => deletePod(deps, row));
+  const [second] = await answering(['Retain Volumes First', 'Retain and Delete'], () => deletePod(deps, row));
   assertWarnsOfLoss(first, /data-last-0 is being deleted, and its data goes with its pod/);
-  assert.match(second?.text ?? '', /data-last-0\. Their data stays in released PersistentVolumes.*: pvc-/);
+  assert.match(second.text, /data-last-0\. Their data stays in released PersistentVolumes.*: pvc-/);
   await here.gone('pvc', 'data-last-0', claim);
   const released = await eventually('the volume is released', async () => {
     const live = await here.get<{
@@ -98,8 +96,10 @@ test('Restart and Delete Pod warn about ephemeral volumes, and keep the other cl
   const set = await here.create('cache', { pod: { volumes } });
   const [scratch, data] = [await here.uid('pvc', 'cache-0-scratch'), await here.uid('pvc', 'data-cache-0')];
   const row = await here.podRow('cache-0');
-  const [restart] = await answering([], () => restartSet(deps, setRow(set)));
-  const [deletion] = await answering(['Delete and Lose Data'], () => deletePod(deps, row));
+  const [restart] = await answering(["Don't Retain Volumes"], () => restartSet(deps, setRow(set)));
+  const [deletion] = await answering(["Don't Retain Volumes", 'Delete and Lose Data'], () =>
+    deletePod(deps, row),
+  );
   for (const dialog of [restart, deletion]) {
     assertWarnsOfLoss(dialog, /ephemeral volume cache-0-scratch is deleted with its pod/);
     assert.match(dialog.text, /Will be kept: PersistentVolumeClaim data-cache-0$/m);
@@ -117,7 +117,9 @@ test('Delete Pod warns that a leftover pod takes its claim with it under whenSca
   t.after(() => delay('0s'));
   await here.change('left', { replicas: 1 });
   const row = await here.podRow('left-1');
-  const [dialog] = await answering(['Delete and Lose Data'], () => deletePod(deps, row));
+  const [dialog] = await answering(["Don't Retain Volumes", 'Delete and Lose Data'], () =>
+    deletePod(deps, row),
+  );
   assertWarnsOfLoss(dialog, /data-left-1/);
   assert.doesNotMatch(dialog.text, /re-created/);
   await here.gone('pvc', 'data-left-1');
@@ -138,14 +140,13 @@ test('Delete, Keep Claims skips a custom resource that owns the namespace of the
   await owned.create('db');
   const manifest = file(tenant, owned.manifest('db'));
 
-  const [, withData] = await answering(['Delete with Data…'], () => deleteManifest(deps, manifest));
+  const [withData] = await answering(['Delete with Data'], () => deleteManifest(deps, manifest));
   assertWarnsOfLoss(withData, /data-db-0/);
-  assert.match(
-    withData?.text ?? '',
-    new RegExp(`Will be deleted: Namespace ${owned.namespace} with all contents`),
-  );
+  assert.match(withData.text, new RegExp(`Will be deleted: Namespace ${owned.namespace} with all contents`));
 
-  const [dialog] = await answering(['Delete, Keep Claims'], () => deleteManifest(deps, manifest));
+  const [dialog] = await answering(['Delete, Keep Claims', 'Delete, Keep Claims'], () =>
+    deleteManifest(deps, manifest),
+  );
   assert.match(dialog.text, /Will be kept: .*Gadget tenant/);
   await owned.gone('sts', 'db');
   await owned.uid(`gadgets.${group}`, 'tenant');
@@ -161,7 +162,9 @@ test('Delete lists a Secret that the set owns', async () => {
     kind: 'Secret',
     metadata: { name: 'password', ownerReferences },
   });
-  const [dialog] = await answering(['Delete, Keep Claims'], () => deleteRows(deps, setRow(set)));
+  const [dialog] = await answering(['Delete, Keep Claims', 'Delete, Keep Claims'], () =>
+    deleteRows(deps, setRow(set)),
+  );
   assert.match(dialog.text, /Will be deleted: .*Secret password/);
   await here.gone('secret', 'password');
   await here.uid('pvc', 'data-owner-0');
@@ -232,13 +235,13 @@ test('Resume keeps what others have changed since the interruption', async () =>
 test('Resume shows an old definition, and what it does to the pods and claims of a missing set', async () => {
   const saved = await outdatedDefinition('stale');
   await orphan('stale');
-  const answers = ['Resume…', 'Show Plan', 'Back to Dialog', 'Resume and Lose Data'];
+  const answers = ['Resume…', "Don't Retain Volumes", 'Show Plan', 'Back to Dialog', 'Resume and Lose Data'];
   const [dialog] = await answering(answers, () => finish(saved));
   assertWarnsOfLoss(dialog, /2 volume claims will be deleted with their data: data-stale-1, data-stale-2/);
   assert.match(dialog.text, /gets whenScaled: Delete/);
   assert.match(dialog.text, /definition saved on \d{4}-/);
   assert.match(dialog.text, /stale-0 will be updated.*db:2 → db:1/);
-  assert.match(shownPlan, /Saved definition\n.*image: "?db:1/s);
+  assert.match(shownPlan(), /Saved definition\n.*image: "?db:1/s);
   await here.runs('stale', ['db:1']);
   for (const claim of ['data-stale-1', 'data-stale-2']) await here.gone('pvc', claim);
   await here.uid('pvc', 'data-stale-0');
@@ -295,10 +298,10 @@ test('counts all claims in the dialog, and lists them in the plan', async () => 
   await eventually('the claims are bound', async () =>
     (await left()).every(({ status }) => status.phase === 'Bound'),
   );
-  const answers = ['Delete with Data…', 'Show Plan', 'Back to Dialog', 'Delete and Lose Data'];
-  const [, dialog] = await answering(answers, () => deleteRows(deps, setRow(set)));
+  const answers = ['Delete with Data', 'Show Plan', 'Back to Dialog', 'Delete and Lose Data'];
+  const [dialog] = await answering(answers, () => deleteRows(deps, setRow(set)));
   assertWarnsOfLoss(dialog, /31 volume claims will be deleted with their data: .* and 23 more/);
-  for (const claim of claims) assert.ok(shownPlan.includes(`${claim} (loses data)`), claim);
+  for (const claim of claims) assert.ok(shownPlan().includes(`${claim} (loses data)`), claim);
   assert.deepEqual(await left(), []);
 });
 
@@ -331,7 +334,9 @@ test('says which of two namespaces is deleted and which is kept', async () => {
   await Promise.all([full.create('db'), empty.create('web', { spec: noClaims })]);
   const namespaces = [full, empty].map((one) => simple('Namespace', one.namespace));
   const manifest = file(...namespaces, full.manifest('db'), empty.manifest('web', { spec: noClaims }));
-  const [{ text, buttons }] = await answering(['Delete, Keep Claims'], () => deleteManifest(deps, manifest));
+  const [{ text, buttons }] = await answering(['Delete, Keep Claims', 'Delete, Keep Claims'], () =>
+    deleteManifest(deps, manifest),
+  );
   assert.match(text, new RegExp(`Will be deleted: Namespace ${empty.namespace} with all contents`));
   assert.match(text, new RegExp(`Will be kept: Namespace ${full.namespace} `));
   assert.doesNotMatch(buttons.join(), /Namespace/);
@@ -345,14 +350,14 @@ test('pasting the commands of a re-creation again keeps the saved definition', a
   const cwd = await mkdtemp(join(tmpdir(), 'kubesets-paste-'));
   t.after(() => rm(cwd, { recursive: true }));
   const env = { PATH: dirname(cluster.kubectlPath), HOME: cluster.dir };
-  const paste = () => promisify(execFile)('/bin/sh', ['-c', fake.clipboard], { cwd, env, timeout: 60_000 });
+  const paste = () => promisify(execFile)('/bin/sh', ['-c', shownCommands()], { cwd, env, timeout: 60_000 });
   await answering(['Apply'], () =>
     applyManifest(deps, file(other.manifest('db', { whenDeleted: 'Delete' }))),
   );
   await other.ready('db');
   const claim = await other.uid('pvc', 'data-db-0');
   const changed = file(other.manifest('db', { whenDeleted: 'Delete', spec: { serviceName: 'other' } }));
-  await answering(['Copy as kubectl'], () => applyManifest(deps, changed));
+  await answering(['Show Plan'], () => applyManifest(deps, changed));
 
   // The set is deleted, but can't be created again, so the file is its only copy.
   const removeQuota = await other.quota({ 'count/statefulsets.apps': '0' });
@@ -400,7 +405,7 @@ test("neither a diff nor a plan shows the values that a tool has copied into a S
   const comparisons = await diffAll(client, objects, { defaultNamespace: namespace });
   assert.match(comparisons[0]?.live ?? '', /kapp.k14s.io\/original/);
   await answering(['Show Plan', 'Back to Dialog'], () => applyManifest(deps, file(secret('hunter3'))));
-  assert.doesNotMatch(JSON.stringify([comparisons, fake.shown, shownPlan]), /hunter|aHVudGVy/);
+  assert.doesNotMatch(JSON.stringify([comparisons, fake.shown, shownPlan()]), /hunter|aHVudGVy/);
 });
 
 test("lists the other claims of a set even if someone else's pod holds a terminating one", async (t) => {

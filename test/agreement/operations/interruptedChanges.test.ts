@@ -14,7 +14,7 @@ import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
-import { commandDeps, savedSetsOf } from './commandSupport.ts';
+import { commandDeps, savedSetsOf, shownCommands } from './commandSupport.ts';
 import { planProgress, planRequests } from '../../../src/operations/plan/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { growClaim } from '../../../src/operations/steps/growClaim.worker.ts';
@@ -115,7 +115,7 @@ async function runClipboard(t: TestContext): Promise<void> {
   t.after(() => rm(cwd, { recursive: true }));
   const env = { PATH: dirname(cluster.kubectlPath) };
   await writeFile(join(cwd, 'a.yaml'), fake.files['/a.yaml'] ?? '');
-  const script = fake.clipboard.replace('/a.yaml', 'a.yaml');
+  const script = shownCommands().replace('/a.yaml', 'a.yaml');
   await promisify(execFile)('/bin/sh', ['-c', script], { cwd, env, timeout: 60_000 });
 }
 
@@ -186,11 +186,13 @@ test('shows the consequences of taking over fields, and asks again if they chang
   await create('scaled');
   await kubectl('scale', 'sts/scaled', '--replicas=2');
   await untilReady(cluster, namespace, 'scaled');
-  await assert.rejects(apply(definition('scaled'), ['Copy as kubectl']), { code: 'cancelled' });
+  await assert.rejects(apply(definition('scaled'), ["Don't Retain Volumes", 'Show Plan']), {
+    code: 'cancelled',
+  });
   assert.match(fake.texts('dialog').join(), /Data loss: .*data-scaled-1/);
-  assert.match(fake.clipboard, /--force-conflicts/);
+  assert.match(shownCommands(), /--force-conflicts/);
   const deps = interfering('scale', 'sts/scaled', '--replicas=3');
-  await assert.rejects(apply(definition('scaled'), ['Apply and Lose Data'], deps), {
+  await assert.rejects(apply(definition('scaled'), ["Don't Retain Volumes", 'Apply and Lose Data'], deps), {
     code: 'cancelled',
   });
   assert.match(fake.texts('dialog')[1] ?? '', /replicas 3 → 1/);
@@ -201,7 +203,7 @@ test('re-creates a set for a removed field, but only if the manifest has no othe
   const { set } = await create('removed');
   const text = definition('removed', { podManagementPolicy: undefined });
   await assert.rejects(apply(`${text}\n---\n${definition('bad', { replicas: -1 })}`, ['Apply']), /bad/);
-  await assert.rejects(apply(text, ['Copy as kubectl']), { code: 'cancelled' });
+  await assert.rejects(apply(text, ['Show Plan']), { code: 'cancelled' });
   assert.equal(await read('removed', '.metadata.uid'), set.uid);
   await apply(text, ['Apply']);
   assert.match(fake.texts('dialog').join(), /podManagementPolicy Parallel → OrderedReady.*Helm/s);
@@ -214,7 +216,8 @@ test('explains a changed selector, and that a manifest reverts Scale', async () 
   await assert.rejects(apply(definition('own', { selector }), []), /selector of StatefulSet own/);
   fake.reset('2', 'Scale');
   await scaleSet(commandDeps(worker), { row: { type: 'statefulset', set } });
-  await assert.rejects(apply(definition('own'), []), { code: 'cancelled' });
+  await untilReady(cluster, namespace, 'own');
+  await assert.rejects(apply(definition('own'), ["Don't Retain Volumes"]), { code: 'cancelled' });
   assert.match(fake.texts('dialog').join(), /replicas 2 → 1/);
 });
 
@@ -278,11 +281,11 @@ test('stops waiting for a claim if its new size is infeasible', async () => {
 
 test('the kubectl commands of Grow Volumes have the same result', async (t) => {
   const { set } = await create('manual');
-  fake.reset('1.5Mi', 'Copy as kubectl');
+  fake.reset('1.5Mi', 'Show Plan');
   await assert.rejects(growVolumes(commandDeps(worker), { row: { type: 'statefulset', set } }), {
     code: 'cancelled',
   });
-  assert.match(fake.clipboard, /wait persistentvolumeclaim.* &&\n.*whenDeleted.*Retain/s);
+  assert.match(shownCommands(), /wait persistentvolumeclaim.* &&\n.*whenDeleted.*Retain/s);
   await using _resizer = fakeResizer(cluster, namespace);
   await runClipboard(t);
   assert.deepEqual([await read('manual', SIZE), await read('manual', POLICY)], ['1536Ki', 'Delete']);
@@ -290,7 +293,7 @@ test('the kubectl commands of Grow Volumes have the same result', async (t) => {
 
 test("doesn't offer to re-create a set with values that are invalid in a new set", async () => {
   await create('typo');
-  await assert.rejects(apply(definition('typo', { serviceName: 'A_b' }), ['Copy as kubectl']), /A_b/);
+  await assert.rejects(apply(definition('typo', { serviceName: 'A_b' }), ['Show Plan']), /A_b/);
   assert.deepEqual(fake.texts('dialog'), []);
 });
 
@@ -307,9 +310,9 @@ test("doesn't revert a retention policy that was changed during the confirmation
 test('the kubectl commands of a re-creation work without double quotes, which Windows shells mishandle', async (t) => {
   await create('copied');
   const text = definition('copied', { serviceName: 'no', podManagementPolicy: undefined });
-  await assert.rejects(apply(text.replace('1024Ki', '2Mi'), ['Copy as kubectl']), { code: 'cancelled' });
+  await assert.rejects(apply(text.replace('1024Ki', '2Mi'), ['Show Plan']), { code: 'cancelled' });
   assert.match(fake.texts('dialog').join(), /\[data\] 1Mi → 2Mi/);
-  assert.doesNotMatch(fake.clipboard, /"/);
+  assert.doesNotMatch(shownCommands(), /"/);
   await runClipboard(t);
   const paths = [SIZE, POLICY, '.spec.serviceName', '.spec.podManagementPolicy'];
   assert.deepEqual(await Promise.all(paths.map((path) => read('copied', path))), [

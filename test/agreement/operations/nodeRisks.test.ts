@@ -7,13 +7,20 @@ import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { present } from '../../../src/views/text/present.ts';
-import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
-import { commandDeps, perform, planOf } from './commandSupport.ts';
-import { answering, claimSpec, codesOf, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
+import { commandDeps, perform, planOf, shownCommands } from './commandSupport.ts';
+import {
+  answering,
+  assertDangerous,
+  claimSpec,
+  codesOf,
+  noClaims,
+  Scenario,
+  type Pod,
+} from './scenarioSupport.ts';
 
 const { cordonNode, previewDrain, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
-const { forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
+const { deletePod, forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
 
 // Risks that depend on the state of a node.
 
@@ -41,21 +48,24 @@ test("Preview Drain warns about a set's only pod, and about its budget", async (
   // The budget would block kubectl's dry run in the next test.
   t.after(() => cluster.delete('pdb', 'single', namespace));
   const [{ text }] = await answering([], () => previewDrain(commandDeps(worker), node));
-  assert.match(text, /^Drain preview for node risky-1\n/);
+  assert.match(text, /^Drain preview for node risky-1 in .*\. No pod of single will be ready\.\n/);
   assert.match(text, /StatefulSet single will have no ready pod/);
   assert.match(text, /PodDisruptionBudget single delays or blocks the drain/);
 });
 
-test('Preview Drain copies only a dry run, also in a read-only context', async (t) => {
+test('Preview Drain shows only a dry run, also in a read-only context', async (t) => {
   await here.create('drained', onNode);
   const uid = await here.uid('pod', 'drained-0');
   const readOnly = new TestWorker({ ...settings, readOnlyContexts: ['*'] });
   t.after(() => readOnly.dispose());
   for (const one of [worker, readOnly]) {
-    const [{ buttons }] = await answering(['Copy as kubectl'], () => previewDrain(commandDeps(one), node));
-    assert.deepEqual(buttons, ['Show Plan', 'Copy as kubectl']);
+    const [{ buttons }] = await answering(['Show Plan'], () => previewDrain(commandDeps(one), node));
+    assert.deepEqual(buttons, ['Show Plan']);
     const env = { PATH: dirname(cluster.kubectlPath), HOME: cluster.dir };
-    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', fake.clipboard], { env, timeout: 60_000 });
+    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', shownCommands()], {
+      env,
+      timeout: 60_000,
+    });
     assert.match(stdout, /drained-0 \(server dry run\)/);
   }
   assert.equal(await here.uid('pod', 'drained-0'), uid);
@@ -75,10 +85,9 @@ async function nodeRowShows(description: RegExp): Promise<void> {
   );
 }
 
-test('Cordon changes a node after a dry run, and Uncordon reverts that', async () => {
-  const [first, tried] = await answering(['Dry Run', 'Cordon'], () => cordonNode(commandDeps(worker), node));
-  assert.match(first.text, /^Cordon node risky-1\?\n/);
-  assert.match(tried?.text ?? '', /the API server accepts/);
+test('Cordon changes a node, and Uncordon reverts that', async () => {
+  const [first] = await answering(['Cordon'], () => cordonNode(commandDeps(worker), node));
+  assert.match(first.text, /^Cordon node risky-1 in \S+\?\n/);
   await nodeRowShows(/cordoned/);
   await answering(['Uncordon'], () => uncordonNode(commandDeps(worker), node));
   assert.equal(
@@ -101,7 +110,8 @@ test('Force Delete asks again if the node becomes ready while the dialog is open
   );
   assert.match(first.text, /Node risky-1 is not ready/);
   assert.match(second?.text ?? '', /The cluster has changed.*Node risky-1 is ready/s);
-  assert.ok(second?.buttons.includes('Delete Normally…'));
+  const [normal] = await answering(['Delete Normally'], () => forceDeletePod(commandDeps(worker), row));
+  assert.match(normal.text, /^Delete pod lost-0 in /);
   assert.equal((await here.get<Pod>('pod', 'lost-0'))?.metadata.uid, uid);
 });
 
@@ -115,6 +125,8 @@ test('Force Delete removes the pod of a lost node after a warning', async (t) =>
   await cluster.setNodeReady(NODE, false);
   t.after(() => cluster.setNodeReady(NODE, true));
   await nodeRowShows(/not ready/i);
+  const [normal] = await answering([], () => deletePod(commandDeps(worker), row));
+  assertDangerous(normal, /won't come back/);
   const [{ text }] = await answering(['Force Delete'], () => forceDeletePod(commandDeps(worker), row));
   assert.match(text, /Node risky-1 is not ready\. Make sure that it is shut down/);
   assert.match(text, /two pods with the same name may write to one volume/);

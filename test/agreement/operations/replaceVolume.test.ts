@@ -17,7 +17,15 @@ import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
-import { commandDeps, effectsOn, lostNames, perform, planOf, stepLabels } from './commandSupport.ts';
+import {
+  commandDeps,
+  effectsOn,
+  lostNames,
+  perform,
+  planOf,
+  shownCommands,
+  stepLabels,
+} from './commandSupport.ts';
 import * as support from './scenarioSupport.ts';
 import {
   answering,
@@ -160,7 +168,7 @@ const refusal = (plan: Plan) => refusalOf(plan)?.code;
 const textOf = (plan: Plan) => summaryOf(plan).flat().join('\n');
 
 function withDialogs(): void {
-  test('replaces a volume whose zone is gone, after a dry run that changes nothing', async () => {
+  test('replaces a volume whose zone is gone, after a plan that changes nothing', async () => {
     const set = await withLostZone('zone', { spec: ordered, whenDeleted: 'Delete', whenScaled: 'Delete' });
     const before = await uidsOf(set);
     const plan = await planOf(worker, replacing(set));
@@ -169,19 +177,18 @@ function withDialogs(): void {
     assert.deepEqual(effectsOn('Pod', plan), ['recreate zone-1']);
     assert.deepEqual(effectsOn('PersistentVolume', plan), [`update ${volumeFor('data-zone-1')}`]);
     const isUnchanged = async () => assert.deepEqual(await planOf(worker, replacing(set)), plan);
-    const [{ text, buttons }, second] = await answering(['Dry Run', isUnchanged, 'Replace'], command(set));
+    const [{ text, buttons }] = await answering([isUnchanged, 'Replace'], command(set));
     assert.match(text, /data-zone-1 starts empty\. zone-1 must get its data back from its peers/);
-    assert.deepEqual(buttons, ['Show Plan', 'Dry Run', 'Copy as kubectl', 'Replace']);
-    assert.match(second?.text ?? '', /the API server accepts/);
+    assert.deepEqual(buttons, ['Show Plan', 'Replace']);
     await assertReplaced(set, before, ['zone-1'], ['data-zone-1']);
   });
 
-  test('copies commands that do the same', async () => {
+  test('shows commands that do the same', async () => {
     const set = await withLostZone('copy');
     const before = await uidsOf(set);
-    await answering(['Copy as kubectl'], command(set));
+    await answering(['Show Plan'], command(set));
     const env = { PATH: dirname(cluster.kubectlPath), HOME: cluster.dir };
-    await promisify(execFile)('/bin/sh', ['-c', fake.clipboard], { env, timeout: 60_000 });
+    await promisify(execFile)('/bin/sh', ['-c', shownCommands()], { env, timeout: 60_000 });
     await assertReplaced(set, before, ['copy-1'], ['data-copy-1']);
   });
 
@@ -191,9 +198,10 @@ function withDialogs(): void {
     await Promise.all([ready('many-0'), pending('many-1')]);
     await until<Claim>('pvc', 'logs-many-1', ({ status }) => status?.phase === 'Bound');
     const before = await uidsOf(set);
-    const [first, second] = await answering(['Include These Volumes…', 'Replace'], command(set));
+    const [first] = await answering(['Replace Only data-many-1'], command(set));
+    const [second] = await answering(['Include These Volumes', 'Replace'], command(set));
     assert.match(first.text, /many-1 still can't start .* more volumes there: wal-many-1\./);
-    assert.match(second?.text ?? '', /Will be kept: PersistentVolumeClaim logs-many-1/);
+    assert.match(second.text, /Will be kept: PersistentVolumeClaim logs-many-1/);
     await assertReplaced(set, before, ['many-1'], lost);
   });
 
@@ -237,7 +245,7 @@ function withDialogs(): void {
       /^Data loss: volume claim data-lose-1 .*no permission to set its reclaim policy/s,
     );
     assert.match(dialog.text, /Couldn't check whether the new claim data-lose-1 gets an empty volume/);
-    assert.ok(!dialog.buttons.includes('Retain Volumes First…'));
+    assert.deepEqual(fake.texts('pick'), []);
     await ready('lose-1');
     await eventually('the volume is gone', async () => !(await cluster.get('pv', volumeFor('data-lose-1'))));
   });

@@ -190,8 +190,8 @@ type Answer = string | (() => Promise<unknown>);
 const MEANWHILE = '\0';
 
 /**
- * Runs a command, and returns its dialogs. A dialog for which no answer is left is canceled. Fails if an answer isn't used, or if a dialog
- * doesn't have its button.
+ * Runs a command, and returns its dialogs. Quick picks and input boxes take answers, too. A dialog for which no answer is left is canceled.
+ * Fails if an answer isn't used, or if a dialog doesn't have its button.
  */
 export async function answering(
   answers: readonly Answer[],
@@ -215,7 +215,7 @@ export async function answering(
       await changes.shift()?.();
     }
     const [answer] = fake.answers;
-    isCanceled = answer === undefined || answer === 'Copy as kubectl';
+    isCanceled = answer === undefined || answer === 'Show Plan';
     assert.ok(
       answer === undefined || dialog.buttons.includes(answer),
       `No button "${answer}": ${JSON.stringify(dialog)}`,
@@ -234,11 +234,19 @@ export async function answering(
   return [first, ...more];
 }
 
+/** Asserts that the title of a dialog ends with a consequence, and that Enter doesn't confirm it. */
+export function assertDangerous(dialog: Dialog | undefined, headline: RegExp): asserts dialog {
+  const { text, buttons } = dialog ?? assert.fail('No dialog was shown');
+  const title = text.slice(0, text.indexOf('\n'));
+  assert.match(title.split('? ')[1] ?? '', headline, title);
+  assert.deepEqual([buttons[0], buttons.length], ['Show Plan', 2]);
+}
+
 /** Asserts that a dialog starts with the loss of data, and that Enter doesn't confirm it. */
 export function assertWarnsOfLoss(dialog: Dialog | undefined, loss: RegExp): void {
-  const { text, buttons } = dialog ?? assert.fail('No dialog was shown');
+  assertDangerous(dialog, /^Data will be lost\.$/);
+  const { text, buttons } = dialog;
   const paragraphs = text.slice(text.indexOf('\n') + 1).split('\n\n');
   assert.match(paragraphs.find((one) => !one.startsWith('The cluster has changed')) ?? '', loss);
-  assert.equal(buttons[0], 'Show Plan');
-  assert.equal(buttons.filter((button) => button.endsWith('Lose Data')).length, 1, buttons.join());
+  assert.match(buttons[1] ?? '', /Lose Data$/);
 }

@@ -58,7 +58,7 @@ test('shows a missing storage class as one incident, whose sets have their usual
 test('the incident of a cordoned node leads to Uncordon', async () => {
   const [row] = await incident('Node cordoned-1 is cordoned');
   const [{ text }] = await answering([], () => uncordonNode(commandDeps(worker), { row }));
-  assert.match(text, /^Uncordon node cordoned-1\?\n/);
+  assert.match(text, /^Uncordon node cordoned-1 in \S+\?\n/);
 });
 
 test('the icons of sets show the severity that cli status reports', async () => {

@@ -32,7 +32,7 @@ test("the name of a Secret can't add a link to a warning", async () => {
 test("the name of a context can't add a link to its confirmation", async () => {
   fake.reset('Delete', 'wrong');
   const operation = { type: 'deletePods', pods: [] } as const;
-  const question = { target: { context: hostile }, operation, message: 'Delete?', action: 'Delete' };
+  const question = { target: { context: hostile }, operation, message: () => 'Delete?', action: 'Delete' };
   await assert.rejects(confirmPlan(fakePlanner({ isProtected: true }).deps, question));
   const [input = ''] = fake.texts('input');
   assert.match(input, /protected context[^]*exactly/, 'the prompt and the validation message');

@@ -62,7 +62,10 @@ export function fakePlanner({
     if (method !== planRequests.plan.method) return other?.(method, params as never);
     const { target, operation } = params as PlanRequest;
     planned.push(operation);
-    return { plan: plan(operation), cluster: { ...target, server: 'https://test', isProtected } };
+    return {
+      plan: plan(operation),
+      cluster: { ...target, label: target.context, server: 'https://test', isProtected },
+    };
   };
   const opened: string[] = [];
   const services = {

@@ -72,7 +72,7 @@ test('Apply Manifest applies all selected files after one confirmation', async (
     runs.map(({ operation }) => namesOf(operation)),
     ['a,b,c'],
   );
-  assert.match(fake.texts('dialog').join(), /^Apply 3 objects to test\?\n.*\(https:\/\/test\)$/);
+  assert.match(fake.texts('dialog').join(), /^Apply 3 objects to test \(namespace shop\)\?$/);
   assert.deepEqual(found, [
     ['/a.yaml', 2],
     ['/c.yml', 1],
@@ -111,7 +111,7 @@ test("takes over another tool's fields only after showing them and asking", asyn
   fake.reset('Apply');
   await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'cancelled' });
   assert.match(fake.texts('dialog').join(), /data\.color from helm/);
-  assert.deepEqual(fake.buttons, [['Show Plan', 'Show Diff', 'Take Over and Apply']]);
+  assert.deepEqual(fake.buttons, [['Show Plan', 'Take Over and Apply']]);
   assert.equal(runs.length, 0);
   fake.reset('Take Over and Apply');
   await applyManifest(all, new Uri('/a.yaml'));
@@ -175,13 +175,13 @@ test('applies nothing if the manifest was edited while the dialog was open', asy
   assert.deepEqual(runs, []);
 });
 
-test('shows the diff on request instead of applying', async () => {
+test('Show Plan also opens the diff', async () => {
   fake.files = { '/a.yaml': configMap('a') };
-  const { runs, methods, deps: all } = deps();
-  fake.reset('Show Diff');
+  const { runs, methods, opened, deps: all } = deps();
+  fake.reset('Show Plan');
   await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'cancelled' });
-  assert.deepEqual([runs, methods.at(-1)], [[], applyRequests.diff.method]);
-  assert.deepEqual(fake.texts('information'), ['Apply 1 object to test?']);
+  assert.deepEqual([runs, methods.at(-1), opened.length], [[], applyRequests.diff.method, 1]);
+  assert.deepEqual(fake.texts('information'), ['Apply 1 object to test (namespace shop)?']);
 });
 
 test('passes on the arguments with which kubectl reads the same files', async () => {

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fake } from '../../../support/fakeVscode.ts';
 import type { Plan } from '../../../../src/operations/plan/protocol.ts';
-import { fakePlanner, planWith, risk } from '../support.ts';
+import { fakePlanner, planWith, podObject, risk } from '../support.ts';
 
 const { deleteRows } = await import('../../../../src/operations/delete/delete.ui.ts');
 
 const set = { context: 'ctx', namespace: 'shop', kind: 'StatefulSet', name: 'db', uid: 'db' };
 const kept = [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace: 'shop', name: 'data-db-0' }];
+const effects = [{ ...podObject('db-0'), action: 'delete', losesData: false }] as const;
 
 /** Deletes a set, and returns the `keep` of each run. `keeping` is the plan that keeps data. */
 async function run(keeping: Partial<Plan>, ...answers: readonly string[]): Promise<readonly unknown[]> {
@@ -24,15 +25,29 @@ async function run(keeping: Partial<Plan>, ...answers: readonly string[]): Promi
   return runs.map(({ operation }) => 'keep' in operation && operation.keep);
 }
 
-test('keeps claims by default, and deletes them only after a second dialog', async () => {
-  assert.deepEqual(await run({ kept }, 'Delete, Keep Claims'), ['data']);
-  assert.deepEqual(await run({ kept }, 'Delete with Data…', 'Delete and Lose Data'), ['nothing']);
-  assert.deepEqual(await run({ kept }, 'Delete Without Pods…', 'Delete, Keep Pods'), ['pods']);
+test('asks for the kind of deletion before the dialog, and keeps claims by default', async () => {
+  const plan = { kept, effects };
+  assert.deepEqual(await run(plan, 'Delete, Keep Claims', 'Delete, Keep Claims'), ['data']);
+  assert.deepEqual(fake.texts('pick'), [
+    'Select what to delete\nDelete, Keep Claims\nDelete with Data\nDelete, Keep Pods',
+  ]);
+  assert.deepEqual(fake.buttons, [['Delete, Keep Claims', 'Show Plan']]);
+  assert.deepEqual(await run(plan, 'Delete with Data', 'Delete and Lose Data'), ['nothing']);
+  assert.deepEqual(await run(plan, 'Delete, Keep Pods', 'Delete, Keep Pods'), ['pods']);
 });
 
-test('offers a choice about data only if there is one', async () => {
+test("doesn't promise to keep claims that others may delete", async () => {
+  const risks = [risk('data', 'claims-at-risk')];
+  assert.deepEqual(await run({ kept, risks }, 'Delete', 'Retain Volumes First', 'Retain and Delete'), [
+    'data',
+  ]);
+});
+
+test('offers a choice only if there is one', async () => {
   assert.deepEqual(await run({}, 'Delete'), ['data']);
-  assert.ok(!fake.buttons.flat().includes('Delete with Data…'));
+  assert.deepEqual(fake.texts('pick'), []);
+  assert.deepEqual(await run({ effects }, 'Delete', 'Delete'), ['data']);
+  assert.deepEqual(fake.texts('pick'), ['Select what to delete\nDelete\nDelete, Keep Pods']);
   assert.deepEqual(await run({ steps: [], kept }, 'Delete and Lose Data'), ['nothing']);
   await assert.rejects(run({ steps: [] }), { code: 'not-found' });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rowOf } from '../../../../src/host/selection.ts';
 import type { Effect } from '../../../../src/operations/model/consequences.ts';
-import { commands, fake } from '../../../support/fakeVscode.ts';
+import { commands, env, fake } from '../../../support/fakeVscode.ts';
 import type { Question } from '../../../../src/operations/plan/confirm.ui.ts';
 import type { Failure, Plan } from '../../../../src/operations/plan/protocol.ts';
 import { fakePlanner, planWith, podObject, risk } from '../support.ts';
@@ -13,18 +13,24 @@ const pod = podObject('db-0');
 const question: Question = {
   target: { context: 'ctx' },
   operation: { type: 'deletePods', pods: [pod] },
-  message: 'Delete pod db-0?',
+  message: (place) => `Delete pod db-0 in ${place}?`,
   action: 'Delete',
   name: 'db-0',
 };
 const evacuate: Question = {
   ...question,
   operation: { type: 'cordon', nodes: [{ name: 'n1' }], unschedulable: true },
-  message: 'Cordon n1?',
+  message: () => 'Cordon n1?',
   action: 'Cordon',
   name: 'n1',
 };
-const withAlternative: Question = { ...question, alternatives: () => [['Cordon Instead…', evacuate]] };
+const withAlternative: Question = {
+  ...question,
+  decision: () => ({
+    placeHolder: 'Select',
+    choices: [{ label: 'Go On' }, { label: 'Cordon Instead', instead: evacuate }],
+  }),
+};
 const losing = planWith({ risks: [risk('data', 'data-loss', 'Data loss.')], fingerprint: 'second' });
 const canceled = { code: 'cancelled' };
 
@@ -52,7 +58,6 @@ test('runs the confirmed plan, and nothing if the dialog is canceled', async () 
       target: { context: 'ctx' },
       operation: question.operation,
       confirmed: { fingerprint: 'first' },
-      dryRun: false,
     },
   ]);
   const { result, runs } = confirm([]);
@@ -70,27 +75,26 @@ test('shows data first, then availability, then the rest', async () => {
   const effects: Effect[] = [{ ...pod, action: 'recreate', losesData: false }];
   await buttonsFor(planWith({ risks, effects }), { ...question, detail: 'Note.' });
   assert.deepEqual(fake.texts('dialog')[0]?.split(/\n+/), [
-    'Delete pod db-0?',
+    'Delete pod db-0 in ctx (namespace shop)? Data is at risk.',
     'Data loss.',
     'Budget.',
     'Will be re-created: Pod db-0',
     'Managed.',
     'Note.',
-    'Context ctx, namespace shop',
   ]);
 });
 
-test('makes the action the default button only if no data is at risk', async () => {
-  const safe = planWith({ risks: [risk('availability', 'budget')] });
-  assert.deepEqual(await buttonsFor(safe), ['Delete', 'Show Plan', 'Dry Run']);
+test('makes the action the default button only if the plan is not dangerous', async () => {
+  const safe = planWith({ risks: [risk('availability', 'budget')], kubectl: [['delete', 'pod/db-0']] });
+  assert.deepEqual(await buttonsFor(safe), ['Delete', 'Show Plan']);
   const forced = planWith({ risks: [risk('data', 'forced')] });
-  assert.deepEqual(await buttonsFor(forced), ['Show Plan', 'Dry Run', 'Delete']);
-  assert.deepEqual(await buttonsFor(losing, withAlternative), [
-    'Show Plan',
-    'Dry Run',
-    'Delete and Lose Data',
-    'Cordon Instead…',
-  ]);
+  assert.deepEqual(await buttonsFor(forced), ['Show Plan', 'Delete']);
+  const outage = planWith({
+    risks: [...safe.risks, { ...risk('availability', 'majority'), headline: 'No quorum.' }],
+  });
+  assert.deepEqual(await buttonsFor(outage), ['Show Plan', 'Delete']);
+  assert.match(fake.texts('dialog').join(), /^Delete pod db-0 in .*\? No quorum\.\nmajority\nbudget$/);
+  assert.deepEqual(await buttonsFor(losing), ['Show Plan', 'Delete and Lose Data']);
 });
 
 test('offers no action in a preview', async () => {
@@ -138,25 +142,26 @@ test("doesn't ask if the plan has no steps", async () => {
   assert.deepEqual([runs, fake.texts('dialog')], [[], []]);
 });
 
-test('returns to the dialog after a dry run', async () => {
-  const { result, runs } = confirm(['Dry Run', 'Delete']);
-  await result;
-  assert.deepEqual(
-    runs.map(({ dryRun }) => dryRun),
-    [true, false],
-  );
-  assert.match(fake.texts('dialog')[1] ?? '', /\nDry run: the API server accepts this change\.\n/);
+test('the plan has the context, the server and the kubectl commands, and says what they leave out', async () => {
+  const kubectl = ['db-0', 'db-1'].map((name) => ['-n', 'shop', 'delete', `pod/${name}`]);
+  const steps = [{ type: 'releaseFields', object: pod }] as const;
+  const { result, opened } = confirm(['Show Plan'], { plan: () => planWith({ steps, kubectl }) });
+  await assert.rejects(result, canceled);
+  const [header = '', ...sections] = opened.join().split('\n\n');
+  assert.match(header, /^Context ctx \(https:\/\/test\), namespace shop$/m);
+  assert.deepEqual(sections.at(-2)?.split('\n'), [
+    'kubectl',
+    '  kubectl --context ctx -n shop delete pod/db-0 &&',
+    '  kubectl --context ctx -n shop delete pod/db-1',
+  ]);
+  assert.match(sections.at(-1) ?? '', /may need --force-conflicts/);
 });
 
-test('copies the kubectl commands instead of running the plan', async () => {
-  const kubectl = ['db-0', 'db-1'].map((name) => ['-n', 'shop', 'delete', `pod/${name}`]);
-  const { result, runs } = confirm(['Copy as kubectl'], { plan: () => planWith({ kubectl }) });
+test("opens the plan even if the user's shell can't run its commands", async (t) => {
+  t.mock.property(env, 'shell', 'cmd.exe');
+  const { result, opened } = confirm(['Show Plan'], { plan: () => planWith({ kubectl: [['100%']] }) });
   await assert.rejects(result, canceled);
-  assert.deepEqual(runs, []);
-  assert.deepEqual(fake.clipboard.split(' &&\n'), [
-    'kubectl --context ctx -n shop delete pod/db-0',
-    'kubectl --context ctx -n shop delete pod/db-1',
-  ]);
+  assert.match(opened.join(), /100% can't be quoted for cmd\.exe/);
 });
 
 test('opens the complete plan, and returns to the dialog only on request', async () => {
@@ -165,11 +170,11 @@ test('opens the complete plan, and returns to the dialog only on request', async
   });
   await assert.rejects(result, canceled);
   assert.deepEqual([opened.length, fake.texts('dialog').length, runs], [2, 2, []]);
-  assert.match(opened[0] ?? '', /^Delete pod db-0\?\n[^]*\nRisks\n {2}Data loss\.\n/);
+  assert.match(opened[0] ?? '', /^Delete pod db-0 in [^]*\nRisks\n {2}Data loss\.\n/);
 });
 
 test('plans and confirms an alternative before running it', async () => {
-  const { result, planned, runs } = confirm(['Cordon Instead…', 'Cordon'], {}, withAlternative);
+  const { result, planned, runs } = confirm(['Cordon Instead', 'Cordon'], {}, withAlternative);
   await result;
   assert.deepEqual(planned, [question.operation, evacuate.operation]);
   assert.deepEqual(
@@ -178,10 +183,20 @@ test('plans and confirms an alternative before running it', async () => {
   );
 });
 
+test('asks for a decision once, and plans again only for an alternative', async () => {
+  const { result, planned } = confirm(
+    ['Go On', 'Delete', 'Delete and Lose Data'],
+    { results: [{ changed: losing }] },
+    withAlternative,
+  );
+  await result;
+  assert.deepEqual([planned.length, fake.texts('pick').length], [1, 1]);
+});
+
 test('offers to retain volumes that would be deleted as a side effect', async () => {
   const volume = { apiVersion: 'v1', kind: 'PersistentVolume', name: 'pv' };
   const effects: Effect[] = [{ ...volume, action: 'delete', cause: 'reclaim', losesData: true }];
-  const { result, runs } = confirm(['Retain Volumes First…', 'Retain and Delete'], {
+  const { result, runs } = confirm(['Retain Volumes First', 'Retain and Delete'], {
     plan: ({ retainVolumes }) => (retainVolumes ? planWith() : { ...losing, effects }),
   });
   await result;
@@ -197,7 +212,7 @@ test("requires the alternative's name in a protected context", async () => {
     ['n1', 1],
   ] as const) {
     const { result, runs } = confirm(
-      ['Cordon Instead…', 'Cordon', typed],
+      ['Cordon Instead', 'Cordon', typed],
       { isProtected: true },
       withAlternative,
     );
@@ -206,16 +221,13 @@ test("requires the alternative's name in a protected context", async () => {
   }
 });
 
-test('requires the name again for a changed plan, but not for a dry run', async () => {
+test('requires the name again for a changed plan', async () => {
   const changed = confirm(['Delete', 'db-0', 'Delete and Lose Data'], {
     isProtected: true,
     results: [{ changed: losing }],
   });
   await assert.rejects(changed.result, canceled);
   assert.deepEqual([changed.runs.length, fake.texts('input').length], [1, 2]);
-  const tried = confirm(['Dry Run'], { isProtected: true });
-  await assert.rejects(tried.result, canceled);
-  assert.deepEqual([tried.runs.length, fake.texts('input').length], [1, 0]);
 });
 
 const twoPods = planWith({
@@ -245,6 +257,6 @@ test('Try Again makes a new plan, and runs it only after another confirmation', 
       ['first', ...more.map(() => 'second')],
     );
     assert.match(fake.texts('dialog')[1] ?? '', /^Completed 1 of 2 steps\.\nPod shop\/db-1: Replaced\./);
-    assert.match(fake.texts('dialog')[2] ?? '', /^Delete pod db-0\?\nData loss\./);
+    assert.match(fake.texts('dialog')[2] ?? '', /^Delete pod db-0 in .*\nData loss\./);
   }
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { visibleLine } from '../../../../src/base/visible.ts';
 import { namesText } from '../../../../src/operations/model/changeText.ts';
+import { dialogText } from '../../../../src/operations/plan/dialogText.ts';
 import { planText, summaryOf } from '../../../../src/operations/plan/planText.ts';
 import { item, patch, predicted, remove, statefulSet, templateWith } from '../prediction/support.ts';
 
@@ -25,10 +25,9 @@ test('counts 31 claims with long names in the dialog, and lists all in the compl
       item('Claim', name, { ownerReferences }, { spec: { volumeName: 'pv' } }),
     );
     const plan = predicted([...statefulSet({ pods: 0 }), ...claims], remove);
-    // A dialog shortens long lines.
-    const line = visibleLine(summaryOf(plan)[0]?.[0] ?? '');
+    const line = dialogText(plan, { type: 'deletePods', pods: [] })[0]?.[0] ?? '';
     assert.match(line, /^Data loss: 31 volume claims /);
-    if (length === 60) assert.match(line, / and 23 more\.$/);
+    assert.match(line, / and 23 more\.$/);
     const text = planText(plan);
     for (const name of names)
       assert.ok(text.includes(`Delete PersistentVolumeClaim shop/${name} (loses data)`), name);

@@ -15,7 +15,7 @@ beforeEach(() => {
 test('requires a typed name in protected contexts, and rejects changes in read-only ones', async () => {
   const { confirmPlan } = await import('../../../../src/operations/plan/confirm.ui.ts');
   const operation = { type: 'deletePods', pods: [] } as const;
-  const question = { target: { context: 'admin@eu' }, operation, message: 'Delete?', action: 'Delete' };
+  const question = { target: { context: 'admin@eu' }, operation, message: () => 'Delete?', action: 'Delete' };
   const ran = async (isProtected: boolean, name: string | undefined, typed: string): Promise<boolean> => {
     const { deps, runs } = fakePlanner({ isProtected });
     fake.reset('Delete', typed);

@@ -18,9 +18,12 @@ async function run(code: string, ...answers: readonly string[]): Promise<readonl
 
 test('deletes all selected pods with one confirmation', async () => {
   assert.deepEqual(await run('node-not-ready', 'Force Delete'), [{ type: 'deletePods', pods, force: true }]);
-  assert.deepEqual(fake.buttons, [['Show Plan', 'Dry Run', 'Force Delete']]);
+  assert.deepEqual(fake.buttons, [['Show Plan', 'Force Delete']]);
 });
 
 test('suggests a normal deletion for pods whose nodes are ready', async () => {
-  assert.deepEqual(await run('node-ready', 'Delete Normally…', 'Delete'), [{ type: 'deletePods', pods }]);
+  assert.deepEqual(await run('node-ready', 'Delete Normally', 'Delete'), [{ type: 'deletePods', pods }]);
+  assert.deepEqual(await run('node-ready', 'Force Delete', 'Force Delete'), [
+    { type: 'deletePods', pods, force: true },
+  ]);
 });

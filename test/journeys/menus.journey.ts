@@ -40,7 +40,14 @@ journey(
     await select(file('one.yaml'), file('two.yaml'));
     await file('two.yaml').click({ button: 'right' });
     await window.clickMenuItem('Apply Manifest');
+    await window.dialog('Show Plan');
+    await page.locator('.editor-group-container.active .tab.active', { hasText: 'Plan' }).waitFor();
+    assert.equal(await page.locator('.editor-group-container').count(), 2, 'the diff and the plan');
+    await window.milestone('plan-and-diff');
+    await window.command('workbench.action.closeActiveEditor');
     assert.match((await window.dialog('Cancel')).message, /^Apply 2 objects to/);
+    await window.closeEditors();
+    await window.command('notifications.clearAll');
 
     await window.openView('Kube Sets');
     await window.row(namespace).waitFor();

@@ -106,7 +106,7 @@ export async function confirmPlan(deps: ConfirmDeps, first: Question): Promise<P
 async function planned(deps: ConfirmDeps, question: Question): Promise<Asked> {
   const { operation } = question;
   const target = clusterRef(question.target);
-  const title = vscode.l10n.t('Checking the effects in {0}…', target.context);
+  const title = vscode.l10n.t('Checking the effects…');
   const response = await withStatus(title, () =>
     deps.worker.request(planRequests.plan, { target, operation }),
   );

@@ -14,6 +14,7 @@ import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { claimsIn, expandableClass, type Claim } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
+import { startWebhook } from '../../support/admission.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { commandDeps, planOf, shownCommands, shownPlan } from './commandSupport.ts';
@@ -266,19 +267,22 @@ test('Discard restores the retention policy that the re-creation has changed', a
 
 test('Try Again asks again if a colleague has scaled up in the meantime', async () => {
   await using other = await Scenario.start(cluster, 'retry');
-  // Each Secret passes its dry run, but the quota has room for only one.
-  const removeQuota = await other.quota({ secrets: '1' });
+  // The second Secret passes its dry run, but not the real request.
+  let isDenied = true;
+  await using _webhook = await startWebhook(cluster, other.namespace, ({ name, dryRun }) =>
+    isDenied && name === 'b' && !dryRun ? 'not now' : undefined,
+  );
   const secrets = ['a', 'b'].map((name) => other.object('v1', 'Secret', name));
   const manifest = file(other.manifest('db', { whenScaled: 'Delete' }), ...secrets);
   const scaleUp = async (): Promise<void> => {
-    await removeQuota();
+    isDenied = false;
     await other.change('db', { replicas: 3 });
     await other.ready('db');
   };
   const [, failure, again] = await answering(['Apply', scaleUp, 'Try Again'], () =>
     applyManifest(deps, manifest),
   );
-  assert.match(failure?.text ?? '', /quota/i);
+  assert.match(failure?.text ?? '', /not now/);
   assertWarnsOfLoss(again, /data-db-1, data-db-2/);
   assert.equal((await other.set('db')).spec?.replicas, 3);
   for (const claim of ['data-db-1', 'data-db-2']) await other.uid('pvc', claim);

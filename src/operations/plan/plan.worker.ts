@@ -11,11 +11,12 @@ import { planCordon, planDrain } from '../nodes/planNodes.worker.ts';
 import { planDeletePods, planDrill } from '../pods/planPods.worker.ts';
 import { availabilityOf, effectsOf, keptClaims } from '../prediction/effects.ts';
 import { hasType, isClaim, nameKey, refOf, stepObject, types } from '../model/item.ts';
-import { threatenedUids, threatenedVolumes } from '../prediction/claimThreats.ts';
+import { threatenedUids, threatenedVolumes, threatsOf } from '../prediction/claimThreats.ts';
 import { readSurroundings } from '../prediction/surroundings.worker.ts';
 import { reclaimPolicyOf } from '../model/model.ts';
 import { predict } from '../prediction/predict.worker.ts';
 import { risksOf, type Prediction } from '../prediction/risks.ts';
+import type { Outcome } from '../prediction/simulate.worker.ts';
 import { Snapshot } from '../prediction/snapshot.worker.ts';
 import {
   planContinue,
@@ -128,11 +129,13 @@ export async function assess(
   options?: Parameters<typeof predict>[2],
 ): Promise<Prediction> {
   let outcome = await predict(snapshot, steps, options);
+  const changeOf = ({ model, rollouts }: Outcome) => ({ model, rollouts, operation, steps });
+  // A custom resource can take seconds to read, so this comes before the last look at pods and claims.
+  const surroundings = await readSurroundings(snapshot, changeOf(outcome));
   if (!options?.skipsDependents && operation.type !== 'drain') {
     await snapshot.reloadPodsAndClaims();
     outcome = await predict(snapshot, steps, options);
   }
-  const { model, rollouts } = outcome;
   const effects = effectsOf(outcome);
   const claims = effects.filter(
     (effect) => operation.type === 'delete' && effect.action === 'delete' && isClaim(effect),
@@ -146,9 +149,15 @@ export async function assess(
     ).then((found) => found.map((user) => ({ ...user, namespace }))),
   );
   const claimUsers = (await Promise.all(users)).flat();
-  const change = { model, rollouts, operation, steps };
-  const surroundings = await readSurroundings(snapshot, change);
-  return { ...change, effects, availability: availabilityOf(outcome), claimUsers, surroundings };
+  const change = changeOf(outcome);
+  return {
+    ...change,
+    effects,
+    availability: availabilityOf(outcome),
+    claimUsers,
+    surroundings,
+    threats: threatsOf(change, surroundings),
+  };
 }
 
 /** Returns the steps that retain the volumes which Kubernetes will delete after these steps, and those which others may delete. */
@@ -157,11 +166,11 @@ async function retainSteps(
   operation: Operation,
   steps: readonly Step[],
 ): Promise<readonly Step[]> {
-  const { model, surroundings } = await assess(snapshot, operation, steps);
+  const { model, threats } = await assess(snapshot, operation, steps);
   const reclaimed = [...model.fates].flatMap(([item, { cause }]) =>
     hasType(item, types.Volume) && cause === 'reclaim' ? item : [],
   );
-  const threatened = threatenedVolumes(model, surroundings.threats).filter(
+  const threatened = threatenedVolumes(model, threats).filter(
     (volume) => reclaimPolicyOf(volume) !== 'Retain',
   );
   const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };

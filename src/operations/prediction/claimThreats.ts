@@ -18,13 +18,11 @@ import { deletedBy, type SimulatedChange, type Surroundings, type Threat } from 
 
 // Which claims can somebody else delete as a result of a change? Nobody can ask an operator, so every doubt counts as a threat.
 
-interface Others extends Pick<Surroundings, 'managers'> {
-  /** The deleted resources of Flux and Argo CD that take their objects with them. */
-  readonly pruners: readonly Item[];
-}
-
 /** Returns the threats to the claims that Kubernetes itself would keep. */
-export function threatsOf(change: SimulatedChange, { managers, pruners }: Others): readonly Threat[] {
+export function threatsOf(
+  change: SimulatedChange,
+  { managers, pruners }: Pick<Surroundings, 'managers' | 'pruners'>,
+): readonly Threat[] {
   const { model } = change;
   const threats = [
     ...prunings(model, pruners),
@@ -50,13 +48,13 @@ export function threatenedVolumes(model: Model, threats: readonly Threat[]): rea
 }
 
 /** Returns the UIDs of the objects that a plan can't promise to keep. */
-export function threatenedUids({ model, surroundings: { threats } }: Prediction): ReadonlySet<string> {
+export function threatenedUids({ model, threats }: Prediction): ReadonlySet<string> {
   const volumes = threatenedVolumes(model, threats).filter((one) => reclaimPolicyOf(one) !== 'Retain');
   return new Set([...threats.flatMap(({ objects }) => objects), ...volumes].map(({ uid }) => uid));
 }
 
-export function* claimsAtRisk({ model, operation, surroundings }: Prediction): Iterable<Risk> {
-  for (const [reason, threats] of Map.groupBy(surroundings.threats, (threat) => threat.reason)) {
+export function* claimsAtRisk({ model, operation, threats: all }: Prediction): Iterable<Risk> {
+  for (const [reason, threats] of Map.groupBy(all, (threat) => threat.reason)) {
     const claims = [...new Set(threats.flatMap(({ objects }) => objects.filter(isClaim)))];
     const isIncomplete = threats.some((threat) => threat.isIncomplete);
     const retained = threatenedVolumes(model, threats).filter((one) => reclaimPolicyOf(one) === 'Retain');

@@ -34,7 +34,7 @@ import type { Item, PodItem, SetItem } from '../model/item.ts';
 import { claimsAtRisk } from './claimThreats.ts';
 import { emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { lostEndpoints, objectsInUse } from './neighborRisks.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Surroundings, Threat } from './surroundings.ts';
 import { managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
 import { isUnchecked, volumeOf, type Blocker, type Model } from '../model/model.ts';
@@ -47,6 +47,7 @@ export interface Prediction extends Outcome {
   readonly operation: Operation;
   readonly steps: readonly Step[];
   readonly surroundings: Surroundings;
+  readonly threats: readonly Threat[];
   readonly effects: readonly Effect[];
   readonly availability: readonly Availability[];
   /** The workloads whose next pods need claims that the change deletes. */

@@ -22,7 +22,8 @@ export interface Threat {
 export interface Surroundings {
   /** By the UID of a set. Has only the managers that don't do the usual. */
   readonly managers: ReadonlyMap<string, ManagerState>;
-  readonly threats: readonly Threat[];
+  /** The deleted resources of Flux and Argo CD that take their objects with them. */
+  readonly pruners: readonly Item[];
   /** The Services and the workloads other than sets that the change can break. */
   readonly neighbors: readonly Item[];
 }

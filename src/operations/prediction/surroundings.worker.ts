@@ -30,7 +30,7 @@ export async function readSurroundings(snapshot: Snapshot, change: SimulatedChan
   const threats = threatsOf(change, { managers, pruners });
   const claims = threats.flatMap(({ objects }) => objects.filter(isClaim));
   await snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || []));
-  return { managers, threats, neighbors: neighbors.flat() };
+  return { managers, pruners, neighbors: neighbors.flat() };
 }
 
 async function readManagers(snapshot: Snapshot, change: SimulatedChange): Promise<Surroundings['managers']> {

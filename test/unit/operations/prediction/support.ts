@@ -108,9 +108,9 @@ export function predicted(
   const { model, rollouts } = outcome;
   const [effects, availability] = [effectsOf(outcome), availabilityOf(outcome)];
   const simulated = { model, rollouts, operation, steps };
-  const threats = threatsOf(simulated, { managers: new Map(), pruners: [] });
-  const surroundings = { managers: new Map(), threats, neighbors: [] };
-  const risks = risksOf({ ...simulated, effects, availability, claimUsers: [], surroundings }, []);
+  const surroundings = { managers: new Map(), pruners: [], neighbors: [] };
+  const threats = threatsOf(simulated, surroundings);
+  const risks = risksOf({ ...simulated, effects, availability, claimUsers: [], surroundings, threats }, []);
   return planWith({ steps, effects, availability, risks });
 }
 

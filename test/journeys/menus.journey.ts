@@ -40,7 +40,14 @@ journey(
     await select(file('one.yaml'), file('two.yaml'));
     await file('two.yaml').click({ button: 'right' });
     await window.clickMenuItem('Apply Manifest');
+    await window.dialog('Show Plan');
+    await page.locator('.editor-group-container.active .tab.active', { hasText: 'Plan' }).waitFor();
+    assert.equal(await page.locator('.editor-group-container').count(), 2, 'the diff and the plan');
+    await window.milestone('plan-and-diff');
+    await window.command('workbench.action.closeActiveEditor');
     assert.match((await window.dialog('Cancel')).message, /^Apply 2 objects to/);
+    await window.closeEditors();
+    await window.command('notifications.clearAll');
 
     await window.openView('Kube Sets');
     await window.row(namespace).waitFor();
@@ -83,9 +90,11 @@ journey(
     await select(window.row('db-0'), window.row('db-1'));
     await window.menu('db-1', 'Delete Pod');
     await window.confirmSelection();
-    assert.match((await window.dialog('Cancel')).message, /^Delete 2 pods\?/);
+    await window.page.locator('.monaco-dialog-box').waitFor();
+    await window.milestone('delete-pods');
+    assert.match((await window.dialog('Cancel')).message, /^Delete 2 pods in /);
     await window.menu('web-0', 'Delete Pod');
-    assert.match((await window.dialog('Cancel')).message, /^Delete pod web-0\?/);
+    assert.match((await window.dialog('Cancel')).message, /^Delete pod web-0 in /);
     // If several selected rows disappear, VS Code keeps hiding the menu items for a single row in later journeys.
     await select(window.row('db-0'));
     await window.noToasts();

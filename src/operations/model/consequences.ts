@@ -16,7 +16,7 @@ export interface Effect extends ObjectRef {
   readonly node?: string;
   /** The changed fields. For a pod, those of its template. */
   readonly changes?: readonly FieldChange[];
-  /** For a deleted pod, why its successor won't start. For a created pod, why it won't start itself. */
+  /** For a deleted pod, why its successor won't start. For a created pod, why it won't start itself. For data, what delays its loss. */
   readonly obstacle?: Obstacle;
 }
 

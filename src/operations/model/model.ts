@@ -89,6 +89,8 @@ export class Model {
   readonly quotas: Quotas;
   /** True once unready pods and failed nodes are assumed to have recovered, and finalizers to have been removed. */
   isRecovered = false;
+  /** True if all new pods are assumed to be admitted, and to start. */
+  ignoresObstacles = false;
   /** Increases with each change. */
   version = 0;
 

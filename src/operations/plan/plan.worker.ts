@@ -18,13 +18,7 @@ import { predict } from '../prediction/predict.worker.ts';
 import { risksOf, type Prediction } from '../prediction/risks.ts';
 import type { Outcome } from '../prediction/simulate.worker.ts';
 import { Snapshot } from '../prediction/snapshot.worker.ts';
-import {
-  planContinue,
-  planHold,
-  planRestart,
-  planRollBack,
-  planUnblock,
-} from '../rollout/planRollout.worker.ts';
+import { planContinue, planHold, planRestart, planRollBack, planUnblock } from '../rollout/planRollout.worker.ts';
 import { planScale } from '../scale/planScale.worker.ts';
 import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
 import { type Step, handlerOf } from '../steps/table.worker.ts';
@@ -60,8 +54,9 @@ export async function makePlan(
     ...[...snapshot.warnings].map(warningRisk),
   ]);
   const threatened = threatenedUids(prediction);
+  const deleted = new Set(effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
   const kept = [...(draft.kept ?? []), ...keptClaims(prediction)]
-    .filter(({ uid = '' }) => !threatened.has(uid))
+    .filter(({ uid = '' }) => !threatened.has(uid) && !deleted.has(uid))
     .map(refOf);
   return {
     steps: steps.map(plannedStep),
@@ -166,9 +161,9 @@ async function retainSteps(
   operation: Operation,
   steps: readonly Step[],
 ): Promise<readonly Step[]> {
-  const { model, threats } = await assess(snapshot, operation, steps);
-  const reclaimed = [...model.fates].flatMap(([item, { cause }]) =>
-    hasType(item, types.Volume) && cause === 'reclaim' ? item : [],
+  const { model, effects, threats } = await assess(snapshot, operation, steps);
+  const reclaimed = effects.flatMap(
+    ({ cause, uid = '' }) => (cause === 'reclaim' && snapshot.items.get(uid)) || [],
   );
   const threatened = threatenedVolumes(model, threats).filter(
     (volume) => reclaimPolicyOf(volume) !== 'Retain',

@@ -23,6 +23,7 @@ export function createIfAdmitted(
 ): { readonly item: Item } | { readonly reason: Reason } {
   const { key, type, metadata, spec, ownFields, fate } = creation;
   const object = { metadata, spec: { ...spec, ...ownFields } };
+  if (model.ignoresObstacles) return { item: model.create(type, object, fate) };
   const { obstacle, admitted, requested } =
     model.ask({ type: 'admission', objectType: type, object }, key) ?? {};
   if (obstacle) return { reason: obstacle };

@@ -1,8 +1,8 @@
-import { hasCode } from '../../base/errors.ts';
+import { hasCode, ifForbidden } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
 import { collectedResources, resourceOf } from '../../kube/api/discovery.ts';
-import { listFirst, METADATA_LIST, type ListOptions } from '../../kube/api/list.ts';
+import { listAll, listFirst, METADATA_LIST, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath, assertPathSegment } from '../../kube/api/paths.ts';
 import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
@@ -197,14 +197,22 @@ export class Snapshot implements ClusterState {
     );
   }
 
-  /** Returns the keys of a ConfigMap or Secret, or none if it doesn't exist. @throws UserError if it can't be read */
-  keysOf(object: ObjectRef & Type): Promise<readonly string[]> {
-    return this.#once(`keys ${nameKey(object)}`, async () => {
-      const path = apiPath(object.apiVersion, object.resource, object);
-      const { data, binaryData } =
-        (await getObject<Record<string, object>>(this.client, path, this.signal)) ?? {};
-      return Object.keys({ ...data, ...binaryData });
+  /**
+   * Returns whether a ConfigMap or Secret has a key. Reads its contents only if `managedFields` doesn't list the key.
+   * @throws UserError if it can't be read
+   */
+  async hasKey(object: ObjectRef & Type, key: string): Promise<boolean> {
+    const path = apiPath(object.apiVersion, object.resource, object);
+    const read = (accept?: string) => getObject(this.client, path, this.signal, accept);
+    const managed = await this.#once(`fields ${nameKey(object)}`, async () => {
+      const entries = (await read(METADATA))?.metadata?.managedFields ?? [];
+      return entries.flatMap(({ fieldsV1 }) => keysIn(fieldsV1, ['f:data', 'f:binaryData', 'f:stringData']));
     });
+    if (managed.includes(`f:${key}`)) return true;
+    const keys = await this.#once(`keys ${nameKey(object)}`, async () =>
+      keysIn(await read(), ['data', 'binaryData']),
+    );
+    return keys.includes(key);
   }
 
   /** Reads these nodes, or all nodes. */
@@ -231,12 +239,12 @@ export class Snapshot implements ClusterState {
 
   async loadVolumes(names: readonly string[]): Promise<void> {
     const wanted = new Set(names.filter((name) => !this.#loads.has(`volume ${name}`)));
-    let list: Promise<void> | undefined;
-    const read = (name: string): Promise<unknown> =>
-      wanted.size > FEW
-        ? (list ??= this.#listVolumes(wanted))
-        : this.#orUnchecked(types.Volume, undefined, () => this.find({ ...types.Volume, name }));
-    await Promise.all(names.map((name) => this.#once(`volume ${name}`, () => read(name))));
+    const isListed = wanted.size > FEW ? this.#listVolumes(wanted) : false;
+    const load = async (name: string): Promise<void> => {
+      if (!(await isListed))
+        await this.#orUnchecked(types.Volume, undefined, () => this.find({ ...types.Volume, name }));
+    };
+    await inParallel(names, (name) => this.#once(`volume ${name}`, () => load(name)));
   }
 
   async loadVersion(): Promise<void> {
@@ -246,12 +254,17 @@ export class Snapshot implements ClusterState {
     });
   }
 
-  async #listVolumes(names: ReadonlySet<string>): Promise<void> {
+  /** Returns false if the user may not list volumes. They may still be allowed to read each. */
+  async #listVolumes(names: ReadonlySet<string>): Promise<boolean> {
     const trim = (raw: unknown): Item | undefined => {
       const volume = itemOf(types.Volume, raw as RawObject);
       return names.has(volume.name) ? volume : undefined;
     };
-    for (const volume of await this.#list(types.Volume, undefined, { trim })) this.#add(volume, false);
+    const { client, signal } = this;
+    const path = apiPath('v1', types.Volume.resource);
+    const list = await listAll({ client, path, signal, trim }).catch(ifForbidden(undefined));
+    for (const volume of list?.objects ?? []) this.#add(volume, false);
+    return list !== undefined;
   }
 
   /** The garbage collector ignores owners of a kind that the server doesn't serve. */
@@ -316,6 +329,10 @@ export class Snapshot implements ClusterState {
       return undefined;
     }
   }
+}
+
+function keysIn(object: unknown, maps: readonly string[]): readonly string[] {
+  return maps.flatMap((map) => Object.keys((object as Record<string, object> | undefined)?.[map] ?? {}));
 }
 
 /** Only the oldest built-in groups, such as `apps`, have no dot. They answer unless the connection is lost. */

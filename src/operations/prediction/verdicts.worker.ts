@@ -13,6 +13,7 @@ import { groupOf, hasType, nameKey, types, type Type } from '../model/item.ts';
 import { isUnchecked } from '../model/model.ts';
 import { parseUsage } from '../model/quotaUsage.ts';
 import type { StepObject } from '../model/refs.ts';
+import { written } from '../steps/helpers/provided.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Snapshot } from './snapshot.worker.ts';
 
@@ -38,7 +39,7 @@ export async function verdictOn(
       case 'storageClass':
         return changed.some(providesStorage) ? {} : await checkStorageClass(snapshot, inquiry);
       case 'reference':
-        return await checkReference(snapshot, inquiry, changed);
+        return await checkReference(snapshot, inquiry, steps.filter(changesObject));
       case 'nodes':
         await snapshot.loadNodes();
         return snapshot.hasAllNodes ? {} : { ...UNCHECKED, missingPermission: 'list nodes' };
@@ -163,12 +164,23 @@ async function checkStorageClass(
 async function checkReference(
   snapshot: Snapshot,
   { namespace, reference }: InquiryOf<'reference'>,
-  changed: readonly StepObject[],
+  steps: readonly Step[],
 ): Promise<Verdict> {
   const { kind, name, key } = reference;
   const type = types[kind];
   const object = { ...type, namespace, name };
-  if (changed.some((one) => nameKey(one) === nameKey(object))) return {};
+  const keyMissing = { obstacle: found('key-missing', [key ?? '', kind, name]) };
+  const applied = steps
+    .filter((step) => step.type === 'apply')
+    .find((step) => nameKey(step.object) === nameKey(object));
+  if (applied) {
+    const { data, binaryData, stringData } = written(applied.manifest) as Record<string, object>;
+    if (key === undefined || key in { ...data, ...binaryData, ...stringData }) return {};
+    const isRemoved = applied.changes.some(
+      ({ path }) => path === `data.${key}` || path === `binaryData.${key}`,
+    );
+    if (isRemoved || applied.object.uid === undefined) return keyMissing;
+  }
   await snapshot.loadMetadata(type, namespace);
   const gap = snapshot.unchecked.find((one) => one.resource === type.resource && one.namespace === namespace);
   if (gap) return { ...UNCHECKED, missingPermission: gap.isForbidden ? `list ${type.resource}` : undefined };
@@ -176,9 +188,8 @@ async function checkReference(
   const exists = [...snapshot.items.values()].some(
     (item) => item.name === name && nameKey(item) === nameKey(object),
   );
-  if (!exists) return changed.some(isCustomResource) ? UNCHECKED : {};
-  if (key === undefined || (await snapshot.keysOf(object)).includes(key)) return {};
-  return { obstacle: found('key-missing', [key, kind, name]) };
+  if (!exists) return steps.some((step) => isCustomResource(step.object)) ? UNCHECKED : {};
+  return key === undefined || (await snapshot.hasKey(object, key)) ? {} : keyMissing;
 }
 
 function isCustomResource(object: StepObject): boolean {

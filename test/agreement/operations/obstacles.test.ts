@@ -12,7 +12,7 @@ import { TestWorker } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
 import { planWith } from './clientSupport.ts';
 import { effectsOn, lostNames, perform, planOf, riskCodes } from './commandSupport.ts';
-import { RecordedWorker } from './deleteSupport.ts';
+import { RecordedWorker, written } from './deleteSupport.ts';
 import { claimSpec, isReady, ordered, Scenario, type Pod } from './scenarioSupport.ts';
 
 // Each set is healthy before its obstacle is added. The tests compare what the plan says about new pods with what then happens.
@@ -151,6 +151,22 @@ describe('quotas and claims', { concurrency: 3 }, () => {
     assert.equal((await here.pods('db')).length, 2);
   });
 
+  test('lists the claims that are deleted once an obstacle is gone', async () => {
+    await using here = await Scenario.start(cluster, 'later');
+    const set = await here.create('db', { replicas: 3, whenScaled: 'Delete', spec: ordered });
+    const removeQuota = await here.quota({ pods: '0' });
+    await untilRejected(here);
+    await cluster.delete('pod', 'db-0', here.namespace);
+    await untilEvent(here, /db-0.*exceeded quota/);
+    const plan = await perform(worker, { type: 'scale', set, replicas: 2 });
+    assert.deepEqual([lostNames(plan), podEffects(plan)], [['data-db-2'], []]);
+    await here.uid('pvc', 'data-db-2');
+    await removeQuota();
+    // Another change ends the controller's backoff.
+    await here.change('db', { revisionHistoryLimit: 5 });
+    await here.gone('pvc', 'data-db-2');
+  });
+
   test('a restart stops at the first pod that a policy rejects', async () => {
     await using here = await Scenario.start(cluster, 'denied');
     const set = await here.create('db', { replicas: 3 });
@@ -180,7 +196,7 @@ describe('quotas and claims', { concurrency: 3 }, () => {
 });
 
 describe("the successor exists, but doesn't start", { concurrency: 3 }, () => {
-  // Simulated nodes ignore references and images, so these two tests check only the plan.
+  // Simulated nodes ignore references and images, so these three tests check only the plan.
   test('a Secret or one of its keys is gone', async () => {
     await using here = await Scenario.start(cluster, 'secret');
     await cluster.apply(here.object('v1', 'Secret', 'login', { data: { password: 'eA==' } }));
@@ -194,6 +210,23 @@ describe("the successor exists, but doesn't start", { concurrency: 3 }, () => {
     assert.deepEqual(await effects(), ['delete db-0 key-missing']);
     await cluster.delete('secret', 'login', here.namespace);
     assert.deepEqual(await effects(), ['delete db-0 object-missing']);
+  });
+
+  test('a manifest lacks a key of its own ConfigMap', async () => {
+    await using here = await Scenario.start(cluster, 'own-key');
+    const env = [{ name: 'MODE', valueFrom: { configMapKeyRef: { name: 'settings', key: 'mode' } } }];
+    const effectsWith = async (data: object) => {
+      const manifests = [
+        here.object('v1', 'ConfigMap', 'settings', { data }),
+        here.manifest('db', { container: { env } }),
+      ];
+      return podEffects(
+        await planOf(worker, { type: 'apply', objects: manifests.map(written), namespace: here.namespace }),
+      );
+    };
+    await cluster.apply(here.object('v1', 'ServiceAccount', 'default'));
+    assert.deepEqual(await effectsWith({ mode: 'a' }), ['create db-0']);
+    assert.deepEqual(await effectsWith({ other: 'a' }), ['create db-0 key-missing']);
   });
 
   test("a peer can't pull the image, according to a fake status", async () => {

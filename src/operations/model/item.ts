@@ -35,7 +35,7 @@ export interface Item<Raw = RawObject> extends ObjectRef {
 }
 
 export interface PodItem extends Item {
-  /** Lists have only the fields in podMessage.ts. */
+  /** Lists have only the fields in prediction/podMessage.worker.ts. */
   readonly spec: Json<V1PodSpec>;
   /** The node that the pod runs on, or that its DaemonSet has selected. */
   readonly node: string | undefined;

@@ -137,7 +137,10 @@ function retainDecision({ question, plan }: Asked): Decision | undefined {
   // Replace Volume already retains the volumes that it can.
   const isSideEffect =
     !isMeant && operation.type !== 'replaceVolume' && plan.effects.some(({ cause }) => cause === 'reclaim');
-  const isAtRisk = plan.risks.some(({ code }) => code === 'claims-at-risk');
+  // Without a headline, the volumes are already retained.
+  const isAtRisk = plan.risks.some(
+    ({ code, headline }) => code === 'claims-at-risk' && headline !== undefined,
+  );
   if (action === undefined || !(isSideEffect || isAtRisk)) return undefined;
   return {
     placeHolder: vscode.l10n.t('This change can delete volumes. Select what happens to their data'),

@@ -22,8 +22,9 @@ export function syncDaemonSet(rollout: Rollout): void {
   const desired = nodes.filter(({ shouldRun }) => shouldRun).length;
   const surges = hasSurge(rollout);
   const version = model.version;
-  for (const node of nodes) manage(rollout, node, surges);
-  if (type === 'OnDelete' || model.version !== version) return;
+  const failed = nodes.filter((node) => !manage(rollout, node, surges));
+  // After an error on any node, `updateDaemonSet` skips the rolling update.
+  if (type === 'OnDelete' || failed.length > 0 || model.version !== version) return;
   if (surges) surge(rollout, nodes);
   else replace(rollout, nodes, Math.max(1, scaled(rollingUpdate.maxUnavailable ?? 1, desired)));
 }
@@ -39,10 +40,11 @@ export function contestedPort(rollout: Rollout, pod: PodItem): number | undefine
   return sharedHostPort(rollout.template.spec, rollout.templateOf(revisionOf(pod))?.spec);
 }
 
-function manage(rollout: Rollout, { name, shouldRun, keep, pods }: NodeState, surges: boolean): void {
+/** Returns false if the server rejects the node's pod. */
+function manage(rollout: Rollout, { name, shouldRun, keep, pods }: NodeState, surges: boolean): boolean {
   for (const pod of pods) if (!keep || pod.hasEnded) rollout.model.delete(pod, 'controller');
   const isEmpty = surges ? pods.every((pod) => pod.isTerminating) : pods.length === 0;
-  if (shouldRun && isEmpty) rollout.createPod(name, rollout.update);
+  return !shouldRun || !isEmpty || rollout.createPod(name, rollout.update) !== undefined;
 }
 
 /** If nodes can't be listed, the pods are assumed to be where they belong. */

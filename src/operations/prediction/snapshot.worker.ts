@@ -26,7 +26,7 @@ import type { Verdict } from '../model/inquiries.ts';
 import type { Item, OwnerRef, PodItem, SetItem, Type } from '../model/item.ts';
 import { missingError } from '../model/missingError.ts';
 import { isUnchecked, type ClusterState, type Unchecked } from '../model/model.ts';
-import { POD } from '../model/podMessage.ts';
+import { POD } from './podMessage.worker.ts';
 import type { Named, NamedSet, ObjectRef } from '../model/refs.ts';
 
 /** The kinds whose spec or status affects a prediction. Of all others, only the metadata is read. */

@@ -48,7 +48,10 @@ test("Preview Drain warns about a set's only pod, and about its budget", async (
   // The budget would block kubectl's dry run in the next test.
   t.after(() => cluster.delete('pdb', 'single', namespace));
   const [{ text }] = await answering([], () => previewDrain(commandDeps(worker), node));
-  assert.match(text, /^Drain preview for node risky-1 in .*\. No pod of single will be ready\.\n/);
+  assert.match(
+    text,
+    /^Drain preview for node risky-1 in .*\. single-0 won't come back: Node risky-1 is cordoned\.\n/,
+  );
   assert.match(text, /StatefulSet single will have no ready pod/);
   assert.match(text, /PodDisruptionBudget single delays or blocks the drain/);
 });

@@ -304,7 +304,13 @@ describe('Replace Volume', { concurrency: true }, () => {
     const set = await withLostZone('alone', { spec: ordered });
     await here.failProbe('alone-0');
     const plan = await planOf(worker, replacing(set));
-    assert.deepEqual(codesOf(plan), ['volume-released', 'empty-volume', 'no-peer', 'waits-for-pod']);
+    assert.deepEqual(codesOf(plan), [
+      'volume-released',
+      'empty-volume',
+      'no-peer',
+      'obstacle',
+      'waits-for-pod',
+    ]);
   });
 
   for (const [name, more] of [
@@ -315,7 +321,8 @@ describe('Replace Volume', { concurrency: true }, () => {
       const spec = templates(['data'], more);
       const set = await create(name, [`data-${name}-0`], inZone, { replicas: 1, spec });
       const plan = await planOf(worker, replacing(set, 0));
-      assert.deepEqual(codesOf(plan), ['volume-released', 'no-provisioner', 'empty-volume']);
+      const obstacle = name === 'static' ? ['obstacle'] : [];
+      assert.deepEqual(codesOf(plan), ['volume-released', 'no-provisioner', 'empty-volume', ...obstacle]);
       assert.match(summaryOf(plan)[0]?.[1] ?? '', /-0 stays Pending until .* may hold old data/);
       assert.doesNotMatch(textOf(plan), /empty/);
     });

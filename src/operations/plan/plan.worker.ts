@@ -15,10 +15,17 @@ import { threatenedUids, threatenedVolumes, threatsOf } from '../prediction/clai
 import { readSurroundings } from '../prediction/surroundings.worker.ts';
 import { reclaimPolicyOf } from '../model/model.ts';
 import { predict } from '../prediction/predict.worker.ts';
-import { risksOf, type Prediction } from '../prediction/risks.ts';
+import type { Prediction } from '../prediction/prediction.ts';
+import { risksOf } from '../prediction/risks.ts';
 import type { Outcome } from '../prediction/simulate.worker.ts';
 import { Snapshot } from '../prediction/snapshot.worker.ts';
-import { planContinue, planHold, planRestart, planRollBack, planUnblock } from '../rollout/planRollout.worker.ts';
+import {
+  planContinue,
+  planHold,
+  planRestart,
+  planRollBack,
+  planUnblock,
+} from '../rollout/planRollout.worker.ts';
 import { planScale } from '../scale/planScale.worker.ts';
 import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
 import { type Step, handlerOf } from '../steps/table.worker.ts';

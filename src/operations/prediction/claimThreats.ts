@@ -12,9 +12,15 @@ import { groupOf, hasType, isClaim, isPod, isSet, refOf, types } from '../model/
 import type { AnySet, Item, SetItem } from '../model/item.ts';
 import { isUnchecked, reclaimPolicyOf, volumeOf, type Model } from '../model/model.ts';
 import { keptClaims } from './effects.ts';
-import { managedChanges, type ManagedChange, type ManagerState } from './managerRisks.ts';
-import type { Prediction } from './risks.ts';
-import { deletedBy, type SimulatedChange, type Surroundings, type Threat } from './surroundings.ts';
+import { managedChanges, type ManagedChange } from './managerRisks.ts';
+import type { Prediction } from './prediction.ts';
+import {
+  deletedBy,
+  type SimulatedChange,
+  type Surroundings,
+  type Threat,
+  type ManagerState,
+} from './surroundings.ts';
 
 // Which claims can somebody else delete as a result of a change? Nobody can ask an operator, so every doubt counts as a threat.
 

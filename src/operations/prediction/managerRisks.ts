@@ -4,8 +4,8 @@ import type { Risk } from '../model/consequences.ts';
 import type { Operation } from '../model/operation.ts';
 import { isSet, refOf, type Item, type SetItem } from '../model/item.ts';
 import type { Fate, Model } from '../model/model.ts';
-import type { Prediction } from './risks.ts';
-import type { SimulatedChange } from './surroundings.ts';
+import type { Prediction } from './prediction.ts';
+import type { ManagerState, SimulatedChange } from './surroundings.ts';
 
 /** What a change does to a managed object. `pods` means that only pods are replaced. */
 type Change = 'delete' | 'immutable' | 'replicas' | 'partition' | 'rollBack' | 'fields' | 'pods';
@@ -16,15 +16,6 @@ export interface ManagedChange {
   readonly manager: Manager;
   readonly change: Change;
 }
-
-/**
- * Why a manager may not react as usual. `mark` is the field, label or annotation that says so.
- * - `gone`, `terminating`, `unknown`: its resource doesn't exist, is being deleted, or couldn't be read.
- * - `replaces`: it deletes the set and creates it again, instead of updating it.
- */
-export type ManagerState =
-  | { readonly type: 'gone' | 'terminating' | 'unknown' }
-  | { readonly type: 'paused' | 'replaces'; readonly mark: string };
 
 /** Returns the affected objects that have a manager, unless the change deletes the operator's resource, too. */
 export function managedChanges({

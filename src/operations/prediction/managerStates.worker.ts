@@ -6,7 +6,8 @@ import type { Json, RawObject } from '../../kube/api/types.ts';
 import type { Manager } from '../../state/objects/managers.ts';
 import { groupOf, type Item } from '../model/item.ts';
 import type { ObjectRef } from '../model/refs.ts';
-import { fightsOperator, type ManagedChange, type ManagerState } from './managerRisks.ts';
+import { fightsOperator, type ManagedChange } from './managerRisks.ts';
+import type { ManagerState } from './surroundings.ts';
 import type { Snapshot } from './snapshot.worker.ts';
 
 // The fields and marks in this file are from each project's source, as of August 2026.

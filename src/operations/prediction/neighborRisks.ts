@@ -8,7 +8,7 @@ import type { Risk } from '../model/consequences.ts';
 import { groupOf, hasType, isPod, isSet, selects, types } from '../model/item.ts';
 import type { AnySet, Item, Type } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
-import type { Prediction } from './risks.ts';
+import type { Prediction } from './prediction.ts';
 import type { Outcome } from './simulate.worker.ts';
 import { deletedBy } from './surroundings.ts';
 

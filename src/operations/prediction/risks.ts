@@ -5,15 +5,12 @@ import { referencesOf } from '../../state/needs/references.ts';
 import { roleOf } from '../../state/objects/managers.ts';
 import { isNetworkPlugin } from '../../state/objects/network.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import type { ClaimUser } from '../../state/session/claimUsers.ts';
 import { isVoter } from '../../systems/members.ts';
 import { serverOf } from '../../systems/server.ts';
 import { changeText, namesText, objectLabel, objectsText } from '../model/changeText.ts';
-import { riskLevels, type Availability, type Effect, type Risk } from '../model/consequences.ts';
+import { riskLevels, type Effect, type Risk } from '../model/consequences.ts';
 import { explainChange } from '../model/explainChange.ts';
-import type { Operation } from '../model/operation.ts';
 import { parseOrdinal } from '../../domain/names.ts';
-import type { Step } from '../steps/table.worker.ts';
 import { exceededQuotas, mutationRisks } from './admissionRisks.ts';
 import { obstacleRisks, uncheckedPods } from './blockedPods.ts';
 import { contestedPort } from './daemonSetController.ts';
@@ -36,25 +33,12 @@ import {
 import { claimsAtRisk } from './claimThreats.ts';
 import { emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { lostEndpoints, objectsInUse } from './neighborRisks.ts';
-import type { Surroundings, Threat } from './surroundings.ts';
+import type { Prediction } from './prediction.ts';
 import { managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
 import { isUnchecked, volumeOf, type Blocker, type Model } from '../model/model.ts';
 import type { Rollout } from './rollout.ts';
-import type { Outcome } from './simulate.worker.ts';
 import { lacksClaims, MAX_REPLICAS } from './statefulSetController.ts';
-
-/** What is known about a change. */
-export interface Prediction extends Outcome {
-  readonly operation: Operation;
-  readonly steps: readonly Step[];
-  readonly surroundings: Surroundings;
-  readonly threats: readonly Threat[];
-  readonly effects: readonly Effect[];
-  readonly availability: readonly Availability[];
-  /** The workloads whose next pods need claims that the change deletes. */
-  readonly claimUsers: readonly (ClaimUser & { readonly namespace: string })[];
-}
 
 /** To add a risk to every plan, dialog and `cli plan`, add a function here. */
 const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [

@@ -1,13 +1,21 @@
 import type { Item } from '../model/item.ts';
 import type { Operation } from '../model/operation.ts';
 import type { Step } from '../steps/table.worker.ts';
-import type { ManagerState } from './managerRisks.ts';
 import type { Outcome } from './simulate.worker.ts';
 
 export interface SimulatedChange extends Outcome {
   readonly operation: Operation;
   readonly steps: readonly Step[];
 }
+
+/**
+ * Why a manager may not react as usual. `mark` is the field, label or annotation that says so.
+ * - `gone`, `terminating`, `unknown`: its resource doesn't exist, is being deleted, or couldn't be read.
+ * - `replaces`: it deletes the set and creates it again, instead of updating it.
+ */
+export type ManagerState =
+  | { readonly type: 'gone' | 'terminating' | 'unknown' }
+  | { readonly type: 'paused' | 'replaces'; readonly mark: string };
 
 /** Objects that somebody else may delete as a result of a change. */
 export interface Threat {

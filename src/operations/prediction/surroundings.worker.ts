@@ -6,11 +6,11 @@ import { isClaim, isSet, itemOf, type Item, type Type } from '../model/item.ts';
 import { volumeOf } from '../model/model.ts';
 import { canPrune, threatsOf } from './claimThreats.ts';
 import { podsLeavingHostPaths } from './localDataRisks.ts';
-import { managedChanges, type ManagerState } from './managerRisks.ts';
+import { managedChanges } from './managerRisks.ts';
 import { leavesObjects, readManagerState } from './managerStates.worker.ts';
 import { neighborsToRead } from './neighborRisks.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
-import { deletedBy, type SimulatedChange, type Surroundings } from './surroundings.ts';
+import { deletedBy, type SimulatedChange, type Surroundings, type ManagerState } from './surroundings.ts';
 
 /**
  * Reads what the simulation doesn't follow, but what may react to a change or suffer from it. Sends no request for a routine change.

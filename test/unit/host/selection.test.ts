@@ -79,7 +79,7 @@ test('Delete Pod deletes all selected pods after one confirmation', async () => 
   fake.reset('Delete');
   const pods = [ordinalRow(0), ordinalRow(1), ordinalRow(2)];
   assert.deepEqual(await deleted([pods[1], pods]), ['uid-0', 'uid-1', 'uid-2']);
-  assert.match(fake.texts('dialog').join(), /^Delete 3 pods\?\n/);
+  assert.match(fake.texts('dialog').join(), /^Delete 3 pods in test \(namespace shop\)\?/);
 });
 
 test("Delete Pod ignores selected rows that aren't pods, such as the set of a selected pod", async () => {
@@ -87,7 +87,7 @@ test("Delete Pod ignores selected rows that aren't pods, such as the set of a se
   assert.deepEqual(await deleted([ordinalRow(0), [setRow, ordinalRow(0), claim, ordinalRow(1, false)]]), [
     'uid-0',
   ]);
-  assert.match(fake.texts('dialog')[0] ?? '', /^Delete pod web-0\?/);
+  assert.match(fake.texts('dialog')[0] ?? '', /^Delete pod web-0 in /);
 });
 
 test('Delete Pod asks for a pod if a set is selected without any of its pods', async () => {

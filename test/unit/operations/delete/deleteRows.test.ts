@@ -37,7 +37,7 @@ test('asks for the kind of deletion before the dialog, and keeps claims by defau
 });
 
 test("doesn't promise to keep claims that others may delete", async () => {
-  const risks = [risk('data', 'claims-at-risk')];
+  const risks = [{ ...risk('data', 'claims-at-risk'), headline: 'Volume data may be lost.' }];
   assert.deepEqual(await run({ kept, risks }, 'Delete', 'Retain Volumes First', 'Retain and Delete'), [
     'data',
   ]);

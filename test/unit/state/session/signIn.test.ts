@@ -37,7 +37,7 @@ test("reports a waiting plugin's message without secrets, even if no view is vis
   t.after(() => worker.dispose());
   const command = assert.rejects(worker.client.request(stateRequests.namespaces), { code: 'credentials' });
   const signIn = await clock.advanceUntil('the prompt', () => worker.state?.signIn);
-  assert.deepEqual(signIn, { context: 'c', text: PROMPT });
+  assert.deepEqual(signIn, { context: 'c', contextLabel: 'c', text: PROMPT });
   await login.finish();
   await command;
   await clock.advanceUntil('the prompt ends', () => !worker.state?.signIn);

@@ -27,7 +27,6 @@ import { tryCreation, type RecreateSetStep } from '../steps/recreateSet.worker.t
 import { tryAll, type Trial } from '../steps/helpers/serverSideApply.worker.ts';
 import { failureOf } from './applyOutcomes.ts';
 import { CLIENT_SIDE_MANAGER, hasClientSideFields } from '../steps/helpers/clientSideFields.worker.ts';
-import { ownerRisks } from './ownerRisks.worker.ts';
 import { Provided, written } from '../steps/helpers/provided.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
@@ -66,7 +65,6 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   const warnings = outcomes.flatMap((outcome) => ('warnings' in outcome ? outcome.warnings : []));
   for (const warning of warnings) snapshot.warnings.add(warning);
   const risks = [
-    ...(await ownerRisks(snapshot, steps)),
     ...all.flatMap(conflictRisks),
     ...problems.map((message): Risk => ({ code: 'lint', level: 'availability', message })),
     ...all.flatMap(({ recreation }) => (recreation ? recreationRisk(recreation) : [])),

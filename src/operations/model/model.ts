@@ -9,7 +9,18 @@ import type { Node } from '../../state/objects/objects.ts';
 import type { DeletionCause } from './consequences.ts';
 import type { FieldChange } from './explainChange.ts';
 import type { Blockage, Inquiry, Verdict } from './inquiries.ts';
-import { controllerOf, groupOf, hasType, isClaim, isPod, isSet, itemOf, nameKey, types } from './item.ts';
+import {
+  controllerOf,
+  groupOf,
+  hasType,
+  isClaim,
+  isPod,
+  isSet,
+  itemOf,
+  metadataItem,
+  nameKey,
+  types,
+} from './item.ts';
 import type { Item, PodItem, SetItem, Type } from './item.ts';
 import { Quotas } from './quotas.ts';
 import type { ObjectRef } from './refs.ts';
@@ -201,6 +212,8 @@ export class Model {
 
   update(item: Item, raw: RawObject, changes: readonly FieldChange[]): void {
     item.raw = raw;
+    if (changes.some(({ path }) => path.startsWith('metadata.ownerReferences')))
+      this.setOwners(item, metadataItem(item, raw).owners);
     const earlier = this.fates.get(item)?.changes ?? [];
     this.note(item, { changes: [...earlier, ...changes] });
     this.#charge(item);

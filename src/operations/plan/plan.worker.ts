@@ -32,6 +32,7 @@ import { type Step, handlerOf } from '../steps/table.worker.ts';
 import { planReplaceVolume } from '../volumes/planReplace.worker.ts';
 import { planDiscard, planGrow, planResume } from '../volumes/planVolumes.worker.ts';
 import { type Draft, combined } from './draft.worker.ts';
+import { ownerRisks } from './ownerRisks.worker.ts';
 import { emptiedNamespaces, isDerived } from './planText.ts';
 import type { Confirmed, Plan, PlannedStep } from './protocol.ts';
 import { permissionsOf, trySteps } from './trySteps.worker.ts';
@@ -51,11 +52,13 @@ export async function makePlan(
   const tried = await trySteps(snapshot, draft.steps);
   const retaining = operation.retainVolumes ? await retainSteps(snapshot, operation, tried.steps) : [];
   const { steps, risks: stepRisks = [] } = combined([await trySteps(snapshot, retaining), tried]);
+  const missingOwners = await ownerRisks(snapshot, steps);
   const prediction = await assess(snapshot, operation, steps);
   const { effects } = prediction;
   // A hold takes no pod away, but the rollout does until it is confirmed.
   const availability = operation.type === 'hold' ? [] : prediction.availability;
   const risks = risksOf(prediction, [
+    ...missingOwners,
     ...(draft.risks ?? []),
     ...stepRisks,
     ...[...snapshot.warnings].map(warningRisk),

@@ -35,6 +35,7 @@ export function threatsOf(
     ...cleanups(change),
     ...shrinkingResources(change),
     ...autoscalings(change),
+    ...oldRevisions(change),
     ...managedChanges(change).flatMap((managed) => reaction(change, managed, managers.get(managed.item.uid))),
   ];
   const gone = new Set([...model.fates].flatMap(([{ uid }, { isDeleted }]) => (isDeleted ? uid : [])));
@@ -278,6 +279,19 @@ function claimsGivenUp(model: Model, set: SetItem & Item, from: AnySet, to: AnyS
   return templateClaims(model, set).filter((claim) => uses(from, claim) && !uses(to, claim));
 }
 
+/** Finds the claims that a revision owns. The simulation doesn't follow revisionHistoryLimit. */
+function* oldRevisions({ model, rollouts }: SimulatedChange): Iterable<Threat> {
+  for (const { set, revisions, initial, update } of rollouts) {
+    if (update === initial) continue;
+    const owners = revisions.flatMap(({ name }) => model.named(types.Revision, set.namespace, name) ?? []);
+    const reason = l10n.t(
+      'An old revision of {0} is deleted with what it owns (revisionHistoryLimit).',
+      set.name,
+    );
+    yield { reason, objects: owners.flatMap((revision) => model.dependentsOf(revision)) };
+  }
+}
+
 /** Finds the claims that come within reach of an autoscaler. */
 function* autoscalings({ model }: SimulatedChange): Iterable<Threat> {
   for (const autoscaler of [...model.items.values()].filter((item) => hasType(item, types.Autoscaler))) {
@@ -301,7 +315,8 @@ type Autoscaler = Json<V1HorizontalPodAutoscaler>;
 function unaffectedReplicas(model: Model, autoscaler: Item, set: Item): number {
   const { minReplicas = 1 } = (autoscaler.raw as Autoscaler).spec ?? {};
   const { isCreated, changes = [] } = model.fates.get(autoscaler) ?? {};
-  if (isCreated || changes.some(isLowered)) return minReplicas;
+  const isRetargeted = changes.some(({ path }) => path.startsWith('spec.scaleTargetRef'));
+  if (isCreated || isRetargeted || changes.some(isLowered)) return minReplicas;
   const before: AnySet | undefined = model.state.items.get(set.uid)?.raw;
   return Math.max(minReplicas, before?.spec?.replicas ?? 0);
 }

@@ -2,6 +2,7 @@ import type { V1Container, V1PodSpec, V1Volume } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { parseQuantity } from '../../domain/quantity.ts';
 import type { Json } from '../../kube/api/types.ts';
+import { hasClaim } from '../../state/needs/claims.ts';
 import { exclusionsOf } from '../../state/needs/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { imageFacts } from '../../systems/images.ts';
@@ -77,8 +78,9 @@ function dataVolumes({ pod, spec }: Leaving): readonly Volume[] {
   // A claim template replaces the volume of the same name.
   const own = volumes.filter(({ name }) => !pod.claims.includes(`${name}-${pod.name}`));
   const known = own.filter((volume) => containers.some((one) => hasDataDirectory(one, volume)));
-  if (known.length > 0 || pod.claims.length > 0) return known;
-  const candidates = own.filter((volume) => mayHoldData(spec, volume));
+  const hasDataClaim = pod.spec.volumes?.some((volume) => hasClaim(volume) && mayHoldData(spec, volume));
+  if (known.length > 0 || hasDataClaim) return known;
+  const candidates = own.filter((volume) => !hasClaim(volume) && mayHoldData(spec, volume));
   const durable = candidates.filter(({ hostPath, nfs }) => hostPath ?? nfs);
   return durable.length > 0 ? durable : candidates;
 }

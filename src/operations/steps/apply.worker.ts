@@ -44,10 +44,7 @@ export const applyHandler: StepHandler<ApplyStep> = {
     const item = model.named(object, object.namespace, object.name);
     if (!item) model.create(object, after);
     else if (changes.length > 0) model.update(item, after, changes);
-    const endsPods = changes.some(
-      ({ path, to }) => path.startsWith('spec.template.') || (path === 'spec.replicas' && Number(to) === 0),
-    );
-    if (item && hasType(item, types.Deployment) && endsPods) replacePodsOf(model, item);
+    if (item && hasType(item, types.Deployment)) updatePodsOf(model, item, changes);
   },
   run: (step, { client, signal }) => applyDocument(client, step, signal),
 };
@@ -82,16 +79,22 @@ async function applyDocument(
   if (isDefinition(manifest)) forgetResources(client);
 }
 
-/** Only approximates the rollout of a Deployment, to find the claims that disappear with its pods. */
-function replacePodsOf(model: Model, deployment: Item): void {
-  const { selector, template, replicas } = (deployment.raw as Json<V1Deployment>).spec ?? {};
-  for (const pod of [...model.items.values()].filter(isPod)) {
-    const isOwn = pod.namespace === deployment.namespace && controllerOf(pod)?.kind === 'ReplicaSet';
-    if (!isOwn || !selects(selector, pod)) continue;
-    if (replicas === 0) {
-      model.delete(pod, 'controller');
-      continue;
-    }
+/** Only approximates the rollout of a Deployment, to find the claims that disappear with its pods. It may remove other pods than these. */
+function updatePodsOf(model: Model, deployment: Item, changes: readonly FieldChange[]): void {
+  const { selector, template, replicas = 1 } = (deployment.raw as Json<V1Deployment>).spec ?? {};
+  const hasNewTemplate = changes.some(({ path }) => path.startsWith('spec.template.'));
+  if (!hasNewTemplate && !changes.some(({ path }) => path === 'spec.replicas')) return;
+  const isOwn = (pod: PodItem): boolean =>
+    pod.namespace === deployment.namespace &&
+    controllerOf(pod)?.kind === 'ReplicaSet' &&
+    selects(selector, pod);
+  // The controller removes the pods that have been ready for the shortest time first.
+  const pods = [...model.items.values()]
+    .filter(isPod)
+    .filter(isOwn)
+    .sort((a, b) => a.readySince - b.readySince);
+  for (const pod of pods.slice(replicas)) model.delete(pod, 'controller');
+  for (const pod of hasNewTemplate ? pods.slice(0, replicas) : []) {
     const metadata = { namespace: pod.namespace, name: `${deployment.name}-*`, labels: pod.labels };
     const successor = model.create(types.Pod, { metadata, spec: template?.spec }) as PodItem;
     model.startPods([successor]);

@@ -1,25 +1,30 @@
+import type { V1PersistentVolume } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../base/errors.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
 import { getObject, METADATA } from '../../kube/api/typedClients.ts';
-import type { ManifestObject } from '../../kube/api/types.ts';
+import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
 import { namesText, objectLabel } from '../model/changeText.ts';
 import type { Risk } from '../model/consequences.ts';
+import { hasType, types } from '../model/item.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { written } from '../steps/helpers/provided.ts';
 import type { Step } from '../steps/table.worker.ts';
 
-/** Finds the objects that the garbage collector deletes after they are applied, because none of their owners exists. */
+/** Finds the objects that the garbage collector deletes after they are written, because none of their owners exists. */
 export async function ownerRisks(snapshot: Snapshot, steps: readonly Step[]): Promise<readonly Risk[]> {
   // A re-created set gets a new UID.
   const replaced = new Set(steps.flatMap(({ type, object }) => (type === 'recreateSet' ? object.uid : [])));
   const risks: Risk[] = [];
   for (const step of steps) {
-    if (step.type !== 'apply' || !written(step.manifest).metadata?.ownerReferences?.length) continue;
-    const { object, after } = step;
-    const owners = [after.metadata?.ownerReferences ?? []]
-      .flat()
-      .map(({ apiVersion = '', kind = '', name = '', uid = '' }) => ({ apiVersion, kind, name, uid }));
+    const { object } = step;
+    risks.push(...(await staleClaimRef(snapshot, step)));
+    const owners = newOwners(step).map(({ apiVersion = '', kind = '', name = '', uid = '' }) => ({
+      apiVersion,
+      kind,
+      name,
+      uid,
+    }));
     const found = await Promise.all(
       owners.map(async (owner) => !replaced.has(owner.uid) && exists(snapshot, owner, object.namespace)),
     );
@@ -39,13 +44,39 @@ export async function ownerRisks(snapshot: Snapshot, steps: readonly Step[]): Pr
             code: 'owner-missing',
             level: 'refusal',
             message: l10n.t(
-              'The garbage collector would delete {0}, because its owners are deleted or replaced: {1}. Remove metadata.ownerReferences from the manifest.',
+              'The garbage collector would delete {0}, because its owners are deleted or replaced: {1}. Remove metadata.ownerReferences from the manifest, or from the webhook that adds it.',
               ...names,
             ),
           },
     );
   }
   return risks;
+}
+
+/** Returns the owners of a step's object, if its manifest or admission sets them. */
+function newOwners(step: Step) {
+  if (step.type !== 'apply') return (step.mutation as RawObject | undefined)?.metadata?.ownerReferences ?? [];
+  const isChanged = step.changes.some(({ path }) => path.startsWith('metadata.ownerReferences'));
+  const isSet =
+    isChanged || step.object.uid === undefined || written(step.manifest).metadata?.ownerReferences?.length;
+  return isSet ? (step.after.metadata?.ownerReferences ?? []) : [];
+}
+
+/** A volume counts as released if no claim has the UID in its `claimRef`, as in a backup (`syncVolume` in pkg/controller/volume/persistentvolume). */
+async function staleClaimRef(snapshot: Snapshot, step: Step): Promise<readonly Risk[]> {
+  if (step.type !== 'apply' || !hasType(step.object, types.Volume)) return [];
+  const { claimRef = {}, persistentVolumeReclaimPolicy } =
+    (step.after as Json<V1PersistentVolume>).spec ?? {};
+  const { namespace, name = '', uid } = claimRef;
+  const isNew =
+    step.object.uid === undefined || step.changes.some(({ path }) => path.startsWith('spec.claimRef'));
+  if (!uid || !isNew || persistentVolumeReclaimPolicy !== 'Delete') return [];
+  if (await exists(snapshot, { ...types.Claim, name, uid }, namespace ?? 'default')) return [];
+  const message = l10n.t(
+    'PersistentVolume {0} would be deleted with its data, because no claim with the UID in spec.claimRef was found. Remove the UID from the manifest.',
+    step.object.name,
+  );
+  return [{ code: 'owner-missing', level: 'refusal', message }];
 }
 
 /** Returns undefined if the owner can't be read. `namespace` is that of the dependent. */

@@ -96,8 +96,10 @@ function keepingLabel(plan: Plan): string {
 
 /** Offers the deletions that differ from `plan`, which is the one that skips data. */
 function kindOfDeletion(plan: Plan, all: Question, keepPods: Question | undefined): Decision | undefined {
-  const hasData = plan.kept.length > 0;
-  const data = objectsText(plan.kept, 3);
+  const atRisk = plan.risks.flatMap(({ code, objects = [] }) => (code === 'claims-at-risk' ? objects : []));
+  const skipped = [...new Map([...plan.kept, ...atRisk].map((object) => [object.uid, object])).values()];
+  const hasData = skipped.length > 0;
+  const data = objectsText(skipped, 3);
   const others: Decision['choices'][number][] = [];
   if (hasData) {
     const detail = vscode.l10n.t('Also deletes {0}', data);
@@ -108,7 +110,9 @@ function kindOfDeletion(plan: Plan, all: Question, keepPods: Question | undefine
     others.push({ label: vscode.l10n.t('Delete, Keep Pods'), detail, instead: keepPods });
   }
   if (others.length === 0) return undefined;
-  const detail = hasData ? vscode.l10n.t("Doesn't delete {0}", data) : vscode.l10n.t('Also deletes the pods');
+  let detail = vscode.l10n.t('Also deletes the pods');
+  if (atRisk.length > 0) detail = vscode.l10n.t('Skips {0}, but others may delete data', data);
+  else if (hasData) detail = vscode.l10n.t("Doesn't delete {0}", data);
   return {
     placeHolder: vscode.l10n.t('Select what to delete'),
     choices: [{ label: keepingLabel(plan), detail }, ...others],

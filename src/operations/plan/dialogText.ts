@@ -19,8 +19,15 @@ const MAX_NAMES = 3;
 
 /** Returns the worst consequence of a dangerous plan, or undefined for any other. Every risk to data is dangerous. */
 export function headlineOf({ risks }: Pick<Plan, 'risks'>): string | undefined {
-  const worst = risks.find(isDangerous);
+  const [worst] = risks.filter(isDangerous).sort((a, b) => rankOf(a) - rankOf(b));
   return worst && (worst.headline ?? l10n.t('Data is at risk.'));
+}
+
+/** The worst consequence has the lowest rank. Claims at risk have no headline if their volumes are retained. */
+function rankOf({ code, level, headline }: Risk): number {
+  if (code === 'claims-at-risk' && headline === undefined) return 3;
+  if (level === 'data') return 0;
+  return code === 'majority' ? 1 : 2;
 }
 
 function isDangerous({ headline, level }: Risk): boolean {

@@ -71,7 +71,15 @@ async function staleClaimRef(snapshot: Snapshot, step: Step): Promise<readonly R
   const isNew =
     step.object.uid === undefined || step.changes.some(({ path }) => path.startsWith('spec.claimRef'));
   if (!uid || !isNew || persistentVolumeReclaimPolicy !== 'Delete') return [];
-  if (await exists(snapshot, { ...types.Claim, name, uid }, namespace ?? 'default')) return [];
+  const isFound = await exists(snapshot, { ...types.Claim, name, uid }, namespace ?? 'default');
+  if (isFound) return [];
+  if (isFound === undefined) {
+    const message = l10n.t(
+      "Can't read the claim of PersistentVolume {0}. Unless it has the UID in spec.claimRef, the volume is deleted with its data.",
+      step.object.name,
+    );
+    return [{ code: 'unchecked', level: 'data', message }];
+  }
   const message = l10n.t(
     'PersistentVolume {0} would be deleted with its data, because no claim with the UID in spec.claimRef was found. Remove the UID from the manifest.',
     step.object.name,

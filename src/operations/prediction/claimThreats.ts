@@ -11,7 +11,6 @@ import type { FieldChange } from '../model/explainChange.ts';
 import { groupOf, hasType, isClaim, isPod, isSet, refOf, types } from '../model/item.ts';
 import type { AnySet, Item, SetItem } from '../model/item.ts';
 import { isUnchecked, reclaimPolicyOf, volumeOf, type Model } from '../model/model.ts';
-import { keptClaims } from './effects.ts';
 import { managedChanges, type ManagedChange } from './managerRisks.ts';
 import type { Prediction } from './prediction.ts';
 import {
@@ -155,20 +154,44 @@ function* cleanups(change: SimulatedChange): Iterable<Threat> {
   for (const item of deletedBy(change).filter((one) => !isHarmless(one) && !isGitOps(one))) {
     const [finalizer] = item.finalizers;
     const isWorkload = isPod(item) || isSet(item);
-    const isIncomplete = isUnchecked(model.state, types.Claim, item.namespace);
+    const isIncomplete = hasUnknownClaims(model, item);
     if (finalizer !== undefined && isWorkload) {
       const reason = l10n.t('The controller of finalizer {0} cleans up after the deletion.', finalizer);
       yield { reason, objects: claimsOf(model, item), isIncomplete: isIncomplete && mayUseClaims(item) };
     } else if (finalizer !== undefined) {
       const reason = l10n.t('Finalizer {0} cleans up after {1} {2}.', finalizer, item.kind, item.name);
       // A finalizer can do anything, so no claim of the same deletion is safe.
-      const others = keptClaims(change).flatMap(({ uid }) => model.state.items.get(uid) ?? []);
+      const others = claimsOfDeletion(change);
       yield { reason, objects: [...claimsOfResource(model, item), ...others], isIncomplete };
     } else if (mayHaveOperator(item)) {
       const reason = l10n.t('The operator of {0} {1} may clean up after it.', item.kind, item.name);
       yield { reason, objects: claimsOfResource(model, item), isIncomplete };
     }
   }
+}
+
+/** Returns the claims of the deleted pods and sets, and those that the operation names but skips. */
+function claimsOfDeletion(change: SimulatedChange): readonly Item[] {
+  const { model, operation } = change;
+  const workloads = deletedBy(change).filter((item) => isPod(item) || isSet(item));
+  const named =
+    operation.type === 'delete'
+      ? operation.objects
+          .filter(isClaim)
+          .map(({ name, namespace }) => model.named(types.Claim, namespace ?? operation.namespace, name))
+      : [];
+  return [
+    ...workloads.flatMap((workload) => claimsOf(model, workload)),
+    ...named.flatMap((claim) => model.state.items.get(claim?.uid ?? '') ?? []),
+  ];
+}
+
+function hasUnknownClaims({ state }: Model, { namespace }: Item): boolean {
+  return isUnchecked(state, types.Claim, namespace);
+}
+
+function replicasOf({ spec }: AnySet): number {
+  return spec?.replicas ?? 1;
 }
 
 function mayUseClaims(workload: Item): boolean {
@@ -224,14 +247,15 @@ function* prunings(model: Model, pruners: readonly Item[]): Iterable<Threat> {
       for (const other of [...owned, ...takenWith(item)]) taken.add(other);
     }
     yield {
-      reason: l10n.t('{0} {1} takes the objects that it has deployed with it.', pruner.kind, pruner.name),
+      reason: l10n.t('Deleting {0} {1} also deletes the objects that it deployed.', pruner.kind, pruner.name),
       objects: [...taken],
       isIncomplete: [types.Claim, types.StatefulSet].some((type) => isUnchecked(model.state, type)),
     };
   }
 }
 
-const COUNT_FIELD = /(?:replicas|count|size|members|instances|nodes|shards|servers)$/i;
+const COUNT_FIELD =
+  /(?:replicas|members|instances|nodes|shards|servers)(?:Count)?$|(?:^|\.|cluster|replica|member|node|shard|instance)(?:count|size)$/i;
 
 function isLowered({ from, to }: FieldChange): boolean {
   return Boolean(from) && Boolean(to) && Number(to) < Number(from);
@@ -249,7 +273,7 @@ function* shrinkingResources({ model }: SimulatedChange): Iterable<Threat> {
       item.kind,
       item.name,
     );
-    yield { reason, objects: claimsOfResource(model, item) };
+    yield { reason, objects: claimsOfResource(model, item), isIncomplete: hasUnknownClaims(model, item) };
   }
 }
 
@@ -305,7 +329,8 @@ function* autoscalings({ model }: SimulatedChange): Iterable<Threat> {
       autoscaler.name,
       set.name,
     );
-    yield { reason, objects: claimsGivenUp(model, set, set.raw, { spec: { ...set.raw.spec, replicas } }) };
+    const objects = claimsGivenUp(model, set, set.raw, { spec: { ...set.raw.spec, replicas } });
+    yield { reason, objects, isIncomplete: hasUnknownClaims(model, set) && replicas < replicasOf(set.raw) };
   }
 }
 
@@ -315,8 +340,10 @@ type Autoscaler = Json<V1HorizontalPodAutoscaler>;
 function unaffectedReplicas(model: Model, autoscaler: Item, set: Item): number {
   const { minReplicas = 1 } = (autoscaler.raw as Autoscaler).spec ?? {};
   const { isCreated, changes = [] } = model.fates.get(autoscaler) ?? {};
-  const isRetargeted = changes.some(({ path }) => path.startsWith('spec.scaleTargetRef'));
-  if (isCreated || isRetargeted || changes.some(isLowered)) return minReplicas;
+  // Only a higher minimum or maximum is sure not to remove pods. Another target or metric can.
+  const mayRemove = (change: FieldChange): boolean =>
+    change.path.endsWith('Replicas') ? isLowered(change) : change.path.startsWith('spec.');
+  if (isCreated || changes.some(mayRemove)) return minReplicas;
   const before: AnySet | undefined = model.state.items.get(set.uid)?.raw;
   return Math.max(minReplicas, before?.spec?.replicas ?? 0);
 }
@@ -331,14 +358,15 @@ function reaction(
   const { item: set, manager } = managed;
   if (!isSet(set) || state?.type === 'gone' || managed.change === 'pods') return [];
   const who = managerText(manager);
+  const isIncomplete = hasUnknownClaims(model, set) && mayUseClaims(set);
   if (state?.type === 'terminating') {
     const reason = l10n.t('{0} is being deleted, and its operator may clean up after it.', who);
-    return [{ reason, objects: claimsOf(model, set) }];
+    return [{ reason, objects: claimsOf(model, set), isIncomplete }];
   }
   if (managed.change === 'delete') return [];
   if (mayReplace(managed, state) && policyOf(set.raw).whenDeleted === 'Delete') {
     const reason = l10n.t('{0} may delete and re-create {1}, which has whenDeleted: Delete.', who, set.name);
-    return [{ reason, objects: templateClaims(model, set) }];
+    return [{ reason, objects: templateClaims(model, set), isIncomplete }];
   }
   return [...scalingReactions(model, { ...managed, item: set }, state)];
 }
@@ -357,11 +385,14 @@ function* scalingReactions(
   const who = managerText(manager);
   const before: AnySet = model.state.items.get(set.uid)?.raw ?? set.raw;
   const reused = claimsGivenUp(model, set, set.raw, before);
+  const growth = replicasOf(set.raw) - replicasOf(before);
+  const isUnknown = hasUnknownClaims(model, set);
   if ([before, set.raw].some((one) => policyOf(one).whenScaled === 'Delete')) {
     const reason = l10n.t('{0} may scale {1} down again, which has whenScaled: Delete.', who, set.name);
-    yield { reason, objects: reused };
+    yield { reason, objects: reused, isIncomplete: isUnknown && growth > 0 };
   }
   if (manager.type !== 'operator' || state?.type === 'paused') return;
   const reason = l10n.t('The operator of {0} may clean up after removed pods.', who);
-  yield { reason, objects: [...reused, ...claimsGivenUp(model, set, before, set.raw)] };
+  const objects = [...reused, ...claimsGivenUp(model, set, before, set.raw)];
+  yield { reason, objects, isIncomplete: isUnknown && growth !== 0 };
 }

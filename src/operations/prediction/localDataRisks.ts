@@ -72,13 +72,20 @@ function mayHoldData({ containers = [], initContainers = [] }: PodSpec, volume: 
   );
 }
 
+function holdsOnlyLogs({ containers = [] }: PodSpec, volume: Volume): boolean {
+  const mounts = containers
+    .flatMap(({ volumeMounts = [] }) => volumeMounts)
+    .filter(({ name }) => name === volume.name);
+  return mounts.length > 0 && mounts.every(({ mountPath = '' }) => /\/logs?(?:\/|$)/.test(mountPath));
+}
+
 /** Returns the volumes that hold a pod's data, apart from claims. Without a known data directory, the most durable kind counts. */
 function dataVolumes({ pod, spec }: Leaving): readonly Volume[] {
   const { containers = [], volumes = [] } = spec;
   // A claim template replaces the volume of the same name.
   const own = volumes.filter(({ name }) => !pod.claims.includes(`${name}-${pod.name}`));
   const known = own.filter((volume) => containers.some((one) => hasDataDirectory(one, volume)));
-  const hasDataClaim = pod.spec.volumes?.some((volume) => hasClaim(volume) && mayHoldData(spec, volume));
+  const hasDataClaim = pod.spec.volumes?.some((volume) => hasClaim(volume) && !holdsOnlyLogs(spec, volume));
   if (known.length > 0 || hasDataClaim) return known;
   const candidates = own.filter((volume) => !hasClaim(volume) && mayHoldData(spec, volume));
   const durable = candidates.filter(({ hostPath, nfs }) => hostPath ?? nfs);

@@ -80,3 +80,12 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
   assert.equal(fittingLines(many).at(-1), 'and 293 more');
   assert.equal(summaryOf(plan).flat().length, plan.risks.length + 1, 'a language model gets all risks');
 });
+
+test('a lost quorum is worse than a blocked pod, or than claims whose volumes are retained', () => {
+  const risks = [
+    risk('data', 'claims-at-risk'),
+    { ...risk('availability', 'obstacle'), headline: 'Blocked.' },
+    { ...risk('availability', 'majority'), headline: 'No quorum.' },
+  ];
+  assert.equal(dialogTitle('Restart?', planWith({ risks })), 'Restart? No quorum.');
+});

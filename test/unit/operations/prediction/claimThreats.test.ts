@@ -94,3 +94,55 @@ test('an Application prunes only with its finalizer, and spares exempt claims', 
   assert.deepEqual(pruned(custom('argoproj.io', 'Application', 'store', cascading), ...claims), ['files']);
   assert.deepEqual(pruned(custom('argoproj.io', 'Application', 'store'), ...claims), []);
 });
+
+test('a finalizer puts the claims at risk that the same deletion names', () => {
+  const resource = custom('example.com', 'Database', 'other', { finalizers });
+  const objects = [
+    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace: undefined, name: 'archive', text: '' },
+  ];
+  const operation = { type: 'delete', objects, namespace: 'shop', keep: 'data' } as const;
+  assert.deepEqual(
+    atRisk([resource, item('Claim', 'archive')], (one) => ({ ...remove(one), operation })),
+    ['archive'],
+  );
+});
+
+test('only fields that count members put claims at risk, even if claims are unknown', () => {
+  const lowering = (field: string) =>
+    predicted(
+      [custom('example.com', 'Search', 'db', {}, { [field]: 3 }), ...statefulSet()],
+      patch('apply', { [field]: 2 }),
+    );
+  const isWarned = (field: string) => lowering(field).risks.some(({ code }) => code === 'claims-at-risk');
+  const fields = [
+    'size',
+    'count',
+    'clusterSize',
+    'replicaCount',
+    'numberOfInstances',
+    'cacheSize',
+    'retryCount',
+  ];
+  assert.deepEqual(fields.filter(isWarned), fields.slice(0, -2));
+  const resource = custom('example.com', 'Search', 'db', {}, { count: 3 });
+  const unchecked = [{ resource: 'persistentvolumeclaims', namespace: 'shop', isForbidden: true }];
+  assert.equal(
+    predicted([resource], patch('apply', { count: 2 }), { unchecked }).risks[0]?.code,
+    'claims-at-risk',
+  );
+});
+
+test("an autoscaler's new metric puts claims at risk, but a higher maximum doesn't", () => {
+  const scaleTargetRef = { kind: 'StatefulSet', name: 'db' };
+  const autoscaler = item(
+    'Autoscaler',
+    'scaler',
+    {},
+    { spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 3 } },
+  );
+  const set = statefulSet({ spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } } });
+  assert.deepEqual(atRisk([autoscaler, ...set], patch('apply', { metrics: [{ type: 'Resource' }] })), [
+    'data-db-2',
+  ]);
+  assert.deepEqual(atRisk([autoscaler, ...set], patch('apply', { maxReplicas: 5 })), []);
+});

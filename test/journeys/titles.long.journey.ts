@@ -42,9 +42,12 @@ journey(namespace, 'the title alone shows which dialogs are dangerous', {}, asyn
   await check('restart', /\?$/, 'Restart');
   await start('Roll Back', 'cart', 'Revision 1');
   await check('roll-back', /\?$/, 'Roll Back');
-  await start('Delete', 'cart', 'Delete, Keep Claims');
-  await check('delete', /\?$/, 'Delete, Keep Claims');
+  await start('Grow Volumes', 'cart');
+  await window.type('2Mi');
+  await check('grow-volumes', /\?$/, 'Grow');
 
+  await start('Delete', 'cart', 'Delete, Keep Claims');
+  await check('delete', /\? The pods won't come back\.$/, 'Show Plan');
   await start('Delete', 'cart', 'Delete with Data');
   await check('lose-data', /\? .*data/i, 'Show Plan');
   await start('Scale', 'zookeeper');

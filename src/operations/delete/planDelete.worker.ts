@@ -18,7 +18,7 @@ import { predict } from '../prediction/predict.worker.ts';
 import { simulate } from '../prediction/simulate.worker.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { deleteOrder } from '../model/deleteOrder.ts';
-import { retainedOwners } from '../steps/retainClaims.worker.ts';
+import { retainedOwners, type RetainClaimsStep } from '../steps/retainClaims.worker.ts';
 import type { Step } from '../steps/table.worker.ts';
 
 /** Plans to delete objects in the order of their dependencies, and the claims that their StatefulSets have created at any ordinal. */
@@ -33,7 +33,10 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
   if (operation.keep === 'pods') {
     const steps = found
       .filter(isSet)
-      .flatMap((set) => [...retention(snapshot, set), { ...deletion(set), orphan: true }]);
+      .flatMap((set): readonly Step[] => [
+        ...retention(snapshot, set).map((step) => ({ ...step, keepsPods: true as const })),
+        { ...deletion(set), orphan: true },
+      ]);
     const message = l10n.t(
       "The pods keep running, but won't be re-created. A new workload with the same selector adopts them.",
     );
@@ -89,7 +92,7 @@ function retention(
   { items }: ClusterState,
   set: SetItem & Item,
   others: readonly Item[] = [],
-): readonly Step[] {
+): readonly RetainClaimsStep[] {
   const claims = others.map(({ uid }) => uid);
   const takesClaims =
     set.raw.spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' &&

@@ -31,4 +31,6 @@ export interface Blockage {
   readonly reason: Reason;
   /** Set if this wasn't checked, but is expected because the pod with this name fails that way. */
   readonly peer?: string;
+  /** Set if none of the current nodes can take the pod. A node autoscaler may add one that can. */
+  readonly lacksNode?: true;
 }

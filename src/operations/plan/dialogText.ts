@@ -18,9 +18,16 @@ const MAX_PLACE_NAME_LENGTH = 50;
 const MAX_NAMES = 3;
 
 /** Returns the worst consequence of a dangerous plan, or undefined for any other. Every risk to data is dangerous. */
-export function headlineOf({ risks }: Pick<Plan, 'risks'>): string | undefined {
-  const [worst] = risks.filter(isDangerous).sort((a, b) => rankOf(a) - rankOf(b));
-  return worst && (worst.headline ?? l10n.t('Data is at risk.'));
+export function headlineOf(plan: Plan): string | undefined {
+  const [worst] = plan.risks.filter(isDangerous).sort((a, b) => rankOf(a) - rankOf(b));
+  if (worst) return worst.headline ?? l10n.t('Data is at risk.');
+  return endsWorkload(plan) ? l10n.t("The pods won't come back.") : undefined;
+}
+
+/** Returns whether a plan deletes a set with its pods. That is no risk, because the user has asked for it, but Enter must not confirm it. */
+function endsWorkload({ effects }: Plan): boolean {
+  const deleted = new Set(effects.flatMap(({ action, kind }) => (action === 'delete' ? kind : [])));
+  return deleted.has('Pod') && (deleted.has('StatefulSet') || deleted.has('DaemonSet'));
 }
 
 /** The worst consequence has the lowest rank. Claims at risk have no headline if their volumes are retained. */
@@ -61,7 +68,7 @@ export function dialogTitle(question: string, plan: Plan): string {
  * last line says so.
  */
 export function dialogText(plan: Plan, { type }: Operation, note?: string): readonly (readonly string[])[] {
-  const serious = seriousRisks(plan).map(({ message }) => message);
+  const serious = seriousRisks(plan).flatMap(({ message }) => withoutHeadline(message, plan) || []);
   const others = plan.risks.filter((risk) => risk.level === 'other' && !isDangerous(risk));
   const remarks = [...others.map(({ message }) => message), ...(note === undefined ? [] : [note])];
   // The title of Scale has the new number.
@@ -81,6 +88,13 @@ export function dialogText(plan: Plan, { type }: Operation, note?: string): read
     shownRemarks.length === remarks.length &&
     effects.length <= room;
   return fitted([shownSerious, shownEffects, shownRemarks], isComplete);
+}
+
+/** Removes the start of a message if the title has it in full. */
+function withoutHeadline(message: string, plan: Plan): string {
+  const headline = headlineOf(plan) ?? '';
+  const isInTitle = headline.length <= MAX_HEADLINE_LENGTH && message.startsWith(headline);
+  return isInTitle ? message.slice(headline.length).trimStart() : message;
 }
 
 /** Returns the risks to data and availability, the dangerous ones first. */

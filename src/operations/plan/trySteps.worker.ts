@@ -46,7 +46,7 @@ async function tryStep(snapshot: Snapshot, step: Step, isAdmissionRemoved: boole
       return { steps: [step], risks: [{ code: 'unchecked', level: 'other', message }] };
     }
     const message = l10n.t(
-      'Nothing was changed, because "{0}" would fail: {1}',
+      'Can\'t make this change, because "{0}" would fail: {1}',
       handler.text(step),
       sentence(error.message),
     );
@@ -59,7 +59,8 @@ function isDenial({ message }: UserError): boolean {
   return message.includes('denied the request');
 }
 
-function isRejection(error: unknown): error is UserError {
+/** Returns whether validation or admission has rejected a write. Any other error says nothing about the write. */
+export function isRejection(error: unknown): error is UserError {
   if (!(error instanceof UserError)) return false;
   if (error.reason === 'Mutated' || isDenial(error)) return true;
   const isWebhookDown = error.message.includes('failed calling webhook');

@@ -17,7 +17,7 @@ export function* exceededQuotas({
   );
   if (resources.length === 0) return;
   const message = l10n.t(
-    "Quota exceeded: {0}. The quota allows only part of this change, so nothing was changed. Raise the namespace's ResourceQuota, or request less.",
+    "Quota exceeded: {0}. Can't make this change, because the quota allows only part of it. Raise the namespace's ResourceQuota, or request less.",
     namesText([...new Set(resources)]),
   );
   yield { code: 'rejected', level: 'refusal', message };

@@ -77,7 +77,7 @@ function obstacleRisk(
   return { risk, rank: Number(isWaiting) };
 }
 
-function consequenceText(subject: string, { reason, peer, isLost }: BlockedPod): string {
+function consequenceText(subject: string, { reason, peer, lacksNode, isLost }: BlockedPod): string {
   if (reason.type === 'waitsForOrdinal')
     return l10n.t("{0} won't come back until {1} is ready.", subject, reason.pod);
   const cause = sentence(causeOf(reason).summary);
@@ -85,6 +85,11 @@ function consequenceText(subject: string, { reason, peer, isLost }: BlockedPod):
     return isLost
       ? l10n.t("{0} probably won't come back: {1}", subject, cause)
       : l10n.t("{0} probably won't start: {1}", subject, cause);
+  }
+  if (lacksNode) {
+    return isLost
+      ? l10n.t("{0} won't come back on the current nodes: {1}", subject, cause)
+      : l10n.t("{0} won't start on the current nodes: {1}", subject, cause);
   }
   return isLost
     ? l10n.t("{0} won't come back: {1}", subject, cause)

@@ -25,7 +25,7 @@ export function syncDaemonSet(rollout: Rollout): void {
   const failed = nodes.filter((node) => !manage(rollout, node, surges));
   // After an error on any node, `updateDaemonSet` skips the rolling update.
   if (type === 'OnDelete' || failed.length > 0 || model.version !== version) return;
-  if (surges) surge(rollout, nodes);
+  if (surges) surge(rollout, nodes, Math.max(1, scaled(rollingUpdate.maxSurge ?? 1, desired)));
   else replace(rollout, nodes, Math.max(1, scaled(rollingUpdate.maxUnavailable ?? 1, desired)));
 }
 
@@ -97,13 +97,25 @@ function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: 
   }
 }
 
-/** Starts each new pod before deleting the old one. `maxSurge` only limits the speed. */
-function surge(rollout: Rollout, nodes: readonly NodeState[]): void {
-  for (const node of nodes) {
+/** Starts each new pod before deleting the old one. Goes on for as long as the new pods become ready, which keeps large sets fast. */
+function surge(rollout: Rollout, nodes: readonly NodeState[], maxSurge: number): void {
+  const { model } = rollout;
+  const outdated = nodes.flatMap((node) => {
     const old = outdatedPod(rollout, node);
-    if (!old || contestedPort(rollout, old) !== undefined) continue;
-    const next = node.pods.find((pod) => !pod.isTerminating && pod !== old);
-    if (node.shouldRun && !next) rollout.createPod(node.name, rollout.update);
-    else if (!old.isReady || !next || next.isReady) rollout.model.delete(old, 'controller');
+    if (!old || contestedPort(rollout, old) !== undefined) return [];
+    return { node, old, next: node.pods.find((pod) => !pod.isTerminating && pod !== old) };
+  });
+  let budget = maxSurge - outdated.filter(({ next }) => next && !next.isReady).length;
+  for (const { node, old, next } of outdated) {
+    if (next || !node.shouldRun) {
+      if (!old.isReady || !next || next.isReady) model.delete(old, 'controller');
+    } else if (!old.isReady) {
+      // A node without a working pod doesn't count against maxSurge.
+      rollout.createPod(node.name, rollout.update);
+    } else if (budget > 0) {
+      const created = rollout.createPod(node.name, rollout.update);
+      if (created) model.startPods([created]);
+      if (!isAvailable(created)) budget--;
+    }
   }
 }

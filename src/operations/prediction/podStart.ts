@@ -23,7 +23,9 @@ export function preparePod(model: Model, pod: PodItem, rollout: Rollout | undefi
   const claimReason = rejection ?? unusableClaim(model, pod);
   if (claimReason) return { reason: claimReason };
   if (!rollout) return undefined;
-  const reason = missingNode(model, pod) ?? missingReference(rollout, pod);
+  const nodeReason = missingNode(model, pod);
+  if (nodeReason) return { reason: nodeReason, lacksNode: true };
+  const reason = missingReference(rollout, pod);
   return reason ? { reason } : failingPeer(rollout, pod);
 }
 

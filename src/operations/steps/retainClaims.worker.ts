@@ -17,6 +17,8 @@ import type { BaseStep, StepHandler } from './stepHandler.ts';
 export interface RetainClaimsStep extends BaseStep {
   readonly type: 'retainClaims';
   readonly claims: readonly string[];
+  /** True if the pods stay after the set is deleted, so the step must not start a rollout. */
+  readonly keepsPods?: true;
 }
 
 export const retainClaimsHandler: StepHandler<RetainClaimsStep> = {
@@ -34,7 +36,16 @@ export const retainClaimsHandler: StepHandler<RetainClaimsStep> = {
     const set = model.find(object) as SetItem | undefined;
     if (set) simulateRetention(model, set, claims);
   },
-  dryRun: (step, api, signal) => tryRetention(api, step, signal),
+  async dryRun(step, api, signal) {
+    const mutation: AnySet | undefined = await tryRetention(api, step, signal);
+    if (!step.keepsPods || !mutation?.spec?.template) return mutation;
+    throw mutatedError(
+      l10n.t(
+        'Admission also changes the pod template, which would replace the pods of {0}.',
+        step.object.name,
+      ),
+    );
+  },
   async run(step, { client, signal }) {
     await retainClaims(client, step, signal);
   },

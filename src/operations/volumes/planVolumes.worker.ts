@@ -11,6 +11,7 @@ import { merged } from '../model/mergePatch.ts';
 import type { OperationOf } from '../model/operation.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
+import { isRejection } from '../plan/trySteps.worker.ts';
 import { isClaim, isPod, stepObject, types, type AnySet, type Item, type SetItem } from '../model/item.ts';
 import { isUnchecked } from '../model/model.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
@@ -26,7 +27,7 @@ type Claim = Json<V1PersistentVolumeClaim>;
 /**
  * Plans to grow the volumes created from one claim template, including those of removed pods. Also re-creates the StatefulSet, so that future
  * claims get the new size.
- * @throws UserError with the server's reason if a claim can't grow
+ * @throws UserError if the storage class of a claim doesn't allow it to grow
  */
 export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'>): Promise<Draft> {
   const { template, size } = operation;
@@ -68,14 +69,15 @@ function requested({ spec }: Claim): bigint {
   return bytes(spec?.resources?.requests?.storage);
 }
 
-/** Resizes a claim in a dry run. Adds the name of the storage class, which the server's error omits. */
+/** Returns the size in the server's canonical form. Adds the name of the storage class to an error, because the server omits it. */
 async function tryResize({ client, signal }: Snapshot, claim: Item, size: string): Promise<string> {
   try {
     return await resize(dryRun(client), claim, size, signal);
   } catch (error) {
     const storageClassName = (claim.raw as Claim).spec?.storageClassName;
-    if (!storageClassName || !(error instanceof UserError) || !error.message.includes('must support resize'))
-      throw error;
+    if (!isRejection(error)) throw error;
+    // The dry run of the step reports any other rejection.
+    if (!storageClassName || !error.message.includes('must support resize')) return size;
     throw new UserError({
       ...error.toData(),
       message: l10n.t("Storage class {0} doesn't allow claim {1} to grow.", storageClassName, claim.name),

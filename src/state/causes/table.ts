@@ -94,7 +94,8 @@ const creation = {
   },
   'pod-security': {
     messages: from('admission', /violates PodSecurity "([\w-]+)(?::[^" ]*)?": (.+)/s),
-    summary: (level = '', why = '') => l10n.t('PodSecurity {0}: {1}', level, why),
+    // The evidence has the details in parentheses.
+    summary: (level = '', why = '') => l10n.t('PodSecurity {0}: {1}', level, why.replace(/ \([^()]*\)/g, '')),
     remedy: () =>
       l10n.t(
         "Change the pod's security settings, or the namespace's pod-security.kubernetes.io/enforce label.",

@@ -116,6 +116,17 @@ describe('admission changes a write', { concurrency: 3 }, () => {
     );
     await here.uid('pvc', 'data-db-0');
   });
+
+  test("Delete doesn't promise to keep pods if detaching their claims would start a rollout", async () => {
+    await using here = await Scenario.start(cluster, 'rolled');
+    await here.create('db', { whenDeleted: 'Delete' });
+    const pod = await here.uid('pod', 'db-0');
+    await using _webhook = await startWebhook(cluster, here.namespace, (request) =>
+      isSetUpdate(request) ? newImage : undefined,
+    );
+    await assertRefused(deleting(here.namespace, [here.manifest('db')], 'pods'), /would replace the pods/);
+    assert.equal(await here.uid('pod', 'db-0'), pod);
+  });
 });
 
 describe('a change that would stop half way', { concurrency: 3 }, () => {
@@ -156,6 +167,15 @@ describe('a change that would stop half way', { concurrency: 3 }, () => {
       cluster.patch('pvc', name, here.namespace, { spec: { resources: { requests: { storage: '2Mi' } } } });
     await resize('data-db-0');
     await assert.rejects(resize('data-db-1'), /exceeded quota/);
+  });
+
+  test('grows no claim that a policy protects', async () => {
+    await using here = await Scenario.start(cluster, 'protected-claim');
+    const set = await here.create('db');
+    await using _webhook = await startWebhook(cluster, here.namespace, ({ path, operation }) =>
+      path === 'persistentvolumeclaims' && operation === 'UPDATE' ? 'protected' : undefined,
+    );
+    await assertRefused({ type: 'grow', set, template: 'data', size: '2Mi' }, /Grow .*protected/);
   });
 
   test("applies nothing if the quota doesn't suffice for all objects", async () => {

@@ -6,7 +6,7 @@ import { expandableClass } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { commandDeps, shownCommands } from './commandSupport.ts';
-import { claim, service } from './deleteSupport.ts';
+import { claim, service, untilBound } from './deleteSupport.ts';
 import {
   answering,
   assertDangerous,
@@ -97,13 +97,15 @@ test('deletes one StatefulSet of a file, then the rest without its data, and the
   const objects = [...sets, service('db', namespace), claim('backup', namespace)];
   await cluster.create(namespace, ...objects);
   await Promise.all([here.ready('web'), here.ready('db')]);
+  await untilBound(cluster, namespace);
 
   const lightbulb = { manifest: { kind: 'StatefulSet', namespace, name: 'web' } };
   const [one] = await answering(['Delete', 'Delete'], () => deleteRows(deps, lightbulb));
   assert.ok(
-    one.text.startsWith(`Delete StatefulSet web in ${here.context} (namespace ${namespace})?\n`),
+    one.text.startsWith(`Delete StatefulSet web in ${here.context} (namespace ${namespace})? `),
     one.text,
   );
+  assertDangerous(one, /^The pods won't come back\.$/);
   await here.gone('sts', 'web');
 
   const deleteAll = () => deleteManifest(deps, file(...objects));

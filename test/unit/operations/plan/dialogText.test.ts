@@ -37,6 +37,14 @@ test('a routine change has three lines, and what stays as it is gives way to a r
   assert.deepEqual(dialogText(managed, scale), [effects, ['Managed by Helm.']]);
 });
 
+test("doesn't repeat the headline below the title", () => {
+  const headline = "db-1 won't come back: Quota exceeded: pods.";
+  const obstacle = { ...risk('availability', 'obstacle', `${headline} Raise the quota.`), headline };
+  const plan = planWith({ risks: [obstacle] });
+  assert.equal(dialogTitle('Delete pod db-1?', plan), `Delete pod db-1? ${headline}`);
+  assert.deepEqual(dialogText(plan, scale), [['Raise the quota.']]);
+});
+
 test('says if effects are left out, but never leaves out a deletion', () => {
   const changes = ['a', 'b', 'c'].map((name) => change(name, `spec.${name}`));
   assert.deepEqual(dialogText(planWith({ effects: [...changes, deletion('db-1')] }), apply).flat(), [

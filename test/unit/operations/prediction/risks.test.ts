@@ -142,7 +142,7 @@ test('a volume is local if no other node can reach it, whatever its label is cal
     const volume = item('Volume', 'pv-db-0', {}, { spec });
     const plan = predicted([...statefulSet({ pods: 1 }), volume], restart, { nodes, hasAllNodes });
     const warning = plan.risks.find(({ code }) => code === 'obstacle');
-    if (warning) assert.match(warning.message, /^db-0 won't come back: .*n1/);
+    if (warning) assert.match(warning.message, /^db-0 won't come back on the current nodes: .*n1/);
     return warning !== undefined;
   };
   assert.equal(warnsWith('example.com/disk', 'one'), true);

@@ -47,6 +47,21 @@ test('predicts the restart of a DaemonSet on 5,000 nodes', () => {
   }
 });
 
+test("a DaemonSet whose new pods can't start creates only maxSurge of them", () => {
+  const all = ['n1', 'n2', 'n3', 'n4'];
+  const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+  const nodes = new Map(all.map((name) => [name, trimNode({ metadata: { name }, status })]));
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'missing' } }];
+  const spec = {
+    template: { spec: { containers: [{ name: 'main', image: 'agent:1' }], volumes } },
+    updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 0, maxSurge: 2 } },
+  };
+  const set = item('DaemonSet', 'agent', {}, { spec, status: { updateRevision: 'old' } });
+  const pods = all.map((nodeName) => pod(set, `agent-${nodeName}`, { nodeName }));
+  const plan = predicted([set, ...pods], restart, { nodes, hasAllNodes: true });
+  assert.deepEqual([names(plan, 'create').length, names(plan, 'delete'), fewest(plan)], [2, [], 4]);
+});
+
 for (const podManagementPolicy of ['OrderedReady', 'Parallel']) {
   test(`predicts scaling a StatefulSet to 9,999 with ${podManagementPolicy}`, () => {
     const plan = predicted(statefulSet({ spec: { podManagementPolicy } }), scale(9999));

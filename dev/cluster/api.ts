@@ -52,8 +52,9 @@ export class Api {
     );
   }
 
-  async mergePatch(path: string, patch: object): Promise<void> {
-    await text(await this.#send('PATCH', path, patch, { 'content-type': 'application/merge-patch+json' }));
+  async mergePatch(path: string, patch: object): Promise<unknown> {
+    const headers = { 'content-type': 'application/merge-patch+json' };
+    return JSON.parse(await text(await this.#send('PATCH', path, patch, headers)));
   }
 
   /** Deletes an object, if it exists. */

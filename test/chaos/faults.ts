@@ -265,7 +265,7 @@ function grant(world: World, allowed: readonly object[]): Promise<void> {
   return change(world, ({ api }) => api.mergePatch(path, { rules: allowed }));
 }
 
-function change(world: World, run: (world: World) => Promise<void>): Promise<void> {
+function change(world: World, run: (world: World) => Promise<unknown>): Promise<void> {
   return runWithRetries(world.api, { what: '', run: () => run(world) });
 }
 

@@ -71,7 +71,7 @@ export function database(): object {
 /** A change to the cluster by a user or controller. */
 export interface Step {
   readonly what: string;
-  run(api: Api): Promise<void>;
+  run(api: Api): Promise<unknown>;
 }
 
 interface Live {

@@ -4,6 +4,7 @@ import { isReady, type Live, type View } from './observer.ts';
 import { creationObstacles, startObstacles } from './realObstacles.ts';
 import type { Scenario } from './scenarios.ts';
 import { unlistedChanges } from './specChanges.ts';
+import { hasExactlyItsOrdinals } from './unfinishedWork.ts';
 import type { World } from './world.ts';
 
 // Compares a plan with what has happened. Each function returns the differences.
@@ -111,7 +112,7 @@ export class Comparison {
       const isComplete =
         pods.every(isReady) &&
         (set.kind === 'StatefulSet'
-          ? pods.length === spec.replicas
+          ? hasExactlyItsOrdinals(set, pods)
           : (status.updatedNumberScheduled ?? 0) === status.desiredNumberScheduled);
       return isComplete ? ['the plan names an obstacle, but all pods have started'] : [];
     }

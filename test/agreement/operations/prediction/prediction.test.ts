@@ -69,13 +69,17 @@ async function isPossible(world: World, operation: Operation, plan: Plan): Promi
   );
 }
 
+async function planOf(operation: Operation): Promise<Plan> {
+  return (await worker.client.request(planRequests.plan, { target, operation })).plan;
+}
+
 async function firstPossible(world: World): Promise<{ operation: Operation; plan: Plan } | undefined> {
   const { changes, retainsVolumes } = world.scenario;
   for (const change of [undefined, ...changes, { type: 'restart' } as const]) {
     const wanted = change ? world.operationFor(change) : world.debugging();
     if (!wanted) continue;
     const operation = { ...wanted, retainVolumes: retainsVolumes };
-    const { plan } = await worker.client.request(planRequests.plan, { target, operation });
+    const plan = await planOf(operation);
     if (await isPossible(world, operation, plan)) return { operation, plan };
   }
   return undefined;
@@ -203,7 +207,9 @@ async function check(scenario: Scenario): Promise<Operation['type'] | (typeof wi
   if (!first) return 'nothing possible';
   const { operation } = first;
   await world.interfere();
-  let plan: Plan | undefined = first.plan;
+  // Hold Rollout asks again only if data is at stake, so its first plan lacks the pods that the colleague has added.
+  const isOutdated = operation.type === 'hold' && scenario.colleague?.does === 'scaleUp';
+  let plan: Plan | undefined = isOutdated ? await planOf(operation) : first.plan;
   for (let asked = 1; plan && (await isPossible(world, operation, plan)); asked++) {
     const shown: Plan = plan;
     assert.ok(asked <= 3, 'the plan keeps changing');

@@ -1,18 +1,29 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '../../../../dev/cluster/cluster.ts';
 import type { Operation } from '../../../../src/operations/model/operation.ts';
 import type { Live } from './observer.ts';
 import { rejectionOf } from './obstacles.ts';
 import type { World } from './world.ts';
 
-/** Sends the writes that an operation can need as dry runs. Returns whether the server rejects one. Nothing here uses the code under test. */
+/** Sends the writes that an operation can need as dry runs. Returns whether the server rejects one, or defeats its purpose. Nothing here uses the code under test. */
 export async function isRejectedByServer(
   cluster: Cluster,
   world: World,
   operation: Operation,
 ): Promise<boolean> {
+  if (operation.type === 'delete' && operation.keep === 'pods' && (await mutatesTemplate(cluster, world)))
+    return true;
   const rejections = await Promise.all(dryRuns(cluster, world, operation).map(rejectionOf));
   const byAdmission = /denied the request|failed calling webhook|exceeded quota|violates PodSecurity/;
   return rejections.some((rejection) => byAdmission.test(rejection?.message ?? ''));
+}
+
+async function mutatesTemplate({ api }: Cluster, { namespace, set }: World): Promise<boolean> {
+  if (set?.kind !== 'StatefulSet') return false;
+  const path = `/apis/apps/v1/namespaces/${namespace}/statefulsets/db?dryRun=All`;
+  const update = api.mergePatch(path, {});
+  if (await rejectionOf(update)) return false;
+  return !isDeepStrictEqual(((await update) as Live).spec?.template, set.spec?.template);
 }
 
 function dryRuns({ api }: Cluster, world: World, operation: Operation): readonly Promise<unknown>[] {

@@ -176,5 +176,14 @@ export function sampleScenarios(seed: number, count: number): readonly Scenario[
   const obstacles = fc.sample(obstaclesArbitrary, { ...options, seed: seed ^ 0x5bd1e995 });
   return fc
     .sample(scenarioArbitrary, { ...options, seed })
-    .map((scenario, at) => ({ ...scenario, obstacles: obstacles[at] as Scenario['obstacles'] }));
+    .map((scenario, at) => ({ ...scenario, obstacles: obstacles[at] as Scenario['obstacles'] }))
+    .map((scenario, at) => (at % 2 === 0 ? beyondAutoscaler(scenario) : scenario));
+}
+
+/** Begins with scaling beyond the range of the autoscaler, if there is one. A random change hardly ever does that. */
+function beyondAutoscaler(scenario: Scenario): Scenario {
+  const { set, obstacles, changes } = scenario;
+  if (!obstacles.autoscaler) return scenario;
+  const replicas = set.replicas + obstacles.autoscaler.above + 1;
+  return { ...scenario, changes: [{ type: 'scale', replicas }, ...changes] };
 }

@@ -68,7 +68,7 @@ function isVolumeChanging({ spec, status }: Live, view: View): boolean {
 
 /** Returns whether the controller has yet to see the set or its pods, or to replace the next pod of a rollout that nothing blocks. */
 function isSetBehind(set: Live, view: View): boolean {
-  const { kind, metadata, spec = {}, status = {} } = set;
+  const { kind, metadata, status = {} } = set;
   if (isTerminating(set) || view.all('Namespace').some(isTerminating)) return false;
   if (status.observedGeneration !== metadata.generation) return true;
   // A re-created set doesn't adopt a pod that is terminating.
@@ -79,7 +79,16 @@ function isSetBehind(set: Live, view: View): boolean {
   // A StatefulSet counts a terminating pod as ready for as long as the pod has the condition.
   const ready = pods.filter((pod) => isReady({ ...pod, metadata }));
   if (status.replicas !== pods.length || (status.readyReplicas ?? 0) !== ready.length) return true;
-  return pods.length === spec.replicas && canUpdate(set, pods, status.updatedReplicas);
+  return hasExactlyItsOrdinals(set, pods) && canUpdate(set, pods, status.updatedReplicas);
+}
+
+/** The number of pods isn't enough: one may be missing while another waits for its removal. */
+export function hasExactlyItsOrdinals({ metadata, spec = {} }: Live, pods: readonly Live[]): boolean {
+  const isInRange = (pod: Live): boolean => {
+    const offset = Number(pod.metadata.name.slice(metadata.name.length + 1)) - (spec.ordinals?.start ?? 0);
+    return offset >= 0 && offset < (spec.replicas ?? 0);
+  };
+  return pods.length === spec.replicas && pods.every(isInRange);
 }
 
 function isDaemonSetBehind(set: Live, pods: readonly Live[], view: View): boolean {
@@ -111,6 +120,8 @@ function awaitsGarbageCollector(object: Live, view: View): boolean {
   if (isTerminating(object)) return finalizers.includes('orphan');
   return ownerReferences.some(({ uid }) => {
     const owner = view.objects.get(uid);
+    // The controller re-creates the revision of a terminating set. The garbage collector notices that only when the set's last pod is gone.
+    if (owner && object.kind === 'ControllerRevision') return false;
     return !owner || (isTerminating(owner) && owner.metadata.finalizers?.includes('foregroundDeletion'));
   });
 }

@@ -193,12 +193,18 @@ export class World implements AsyncDisposable {
   }
 
   /** Plays the kubelet, which is a fake: it ends a terminating pod. KWOK would delete it by name, which can hit its successor. */
-  #end({ metadata: { name, uid, deletionGracePeriodSeconds } }: Live): void {
+  #end({ metadata: { name, uid, deletionGracePeriodSeconds, finalizers = [] } }: Live): void {
     if (!deletionGracePeriodSeconds || this.#stranded.has(uid)) return;
-    const options = { gracePeriodSeconds: 0, preconditions: { uid } };
-    void sleep(100)
-      .then(() => this.#cluster.api.delete(`/api/v1/namespaces/${this.namespace}/pods/${name}`, options))
-      .catch(ignoreReplaced);
+    const end = async (): Promise<void> => {
+      await sleep(100);
+      const options = { gracePeriodSeconds: 0, preconditions: { uid } };
+      await this.#cluster.api.delete(`/api/v1/namespaces/${this.namespace}/pods/${name}`, options);
+      if (!finalizers.includes('foregroundDeletion')) return;
+      // The pod waits for its ephemeral claims, and their protection ends only when it reports that it has ended.
+      const ended = { metadata: { uid }, status: { phase: 'Succeeded' } };
+      await this.#cluster.patch('pod', `${name}/status`, this.namespace, ended);
+    };
+    void end().catch(ignoreReplaced);
   }
 
   /** The controller doesn't watch claims. If it waits for a stale one, only another change of the set wakes it (see docs/plans.md). */

@@ -45,11 +45,11 @@ export async function startWebhook(
   const [cert, key, ca] = await Promise.all(
     [files.cert, files.key, certificateFiles(pki, 'ca').cert].map((file) => readFile(file)),
   );
-  let isCalled = false;
+  const seen = new Set<string | undefined>();
   const server = createServer({ cert, key }, (incoming, response) => {
     void json(incoming).then((body) => {
-      isCalled = true;
       const { resource, subResource, ...request } = (body as Review).request;
+      seen.add(request.name);
       const path = [resource.resource, subResource].filter(Boolean).join('/');
       const answer = { uid: request.uid, ...responseTo(decide({ ...request, path })) };
       response.end(
@@ -81,17 +81,22 @@ export async function startWebhook(
       },
     ],
   });
-  await eventually('the webhook is called', async () => {
-    await cluster.api.create(`/api/v1/namespaces/${namespace}/configmaps?dryRun=All`, {
-      metadata: { name: 'probe' },
-    });
-    return isCalled;
-  });
+  const isCalled = async (): Promise<boolean> => {
+    const name = `probe-${crypto.randomUUID()}`;
+    await cluster.api.create(`/api/v1/namespaces/${namespace}/configmaps?dryRun=All`, { metadata: { name } });
+    return seen.has(name);
+  };
+  await eventually('the webhook is called', isCalled);
   return {
     async [Symbol.asyncDispose]() {
       await cluster.delete('mutatingwebhookconfiguration', namespace);
-      server.closeAllConnections();
-      server.close();
+      try {
+        // Admission caches the configuration, and would reject the test's cleanup if the webhook didn't answer.
+        await eventually('the webhook is no longer called', async () => !(await isCalled()));
+      } finally {
+        server.closeAllConnections();
+        server.close();
+      }
     },
   };
 }

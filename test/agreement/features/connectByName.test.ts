@@ -197,6 +197,8 @@ describe('Connect by Name', { concurrency: false }, () => {
       service('witness', { clusterIP: 'None' }),
     );
     await Promise.all([label('primary'), untilEndpoints('witness', 1)]);
+    // A new proxy lists the Services. The watch of the running one may not have them yet.
+    await worker.forwards.stop((await start()).id);
     const row = await start();
     const credentials = await worker.client.request(nameRequests.credentials, { id: row.id });
     const socket = await connected(row, credentials, 'primary', 8080);

@@ -29,7 +29,11 @@ test('sends the rows of followed sets, and their changes, while a cluster is con
     await worker.client.show('sets', true);
     const descriptions = (): readonly (string | undefined)[] | undefined =>
       updates.at(-1)?.sets.map(({ row }) => row && present(row).description);
-    await eventually('2 of 2 are ready', () => descriptions()?.[0] === '2/2 ready');
+    // The description comes from the pods, and the set's status can follow later.
+    await eventually('2 of 2 are ready and updated', () => {
+      const row = updates.at(-1)?.sets[0]?.row;
+      return descriptions()?.[0] === '2/2 ready' && row?.updated === 2;
+    });
     // Objects without a namespace default to the selected namespace.
     assert.deepEqual(descriptions(), ['2/2 ready', '2/2 ready', undefined]);
     const [namespace] = await worker.children('sets');

@@ -138,6 +138,7 @@ describe('facts about a real cluster', { concurrency: false }, () => {
     await fill(namespace.name);
     await using all = await world(cluster.kubeconfig);
     const { live } = all;
+    await eventually('nodes are known', async () => (await live.nodeLabels()) !== undefined);
     const ns = namespace.name;
     const answers = [
       await live.names(kinds.namespace),

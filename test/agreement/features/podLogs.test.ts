@@ -21,8 +21,14 @@ after(async () => {
 
 async function openSet(replicas: number, quota?: number) {
   const namespace = await testNamespace(cluster, 'podlogs');
-  if (quota !== undefined)
+  if (quota !== undefined) {
     await cluster.must(['-n', namespace.name, 'create', 'quota', 'few', `--hard=pods=${quota}`]);
+    // Admission ignores a quota that has no status yet.
+    await eventually('the quota is enforced', async () => {
+      const few = await cluster.get<{ status?: { used?: object } }>('quota', 'few', namespace.name);
+      return few?.status?.used;
+    });
+  }
   const pods = await loggingPods(cluster, namespace.name, folder, replicas);
   const worker = new TestWorker(
     { kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] },

@@ -3,7 +3,7 @@ import { after, describe, test } from 'node:test';
 import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf } from '../support.ts';
-import { claim, RecordedWorker, deleting, statefulSet, type Manifest } from './deleteSupport.ts';
+import { claim, RecordedWorker, deleting, statefulSet, untilBound, type Manifest } from './deleteSupport.ts';
 import { refusalOf } from '../../../src/operations/plan/planText.ts';
 import type { Plan } from '../../../src/operations/plan/protocol.ts';
 import { performWith, planWith } from './clientSupport.ts';
@@ -184,6 +184,7 @@ describe('claims that are in use', { concurrency: 4 }, () => {
     }
 
     const all = pairs.flatMap(({ workload, data }) => [workload, data]);
+    await untilBound(cluster, ns.name);
     await perform(product.worker, deleting(ns.name, all));
     await exists(ns.name, 'pvc', 1);
   });
@@ -193,6 +194,7 @@ describe('claims that are in use', { concurrency: 4 }, () => {
     await using product = await RecordedWorker.start(cluster, ns.name);
     const [needed, spare] = [claim('data-db-2', ns.name), claim('data-db-3', ns.name)];
     await cluster.apply(needed, spare);
+    await untilBound(cluster, ns.name);
     const operation = deleting(ns.name, [needed]);
     const plan = await planOf(product.worker, operation);
     // With OrderedReady, the pending first pod blocks the others. The claim template replaces the volume of the same name.
@@ -228,6 +230,7 @@ describe('claims that are in use', { concurrency: 4 }, () => {
     );
     await cluster.must(['-n', ns.name, 'delete', 'deployment/old', '--wait=false']);
     await cluster.must(['-n', ns.name, 'wait', 'job/old', '--for=condition=Failed', '--timeout=60s']);
+    await untilBound(cluster, ns.name);
     await perform(product.worker, deleting(ns.name, [data]));
     await exists(ns.name, 'pvc', 0);
     await cluster.must(['-n', ns.name, 'patch', 'deployment/old', '-p', '{"metadata":{"finalizers":null}}']);
@@ -254,6 +257,7 @@ describe('claims that are in use', { concurrency: 4 }, () => {
     const metadata = { name: 'slow', namespace: ns.name, finalizers: ['test.example/hold'] };
     const objects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata }, claim('data-old-0', ns.name)];
     await cluster.apply(...objects);
+    await untilBound(cluster, ns.name);
     const refused = assert.rejects(perform(product.worker, deleting(ns.name, objects)), {
       code: 'conflict',
       message: /^Pod rescue uses/,

@@ -373,6 +373,13 @@ test('pasting the commands of a re-creation again keeps the saved definition', a
   assert.equal(await readFile(path, 'utf8'), saved);
 
   await removeQuota();
+  const dryRun = `/apis/apps/v1/namespaces/${other.namespace}/statefulsets?dryRun=All`;
+  await eventually('admission has forgotten the quota', () =>
+    cluster.api.create(dryRun, other.manifest('db')).then(
+      () => true,
+      (error: Error) => (error.message.includes('exceeded quota') ? false : Promise.reject(error)),
+    ),
+  );
   await cluster.must(['create', '-f', path]);
   const { uid } = await other.ready('db');
   await assert.rejects(paste());

@@ -1,6 +1,8 @@
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation, OperationOf } from '../../../src/operations/model/operation.ts';
+import { claimsIn } from '../../support/fakeResizer.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { targetOf } from '../support.ts';
@@ -129,6 +131,13 @@ export function claim(name: string, namespace?: string, more: object = {}): Mani
     metadata: { name, ...(namespace === undefined ? {} : { namespace }), ...more },
     spec: claimSpec,
   };
+}
+
+/** Waits until all claims in a namespace are bound. Only then does their deletion lose data, so an earlier plan would change. */
+export async function untilBound(cluster: Cluster, namespace: string): Promise<void> {
+  await eventually('the claims are bound', async () =>
+    (await claimsIn(cluster, namespace)).every(({ status }) => status.phase === 'Bound'),
+  );
 }
 
 export function volume(name: string): Manifest {

@@ -13,6 +13,7 @@ import { statefulSet } from './deleteSupport.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { planProgress } from '../../../src/operations/plan/protocol.ts';
 import { perform } from './commandSupport.ts';
+import { untilObserved } from '../controllers.ts';
 
 const { report } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
 
@@ -68,6 +69,8 @@ describe('Failover Drill', { concurrency: 2 }, () => {
       // Pods become ready slowly, so that the fake EndpointSlice controller has time to notice the interruption.
       const slow = { spec: { template: { metadata: { annotations: { [delays.ready]: '2s' } } } } };
       await cluster.must(['-n', namespace.name, 'patch', 'statefulset/db', '-p', JSON.stringify(slow)]);
+      // Until then, a pod of the first template counts as updated.
+      await untilObserved(cluster, namespace.name);
       const { client } = worker;
       const row = await eventually('db-0 is ready', async () => {
         const { set, members } = await client

@@ -190,7 +190,13 @@ describe('Grow Volumes', { concurrency: 4 }, () => {
       async () => (await client.request(stateRequests.sets))[0],
     );
     const page = new TestPage(world.worker, set);
-    const before = await page.until(({ status }) => assert.equal(status, '2/2 ready'));
+    // The status comes from the set, which can arrive before its pods.
+    const before = await page.until(({ history }) =>
+      assert.deepEqual(
+        history?.timelines?.map(({ phases }) => phases.at(-1)?.state),
+        ['ready', 'ready'],
+      ),
+    );
     await perform(world.worker, { type: 'grow', set, template: 'data', size: '2Mi' });
     await untilReady(cluster, world.namespace, 'db');
     await new TestPage(world.worker, set).until(({ history }) =>

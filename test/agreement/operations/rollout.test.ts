@@ -263,6 +263,12 @@ describe('rolling updates', { concurrency: 4 }, () => {
     assert.deepEqual(effectsOn('Pod', plan), ['recreate db-2']);
     await isReady(it, 'db-0:1 db-1:1 db-2:2');
     assert.deepEqual(effectsOn('Pod', await changedPlan(it.worker, next, plan)), ['recreate db-1']);
+    // The row also counted three ready pods before db-2 was replaced.
+    await eventually('the row of db-2 has the new pod', async () =>
+      (await it.worker.all('sets')).some(
+        (row) => row.type === 'ordinal' && row.name === 'db-2' && row.pod?.updated,
+      ),
+    );
     const ordinals = (await it.worker.all('sets')).filter((row) => row.type === 'ordinal');
     assert.deepEqual(
       ordinals.map((row) => [row.name, row.pod?.updated]),

@@ -98,7 +98,6 @@ describe('new credentials in the kubeconfig', { ...posix, concurrency: 4 }, () =
   ] as const) {
     test(`ends everything after Refresh if ${what} belongs to another user`, async () => {
       await using space = await workspace(cluster);
-      for (const name of ['ann', 'bob', 'carl']) await space.grant(name, DEVELOPER);
       const metadata = { name: space.namespace };
       const apiVersion = 'rbac.authorization.k8s.io/v1';
       const rule = { apiGroups: [''], resources: ['users'], resourceNames: ['carl'], verbs: ['impersonate'] };
@@ -112,6 +111,8 @@ describe('new credentials in the kubeconfig', { ...posix, concurrency: 4 }, () =
           subjects: [{ kind: 'Group', name: `system:serviceaccounts:${space.namespace}` }],
         },
       );
+      // This also waits until the ClusterRole applies.
+      for (const name of ['ann', 'bob', 'carl']) await space.grant(name, DEVELOPER);
       await space.logIn(userOf(await space.token('ann')));
       using window = new Window(space);
       const open = await work(space, window);

@@ -162,15 +162,18 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
         },
         60_000,
       );
+      // The session is live before the server has answered the requests for nodes and claims.
+      const problem = await eventually("a row explains that nodes can't be listed", async () =>
+        (await worker.children('nodes')).find((row) => row.type === 'problem'),
+      );
+      assert.equal(problem.error.code, 'forbidden');
+      await eventually("a row explains that claims can't be listed", async () =>
+        (await worker.all('sets')).some(
+          (row) => row.type === 'problem' && row.what === 'persistentvolumeclaims',
+        ),
+      );
       const rows = await worker.all('sets');
       assert.ok(!JSON.stringify(rows).includes('hidden'));
-      const nodes = await worker.children('nodes');
-      const problem = nodes.find((row) => row.type === 'problem');
-      assert.equal(problem?.type === 'problem' && problem.error.code, 'forbidden');
-      assert.ok(
-        rows.some((row) => row.type === 'problem' && row.what === 'persistentvolumeclaims'),
-        "a row explains that claims can't be listed",
-      );
       const row = rows.find((row): row is OrdinalRow => row.type === 'ordinal');
       await assert.rejects(
         worker.client.request(forwardRequests.startForward, {

@@ -237,7 +237,8 @@ const steps: readonly {
 export async function runWithRetries(api: Api, step: Step): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {
-      return await step.run(api);
+      await step.run(api);
+      return;
     } catch (error) {
       if (error instanceof ApiError && error.status === 404) return;
       if (tries === 100) throw error;

@@ -51,7 +51,7 @@ export function* managerRisks(prediction: Prediction): Iterable<Risk> {
   for (const managed of managedChanges(prediction)) {
     const { item, manager, change } = managed;
     const state = surroundings.managers.get(item.uid);
-    const text = (state && stateText(managed, state)) ?? consequence(manager, change, item);
+    const text = (state && stateText(managed, state)) ?? consequence(managed);
     const message = `${l10n.t('Managed by {0}.', managerText(manager))} ${text}`.trim();
     if (said.has(message)) continue;
     said.add(message);
@@ -102,7 +102,9 @@ function stateText({ manager, item }: ManagedChange, state: ManagerState): strin
     case 'terminating':
       return l10n.t('That resource is being deleted.');
     case 'paused':
-      return l10n.t('Its operator is paused ({0}), and may revert this change when it resumes.', state.mark);
+      return manager.type === 'operator'
+        ? l10n.t('Its operator is paused ({0}), and may revert this change when it resumes.', state.mark)
+        : l10n.t('It is suspended, and may revert this change when it resumes.');
     case 'replaces':
       return l10n.t(
         'Because of {0}, it may delete {1} with all pods and create it again. Make the change in its source first.',
@@ -116,9 +118,9 @@ function stateText({ manager, item }: ManagedChange, state: ManagerState): strin
   }
 }
 
-function consequence(manager: Manager, change: Change, { raw }: Item): string {
+function consequence({ operation, manager, change, item: { raw } }: ManagedChange): string {
   if (manager.type === 'operator') return operatorText(manager, change);
-  if (change === 'pods') return '';
+  if (change === 'pods') return operation.type === 'restart' ? restartText(raw) : '';
   const namespace = raw.metadata?.annotations?.['meta.helm.sh/release-namespace'] ?? raw.metadata?.namespace;
   if (manager.type === 'helm') return helmText(`${manager.name} -n ${namespace}`, change);
   if (change === 'immutable')
@@ -138,6 +140,17 @@ function consequence(manager: Manager, change: Change, { raw }: Item): string {
     : l10n.t(
         'The next reconciliation reverts this change. Make the change in Git instead, or suspend the Kustomization.',
       );
+}
+
+/** A manager leaves the annotation of a restart alone, unless its source has that annotation, too. */
+function restartText({ metadata }: Item['raw']): string {
+  const isInSource = (metadata?.managedFields ?? []).some(
+    ({ operation, fieldsV1 }) =>
+      operation === 'Apply' && JSON.stringify(fieldsV1).includes('"f:kubectl.kubernetes.io/restartedAt"'),
+  );
+  return isInSource
+    ? l10n.t('Its source sets restartedAt, so the pods restart again when it restores that annotation.')
+    : '';
 }
 
 function operatorText({ kind, replicasField }: Manager, change: Change): string {

@@ -27,8 +27,8 @@ type Reading = Resource | 'gone' | 'unknown';
 const TIMEOUT = 8_000;
 
 /**
- * Finds out what the manager of a set does about a change. Sends requests only if the answer can lift a refusal, or if the manager may
- * replace the set. Returns undefined for a manager that does the usual.
+ * Finds out what the manager of a set does about a change. Sends no request for a change that only replaces pods.
+ * Returns undefined for a manager that does the usual.
  * @throws UserError if the server can't be reached
  */
 export async function readManagerState(
@@ -41,14 +41,25 @@ export async function readManagerState(
   if (manager.type === 'helm' || change === 'pods' || change === 'delete') return undefined;
   const mark = manager.type === 'flux' ? fluxForceMark(managed) : argoForceMark(managed);
   if (mark !== undefined) return { type: 'replaces', mark };
-  if (change !== 'immutable') return undefined;
+  const isImmutable = change === 'immutable';
+  // Argo CD has no field that suspends it.
+  if (manager.type === 'argocd' && !isImmutable) return undefined;
   const resource =
     manager.type === 'flux'
       ? await readResource(snapshot, fluxResourceOf(item, manager))
       : await readApplication(snapshot, manager.name);
+  return isImmutable ? replacingState(resource) : suspendedState(resource);
+}
+
+function replacingState(resource: Reading): ManagerState | undefined {
   if (resource === 'unknown') return { type: 'unknown' };
   const field = resource === 'gone' ? undefined : forceField(resource);
   return field === undefined ? undefined : { type: 'replaces', mark: field };
+}
+
+function suspendedState(resource: Reading): ManagerState | undefined {
+  const isSuspended = typeof resource !== 'string' && resource.spec?.['suspend'] === true;
+  return isSuspended ? { type: 'paused', mark: 'spec.suspend' } : undefined;
 }
 
 async function operatorState(
@@ -130,7 +141,8 @@ function fluxResourceOf({ labels, namespace }: Item, manager: Manager): ObjectRe
 export async function leavesObjects(snapshot: Snapshot, kustomization: Item): Promise<boolean> {
   const resource = await readResource(snapshot, kustomization);
   if (typeof resource === 'string') return false;
-  const { deletionPolicy = 'MirrorPrune', prune } = resource.spec ?? {};
+  const { deletionPolicy = 'MirrorPrune', prune, suspend } = resource.spec ?? {};
+  if (suspend === true) return true;
   return deletionPolicy === 'Orphan' || (deletionPolicy === 'MirrorPrune' && prune === false);
 }
 

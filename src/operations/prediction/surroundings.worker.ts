@@ -13,7 +13,7 @@ import { inParallel, type Snapshot } from './snapshot.worker.ts';
 import { deletedBy, type SimulatedChange, type Surroundings, type ManagerState } from './surroundings.ts';
 
 /**
- * Reads what the simulation doesn't follow, but what may react to a change or suffer from it. Sends no request for a routine change.
+ * Reads what the simulation doesn't follow, but what may react to a change or suffer from it. Sends no request for a routine change of an unmanaged set.
  * @throws UserError if the server can't be reached. What the user may not read is noted in `snapshot.unchecked`.
  */
 export async function readSurroundings(snapshot: Snapshot, change: SimulatedChange): Promise<Surroundings> {

@@ -217,6 +217,18 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     assert.deepEqual(codesOf(plan), ['breaks-deploy']);
   });
 
+  test('a suspended Kustomization neither reverts nor prunes', async () => {
+    await using here = await Scenario.start(cluster, 'threat-suspended');
+    const resource = kustomization(here, { prune: true, suspend: true });
+    const finalized = withMetadata(resource, { finalizers: ['finalizers.fluxcd.io'] });
+    await cluster.apply(finalized);
+    const set = await createMarked(here, 'db', { labels: fluxLabels(here) }, { whenDeleted: 'Delete' });
+    const scaling = await planOf(worker, { type: 'scale', set, replicas: 2 });
+    assert.match(riskOf(scaling, 'managed').message, /It is suspended/);
+    const deletion = await planOf(worker, deleting(here.namespace, [finalized], 'data'));
+    assert.ok(!codesOf(deletion).includes('claims-at-risk'));
+  });
+
   test('a deleted Kustomization prunes a set in another namespace', async () => {
     await using system = await Scenario.start(cluster, 'threat-flux');
     await using here = await Scenario.start(cluster, 'threat-pruned');

@@ -42,6 +42,17 @@ test('says that Argo CD and Flux revert a change', () => {
   assert.match(managed(flux('helm'), scale(5)), /^other: .*reverts.*Change the HelmRelease/);
 });
 
+test('says that a manager restarts the pods again if its source has the annotation of a restart', () => {
+  const annotations = { 'f:annotations': { 'f:kubectl.kubernetes.io/restartedAt': {} } };
+  const fieldsV1 = { 'f:spec': { 'f:template': { 'f:metadata': annotations } } };
+  const setBy = (operation: string): object => ({
+    labels: { 'kustomize.toolkit.fluxcd.io/name': 'store' },
+    managedFields: [{ operation, fieldsV1 }],
+  });
+  assert.match(managed(setBy('Apply'), restart), /the pods restart again/);
+  assert.equal(managed(setBy('Update'), restart), 'other: Managed by Flux Kustomization store.');
+});
+
 test('names the Helm command that makes a change last', () => {
   const helm = { annotations: { 'meta.helm.sh/release-name': 'store' } };
   assert.match(

@@ -61,6 +61,8 @@ journey(
     const logs = [{ containers: ['main'], previousLogsFile: file }];
     await cluster.apply(kwokObject('Logs', { namespace, name: 'cart-0' }, { logs }));
     await cluster.create('', lostVolume);
+    // Until the controller has seen the volume, it would provision another one for the claim.
+    await cluster.must(['wait', '--for=jsonpath={.status.phase}=Available', 'pv/disk-in-c']);
     await cluster.create(
       namespace,
       statefulSet('cart', {}, {}, { [unreadyLabel]: 'true' }),

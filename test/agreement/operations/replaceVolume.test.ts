@@ -89,6 +89,8 @@ async function create(
       metadata: { name: volumeFor(claim) },
       spec,
     });
+    // Until the controller has seen the volume, it would provision another one for the claim.
+    await until<Volume>('pv', volumeFor(claim), ({ status }) => status?.phase === 'Available');
   }
   const spec = { ...templates(['data']), ...options.spec };
   await cluster.create(namespace, here.manifest(name, { replicas: 2, ...options, spec }));

@@ -15,10 +15,13 @@ export interface AdmissionRequest {
   /** Such as `pods` or `statefulsets/scale`. */
   readonly path: string;
   readonly dryRun: boolean;
+  /** Null for a deletion. */
+  readonly object: { readonly spec?: { readonly replicas?: number } } | null;
 }
 
-/** A JSON patch, the reason for a denial, or undefined to allow a request as it is. */
-type Decide = (request: AdmissionRequest) => readonly object[] | string | undefined;
+/** A JSON patch, the reason for a denial, its HTTP status, or undefined to allow a request as it is. */
+type Decision = readonly object[] | string | number | undefined;
+type Decide = (request: AdmissionRequest) => Decision | Promise<Decision>;
 
 interface Review {
   readonly request: Omit<AdmissionRequest, 'path'> & { resource: { resource: string }; subResource?: string };
@@ -47,11 +50,11 @@ export async function startWebhook(
   );
   const seen = new Set<string | undefined>();
   const server = createServer({ cert, key }, (incoming, response) => {
-    void json(incoming).then((body) => {
+    void json(incoming).then(async (body) => {
       const { resource, subResource, ...request } = (body as Review).request;
       seen.add(request.name);
       const path = [resource.resource, subResource].filter(Boolean).join('/');
-      const answer = { uid: request.uid, ...responseTo(decide({ ...request, path })) };
+      const answer = { uid: request.uid, ...responseTo(await decide({ ...request, path })) };
       response.end(
         JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response: answer }),
       );
@@ -101,9 +104,10 @@ export async function startWebhook(
   };
 }
 
-function responseTo(decision: ReturnType<Decide>): object {
+function responseTo(decision: Decision): object {
   if (decision === undefined) return { allowed: true };
   if (typeof decision === 'string') return { allowed: false, status: { code: 403, message: decision } };
+  if (typeof decision === 'number') return { allowed: false, status: { code: decision, message: 'no' } };
   return {
     allowed: true,
     patchType: 'JSONPatch',

@@ -81,7 +81,7 @@ class VisiblePages implements Disposable {
       const object = query.subject && objectOf(query.subject, sources);
       const page = object
         ? pageOf(object, query, { session, contextLabel, service, sources, reads })
-        : { notice: noticeOf(query.subject, sources, session.namespaces), rows: [] };
+        : { notice: noticeOf(query.subject, sources, session.namespaces, contextLabel), rows: [] };
       const text = JSON.stringify(page);
       const update = { ...(text === shown.text ? {} : page), ...mapUpdate(query, object, shown, sources) };
       Object.assign(shown, { text, rows: page.rows });
@@ -159,15 +159,15 @@ function noticeOf(
   subject: Subject | undefined,
   sources: RowSources,
   namespaces: readonly string[] | undefined,
+  contextLabel: string,
 ): string {
   const set = subject?.kind === 'Node' ? undefined : subject;
   const resource = set ? setKinds[set.kind].resource : 'nodes';
-  const { context } = sources.view;
   if (subject && !isIn(subject, sources.view))
     return l10n.t(
       '{0} belongs to another cluster or user than the selected context {1}.',
       subject.name,
-      context,
+      contextLabel,
     );
   if (set && namespaces?.includes(set.namespace) === false)
     return l10n.t("Namespace {0} isn't selected. Use Select Namespaces.", set.namespace);

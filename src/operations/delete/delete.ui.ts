@@ -3,7 +3,7 @@ import { UserError } from '../../base/errors.ts';
 import { selectedSet, setOf } from '../../host/pickers.ts';
 import { rowsOf } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import type { ClusterRef } from '../../state/objects/refs.ts';
+import { shortName, type ClusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
 import { objectsText } from '../model/changeText.ts';
@@ -84,7 +84,7 @@ async function deleteObjects(
   if (steps.length > 0) return;
   throw new UserError({
     code: 'not-found',
-    message: vscode.l10n.t('Nothing to delete: none of these objects exists in {0}.', target.context),
+    message: vscode.l10n.t('Nothing to delete: none of these objects exists in {0}.', shortName(target)),
   });
 }
 

@@ -4,7 +4,7 @@ import type { Reason } from '../../state/causes/reason.ts';
 import { containerFailure } from '../../state/members/podState.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../../state/needs/claims.ts';
 import { matchesLabels } from '../../state/needs/placement.ts';
-import { prunerOf, type Manager } from '../../state/objects/managers.ts';
+import { deployerOf, type Deployer } from '../../state/objects/managers.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
 import { targetNode, trimPod } from '../../state/objects/trim.ts';
 import type { ObjectRef, StepObject } from './refs.ts';
@@ -26,8 +26,7 @@ export interface Item<Raw = RawObject> extends ObjectRef {
   readonly labels: Readonly<Record<string, string | undefined>>;
   /** The finalizers that Kubernetes doesn't remove itself. */
   readonly finalizers: readonly string[];
-  /** The resource of Flux or Argo CD whose deletion also deletes this object. */
-  readonly prunedBy?: Manager | undefined;
+  readonly deployer?: Deployer | undefined;
   owners: readonly OwnerRef[];
   isTerminating: boolean;
   /** The whole object. Empty for pods, and if only the metadata was read. */
@@ -146,7 +145,7 @@ export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = 
     uid,
     labels,
     finalizers: finalizers.filter((finalizer) => !BUILT_IN_FINALIZER.test(finalizer)),
-    prunedBy: prunerOf(kind, metadata),
+    deployer: deployerOf(kind, metadata),
     owners: account ? [...owners, { uid: account, kind: 'ServiceAccount', controller: false }] : owners,
     isTerminating: Boolean(metadata.deletionTimestamp),
     raw: {},

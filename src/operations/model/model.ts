@@ -23,6 +23,7 @@ import {
 } from './item.ts';
 import type { Item, PodItem, SetItem, Type } from './item.ts';
 import { Quotas } from './quotas.ts';
+import type { Usage } from './quotaUsage.ts';
 import type { ObjectRef } from './refs.ts';
 
 /** A kind of object that couldn't be read completely. */
@@ -199,12 +200,12 @@ export class Model {
     return Object.assign(fate, more, this.isRecovered ? { isDelayed: true } : {});
   }
 
-  /** Creates an object. A pod becomes ready in {@link startPods}. */
-  create(type: Type, raw: RawObject, more: Fate = {}): Item {
+  /** Creates an object. A pod becomes ready in {@link startPods}. `usage` overrides what it takes of quotas. */
+  create(type: Type, raw: RawObject, more: Fate = {}, usage?: Usage): Item {
     const item = itemOf(type, { ...raw, metadata: { ...raw.metadata, uid: `created-${this.version}` } });
     this.#index(item);
     this.note(item, { ...more, isCreated: true });
-    this.#charge(item);
+    this.#charge(item, usage);
     if (isSet(item)) this.active.add(item);
     if (isPod(item)) this.#starting.add(item);
     return item;
@@ -319,10 +320,10 @@ export class Model {
     }
   }
 
-  #charge(item: Item): void {
-    const exceeded = this.quotas.exceededBy(item);
+  #charge(item: Item, usage?: Usage): void {
+    const exceeded = this.quotas.exceededBy(item, usage);
     if (exceeded.length > 0) this.note(item, { exceeded });
-    this.quotas.charge(item);
+    this.quotas.charge(item, usage);
   }
 
   #makeReady(pod: PodItem): void {

@@ -86,8 +86,8 @@ let runs = 0;
 export async function confirmPlan(deps: ConfirmDeps, first: Question): Promise<Plan> {
   let asked = await planned(deps, first);
   asked = await decided(deps, asked, asked.question.decision?.(asked.plan));
-  asked = await decided(deps, asked, retainDecision(asked));
   for (;;) {
+    asked = await decided(deps, asked, retainDecision(asked));
     const { question, plan, cluster } = asked;
     if (plan.steps.length === 0 && question.action !== undefined) return plan;
     await ask(deps, asked);
@@ -127,7 +127,7 @@ async function decided(deps: ConfirmDeps, asked: Asked, decision: Decision | und
   if (!decision || asked.plan.steps.length === 0) return asked;
   const { choices, placeHolder } = decision;
   const { instead } = await pick(choices, { title: messageOf(asked), placeHolder });
-  return instead ? planned(deps, { ...instead, target: asked.cluster }) : asked;
+  return instead ? { ...asked, ...(await planned(deps, { ...instead, target: asked.cluster })) } : asked;
 }
 
 /** Offers to keep the volumes of claims that disappear, or may disappear, although the user didn't ask to delete them. */
@@ -141,7 +141,7 @@ function retainDecision({ question, plan }: Asked): Decision | undefined {
   const isAtRisk = plan.risks.some(
     ({ code, headline }) => code === 'claims-at-risk' && headline !== undefined,
   );
-  if (action === undefined || !(isSideEffect || isAtRisk)) return undefined;
+  if (action === undefined || operation.retainVolumes || !(isSideEffect || isAtRisk)) return undefined;
   return {
     placeHolder: vscode.l10n.t('This change can delete volumes. Select what happens to their data'),
     choices: [
@@ -268,10 +268,10 @@ function kubectlNotes({ kubectl, steps }: Plan): readonly string[] {
   ];
 }
 
-async function confirmByName(title: string, name: string, { context }: ClusterRef): Promise<void> {
+async function confirmByName(title: string, name: string, { label }: PlannedCluster): Promise<void> {
   const typed = await askText({
     title,
-    prompt: vscode.l10n.t('{0} is a protected context. Type {1} to continue.', context, name),
+    prompt: vscode.l10n.t('{0} is a protected context. Type {1} to continue.', label, name),
     ignoreFocusOut: true,
     problemOf: (value) => (value === name ? undefined : vscode.l10n.t('Type {0} exactly.', name)),
   });

@@ -21,18 +21,23 @@ const MAX_NAMES = 3;
 export function headlineOf(plan: Plan): string | undefined {
   const [worst] = plan.risks.filter(isDangerous).sort((a, b) => rankOf(a) - rankOf(b));
   if (worst) return worst.headline ?? l10n.t('Data is at risk.');
-  return endsWorkload(plan) ? l10n.t("The pods won't come back.") : undefined;
+  return endedPodsText(plan);
 }
 
-/** Returns whether a plan deletes a set with its pods. That is no risk, because the user has asked for it, but Enter must not confirm it. */
-function endsWorkload({ effects }: Plan): boolean {
-  const deleted = new Set(effects.flatMap(({ action, kind }) => (action === 'delete' ? kind : [])));
-  return deleted.has('Pod') && (deleted.has('StatefulSet') || deleted.has('DaemonSet'));
+/** Says that a plan deletes pods for good, other than by scaling. That is no risk, because the user has asked for it, but Enter must not confirm it. */
+function endedPodsText({ effects }: Plan): string | undefined {
+  const [first, ...others] = effects.filter(
+    ({ action, kind, cause }) =>
+      action === 'delete' && kind === 'Pod' && cause !== 'controller' && cause !== 'terminating',
+  );
+  if (!first) return undefined;
+  const isNamed = first.cause === undefined && others.length === 0;
+  return isNamed ? l10n.t("{0} won't come back.", first.name) : l10n.t("The pods won't come back.");
 }
 
 /** The worst consequence has the lowest rank. Claims at risk have no headline if their volumes are retained. */
 function rankOf({ code, level, headline }: Risk): number {
-  if (code === 'claims-at-risk' && headline === undefined) return 3;
+  if (code === 'conflict' || (code === 'claims-at-risk' && headline === undefined)) return 3;
   if (level === 'data') return 0;
   return code === 'majority' ? 1 : 2;
 }
@@ -80,7 +85,8 @@ export function dialogText(plan: Plan, { type }: Operation, note?: string): read
   const shownSerious = serious.slice(0, MAX_LINES - MIN_EFFECT_LINES);
   const shownRemarks = remarks.slice(0, MAX_LINES - MIN_EFFECT_LINES - shownSerious.length);
   const lineCount = serious.length > 0 ? MAX_LINES : ROUTINE_LINES;
-  const room = Math.max(MIN_EFFECT_LINES, lineCount - shownSerious.length - shownRemarks.length);
+  const freeLines = lineCount - shownSerious.length - shownRemarks.length;
+  const room = Math.max(freeLines, Math.min(MIN_EFFECT_LINES, effects.length));
   const shownEffects = [...effects, ...kept, ...readinessLines(plan)].slice(0, room);
 
   const isComplete =

@@ -60,7 +60,13 @@ export async function patchSet(
     return {
       steps: [
         patch,
-        { type: 'releaseFields', object: { ...object, generation: undefined }, group: set.uid, handsOver },
+        {
+          type: 'releaseFields',
+          object: { ...object, generation: undefined },
+          group: set.uid,
+          handsOver,
+          earlierPatch: change.subresource && change.patch,
+        },
       ],
     };
   const message = l10n.t(

@@ -232,6 +232,7 @@ const VOLATILE = [
   'waits-for-pod',
   'obstacle',
   'mutation',
+  'warning',
 ];
 
 /**

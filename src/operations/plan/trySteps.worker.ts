@@ -38,7 +38,7 @@ async function tryStep(snapshot: Snapshot, step: Step, isAdmissionRemoved: boole
     return { steps: [mutation ? { ...step, mutation } : step] };
   } catch (error) {
     // The object has just changed. The step notices that itself, because it names its object by UID and generation.
-    if (hasCode(error, 'conflict', 'not-found') && !isDenial(error)) return { steps: [step] };
+    if (hasCode(error, 'conflict', 'not-found')) return { steps: [step] };
     if (!isRejection(error)) throw error;
     if (handler.riskIfSkipped) return { steps: [], risks: [handler.riskIfSkipped(step)] };
     if (isAdmissionRemoved || error.message.includes('does not support dry run')) {
@@ -54,15 +54,10 @@ async function tryStep(snapshot: Snapshot, step: Step, isAdmissionRemoved: boole
   }
 }
 
-/** A webhook chooses the status of its denial. */
-function isDenial({ message }: UserError): boolean {
-  return message.includes('denied the request');
-}
-
 /** Returns whether validation or admission has rejected a write. Any other error says nothing about the write. */
 export function isRejection(error: unknown): error is UserError {
   if (!(error instanceof UserError)) return false;
-  if (error.reason === 'Mutated' || isDenial(error)) return true;
+  if (error.reason === 'Mutated') return true;
   const isWebhookDown = error.message.includes('failed calling webhook');
   return error instanceof ApiError && (hasCode(error, 'forbidden', 'invalid') || isWebhookDown);
 }

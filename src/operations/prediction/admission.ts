@@ -32,7 +32,5 @@ export function createIfAdmitted(
     : object;
   const exceeded = model.quotas.exceededBy(itemOf(type, raw), requested);
   if (exceeded.length > 0) return { reason: found('quota-exceeded', [[...new Set(exceeded)].sort().join()]) };
-  const item = model.create(type, raw, fate);
-  model.quotas.charge(item, requested);
-  return { item };
+  return { item: model.create(type, raw, fate, requested) };
 }

@@ -34,6 +34,7 @@ export function threatsOf(
     ...cleanups(change),
     ...shrinkingResources(change),
     ...autoscalings(change),
+    ...unknownAutoscalings(change),
     ...oldRevisions(change),
     ...managedChanges(change).flatMap((managed) => reaction(change, managed, managers.get(managed.item.uid))),
   ];
@@ -218,12 +219,31 @@ export function canPrune(item: Item): boolean {
   return toolOf(item) === 'Argo CD' ? item.finalizers.length > 0 : isGitOps(item);
 }
 
-function isPrunedBy({ prunedBy, labels }: Item, resource: Item): boolean {
-  if (!prunedBy || prunedBy.kind !== toolOf(resource)) return false;
-  if (prunedBy.type === 'argocd')
-    return [resource.name, `${resource.namespace}_${resource.name}`].includes(prunedBy.name);
+/** The fields that only decide when Flux deploys, and how long it waits. */
+const TIMING_FIELD = /^spec\.(?:interval|retryInterval|timeout|wait|healthChecks|dependsOn)\b/;
+
+/** Returns the resources of Flux and Argo CD that may deploy something else after the change. */
+export function changedDeployers({ fates }: Model): readonly Item[] {
+  const mayRedeploy = ({ path, to }: FieldChange): boolean =>
+    path === 'spec.suspend' ? to !== 'true' : path.startsWith('spec.') && !TIMING_FIELD.test(path);
+  return [...fates].flatMap(([item, { changes = [] }]) =>
+    isGitOps(item) && changes.some(mayRedeploy) ? item : [],
+  );
+}
+
+function isDeployedBy({ deployer, labels }: Item, resource: Item): boolean {
+  if (!deployer || deployer.kind !== toolOf(resource)) return false;
+  if (deployer.type === 'argocd')
+    return [resource.name, `${resource.namespace}_${resource.name}`].includes(deployer.name);
   const namespace = labels[`${groupOf(resource)}/namespace`] ?? resource.namespace;
-  return prunedBy.name === resource.name && namespace === resource.namespace;
+  return deployer.name === resource.name && namespace === resource.namespace;
+}
+
+/** Returns the claims that can go if a set or custom resource gets fewer members. A set whose spec wasn't read may have any policy. */
+function claimsLostByScaling(model: Model, item: Item): readonly Item[] {
+  if (isSet(item)) return policyOf(item.raw).whenScaled === 'Delete' ? templateClaims(model, item) : [];
+  if (hasType(item, types.StatefulSet)) return claimsOf(model, item);
+  return mayHaveOperator(item) ? claimsOfResource(model, item) : [];
 }
 
 /** Follows the objects of Flux and Argo CD to their claims, also through other such resources, namespaces and operators. */
@@ -233,21 +253,35 @@ function* prunings(model: Model, pruners: readonly Item[]): Iterable<Threat> {
     all.flatMap((item) => item.owners.map(({ uid }) => ({ uid, item }))),
     ({ uid }) => uid,
   );
-  const takenWith = (item: Item): readonly Item[] => {
-    if (canPrune(item)) return all.filter((other) => isPrunedBy(other, item));
+  const takenWith = (item: Item, isRedeployed: boolean): readonly Item[] => {
+    if (isRedeployed ? isGitOps(item) : canPrune(item)) {
+      const deployed = all.filter((other) => isDeployedBy(other, item));
+      // Argo CD's `Delete=false` doesn't apply to a sync.
+      const ignoresExemptions = isRedeployed && toolOf(item) === 'Argo CD';
+      const pruned = deployed.filter(({ deployer }) => ignoresExemptions || deployer?.prunes);
+      const scaled = isRedeployed ? deployed.flatMap((other) => claimsLostByScaling(model, other)) : [];
+      return [...pruned, ...scaled];
+    }
     if (hasType(item, types.Namespace)) return all.filter(({ namespace }) => namespace === item.name);
     if (isSet(item) && policyOf(item.raw).whenDeleted === 'Delete') return templateClaims(model, item);
     return mayHaveOperator(item) ? claimsOfResource(model, item) : [];
   };
   for (const pruner of pruners) {
+    const isRedeployed = !pruner.isTerminating;
     // Iterating over a Set also visits what is added meanwhile.
     const taken = new Set([pruner]);
     for (const item of taken) {
       const owned = (dependents.get(item.uid) ?? []).map((dependent) => dependent.item);
-      for (const other of [...owned, ...takenWith(item)]) taken.add(other);
+      for (const other of [...owned, ...takenWith(item, isRedeployed)]) taken.add(other);
     }
     yield {
-      reason: l10n.t('Deleting {0} {1} also deletes the objects that it deployed.', pruner.kind, pruner.name),
+      reason: isRedeployed
+        ? l10n.t(
+            '{0} {1} may then delete or scale down the objects that it deployed.',
+            pruner.kind,
+            pruner.name,
+          )
+        : l10n.t('Deleting {0} {1} also deletes the objects that it deployed.', pruner.kind, pruner.name),
       objects: [...taken],
       isIncomplete: [types.Claim, types.StatefulSet].some((type) => isUnchecked(model.state, type)),
     };
@@ -316,36 +350,77 @@ function* oldRevisions({ model, rollouts }: SimulatedChange): Iterable<Threat> {
   }
 }
 
+/** A HorizontalPodAutoscaler, or a custom resource with the same `scaleTargetRef`, such as KEDA's ScaledObject. */
+type Autoscaler = Json<V1HorizontalPodAutoscaler> & {
+  readonly spec?: { readonly minReplicaCount?: number; readonly idleReplicaCount?: number };
+};
+
 /** Finds the claims that come within reach of an autoscaler. */
 function* autoscalings({ model }: SimulatedChange): Iterable<Threat> {
-  for (const autoscaler of [...model.items.values()].filter((item) => hasType(item, types.Autoscaler))) {
+  for (const autoscaler of model.items.values()) {
     const { kind, name = '' } = (autoscaler.raw as Autoscaler).spec?.scaleTargetRef ?? {};
+    if (kind !== 'StatefulSet') continue;
     const set = model.named(types.StatefulSet, autoscaler.namespace, name);
-    if (kind !== 'StatefulSet' || !set || !isSet(set)) continue;
-    if (policyOf(set.raw).whenScaled !== 'Delete') continue;
-    const replicas = unaffectedReplicas(model, autoscaler, set);
+    if (!set || !isSet(set)) continue;
     const reason = l10n.t(
-      'HorizontalPodAutoscaler {0} may scale {1} down, which has whenScaled: Delete.',
+      '{0} {1} may scale {2} down, which has whenScaled: Delete.',
+      autoscaler.kind,
       autoscaler.name,
       set.name,
     );
-    const objects = claimsGivenUp(model, set, set.raw, { spec: { ...set.raw.spec, replicas } });
-    yield { reason, objects, isIncomplete: hasUnknownClaims(model, set) && replicas < replicasOf(set.raw) };
+    yield* scalingDown(model, set, unaffectedReplicas(model, autoscaler, set), reason);
   }
 }
 
-type Autoscaler = Json<V1HorizontalPodAutoscaler>;
+/** If autoscalers can't be read, any set may have one. */
+function* unknownAutoscalings({ model, rollouts }: SimulatedChange): Iterable<Threat> {
+  for (const { set } of rollouts) {
+    if (!isUnchecked(model.state, types.Autoscaler, set.namespace)) continue;
+    const reason = l10n.t(
+      "Couldn't check whether an autoscaler scales {0} down, which has whenScaled: Delete.",
+      set.name,
+    );
+    yield* scalingDown(model, set, replicasBefore(model, set), reason);
+  }
+}
+
+function* scalingDown(model: Model, set: SetItem & Item, replicas: number, reason: string): Iterable<Threat> {
+  if (policyOf(set.raw).whenScaled !== 'Delete') return;
+  const objects = claimsGivenUp(model, set, set.raw, { spec: { ...set.raw.spec, replicas } });
+  yield { reason, objects, isIncomplete: hasUnknownClaims(model, set) && replicas < replicasOf(set.raw) };
+}
+
+/** Returns 0 for a new set. */
+function replicasBefore({ state }: Model, { uid }: Item): number {
+  const before: AnySet | undefined = state.items.get(uid)?.raw;
+  return before?.spec?.replicas ?? 0;
+}
 
 /** Returns the number of pods that an autoscaler can't remove, or that it could just as well remove without the change. */
 function unaffectedReplicas(model: Model, autoscaler: Item, set: Item): number {
-  const { minReplicas = 1 } = (autoscaler.raw as Autoscaler).spec ?? {};
   const { isCreated, changes = [] } = model.fates.get(autoscaler) ?? {};
   // Only a higher minimum or maximum is sure not to remove pods. Another target or metric can.
   const mayRemove = (change: FieldChange): boolean =>
-    change.path.endsWith('Replicas') ? isLowered(change) : change.path.startsWith('spec.');
-  if (isCreated || changes.some(mayRemove)) return minReplicas;
-  const before: AnySet | undefined = model.state.items.get(set.uid)?.raw;
-  return Math.max(minReplicas, before?.spec?.replicas ?? 0);
+    /^spec\.(?:min|max)Replica/.test(change.path)
+      ? !isRaised(change)
+      : change.path.startsWith('spec.') || change.path.includes(KEDA_PAUSE);
+  const minimum = minimumOf(autoscaler);
+  return isCreated || changes.some(mayRemove) ? minimum : Math.max(minimum, replicasBefore(model, set));
+}
+
+function isRaised({ from, to }: FieldChange): boolean {
+  return Boolean(from) && Number(to) > Number(from);
+}
+
+const KEDA_PAUSE = 'autoscaling.keda.sh/paused';
+
+/** KEDA can scale below the minimum of the HorizontalPodAutoscaler that it owns (keda.sh/docs/latest/reference/scaledobject-spec). */
+function minimumOf({ raw, owners }: Item): number {
+  if (owners.some(({ kind }) => kind === 'ScaledObject')) return 0;
+  const { metadata, spec = {} } = raw as Autoscaler;
+  const paused = metadata?.annotations?.[`${KEDA_PAUSE}-replicas`];
+  if (paused !== undefined) return Number(paused) || 0;
+  return spec.idleReplicaCount ?? spec.minReplicaCount ?? spec.minReplicas ?? 0;
 }
 
 /** Finds the claims that go when the manager of a set reacts to its change. */

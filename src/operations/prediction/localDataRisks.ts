@@ -54,11 +54,20 @@ function isScratch(path: string): boolean {
   return SCRATCH_PATHS.some((pattern) => pattern.test(path));
 }
 
-/** Returns whether a volume is mounted at the data directory of a known image, with no other volume inside it. */
+/** Returns whether a volume holds the data directory of a known image, with no other volume inside it. */
 function hasDataDirectory({ image, volumeMounts = [] }: Json<V1Container>, { name }: Volume): boolean {
   const [path] = imageFacts(image)?.dataPaths ?? [];
-  const mounts = volumeMounts.filter(({ mountPath }) => `${mountPath}/`.startsWith(`${path}/`));
-  return mounts.length > 0 && mounts.every((mount) => mount.name === name);
+  if (path === undefined) return false;
+  const inner = volumeMounts.filter(({ mountPath = '' }) => contains(path, mountPath));
+  if (inner.length > 0) return inner.every((mount) => mount.name === name);
+  const [nearest] = volumeMounts
+    .filter(({ mountPath = '' }) => contains(mountPath, path) && !isScratch(mountPath))
+    .sort(({ mountPath: a = '' }, { mountPath: b = '' }) => b.length - a.length);
+  return nearest !== undefined && nearest.name === name;
+}
+
+function contains(directory: string, path: string): boolean {
+  return `${path}/`.startsWith(directory.endsWith('/') ? directory : `${directory}/`);
 }
 
 function mayHoldData({ containers = [], initContainers = [] }: PodSpec, volume: Volume): boolean {

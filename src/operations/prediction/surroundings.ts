@@ -30,7 +30,7 @@ export interface Threat {
 export interface Surroundings {
   /** By the UID of a set. Has only the managers that don't do the usual. */
   readonly managers: ReadonlyMap<string, ManagerState>;
-  /** The deleted resources of Flux and Argo CD that take their objects with them. */
+  /** The changed or deleted resources of Flux and Argo CD that can delete their objects. */
   readonly pruners: readonly Item[];
   /** The Services and the workloads other than sets that the change can break. */
   readonly neighbors: readonly Item[];

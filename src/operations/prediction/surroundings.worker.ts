@@ -4,7 +4,7 @@ import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { isClaim, isSet, itemOf, type Item, type Type } from '../model/item.ts';
 import { volumeOf } from '../model/model.ts';
-import { canPrune, threatsOf } from './claimThreats.ts';
+import { canPrune, changedDeployers, threatsOf } from './claimThreats.ts';
 import { podsLeavingHostPaths } from './localDataRisks.ts';
 import { managedChanges } from './managerRisks.ts';
 import { leavesObjects, readManagerState } from './managerStates.worker.ts';
@@ -43,9 +43,9 @@ async function readManagers(snapshot: Snapshot, change: SimulatedChange): Promis
   return managers;
 }
 
-/** Returns the deleted resources of Flux and Argo CD that take their objects with them, and reads these objects. */
+/** Returns the changed or deleted resources of Flux and Argo CD that can delete their objects, and reads these objects. */
 async function readPruners(snapshot: Snapshot, change: SimulatedChange): Promise<readonly Item[]> {
-  const pruners: Item[] = [];
+  const pruners = [...changedDeployers(change.model)];
   for (const item of deletedBy(change).filter(canPrune)) {
     if (item.kind !== 'Kustomization' || !(await leavesObjects(snapshot, item))) pruners.push(item);
   }

@@ -118,7 +118,8 @@ async function tryRecreation(
   const onCreation = mutationOf(comparable(toCreate(saved)), comparable(created));
   // The new set is completed with an update. Until it exists, the old one stands in for it.
   const onUpdate = object.uid === undefined ? undefined : await tryPatch(api, object, {}, { signal });
-  return onCreation && onUpdate ? (merged(onCreation, onUpdate) as object) : (onCreation ?? onUpdate);
+  const expected = toCreate(saved);
+  return mutationOf(expected, merged(merged(expected, onCreation ?? {}), onUpdate ?? {}) as AnySet);
 }
 
 /** Validates the new set. The server checks some fields only on creation, and kubectl would have deleted the old set by then. */
@@ -129,13 +130,14 @@ export async function tryCreation(
   signal?: AbortSignal,
 ): Promise<AnySet> {
   const next = toCreate(saved);
-  // Use another name, because the old set still exists.
-  return create(
-    dryRun(client),
-    namespace,
-    { ...next, metadata: { ...next.metadata, name: `${name.slice(0, 40)}-check` } },
-    signal,
-  );
+  try {
+    return await create(dryRun(client), namespace, next, signal);
+  } catch (error) {
+    if (!(error instanceof UserError) || error.reason !== 'AlreadyExists') throw error;
+  }
+  // Admission has accepted the set, because it runs before the name is checked. Another name shows what it changes.
+  const metadata = { ...next.metadata, name: `${name.slice(0, 40)}-${saved.set.uid.slice(0, 5)}` };
+  return create(dryRun(client), namespace, { ...next, metadata }, signal);
 }
 
 async function readLiving(client: Api, object: StepObject, signal?: AbortSignal): Promise<AnySet> {

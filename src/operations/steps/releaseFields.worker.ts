@@ -14,6 +14,8 @@ export interface ReleaseFieldsStep extends BaseStep {
   readonly type: 'releaseFields';
   readonly includesApplied?: boolean;
   readonly handsOver?: boolean;
+  /** An earlier patch of a subresource. Admission of the object itself first sees its result in this step. */
+  readonly earlierPatch?: object | undefined;
 }
 
 export const releaseFieldsHandler: StepHandler<ReleaseFieldsStep> = {
@@ -26,10 +28,11 @@ export const releaseFieldsHandler: StepHandler<ReleaseFieldsStep> = {
   canDeleteData: () => false,
   // Controllers ignore who manages a field.
   simulate: () => undefined,
-  dryRun: ({ object }, api, signal) => assertNoSideEffects(api, object, signal),
+  dryRun: ({ object, earlierPatch = {} }, api, signal) =>
+    assertNoSideEffects(api, object, earlierPatch, signal),
   riskIfSkipped: ({ object }) => ({ code: 'breaks-deploy', level: 'other', message: conflictText(object) }),
   async run(step, { client }) {
-    await assertNoSideEffects(dryRun(client), step.object, undefined);
+    await assertNoSideEffects(dryRun(client), step.object, {}, undefined);
     await releaseFields(client, step);
   },
 };
@@ -38,9 +41,10 @@ export const releaseFieldsHandler: StepHandler<ReleaseFieldsStep> = {
 async function assertNoSideEffects(
   api: Api,
   object: StepObject,
+  patch: object,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  if (await tryPatch(api, object, {}, { signal })) throw mutatedError(conflictText(object));
+  if (await tryPatch(api, object, patch, { signal })) throw mutatedError(conflictText(object));
 }
 
 function conflictText({ name }: StepObject): string {

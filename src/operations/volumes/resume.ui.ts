@@ -73,11 +73,17 @@ async function discard(deps: RecreateDeps, saved: SavedSet): Promise<void> {
   const message = (place: string): string =>
     vscode.l10n.t('Discard the re-creation of StatefulSet {0} in {1}?', name, place);
   const question = { target: saved.set, operation: { type: 'discard', saved } } as const;
-  const warning = await deps.worker.request(planRequests.plan, question).then(
-    ({ plan }) => plan.risks.find(({ code }) => code === 'only-copy')?.message,
+  const { warning, place } = await deps.worker.request(planRequests.plan, question).then(
+    ({ plan, cluster }) => ({
+      warning: plan.risks.find(({ code }) => code === 'only-copy')?.message,
+      place: cluster.label,
+    }),
     (error: unknown) => {
       if (!(error instanceof UserError)) throw error;
-      return vscode.l10n.t("Couldn't check whether StatefulSet {0} exists: {1}", name, error.message);
+      return {
+        warning: vscode.l10n.t("Couldn't check whether StatefulSet {0} exists: {1}", name, error.message),
+        place: saved.set.context,
+      };
     },
   );
   if (warning === undefined) {
@@ -87,7 +93,7 @@ async function discard(deps: RecreateDeps, saved: SavedSet): Promise<void> {
   const detail = [warning, vscode.l10n.t('The definition opens in an editor. Save it if you still need it.')];
   if (
     !(await showDialog({
-      message: message(saved.set.context),
+      message: message(place),
       detail,
       actions: [vscode.l10n.t('Open and Discard')],
     }))

@@ -86,19 +86,26 @@ export function managerOf(kind: string, metadata: Metadata = {}): Manager | unde
   );
 }
 
-/** Returns the resource of Flux or Argo CD that deletes an object when it is deleted itself, unless the object is exempt. */
-export function prunerOf(kind: string, metadata: Metadata): Manager | undefined {
+/** A resource of Flux or Argo CD. */
+export interface Deployer extends Manager {
+  /** False if the object is exempt from being deleted with this resource. */
+  readonly prunes: boolean;
+}
+
+/** Returns the resource of Flux or Argo CD that has deployed an object. */
+export function deployerOf(kind: string, metadata: Metadata): Deployer | undefined {
   const manager = fluxOf(metadata) ?? argoOf(kind, metadata);
-  if (!manager) return undefined;
-  const { labels, annotations } = metadata;
+  return manager && { ...manager, prunes: !isExemptFromPruning(manager, metadata) };
+}
+
+function isExemptFromPruning(manager: Manager, { labels, annotations }: Metadata): boolean {
   if (manager.kind === 'Flux Kustomization') {
     const key = 'kustomize.toolkit.fluxcd.io/prune';
-    return [labels?.[key], annotations?.[key]].includes('disabled') ? undefined : manager;
+    return [labels?.[key], annotations?.[key]].includes('disabled');
   }
-  const isExempt =
-    annotations?.['helm.sh/resource-policy'] === 'keep' ||
-    (manager.type === 'argocd' && annotations?.['argocd.argoproj.io/sync-options']?.includes('Delete=false'));
-  return isExempt ? undefined : manager;
+  if (annotations?.['helm.sh/resource-policy'] === 'keep') return true;
+  const options = annotations?.['argocd.argoproj.io/sync-options'] ?? '';
+  return manager.type === 'argocd' && options.includes('Delete=false');
 }
 
 type Resource = Json<Pick<V1OwnerReference, 'apiVersion' | 'kind' | 'name'>>;

@@ -73,6 +73,31 @@ describe('admission changes a write', { concurrency: 3 }, () => {
     });
   }
 
+  test('Scale does no more than kubectl if a webhook denies updates only at the new size', async () => {
+    await using here = await Scenario.start(cluster, 'scale-limit');
+    const set = await helmSet(here, { replicas: 4 });
+    await using _webhook = await startWebhook(cluster, here.namespace, (request) =>
+      isSetUpdate(request) && request.object?.spec?.replicas === 5 ? 'too many' : undefined,
+    );
+    const plan = await perform(worker, { type: 'scale', set, replicas: 5 });
+    assert.match(messageOf(plan, 'breaks-deploy'), /may need --force-conflicts/);
+    assert.equal((await here.set('db')).spec?.replicas, 5);
+  });
+
+  test('Grow Volumes says that the pods lose a field', async () => {
+    await using here = await Scenario.start(cluster, 'removed-field');
+    const set = await here.create('db', { pod: { enableServiceLinks: false } });
+    const pod = await here.uid('pod', 'db-0');
+    const removal = [{ op: 'add', path: '/spec/template/spec/enableServiceLinks', value: null }];
+    await using _resizer = fakeResizer(cluster, here.namespace);
+    await using _webhook = await startWebhook(cluster, here.namespace, ({ path, object }) =>
+      path === 'statefulsets' && object ? removal : undefined,
+    );
+    const plan = await perform(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
+    assert.deepEqual(effectsOn('Pod', plan), ['recreate db-0']);
+    await here.gone('pod', 'db-0', pod);
+  });
+
   test('Scale goes on with the number of replicas that admission sets', async () => {
     await using here = await Scenario.start(cluster, 'clamped');
     const set = await here.create('db', { replicas: 3, whenScaled: 'Delete' });
@@ -144,6 +169,29 @@ describe('a change that would stop half way', { concurrency: 3 }, () => {
       /Delete StatefulSet .*protected/,
     );
     await here.uid('pdb', 'db');
+  });
+
+  for (const status of [404, 409, 500]) {
+    test(`recognizes a denial with status ${status}`, async () => {
+      await using here = await Scenario.start(cluster, 'denial-status');
+      await here.create('db');
+      await using _webhook = await startWebhook(cluster, here.namespace, ({ operation }) =>
+        operation === 'DELETE' ? status : undefined,
+      );
+      await assertRefused(deleting(here.namespace, [here.manifest('db')], 'data'), /denied the request/);
+      const pods = [{ namespace: here.namespace, name: 'db-0' }];
+      await assertRefused({ type: 'deletePods', pods }, /denied the request/);
+    });
+  }
+
+  test("doesn't delete a set if a policy denies creating one with its name", async () => {
+    await using here = await Scenario.start(cluster, 'denied-name');
+    const set = await here.create('db');
+    await using _webhook = await startWebhook(cluster, here.namespace, ({ name, operation }) =>
+      name === 'db' && operation === 'CREATE' ? 'name too short' : undefined,
+    );
+    await assertRefused({ type: 'grow', set, template: 'data', size: '2Mi' }, /name too short/);
+    assert.equal(await here.uid('sts', 'db'), set.uid);
   });
 
   test("doesn't delete the claim of a protected pod", async () => {

@@ -5,6 +5,7 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/model/operation.ts';
 import { losesData, refusalOf } from '../../../src/operations/plan/planText.ts';
 import type { Plan } from '../../../src/operations/plan/protocol.ts';
+import { startWebhook } from '../../support/admission.ts';
 import { claimsIn, expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { keptNames, perform, planOf } from './commandSupport.ts';
@@ -31,6 +32,7 @@ const definitions = [
   definitionOf(GROUP, 'Database'),
   definitionOf('acid.zalan.do', 'postgresql'),
   definitionOf(FLUX, 'Kustomization'),
+  definitionOf('keda.sh', 'ScaledObject'),
 ];
 await cluster.apply(expandableClass, ...definitions);
 after(async () => {
@@ -92,6 +94,27 @@ function fakeFinalizer(here: Scenario, kind: string, cleanUp: () => Promise<void
   });
 }
 
+/** Returns a worker whose user may do anything in a namespace, except with autoscalers. */
+async function withoutAutoscalers({ namespace }: Scenario): Promise<TestWorker> {
+  const apiVersion = 'rbac.authorization.k8s.io/v1';
+  const metadata = { name: 'most' };
+  const rules = [{ apiGroups: ['', 'apps', 'policy'], resources: ['*'], verbs: ['*'] }];
+  const binding = { roleRef: { kind: 'Role', name: 'most' }, subjects: [{ kind: 'User', name: namespace }] };
+  await cluster.create(
+    namespace,
+    { apiVersion, kind: 'Role', metadata, rules },
+    { apiVersion, kind: 'RoleBinding', metadata, ...binding },
+  );
+  return new TestWorker({
+    kubeconfig: [await cluster.user(namespace, [], namespace)],
+    namespaces: [namespace],
+  });
+}
+
+function planApplying({ namespace }: Scenario, object: Manifest): Promise<Plan> {
+  return planOf(worker, { type: 'apply', objects: [written(object)], namespace });
+}
+
 const STORE = ['data-store-0', 'data-store-1'];
 const finalizers = ['example.com/delete-pvc'];
 const fluxLabels = ({ namespace }: Scenario) => ({
@@ -102,7 +125,7 @@ const kustomization = (here: Scenario, spec: object) =>
   here.object(`${FLUX}/v1`, 'Kustomization', 'main', { spec });
 
 suite('claims that others delete', { concurrency: 5 }, () => {
-  test('an autoscaler reverts scaling up, and the retained claims go with the pods', async () => {
+  test('an autoscaler reverts scaling up, and the retained claims go with the pods', async (t) => {
     await using here = await Scenario.start(cluster, 'threat-hpa');
     const set = await here.create('db', { replicas: 4 });
     await here.change('db', { replicas: 2 });
@@ -111,12 +134,45 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db' };
     const spec = { scaleTargetRef, minReplicas: 2, maxReplicas: 2 };
     await cluster.apply(here.object('autoscaling/v2', 'HorizontalPodAutoscaler', 'load', { spec }));
-    // Its next run is 15 s after the first, so the new pods have time to start.
-    await eventually('the autoscaler has run', async () =>
-      JSON.stringify(await here.get('hpa', 'load')).includes('AbleToScale'),
-    );
+    // The claims would survive if the autoscaler were faster than the new pods.
+    await using _webhook = await startWebhook(cluster, here.namespace, async ({ path, object }) => {
+      if (path !== 'statefulsets/scale' || object?.spec?.replicas !== 2) return undefined;
+      await here.ready('db');
+      return undefined;
+    });
+    const blind = await withoutAutoscalers(here);
+    t.after(() => blind.dispose());
+    assert.deepEqual(atRisk(await planOf(blind, { type: 'scale', set, replicas: 3 })), ['data-db-2']);
     assert.ok(!codesOf(await planOf(worker, { type: 'restart', sets: [set] })).includes('claims-at-risk'));
     await assertLoses(here, { type: 'scale', set, replicas: 4 }, ['data-db-2', 'data-db-3']);
+  });
+
+  test("KEDA's ScaledObject is an autoscaler, which can also be paused at any size", async () => {
+    await using here = await Scenario.start(cluster, 'threat-keda');
+    await here.create('store', { replicas: 2, whenScaled: 'Delete' });
+    const scaleTargetRef = { kind: 'StatefulSet', name: 'store' };
+    const scaledObject = (spec: object) =>
+      here.object('keda.sh/v1', 'ScaledObject', 'load', { spec: { scaleTargetRef, ...spec } });
+    const harmless = scaledObject({ minReplicaCount: 2 });
+    assert.deepEqual(codesOf(await planApplying(here, harmless)), []);
+    assert.deepEqual(atRisk(await planApplying(here, scaledObject({}))), STORE);
+    await cluster.apply(harmless);
+    const paused = withMetadata(harmless, { annotations: { 'autoscaling.keda.sh/paused-replicas': '1' } });
+    assert.deepEqual(atRisk(await planApplying(here, paused)), ['data-store-1']);
+  });
+
+  test('a changed Kustomization may prune or scale the sets in another namespace', async () => {
+    await using system = await Scenario.start(cluster, 'threat-flux');
+    await using here = await Scenario.start(cluster, 'threat-redeployed');
+    const labels = fluxLabels(system);
+    const annotations = { [`${FLUX}/prune`]: 'disabled' };
+    await createMarked(here, 'pruned', { labels }, { whenDeleted: 'Delete' });
+    await createMarked(here, 'scaled', { labels, annotations }, { whenScaled: 'Delete' });
+    await createMarked(here, 'retaining', { labels });
+    await cluster.apply(kustomization(system, { prune: true }));
+    const changing = (spec: object) => planApplying(system, kustomization(system, { prune: true, ...spec }));
+    assert.deepEqual(atRisk(await changing({ path: 'other' })), ['data-pruned-0', 'data-scaled-0']);
+    assert.deepEqual(codesOf(await changing({ interval: '1h', suspend: true })), []);
   });
 
   test('an operator deletes the claims in a finalizer', async () => {
@@ -168,12 +224,10 @@ suite('claims that others delete', { concurrency: 5 }, () => {
   test('fewer members in the resource of an operator put its claims at risk', async () => {
     await using here = await Scenario.start(cluster, 'threat-shrink');
     const { resource } = await operated(here, {}, { nodeSets: [{ name: 'data', count: 2 }] });
-    const applying = (count: number): Operation => {
-      const objects = [written({ ...resource, spec: { nodeSets: [{ name: 'data', count }] } })];
-      return { type: 'apply', objects, namespace: here.namespace };
-    };
-    assert.ok(!codesOf(await planOf(worker, applying(3))).includes('claims-at-risk'));
-    assert.deepEqual(atRisk(await planOf(worker, applying(1))), STORE);
+    const resizing = (count: number) =>
+      planApplying(here, { ...resource, spec: { nodeSets: [{ name: 'data', count }] } });
+    assert.ok(!codesOf(await resizing(3)).includes('claims-at-risk'));
+    assert.deepEqual(atRisk(await resizing(1)), STORE);
   });
 
   for (const [title, annotations, force] of [

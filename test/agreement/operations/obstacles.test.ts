@@ -9,9 +9,7 @@ import type { Plan } from '../../../src/operations/plan/protocol.ts';
 import { startWebhook } from '../../support/admission.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
-import { clientOf } from '../support.ts';
-import { planWith } from './clientSupport.ts';
-import { effectsOn, lostNames, perform, planOf, riskCodes } from './commandSupport.ts';
+import { changedPlan, effectsOn, lostNames, perform, planOf, riskCodes } from './commandSupport.ts';
 import { RecordedWorker, written } from './deleteSupport.ts';
 import { claimSpec, isReady, ordered, Scenario, type Pod } from './scenarioSupport.ts';
 
@@ -140,6 +138,20 @@ describe('quotas and claims', { concurrency: 3 }, () => {
     await untilEvent(here, /db-2.*exceeded quota/);
   });
 
+  test('a full quota has room for a successor whose requests a webhook lowers', async () => {
+    await using here = await Scenario.start(cluster, 'lowered');
+    const lower = [{ op: 'replace', path: '/spec/containers/0/resources/requests/memory', value: '1Mi' }];
+    await using _webhook = await startWebhook(cluster, here.namespace, ({ path, operation }) =>
+      path === 'pods' && operation === 'CREATE' ? lower : undefined,
+    );
+    await here.create('db', { replicas: 2, container: { resources: { requests: { memory: '2Mi' } } } });
+    await here.quota({ 'requests.memory': '2Mi' });
+    const old = await here.uid('pod', 'db-1');
+    assert.deepEqual(podEffects(await perform(worker, deletePod(here, 'db-1'))), ['recreate db-1']);
+    await here.gone('pod', 'db-1', old);
+    await here.ready('db');
+  });
+
   test('adds up the pods that each fit the quota', async () => {
     await using here = await Scenario.start(cluster, 'sum');
     const set = await here.create('db', { spec: ordered });
@@ -196,7 +208,7 @@ describe('quotas and claims', { concurrency: 3 }, () => {
 });
 
 describe("the successor exists, but doesn't start", { concurrency: 3 }, () => {
-  // Simulated nodes ignore references and images, so these three tests check only the plan.
+  // Simulated nodes ignore references and images, so these three tests check only the plan. See also obstaclesRealNode.test.ts.
   test('a Secret or one of its keys is gone', async () => {
     await using here = await Scenario.start(cluster, 'secret');
     await cluster.apply(here.object('v1', 'Secret', 'login', { data: { password: 'eA==' } }));
@@ -318,18 +330,19 @@ test("says in one line what it can't check, and lets the user go on", async (t) 
   assert.deepEqual([more, podEffects(plan)], [[], ['recreate db-1']]);
 });
 
-test('notices a claim that is deleted while the plan is computed', async (t) => {
+test('asks again if a claim is deleted while the confirmed plan is checked', async () => {
   await using here = await Scenario.start(cluster, 'last');
   await here.create('db');
-  const client = await clientOf(cluster.kubeconfig);
-  t.after(() => client.dispose());
-  const send = client.request.bind(client);
-  t.mock.method(client, 'request', async (request: Parameters<typeof send>[0]) => {
-    if (request.method === 'POST' && request.path.endsWith('/pods'))
+  const operation = deletePod(here, 'db-0');
+  const pod = await here.uid('pod', 'db-0');
+  const plan = await planOf(worker, operation);
+  await using _webhook = await startWebhook(cluster, here.namespace, async (request) => {
+    if (request.path === 'pods' && request.operation === 'CREATE')
       await cluster.delete('pvc', 'data-db-0', here.namespace);
-    return send(request);
+    return undefined;
   });
-  assert.deepEqual(lostNames(await planWith(client, deletePod(here, 'db-0'))), ['data-db-0']);
+  assert.deepEqual(lostNames(await changedPlan(worker, operation, plan)), ['data-db-0']);
+  assert.equal(await here.uid('pod', 'db-0'), pod);
 });
 
 test('Delete Pod, Scale and Restart take at most 40 requests, and none for discovery', async () => {

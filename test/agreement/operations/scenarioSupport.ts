@@ -3,7 +3,7 @@ import { testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import type { Listed } from '../../../dev/cluster/objects.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
-import { eventually } from '../../../dev/lib/waiting.ts';
+import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
 import { hasCode } from '../../../src/base/errors.ts';
 import type { Plan } from '../../../src/operations/plan/protocol.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
@@ -150,11 +150,12 @@ export class Scenario implements AsyncDisposable {
   /** Creates a ResourceQuota, and waits until it is enforced. Returns a function that removes it. */
   async quota(hard: Readonly<Record<string, string>>): Promise<() => Promise<void>> {
     const { cluster, namespace } = this;
-    await cluster.create(namespace, this.object('v1', 'ResourceQuota', 'limit', { spec: { hard } }));
-    await eventually('the quota is enforced', async () => {
-      const quota = await this.get<{ status?: { used?: object } }>('quota', 'limit');
-      return Object.keys(quota?.status?.used ?? {}).length > 0;
-    });
+    // Admission has its own cache of quotas. A kind that tests don't need shows when this one has arrived.
+    const spec = { hard: { ...hard, 'count/podtemplates': '0' } };
+    await cluster.create(namespace, this.object('v1', 'ResourceQuota', 'limit', { spec }));
+    const probe = { metadata: { name: 'probe' }, ...withImage('db:1') };
+    const path = `/api/v1/namespaces/${namespace}/podtemplates?dryRun=All`;
+    await untilPasses(() => assert.rejects(cluster.api.create(path, probe), /exceeded quota/));
     return () => cluster.delete('quota', 'limit', namespace);
   }
 }

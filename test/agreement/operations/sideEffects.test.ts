@@ -66,6 +66,13 @@ suite('side effects', { concurrency: 4 }, () => {
     assert.deepEqual(codesOf(await planOf(worker, { type: 'restart', sets: [set] })), ['empty-dir']);
   });
 
+  test('finds an emptyDir above the data directory', async () => {
+    await using here = await Scenario.start(cluster, 'empty-dir');
+    const options = mounting('postgres:17', '/var/lib/postgresql', { emptyDir: {} });
+    const set = await here.create('db', { ...options, spec: {} });
+    assert.deepEqual(codesOf(await planOf(worker, { type: 'restart', sets: [set] })), ['empty-dir']);
+  });
+
   test('an emptyDir at /tmp is no risk', async () => {
     await using here = await Scenario.start(cluster, 'scratch');
     const set = await here.create('cache', mounting('memcached:1.6', '/tmp', { emptyDir: {} }));
@@ -184,6 +191,10 @@ test('Replace Volume names the size and class of the new claim, and no peers for
   const volumeClaimTemplates = [
     { metadata: { name: 'data' }, spec: { ...claimSpec, storageClassName: undefined } },
   ];
+  await eventually('admission assigns the new default class', async () => {
+    const path = `/api/v1/namespaces/${here.namespace}/persistentvolumeclaims?dryRun=All`;
+    return JSON.stringify(await cluster.api.create(path, volumeClaimTemplates[0] ?? {})).includes('"former"');
+  });
   const set = await here.create('pg', { replicas: 2, image: 'postgres:18', spec: { volumeClaimTemplates } });
   await cluster.patch('storageclass', 'former', undefined, { metadata: { annotations: null } });
   const claim = async () => JSON.stringify(await here.get('pvc', 'data-pg-1'));

@@ -206,6 +206,18 @@ test('offers to retain volumes that would be deleted as a side effect', async ()
   );
 });
 
+test('offers to retain volumes if only the changed plan deletes them', async () => {
+  const effects: Effect[] = [
+    { ...pod, kind: 'PersistentVolume', action: 'delete', cause: 'reclaim', losesData: true },
+  ];
+  const { result, runs } = confirm(['Delete', 'Retain Volumes First', 'Retain and Delete'], {
+    results: [{ changed: { ...losing, effects } }],
+  });
+  await result;
+  assert.equal(runs[1]?.operation.retainVolumes, true);
+  assert.match(fake.texts('dialog')[1] ?? '', /The cluster has changed/);
+});
+
 test("requires the alternative's name in a protected context", async () => {
   for (const [typed, count] of [
     ['db-0', 0],

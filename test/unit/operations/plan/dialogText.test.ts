@@ -35,6 +35,8 @@ test('a routine change has three lines, and what stays as it is gives way to a r
   ]);
   const managed = { ...plan, risks: [risk('other', 'managed', 'Managed by Helm.')] };
   assert.deepEqual(dialogText(managed, scale), [effects, ['Managed by Helm.']]);
+  const limited = { ...plan, risks: [...managed.risks, risk('other', 'unchecked', 'Unchecked.')] };
+  assert.deepEqual(dialogText(limited, scale).flat(), [effects[0], 'Managed by Helm.', 'Unchecked.']);
 });
 
 test("doesn't repeat the headline below the title", () => {
@@ -89,11 +91,20 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
   assert.equal(summaryOf(plan).flat().length, plan.risks.length + 1, 'a language model gets all risks');
 });
 
-test('a lost quorum is worse than a blocked pod, or than claims whose volumes are retained', () => {
+test('a lost quorum is worse than a blocked pod, a conflict, or claims whose volumes are retained', () => {
   const risks = [
     risk('data', 'claims-at-risk'),
+    { ...risk('data', 'conflict'), headline: 'Overwrites fields.' },
     { ...risk('availability', 'obstacle'), headline: 'Blocked.' },
     { ...risk('availability', 'majority'), headline: 'No quorum.' },
   ];
   assert.equal(dialogTitle('Restart?', planWith({ risks })), 'Restart? No quorum.');
+});
+
+test('a pod without a successor is dangerous, unless its controller no longer needs it', () => {
+  const titleWith = (cause: Effect['cause']) =>
+    dialogTitle('Go on?', planWith({ effects: [{ ...deletion('db-1'), cause }] }));
+  assert.equal(titleWith(undefined), "Go on? db-1 won't come back.");
+  assert.equal(titleWith('owner'), "Go on? The pods won't come back.");
+  assert.equal(titleWith('controller'), 'Go on?');
 });

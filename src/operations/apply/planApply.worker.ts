@@ -13,11 +13,11 @@ import { merged } from '../model/mergePatch.ts';
 import type { OperationOf } from '../model/operation.ts';
 import type { StepObject } from '../model/refs.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
-import type { Draft } from '../plan/draft.worker.ts';
+import { refused, type Draft } from '../plan/draft.worker.ts';
 import { explainChange } from '../model/explainChange.ts';
 import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
 import { FIELD_MANAGER } from '../steps/helpers/requests.worker.ts';
-import { hasType, stepObject, types, type AnySet } from '../model/item.ts';
+import { hasType, nameKey, stepObject, types, type AnySet } from '../model/item.ts';
 import type { Template } from '../prediction/revisions.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { bytes } from '../steps/growClaim.worker.ts';
@@ -60,8 +60,15 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   const provided = new Provided(objects);
   for (const { object, outcome } of all) provided.settle(object, outcome);
   const steps: Step[] = [];
-  for (const planned of applyOrder(all.map((one) => ({ ...one, kind: one.object.kind }))))
-    steps.push(...(await stepsOf(snapshot, planned, namespace, provided)));
+  const documents = new Map<string, ManifestObject>();
+  for (const planned of applyOrder(all.map((one) => ({ ...one, kind: one.object.kind })))) {
+    const more = await stepsOf(snapshot, planned, namespace, provided);
+    const [{ object }] = more as [Step];
+    const earlier = documents.get(nameKey(object));
+    if (earlier && !isSameJson(written(earlier), written(planned.object))) return refusedDuplicate(object);
+    if (!earlier) steps.push(...more);
+    documents.set(nameKey(object), planned.object);
+  }
   const warnings = outcomes.flatMap((outcome) => ('warnings' in outcome ? outcome.warnings : []));
   for (const warning of warnings) snapshot.warnings.add(warning);
   const risks = [
@@ -70,6 +77,15 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     ...all.flatMap(({ recreation }) => (recreation ? recreationRisk(recreation) : [])),
   ];
   return { steps, outcomes, risks, applyCommand: applyCommand(operation, steps, all) };
+}
+
+/** Controllers would act on each version, while the dry runs show only how each differs from the cluster. */
+function refusedDuplicate(object: StepObject): Draft {
+  const message = l10n.t(
+    '{0} is defined twice, with different contents. Remove one definition.',
+    objectLabel(object),
+  );
+  return refused('duplicate', message);
 }
 
 async function stepsOf(

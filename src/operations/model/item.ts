@@ -25,7 +25,7 @@ export interface Item<Raw = RawObject> extends ObjectRef {
   readonly resource: string;
   readonly labels: Readonly<Record<string, string | undefined>>;
   /** The finalizers that Kubernetes doesn't remove itself. */
-  readonly finalizers: readonly string[];
+  finalizers: readonly string[];
   readonly deployer?: Deployer | undefined;
   owners: readonly OwnerRef[];
   isTerminating: boolean;

@@ -1,6 +1,7 @@
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
 import { MultiMap } from '../../base/multiMap.ts';
+import { parsePodName } from '../../domain/names.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
 import { volumeTermsOf, type VolumeTerms } from '../../state/needs/volumeNodes.ts';
@@ -215,6 +216,10 @@ export class Model {
     item.raw = raw;
     if (changes.some(({ path }) => path.startsWith('metadata.ownerReferences')))
       this.setOwners(item, metadataItem(item, raw).owners);
+    if (changes.some(({ path }) => path === 'metadata.finalizers')) {
+      item.finalizers = metadataItem(item, raw).finalizers;
+      this.follow(item);
+    }
     const earlier = this.fates.get(item)?.changes ?? [];
     this.note(item, { changes: [...earlier, ...changes] });
     this.#charge(item);
@@ -340,6 +345,9 @@ export class Model {
       const owner = this.items.get(uid);
       if (owner && isSet(owner)) this.active.add(owner);
     }
+    // A StatefulSet may be waiting for the name of a pod that isn't its own.
+    const namesake = this.named(types.StatefulSet, pod.namespace, parsePodName(pod.name)?.parent ?? '');
+    if (namesake) this.activate(namesake);
   }
 
   /** Deletes the dependents that have no other owner. An owner that wasn't read is assumed to stay. */

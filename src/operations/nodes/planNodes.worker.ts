@@ -1,4 +1,6 @@
+import type { V1StatefulSet } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
+import { ifForbidden } from '../../base/errors.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import { METADATA_LIST } from '../../kube/api/list.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
@@ -15,6 +17,7 @@ export async function planCordon(
   { nodes, unschedulable }: OperationOf<'cordon'>,
 ): Promise<Draft> {
   const found = await Promise.all(nodes.map(({ name, uid }) => snapshot.existing(types.Node, { name, uid })));
+  if (!unschedulable) await loadShrinkingSets(snapshot);
   const patch = { spec: { unschedulable: unschedulable || null } };
   return {
     steps: found.map((node) => ({
@@ -25,6 +28,24 @@ export async function planCordon(
       kubectl: [unschedulable ? 'cordon' : 'uncordon', node.name],
     })),
   };
+}
+
+/** Reads the namespaces in which a scale-down will delete claims. It may be waiting for a pod that needs the node. */
+async function loadShrinkingSets(snapshot: Snapshot): Promise<void> {
+  const { apps } = await typedClients(snapshot.client, { signal: snapshot.signal });
+  const isShrinking = ({ spec, status }: V1StatefulSet): boolean =>
+    spec?.persistentVolumeClaimRetentionPolicy?.whenScaled === 'Delete' &&
+    (status?.replicas ?? 0) > (spec.replicas ?? 1);
+  const sets = await allItems((page) => apps.listStatefulSetForAllNamespaces(page), isShrinking).catch(
+    ifForbidden(undefined),
+  );
+  if (!sets)
+    snapshot.unchecked.push({
+      resource: types.StatefulSet.resource,
+      namespace: undefined,
+      isForbidden: true,
+    });
+  await inParallel(sets ?? [], ({ metadata }) => snapshot.loadNamespace(metadata?.namespace ?? ''));
 }
 
 /** Plans to evict the pods of a node. DaemonSet pods and static pods stay, as with `kubectl drain --ignore-daemonsets`. */

@@ -26,10 +26,11 @@ export function headlineOf(plan: Plan): string | undefined {
 
 /** Says that a plan deletes pods for good, other than by scaling. That is no risk, because the user has asked for it, but Enter must not confirm it. */
 function endedPodsText({ effects }: Plan): string | undefined {
-  const [first, ...others] = effects.filter(
-    ({ action, kind, cause }) =>
-      action === 'delete' && kind === 'Pod' && cause !== 'controller' && cause !== 'terminating',
-  );
+  const pods = effects.filter(({ kind }) => kind === 'Pod');
+  const newNames = new Set(pods.flatMap(({ action, name }) => (action === 'create' ? name : [])));
+  const [first, ...others] = pods
+    .filter(({ action, name }) => action === 'delete' && !newNames.has(name))
+    .filter(({ cause }) => cause !== 'controller' && cause !== 'terminating');
   if (!first) return undefined;
   const isNamed = first.cause === undefined && others.length === 0;
   return isNamed ? l10n.t("{0} won't come back.", first.name) : l10n.t("The pods won't come back.");

@@ -5,21 +5,27 @@ import { objectPath } from '../../kube/api/discovery.ts';
 import { getObject, METADATA } from '../../kube/api/typedClients.ts';
 import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
 import { namesText, objectLabel } from '../model/changeText.ts';
+import { isTemplateClaim } from '../model/claimTemplates.ts';
 import type { Risk } from '../model/consequences.ts';
-import { hasType, types } from '../model/item.ts';
+import { hasType, isClaim, types } from '../model/item.ts';
+import type { Prediction } from '../prediction/prediction.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
 import { written } from '../steps/helpers/provided.ts';
 import type { Step } from '../steps/table.worker.ts';
 
 /** Finds the objects that the garbage collector deletes after they are written, because none of their owners exists. */
-export async function ownerRisks(snapshot: Snapshot, steps: readonly Step[]): Promise<readonly Risk[]> {
+export async function ownerRisks(snapshot: Snapshot, prediction: Prediction): Promise<readonly Risk[]> {
+  const { steps } = prediction;
   // A re-created set gets a new UID.
   const replaced = new Set(steps.flatMap(({ type, object }) => (type === 'recreateSet' ? object.uid : [])));
+  const dependents = [
+    ...steps.map((step) => ({ object: step.object, references: newOwners(step) })),
+    ...newClaims(prediction),
+  ];
   const risks: Risk[] = [];
-  for (const step of steps) {
-    const { object } = step;
-    risks.push(...(await staleClaimRef(snapshot, step)));
-    const owners = newOwners(step).map(({ apiVersion = '', kind = '', name = '', uid = '' }) => ({
+  for (const step of steps) risks.push(...(await staleClaimRef(snapshot, step)));
+  for (const { object, references } of dependents) {
+    const owners = references.map(({ apiVersion = '', kind = '', name = '', uid = '' }) => ({
       apiVersion,
       kind,
       name,
@@ -53,6 +59,20 @@ export async function ownerRisks(snapshot: Snapshot, steps: readonly Step[]): Pr
   return risks;
 }
 
+/** Returns the first new claim of each claim template. It gets the owners of that template. */
+function newClaims({ rollouts, effects }: Prediction) {
+  const created = effects.filter((effect) => effect.action === 'create' && isClaim(effect));
+  return rollouts.flatMap(({ set }) =>
+    (set.raw.spec?.volumeClaimTemplates ?? []).flatMap(({ metadata = {} }) => {
+      const object = created.find(
+        ({ namespace, name }) =>
+          namespace === set.namespace && isTemplateClaim(name, set, [metadata.name ?? '']),
+      );
+      return object ? { object, references: metadata.ownerReferences ?? [] } : [];
+    }),
+  );
+}
+
 /** Returns the owners of a step's object, if its manifest or admission sets them. */
 function newOwners(step: Step) {
   if (step.type !== 'apply') return (step.mutation as RawObject | undefined)?.metadata?.ownerReferences ?? [];
@@ -70,7 +90,7 @@ async function staleClaimRef(snapshot: Snapshot, step: Step): Promise<readonly R
   const { namespace, name = '', uid } = claimRef;
   const isNew =
     step.object.uid === undefined || step.changes.some(({ path }) => path.startsWith('spec.claimRef'));
-  if (!uid || !isNew || persistentVolumeReclaimPolicy !== 'Delete') return [];
+  if (!uid || !isNew || persistentVolumeReclaimPolicy === 'Retain') return [];
   const isFound = await exists(snapshot, { ...types.Claim, name, uid }, namespace ?? 'default');
   if (isFound) return [];
   if (isFound === undefined) {

@@ -52,8 +52,8 @@ export async function makePlan(
   const tried = await trySteps(snapshot, draft.steps);
   const retaining = operation.retainVolumes ? await retainSteps(snapshot, operation, tried.steps) : [];
   const { steps, risks: stepRisks = [] } = combined([await trySteps(snapshot, retaining), tried]);
-  const missingOwners = await ownerRisks(snapshot, steps);
   const prediction = await assess(snapshot, operation, steps);
+  const missingOwners = await ownerRisks(snapshot, prediction);
   const { effects } = prediction;
   // A hold takes no pod away, but the rollout does until it is confirmed.
   const availability = operation.type === 'hold' ? [] : prediction.availability;

@@ -1,5 +1,6 @@
 import type { V1HorizontalPodAutoscaler } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
+import { MultiMap } from '../../base/multiMap.ts';
 import { parsePodName } from '../../domain/names.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { workloadUsesClaim } from '../../state/needs/claims.ts';
@@ -32,10 +33,13 @@ export function threatsOf(
   const threats = [
     ...prunings(model, pruners),
     ...cleanups(change),
+    ...finalizedRecreations(change),
     ...shrinkingResources(change),
     ...autoscalings(change),
     ...unknownAutoscalings(change),
     ...oldRevisions(change),
+    ...expiringJobs(change),
+    ...unfinishedScaleDowns(change),
     ...managedChanges(change).flatMap((managed) => reaction(change, managed, managers.get(managed.item.uid))),
   ];
   const gone = new Set([...model.fates].flatMap(([{ uid }, { isDeleted }]) => (isDeleted ? uid : [])));
@@ -88,6 +92,24 @@ export function* claimsAtRisk({ model, operation, threats: all }: Prediction): I
 /** Returns the objects as they were read, including those that were read after the simulation. */
 function existing({ state }: Model): readonly Item[] {
   return [...state.items.values()];
+}
+
+/** Returns an object and everything that goes with it, directly or not: through owner references, and through `takenWith`. */
+function withDependents(
+  model: Model,
+  first: Item,
+  takenWith: (item: Item) => readonly Item[] = () => [],
+): readonly Item[] {
+  const dependents = new MultiMap<Item>();
+  for (const item of existing(model)) {
+    for (const { uid } of item.owners) dependents.add(uid, item);
+  }
+  // Iterating over a Set also visits what is added meanwhile.
+  const taken = new Set([first]);
+  for (const item of taken) {
+    for (const other of [...dependents.get(item.uid), ...takenWith(item)]) taken.add(other);
+  }
+  return [...taken];
 }
 
 /** Returns the claims that a pod or set uses, including the retained claims of a set. */
@@ -171,6 +193,20 @@ function* cleanups(change: SimulatedChange): Iterable<Threat> {
   }
 }
 
+/** The controller of a finalizer can't tell a re-creation from a deletion. */
+function* finalizedRecreations({ model }: SimulatedChange): Iterable<Threat> {
+  for (const [set, { successor }] of model.fates) {
+    const [finalizer] = set.finalizers;
+    if (!isSet(set) || !successor || finalizer === undefined) continue;
+    const reason = l10n.t(
+      'Re-creating {0} waits until the controller of finalizer {1} has cleaned up.',
+      set.name,
+      finalizer,
+    );
+    yield { reason, objects: claimsOf(model, set), isIncomplete: hasUnknownClaims(model, set) };
+  }
+}
+
 /** Returns the claims of the deleted pods and sets, and those that the operation names but skips. */
 function claimsOfDeletion(change: SimulatedChange): readonly Item[] {
   const { model, operation } = change;
@@ -249,10 +285,6 @@ function claimsLostByScaling(model: Model, item: Item): readonly Item[] {
 /** Follows the objects of Flux and Argo CD to their claims, also through other such resources, namespaces and operators. */
 function* prunings(model: Model, pruners: readonly Item[]): Iterable<Threat> {
   const all = existing(model);
-  const dependents = Map.groupBy(
-    all.flatMap((item) => item.owners.map(({ uid }) => ({ uid, item }))),
-    ({ uid }) => uid,
-  );
   const takenWith = (item: Item, isRedeployed: boolean): readonly Item[] => {
     if (isRedeployed ? isGitOps(item) : canPrune(item)) {
       const deployed = all.filter((other) => isDeployedBy(other, item));
@@ -268,12 +300,6 @@ function* prunings(model: Model, pruners: readonly Item[]): Iterable<Threat> {
   };
   for (const pruner of pruners) {
     const isRedeployed = !pruner.isTerminating;
-    // Iterating over a Set also visits what is added meanwhile.
-    const taken = new Set([pruner]);
-    for (const item of taken) {
-      const owned = (dependents.get(item.uid) ?? []).map((dependent) => dependent.item);
-      for (const other of [...owned, ...takenWith(item, isRedeployed)]) taken.add(other);
-    }
     yield {
       reason: isRedeployed
         ? l10n.t(
@@ -282,7 +308,7 @@ function* prunings(model: Model, pruners: readonly Item[]): Iterable<Threat> {
             pruner.name,
           )
         : l10n.t('Deleting {0} {1} also deletes the objects that it deployed.', pruner.kind, pruner.name),
-      objects: [...taken],
+      objects: withDependents(model, pruner, (item) => takenWith(item, isRedeployed)),
       isIncomplete: [types.Claim, types.StatefulSet].some((type) => isUnchecked(model.state, type)),
     };
   }
@@ -347,6 +373,44 @@ function* oldRevisions({ model, rollouts }: SimulatedChange): Iterable<Threat> {
       set.name,
     );
     yield { reason, objects: owners.flatMap((revision) => model.dependentsOf(revision)) };
+  }
+}
+
+/** The fields that make the controllers of Jobs and CronJobs delete Jobs or pods. */
+const EXPIRY_FIELD =
+  /^spec\.(?:ttlSecondsAfterFinished|activeDeadlineSeconds|suspend|parallelism|\w+HistoryLimit)$/;
+
+/** Returns the Jobs and CronJobs that may delete objects after the change. */
+export function changedJobs({ fates }: Model): readonly Item[] {
+  return [...fates].flatMap(([item, { changes = [] }]) =>
+    groupOf(item) === 'batch' && changes.some(({ path }) => EXPIRY_FIELD.test(path)) ? item : [],
+  );
+}
+
+function* expiringJobs({ model }: SimulatedChange): Iterable<Threat> {
+  for (const job of changedJobs(model)) {
+    const reason = l10n.t('{0} {1} may then delete the objects that it owns.', job.kind, job.name);
+    yield { reason, objects: withDependents(model, job), isIncomplete: hasUnknownClaims(model, job) };
+  }
+}
+
+/** Finds the scale-downs of sets that the simulation doesn't follow. They may be waiting for a node, a Secret, or room in a quota. */
+function* unfinishedScaleDowns({ model, operation }: SimulatedChange): Iterable<Threat> {
+  if (operation.type === 'drain' || operation.type === 'debug') return;
+  for (const set of [...model.items.values()].filter(isSet)) {
+    if (model.active.has(set) || policyOf(set.raw).whenScaled !== 'Delete') continue;
+    const surplus = model
+      .dependentsOf(set)
+      .filter(isPod)
+      .flatMap((pod) => (pod.isTerminating ? [] : model.claimsOf(pod)))
+      .filter(
+        ({ name }) => isTemplateClaim(name, set) && !workloadUsesClaim(set.name, set.raw.spec ?? {}, name),
+      );
+    const reason = l10n.t(
+      '{0} has whenScaled: Delete and an unfinished scale-down, which may now continue.',
+      set.name,
+    );
+    yield { reason, objects: surplus };
   }
 }
 

@@ -129,6 +129,8 @@ export function isSnapshot(item: Pick<Item, 'apiVersion' | 'kind'>): boolean {
 /** Returns whether deleting a cluster-scoped object can delete data that couldn't be read. */
 export function hasUnknownContents(state: ClusterState, item: Item): boolean {
   if (item.namespace !== undefined || hasType(item, types.Volume)) return false;
+  // The pods of a deleted node are deleted, too (pkg/controller/podgc).
+  if (hasType(item, types.Node)) return true;
   if (hasType(item, types.Namespace)) return isUnchecked(state, types.Claim, item.name);
   const isInstance = ({ resource }: Unchecked): boolean =>
     hasType(item, types.Definition) &&

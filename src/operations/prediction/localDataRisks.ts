@@ -6,22 +6,25 @@ import { hasClaim } from '../../state/needs/claims.ts';
 import { exclusionsOf } from '../../state/needs/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { imageFacts } from '../../systems/images.ts';
+import { firstValue, serverOf } from '../../systems/server.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
 import type { Risk } from '../model/consequences.ts';
-import { revisionOf, type PodItem } from '../model/item.ts';
+import { controllerOf, isPod, revisionOf, type PodItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Rollout } from './rollout.ts';
 import type { Outcome } from './simulate.worker.ts';
+import { deletedBy } from './surroundings.ts';
 
 // What a pod has, but doesn't pass on to its successor: files outside claims, and resources from a resize.
 
+type Container = Json<V1Container>;
 type PodSpec = Json<V1PodSpec>;
 type Volume = Json<V1Volume>;
 
-/** A deleted pod of a set. */
+/** A deleted pod. */
 interface Leaving {
   readonly pod: PodItem;
-  /** From the template of the pod's own revision. */
+  /** From the template of the pod's own revision, if it belongs to a set. */
   readonly spec: PodSpec;
   /** From the template of its successor. Undefined if it has none. */
   readonly nextSpec: PodSpec | undefined;
@@ -44,6 +47,18 @@ function statefulSetsOf({ rollouts }: Outcome): readonly Rollout[] {
   return rollouts.filter(({ set }) => set.kind === 'StatefulSet');
 }
 
+/** Returns the deleted pods that may have data, by the name to show: that of their StatefulSet, or else their own. */
+function podsWithState(outcome: Outcome): readonly (readonly [name: string, pods: readonly Leaving[]])[] {
+  const ofSets = new Set(outcome.rollouts.flatMap(({ initialPods }) => initialPods));
+  const others = deletedBy(outcome)
+    .filter(isPod)
+    .filter((pod) => !ofSets.has(pod) && pod.isScheduled && !pod.hasEnded);
+  return [
+    ...statefulSetsOf(outcome).map((rollout) => [rollout.set.name, leavingPods(outcome, rollout)] as const),
+    ...others.map((pod) => [pod.name, [{ pod, spec: pod.spec, nextSpec: undefined }]] as const),
+  ];
+}
+
 /** Directories for temporary files, sockets, caches, logs and configuration, and those of the system. Some images keep data below /tmp. */
 const SCRATCH_PATHS = [
   /\/(?:tmp|temp|\.?cache|logs?|conf|config|certs|tls)\/?$/,
@@ -54,16 +69,33 @@ function isScratch(path: string): boolean {
   return SCRATCH_PATHS.some((pattern) => pattern.test(path));
 }
 
-/** Returns whether a volume holds the data directory of a known image, with no other volume inside it. */
-function hasDataDirectory({ image, volumeMounts = [] }: Json<V1Container>, { name }: Volume): boolean {
-  const [path] = imageFacts(image)?.dataPaths ?? [];
-  if (path === undefined) return false;
+/** The variables that move the data directory of a known system. */
+const DATA_VARIABLES = ['PGDATA', 'KAFKA_LOG_DIRS', 'KAFKA_CFG_LOG_DIRS', 'ZOO_DATA_DIR', 'ETCD_DATA_DIR'];
+
+/** Returns the data directory that a variable sets to a plain path. */
+function configuredDataPath(container: Container): string | undefined {
+  const server = serverOf(container);
+  const [path] = (server && firstValue(server.env, DATA_VARIABLES))?.split(',') ?? [];
+  return path?.startsWith('/') && !path.includes('$') ? path : undefined;
+}
+
+/** Returns the mounts at or inside the data directory of a known system, or else the nearest one above it. */
+function dataMounts(container: Container): NonNullable<Container['volumeMounts']> {
+  const { image, volumeMounts = [] } = container;
+  const path = configuredDataPath(container) ?? imageFacts(image)?.dataPaths[0];
+  if (path === undefined) return [];
   const inner = volumeMounts.filter(({ mountPath = '' }) => contains(path, mountPath));
-  if (inner.length > 0) return inner.every((mount) => mount.name === name);
-  const [nearest] = volumeMounts
-    .filter(({ mountPath = '' }) => contains(mountPath, path) && !isScratch(mountPath))
-    .sort(({ mountPath: a = '' }, { mountPath: b = '' }) => b.length - a.length);
-  return nearest !== undefined && nearest.name === name;
+  if (inner.length > 0) return inner;
+  return volumeMounts
+    .filter(({ mountPath = '' }) => contains(mountPath, path))
+    .sort(({ mountPath: a = '' }, { mountPath: b = '' }) => b.length - a.length)
+    .slice(0, 1);
+}
+
+/** Returns whether a volume holds the data directory of a known system, with no other volume inside it. */
+function hasDataDirectory(container: Container, { name }: Volume): boolean {
+  const mounts = dataMounts(container);
+  return mounts.length > 0 && mounts.every((mount) => mount.name === name);
 }
 
 function contains(directory: string, path: string): boolean {
@@ -88,27 +120,27 @@ function holdsOnlyLogs({ containers = [] }: PodSpec, volume: Volume): boolean {
   return mounts.length > 0 && mounts.every(({ mountPath = '' }) => /\/logs?(?:\/|$)/.test(mountPath));
 }
 
-/** Returns the volumes that hold a pod's data, apart from claims. Without a known data directory, the most durable kind counts. */
+/** Returns the volumes that hold a pod's data, apart from claims. Without a known data directory, the most durable kind counts for a StatefulSet. */
 function dataVolumes({ pod, spec }: Leaving): readonly Volume[] {
   const { containers = [], volumes = [] } = spec;
   // A claim template replaces the volume of the same name.
   const own = volumes.filter(({ name }) => !pod.claims.includes(`${name}-${pod.name}`));
   const known = own.filter((volume) => containers.some((one) => hasDataDirectory(one, volume)));
   const hasDataClaim = pod.spec.volumes?.some((volume) => hasClaim(volume) && !holdsOnlyLogs(spec, volume));
-  if (known.length > 0 || hasDataClaim) return known;
+  const isStateless =
+    controllerOf(pod)?.kind !== 'StatefulSet' && !pod.labels['statefulset.kubernetes.io/pod-name'];
+  if (known.length > 0 || hasDataClaim || isStateless) return known;
   const candidates = own.filter((volume) => !hasClaim(volume) && mayHoldData(spec, volume));
   const durable = candidates.filter(({ hostPath, nfs }) => hostPath ?? nfs);
   return durable.length > 0 ? durable : candidates;
 }
 
-/** Finds StatefulSets that keep their data in `emptyDir` volumes, as many charts do if persistence is off. */
+/** Finds pods that keep their data in `emptyDir` volumes, as many charts do if persistence is off. */
 export function* emptyDirs(outcome: Outcome): Iterable<Risk> {
-  for (const rollout of statefulSetsOf(outcome)) {
-    const pods = leavingPods(outcome, rollout);
+  for (const [name, pods] of podsWithState(outcome)) {
     const volumes = pods.flatMap(dataVolumes).filter(({ emptyDir }) => emptyDir);
     if (volumes.length === 0) continue;
     const names = namesText([...new Set(volumes.map(({ name = '' }) => name))]);
-    const { name } = rollout.set;
     const message = pods.some(({ pod }) => pod.claims.length > 0)
       ? l10n.t('{0} keeps its data in emptyDir volumes, which are lost with each pod: {1}.', name, names)
       : l10n.t(
@@ -121,6 +153,26 @@ export function* emptyDirs(outcome: Outcome): Iterable<Risk> {
       level: 'data',
       message,
       headline: l10n.t('Files in emptyDir volumes will be lost.'),
+    };
+  }
+}
+
+/** Finds the data directories that a variable puts outside all volumes. A default directory proves nothing, because files can change it. */
+export function* containerFiles(outcome: Outcome): Iterable<Risk> {
+  for (const [name, pods] of podsWithState(outcome)) {
+    const servers = pods.flatMap(({ spec }) => spec.containers ?? []).filter(configuredDataPath);
+    const [path] = servers.map(configuredDataPath);
+    // A sidecar can have the variable without the volume.
+    if (path === undefined || servers.some((container) => dataMounts(container).length > 0)) continue;
+    yield {
+      code: 'container-files',
+      level: 'data',
+      message: l10n.t(
+        "{0} keeps its data in {1}, which isn't on a volume, and is lost with each pod.",
+        name,
+        path,
+      ),
+      headline: l10n.t('Files outside volumes will be lost.'),
     };
   }
 }

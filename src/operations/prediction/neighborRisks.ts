@@ -4,9 +4,9 @@ import { isSameJson } from '../../base/json.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { referencesOf } from '../../state/needs/references.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
-import type { Risk } from '../model/consequences.ts';
+import type { Effect, Risk } from '../model/consequences.ts';
 import { groupOf, hasType, isPod, isSet, selects, types } from '../model/item.ts';
-import type { AnySet, Item, Type } from '../model/item.ts';
+import type { AnySet, Item, PodItem, Type } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Prediction } from './prediction.ts';
 import type { Outcome } from './simulate.worker.ts';
@@ -160,4 +160,29 @@ export function* lostEndpoints({ model, surroundings }: Prediction): Iterable<Ri
         );
     yield { code: 'no-endpoints', level: 'availability', message };
   }
+}
+
+/** If no node has room for a pod, the scheduler evicts pods with a lower priority. Only the pods that were read are checked for data. */
+export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
+  const priorityOf = ({ spec }: PodItem): number => spec.priority ?? 0;
+  const needsRoom = ({ action, changes = [] }: Effect): boolean =>
+    action === 'create' || changes.some(({ path }) => /\.(?:resources|priorityClassName)\b/.test(path));
+  if (!effects.some((effect) => hasType(effect, types.Pod) && needsRoom(effect))) return;
+  const pods = [...model.items.values()].filter(isPod);
+  const priority = pods
+    .filter((pod) => model.fates.get(pod)?.isCreated && pod.spec.preemptionPolicy !== 'Never')
+    .reduce((highest, pod) => Math.max(highest, priorityOf(pod)), 0);
+  if (priority === 0) return;
+  const message = l10n.t('If no node has room, the new pods evict pods with a lower priority.');
+  const claims = pods
+    .filter((pod) => priorityOf(pod) < priority)
+    .flatMap((pod) => model.claimsOf(pod))
+    .filter(({ isTerminating }) => isTerminating);
+  const loss = l10n.t(
+    'These volume claims are being deleted, and would go with them: {0}.',
+    objectsText(claims),
+  );
+  yield claims.length === 0
+    ? { code: 'preemption', level: 'other', message }
+    : { code: 'preemption', level: 'data', message: `${message} ${loss}` };
 }

@@ -1,5 +1,10 @@
 import type { Message } from '../../kube/api/protobuf.ts';
-import { condition, containerStatus, nodeSelector, VOLUME } from '../../state/store/protobufMessages.ts';
+import {
+  condition,
+  containerStatus,
+  nodeSelector,
+  CLAIM_SOURCES,
+} from '../../state/store/protobufMessages.ts';
 
 // The fields of a listed pod that plans read. Field numbers: k8s.io/api/core/v1/generated.proto
 
@@ -16,9 +21,17 @@ const resources: Message = { 1: ['limits', 'quantities'], 2: ['requests', 'quant
 const container: Message = {
   1: ['name', 'string'],
   2: ['image', 'string'],
+  7: ['env', { 1: ['name', 'string'], 2: ['value', 'string'] }, 'repeated'],
   8: ['resources', resources],
+  9: [
+    'volumeMounts',
+    { 1: ['name', 'string'], 2: ['readOnly', 'boolean'], 3: ['mountPath', 'string'] },
+    'repeated',
+  ],
   24: ['restartPolicy', 'string'],
 };
+
+const volume: Message = { 1: ['name', 'string'], 2: ['', { ...CLAIM_SOURCES, 2: ['emptyDir', {}] }] };
 
 export const POD: Message = {
   1: [
@@ -38,7 +51,7 @@ export const POD: Message = {
   2: [
     'spec',
     {
-      1: ['volumes', VOLUME, 'repeated'],
+      1: ['volumes', volume, 'repeated'],
       2: ['containers', container, 'repeated'],
       4: ['terminationGracePeriodSeconds', 'number'],
       5: ['activeDeadlineSeconds', 'number'],
@@ -50,6 +63,7 @@ export const POD: Message = {
       ],
       20: ['initContainers', container, 'repeated'],
       24: ['priorityClassName', 'string'],
+      25: ['priority', 'number'],
       32: ['overhead', 'quantities'],
       40: ['resources', resources],
     },

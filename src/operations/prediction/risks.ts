@@ -31,8 +31,8 @@ import {
   type SetItem,
 } from '../model/item.ts';
 import { claimsAtRisk } from './claimThreats.ts';
-import { emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
-import { lostEndpoints, objectsInUse } from './neighborRisks.ts';
+import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
+import { lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import type { Prediction } from './prediction.ts';
 import { managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
@@ -50,6 +50,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   retention,
   terminatingClaims,
   emptyDirs,
+  containerFiles,
   hostPaths,
   forcedDeletion,
   obstacleRisks,
@@ -64,6 +65,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   networkPlugins,
   objectsInUse,
   lostEndpoints,
+  preemptions,
   lostResizes,
   delays,
   pendingRevisions,
@@ -228,7 +230,7 @@ function* retention({ effects, model, rollouts }: Prediction): Iterable<Risk> {
   for (const object of [...effects, ...created]) {
     const label = `${object.kind} ${object.name}`;
     for (const { path, to } of object.changes ?? []) {
-      if (to !== 'Delete') continue;
+      if (to !== 'Delete' && to !== 'Recycle') continue;
       const message = {
         whenScaled: l10n.t(
           '{0} gets whenScaled: Delete. Scaling it down will then delete volume claims and their data.',
@@ -239,8 +241,9 @@ function* retention({ effects, model, rollouts }: Prediction): Iterable<Risk> {
           label,
         ),
         persistentVolumeReclaimPolicy: l10n.t(
-          '{0} gets the reclaim policy Delete. Its data will then be deleted with its claim.',
+          '{0} gets the reclaim policy {1}. Its data will then be deleted as soon as its claim is gone.',
           label,
+          to,
         ),
       }[path.slice(path.lastIndexOf('.') + 1)];
       if (typeof message === 'string')

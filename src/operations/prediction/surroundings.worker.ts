@@ -4,7 +4,7 @@ import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { isClaim, isSet, itemOf, type Item, type Type } from '../model/item.ts';
 import { volumeOf } from '../model/model.ts';
-import { canPrune, changedDeployers, threatsOf } from './claimThreats.ts';
+import { canPrune, changedDeployers, changedJobs, threatsOf } from './claimThreats.ts';
 import { podsLeavingHostPaths } from './localDataRisks.ts';
 import { managedChanges } from './managerRisks.ts';
 import { leavesObjects, readManagerState } from './managerStates.worker.ts';
@@ -22,6 +22,7 @@ export async function readSurroundings(snapshot: Snapshot, change: SimulatedChan
     readPruners(snapshot, change),
     Promise.all(neighborsToRead(change).map(({ type, namespace }) => list(snapshot, type, namespace))),
     podsLeavingHostPaths(change).length > 0 && snapshot.loadNodes(),
+    inParallel(changedJobs(change.model), ({ namespace = '' }) => snapshot.loadOwnersOfClaims(namespace)),
   ]);
   // Of the objects in other namespaces, only the metadata has been read so far.
   const reached = threatsOf(change, { managers, pruners }).flatMap(({ objects }) => objects.filter(isClaim));

@@ -86,10 +86,12 @@ export const nodeSelector: Message = {
 };
 
 /** The fields that src/state/needs/claims.ts reads. */
-export const VOLUME: Message = {
-  1: ['name', 'string'],
-  2: ['', { 10: ['persistentVolumeClaim', { 1: ['claimName', 'string'] }], 29: ['ephemeral', {}] }],
+export const CLAIM_SOURCES: Message = {
+  10: ['persistentVolumeClaim', { 1: ['claimName', 'string'] }],
+  29: ['ephemeral', {}],
 };
+
+export const VOLUME: Message = { 1: ['name', 'string'], 2: ['', CLAIM_SOURCES] };
 
 export const POD: Message = {
   1: ['metadata', { ...metadata, 14: ['finalizers', 'string', 'repeated'] }],

@@ -9,8 +9,9 @@ import { startWebhook } from '../../support/admission.ts';
 import { expandableClass, type Claim } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { keptNames, lostNames, perform, planOf, riskCodes } from './commandSupport.ts';
-import { written, type Manifest } from './deleteSupport.ts';
-import { claimSpec, Scenario } from './scenarioSupport.ts';
+import { deleting, written, type Manifest } from './deleteSupport.ts';
+import { createMarked, riskOf, withMetadata } from './othersSupport.ts';
+import { claimSpec, noClaims, Scenario } from './scenarioSupport.ts';
 
 // Changes that name no data, but lose some through owners, autoscalers or the reclaim policy.
 
@@ -33,6 +34,32 @@ async function untilDeleted(here: Scenario, claim: string): Promise<void> {
     const live = await here.get('pvc', claim);
     return !live || live.metadata.deletionTimestamp !== undefined;
   });
+}
+
+const deletingFirstPod = ({ namespace }: Scenario): Operation => ({
+  type: 'deletePods',
+  pods: [{ namespace, name: 'db-0' }],
+});
+
+const archive = (here: Scenario) =>
+  here.object('v1', 'PersistentVolumeClaim', 'archive', { spec: claimSpec });
+
+/** Applies the claim `archive`, and returns the name of its volume. */
+async function createArchive(here: Scenario, metadata: object): Promise<string> {
+  await perform(worker, applying(here, withMetadata(archive(here), metadata)));
+  return eventually(
+    'the claim is bound',
+    async () => (await here.get<Claim>('pvc', 'archive'))?.spec.volumeName,
+  );
+}
+
+/** Changes the labels of a pod, and waits until its set has released it. */
+async function relabel(here: Scenario, pod: string): Promise<void> {
+  await cluster.patch('pod', pod, here.namespace, { metadata: { labels: { app: 'debug' } } });
+  await eventually(
+    'the pod has no owner',
+    async () => !(await here.get('pod', pod))?.metadata.ownerReferences?.length,
+  );
 }
 
 describe('indirect loss of data', { concurrency: 4 }, () => {
@@ -140,4 +167,140 @@ describe('indirect loss of data', { concurrency: 4 }, () => {
     });
     assert.ok(riskCodes(await planOf(worker, { type: 'restart', sets: [set] })).includes('empty-dir'));
   });
+
+  test('a manifest defines a set twice', async () => {
+    await using here = await Scenario.start(cluster, 'twice');
+    const set = (replicas: number) => here.manifest('db', { replicas, whenScaled: 'Delete' });
+    await here.create('db', { replicas: 2, whenScaled: 'Delete' });
+    assert.equal(refusalOf(await planOf(worker, applying(here, set(1), set(2))))?.code, 'duplicate');
+    assert.deepEqual(lostNames(await perform(worker, applying(here, set(1), set(1)))), ['data-db-1']);
+    await untilDeleted(here, 'data-db-1');
+  });
+
+  test('a finished Job that owns a claim gets a time to live', async () => {
+    await using here = await Scenario.start(cluster, 'expiring');
+    const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'main', image: 'backup:1' }] } };
+    const job = (more: object) =>
+      here.object('batch/v1', 'Job', 'backup', { spec: { completions: 0, template, ...more } });
+    await cluster.apply(job({}));
+    const owner = {
+      apiVersion: 'batch/v1',
+      kind: 'Job',
+      name: 'backup',
+      uid: await here.uid('job', 'backup'),
+    };
+    await createArchive(here, { ownerReferences: [owner] });
+    const plan = await perform(worker, applying(here, job({ ttlSecondsAfterFinished: 0 })));
+    assert.match(riskOf(plan, 'claims-at-risk').message, /archive/);
+    await untilDeleted(here, 'archive');
+  });
+
+  test('a manifest drops the finalizer that keeps a deleted claim', async () => {
+    await using here = await Scenario.start(cluster, 'unheld');
+    await createArchive(here, { finalizers: ['example.com/keep'] });
+    await cluster.delete('pvc', 'archive', here.namespace);
+    assert.deepEqual(lostNames(await perform(worker, applying(here, archive(here)))), ['archive']);
+    await here.gone('pvc', 'archive');
+  });
+
+  test('a volume gets the reclaim policy Recycle', async () => {
+    await using here = await Scenario.start(cluster, 'recycled');
+    const name = await createArchive(here, {});
+    const spec = { persistentVolumeReclaimPolicy: 'Recycle' };
+    const volume = { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name }, spec };
+    assert.match(riskOf(await planOf(worker, applying(here, volume)), 'retention').message, /Recycle/);
+  });
+
+  test('a scale-down waits for the name of a relabeled pod', async () => {
+    await using here = await Scenario.start(cluster, 'stray');
+    await here.create('db', { replicas: 2, whenScaled: 'Delete' });
+    await relabel(here, 'db-0');
+    await cluster.patch('sts', 'db', here.namespace, { spec: { replicas: 1 } });
+    assert.deepEqual(lostNames(await perform(worker, deletingFirstPod(here))), ['data-db-1']);
+    await untilDeleted(here, 'data-db-1');
+  });
+
+  test('a set that is re-created has a finalizer', async () => {
+    await using here = await Scenario.start(cluster, 'finalized');
+    const set = await createMarked(here, 'db', { finalizers: ['example.com/cleanup'] });
+    const plan = await planOf(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
+    await cluster.patch('sts', 'db', here.namespace, { metadata: { finalizers: null } });
+    assert.match(riskOf(plan, 'claims-at-risk').message, /example\.com\/cleanup.*data-db-0/);
+  });
+
+  test("a claim template names an owner that doesn't exist", async () => {
+    await using here = await Scenario.start(cluster, 'template-owner');
+    const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'gone', uid: crypto.randomUUID() }];
+    const volumeClaimTemplates = [{ metadata: { name: 'data', ownerReferences }, spec: claimSpec }];
+    const set = await here.create('db', { replicas: 0, spec: { volumeClaimTemplates } });
+    assert.equal(refusalOf(await planOf(worker, { type: 'scale', set, replicas: 1 }))?.code, 'owner-missing');
+  });
+
+  test('a new pod may evict a pod whose claim is being deleted', async (t) => {
+    await using here = await Scenario.start(cluster, 'preempting');
+    const name = here.namespace;
+    await cluster.apply({
+      apiVersion: 'scheduling.k8s.io/v1',
+      kind: 'PriorityClass',
+      metadata: { name },
+      value: 1,
+    });
+    t.after(() => cluster.delete('priorityclass', name));
+    await here.create('victim');
+    const set = await here.create('db', { pod: { priorityClassName: name } });
+    const risk = async () => riskOf(await planOf(worker, { type: 'scale', set, replicas: 2 }), 'preemption');
+    assert.equal((await risk()).level, 'other');
+    await cluster.delete('pvc', 'data-victim-0', name);
+    assert.equal((await risk()).level, 'data');
+  });
+
+  test('a node is deleted with its pods', async () => {
+    const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'worker-1' } };
+    assert.deepEqual((await planOf(worker, deleting('default', [node], 'data'))).steps, []);
+    assert.ok(riskCodes(await planOf(worker, deleting('default', [node], 'nothing'))).includes('data-loss'));
+  });
+});
+
+describe('data outside claims', { concurrency: 4 }, () => {
+  const volumes = [{ name: 'live', emptyDir: {} }];
+  const volumeMounts = [{ name: 'live', mountPath: '/data' }];
+
+  for (const [value, codes] of Object.entries({
+    '/data/pg': ['empty-dir'],
+    '/opt/pg': ['container-files'],
+    '/claim/pg': [],
+  })) {
+    test(`PGDATA is ${value}`, async () => {
+      await using here = await Scenario.start(cluster, 'moved-data');
+      const container = {
+        env: [{ name: 'PGDATA', value }],
+        volumeMounts: [...volumeMounts, { name: 'data', mountPath: '/claim' }],
+      };
+      await here.create('db', { replicas: 2, image: 'postgres:17', pod: { volumes }, container });
+      assert.deepEqual(riskCodes(await planOf(worker, deletingFirstPod(here))), codes);
+    });
+  }
+
+  test('a pod no longer belongs to its StatefulSet', async () => {
+    await using here = await Scenario.start(cluster, 'relabeled');
+    await here.create('db', { spec: noClaims, pod: { volumes }, container: { volumeMounts } });
+    await relabel(here, 'db-0');
+    assert.ok(riskCodes(await planOf(worker, deletingFirstPod(here))).includes('empty-dir'));
+  });
+
+  for (const [name, hasData] of Object.entries({ redis: true, web: false })) {
+    test(`a Deployment runs ${name}`, async () => {
+      await using here = await Scenario.start(cluster, 'deployed');
+      const deployment = (tag: number) => {
+        const podSpec = { volumes, containers: [{ name: 'main', image: `${name}:${tag}`, volumeMounts }] };
+        return workload('Deployment', name, { namespace: here.namespace, podSpec });
+      };
+      await cluster.apply(deployment(7));
+      await here.runs(name, [`${name}:7`]);
+      assert.equal(
+        riskCodes(await planOf(worker, applying(here, deployment(8)))).includes('empty-dir'),
+        hasData,
+      );
+    });
+  }
 });

@@ -15,6 +15,7 @@ import {
   claimSpec,
   codesOf,
   noClaims,
+  ordered,
   Scenario,
   type Pod,
 } from './scenarioSupport.ts';
@@ -76,6 +77,30 @@ test('Preview Drain shows only a dry run, also in a read-only context', async (t
     (await here.get<{ spec: { unschedulable?: true } }>('node', NODE))?.spec.unschedulable,
     undefined,
   );
+});
+
+test('Uncordon warns of the claims that a waiting scale-down then deletes', async () => {
+  await using other = await Scenario.start(cluster, 'stalled');
+  await other.create('db', {
+    ...onNode,
+    replicas: 2,
+    whenScaled: 'Delete',
+    spec: {
+      ...ordered,
+      volumeClaimTemplates: [
+        { metadata: { name: 'data' }, spec: { ...claimSpec, storageClassName: 'standard' } },
+      ],
+    },
+  });
+  await cluster.must(['cordon', NODE]);
+  await cluster.delete('pod', 'db-0', other.namespace);
+  await eventually("db-0 can't be scheduled", async () =>
+    JSON.stringify(await other.pods('db')).includes('Unschedulable'),
+  );
+  await other.change('db', { replicas: 1 });
+  const plan = await perform(worker, { type: 'cordon', nodes: [{ name: NODE }], unschedulable: false });
+  assert.deepEqual(codesOf(plan), ['claims-at-risk']);
+  await other.gone('pvc', 'data-db-1');
 });
 
 /** Waits until the node's row has a matching description. */

@@ -11,7 +11,7 @@ import { planCordon, planDrain } from '../nodes/planNodes.worker.ts';
 import { planDeletePods, planDrill } from '../pods/planPods.worker.ts';
 import { availabilityOf, effectsOf, keptClaims } from '../prediction/effects.ts';
 import { hasType, isClaim, nameKey, refOf, stepObject, types } from '../model/item.ts';
-import { threatenedUids, threatenedVolumes, threatsOf } from '../prediction/claimThreats.ts';
+import { threatenedUids, threatenedVolumes, threatsOf } from '../prediction/threats/claimThreats.ts';
 import { readSurroundings } from '../prediction/surroundings.worker.ts';
 import { reclaimPolicyOf } from '../model/model.ts';
 import { predict } from '../prediction/predict.worker.ts';

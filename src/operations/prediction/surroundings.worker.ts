@@ -4,13 +4,15 @@ import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { isClaim, isSet, itemOf, type Item, type Type } from '../model/item.ts';
 import { volumeOf } from '../model/model.ts';
-import { canPrune, changedDeployers, changedJobs, threatsOf } from './claimThreats.ts';
 import { podsLeavingHostPaths } from './localDataRisks.ts';
 import { managedChanges } from './managerRisks.ts';
 import { leavesObjects, readManagerState } from './managerStates.worker.ts';
 import { neighborsToRead } from './neighborRisks.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
 import { deletedBy, type SimulatedChange, type Surroundings, type ManagerState } from './surroundings.ts';
+import { threatsOf } from './threats/claimThreats.ts';
+import { changedJobs } from './threats/controllers.ts';
+import { canPrune, changedDeployers } from './threats/gitOps.ts';
 
 /**
  * Reads what the simulation doesn't follow, but what may react to a change or suffer from it. Sends no request for a routine change of an unmanaged set.

@@ -11,7 +11,7 @@ import { TestWorker } from '../../support/worker.ts';
 import { keptNames, lostNames, perform, planOf, riskCodes } from './commandSupport.ts';
 import { deleting, written, type Manifest } from './deleteSupport.ts';
 import { createMarked, riskOf, withMetadata } from './othersSupport.ts';
-import { claimSpec, noClaims, Scenario } from './scenarioSupport.ts';
+import { claimSpec, noClaims, Scenario, type Pod } from './scenarioSupport.ts';
 
 // Changes that name no data, but lose some through owners, autoscalers or the reclaim policy.
 
@@ -58,7 +58,7 @@ async function relabel(here: Scenario, pod: string): Promise<void> {
   await cluster.patch('pod', pod, here.namespace, { metadata: { labels: { app: 'debug' } } });
   await eventually(
     'the pod has no owner',
-    async () => !(await here.get('pod', pod))?.metadata.ownerReferences?.length,
+    async () => !(await here.get<Pod>('pod', pod))?.metadata.ownerReferences?.length,
   );
 }
 

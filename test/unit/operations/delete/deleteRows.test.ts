@@ -31,7 +31,7 @@ test('asks for the kind of deletion before the dialog, and keeps claims by defau
   assert.deepEqual(fake.texts('pick'), [
     'Select what to delete\nDelete, Keep Claims\nDelete with Data\nDelete, Keep Pods',
   ]);
-  assert.deepEqual(fake.buttons, [['Delete, Keep Claims', 'Show Plan']]);
+  assert.deepEqual(fake.buttons, [['Show Plan', 'Delete, Keep Claims']]);
   assert.deepEqual(await run(plan, 'Delete with Data', 'Delete and Lose Data'), ['nothing']);
   assert.deepEqual(await run(plan, 'Delete, Keep Pods', 'Delete, Keep Pods'), ['pods']);
 });

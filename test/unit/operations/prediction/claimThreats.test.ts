@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isClaim, itemOf, stepObject, type Item } from '../../../../src/operations/model/item.ts';
-import { canPrune, threatsOf } from '../../../../src/operations/prediction/claimThreats.ts';
+import { threatsOf } from '../../../../src/operations/prediction/threats/claimThreats.ts';
+import { canPrune } from '../../../../src/operations/prediction/threats/gitOps.ts';
 import { simulate } from '../../../../src/operations/prediction/simulate.worker.ts';
 import { item, patch, predicted, remove, scale, statefulSet } from './support.ts';
 

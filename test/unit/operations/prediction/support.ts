@@ -3,7 +3,7 @@ import type { Plan } from '../../../../src/operations/plan/protocol.ts';
 import { availabilityOf, effectsOf } from '../../../../src/operations/prediction/effects.ts';
 import { itemOf, stepObject, types, type Item } from '../../../../src/operations/model/item.ts';
 import type { ClusterState } from '../../../../src/operations/model/model.ts';
-import { threatsOf } from '../../../../src/operations/prediction/claimThreats.ts';
+import { threatsOf } from '../../../../src/operations/prediction/threats/claimThreats.ts';
 import { risksOf } from '../../../../src/operations/prediction/risks.ts';
 import { simulate } from '../../../../src/operations/prediction/simulate.worker.ts';
 import type { Step } from '../../../../src/operations/steps/table.worker.ts';

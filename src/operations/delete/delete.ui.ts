@@ -102,7 +102,11 @@ function kindOfDeletion(plan: Plan, all: Question, keepPods: Question | undefine
   const data = objectsText(skipped, 3);
   const others: Decision['choices'][number][] = [];
   if (hasData) {
-    const detail = vscode.l10n.t('Also deletes {0}', data);
+    // Claims at risk can belong to objects that the user hasn't selected.
+    const detail =
+      atRisk.length > 0
+        ? vscode.l10n.t('Also deletes selected claims, and the claims of selected StatefulSets')
+        : vscode.l10n.t('Also deletes {0}', data);
     others.push({ label: vscode.l10n.t('Delete with Data'), detail, instead: all });
   }
   if (keepPods && plan.effects.some(({ kind }) => kind === 'Pod')) {

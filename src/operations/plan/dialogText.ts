@@ -20,18 +20,21 @@ const MAX_NAMES = 3;
 /** Returns the worst consequence of a dangerous plan, or undefined for any other. Every risk to data is dangerous. */
 export function headlineOf(plan: Plan): string | undefined {
   const [worst] = plan.risks.filter(isDangerous).sort((a, b) => rankOf(a) - rankOf(b));
+  if (worst?.code === 'claims-at-risk') return worst.headline ?? l10n.t('Volume claims may be deleted.');
   if (worst) return worst.headline ?? l10n.t('Data is at risk.');
   return endedPodsText(plan);
 }
 
 /** Says that a plan deletes pods for good, other than by scaling. That is no risk, because the user has asked for it, but Enter must not confirm it. */
-function endedPodsText({ effects }: Plan): string | undefined {
+function endedPodsText({ effects, risks }: Plan): string | undefined {
   const pods = effects.filter(({ kind }) => kind === 'Pod');
   const newNames = new Set(pods.flatMap(({ action, name }) => (action === 'create' ? name : [])));
   const [first, ...others] = pods
     .filter(({ action, name }) => action === 'delete' && !newNames.has(name))
     .filter(({ cause }) => cause !== 'controller' && cause !== 'terminating');
   if (!first) return undefined;
+  if (risks.some(({ code }) => code === 'managed'))
+    return l10n.t("The pods won't come back until they are deployed again.");
   const isNamed = first.cause === undefined && others.length === 0;
   return isNamed ? l10n.t("{0} won't come back.", first.name) : l10n.t("The pods won't come back.");
 }

@@ -52,7 +52,12 @@ export function* managerRisks(prediction: Prediction): Iterable<Risk> {
     const { item, manager, change } = managed;
     const state = surroundings.managers.get(item.uid);
     const text = (state && stateText(managed, state)) ?? consequence(managed);
-    const message = `${l10n.t('Managed by {0}.', managerText(manager))} ${text}`.trim();
+    const sentences = [
+      l10n.t('Managed by {0}.', managerText(manager)),
+      text,
+      deletionWarning(model, managed),
+    ];
+    const message = sentences.filter(Boolean).join(' ');
     if (said.has(message)) continue;
     said.add(message);
     yield { ...classify(managed, state), message, objects: [refOf(item)] };
@@ -61,12 +66,20 @@ export function* managerRisks(prediction: Prediction): Iterable<Risk> {
   }
 }
 
+/** Users are told to delete a set through its manager, which doesn't detach the claims first. */
+function deletionWarning({ state }: Model, { item, change }: ManagedChange): string | undefined {
+  const before = state.items.get(item.uid);
+  if (change !== 'delete' || !before || !isSet(before)) return undefined;
+  if (before.raw.spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted !== 'Delete') return undefined;
+  return l10n.t('If its manager deletes it, its claims are deleted, too (whenDeleted: Delete).');
+}
+
 function* revertedGrowth({ name, raw }: SetItem, { changes = [] }: Fate): Iterable<Risk> {
   const grows = changes.some(({ path, from, to }) => path === 'spec.replicas' && Number(to) > Number(from));
   const { persistentVolumeClaimRetentionPolicy: policy, volumeClaimTemplates = [] } = raw.spec ?? {};
   if (!grows || policy?.whenScaled !== 'Delete' || volumeClaimTemplates.length === 0) return;
   const message = l10n.t(
-    "When the manager of {0} reverts this change, the new pods' claims are deleted with their data (whenScaled: Delete).",
+    "When the manager of {0} reverts this change, the new pods' claims are deleted (whenScaled: Delete).",
     name,
   );
   yield { code: 'retention', level: 'data', message };
@@ -107,7 +120,7 @@ function stateText({ manager, item }: ManagedChange, state: ManagerState): strin
         : l10n.t('It is suspended, and may revert this change when it resumes.');
     case 'replaces':
       return l10n.t(
-        'Because of {0}, it may delete {1} with all pods and create it again. Make the change in its source first.',
+        'Because of {0}, it may delete {1} with all pods and create it again. Suspend it first, and resume it when its source has the same change.',
         state.mark,
         item.name,
       );
@@ -129,6 +142,8 @@ function consequence({ operation, manager, change, item: { raw } }: ManagedChang
     return l10n.t(
       'If its source sets a partition, it restores that. Otherwise, its updates skip the held pods.',
     );
+  if (change === 'replicas' && manager.kind !== 'Flux HelmRelease')
+    return l10n.t('If its source sets replicas, it reverts this change. Make the change in Git instead.');
   if (manager.type === 'argocd')
     return l10n.t(
       'The next sync reverts this change, with selfHeal at once. Make the change in Git instead.',

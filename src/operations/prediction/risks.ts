@@ -30,7 +30,7 @@ import {
   type PodItem,
   type SetItem,
 } from '../model/item.ts';
-import { claimsAtRisk } from './threats/claimThreats.ts';
+import { claimsAtRisk, prunedSets } from './threats/claimThreats.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import type { Prediction } from './prediction.ts';
@@ -53,6 +53,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   containerFiles,
   hostPaths,
   forcedDeletion,
+  prunedSets,
   obstacleRisks,
   readiness,
   mutationRisks,

@@ -248,7 +248,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
         await using _resizer = fakeResizer(cluster, here.namespace);
         const plan = await perform(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
         assert.deepEqual(atRisk(plan), ['data-db-0']);
-        assert.match(riskOf(plan, 'managed').message, /may delete db with all pods/);
+        assert.match(riskOf(plan, 'managed').message, /may delete db with all pods.* Suspend it first/);
       }
       await eventually('the new set owns the claim', async () =>
         JSON.stringify(await here.get('pvc', 'data-db-0')).includes(await here.uid('sts', 'db')),
@@ -269,6 +269,8 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     const set = await createMarked(here, 'db', { labels: fluxLabels(here) }, { whenDeleted: 'Delete' });
     const plan = await planOf(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
     assert.deepEqual(codesOf(plan), ['breaks-deploy']);
+    const deletion = await planOf(worker, deleting(here.namespace, [here.manifest('db')], 'data'));
+    assert.match(riskOf(deletion, 'managed').message, /in Git instead.* its claims are deleted, too/);
   });
 
   test('a suspended Kustomization neither reverts nor prunes', async () => {
@@ -298,7 +300,8 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     await using _flux = fakeFinalizer(system, 'kustomizations', () =>
       cluster.delete('sts', '', here.namespace),
     );
-    await assertLoses(here, operation, ['data-db-0']);
+    const plan = await assertLoses(here, operation, ['data-db-0']);
+    assert.match(riskOf(plan, 'pruned').message, /db, retaining/);
   });
 });
 

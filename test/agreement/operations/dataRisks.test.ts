@@ -279,7 +279,7 @@ test('Try Again asks again if a colleague has scaled up in the meantime', async 
     await other.change('db', { replicas: 3 });
     await other.ready('db');
   };
-  const [, failure, again] = await answering(['Apply', scaleUp, 'Try Again'], () =>
+  const [, failure, again] = await answering(['Apply', scaleUp, 'Try Again', "Don't Retain Volumes"], () =>
     applyManifest(deps, manifest),
   );
   assert.match(failure?.text ?? '', /not now/);

@@ -192,9 +192,16 @@ test('shows the consequences of taking over fields, and asks again if they chang
   assert.match(fake.texts('dialog').join(), /Data loss: .*data-scaled-1/);
   assert.match(shownCommands(), /--force-conflicts/);
   const deps = interfering('scale', 'sts/scaled', '--replicas=3');
-  await assert.rejects(apply(definition('scaled'), ["Don't Retain Volumes", 'Apply and Lose Data'], deps), {
-    code: 'cancelled',
-  });
+  await assert.rejects(
+    apply(
+      definition('scaled'),
+      ["Don't Retain Volumes", 'Apply and Lose Data', "Don't Retain Volumes"],
+      deps,
+    ),
+    {
+      code: 'cancelled',
+    },
+  );
   assert.match(fake.texts('dialog')[1] ?? '', /replicas 3 → 1/);
   assert.equal(await read('scaled', '.spec.replicas'), '3');
 });

@@ -190,7 +190,7 @@ test('asks again if the claim of a pod is deleted while the dialog is open', asy
   const pod = (): Promise<string> =>
     kubectl('get', 'pod/late-0', '-o', 'jsonpath={.metadata.uid} {.metadata.deletionTimestamp}');
   const before = await pod();
-  fake.reset('Delete');
+  fake.reset('Delete', "Don't Retain Volumes");
   await assert.rejects(deletePod(deps, { row: await row('late-0') }), { code: 'cancelled' });
   assert.match(fake.texts('dialog')[1] ?? '', /Data loss: .*data-late-0/);
   assert.equal(await pod(), before);

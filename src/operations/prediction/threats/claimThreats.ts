@@ -16,7 +16,7 @@ import { cleanups, finalizedRecreations, shrinkingResources } from './operators.
 
 // Which claims can somebody else delete as a result of a change? Nobody can ask an operator, so every doubt counts as a threat.
 
-/** Returns the threats to the claims that Kubernetes itself would keep. */
+/** Returns the threats to the claims and sets that Kubernetes itself would keep. */
 export function threatsOf(
   change: SimulatedChange,
   { managers, pruners }: Pick<Surroundings, 'managers' | 'pruners'>,
@@ -38,7 +38,16 @@ export function threatsOf(
   const stays = ({ uid, isTerminating }: Item): boolean => !isTerminating && !gone.has(uid);
   return threats
     .map((threat) => ({ ...threat, objects: [...new Set(threat.objects)].filter(stays) }))
-    .filter(({ objects, isIncomplete }) => isIncomplete === true || objects.some(isClaim));
+    .filter((threat) => mayReachClaims(threat) || threat.objects.some(isAnySet));
+}
+
+function mayReachClaims({ objects, isIncomplete }: Threat): boolean {
+  return isIncomplete === true || objects.some(isClaim);
+}
+
+/** Includes the sets of which only the metadata was read. */
+function isAnySet(item: Item): boolean {
+  return hasType(item, types.StatefulSet) || hasType(item, types.DaemonSet);
 }
 
 /** Returns the PersistentVolumes of the threatened claims, as far as they were read. They have the reclaim policy that the change gives them. */
@@ -57,7 +66,7 @@ export function threatenedUids({ model, threats }: Prediction): ReadonlySet<stri
 }
 
 export function* claimsAtRisk({ model, operation, threats: all }: Prediction): Iterable<Risk> {
-  for (const [reason, threats] of Map.groupBy(all, (threat) => threat.reason)) {
+  for (const [reason, threats] of Map.groupBy(all.filter(mayReachClaims), (threat) => threat.reason)) {
     const claims = [...new Set(threats.flatMap(({ objects }) => objects.filter(isClaim)))];
     const isIncomplete = threats.some((threat) => threat.isIncomplete);
     const retained = threatenedVolumes(model, threats).filter((one) => reclaimPolicyOf(one) === 'Retain');
@@ -79,4 +88,16 @@ export function* claimsAtRisk({ model, operation, threats: all }: Prediction): I
       ...(!isRetained && { headline: l10n.t('Volume data may be lost.') }),
     };
   }
+}
+
+/** Finds the sets that a GitOps tool deletes together with its resource. */
+export function* prunedSets({ operation, threats }: Prediction): Iterable<Risk> {
+  const sets = new Set(threats.flatMap(({ objects }) => objects.filter(isAnySet)));
+  if (operation.type !== 'delete' || sets.size === 0) return;
+  yield {
+    code: 'pruned',
+    level: 'availability',
+    message: l10n.t('These workloads may be deleted with their pods: {0}.', objectsText([...sets])),
+    headline: l10n.t('The workloads that it deployed may be deleted.'),
+  };
 }

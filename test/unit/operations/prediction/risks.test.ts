@@ -35,10 +35,13 @@ test('names no manager for a set that has none', () => {
 
 test('says that Argo CD and Flux revert a change', () => {
   const argo = { annotations: { 'argocd.argoproj.io/tracking-id': 'store:apps/StatefulSet:shop/db' } };
-  assert.match(managed(argo, scale(5)), /^other: Managed by Argo CD application store\..*sync reverts.*Git/);
+  assert.match(
+    managed(argo, scale(5)),
+    /^other: Managed by Argo CD application store\..*sets replicas, it reverts.*Git/,
+  );
   assert.equal(managed(argo, restart), 'other: Managed by Argo CD application store.');
   const flux = (group: string): object => ({ labels: { [`${group}.toolkit.fluxcd.io/name`]: 'store' } });
-  assert.match(managed(flux('kustomize'), scale(5)), /^other: .*Flux Kustomization store.*reverts.*suspend/);
+  assert.match(managed(flux('kustomize'), scale(5)), /^other: .*Flux Kustomization store.*reverts.*Git/);
   assert.match(managed(flux('helm'), scale(5)), /^other: .*reverts.*Change the HelmRelease/);
 });
 

@@ -96,8 +96,8 @@ const WEBHOOK_DENIAL = /^admission webhook "[^"]*" denied the request/;
 function explain(status: number, body: V1Status, server: string): Explained {
   // Validation and webhooks can quote the values of an object.
   const message = maskCredentials(body.message ?? body.reason ?? String(status));
-  // A webhook can choose any status for its denial.
-  if (status !== 403 && WEBHOOK_DENIAL.test(message)) return { code: 'invalid', message };
+  // A webhook can choose any status for its denial, even those that otherwise mean that the object is gone or has changed.
+  if ((status === 404 || status === 409) && WEBHOOK_DENIAL.test(message)) return { code: 'invalid', message };
   switch (status) {
     case 401:
       return unauthorized(server);

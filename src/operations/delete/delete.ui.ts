@@ -105,7 +105,7 @@ function kindOfDeletion(plan: Plan, all: Question, keepPods: Question | undefine
     // Claims at risk can belong to objects that the user hasn't selected.
     const detail =
       atRisk.length > 0
-        ? vscode.l10n.t('Also deletes selected claims, and the claims of selected StatefulSets')
+        ? vscode.l10n.t('May also delete {0}', data)
         : vscode.l10n.t('Also deletes {0}', data);
     others.push({ label: vscode.l10n.t('Delete with Data'), detail, instead: all });
   }

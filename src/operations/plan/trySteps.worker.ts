@@ -58,8 +58,8 @@ async function tryStep(snapshot: Snapshot, step: Step, isAdmissionRemoved: boole
 export function isRejection(error: unknown): error is UserError {
   if (!(error instanceof UserError)) return false;
   if (error.reason === 'Mutated') return true;
-  const isWebhookDown = error.message.includes('failed calling webhook');
-  return error instanceof ApiError && (hasCode(error, 'forbidden', 'invalid') || isWebhookDown);
+  const isFromWebhook = /failed calling webhook|denied the request/.test(error.message);
+  return error instanceof ApiError && (hasCode(error, 'forbidden', 'invalid') || isFromWebhook);
 }
 
 export function permissionsOf(steps: readonly Step[]): readonly Permission[] {

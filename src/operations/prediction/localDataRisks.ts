@@ -47,15 +47,16 @@ function statefulSetsOf({ rollouts }: Outcome): readonly Rollout[] {
   return rollouts.filter(({ set }) => set.kind === 'StatefulSet');
 }
 
-/** Returns the deleted pods that may have data, by the name to show: that of their StatefulSet, or else their own. */
+/** Returns the deleted pods that may have data, by the name to show: that of their controller, or else their own. */
 function podsWithState(outcome: Outcome): readonly (readonly [name: string, pods: readonly Leaving[]])[] {
   const ofSets = new Set(outcome.rollouts.flatMap(({ initialPods }) => initialPods));
   const others = deletedBy(outcome)
     .filter(isPod)
-    .filter((pod) => !ofSets.has(pod) && pod.isScheduled && !pod.hasEnded);
+    .filter((pod) => !ofSets.has(pod) && pod.isScheduled && !pod.hasEnded)
+    .map((pod) => ({ pod, spec: pod.spec, nextSpec: undefined }));
   return [
     ...statefulSetsOf(outcome).map((rollout) => [rollout.set.name, leavingPods(outcome, rollout)] as const),
-    ...others.map((pod) => [pod.name, [{ pod, spec: pod.spec, nextSpec: undefined }]] as const),
+    ...Map.groupBy(others, ({ pod }) => controllerOf(pod)?.name ?? pod.name),
   ];
 }
 
@@ -161,16 +162,14 @@ export function* emptyDirs(outcome: Outcome): Iterable<Risk> {
 export function* containerFiles(outcome: Outcome): Iterable<Risk> {
   for (const [name, pods] of podsWithState(outcome)) {
     const servers = pods.flatMap(({ spec }) => spec.containers ?? []).filter(configuredDataPath);
-    const [path] = servers.map(configuredDataPath);
     // A sidecar can have the variable without the volume.
-    if (path === undefined || servers.some((container) => dataMounts(container).length > 0)) continue;
+    if (servers.length === 0 || servers.some((container) => dataMounts(container).length > 0)) continue;
     yield {
       code: 'container-files',
       level: 'data',
       message: l10n.t(
-        "{0} keeps its data in {1}, which isn't on a volume, and is lost with each pod.",
+        'A variable puts the data directory of {0} outside its volumes, so the data is lost with each pod.',
         name,
-        path,
       ),
       headline: l10n.t('Files outside volumes will be lost.'),
     };

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
+import { claimTemplatesOf } from '../model/claimTemplates.ts';
 import type { Risk } from '../model/consequences.ts';
 import type { Operation } from '../model/operation.ts';
 import { isSet, refOf, type Item, type SetItem } from '../model/item.ts';
@@ -55,7 +56,7 @@ export function* managerRisks(prediction: Prediction): Iterable<Risk> {
     const sentences = [
       l10n.t('Managed by {0}.', managerText(manager)),
       text,
-      deletionWarning(model, managed),
+      state?.type !== 'gone' && deletionWarning(model, managed),
     ];
     const message = sentences.filter(Boolean).join(' ');
     if (said.has(message)) continue;
@@ -69,7 +70,8 @@ export function* managerRisks(prediction: Prediction): Iterable<Risk> {
 /** Users are told to delete a set through its manager, which doesn't detach the claims first. */
 function deletionWarning({ state }: Model, { item, change }: ManagedChange): string | undefined {
   const before = state.items.get(item.uid);
-  if (change !== 'delete' || !before || !isSet(before)) return undefined;
+  if (change !== 'delete' || !before || !isSet(before) || claimTemplatesOf(before).length === 0)
+    return undefined;
   if (before.raw.spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted !== 'Delete') return undefined;
   return l10n.t('If its manager deletes it, its claims are deleted, too (whenDeleted: Delete).');
 }
@@ -120,7 +122,7 @@ function stateText({ manager, item }: ManagedChange, state: ManagerState): strin
         : l10n.t('It is suspended, and may revert this change when it resumes.');
     case 'replaces':
       return l10n.t(
-        'Because of {0}, it may delete {1} with all pods and create it again. Suspend it first, and resume it when its source has the same change.',
+        'Because of {0}, it may delete {1} with all pods and create it again. Stop it from syncing first, until its source has the same change.',
         state.mark,
         item.name,
       );

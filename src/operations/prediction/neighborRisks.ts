@@ -175,7 +175,7 @@ export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
   if (priority === 0) return;
   const message = l10n.t('If no node has room, the new pods evict pods with a lower priority.');
   const claims = pods
-    .filter((pod) => priorityOf(pod) < priority)
+    .filter((pod) => pod.isScheduled && !pod.hasEnded && priorityOf(pod) < priority)
     .flatMap((pod) => model.claimsOf(pod))
     .filter(({ isTerminating }) => isTerminating);
   const loss = l10n.t(
@@ -183,6 +183,6 @@ export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
     objectsText(claims),
   );
   yield claims.length === 0
-    ? { code: 'preemption', level: 'other', message }
+    ? { code: 'preemption', level: 'detail', message }
     : { code: 'preemption', level: 'data', message: `${message} ${loss}` };
 }

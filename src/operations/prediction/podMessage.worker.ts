@@ -31,7 +31,18 @@ const container: Message = {
   24: ['restartPolicy', 'string'],
 };
 
-const volume: Message = { 1: ['name', 'string'], 2: ['', { ...CLAIM_SOURCES, 2: ['emptyDir', {}] }] };
+const volume: Message = {
+  1: ['name', 'string'],
+  2: [
+    '',
+    {
+      ...CLAIM_SOURCES,
+      1: ['hostPath', { 1: ['path', 'string'], 2: ['type', 'string'] }],
+      2: ['emptyDir', {}],
+      7: ['nfs', {}],
+    },
+  ],
+};
 
 export const POD: Message = {
   1: [

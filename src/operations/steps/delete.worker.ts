@@ -9,7 +9,7 @@ import { allItems, getObject, METADATA, typedClients } from '../../kube/api/type
 import type { Json } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { isWorkload } from '../model/deleteOrder.ts';
-import { groupOf, hasType, isClaim, types, type Item } from '../model/item.ts';
+import { groupOf, hasType, isClaim, isPod, types, type Item } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import { kubectlPath } from './helpers/kubectl.ts';
@@ -46,7 +46,8 @@ export const deleteHandler: StepHandler<DeleteStep> = {
     const item = model.find(object);
     if (!item) return;
     if (orphan) orphanDependents(model, item);
-    model.delete(item);
+    if (isPod(item)) model.deletePod(item);
+    else model.delete(item);
     simulation.waitUntil(() => !model.find(item));
   },
   async dryRun(step, api, signal) {

@@ -172,7 +172,8 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     await cluster.apply(kustomization(system, { prune: true }));
     const changing = (spec: object) => planApplying(system, kustomization(system, { prune: true, ...spec }));
     assert.deepEqual(atRisk(await changing({ path: 'other' })), ['data-pruned-0', 'data-scaled-0']);
-    assert.deepEqual(codesOf(await changing({ interval: '1h', suspend: true })), []);
+    for (const spec of [{ interval: '1h' }, { path: 'other', suspend: true }, { prune: false }])
+      assert.ok(!codesOf(await changing(spec)).includes('claims-at-risk'));
   });
 
   test('an operator deletes the claims in a finalizer', async () => {
@@ -248,7 +249,10 @@ suite('claims that others delete', { concurrency: 5 }, () => {
         await using _resizer = fakeResizer(cluster, here.namespace);
         const plan = await perform(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
         assert.deepEqual(atRisk(plan), ['data-db-0']);
-        assert.match(riskOf(plan, 'managed').message, /may delete db with all pods.* Suspend it first/);
+        assert.match(
+          riskOf(plan, 'managed').message,
+          /may delete db with all pods.* Stop it from syncing first/,
+        );
       }
       await eventually('the new set owns the claim', async () =>
         JSON.stringify(await here.get('pvc', 'data-db-0')).includes(await here.uid('sts', 'db')),

@@ -249,7 +249,7 @@ describe('indirect loss of data', { concurrency: 4 }, () => {
     await here.create('victim');
     const set = await here.create('db', { pod: { priorityClassName: name } });
     const risk = async () => riskOf(await planOf(worker, { type: 'scale', set, replicas: 2 }), 'preemption');
-    assert.equal((await risk()).level, 'other');
+    assert.equal((await risk()).level, 'detail');
     await cluster.delete('pvc', 'data-victim-0', name);
     assert.equal((await risk()).level, 'data');
   });

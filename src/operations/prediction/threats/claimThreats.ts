@@ -9,7 +9,7 @@ import type { Prediction } from '../prediction.ts';
 import type { SimulatedChange, Surroundings, Threat } from '../surroundings.ts';
 import { autoscalings, unknownAutoscalings } from './autoscalers.ts';
 import { existing } from './claims.ts';
-import { expiringJobs, oldRevisions, unfinishedScaleDowns } from './controllers.ts';
+import { expiringJobs, oldRevisions, stalledScaleDowns } from './controllers.ts';
 import { prunings } from './gitOps.ts';
 import { reaction } from './managers.ts';
 import { cleanups, finalizedRecreations, shrinkingResources } from './operators.ts';
@@ -31,7 +31,7 @@ export function threatsOf(
     ...unknownAutoscalings(change),
     ...oldRevisions(change),
     ...expiringJobs(change),
-    ...unfinishedScaleDowns(change),
+    ...stalledScaleDowns(change),
     ...managedChanges(change).flatMap((managed) => reaction(change, managed, managers.get(managed.item.uid))),
   ];
   const gone = new Set([...model.fates].flatMap(([{ uid }, { isDeleted }]) => (isDeleted ? uid : [])));

@@ -19,11 +19,16 @@ const TIMING_FIELD = /^spec\.(?:interval|retryInterval|timeout|wait|healthChecks
 
 /** Returns the resources of Flux and Argo CD that may deploy something else after the change. */
 export function changedDeployers({ fates }: Model): readonly Item[] {
-  const mayRedeploy = ({ path, to }: FieldChange): boolean =>
-    path === 'spec.suspend' ? to !== 'true' : path.startsWith('spec.') && !TIMING_FIELD.test(path);
+  const isSuspended = ({ raw }: Item): boolean =>
+    (raw['spec'] as { suspend?: boolean } | undefined)?.suspend === true;
   return [...fates].flatMap(([item, { changes = [] }]) =>
-    isGitOps(item) && changes.some(mayRedeploy) ? item : [],
+    isGitOps(item) && !isSuspended(item) && changes.some(mayRedeploy) ? item : [],
   );
+}
+
+function mayRedeploy({ path, to }: FieldChange): boolean {
+  if (path === 'spec.prune' || path === 'spec.force') return to === 'true';
+  return path.startsWith('spec.') && !TIMING_FIELD.test(path);
 }
 
 function isDeployedBy({ deployer, labels }: Item, resource: Item): boolean {

@@ -132,6 +132,8 @@ function inRows({ sets, nodes }: World['screens']): readonly string[] {
   let node = '';
   return [
     ...sets.rows().flatMap((row) => {
+      // An incident repeats the sets that it affects.
+      if ('incident' in row) return [];
       if (row.type === 'statefulset' || row.type === 'daemonset') {
         return [`set ${row.set.namespace}/${row.set.name} ${row.set.uid}`];
       }

@@ -19,7 +19,9 @@ import type { Rollout } from './rollout.ts';
  */
 export function preparePod(model: Model, pod: PodItem, rollout: Rollout | undefined): Blockage | undefined {
   const rejection = createEphemeralClaims(model, pod);
-  if (model.ignoresObstacles) return undefined;
+  // A pod that started now would keep the ephemeral claim of its predecessor forever.
+  const awaitsOwnClaim = model.unusableClaims(pod).some((name) => pod.ephemeralClaims.includes(name));
+  if (model.ignoresObstacles && !awaitsOwnClaim) return undefined;
   const claimReason = rejection ?? unusableClaim(model, pod);
   if (claimReason) return { reason: claimReason };
   if (!rollout) return undefined;

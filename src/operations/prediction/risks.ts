@@ -374,7 +374,7 @@ function* budgets({ model, operation, steps }: Prediction): Iterable<Risk> {
     }
     // A drain doesn't change the number of replicas, but the simulation re-creates only the pods of sets.
     const expected = Math.max(
-      pods.filter(isSelected).length,
+      expectedPods(model, all),
       operation.type === 'drain' ? (status.expectedPods ?? 0) : 0,
     );
     const { minAvailable = 0, maxUnavailable } = spec;
@@ -399,6 +399,17 @@ function* budgets({ model, operation, steps }: Prediction): Iterable<Risk> {
           );
     yield risk('availability', 'budget', message);
   }
+}
+
+/** Counts the pods that should exist after the change. A StatefulSet counts with its replicas, even if the server rejects some pods. */
+function expectedPods(model: Model, pods: readonly PodItem[]): number {
+  let count = 0;
+  for (const [uid, own] of Map.groupBy(pods, (pod) => controllerOf(model.find(pod) ?? pod)?.uid)) {
+    const set = model.items.get(uid ?? '');
+    const remaining = new Set(own.flatMap((pod) => model.find(pod) ?? []));
+    count += set && isSet(set) ? (set.raw.spec?.replicas ?? remaining.size) : remaining.size;
+  }
+  return count;
 }
 
 function* primaries({ model, operation, rollouts }: Prediction): Iterable<Risk> {

@@ -179,6 +179,17 @@ describe('quotas and claims', { concurrency: 3 }, () => {
     await here.gone('pvc', 'data-db-2');
   });
 
+  test('a rejected pod still counts for its budget, and all ephemeral volumes can be retained', async () => {
+    await using here = await Scenario.start(cluster, 'counted');
+    const volumes = [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }];
+    const set = await here.create('db', { replicas: 2, spec: ordered, pod: { volumes } });
+    const spec = { minAvailable: '60%', selector: { matchLabels: { app: 'db' } } };
+    await cluster.apply(here.object('policy/v1', 'PodDisruptionBudget', 'db', { spec }));
+    await here.quota({ pods: '0' });
+    const plan = await planOf(worker, { type: 'restart', sets: [set], retainVolumes: true });
+    assert.deepEqual([riskCodes(plan).includes('budget'), lostNames(plan)], [true, []]);
+  });
+
   test('a restart stops at the first pod that a policy rejects', async () => {
     await using here = await Scenario.start(cluster, 'denied');
     const set = await here.create('db', { replicas: 3 });

@@ -34,9 +34,12 @@ const observer = new Observer(cluster);
 const webhook = await Webhook.start(cluster);
 const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: ['default'] });
 worker.client.on(savedSetChanged, () => undefined);
-/** By the ID of a run that has begun. */
-const finishedSteps = new Map<string, number>();
-worker.client.on(planProgress, ({ id, done }) => finishedSteps.set(id, done));
+/** The text of the current step, by the ID of a run. Its number isn't enough: after a colleague's change, the same effects can take more steps. */
+const currentSteps = new Map<string, string>();
+worker.client.on(planProgress, ({ id, message }) => {
+  if (message === '') currentSteps.delete(id);
+  else if (!currentSteps.has(id)) currentSteps.set(id, message);
+});
 const target = await worker.client.request(stateRequests.where);
 await cluster.apply(expandableClass);
 await addPool(cluster, POOL);
@@ -119,7 +122,7 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
     (error: Error) => (result = error),
   );
   const isWaiting = (): boolean => {
-    const step = plan.steps[finishedSteps.get(request.id) ?? -1];
+    const step = plan.steps.find(({ text }) => text === currentSteps.get(request.id));
     const metadata = view.objects.get(step?.object.uid ?? '')?.metadata;
     // The request of the step has been sent if its object is terminating or gone.
     return (

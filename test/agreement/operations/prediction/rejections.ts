@@ -14,7 +14,8 @@ export async function isRejectedByServer(
   if (operation.type === 'delete' && operation.keep === 'pods' && (await mutatesTemplate(cluster, world)))
     return true;
   const rejections = await Promise.all(dryRuns(cluster, world, operation).map(rejectionOf));
-  const byAdmission = /denied the request|failed calling webhook|exceeded quota|violates PodSecurity/;
+  const byAdmission =
+    /denied the request|failed calling webhook|exceeded quota|violates PodSecurity|looking up service account/;
   return rejections.some((rejection) => byAdmission.test(rejection?.message ?? ''));
 }
 

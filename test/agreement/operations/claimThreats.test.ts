@@ -116,6 +116,13 @@ function planApplying({ namespace }: Scenario, object: Manifest): Promise<Plan> 
 }
 
 const STORE = ['data-store-0', 'data-store-1'];
+
+/** Also deletes the set, because the garbage collector can take over a minute for an owner of a new kind. */
+async function deleteStore({ namespace }: Scenario): Promise<void> {
+  await cluster.delete('sts', 'store', namespace);
+  for (const claim of STORE) await cluster.delete('pvc', claim, namespace);
+}
+
 const finalizers = ['example.com/delete-pvc'];
 const fluxLabels = ({ namespace }: Scenario) => ({
   [`${FLUX}/name`]: 'main',
@@ -180,9 +187,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     await using here = await Scenario.start(cluster, 'threat-finalizer');
     const { resource } = await operated(here, { finalizers });
     await here.create('unrelated');
-    await using _operator = fakeFinalizer(here, 'databases', async () => {
-      for (const claim of STORE) await cluster.delete('pvc', claim, here.namespace);
-    });
+    await using _operator = fakeFinalizer(here, 'databases', () => deleteStore(here));
     await assertLoses(here, deleting(here.namespace, [resource], 'data'), STORE);
   });
 
@@ -191,7 +196,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     const { resource } = await operated(here, { finalizers });
     const volumes = await volumesOf(here, STORE);
     t.after(() => Promise.all(volumes.map((volume) => cluster.delete('pv', volume))));
-    await using _operator = fakeFinalizer(here, 'databases', () => cluster.delete('pvc', '', here.namespace));
+    await using _operator = fakeFinalizer(here, 'databases', () => deleteStore(here));
     const plan = await perform(worker, {
       ...deleting(here.namespace, [resource], 'data'),
       retainVolumes: true,
@@ -258,10 +263,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
         JSON.stringify(await here.get('pvc', 'data-db-0')).includes(await here.uid('sts', 'db')),
       );
       // This is a fake reconciliation.
-      await assert.rejects(
-        cluster.apply(here.manifest('db', { whenDeleted: 'Delete' })),
-        /Forbidden|immutable/,
-      );
+      await assert.rejects(cluster.apply(here.manifest('db', { whenDeleted: 'Delete' })), { status: 422 });
       await cluster.delete('sts', 'db', here.namespace);
       await here.gone('pv', volume);
     });

@@ -16,6 +16,9 @@ import type { Snapshot } from './snapshot.worker.ts';
 type Resource = RawObject & {
   readonly spec?: Readonly<Record<string, unknown>> & {
     readonly upgrade?: { readonly remediation?: { readonly strategy?: string } };
+    readonly sourceRef?: Partial<ObjectRef>;
+    readonly chartRef?: Partial<ObjectRef>;
+    readonly chart?: { readonly spec?: { readonly sourceRef?: Partial<ObjectRef> } };
     readonly syncPolicy?: { readonly syncOptions?: readonly string[] };
   };
 };
@@ -144,6 +147,26 @@ export async function leavesObjects(snapshot: Snapshot, kustomization: Item): Pr
   const { deletionPolicy = 'MirrorPrune', prune, suspend } = resource.spec ?? {};
   if (suspend === true) return true;
   return deletionPolicy === 'Orphan' || (deletionPolicy === 'MirrorPrune' && prune === false);
+}
+
+/** Returns whether a Kustomization or HelmRelease may deploy from one of these sources. */
+export async function mayDeployFrom(
+  snapshot: Snapshot,
+  deployer: Item,
+  sources: readonly Item[],
+): Promise<boolean> {
+  const resource = await readResource(snapshot, deployer);
+  if (typeof resource === 'string') return resource === 'unknown';
+  const { sourceRef, chartRef, chart, suspend } = resource.spec ?? {};
+  if (suspend === true) return false;
+  const {
+    kind,
+    name,
+    namespace = deployer.namespace,
+  } = sourceRef ?? chartRef ?? chart?.spec?.sourceRef ?? {};
+  return sources.some(
+    (source) => source.kind === kind && source.name === name && source.namespace === namespace,
+  );
 }
 
 /** An object doesn't name the namespace of its Application, unless that is outside Argo CD's own: `<namespace>_<name>`. */

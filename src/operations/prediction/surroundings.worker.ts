@@ -6,13 +6,14 @@ import { isClaim, isSet, itemOf, type Item, type Type } from '../model/item.ts';
 import { volumeOf } from '../model/model.ts';
 import { podsLeavingHostPaths } from './localDataRisks.ts';
 import { managedChanges } from './managerRisks.ts';
-import { leavesObjects, readManagerState } from './managerStates.worker.ts';
+import { leavesObjects, mayDeployFrom, readManagerState } from './managerStates.worker.ts';
 import { neighborsToRead } from './neighborRisks.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
 import { deletedBy, type SimulatedChange, type Surroundings, type ManagerState } from './surroundings.ts';
 import { threatsOf } from './threats/claimThreats.ts';
 import { changedJobs } from './threats/controllers.ts';
-import { canPrune, changedDeployers } from './threats/gitOps.ts';
+import { isGitOps } from './threats/customResources.ts';
+import { canPrune, changedDeployers, changedSources } from './threats/gitOps.ts';
 
 /**
  * Reads what the simulation doesn't follow, but what may react to a change or suffer from it. Sends no request for a routine change of an unmanaged set.
@@ -52,8 +53,13 @@ async function readPruners(snapshot: Snapshot, change: SimulatedChange): Promise
   for (const item of deletedBy(change).filter(canPrune)) {
     if (item.kind !== 'Kustomization' || !(await leavesObjects(snapshot, item))) pruners.push(item);
   }
+  const sources = changedSources(change.model);
   // Their objects can be of any kind, and in any namespace.
-  if (pruners.length > 0) await snapshot.loadDependents(undefined);
+  if (pruners.length > 0 || sources.length > 0) await snapshot.loadDependents(undefined);
+  if (sources.length === 0) return pruners;
+  await inParallel([...snapshot.items.values()].filter(isGitOps), async (deployer) => {
+    if (await mayDeployFrom(snapshot, deployer, sources)) pruners.push(deployer);
+  });
   return pruners;
 }
 

@@ -32,6 +32,7 @@ const definitions = [
   definitionOf(GROUP, 'Database'),
   definitionOf('acid.zalan.do', 'postgresql'),
   definitionOf(FLUX, 'Kustomization'),
+  definitionOf('source.toolkit.fluxcd.io', 'Bucket'),
   definitionOf('keda.sh', 'ScaledObject'),
 ];
 await cluster.apply(expandableClass, ...definitions);
@@ -181,6 +182,21 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     assert.deepEqual(atRisk(await changing({ path: 'other' })), ['data-pruned-0', 'data-scaled-0']);
     for (const spec of [{ interval: '1h' }, { path: 'other', suspend: true }, { prune: false }])
       assert.ok(!codesOf(await changing(spec)).includes('claims-at-risk'));
+  });
+
+  test('a changed source puts the claims of its Kustomization at risk', async () => {
+    await using here = await Scenario.start(cluster, 'threat-source');
+    await createMarked(here, 'db', { labels: fluxLabels(here) }, { whenDeleted: 'Delete' });
+    const source = (name: string, prefix: string) =>
+      here.object('source.toolkit.fluxcd.io/v1', 'Bucket', name, { spec: { prefix } });
+    const sourceRef = { kind: 'Bucket', name: 'used' };
+    await cluster.apply(
+      source('used', 'a'),
+      source('unused', 'a'),
+      kustomization(here, { prune: true, sourceRef }),
+    );
+    assert.deepEqual(atRisk(await planApplying(here, source('used', 'b'))), ['data-db-0']);
+    assert.ok(!codesOf(await planApplying(here, source('unused', 'b'))).includes('claims-at-risk'));
   });
 
   test('an operator deletes the claims in a finalizer', async () => {

@@ -18,11 +18,20 @@ export function canPrune(item: Item): boolean {
 const TIMING_FIELD = /^spec\.(?:interval|retryInterval|timeout|wait|healthChecks|dependsOn)\b/;
 
 /** Returns the resources of Flux and Argo CD that may deploy something else after the change. */
-export function changedDeployers({ fates }: Model): readonly Item[] {
+export function changedDeployers(model: Model): readonly Item[] {
+  return changedResources(model).filter(isGitOps);
+}
+
+/** Returns the sources of Flux, such as a GitRepository, that may provide something else after the change. */
+export function changedSources(model: Model): readonly Item[] {
+  return changedResources(model).filter((item) => groupOf(item) === 'source.toolkit.fluxcd.io');
+}
+
+function changedResources({ fates }: Model): readonly Item[] {
   const isSuspended = ({ raw }: Item): boolean =>
     (raw['spec'] as { suspend?: boolean } | undefined)?.suspend === true;
   return [...fates].flatMap(([item, { changes = [] }]) =>
-    isGitOps(item) && !isSuspended(item) && changes.some(mayRedeploy) ? item : [],
+    !isSuspended(item) && changes.some(mayRedeploy) ? item : [],
   );
 }
 
@@ -63,7 +72,9 @@ export function* prunings(model: Model, pruners: readonly Item[]): Iterable<Thre
     return mayHaveOperator(item) ? claimsOfResource(model, item) : [];
   };
   for (const pruner of pruners) {
-    const isRedeployed = changedDeployers(model).some(({ uid }) => uid === pruner.uid);
+    const isRedeployed = ![...model.fates].some(
+      ([{ uid }, { isDeleted }]) => uid === pruner.uid && isDeleted,
+    );
     yield {
       reason: isRedeployed
         ? l10n.t(

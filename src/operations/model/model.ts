@@ -267,6 +267,12 @@ export class Model {
     if (controller && !(owner && isSet(owner)) && !pod.hasEnded) this.note(pod, { successor: pod });
   }
 
+  /** Moves the end of a deleted pod to the start of the timeline. */
+  countAsStoppedFirst(pod: PodItem): void {
+    const at = this.timeline.findLastIndex((entry) => entry.pod === pod);
+    if (at >= 0 && this.wasServing(pod)) this.timeline.unshift(...this.timeline.splice(at, 1));
+  }
+
   /** Removes the terminating objects that nothing holds. */
   finishDeletions(): void {
     this.endNow([...this.#terminating]);

@@ -231,6 +231,7 @@ const VOLATILE = [
   'waits-for-node',
   'waits-for-pod',
   'obstacle',
+  'excluded',
   'mutation',
   'warning',
 ];

@@ -83,11 +83,15 @@ function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: 
   // The controller's order is random. Assume the worst: it begins with the pods that can't terminate.
   const canEnd = ({ pod }: { pod: PodItem }): number =>
     Number(pod.finalizers.length === 0 && !model.isStuck(pod));
-  const candidates = outdated.filter(({ pod }) => !pod.isTerminating).sort((a, b) => canEnd(a) - canEnd(b));
+  // Pods on excluded nodes come last to leave the whole budget to the others, but they may already be gone by then.
+  const candidates = outdated
+    .filter(({ pod }) => !pod.isTerminating)
+    .sort((a, b) => canEnd(a) - canEnd(b) || Number(b.node.shouldRun) - Number(a.node.shouldRun));
   for (let at = 0; budget > 0 && at < candidates.length; at += budget) {
     const batch = candidates.slice(at, at + budget);
     const pods = batch.map(({ pod }) => pod);
     for (const pod of pods) model.delete(pod, 'controller');
+    for (const { node, pod } of batch) if (!node.shouldRun) model.countAsStoppedFirst(pod);
     if (!model.endNow(pods)) return;
     const created = batch
       .filter(({ node }) => node.shouldRun)

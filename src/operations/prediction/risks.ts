@@ -56,6 +56,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   prunedSets,
   obstacleRisks,
   readiness,
+  vacatedNodes,
   mutationRisks,
   memberRisks,
   budgets,
@@ -450,6 +451,20 @@ function* takenNames({ model, rollouts }: Prediction): Iterable<Risk> {
       l10n.t("{0} can't create some of its pods.", set.name),
       risk('availability', 'name-taken', message),
     );
+  }
+}
+
+/** Finds the nodes that lose a working pod of a DaemonSet for good, for example because they were tainted after it had started. */
+function* vacatedNodes({ model, rollouts }: Prediction): Iterable<Risk> {
+  for (const { set, initialPods, pods, uncreated } of rollouts) {
+    if (set.kind !== 'DaemonSet' || set.isTerminating) continue;
+    const wanted = new Set([...pods.map(({ node }) => node), ...uncreated.keys()]);
+    const vacated = initialPods.filter((pod) => model.wasServing(pod) && !wanted.has(pod.node));
+    if (vacated.length === 0) continue;
+    const nodes = namesText([...new Set(vacated.map(({ node = '' }) => node))], 3);
+    const headline = l10n.t("{0} won't come back on {1}.", set.name, nodes);
+    const reason = l10n.t('Taints, or its node selector or affinity, exclude it there.');
+    yield withHeadline(headline, risk('availability', 'excluded', `${headline} ${reason}`));
   }
 }
 

@@ -81,7 +81,9 @@ export async function recreateSet(
     saved = { ...saved, manifest: JSON.stringify({ ...live, spec: definitionOf(saved).spec }) };
     await tryCreation(client, object, saved, signal);
     await savedSets.save(saved);
-    await deleteOld(client, object, saved, { signal, savedSets });
+    // In a resumed run, the policy can already be `Retain`.
+    const retainingGeneration = (object.generation ?? 0) + (retainsAll(live) ? 0 : 1);
+    await deleteOld(client, object, saved, { signal, savedSets, retainingGeneration });
   }
   try {
     await retrying(client, () => createNew(client, object, saved));
@@ -146,12 +148,19 @@ async function readLiving(client: Api, object: StepObject, signal?: AbortSignal)
   return live;
 }
 
+interface Deletion {
+  readonly signal: AbortSignal | undefined;
+  readonly savedSets: SavedSetStore;
+  /** The set's generation once it retains its claims. */
+  readonly retainingGeneration: number;
+}
+
 /** Deletes the set without its pods. If that certainly hasn't happened, restores the retention policy and forgets the set. */
 async function deleteOld(
   client: Client,
   object: StepObject,
   saved: SavedSet,
-  { signal, savedSets }: { readonly signal?: AbortSignal | undefined; readonly savedSets: SavedSetStore },
+  { signal, savedSets, retainingGeneration }: Deletion,
 ): Promise<void> {
   let mayBeDeleted = false;
   let { generation } = object;
@@ -180,7 +189,7 @@ async function deleteOld(
     // If restoring fails, too, the set stays saved, and the user is offered Resume and Discard.
     const isRestored =
       !mayBeDeleted &&
-      (await restorePolicy(client, object, saved).then(
+      (await restorePolicy(client, { ...object, generation: retainingGeneration }, saved).then(
         () => true,
         () => false,
       ));
@@ -191,11 +200,10 @@ async function deleteOld(
 
 /** Reverts the change of `retainClaims`, unless someone else has changed the set since. */
 async function restorePolicy(client: Client, object: StepObject, saved: SavedSet): Promise<void> {
-  const { namespace = '', name } = object;
+  const { namespace = '', name, generation } = object;
   const { apps } = await typedClients(client);
   const live = await ifExists(apps.readNamespacedStatefulSet({ namespace, name }));
   const before = definitionOf(saved);
-  const generation = (object.generation ?? 0) + 1;
   const { metadata = {} } = live ?? {};
   if (
     !live ||
@@ -206,7 +214,7 @@ async function restorePolicy(client: Client, object: StepObject, saved: SavedSet
     return;
   if (!retainsAll(live) || retainsAll(before)) return;
   const spec = { persistentVolumeClaimRetentionPolicy: before.spec?.persistentVolumeClaimRetentionPolicy };
-  await patchSame(client, { ...object, generation }, () => ({ spec }));
+  await patchSame(client, object, () => ({ spec }));
   await releaseFields(client, { object: { ...object, generation: undefined } });
 }
 

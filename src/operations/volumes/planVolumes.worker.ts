@@ -198,9 +198,9 @@ function ownPolicyChange({ raw }: Set, saved: SavedSet): object | undefined {
     (field) => [field, undefined] as const,
   );
   const rest = ({ spec }: AnySet): object => ({ ...spec, ...Object.fromEntries(ignored) });
-  const isOnlyChange =
-    raw.metadata?.generation === (definition.metadata?.generation ?? 0) + 1 &&
-    isSameJson(rest(raw), rest(definition));
+  // A resumed run saves the set again, with the generation that already has this change.
+  const changeCount = (raw.metadata?.generation ?? 0) - (definition.metadata?.generation ?? 0);
+  const isOnlyChange = changeCount <= 1 && isSameJson(rest(raw), rest(definition));
   if (!isOnlyChange || !retainsAll(raw) || retainsAll(definition)) return undefined;
   return { persistentVolumeClaimRetentionPolicy: definition.spec?.persistentVolumeClaimRetentionPolicy };
 }

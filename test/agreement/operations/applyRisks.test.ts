@@ -222,6 +222,25 @@ describe('Apply', { concurrency: 4 }, () => {
     await here.runs('resumed', ['db:2', 'db:2']);
   });
 
+  test('Resume restores the retention policy, however often it is interrupted', async () => {
+    const policy = (whenDeleted: string) => ({ persistentVolumeClaimRetentionPolicy: { whenDeleted } });
+    await apply(here.manifest('twice', mounting(['data'], policy('Delete'))));
+    await here.ready('twice');
+    const stored: SavedSet[] = [];
+    const save = (saved: SavedSet) => Promise.reject(new Error(`Stopped after ${stored.push(saved)} sets`));
+    const stopping = { savedSets: { save, forget: save } };
+    const resume = () => ({ type: 'resume', saved: stored.at(-1) ?? assert.fail() }) as const;
+    const next = here.manifest('twice', mounting(['data'], { ...policy('Delete'), serviceName: 'other' }));
+    await assert.rejects(performWith(client, operation([next]), stopping), /Stopped/);
+    // A re-creation begins with this change.
+    const patch = JSON.stringify({ spec: policy('Retain') });
+    await cluster.must(['-n', namespace, 'patch', 'statefulset/twice', '-p', patch]);
+    await assert.rejects(performWith(client, resume(), stopping), /Stopped/);
+    await performWith(client, resume());
+    const live = await cluster.get<{ spec: ReturnType<typeof policy> }>('statefulset', 'twice', namespace);
+    assert.equal(live?.spec.persistentVolumeClaimRetentionPolicy.whenDeleted, 'Delete');
+  });
+
   test('Apply keeps a rollout on hold when claim templates change, or is refused', async () => {
     const held = { updateStrategy: { rollingUpdate: { partition: 1 } } };
     await apply(here.manifest('held', mounting(['data'], held)));

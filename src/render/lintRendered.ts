@@ -8,12 +8,12 @@ import { renderFailed } from './rules.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { documentAt, nodeAt } from '../manifests/yaml/locate.ts';
 import { parse, type KubeObject, type Manifest } from '../manifests/yaml/parse.ts';
-import { helmFailures, type RenderFailure } from './helmErrors.ts';
-import { MISPLACED } from './indentation.ts';
+import { helmFailures, type RenderFailure } from './helm/helmErrors.ts';
+import { MISPLACED } from './helm/indentation.ts';
 import type { Rendered, RenderedChart, RenderedKustomization } from './protocol.ts';
 import { filesOf, lineAround, type SourceLocation, type Trace } from './trace.ts';
-import { ChartTracer } from './traceChart.ts';
-import { kustomizationTracer, kustomizeFailure } from './traceKustomization.ts';
+import { ChartTracer } from './helm/traceChart.ts';
+import { kustomizationTracer, kustomizeFailure } from './kustomize/traceKustomization.ts';
 
 /** A finding at its cause. `range` and `document` refer to the source, and `path` to the rendered object. */
 export interface TracedFinding extends Omit<Finding, 'fixes' | 'related'>, SourceLocation {

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { suite, test } from 'node:test';
 import { promisify } from 'node:util';
 import { readRuleDocs } from '../../../scripts/lib/ruleDocs.ts';
-import { renderChart } from '../../../src/render/helm.worker.ts';
+import { renderChart } from '../../../src/render/helm/helm.worker.ts';
 import { chartFiles, helmFolder, inFolder } from '../../support/helm.ts';
 import {
   assertFindings,

@@ -9,7 +9,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
-import { kustomize } from '../../../src/render/kustomize.worker.ts';
+import { kustomize } from '../../../src/render/kustomize/kustomize.worker.ts';
 import { temporaryFolder, writeFiles, type Files } from './support.ts';
 
 // Builds kustomizations with the real kubectl and the real Git.

@@ -1,7 +1,7 @@
 import type { Env } from '../../../kube/auth/types.ts';
 import { renderRequests } from '../../../render/protocol.ts';
-import { renderChart } from '../../../render/helm.worker.ts';
-import { kustomize } from '../../../render/kustomize.worker.ts';
+import { renderChart } from '../../../render/helm/helm.worker.ts';
+import { kustomize } from '../../../render/kustomize/kustomize.worker.ts';
 import { knownNamespaces, liveSession } from '../../../state/session/lookups.ts';
 import type { Services } from '../../../state/session/services.ts';
 import { releaseRequests } from './protocol.ts';

@@ -3,12 +3,12 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as l10n from '@vscode/l10n';
 import { YAMLException } from 'js-yaml';
-import { UserError } from '../base/errors.ts';
-import { decodeText } from '../base/text.ts';
-import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
-import type { YamlNode } from '../manifests/yaml/nodes.ts';
-import { Boundary, ifReadable } from './links.worker.ts';
-import type { SourceFile } from './protocol.ts';
+import { UserError } from '../../base/errors.ts';
+import { decodeText } from '../../base/text.ts';
+import { isKustomization, kustomizationNames } from '../../manifests/yaml/kustomization.ts';
+import type { YamlNode } from '../../manifests/yaml/nodes.ts';
+import { Boundary, ifReadable } from '../links.worker.ts';
+import type { SourceFile } from '../protocol.ts';
 import { unambiguousYaml } from './unambiguousYaml.ts';
 
 // The fields whose values Kustomize loads, in kustomizations and in the configurations of built-in plugins. They follow the calls of

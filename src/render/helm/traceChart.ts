@@ -1,16 +1,16 @@
-import type { TextRange } from '../base/text.ts';
-import type { Finding } from '../manifests/lint/rule.ts';
-import type { ManifestFile } from '../manifests/workspace/file.ts';
-import type { NodeAtOffset } from '../manifests/yaml/locate.ts';
-import { isNull, mapsAt, scalarAt, stringAt, type YamlNode } from '../manifests/yaml/nodes.ts';
-import type { Manifest } from '../manifests/yaml/parse.ts';
+import type { TextRange } from '../../base/text.ts';
+import type { Finding } from '../../manifests/lint/rule.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import type { NodeAtOffset } from '../../manifests/yaml/locate.ts';
+import { isNull, mapsAt, scalarAt, stringAt, type YamlNode } from '../../manifests/yaml/nodes.ts';
+import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { chartsIn } from './dependencies.ts';
 import { indents, OUTPUT } from './goTemplate.ts';
 import { misindented, MISPLACED } from './indentation.ts';
 import { originsOf, type Origin } from './markers.ts';
-import type { RenderedChart, SourceFile } from './protocol.ts';
+import type { RenderedChart, SourceFile } from '../protocol.ts';
 import { Templates, type SourceLine } from './templates.ts';
-import { lineAround, subjectOf, type SourceLocation, type Trace } from './trace.ts';
+import { lineAround, subjectOf, type SourceLocation, type Trace } from '../trace.ts';
 import { Values, type ChartValue } from './values.ts';
 
 /** Finds the template lines and values from which the output of a chart comes. */

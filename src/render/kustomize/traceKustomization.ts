@@ -1,8 +1,8 @@
-import { LineMap, type TextRange } from '../base/text.ts';
-import type { Finding } from '../manifests/lint/rule.ts';
-import type { ManifestFile } from '../manifests/workspace/file.ts';
-import { isKustomization, uriOfPath } from '../manifests/yaml/kustomization.ts';
-import { stepsWithin, type NodeAtOffset } from '../manifests/yaml/locate.ts';
+import { LineMap, type TextRange } from '../../base/text.ts';
+import type { Finding } from '../../manifests/lint/rule.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import { isKustomization, uriOfPath } from '../../manifests/yaml/kustomization.ts';
+import { stepsWithin, type NodeAtOffset } from '../../manifests/yaml/locate.ts';
 import {
   at,
   entryOf,
@@ -17,9 +17,9 @@ import {
   type Path,
   type ScalarNode,
   type YamlNode,
-} from '../manifests/yaml/nodes.ts';
-import { parse, type KubeObject, type Manifest } from '../manifests/yaml/parse.ts';
-import type { RenderFailure } from './helmErrors.ts';
+} from '../../manifests/yaml/nodes.ts';
+import { parse, type KubeObject, type Manifest } from '../../manifests/yaml/parse.ts';
+import type { RenderFailure } from '../helm/helmErrors.ts';
 import {
   agrees,
   lineAround,
@@ -28,7 +28,7 @@ import {
   subjectOf,
   type SourceLocation,
   type Trace,
-} from './trace.ts';
+} from '../trace.ts';
 
 /** A YAML document that contributes to the output: a resource, a strategic merge patch or a JSON patch. */
 interface Part {

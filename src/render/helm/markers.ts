@@ -1,7 +1,7 @@
 // Helm has no source maps. To get one, we render a copy of the chart whose lines end with comments that name their origin. The linter never
 // sees that output, because a comment can change a checksum or a multi-line string.
-import { addTo } from '../base/multiMap.ts';
-import { applyEdits, LineMap, type TextEdit } from '../base/text.ts';
+import { addTo } from '../../base/multiMap.ts';
+import { applyEdits, LineMap, type TextEdit } from '../../base/text.ts';
 import { indents, OUTPUT, templateLines, type TemplateLine } from './goTemplate.ts';
 
 /** A line of a template: the index of its source, and its index in `templateLines`. */

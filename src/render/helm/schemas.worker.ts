@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import { ifReadable } from './links.worker.ts';
+import { ifReadable } from '../links.worker.ts';
 
 // Helm downloads the documents that a schema refers to. Whatever these functions can't read counts as such a reference.
 

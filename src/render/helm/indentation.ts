@@ -1,11 +1,11 @@
 // A block with the wrong indentation gives findings about its content, or about the line after it. The cause is the action that prints it.
-import type { Finding } from '../manifests/lint/rule.ts';
-import { nodeAt } from '../manifests/yaml/locate.ts';
-import { stepsOf } from '../manifests/yaml/nodes.ts';
-import type { Manifest } from '../manifests/yaml/parse.ts';
+import type { Finding } from '../../manifests/lint/rule.ts';
+import { nodeAt } from '../../manifests/yaml/locate.ts';
+import { stepsOf } from '../../manifests/yaml/nodes.ts';
+import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { indents, OUTPUT } from './goTemplate.ts';
 import type { SourceLine } from './templates.ts';
-import { lineAround } from './trace.ts';
+import { lineAround } from '../trace.ts';
 
 /** The findings that a field in the wrong place gets. */
 export const MISPLACED: ReadonlySet<string> = new Set(['unknown-field', 'misplaced-field']);

@@ -1,9 +1,9 @@
-import { memo } from '../base/memo.ts';
-import { addTo } from '../base/multiMap.ts';
+import { memo } from '../../base/memo.ts';
+import { addTo } from '../../base/multiMap.ts';
 import type { ChartPart } from './dependencies.ts';
 import { templateLines, type TemplateLine } from './goTemplate.ts';
 import type { Marker } from './markers.ts';
-import type { RenderedChart, SourceFile } from './protocol.ts';
+import type { RenderedChart, SourceFile } from '../protocol.ts';
 
 export interface SourceLine extends TemplateLine {
   readonly source: SourceFile;

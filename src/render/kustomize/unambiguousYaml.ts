@@ -1,6 +1,6 @@
 import { EVENT_ID, parseEvents, SCALAR_STYLE, YAMLException, type Event } from 'js-yaml';
-import type { YamlNode } from '../manifests/yaml/nodes.ts';
-import { parse } from '../manifests/yaml/parse.ts';
+import type { YamlNode } from '../../manifests/yaml/nodes.ts';
+import { parse } from '../../manifests/yaml/parse.ts';
 
 /** Go reads UTF-16, has more line breaks than YAML 1.2, and Kustomize also splits documents at `---#`. */
 const AMBIGUOUS_TEXT = /[\0\u0085\u2028\u2029]|\r(?!\n)|[^]\uFEFF|^---#/m;

@@ -1,5 +1,5 @@
-import type { ManifestFile } from '../manifests/workspace/file.ts';
-import { mapsAt, stringAt } from '../manifests/yaml/nodes.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import { mapsAt, stringAt } from '../../manifests/yaml/nodes.ts';
 
 /** A chart, or one use of an unpacked dependency. */
 export interface ChartPart {

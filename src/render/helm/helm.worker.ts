@@ -3,16 +3,16 @@ import { devNull, tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as l10n from '@vscode/l10n';
-import { UserError, withRemedy } from '../base/errors.ts';
-import { decodeText } from '../base/text.ts';
-import { findCommand } from '../kube/auth/execPlugin.ts';
-import type { Env } from '../kube/auth/types.ts';
-import { kinds } from '../manifests/schema/kinds.ts';
-import { filesOfChart } from './files.worker.ts';
-import { Boundary, ifReadable } from './links.worker.ts';
+import { UserError, withRemedy } from '../../base/errors.ts';
+import { decodeText } from '../../base/text.ts';
+import { findCommand } from '../../kube/auth/execPlugin.ts';
+import type { Env } from '../../kube/auth/types.ts';
+import { kinds } from '../../manifests/schema/kinds.ts';
+import { filesOfChart } from '../files.worker.ts';
+import { Boundary, ifReadable } from '../links.worker.ts';
 import { withMarkers } from './markers.ts';
-import type { ChartRequest, RenderedChart, SourceFile } from './protocol.ts';
-import { run } from './run.worker.ts';
+import type { ChartRequest, RenderedChart, SourceFile } from '../protocol.ts';
+import { run } from '../run.worker.ts';
 import { findRemoteSchema } from './schemas.worker.ts';
 
 /** The time limit of one run of Helm, in ms. */

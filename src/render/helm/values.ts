@@ -1,6 +1,6 @@
-import type { TextRange } from '../base/text.ts';
-import type { ManifestFile } from '../manifests/workspace/file.ts';
-import type { NodeAtOffset } from '../manifests/yaml/locate.ts';
+import type { TextRange } from '../../base/text.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import type { NodeAtOffset } from '../../manifests/yaml/locate.ts';
 import {
   at,
   entryOf,
@@ -11,10 +11,10 @@ import {
   type ScalarNode,
   type Path,
   type YamlNode,
-} from '../manifests/yaml/nodes.ts';
+} from '../../manifests/yaml/nodes.ts';
 import type { ChartPart } from './dependencies.ts';
-import type { RenderedChart } from './protocol.ts';
-import { agrees, lineInBlock, mentions, type SourceLocation } from './trace.ts';
+import type { RenderedChart } from '../protocol.ts';
+import { agrees, lineInBlock, mentions, type SourceLocation } from '../trace.ts';
 
 /** A node in a values file. */
 export interface ChartValue {

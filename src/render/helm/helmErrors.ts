@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { LineMap, sentence } from '../base/text.ts';
-import type { Severity } from '../manifests/lint/rule.ts';
-import type { RenderedChart, SourceFile } from './protocol.ts';
-import { lineAround, type SourceLocation } from './trace.ts';
+import { LineMap, sentence } from '../../base/text.ts';
+import type { Severity } from '../../manifests/lint/rule.ts';
+import type { RenderedChart, SourceFile } from '../protocol.ts';
+import { lineAround, type SourceLocation } from '../trace.ts';
 import type { ChartTracer } from './traceChart.ts';
 
 /** A reason why a chart or kustomization has no output. */

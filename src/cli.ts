@@ -7,28 +7,32 @@ import { lintPaths, type LintResult } from './cli/lint.ts';
 import { help, parseOptions, UsageError, type Options } from './cli/options.ts';
 import { jsonLines } from './cli/result.ts';
 import { readRuleDocs, sarifLog } from './cli/sarif.ts';
-import { painted, plain, skippedText, summary, textReport } from './cli/text.ts';
+import { coverageText, painted, plain, summary, textReport } from './cli/text.ts';
 import { rules } from './manifests/lint/rules.ts';
 import { yamlSyntax } from './manifests/lint/syntax.ts';
-import { renderFailed } from './render/rules.ts';
+import { renderRules } from './render/rules.ts';
 
-/** Prints the findings, and returns whether there are errors. */
-function report({ results, checked, skipped }: LintResult, { format }: Options): boolean {
+/** Prints the findings, and returns the exit code. */
+function report({ results, ...coverage }: LintResult, { format }: Options): number {
   const { stdout, stderr } = process;
   // `hasColors` considers NO_COLOR and TERM.
   const paint = stdout.isTTY && stdout.hasColors() ? painted : plain;
   const findings = results.flatMap((result) => result.findings);
   if (format === 'sarif') {
     const docs = readRuleDocs(new URL('../docs/rules/', import.meta.url));
-    const log = sarifLog(results, [yamlSyntax, renderFailed, ...rules], docs, packageJson);
+    const log = sarifLog(results, [yamlSyntax, ...renderRules, ...rules], docs, packageJson);
     stdout.write(`${JSON.stringify(log, undefined, 2)}\n`);
   } else {
     for (const result of results)
       stdout.write(format === 'json' ? jsonLines(result) : textReport(result, paint));
   }
-  if (format === 'text') stdout.write(summary(findings, checked));
-  (format === 'text' ? stdout : stderr).write(skippedText(skipped));
-  return findings.some(({ severity }) => severity === 'error');
+  const hasErrors = findings.some(({ severity }) => severity === 'error');
+  const isEmpty = coverage.objects === 0 && !hasErrors;
+  const notes = format === 'text' ? stdout : stderr;
+  if (isEmpty) notes.write('Nothing could be checked\n');
+  else if (format === 'text') stdout.write(summary(findings, coverage.checked));
+  notes.write(coverageText(coverage));
+  return isEmpty ? 2 : Number(hasErrors);
 }
 
 async function run(args: readonly string[]): Promise<number> {
@@ -43,7 +47,7 @@ async function run(args: readonly string[]): Promise<number> {
     const command = existsSync(first) && (second === '' || existsSync(second)) ? undefined : first;
     if (command === 'plan') return Number(await (await import('./cli/plan.ts')).printPlan(options));
     if (command === 'status') return Number(await (await import('./cli/status.ts')).printStatus(options));
-    return Number(report(await lintPaths(options), options));
+    return report(await lintPaths(options), options);
   } catch (error) {
     if (!isExpected(error)) throw error;
     process.stderr.write(

@@ -56,6 +56,12 @@ export const commands = {
   selectValuesFiles: {
     load: async () => (await import('./features/editor/render/commands.ui.ts')).selectValuesFiles,
   },
+  checkValues: {
+    load: async () => (await import('./features/editor/render/remoteCharts.ui.ts')).checkValues,
+  },
+  selectChart: {
+    load: async () => (await import('./features/editor/render/remoteCharts.ui.ts')).selectChart,
+  },
   selectRelease: {
     load: async () => (await import('./features/editor/render/commands.ui.ts')).selectRelease,
   },

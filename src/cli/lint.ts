@@ -1,31 +1,35 @@
-import { readFile, realpath, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { hasCode, UserError, withRemedy } from '../base/errors.ts';
 import { addTo } from '../base/multiMap.ts';
-import { decodeText, LineMap } from '../base/text.ts';
+import { LineMap } from '../base/text.ts';
 import { isForKubernetes, lint, type LintOptions } from '../manifests/lint/lint.ts';
-import { isKnown } from '../manifests/schema/kinds.ts';
+import { judgedByBuilds, mergedOverlays, type BuildVerdicts } from '../manifests/lint/sources.ts';
+import { isValidated } from '../manifests/schema/kinds.ts';
 import { newestVersion, versionText } from '../manifests/schema/versions.ts';
-import { Scope } from '../manifests/workspace/scope.ts';
-import { isKustomization } from '../manifests/yaml/kustomization.ts';
-import { parse } from '../manifests/yaml/parse.ts';
-import { isYaml, yamlFilesBelow } from '../render/files.worker.ts';
-import { renderChart } from '../render/helm/helm.worker.ts';
-import { kustomize } from '../render/kustomize/kustomize.worker.ts';
-import { Boundary, ifReadable } from '../render/links.worker.ts';
-import { RenderedManifest, whyNotBuilt, type TracedFinding } from '../render/lintRendered.ts';
-import type { RenderedChart } from '../render/protocol.ts';
+import type { ManifestFile } from '../manifests/workspace/file.ts';
+import type { Kustomizations } from '../manifests/workspace/kustomizations.ts';
+import { kustomizationsIn } from '../manifests/workspace/scope.ts';
+import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
+import type { BuildOutput } from '../render/buildOutput.ts';
+import { isYaml } from '../render/files.worker.ts';
+import { hasKustomization } from '../render/gitops/fluxKustomizations.worker.ts';
+import { declaresRelease, needsRendering } from '../render/gitops/releaseKinds.ts';
+import { ChartCache } from '../render/helm/chartCache.worker.ts';
+import { ChartOutput } from '../render/helm/chartOutput.ts';
+import { ifReadable } from '../render/links.worker.ts';
+import { objectsOf, type Output, type TracedFinding } from '../render/output.ts';
+import type { RemoteChart } from '../render/protocol.ts';
+import { Renderer } from '../render/renderer.worker.ts';
+import { Repositories, type Repository } from '../render/repository.worker.ts';
+import { Coverage, embeddedSets, setsInText, type CoverageReport } from './coverage.ts';
+import { GivenFiles } from './files.ts';
 import { severities, UsageError, type Options } from './options.ts';
 import { locate, type FileResult, type NamedFile, type NotedFinding } from './result.ts';
 
-export interface LintResult {
+export interface LintResult extends CoverageReport {
   readonly results: readonly FileResult[];
-  /** The number of files that were checked. */
-  readonly checked: number;
-  /** The names of the other files, by the reason why they weren't checked. */
-  readonly skipped: ReadonlyMap<string, readonly string[]>;
 }
 
 /**
@@ -34,190 +38,259 @@ export interface LintResult {
  */
 export async function lintPaths(options: Options): Promise<LintResult> {
   const run = new LintRun(options);
-  await run.read();
-  await run.lintCharts();
-  run.lintFiles();
-  await run.lintKustomizations();
+  await run.given.read();
+  await (options.chart ? run.lintValues(options.chart) : run.lintAll());
   return run.result();
 }
 
 class LintRun {
+  readonly given: GivenFiles;
   readonly #options: Options;
   readonly #lint: LintOptions;
-  /** All files, by URI. */
-  readonly #files = new Map<string, NamedFile>();
-  /** The URIs of the files that were checked or skipped, with the reason for the latter. */
-  readonly #done = new Map<string, string | undefined>();
-  readonly #findings = new Map<string, NotedFinding[]>();
-  /** The files that were linted by themselves. */
-  #plain: readonly NamedFile[] = [];
-  /** The folders that symbolic links must not leave: the current one, and those in the arguments. */
-  readonly #workspace = [process.cwd()];
+  readonly #coverage = new Coverage();
+  readonly #repositories = new Repositories();
+  readonly #renderer: Renderer;
+  /** By URI, like the other maps. */
+  readonly #findings = new Map<string, (NotedFinding & { readonly overlay?: string | undefined })[]>();
+  readonly #verdicts = new Map<string, BuildVerdicts[]>();
+  /** The files that are linted by themselves. */
+  readonly #plain = new Map<string, NamedFile>();
+  /** The folders of the charts that were rendered with the values of a release. */
+  readonly #released = new Set<string>();
 
   constructor(options: Options) {
     this.#options = options;
     this.#lint = options.version === undefined ? {} : { version: options.version };
+    this.given = new GivenFiles(options, this.#repositories, this.#coverage);
+    this.#renderer = new Renderer({
+      env: process.env,
+      workspace: this.given.workspace,
+      version: versionText(options.version ?? newestVersion),
+      repositories: this.#repositories,
+      cache: new ChartCache(process.env, { mayDownload: options.downloadsCharts }),
+    });
   }
 
-  async read(): Promise<void> {
-    const { paths, stdinName, values } = this.#options;
-    const seen = new Set<string>();
-    const given = paths.filter((one) => one !== '-');
-    for (const path of given) if ((await stat(path)).isDirectory()) this.#workspace.push(resolve(path));
-    for (const path of given) {
-      const isFolder = this.#workspace.includes(resolve(path));
-      for (const name of isFolder ? await this.#filesBelow(path) : [path]) {
-        const real = await ifReadable(realpath(name));
-        if (seen.has(real ?? name)) continue;
-        seen.add(real ?? name);
-        const isBroken = isFolder && real === undefined;
-        const { uri } = this.#add(name, isBroken ? '' : decodeText(await readFile(name)));
-        if (isBroken) this.#done.set(uri, 'broken symbolic link');
-      }
-    }
-    // An editor can send unsaved text through standard input. Prefer this text to the file on disk.
-    if (paths.includes('-')) this.#add(stdinName, decodeText(await buffer(process.stdin)));
-    // A mistyped path in a CI configuration must not look like a clean result.
-    if (this.#files.size === 0) throw new UsageError(`No YAML files in ${paths.join(', ')}.`);
-    for (const name of values) {
-      // Helm reads the file again, and would find a pipe empty.
-      if (!(await stat(name)).isFile()) throw new UsageError(`--values requires a regular file: ${name}`);
-      this.#add(name, decodeText(await readFile(name)));
-    }
-  }
-
-  /** Returns the YAML files in a folder, and skips the links that leave the workspace. */
-  async #filesBelow(folder: string): Promise<readonly string[]> {
-    const { files, outside } = await yamlFilesBelow(folder, await Boundary.of(this.#workspace));
-    for (const link of outside)
-      this.#done.set(
-        this.#add(link, '').uri,
-        'a symbolic link that leaves the current folder and the given ones',
-      );
-    return files;
-  }
-
-  #add(name: string, content: string): NamedFile {
-    const file = { name, uri: pathToFileURL(name).href, manifest: parse(content) };
-    this.#files.set(file.uri, file);
-    return file;
-  }
-
-  async lintCharts(): Promise<void> {
-    const { paths, values, version = newestVersion } = this.#options;
-    const all = [...this.#files.values()].flatMap(({ name }) =>
-      basename(name) === 'Chart.yaml' ? resolve(dirname(name)) : [],
+  async lintValues(chart: RemoteChart): Promise<void> {
+    const paths = [...this.#options.paths, ...this.#options.values];
+    for (const path of paths)
+      if (!(await stat(path)).isFile()) throw new UsageError(`--chart requires values files: ${path}`);
+    const output = await this.#renderer.values(
+      chart,
+      paths.map((path) => resolve(path)),
     );
-    for (const path of paths.filter((one) => one !== '-')) all.push(...(await chartAround(resolve(path))));
+    if (output instanceof ChartOutput) this.#addChart(output);
+    else this.#coverage.skipCharts([output]);
+  }
+
+  async lintAll(): Promise<void> {
+    const charts = await this.#findCharts();
+    this.#findPlainFiles(charts);
+    const scope = [...this.#plain.values(), ...(await this.#otherKustomizations())];
+    const kustomizations = kustomizationsIn(scope);
+    const overlays = new Set([...this.#plain.keys()].flatMap((uri) => kustomizations.outermost(uri)));
+    for (const uri of overlays) await this.#lintKustomization(uri);
+    for (const file of this.#plain.values()) await this.#lintFile(file, scope, kustomizations);
+    // The defaults of a chart aren't what its releases apply.
+    for (const folder of charts)
+      if (!this.#released.has(folder) || this.#isNamed(folder)) await this.#lintChart(folder);
+  }
+
+  /** Returns the folders of the charts, without their dependencies. */
+  async #findCharts(): Promise<readonly string[]> {
+    const { paths, values } = this.#options;
+    const names = [...this.given.files.values()].map(({ name }) => resolve(name));
+    const all = names.filter((name) => basename(name) === 'Chart.yaml').map((name) => dirname(name));
+    for (const path of paths.filter((one) => one !== '-' && !this.given.isExcluded(one)))
+      all.push(...(await chartAround(resolve(path))));
     const charts = [...new Set(all)].filter(
       (one) => !all.some((parent) => one.startsWith(join(parent, 'charts', sep))),
     );
     if (charts.length === 0 && values.length > 0) throw new UsageError('--values requires a chart.');
-    for (const folder of charts) {
-      const request = {
-        folder,
-        workspace: this.#workspace,
-        values: values.map((one) => resolve(one)),
-        version: versionText(version),
-      };
-      try {
-        this.#addChart(await renderChart(request, { env: process.env }));
-      } catch (error) {
-        const isGiven = values.length > 0 || paths.some((path) => resolve(path) === folder);
-        if (isGiven || !hasCode(error, 'not-found')) throw error;
-        const prefix = pathToFileURL(join(folder, sep)).href;
-        for (const { uri, manifest } of this.#files.values()) {
-          const isPlain = !manifest.templated && !manifest.text.includes('{{') && isForKubernetes(manifest);
-          if (uri.startsWith(prefix) && !isPlain) this.#done.set(uri, withRemedy(error));
-        }
-      }
+    return charts;
+  }
+
+  #findPlainFiles(charts: readonly string[]): void {
+    const prefixes = charts.map((folder) => pathToFileURL(join(folder, sep)).href);
+    for (const file of this.given.files.values()) {
+      const { uri, manifest } = file;
+      const chart = prefixes.find((prefix) => uri.startsWith(prefix));
+      const isSource = /(?:^|\/)(?:templates\/|(?:Chart|values)\.yaml$)/.test(uri.slice(chart?.length));
+      if (chart === undefined || !(isSource || manifest.text.includes('{{'))) this.#plain.set(uri, file);
+      else this.#skip(file, "a file of a chart that isn't rendered as a template");
     }
   }
 
-  #addChart(chart: RenderedChart): void {
-    const manifest = new RenderedManifest(chart);
-    const findings = manifest.lint(this.#lint);
-    const printed = manifest.printedTemplates();
+  /** Returns the kustomizations outside the arguments that may use the given files, as when a hook passes only the changed ones. */
+  async #otherKustomizations(): Promise<readonly ManifestFile[]> {
+    const folders = [...this.#plain.values()].map(({ name }) => dirname(resolve(name)));
+    const repositories = new Set<Repository>();
+    for (const folder of new Set([...folders, ...folders.map((one) => dirname(one))]))
+      if (await hasKustomization(folder))
+        repositories.add(await this.#repositories.around(folder, this.given.workspace));
+    const found = await Promise.all([...repositories].map((one) => one.filesNamed(...kustomizationNames)));
+    return found
+      .flat()
+      .filter(({ uri }) => !this.given.files.has(uri) && !this.given.isExcluded(fileURLToPath(uri)));
+  }
+
+  async #lintKustomization(uri: string): Promise<void> {
+    try {
+      const output = await this.#renderer.kustomization(dirname(fileURLToPath(uri)));
+      this.#addBuild(output, this.#plain.has(uri));
+      const gap = output.gaps.find(({ chart }) => chart === undefined);
+      for (const file of output.build.sources.values()) {
+        if (!this.#plain.has(uri) && !this.#plain.has(file.uri)) continue;
+        if (!gap) this.#addBuilt(file);
+        else if (isKustomization(file.uri)) this.#coverage.skipPath(this.#nameOf(file.uri), gap.reason);
+      }
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      this.#coverage.skipPath(this.#nameOf(uri), withRemedy(error));
+    }
+  }
+
+  #addBuilt({ uri, manifest }: ManifestFile): void {
+    const objects = isKustomization(uri) ? [] : objectsOf(manifest);
+    if (objects.length === 0 || objects.some(isValidated)) this.#coverage.check(uri);
+    if (!this.#plain.has(uri)) this.#coverage.addObjects(uri, objects);
+  }
+
+  /** @param isGiven false if the build only serves to judge the given files */
+  #addBuild(output: BuildOutput, isGiven: boolean): void {
+    const overlay = output.build.kustomization?.uri;
+    for (const finding of output.lint(this.#lint)) {
+      const isWanted = this.#plain.has(finding.uri) ? !finding.isInSource : isGiven;
+      if (isWanted) this.#addTraced(finding, output, overlay);
+    }
+    for (const [uri, verdicts] of output.verdicts) addTo(this.#verdicts, uri, verdicts);
+    this.#coverage.skipCharts(output.gaps.filter(({ chart }) => chart !== undefined));
+    for (const [i, chart] of output.charts.entries()) {
+      this.#released.add(resolve(fileURLToPath(chart.chart.uri)));
+      this.#countChart(chart, `${output.build.output.uri} ${i}`);
+    }
+    if (output.charts.length === 0) return;
+    for (const { uri, manifest } of output.build.sources.values())
+      if (objectsOf(manifest).some(declaresRelease)) this.#coverage.check(uri);
+  }
+
+  async #lintFile(
+    file: NamedFile,
+    scope: readonly ManifestFile[],
+    kustomizations: Kustomizations,
+  ): Promise<void> {
+    const { uri, name, manifest } = file;
+    const findings = judgedByBuilds(
+      file,
+      lint(file, scope, this.#lint),
+      kustomizations,
+      this.#verdicts.get(uri) ?? [],
+    );
+    for (const finding of findings) addTo(this.#findings, uri, finding);
+    const isUsed = kustomizations.outermost(uri).length > 0;
+    if (isKustomization(uri)) {
+      if (!isUsed) this.#coverage.skipPath(name, 'a component that no kustomization uses');
+      return;
+    }
+    if (manifest.templated) return this.#skip(file, 'a template of another tool');
+    const reason = findings.length > 0 ? undefined : whySkipped(file);
+    if (reason === undefined) this.#coverage.check(uri);
+    else this.#coverage.skipPath(name, reason);
+    if (kustomizations.listsAsPatch(uri)) return;
+    this.#coverage.addObjects(uri, objectsOf(manifest));
+    this.#coverage.skipPart(
+      name,
+      'workloads inside other objects, or in invalid YAML',
+      embeddedSets(manifest),
+    );
+    if (!isUsed && needsRendering(manifest)) this.#addBuild(await this.#renderer.manifest(file), true);
+  }
+
+  /** Returns whether the user has asked for this very chart. */
+  #isNamed(folder: string): boolean {
+    const { paths, values } = this.#options;
+    return values.length > 0 || paths.some((path) => resolve(path) === folder);
+  }
+
+  async #lintChart(folder: string): Promise<void> {
+    try {
+      this.#addChart(
+        await this.#renderer.chart({ folder, values: this.#options.values.map((one) => resolve(one)) }),
+      );
+    } catch (error) {
+      if (this.#isNamed(folder) || !hasCode(error, 'not-found')) throw error;
+      const prefix = pathToFileURL(join(folder, sep)).href;
+      for (const file of this.given.files.values())
+        if (file.uri.startsWith(prefix) && !this.#plain.has(file.uri)) this.#skip(file, withRemedy(error));
+    }
+  }
+
+  #addChart(output: ChartOutput): void {
+    for (const finding of output.lint(this.#lint)) this.#addTraced(finding, output);
+    this.#coverage.skipCharts(output.gaps);
+    this.#countChart(output, output.chart.uri);
+  }
+
+  #countChart(output: ChartOutput, origin: string): void {
+    const printed = output.printedTemplates();
     const whyNot = (uri: string): string | undefined => {
-      if (chart.text === '' && chart.error !== undefined)
-        return findings.length > 0 ? "Helm can't render the chart" : 'library chart';
-      const isTemplate = uri.slice(chart.uri.length - 1).includes('/templates/') && !/\/_[^/]*$/.test(uri);
+      if (output.error?.includes('library charts are not installable')) return 'library chart';
+      if (output.text === '' && output.error !== undefined) return "Helm can't render the chart";
+      if (printed.size === 0) return 'the chart has no output of its own';
+      const isTemplate =
+        uri.slice(output.chart.uri.length - 1).includes('/templates/') && !/\/_[^/]*$/.test(uri);
       return isTemplate && !printed.has(uri) ? 'the template has no output with these values' : undefined;
     };
-    for (const finding of findings) this.#addTraced(finding, manifest);
-    for (const { uri } of chart.sources)
-      if (isYaml(uri) || this.#files.has(uri)) this.#done.set(uri, whyNot(uri));
-    for (const { uri, manifest: other } of this.#files.values()) {
-      if (uri.startsWith(chart.uri) && !this.#done.has(uri) && other.text.includes('{{'))
-        this.#done.set(uri, "a file of a chart that has actions, but isn't a template");
+    this.#coverage.addObjects(origin, output.objects);
+    for (const { uri, text } of output.chart.sources) {
+      const sets = setsInText(text);
+      if (output.isForeign(uri) || !(isYaml(uri) || sets > 0 || this.given.files.has(uri))) continue;
+      const reason = whyNot(uri);
+      if (reason === undefined) this.#coverage.check(uri);
+      else this.#coverage.skipPath(this.#nameOf(uri), reason, sets);
     }
   }
 
-  lintFiles(): void {
-    this.#plain = [...this.#files.values()].filter(({ uri }) => !this.#done.has(uri));
-    for (const file of this.#plain) {
-      const findings = lint(file, this.#plain, this.#lint);
-      this.#findings.set(file.uri, [...findings]);
-      this.#done.set(file.uri, findings.length > 0 ? undefined : whySkipped(file));
-    }
+  #skip({ name, manifest }: NamedFile, reason: string): void {
+    this.#coverage.skipPath(name, reason, setsInText(manifest.text));
   }
 
-  async lintKustomizations(): Promise<void> {
-    const [first] = this.#plain;
-    const plain = new Set(this.#plain.map(({ uri }) => uri));
-    for (const uri of first ? new Scope(first, this.#plain).kustomizations.outermost() : []) {
-      try {
-        const folder = dirname(fileURLToPath(uri));
-        const built = await kustomize({ folder, workspace: this.#workspace, approved: [] }, process.env);
-        const manifest = new RenderedManifest(built);
-        for (const finding of manifest.lint(this.#lint))
-          if (!finding.isInSource || !plain.has(finding.uri)) this.#addTraced(finding, manifest);
-        const reason = whyNotBuilt(built);
-        if (reason !== undefined) this.#done.set(uri, `not built, because ${reason}`);
-        else for (const source of built.sources) this.#done.set(source.uri, undefined);
-      } catch (error) {
-        if (!(error instanceof UserError)) throw error;
-        this.#done.set(uri, withRemedy(error));
-      }
-    }
-  }
-
-  #addTraced(finding: TracedFinding, { files }: RenderedManifest): void {
-    const { uri, range, code, message, rendered, via, path } = finding;
+  /** Keeps nothing that refers to the output, which can be large. */
+  #addTraced(
+    { uri, rendered, via, fixes: _fixes, ...finding }: TracedFinding,
+    { files }: Output,
+    overlay?: string,
+  ): void {
+    if (this.given.isExcluded(fileURLToPath(uri))) return;
     const textAt = (source: string): string => files.get(source)?.manifest.text ?? '';
-    if (!this.#files.has(uri)) this.#add(this.#nameOf(uri), textAt(uri));
-    // Overlays share their base.
-    const isSame = (one: NotedFinding): boolean =>
-      one.range.start === range.start && one.code === code && one.message === message;
-    if (this.#findings.get(uri)?.some(isSame)) return;
+    if (!this.given.files.has(uri)) this.given.add(this.#nameOf(uri), textAt(uri));
     const line = via && new LineMap(textAt(via.uri)).positionAt(via.range.start).line + 1;
     const from = via ? ` (${this.#nameOf(via.uri)}:${line})` : '';
-    const note = rendered?.object && `in ${rendered.object.kind} ${rendered.object.name}: ${path}${from}`;
-    addTo(this.#findings, uri, { ...finding, note });
+    const note =
+      rendered?.object && `in ${rendered.object.kind} ${rendered.object.name}: ${finding.path}${from}`;
+    addTo(this.#findings, uri, { ...finding, note, overlay });
   }
 
   /** Returns a path in the style of the arguments: relative, unless the first one is absolute. */
   #nameOf(uri: string): string {
     const path = fileURLToPath(uri);
     return (
-      this.#files.get(uri)?.name ?? (isAbsolute(this.#options.paths[0] ?? '') ? path : relative('', path))
+      this.given.files.get(uri)?.name ??
+      (isAbsolute(this.#options.paths[0] ?? '') ? path : relative('', path))
     );
   }
 
   result(): LintResult {
     const least = severities.indexOf(this.#options.severity);
-    const skipped = new Map<string, string[]>();
-    for (const [uri, reason] of this.#done)
-      if (reason !== undefined) addTo(skipped, reason, this.#nameOf(uri));
-    const results = [...this.#files.values()].map((file) =>
-      locate(
+    const results = [...this.given.files.values()].map((file) => {
+      const findings = mergedOverlays(file.uri, this.#findings.get(file.uri) ?? []);
+      const shown = findings.filter(({ severity }) => severities.indexOf(severity) <= least);
+      return locate(
         file,
-        (this.#findings.get(file.uri) ?? [])
-          .filter(({ severity }) => severities.indexOf(severity) <= least)
-          .sort((a, b) => a.range.start - b.range.start),
-      ),
-    );
-    return { results, checked: [...this.#done.values()].filter((one) => one === undefined).length, skipped };
+        shown.toSorted((a, b) => a.range.start - b.range.start),
+      );
+    });
+    return { results, ...this.#coverage.report() };
   }
 }
 
@@ -229,14 +302,14 @@ async function chartAround(path: string): Promise<readonly string[]> {
   return end > 0 && (await ifReadable(stat(join(folder, 'Chart.yaml')))) ? [folder] : [];
 }
 
-/** Returns why the linter ignores a file, if it does. */
-function whySkipped({ uri, manifest }: NamedFile): string | undefined {
-  if (isKustomization(uri)) return 'a component or base that no given kustomization uses';
-  if (uri.endsWith('.tgz')) return 'an archive; unpack it to check the chart';
-  if (manifest.templated) return "a template; for a chart, pass the chart's folder";
-  const objects = manifest.documents.flatMap((document) => document.objects);
-  if (objects.length === 0) return 'no Kubernetes objects';
-  return objects.some(({ apiVersion, kind }) => isKnown(apiVersion, kind))
-    ? undefined
-    : "only kinds that aren't checked, such as custom resources";
+/** Returns why the linter ignores a plain file, if it does. */
+function whySkipped({ name, manifest }: NamedFile): string | undefined {
+  if (name.endsWith('.tgz')) return 'an archive; unpack it to check the chart';
+  if (objectsOf(manifest).some(isValidated)) return undefined;
+  if (isForKubernetes(manifest)) return "only kinds that aren't validated";
+  if (/^releases:/m.test(manifest.text) && name.includes('helmfile'))
+    return "a Helmfile, whose charts aren't checked";
+  return /values/i.test(basename(name))
+    ? 'values without a chart; use --chart or --values'
+    : 'no Kubernetes objects';
 }

@@ -1,6 +1,8 @@
 import { parseArgs } from 'node:util';
 import type { Severity } from '../manifests/lint/rule.ts';
 import { newestVersion, parseVersion, versionText, type Version } from '../manifests/schema/versions.ts';
+import { parseChartAddress } from '../render/helm/remoteChart.ts';
+import type { RemoteChart } from '../render/protocol.ts';
 
 const formats = ['text', 'json', 'sarif'] as const;
 type Format = (typeof formats)[number];
@@ -14,6 +16,11 @@ export interface Options {
   readonly stdinName: string;
   /** The values files for charts. */
   readonly values: readonly string[];
+  /** The remote chart to which the given files are values. */
+  readonly chart: RemoteChart | undefined;
+  readonly downloadsCharts: boolean;
+  /** Patterns in the syntax of `.gitignore`. */
+  readonly exclude: readonly string[];
   readonly version: Version | undefined;
   /** The lowest severity to report. */
   readonly severity: Severity;
@@ -32,6 +39,10 @@ Usage: kube-sets [options] <file, folder or chart>…
   -                             read a manifest from standard input
   --stdin-filename <path>       report standard input under this name
   -f, --values <file>           render charts with this values file; can be repeated
+  --chart <address>             check the files as values of this chart, such as
+                                https://charts.example.com/db@1.2.3 or oci://example.com/charts/db
+  --download-charts             download remote charts and missing dependencies with helm, and keep them
+  --exclude <pattern>           skip files and folders, as in .gitignore; can be repeated
   --format <text|json|sarif>    output format (default: text)
   --severity <severity>         least severity to report: error, warning, info or hint
                                 (default: info; hint for json)
@@ -57,8 +68,8 @@ Options of status and plan:
   --kubeconfig <path>           kubeconfig file (default: KUBECONFIG or ~/.kube/config)
   --format <text|json>          output format (default: text)
 
-Exit codes: 0 success, 2 failed to run, 1 a manifest has errors, a workload has a problem,
-            or the plan loses data or is refused
+Exit codes: 0 success, 2 failed to run or nothing could be checked, 1 a manifest has errors,
+            a workload has a problem, or the plan loses data or is refused
 `;
 
 /** A mistake on the command line; the message is for the user. */
@@ -70,6 +81,9 @@ const definitions = {
   severity: { type: 'string' },
   'stdin-filename': { type: 'string', default: '<stdin>' },
   values: { type: 'string', short: 'f', multiple: true },
+  chart: { type: 'string' },
+  'download-charts': { type: 'boolean', default: false },
+  exclude: { type: 'string', multiple: true },
   kubeconfig: { type: 'string' },
   context: { type: 'string' },
   namespace: { type: 'string', short: 'n' },
@@ -85,6 +99,15 @@ function parseWords(args: readonly string[]) {
     if (!(error instanceof TypeError)) throw error;
     throw new UsageError(`${error.message.split(/\.\s/)[0]}. See --help.`, { cause: error });
   }
+}
+
+function chartOf(address: string | undefined): RemoteChart | undefined {
+  if (address === undefined) return undefined;
+  const chart = parseChartAddress(address);
+  if (chart) return chart;
+  throw new UsageError(
+    `Invalid chart "${address}". Use <repository>/<name>@<version>. For a chart in a folder, pass the folder and --values.`,
+  );
 }
 
 /** Parses the arguments. Throws a {@link UsageError} if they are invalid. */
@@ -109,6 +132,9 @@ export function parseOptions(args: readonly string[]): Options {
     format,
     stdinName,
     values: values.values ?? [],
+    chart: chartOf(values.chart),
+    downloadsCharts: values['download-charts'],
+    exclude: values.exclude ?? [],
     version,
     severity,
     wants,

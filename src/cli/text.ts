@@ -1,5 +1,6 @@
 import { visible } from '../base/visible.ts';
 import type { Severity } from '../manifests/lint/rule.ts';
+import type { CoverageReport } from './coverage.ts';
 import type { FileResult, LocatedFinding } from './result.ts';
 
 const colors = { error: 31, warning: 33, info: 36, hint: 90, bold: 1, dim: 2 } as const;
@@ -65,12 +66,48 @@ export function summary(findings: readonly LocatedFinding[], files: number): str
   return `${found.length > 0 ? found.join(', ') : 'No problems'} in ${count(files, ['file', 'files'])}\n`;
 }
 
-/** Returns a line for each reason why files were skipped, such as `Skipped 2 files (a.yaml, …): no Kubernetes objects`. */
-export function skippedText(skipped: ReadonlyMap<string, readonly string[]>): string {
-  return [...skipped]
-    .map(([reason, [first = '', ...more]]) => {
-      const files = count(more.length + 1, ['file', 'files']);
-      return `Skipped ${files} (${visible(first)}${more.length > 0 ? ', …' : ''}): ${visible(reason)}\n`;
-    })
-    .join('');
+const WORKLOADS = ['workload', 'workloads'] as const;
+
+/** The number of charts or kinds that a line names. */
+const MAX_NAMES = 5;
+
+/** Says how many sets were checked, followed by a line for each reason why something wasn't. */
+export function coverageText({ objects, sets, skipped, skippedSets, charts, kinds }: CoverageReport): string {
+  const total = sets + sum(skippedSets.values());
+  const share = total === sets ? String(sets) : `${sets} of ${total}`;
+  const noun = total === 1 ? 'StatefulSet or DaemonSet' : 'StatefulSets and DaemonSets';
+  const others = count(Math.max(0, objects - sets), ['other object', 'other objects']);
+  const lines = objects + total > 0 ? [`Checked ${share} ${noun}, and ${others}`] : [];
+  for (const [reason, gaps] of charts) {
+    const names = listed([...new Set(gaps.map(({ chart = '' }) => chart))], MAX_NAMES);
+    const remedy = gaps.some(({ download }) => download) ? '; use --download-charts' : '';
+    lines.push(`Skipped ${count(gaps.length, ['chart', 'charts'])} (${names}): ${reason}${remedy}`);
+  }
+  for (const [reason, names] of skipped) {
+    const paths = count(
+      names.length,
+      names.some((name) => name.endsWith('/')) ? ['path', 'paths'] : ['file', 'files'],
+    );
+    const inside = skippedSets.get(reason) ?? 0;
+    const what = inside > 0 ? `${paths} with ${count(inside, WORKLOADS)}` : paths;
+    lines.push(`Skipped ${what} (${listed(names, 1)}): ${reason}`);
+  }
+  if (kinds.size > 0) {
+    const names = listed(
+      [...kinds].map(([kind, n]) => `${n} ${kind}`),
+      MAX_NAMES,
+    );
+    lines.push(
+      `Skipped ${count(sum(kinds.values()), ['object', 'objects'])} (${names}): their kinds aren't validated`,
+    );
+  }
+  return lines.map((line) => `${visible(line)}\n`).join('');
+}
+
+function sum(numbers: Iterable<number>): number {
+  return [...numbers].reduce((a, b) => a + b, 0);
+}
+
+function listed(names: readonly string[], most: number): string {
+  return (names.length > most ? [...names.slice(0, most), '…'] : names).join(', ');
 }

@@ -7,6 +7,8 @@ interface ChartChoice<File = vscode.Uri> {
   readonly release?: { readonly name: string; readonly namespace: string } | 'none' | undefined;
 }
 
+type RemoteChartChoice = Readonly<Record<'repository' | 'name' | 'version', string>>;
+
 /**
  * The user's choices for this workspace, such as the context, namespaces and scaffold answers.
  * VS Code stores them outside the workspace folders, so a repository can't change them. The kubeconfig is never modified.
@@ -66,6 +68,15 @@ export class Choices {
   async setChart(folder: vscode.Uri, choice: ChartChoice): Promise<void> {
     const saved = { ...choice, values: choice.values.map(String) };
     await this.#memento.update('charts', { ...this.#charts, [folder.toString()]: saved });
+  }
+
+  /** Returns the chart that the user has selected for a values file, unless it is in the workspace. */
+  remoteChart(file: vscode.Uri): RemoteChartChoice | undefined {
+    return this.#memento.get(`remoteChart.${file.toString()}`);
+  }
+
+  async setRemoteChart(file: vscode.Uri, chart: RemoteChartChoice | undefined): Promise<void> {
+    await this.#memento.update(`remoteChart.${file.toString()}`, chart);
   }
 
   async setNamespaces(namespaces: readonly string[] | undefined): Promise<void> {

@@ -46,6 +46,8 @@ export interface ManifestSelection {
   };
   /** A claim template that is larger than in the cluster, with its size. */
   readonly growth?: { readonly template: string; readonly size: string };
+  /** True if *Delete* should leave the pods for the set's successor. */
+  readonly keepsPods?: true;
 }
 
 export function isManifestSelection(value: unknown): value is ManifestSelection {

@@ -1,27 +1,37 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, dirname, join, relative, sep } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
+import { decodeText } from '../base/text.ts';
 import { kustomizationNames } from '../manifests/yaml/kustomization.ts';
 import { assertValidName, ifReadable, type Boundary } from './links.worker.ts';
 
 const IGNORED = new Set(['node_modules', '.git']);
 
+/** The sorted paths below a folder. */
+interface Listing {
+  /** Includes broken links. */
+  readonly files: readonly string[];
+  /** The links to folders and YAML files that leave the boundary. */
+  readonly outside: readonly string[];
+}
+
 /**
- * Returns the sorted paths of the YAML files below a folder, except those in `node_modules` and `.git`. Follows symbolic links, but lists each
- * file only once, if possible under its own name. Broken links count as files. Links that leave the boundary are listed in `outside`.
+ * Lists the files below a folder, except those in `node_modules` and `.git`. Follows symbolic links, but lists each file only once, if
+ * possible under its own name.
  * @throws an error of the file system if a folder can't be read
  */
-export async function yamlFilesBelow(
+export async function filesBelow(
   folder: string,
   boundary: Boundary,
-): Promise<{ readonly files: readonly string[]; readonly outside: readonly string[] }> {
+  isWanted: (path: string, isFolder: boolean) => Promise<boolean>,
+): Promise<Listing> {
   const outside: string[] = [];
   const files: string[] = [];
   const links: string[] = [];
   const seen = new Set<string>();
   const visit = async (path: string, real: string, isFolder: boolean): Promise<void> => {
-    if (seen.has(real)) return;
+    if (seen.has(real) || (path !== folder && !(await isWanted(path, isFolder)))) return;
     seen.add(real);
     if (!isFolder) return void files.push(path);
     for (const entry of await readdir(path, { withFileTypes: true })) {
@@ -36,7 +46,7 @@ export async function yamlFilesBelow(
   await visit(folder, root, true);
   for (const link of links) {
     const target = await ifReadable(stat(link));
-    if (!target) files.push(link);
+    if (!target && (await isWanted(link, false))) files.push(link);
     if (!target?.isFile() && !target?.isDirectory()) continue;
     const real = await realpath(link);
     // A link to a parent would add everything beside the folder.
@@ -44,7 +54,28 @@ export async function yamlFilesBelow(
     if (boundary.contains(real)) await visit(link, real, target.isDirectory());
     else if (target.isDirectory() || isYaml(link)) outside.push(link);
   }
-  return { files: files.filter(isYaml).sort(), outside: outside.sort() };
+  return { files: files.sort(), outside: outside.sort() };
+}
+
+/** Larger files are generated, and Helm rejects them. */
+export const MAX_FILE_BYTES = 5 << 20;
+
+/** Returns the text of a regular file, or undefined if it is missing, unreadable or too large. */
+export async function textOf(path: string): Promise<string | undefined> {
+  const found = await ifReadable(stat(path));
+  if (!found?.isFile() || found.size > MAX_FILE_BYTES) return undefined;
+  return ifReadable(readFile(path).then(decodeText));
+}
+
+/** Returns the path from a folder, with slashes. */
+export function pathFrom(folder: string, path: string): string {
+  return relative(folder, path).replaceAll(sep, '/');
+}
+
+/** Returns a folder and its ancestors, the innermost first. */
+export function foldersAround(folder: string): readonly string[] {
+  const parent = dirname(folder);
+  return parent === folder ? [folder] : [folder, ...foldersAround(parent)];
 }
 
 export function isYaml(path: string): boolean {

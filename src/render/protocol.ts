@@ -11,24 +11,38 @@ export interface Release {
   readonly namespace: string;
 }
 
-/** The input of `helm template`. Paths are absolute. */
-export interface ChartRequest {
-  readonly folder: string;
-  /** The folders that symbolic links must not leave. */
-  readonly workspace: readonly string[];
-  /** The values files in addition to the chart's own. Later ones take precedence. */
-  readonly values: readonly string[];
-  readonly release?: Release | undefined;
-  /** The version of Kubernetes, such as `1.34`. */
+/** A chart that must be downloaded. */
+export interface RemoteChart {
+  /** An HTTP or OCI URL, or the name of a repository that the user has added to Helm. */
+  readonly repository: string;
+  readonly name: string;
+  /** A version or range. Empty for the newest one. */
   readonly version: string;
 }
 
-export interface KustomizationRequest extends Pick<ChartRequest, 'folder' | 'workspace'> {
+/** A chart or kustomization that wasn't checked, or not completely. */
+export interface Gap {
+  /** The file that refers to it. */
+  readonly uri: string;
+  /** The name of the chart. Absent for a kustomization. */
+  readonly chart?: string;
+  /** Completes "not checked: …". Gaps with the same cause have the same text. */
+  readonly reason: string;
+  /** The chart whose download would close the gap. */
+  readonly download?: RemoteChart | undefined;
+}
+
+export interface KustomizationRequest {
+  /** An absolute path. */
+  readonly folder: string;
+  /** The folders that symbolic links must not leave. */
+  readonly workspace: readonly string[];
   /** The URLs and Git repositories that may be downloaded. */
   readonly approved: readonly string[];
 }
 
-interface Output {
+/** The result of Helm or Kustomize. */
+export interface Rendered {
   /** The URI of the folder, with a slash at the end. */
   readonly uri: string;
   readonly sources: readonly SourceFile[];
@@ -36,31 +50,18 @@ interface Output {
   readonly text: string;
   /** The program's error message. */
   readonly error?: string;
+  /** True if the error is one of our limits, so the files may be valid. */
+  readonly wasStopped?: true;
 }
 
-export interface RenderedChart extends Output {
-  readonly type: 'chart';
-  /** The URIs of the request's values files. */
-  readonly values: readonly string[];
-  /** The output of a copy of the chart whose lines end with [markers](./markers.ts). Empty if that copy can't be rendered. */
-  readonly marked: string;
-  /** The path within the chart of a schema or archive that may refer to another document. If there is one, no schema was applied. */
-  readonly remoteSchema?: string | undefined;
-}
-
-export interface RenderedKustomization extends Output {
-  readonly type: 'kustomization';
+export interface RenderedKustomization extends Rendered {
   /** The URLs and Git repositories that the user must approve first. If there are any, nothing was built. */
   readonly remote: readonly string[];
-  /** Why its downloads can't be determined. If so, nothing was built. */
+  /** Why nothing was built although it may be valid, as when its downloads can't be determined. */
   readonly doubt?: string;
 }
 
-export type Rendered = RenderedChart | RenderedKustomization;
-
 export const renderRequests = {
-  /** Renders a chart with the user's `helm`. */
-  chart: request<ChartRequest, RenderedChart>('render/chart'),
   /** Builds the kustomization in a folder with the user's `kustomize` or `kubectl`. */
   kustomization: request<KustomizationRequest, RenderedKustomization>('render/kustomization'),
 };

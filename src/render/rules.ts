@@ -1,6 +1,6 @@
 import type { Rule } from '../manifests/lint/rule.ts';
 
-// The rules that only charts and kustomizations have. Helm, Kustomize and the API server do their checks.
+// The rules that only charts and kustomizations have.
 
 export const renderFailed: Omit<Rule, 'check' | 'kinds'> = {
   code: 'render-failed',
@@ -14,4 +14,16 @@ export const upgradeFails: typeof renderFailed = {
   basis: 'api',
 };
 
-export const renderRules = [renderFailed, upgradeFails];
+export const versionImmutable: typeof renderFailed = {
+  code: 'version-immutable',
+  severity: 'warning',
+  basis: 'runtime',
+};
+
+export const valueMisspelled: typeof renderFailed = {
+  code: 'value-misspelled',
+  severity: 'warning',
+  basis: 'runtime',
+};
+
+export const renderRules = [renderFailed, upgradeFails, versionImmutable, valueMisspelled];

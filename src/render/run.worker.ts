@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { execFile, type ExecFileException } from 'node:child_process';
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { cancelled } from '../base/errors.ts';
@@ -17,9 +17,15 @@ const OFFLINE: Env = { HTTP_PROXY: UNREACHABLE, HTTPS_PROXY: UNREACHABLE, NO_PRO
 const UNSHARE_FLAGS = [['--net'], ['--user', '--net']];
 const PROBE_TIMEOUT = 10_000;
 
+/** The limits for a program's output and memory. */
+const MAX_OUTPUT_MB = 32;
+const MAX_MEMORY_MB = 2048;
+
 interface Result {
   readonly text: string;
   readonly error?: string;
+  /** True if the program has exceeded one of our limits, so its input may be valid. */
+  readonly wasStopped?: true;
 }
 
 export interface Run {
@@ -32,14 +38,21 @@ export interface Run {
 }
 
 /**
- * Runs a program without a shell. `error` is its message if it has failed or exceeded the time limit.
+ * Runs a program without a shell. `error` is its message if it has failed or exceeded a limit.
  * @throws UserError (`cancelled`)
  */
 export async function run(command: string, args: readonly string[], options: Run): Promise<Result> {
   const name = basename(command);
   if (!options.isOffline) return execute(name, [command, ...args], options);
   const env = { ...options.env, ...OFFLINE };
-  return execute(name, [...(await withoutNetwork(command, env)), command, ...args], { ...options, env });
+  const prefix = [...(await withLimitedMemory(env)), ...(await withoutNetwork(command, env))];
+  return execute(name, [...prefix, command, ...args], { ...options, env });
+}
+
+/** Returns the words that limit a program's memory. Only Linux has them. */
+async function withLimitedMemory(env: Env): Promise<readonly string[]> {
+  const prlimit = process.platform === 'linux' ? await findCommand('prlimit', env) : undefined;
+  return prlimit === undefined ? [] : [prlimit, `--data=${MAX_MEMORY_MB * 2 ** 20}`, '--'];
 }
 
 const prefixes = new Map<string, Promise<readonly string[]>>();
@@ -71,23 +84,40 @@ function execute(
       env: childEnv(env),
       timeout,
       killSignal: 'SIGKILL',
-      maxBuffer: 1 << 26,
+      maxBuffer: MAX_OUTPUT_MB << 20,
       signal,
     } as const;
     execFile(command, args, options, (failure, text, stderr) => {
       if (signal?.aborted) reject(cancelled());
       else if (!failure) resolve({ text });
-      else if (failure.killed)
-        resolve({
-          text: '',
-          error: l10n.t(
-            'Stopped {0} after {1} seconds. Run it in a terminal to find the cause.',
-            name,
-            timeout / 1000,
-          ),
-        });
-      else if (typeof failure.code === 'number') resolve({ text, error: stderr.trim() || failure.message });
-      else resolve({ text: '', error: failure.message });
+      else {
+        const limit = exceededLimit(name, failure, stderr, timeout);
+        if (limit !== undefined) resolve(stopped(limit));
+        else if (typeof failure.code === 'number') resolve({ text, error: stderr.trim() || failure.message });
+        else resolve({ text: '', error: failure.message });
+      }
     });
   });
+}
+
+function exceededLimit(
+  name: string,
+  failure: ExecFileException,
+  stderr: string,
+  timeout: number,
+): string | undefined {
+  if (failure.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER')
+    return l10n.t('Stopped {0} after {1} MB of output.', name, MAX_OUTPUT_MB);
+  if (failure.killed) return l10n.t('Stopped {0} after {1} seconds.', name, timeout / 1000);
+  if (/^fatal error: (?:runtime: )?(?:out of|cannot allocate) memory/m.test(stderr))
+    return l10n.t('Stopped {0}, because it needs more than {1} MB of memory.', name, MAX_MEMORY_MB);
+  return undefined;
+}
+
+function stopped(limit: string): Result {
+  return {
+    text: '',
+    error: `${limit} ${l10n.t('Run it in a terminal to find the cause.')}`,
+    wasStopped: true,
+  };
 }

@@ -15,20 +15,20 @@ export interface SourceLocation {
 /** Finds the cause of a finding in the rendered text. The first location is the cause. A second one is the template that uses it. */
 export type Trace = (finding: Finding) => readonly [SourceLocation, ...SourceLocation[]];
 
-/** Parses each source on first use. */
+/** Parses a source on first use. */
+export function fileOf({ uri, text }: SourceFile): SourceFile & ManifestFile {
+  let manifest: Manifest | undefined;
+  return {
+    uri,
+    text,
+    get manifest() {
+      return (manifest ??= parse(text));
+    },
+  };
+}
+
 export function filesOf(sources: readonly SourceFile[]): ReadonlyMap<string, ManifestFile> {
-  return new Map(
-    sources.map(({ uri, text }) => {
-      let manifest: Manifest | undefined;
-      const file = {
-        uri,
-        get manifest() {
-          return (manifest ??= parse(text));
-        },
-      };
-      return [uri, file];
-    }),
-  );
+  return new Map(sources.map((source) => [source.uri, fileOf(source)]));
 }
 
 /** Returns the node that a finding is about. Returns undefined for a syntax error. */

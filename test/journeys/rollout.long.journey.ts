@@ -135,12 +135,12 @@ journey(
     await window.until(namespace, /^1 set$/);
     await window.until('db', /2\/2 ready/);
     await window.menu('db', 'Delete');
-    await window.choices.filter({ hasText: 'Delete, Keep Pods' }).waitFor();
+    await window.choices.filter({ hasText: 'Delete Without Pods' }).waitFor();
     await window.milestone('kind-of-deletion');
-    await window.choose('Delete, Keep Pods');
+    await window.choose('Delete Without Pods');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete');
-    await window.dialog('Delete, Keep Pods');
+    await window.dialog('Delete Without Pods');
     await untilPasses(async () => {
       assert.equal(await get('statefulsets', '{.items[*].metadata.name}'), '');
       assert.equal(await get('pods', '{.items[*].metadata.name}'), 'db-0 db-1');

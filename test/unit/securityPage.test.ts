@@ -40,6 +40,7 @@ test('only logs, scaffolding and the rendering of charts write files', () => {
     /^import \{ (?:(?:readFile|readdir|realpath|access|constants|stat),? )+\} from '[^']+';$/gm;
   assert.deepEqual(filesWith(/['`](?:node:)?fs(?:\/promises)?['`]/, readingImports).toSorted(), [
     'src/features/logs/logFile.worker.ts',
+    'src/render/helm/chartCache.worker.ts',
     'src/render/helm/helm.worker.ts',
   ]);
   const readingCalls = /\bworkspace\.fs\.(?:readFile|readDirectory|stat|isWritableFileSystem)\b/g;

@@ -5,13 +5,20 @@ import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 /** The size limit in UTF-16 units. Larger files aren't edited by hand. */
 export const largestManifest = 1_000_000;
 
+/** Other extensions give the language `helm` to plain manifests, too. */
+export const manifestLanguages: readonly string[] = ['yaml', 'helm'];
+
+export function hasManifestLanguage({ languageId }: vscode.TextDocument): boolean {
+  return manifestLanguages.includes(languageId);
+}
+
 /**
  * Returns whether a document can contain an editable manifest. Compose files and playbooks have other language IDs, and the old
  * side of a diff has a read-only file system.
  */
 function mayHoldManifest(document: vscode.TextDocument): boolean {
   return (
-    document.languageId === 'yaml' &&
+    hasManifestLanguage(document) &&
     ![diffScheme, yamlScheme, renderedScheme].includes(document.uri.scheme) &&
     vscode.workspace.fs.isWritableFileSystem(document.uri.scheme) !== false
   );

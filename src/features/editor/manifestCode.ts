@@ -8,9 +8,11 @@ export { rename, renameable } from '../../manifests/language/rename.ts';
 export { LintCache } from '../../manifests/lint/cache.ts';
 export { ignoreFixes } from '../../manifests/lint/ignore.ts';
 export { lint } from '../../manifests/lint/lint.ts';
+export { judgedByBuilds } from '../../manifests/lint/sources.ts';
 export { Names } from '../../manifests/workspace/names.ts';
 export { placeOf } from '../../manifests/workspace/occurrence.ts';
 export { Scope } from '../../manifests/workspace/scope.ts';
+export { omissionsIn } from './diagnostics/omissions.ts';
 
 /** Loads the documentation for all fields. It is loaded separately because it is large, and only hovers and completions show it. */
 export async function loadDocs(): Promise<FieldDocs> {

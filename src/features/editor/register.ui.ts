@@ -58,7 +58,10 @@ export function registerEditor(deps: EditorDeps): Editor {
   const loader = store.add(new CodeLoader({ log, load: () => import('./manifestCode.ts') }));
   const facts = store.add(new LiveFacts({ cluster, clock: systemClock }));
   const linter = store.add(new Linter({ documents, workspace, committed, loader, facts }));
-  const status = store.add(new LintStatus(linter));
+  const renderings = store.add(
+    registerRenderings({ ...deps, documents, workspace, linter, facts, clock: systemClock }),
+  );
+  const status = store.add(new LintStatus(linter, renderings));
   store.add(registerRuleDocs(vscode.Uri.joinPath(extensionUri, 'docs/rules')));
   store.add(
     registerDiagnostics({
@@ -74,9 +77,6 @@ export function registerEditor(deps: EditorDeps): Editor {
   store.add(registerCompletion({ documents, linter, loader, cluster: clusterNames(cluster) }));
   store.add(registerHover({ documents, loader, settings }));
   store.add(registerNames({ linter, loader }));
-  const renderings = store.add(
-    registerRenderings({ ...deps, documents, workspace, linter, facts, clock: systemClock }),
-  );
   const lenses = store.add(registerCodeLenses({ commands, documents, worker, cluster, renderings }));
   store.add(registerSetActions({ commands, documents, cluster, rowOf: (set) => lenses.rowOf(set) }));
   return {

@@ -2,16 +2,31 @@ import * as vscode from 'vscode';
 import { Emitter } from '../../base/emitter.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { decodeText } from '../../base/text.ts';
-import { isKustomization } from '../../manifests/yaml/kustomization.ts';
+import { isKustomization, kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import type { WorkspaceSearch } from './workspaceSearch.ui.ts';
 
 const pattern = '**/*.{yaml,yml}';
 const excluded = '**/{node_modules,.git,vendor,dist}/**';
 
-/** The maximum number of indexed files. Renaming also reads files beyond this limit. */
+const kustomizationPattern = `**/{${kustomizationNames.join()}}`;
+
+/** The number of files that are indexed besides kustomizations, and again for the surroundings of each open file. Renaming reads all. */
 const mostFiles = 500;
 const largestFile = 256 * 1024;
+
+/** Returns whether a file or folder is in one of the folders of the setting `kubesets.lint.exclude`. */
+export function isExcluded(uri: vscode.Uri): boolean {
+  const folders = vscode.workspace
+    .getConfiguration('kubesets.lint', uri)
+    .get<readonly string[]>('exclude', []);
+  const path = `/${vscode.workspace.asRelativePath(uri, false)}/`;
+  return folders.some((folder) => {
+    const steps = folder.split('/').filter((step) => !['', '.', '**'].includes(step));
+    return path.includes(`/${steps.join('/')}/`);
+  });
+}
 
 /**
  * Indexes the manifests on disk, so that references to other files can be resolved. The files are read one by one when the first manifest
@@ -23,6 +38,9 @@ export class WorkspaceManifests implements vscode.Disposable {
   readonly #log: (message: string) => void;
   #watcher: vscode.FileSystemWatcher | undefined;
   #disposed = false;
+  #search: Promise<WorkspaceSearch> | undefined;
+  #isComplete = true;
+  readonly #included = new Set<string>();
   #reading: Promise<void> | undefined;
 
   readonly onDidChange = this.#changed.event;
@@ -44,6 +62,25 @@ export class WorkspaceManifests implements vscode.Disposable {
       if (this.#files.delete(uri.toString())) this.#changed.fire();
     });
     this.#reading = pendingWork.track(this.#readAll());
+  }
+
+  /** Starts reading, and ensures that the files to which this one most likely refers are among those that are read. */
+  include(file: vscode.Uri): void {
+    this.start();
+    if (this.#included.has(file.toString())) return;
+    this.#included.add(file.toString());
+    const before = this.#reading;
+    const read = async (): Promise<void> => {
+      await before;
+      if (this.#isComplete) return;
+      const near = await (await this.#searching()).around(file, [...this.files]);
+      await this.#readNew(near.slice(0, mostFiles));
+    };
+    this.#reading = pendingWork.track(read());
+  }
+
+  #searching(): Promise<WorkspaceSearch> {
+    return (this.#search ??= import('./workspaceSearch.ui.ts').then((code) => new code.WorkspaceSearch()));
   }
 
   async ready(): Promise<void> {
@@ -69,20 +106,26 @@ export class WorkspaceManifests implements vscode.Disposable {
 
   async #readAll(): Promise<void> {
     const found = await vscode.workspace.findFiles(pattern, excluded, mostFiles);
-    if (found.length === mostFiles) {
+    this.#isComplete = found.length < mostFiles;
+    if (!this.#isComplete)
       this.#log(
-        `The workspace has more than ${mostFiles} YAML files. References to the others aren't resolved.`,
+        `The workspace has more than ${mostFiles} YAML files. References are resolved only among related ones.`,
       );
-    }
-    for (const uri of found) {
+    await this.#readNew([...(await vscode.workspace.findFiles(kustomizationPattern, excluded)), ...found]);
+  }
+
+  async #readNew(files: readonly vscode.Uri[]): Promise<void> {
+    const before = this.#files.size;
+    for (const uri of files) {
       if (this.#disposed) return;
-      await this.#read(uri);
+      if (!this.#files.has(uri.toString())) await this.#read(uri);
     }
-    if (this.#files.size > 0) this.#changed.fire();
+    if (this.#files.size > before) this.#changed.fire();
   }
 
   async #read(uri: vscode.Uri): Promise<void> {
-    if (/\/(node_modules|\.git|vendor|dist)\//.test(uri.path)) return;
+    if (/\/(node_modules|\.git|vendor|dist)\//.test(uri.path) || isExcluded(uri)) return;
+    if (await (await this.#searching()).isIgnored(uri)) return;
     const key = uri.toString();
     try {
       const bytes = await vscode.workspace.fs.readFile(uri);

@@ -13,7 +13,7 @@ import type { RuleContext } from './rule.ts';
 
 /** Information from outside the manifests. */
 export interface Environment {
-  readonly facts?: ClusterFacts;
+  readonly facts?: ClusterFacts | undefined;
   /** The previously applied version of the file, such as the last commit. Used to find invalid updates. */
   readonly before?: Manifest;
   /** The target version of Kubernetes. Defaults to the newest supported version. */

@@ -116,3 +116,12 @@ export function problemWithout(map: MapNode, field: string, message: string, mor
 export function isPatch({ file, scope, partial }: Pick<RuleContext, 'file' | 'scope' | 'partial'>): boolean {
   return partial || scope.kustomizations.isPatch(file.uri);
 }
+
+/** Turns an error into a warning if there is a doubt, which is a sentence that says why the error may not apply. */
+export function withDoubt<T extends Pick<Finding, 'severity' | 'message'>>(
+  finding: T,
+  doubt: string | undefined,
+): T {
+  if (doubt === undefined || finding.severity !== 'error') return finding;
+  return { ...finding, severity: 'warning', message: `${finding.message} ${doubt}` };
+}

@@ -99,3 +99,14 @@ export function successorOf(apiVersion: string, kind: string): string | undefine
 export function isKnown(apiVersion: string, kind: string): boolean {
   return knownKind(apiVersion, kind) !== undefined || successorOf(apiVersion, kind) !== undefined;
 }
+
+/** Returns whether the linter validates objects of a type. */
+export function isValidated({
+  apiVersion,
+  kind,
+}: {
+  readonly apiVersion: string;
+  readonly kind: string;
+}): boolean {
+  return isKnown(apiVersion, kind) && kindNamed(kind)?.validated !== false;
+}

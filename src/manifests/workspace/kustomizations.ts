@@ -1,6 +1,7 @@
+import { memo } from '../../base/memo.ts';
 import { addTo } from '../../base/multiMap.ts';
 import { isKustomization, kustomizationNames, uriOfPath } from '../yaml/kustomization.ts';
-import { seqAt, stringAt, type YamlNode } from '../yaml/nodes.ts';
+import { at, mapsAt, scalarsIn, seqAt, stringAt, type YamlNode } from '../yaml/nodes.ts';
 
 export interface WrittenKustomization {
   readonly uri: string;
@@ -23,10 +24,11 @@ interface Kustomization extends WrittenKustomization {
 export class Kustomizations {
   /** For each file, the kustomizations that list it as a resource or patch. */
   readonly #naming = new Map<string, Kustomization[]>();
+  /** For each file, the kustomizations that give it to a generator or a chart. */
+  readonly #reading = new Map<string, Kustomization[]>();
   readonly #inFolder = new Map<string, Kustomization[]>();
   /** For each kustomization, the kustomizations that include it. */
   readonly #above = new Map<Kustomization, Kustomization[]>();
-  readonly #all: readonly Kustomization[];
   readonly #namespaces = new Map<string, { readonly namespace: string | undefined }>();
   readonly #rings = new Map<string, readonly (readonly Kustomization[])[]>();
 
@@ -38,10 +40,7 @@ export class Kustomizations {
       if (known) return known;
       const applied = new Set<string>();
       const bases: Kustomization[] = [];
-      const resources = new Set(filesIn({ uri, node }, ['resources', 'bases', 'components', 'crds']));
-      const patches = new Set(
-        filesIn({ uri, node }, ['patches', 'patchesStrategicMerge', 'patchesJson6902']),
-      );
+      const { resources, patches } = filesOf({ uri, node });
       const kustomization = { node, uri, applied, resources, patches, bases };
       built.set(uri, kustomization); // Prevents infinite recursion if bases form a cycle.
       for (const path of resources) {
@@ -59,9 +58,10 @@ export class Kustomizations {
       }
       return kustomization;
     };
-    this.#all = [...byUri].map(([uri, node]) => build(uri, node));
-    for (const one of this.#all) {
+    const all = [...byUri].map(([uri, node]) => build(uri, node));
+    for (const one of all) {
       for (const uri of new Set([...one.resources, ...one.patches])) addTo(this.#naming, uri, one);
+      for (const uri of filesOf(one).inputs) addTo(this.#reading, uri, one);
       for (const base of new Set(one.bases)) addTo(this.#above, base, one);
       if (isKustomization(one.uri)) addTo(this.#inFolder, folderOf(one.uri), one);
     }
@@ -107,14 +107,15 @@ export class Kustomizations {
   }
 
   /** Returns the kustomizations that apply or patch the file, the innermost first. */
-  around(uri: string): readonly (WrittenKustomization & { readonly patches: ReadonlySet<string> })[] {
+  around(uri: string): readonly Omit<Kustomization, 'bases'>[] {
     return this.#ringsOf(uri).flat();
   }
 
-  /** Returns the URIs of the kustomizations that no other one includes: all of them, or those that use a file. Leaves out components. */
-  outermost(uri?: string): readonly string[] {
+  /** Returns the URIs of the kustomizations that use a file, and that no other one includes. Leaves out components. */
+  outermost(uri: string): readonly string[] {
+    const itself = this.#inFolder.get(folderOf(uri))?.filter((one) => one.uri === uri);
     const found = new Set(
-      this.#all.filter((one) => uri === undefined || one.uri === uri || this.#naming.get(uri)?.includes(one)),
+      [itself, this.#naming.get(uri), this.#reading.get(uri)].flatMap((users) => users ?? []),
     );
     for (const one of found) for (const above of this.#above.get(one) ?? []) found.add(above);
     return [...found]
@@ -142,6 +143,32 @@ export class Kustomizations {
 
 function folderOf(uri: string): string {
   return uri.slice(0, uri.lastIndexOf('/') + 1);
+}
+
+/** The URIs that a kustomization names. */
+interface NamedFiles extends Pick<Kustomization, 'resources' | 'patches'> {
+  /** The files of generators, and the values files of charts. */
+  readonly inputs: readonly string[];
+}
+
+// A workspace can have thousands of kustomizations, and an edit changes only one.
+const namedFiles = new WeakMap<YamlNode, NamedFiles>();
+
+function filesOf(written: WrittenKustomization): NamedFiles {
+  return memo(namedFiles, written.node, () => ({
+    resources: new Set(filesIn(written, ['resources', 'bases', 'components', 'crds'])),
+    patches: new Set(filesIn(written, ['patches', 'patchesStrategicMerge', 'patchesJson6902'])),
+    inputs: inputsOf(written),
+  }));
+}
+
+function inputsOf({ node, uri }: WrittenKustomization): readonly string[] {
+  const entries = ['configMapGenerator', 'secretGenerator', 'helmCharts'].flatMap((key) => mapsAt(node, key));
+  const paths = entries.flatMap(({ map }) =>
+    ['files', 'valuesFile', 'additionalValuesFiles'].flatMap((key) => scalarsIn(at(map, key))),
+  );
+  // A generator's file can be written as `key=path`.
+  return paths.flatMap(({ text }) => uriOfPath(text.slice(text.indexOf('=') + 1), uri) ?? []);
 }
 
 /** Returns the URIs of the files in these lists. An item is a path or a map with a `path`. Skips inline patches. */

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { selectedSet, setOf } from '../../host/pickers.ts';
-import { rowsOf } from '../../host/selection.ts';
+import { isManifestSelection, rowsOf } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { shortName, type ClusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
@@ -41,14 +41,18 @@ export async function deleteRows(deps: ConfirmDeps, ...args: readonly unknown[])
     uid,
     text: '',
   }));
-  await deleteObjects(deps, targetOf(all), { objects, namespace: all[0].namespace }, claims.length === 0);
+  let pods: PodChoice = claims.length === 0 ? 'ask' : 'delete';
+  if (isManifestSelection(args[0]) && args[0].keepsPods) pods = 'keep';
+  await deleteObjects(deps, targetOf(all), { objects, namespace: all[0].namespace }, pods);
 }
+
+type PodChoice = 'delete' | 'keep' | 'ask';
 
 async function deleteObjects(
   deps: ConfirmDeps,
   target: ClusterRef,
   wanted: Pick<OperationOf<'delete'>, 'objects' | 'namespace'>,
-  canKeepPods = false,
+  pods: PodChoice = 'delete',
 ): Promise<void> {
   const [only, ...more] = wanted.objects;
   const what =
@@ -73,14 +77,15 @@ async function deleteObjects(
   const keepPods = question(
     'pods',
     (place) => vscode.l10n.t('Delete {0} without the pods in {1}?', what, place),
-    vscode.l10n.t('Delete, Keep Pods'),
+    vscode.l10n.t('Delete Without Pods'),
   );
-  const { steps } = await confirmPlan(deps, {
+  const keepData: Question = {
     ...question('data', (place) => vscode.l10n.t('Delete {0} in {1}?', what, place), keepingLabel),
     // If only data is left, there is nothing to choose.
     onPlan: (plan) => (plan.steps.length === 0 && plan.kept.length > 0 ? all : undefined),
-    decision: (plan) => kindOfDeletion(plan, all, canKeepPods ? keepPods : undefined),
-  });
+    decision: (plan) => kindOfDeletion(plan, all, pods === 'ask' ? keepPods : undefined),
+  };
+  const { steps } = await confirmPlan(deps, pods === 'keep' ? keepPods : keepData);
   if (steps.length > 0) return;
   throw new UserError({
     code: 'not-found',
@@ -111,7 +116,7 @@ function kindOfDeletion(plan: Plan, all: Question, keepPods: Question | undefine
   }
   if (keepPods && plan.effects.some(({ kind }) => kind === 'Pod')) {
     const detail = vscode.l10n.t('The pods keep running without their workload');
-    others.push({ label: vscode.l10n.t('Delete, Keep Pods'), detail, instead: keepPods });
+    others.push({ label: vscode.l10n.t('Delete Without Pods'), detail, instead: keepPods });
   }
   if (others.length === 0) return undefined;
   let detail = vscode.l10n.t('Also deletes the pods');

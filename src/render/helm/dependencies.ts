@@ -1,7 +1,7 @@
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
-import { mapsAt, stringAt } from '../../manifests/yaml/nodes.ts';
+import { mapsAt, stringAt, type MapNode } from '../../manifests/yaml/nodes.ts';
 
-/** A chart, or one use of an unpacked dependency. */
+/** A chart, or one use of a dependency. */
 export interface ChartPart {
   /** The URI of the folder, with a slash at the end. */
   readonly uri: string;
@@ -9,14 +9,24 @@ export interface ChartPart {
   readonly names: readonly string[];
 }
 
-/** Returns a chart and its unpacked dependencies, each before its own dependencies. */
+/** Returns the entries that declare a chart's dependencies, each with the URI of its file. */
+export function dependenciesIn(
+  chart: string,
+  files: ReadonlyMap<string, ManifestFile>,
+): readonly { readonly uri: string; readonly map: MapNode }[] {
+  return [`${chart}Chart.yaml`, `${chart}requirements.yaml`].flatMap((uri) =>
+    mapsAt(files.get(uri)?.manifest.documents[0]?.root, 'dependencies').map(({ map }) => ({ uri, map })),
+  );
+}
+
+/** Returns a chart and its dependencies, each before its own dependencies. */
 export function chartsIn(
   uri: string,
   files: ReadonlyMap<string, ManifestFile>,
   names: readonly string[] = [],
 ): readonly ChartPart[] {
   const rootOf = (file: string) => files.get(file)?.manifest.documents[0]?.root;
-  const listed = mapsAt(rootOf(`${uri}Chart.yaml`), 'dependencies');
+  const listed = dependenciesIn(uri, files);
   const below = [...files.keys()]
     .filter((file) => file.startsWith(uri) && /^charts\/[^/]+\/Chart\.yaml$/.test(file.slice(uri.length)))
     .flatMap((file) => {

@@ -1,30 +1,42 @@
-import { copyFile, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { devNull, tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as l10n from '@vscode/l10n';
-import { UserError, withRemedy } from '../../base/errors.ts';
-import { decodeText } from '../../base/text.ts';
+import { hasCode, UserError, withRemedy } from '../../base/errors.ts';
 import { findCommand } from '../../kube/auth/execPlugin.ts';
 import type { Env } from '../../kube/auth/types.ts';
 import { kinds } from '../../manifests/schema/kinds.ts';
-import { filesOfChart } from '../files.worker.ts';
-import { Boundary, ifReadable } from '../links.worker.ts';
-import { withMarkers } from './markers.ts';
-import type { ChartRequest, RenderedChart, SourceFile } from '../protocol.ts';
+import { scalarAt, toJs } from '../../manifests/yaml/nodes.ts';
+import { pathFrom, textOf } from '../files.worker.ts';
+import { Boundary } from '../links.worker.ts';
+import type { SourceFile } from '../protocol.ts';
 import { run } from '../run.worker.ts';
+import { ChartContents, type FindDependency } from './chartContents.worker.ts';
+import { withMarkers } from './markers.ts';
+import type { ChartRequest, InlineValues, RenderedChart } from './renderedChart.ts';
 import { findRemoteSchema } from './schemas.worker.ts';
 
 /** The time limit of one run of Helm, in ms. */
 const TIMEOUT = 30_000;
-/** Helm rejects larger files, so `.helmignore` must exclude them. */
-const MAX_FILE_BYTES = 5 << 20;
 
-/** The paths of the sources within a chart, including those of its unpacked dependencies. */
-const SOURCE = /^(?:charts\/[^/]+\/)*(?:Chart\.yaml|values\.yaml|templates\/.*)$/;
+interface Options {
+  readonly env: Env;
+  readonly findDependency: FindDependency;
+  readonly signal?: AbortSignal | undefined;
+  readonly timeout?: number;
+}
 
-/** Folders such as `.terraform` can be large, and have no templates. */
-const FOREIGN = /(?:^|\/)\.[^/]*\/|(?<!(?:^|\/)charts\/)\bnode_modules\//;
+/** @throws UserError (`not-found`) */
+export async function findHelm(env: Env): Promise<string> {
+  const helm = await findCommand('helm', env);
+  if (helm !== undefined) return helm;
+  throw new UserError({
+    code: 'not-found',
+    message: l10n.t("Helm isn't installed."),
+    remedy: l10n.t('To check charts, install it and add it to PATH: https://helm.sh/docs/intro/install'),
+  });
+}
 
 /**
  * Renders a chart with the user's `helm`, without plugins, downloads or access to a cluster. Helm's errors are part of the result,
@@ -33,19 +45,13 @@ const FOREIGN = /(?:^|\/)\.[^/]*\/|(?<!(?:^|\/)charts\/)\bnode_modules\//;
  */
 export async function renderChart(
   request: ChartRequest,
-  { env, signal, timeout = TIMEOUT }: { env: Env; signal?: AbortSignal; timeout?: number },
+  { env, findDependency, signal, timeout = TIMEOUT }: Options,
 ): Promise<RenderedChart> {
-  const helm = await findCommand('helm', env);
-  if (helm === undefined) {
-    throw new UserError({
-      code: 'not-found',
-      message: l10n.t("Helm isn't installed."),
-      remedy: l10n.t('To check charts, install it and add it to PATH: https://helm.sh/docs/intro/install'),
-    });
-  }
+  const helm = await findHelm(env);
   const isolated = { ...env, KUBECONFIG: devNull, HELM_NO_PLUGINS: '1', HELM_DEBUG: 'false' };
+  const contents = new ChartContents(request.folder, request.workspace, findDependency);
   try {
-    return await render(request, (args, plugins) =>
+    return await render(request, contents, (args, plugins) =>
       run(helm, args, { env: { ...isolated, HELM_PLUGINS: plugins }, timeout, signal, isOffline: true }),
     );
   } catch (error) {
@@ -60,63 +66,74 @@ export async function renderChart(
 
 async function render(
   request: ChartRequest,
+  contents: ChartContents,
   helm: (args: readonly string[], plugins: string) => ReturnType<typeof run>,
 ): Promise<RenderedChart> {
   const { folder, values } = request;
-  const result = {
-    type: 'chart',
-    uri: pathToFileURL(join(folder, '/')).href,
-    values: values.map((file) => pathToFileURL(file).href),
-  } as const;
-  const loaded = await loadedFiles(request);
-  if ('refusal' in loaded)
-    return { ...result, sources: [loaded.chart], text: '', marked: '', error: loaded.refusal };
-  const pathOf = (file: string): string => relative(folder, file).replaceAll('\\', '/');
-  const files = loaded.filter((file) => !FOREIGN.test(pathOf(file)));
-  const isSource = (file: string): boolean => SOURCE.test(pathOf(file));
-  const sources = new Map<string, SourceFile>();
-  for (const file of [...files.filter(isSource), ...values]) {
-    const text = await ifReadable(readFile(file).then(decodeText));
-    if (text !== undefined) sources.set(file, { uri: pathToFileURL(file).href, text });
-  }
-  const remoteSchema = await findRemoteSchema(loaded).then((file) => file && pathOf(file));
+  const chart = await load(request, contents);
+  if (chart.error !== undefined) return chart;
+  const schema = await findRemoteSchema(contents.loaded);
+  const inChart = [...contents.files].find(([, file]) => file === schema)?.[0];
+  const remoteSchema = schema && (inChart ?? pathFrom(folder, schema));
   const temporary = await mkdtemp(join(tmpdir(), 'kubesets-chart-'));
   try {
-    const flags = [...flagsOf(request), ...(remoteSchema === undefined ? [] : ['--skip-schema-validation'])];
-    const template = (chart: string, ...more: string[]) =>
-      helm(['template', ...flags, ...more, chart], join(temporary, 'plugins'));
-    const copy = join(temporary, 'chart');
-    await copyWithMarkers(folder, copy, files, sources);
-    const [output, marked] = await Promise.all([template(folder), template(copy, '--debug')]);
+    const flags = [...flagsOf(request)];
+    if (request.skipsSchema || schema !== undefined) flags.push('--skip-schema-validation');
+    for (const [i, one] of values.entries())
+      flags.push(await valuesFlag(one, join(temporary, `values-${i}.json`)));
+    const template = (path: string, ...more: string[]) =>
+      helm(['template', ...flags, ...more, path], join(temporary, 'plugins'));
+    const complete = contents.isComplete ? folder : await copy(contents, join(temporary, 'chart'), new Map());
+    const runs = [
+      template(complete),
+      copy(contents, join(temporary, 'marked'), markedTemplates(contents)).then((path) =>
+        template(path, '--debug'),
+      ),
+    ] as const;
+    // Neither may still use the folder when it is removed.
+    await Promise.allSettled(runs);
+    const [output, marked] = await Promise.all(runs);
     // Helm's line numbers in this error refer to its output, which it prints only with --debug.
-    const { text } = output.error?.includes('YAML parse error') ? await template(folder, '--debug') : output;
-    return { ...output, ...result, sources: [...sources.values()], text, marked: marked.text, remoteSchema };
+    const { text } = output.error?.includes('YAML parse error')
+      ? await template(complete, '--debug')
+      : output;
+    return { ...chart, ...output, text, marked: marked.text, remoteSchema };
   } finally {
     await rm(temporary, { recursive: true, force: true });
   }
 }
 
-/** Returns the files that Helm may load from the chart. If Helm must not run, returns the reason, and `Chart.yaml` to show it on. */
-async function loadedFiles({
-  folder,
-  values,
-  workspace,
-}: ChartRequest): Promise<readonly string[] | { readonly refusal: string; readonly chart: SourceFile }> {
-  const file = join(folder, 'Chart.yaml');
-  let text = '';
+/** Returns the chart without its output. If Helm must not run, it has the reason, and only `Chart.yaml` to show it on. */
+async function load(
+  { folder, values, workspace }: ChartRequest,
+  contents: ChartContents,
+): Promise<RenderedChart> {
+  const empty = {
+    uri: pathToFileURL(join(folder, '/')).href,
+    values: values.map((one) => (typeof one === 'string' ? pathToFileURL(one).href : one)),
+    text: '',
+    marked: '',
+  };
+  const metadata = join(folder, 'Chart.yaml');
+  let own = { uri: pathToFileURL(metadata).href, text: '' };
   try {
     const boundary = await Boundary.around(folder, workspace);
-    const real = await boundary.resolve(file);
-    if (real !== undefined && (await stat(real)).isFile()) text = decodeText(await readFile(real));
-    for (const one of values) await boundary.resolve(one);
-    return await filesOfChart(folder, boundary);
+    const read = async (file: string): Promise<SourceFile> => {
+      await boundary.resolve(file);
+      return { uri: pathToFileURL(file).href, text: (await textOf(file)) ?? '' };
+    };
+    own = await read(metadata);
+    const files = await Promise.all(values.filter((one) => typeof one === 'string').map(read));
+    await contents.read();
+    const { sources, foreign, otherTemplates } = contents;
+    return { ...empty, sources: [...sources.values(), ...files], foreign, otherTemplates };
   } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    return { refusal: withRemedy(error), chart: { uri: pathToFileURL(file).href, text } };
+    if (!(error instanceof UserError) || hasCode(error, 'cancelled')) throw error;
+    return { ...empty, sources: [own], foreign: [], otherTemplates: undefined, error: withRemedy(error) };
   }
 }
 
-function flagsOf({ values, release, version }: ChartRequest): readonly string[] {
+function flagsOf({ release, version }: ChartRequest): readonly string[] {
   return [
     `--kube-version=${version}`,
     // Without a cluster, Helm knows API versions, but not their kinds. Charts then fall back to removed versions.
@@ -124,26 +141,40 @@ function flagsOf({ values, release, version }: ChartRequest): readonly string[] 
     `--namespace=${release?.namespace ?? 'default'}`,
     // Not --is-upgrade: without `lookup`, charts then fail because they can't read their current passwords.
     ...(release ? [`--name-template={{ ${JSON.stringify(release.name)} }}`] : []),
-    // Helm reads this flag as CSV.
-    ...values.map((file) => `--values="${file.replaceAll('"', '""')}"`),
   ];
 }
 
-async function copyWithMarkers(
-  folder: string,
-  copy: string,
-  files: readonly string[],
-  sources: ReadonlyMap<string, SourceFile>,
-): Promise<void> {
-  const indexes = new Map([...sources.keys()].map((file, index) => [file, index]));
-  for (const file of files) {
-    const path = relative(folder, file);
-    const size = (await ifReadable(stat(file)))?.size;
-    if (size === undefined || size > MAX_FILE_BYTES) continue;
-    const target = join(copy, path);
-    await mkdir(dirname(target), { recursive: true });
-    const source = /(?:^|[\\/])templates[\\/]/.test(path) ? sources.get(file) : undefined;
-    if (source) await writeFile(target, withMarkers(source.text, indexes.get(file) ?? 0));
-    else await copyFile(file, target);
+/** Returns the flag that passes values to Helm. Inline values are written to `temporary`. */
+async function valuesFlag(values: string | InlineValues, temporary: string): Promise<string> {
+  // Helm reads this flag as CSV.
+  if (typeof values === 'string') return `--values="${values.replaceAll('"', '""')}"`;
+  const { root, parameter } = values;
+  if (!parameter) {
+    await writeFile(temporary, JSON.stringify(toJs(root)));
+    return valuesFlag(temporary, temporary);
   }
+  // Argo CD escapes commas, except in a list (`cleanSetParameters` in util/helm).
+  const text = scalarAt(root)?.text ?? '';
+  const value = text.startsWith('{') && text.endsWith('}') ? text : text.replace(/(?<!\\),/g, '\\,');
+  return `${parameter.isString ? '--set-string' : '--set'}=${parameter.name}=${value}`;
+}
+
+function markedTemplates({ sources, files }: ChartContents): ReadonlyMap<string, string> {
+  const marked = new Map<string, string>();
+  for (const [index, [path, { text }]] of [...sources].entries())
+    if (files.has(path) && /(?:^|\/)templates\//.test(path)) marked.set(path, withMarkers(text, index));
+  return marked;
+}
+
+/** Copies a chart to a folder, with some texts replaced. Returns the folder. */
+async function copy(
+  { files, stubs }: ChartContents,
+  folder: string,
+  replaced: ReadonlyMap<string, string>,
+): Promise<string> {
+  const folders = [...files.keys(), ...stubs.keys()].map((path) => dirname(join(folder, path)));
+  for (const one of new Set(folders)) await mkdir(one, { recursive: true });
+  for (const [path, text] of [...stubs, ...replaced]) await writeFile(join(folder, path), text);
+  for (const [path, file] of files) if (!replaced.has(path)) await copyFile(file, join(folder, path));
+  return folder;
 }

@@ -1,15 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { LineMap, sentence } from '../../base/text.ts';
-import type { Severity } from '../../manifests/lint/rule.ts';
-import type { RenderedChart, SourceFile } from '../protocol.ts';
+import type { RenderFailure } from '../output.ts';
+import type { SourceFile } from '../protocol.ts';
+import type { RenderedChart } from './renderedChart.ts';
 import { lineAround, type SourceLocation } from '../trace.ts';
 import type { ChartTracer } from './traceChart.ts';
-
-/** A reason why a chart or kustomization has no output. */
-export interface RenderFailure extends SourceLocation {
-  readonly message: string;
-  readonly severity?: Severity;
-}
 
 /** Finds the places that an error message of Helm 3 or 4 refers to. */
 export function helmFailures(
@@ -26,14 +21,6 @@ export function helmFailures(
   if (error.startsWith('unknown flag: --skip-schema-validation')) {
     const message = l10n.t("The chart isn't checked: Helm before 3.16 would download a schema. Update Helm.");
     return [{ ...tracer.dependency(undefined), severity: 'warning', message }];
-  }
-  const missing = /missing in charts\/ directory: (.*)/.exec(error)?.[1];
-  if (missing !== undefined) {
-    return missing.split(', ').map((name) => ({
-      ...tracer.dependency(name),
-      severity: 'warning',
-      message: l10n.t('Dependency "{0}" is missing. To check the chart, run "helm dependency build".', name),
-    }));
   }
   if (error.startsWith("values don't meet the specifications")) return schemaFailures(error, chart, tracer);
   return [templateFailure(error, tracer) ?? { ...fileOf(error, chart, tracer), message: oneLine(error) }];

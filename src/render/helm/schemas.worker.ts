@@ -1,14 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { promisify } from 'node:util';
-import { gunzip } from 'node:zlib';
 import { ifReadable } from '../links.worker.ts';
+import { readArchive } from './archive.worker.ts';
 
 // Helm downloads the documents that a schema refers to. Whatever these functions can't read counts as such a reference.
 
 const SCHEMA_FILE = 'values.schema.json';
-const MAX_ARCHIVE_BYTES = 100 << 20;
-const TAR_BLOCK = 512;
 
 const REFERENCE_KEYWORDS = new Set(['$ref', '$dynamicRef', '$recursiveRef']);
 
@@ -26,13 +23,7 @@ export async function findRemoteSchema(files: readonly string[]): Promise<string
   for (const file of files) {
     const isArchive = file.endsWith('.tgz');
     if (!isArchive && basename(file) !== SCHEMA_FILE) continue;
-    const schemas = await ifReadable(
-      readFile(file).then(async (bytes) =>
-        isArchive
-          ? schemasIn(await promisify(gunzip)(bytes, { maxOutputLength: MAX_ARCHIVE_BYTES }))
-          : [bytes],
-      ),
-    );
+    const schemas = await (isArchive ? schemasIn(file) : ifReadable(readFile(file).then((bytes) => [bytes])));
     if (!schemas?.every(isSelfContained)) return file;
   }
   return undefined;
@@ -62,30 +53,10 @@ function isSelfContained(schema: Buffer): boolean {
   );
 }
 
-/**
- * Returns the schemas in a tar archive like those of `helm package`. Returns undefined for anything else that can hold or rename a schema,
- * such as an inner archive. Helm doesn't follow links in archives.
- */
-function schemasIn(tar: Buffer): readonly Buffer[] | undefined {
-  const schemas: Buffer[] = [];
-  for (let offset = 0; offset < tar.length;) {
-    const header = tar.toString('latin1', offset, (offset += TAR_BLOCK));
-    if (/^\0+$/.test(header)) continue;
-    const size = parseInt(/^([0-7]{11})[\0 ]$/.exec(header.slice(124, 136))?.[1] ?? '', 8);
-    const type = header.charAt(156);
-    const isFolderOrLink = ['1', '2', '5'].includes(type) && size === 0;
-    if (isFolderOrLink) continue;
-    if (Number.isNaN(size) || header.includes('.tgz')) return undefined;
-    const content = tar.subarray(offset, offset + size);
-    if (type === 'x' ? !namesOrdinaryFile(content.toString('latin1')) : type !== '0') return undefined;
-    // Helm normalizes paths such as `values.schema.json/.`.
-    if (type === '0' && header.includes(SCHEMA_FILE)) schemas.push(content);
-    offset += Math.ceil(size / TAR_BLOCK) * TAR_BLOCK;
-  }
-  return schemas;
-}
-
-/** An extended header has the next file's path if that is long or isn't ASCII. Its other records can change how the archive is read. */
-function namesOrdinaryFile(records: string): boolean {
-  return /^\d+ path=[^\n]*\n$/.test(records) && !records.includes(SCHEMA_FILE) && !records.includes('.tgz');
+/** Returns undefined if the archive has anything that can hold or rename a schema, such as an inner archive. */
+async function schemasIn(archive: string): Promise<readonly Buffer[] | undefined> {
+  const entries = await readArchive(archive);
+  if (entries?.some(({ names }) => names.includes('.tgz'))) return undefined;
+  // Helm normalizes paths such as `values.schema.json/.`.
+  return entries?.filter(({ names }) => names.includes(SCHEMA_FILE)).map(({ content }) => content);
 }

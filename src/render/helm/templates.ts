@@ -3,7 +3,8 @@ import { addTo } from '../../base/multiMap.ts';
 import type { ChartPart } from './dependencies.ts';
 import { templateLines, type TemplateLine } from './goTemplate.ts';
 import type { Marker } from './markers.ts';
-import type { RenderedChart, SourceFile } from '../protocol.ts';
+import type { SourceFile } from '../protocol.ts';
+import type { RenderedChart } from './renderedChart.ts';
 
 export interface SourceLine extends TemplateLine {
   readonly source: SourceFile;
@@ -12,7 +13,7 @@ export interface SourceLine extends TemplateLine {
 /** How many levels of variables and named templates are followed. */
 const MAX_DEPTH = 4;
 
-/** The templates of a chart and of its unpacked dependencies. */
+/** The templates of a chart and of its dependencies. */
 export class Templates {
   readonly #chart: RenderedChart;
   readonly #parts: readonly ChartPart[];
@@ -24,7 +25,7 @@ export class Templates {
     this.#chart = chart;
   }
 
-  /** Returns the source for a path in Helm's output, such as `db/charts/cache/templates/a.yaml`. Archives have no sources. */
+  /** Returns the source for a path in Helm's output, such as `db/charts/cache/templates/a.yaml`. */
   sourceOf(path: string): SourceFile | undefined {
     const inner = path.slice(path.indexOf('/') + 1);
     const pathOf = ({ names }: ChartPart): string => names.map((name) => `charts/${name}/`).join('');

@@ -2,13 +2,14 @@ import type { TextRange } from '../../base/text.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import type { NodeAtOffset } from '../../manifests/yaml/locate.ts';
-import { isNull, mapsAt, scalarAt, stringAt, type YamlNode } from '../../manifests/yaml/nodes.ts';
+import { isNull, scalarAt, stringAt, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
-import { chartsIn } from './dependencies.ts';
+import { chartsIn, dependenciesIn, type ChartPart } from './dependencies.ts';
 import { indents, OUTPUT } from './goTemplate.ts';
 import { misindented, MISPLACED } from './indentation.ts';
 import { originsOf, type Origin } from './markers.ts';
-import type { RenderedChart, SourceFile } from '../protocol.ts';
+import type { SourceFile } from '../protocol.ts';
+import type { RenderedChart } from './renderedChart.ts';
 import { Templates, type SourceLine } from './templates.ts';
 import { lineAround, subjectOf, type SourceLocation, type Trace } from '../trace.ts';
 import { Values, type ChartValue } from './values.ts';
@@ -17,19 +18,28 @@ import { Values, type ChartValue } from './values.ts';
 export class ChartTracer {
   readonly templates: Templates;
   readonly values: Values;
+  readonly parts: readonly ChartPart[];
   readonly #chart: RenderedChart;
   readonly #files: ReadonlyMap<string, ManifestFile>;
   readonly #output: Manifest;
+  /** Returns whether the user can't edit a source. */
+  readonly #isForeign: (uri: string) => boolean;
   readonly #originAt: (offset: number) => Origin;
 
-  constructor(chart: RenderedChart, files: ReadonlyMap<string, ManifestFile>, output: Manifest) {
+  constructor(
+    chart: RenderedChart,
+    files: ReadonlyMap<string, ManifestFile>,
+    output: Manifest,
+    isForeign: (uri: string) => boolean,
+  ) {
+    this.#isForeign = isForeign;
     this.#chart = chart;
     this.#files = files;
     this.#output = output;
     this.#originAt = originsOf(chart.text, chart.marked);
-    const parts = chartsIn(chart.uri, files);
-    this.templates = new Templates(chart, parts);
-    this.values = new Values(chart, files, parts);
+    this.parts = chartsIn(chart.uri, files);
+    this.templates = new Templates(chart, this.parts);
+    this.values = new Values(chart, files, this.parts);
   }
 
   readonly trace: Trace = (finding) => {
@@ -40,15 +50,15 @@ export class ChartTracer {
     const template = this.inTemplate(finding.range);
     const subject = subjectOf(this.#output, finding);
     const value = this.#valueOf(finding, subject, token);
-    return value && !needsQuotesChanged(finding, token, value, this.#linesAt(finding.range.start)[0])
-      ? [value, template]
-      : [template];
+    if (!value) return [template];
+    const isInTemplate = needsQuotesChanged(finding, token, value, this.linesAt(finding.range.start)[0]);
+    return isInTemplate && !this.#isForeign(template.uri) ? [template] : [value, template];
   };
 
   /** Returns the template line that has printed a range of the output. Falls back to the template, or to the dependency that contains it. */
   inTemplate(range: TextRange): SourceLocation {
     const source = this.templateAt(range.start);
-    const lines = this.#linesAt(range.start);
+    const lines = this.linesAt(range.start);
     const line = lines.find((one) => !this.#isLibrary(one, range.start)) ?? lines[0];
     if (line)
       return { uri: line.source.uri, range: tokenIn(line, this.#chart.text.slice(range.start, range.end)) };
@@ -56,7 +66,15 @@ export class ChartTracer {
     return this.dependency(dependenciesOf(this.#originAt(range.start).template)[0]);
   }
 
-  /** Returns the template that has printed an offset of the output. Returns undefined if it is in an archive. */
+  /** Like {@link inTemplate}, but prefers the line that includes a named template to the line in it. */
+  inIncludingTemplate(range: TextRange): SourceLocation {
+    const line = this.linesAt(range.start).at(-1);
+    return line
+      ? { uri: line.source.uri, range: lineAround(line.source.text, line.start) }
+      : this.inTemplate(range);
+  }
+
+  /** Returns the template that has printed an offset of the output. */
   templateAt(offset: number): SourceFile | undefined {
     const { template } = this.#originAt(offset);
     return this.templates.sourceOf(template);
@@ -70,10 +88,13 @@ export class ChartTracer {
   dependency(name: string | undefined): SourceLocation {
     const uri = `${this.#chart.uri}Chart.yaml`;
     const manifest = this.#files.get(uri)?.manifest;
-    const entry = mapsAt(manifest?.documents[0]?.root, 'dependencies').find(({ map }) =>
+    const entry = dependenciesIn(this.#chart.uri, this.#files).find(({ map }) =>
       ['alias', 'name'].some((key) => name !== undefined && stringAt(map, key) === name),
     );
-    return { uri, range: scalarAt(entry?.map, 'name')?.range ?? lineAround(manifest?.text ?? '', 0) };
+    return {
+      uri: entry?.uri ?? uri,
+      range: scalarAt(entry?.map, 'name')?.range ?? lineAround(manifest?.text ?? '', 0),
+    };
   }
 
   /** Users can't change the helpers of a library chart. */
@@ -81,7 +102,8 @@ export class ChartTracer {
     return source.uri.startsWith(`${this.#chart.uri}charts/`) && source !== this.templateAt(offset);
   }
 
-  #linesAt(offset: number): readonly SourceLine[] {
+  /** Returns the template line that has printed an offset of the output, followed by the one that includes it. Empty if unknown. */
+  linesAt(offset: number): readonly SourceLine[] {
     const marked = this.#markedLines(offset);
     if (marked.length > 0) return marked;
     // Without a marker, a key that the template has only once is just as good.
@@ -94,7 +116,7 @@ export class ChartTracer {
   }
 
   #valueOf({ range, code, message }: Finding, found: NodeAtOffset | undefined, token: string) {
-    let lines = this.#linesAt(range.start);
+    let lines = this.linesAt(range.start);
     // A finding about an empty value is shown on its key.
     const isEmpty = found && isNull(found.node) && !MISPLACED.has(code);
     const subject = isEmpty ? { ...found, onKey: false } : found;
@@ -102,8 +124,8 @@ export class ChartTracer {
       // A finding about a whole map or list is shown on its key, but its content can come from the values.
       if (!subject.onKey || code === 'unknown-field' || !isBlock(subject.node)) return undefined;
       const { start, end } = subject.node.range;
-      lines = this.#linesAt(start);
-      const isPrinted = lines[0]?.literal.includes(OUTPUT) && lines[0] === this.#linesAt(end - 1)[0];
+      lines = this.linesAt(start);
+      const isPrinted = lines[0]?.literal.includes(OUTPUT) && lines[0] === this.linesAt(end - 1)[0];
       if (!isPrinted || !lines[0]?.actions.some((action) => /toYaml|indent/.test(action))) return undefined;
     }
     const { start, end } = lineAround(this.#chart.text, range.start);

@@ -13,7 +13,7 @@ import {
   type YamlNode,
 } from '../../manifests/yaml/nodes.ts';
 import type { ChartPart } from './dependencies.ts';
-import type { RenderedChart } from '../protocol.ts';
+import type { InlineValues, RenderedChart } from './renderedChart.ts';
 import { agrees, lineInBlock, mentions, type SourceLocation } from '../trace.ts';
 
 /** A node in a values file. */
@@ -41,10 +41,20 @@ export interface Clues {
 
 const keysOf = (path: Path): readonly string[] => path.filter((step) => typeof step === 'string');
 
+/** The root of a values file, or of inline values. */
+export interface Layer {
+  readonly uri: string;
+  readonly root: YamlNode;
+  /** The keys from the root of the top chart's values. */
+  readonly prefix: readonly string[];
+  /** True for the `values.yaml` of the chart or a dependency. */
+  readonly isDefault: boolean;
+}
+
 /** The values that a chart was rendered with. */
 export class Values {
-  /** The roots of the values files, by falling precedence. */
-  readonly #layers: readonly { uri: string; root: YamlNode; prefix: readonly string[] }[];
+  /** The values that have a place in a file, by falling precedence. */
+  readonly layers: readonly Layer[];
   readonly #files: ReadonlyMap<string, ManifestFile>;
   readonly #appVersions: readonly ChartValue[];
   #effective: readonly ChartValue[] | undefined;
@@ -52,13 +62,18 @@ export class Values {
   constructor(chart: RenderedChart, files: ReadonlyMap<string, ManifestFile>, parts: readonly ChartPart[]) {
     const rootOf = (uri: string) => files.get(uri)?.manifest.documents[0]?.root;
     this.#files = files;
-    this.#layers = [
-      ...chart.values.map((uri) => ({ uri, prefix: [] })).reverse(),
-      ...parts.map(({ uri, names }) => ({ uri: `${uri}values.yaml`, prefix: names })),
-    ].flatMap((layer) => {
-      const root = rootOf(layer.uri);
-      return root ? [{ ...layer, root }] : [];
-    });
+    const inFile = (uri: string, prefix: readonly string[], isDefault: boolean): readonly Layer[] => {
+      const root = rootOf(uri);
+      return root ? [{ uri, root, prefix, isDefault }] : [];
+    };
+    const inline = ({ file, root, parameter }: InlineValues): readonly Layer[] =>
+      file ? [{ uri: file.uri, root, prefix: parameter?.name.split('.') ?? [], isDefault: false }] : [];
+    this.layers = [
+      ...chart.values
+        .toReversed()
+        .flatMap((one) => (typeof one === 'string' ? inFile(one, [], false) : inline(one))),
+      ...parts.flatMap(({ uri, names }) => inFile(`${uri}values.yaml`, names, true)),
+    ];
     this.#appVersions = parts.flatMap(({ uri, names }) => {
       const node = at(rootOf(`${uri}Chart.yaml`), 'appVersion');
       return node ? [{ uri: `${uri}Chart.yaml`, node, keys: [...names, 'AppVersion'] }] : [];
@@ -74,7 +89,7 @@ export class Values {
   /** Returns the key of the value at a path, or of its nearest parent. */
   locate(path: Path): SourceLocation | undefined {
     for (let length = path.length; length > 0; length--) {
-      for (const { uri, root, prefix } of this.#layers) {
+      for (const { uri, root, prefix } of this.layers) {
         const node = prefix.length === 0 ? at(root, ...path.slice(0, length)) : undefined;
         if (node) return { uri, range: entryOf(node)?.keyRange ?? tokenOf(node) };
       }
@@ -102,7 +117,7 @@ export class Values {
   /** Helm merges maps, but replaces lists and scalars. */
   #values(): readonly ChartValue[] {
     const replaced = new Set<string>();
-    return (this.#effective ??= this.#layers
+    return (this.#effective ??= this.layers
       .flatMap(({ uri, root, prefix }) => {
         const values = valuesIn({ uri, node: root, keys: prefix }).filter(
           ({ keys }) => !keys.some((_, i) => replaced.has(keys.slice(0, i + 1).join('\0'))),

@@ -23,7 +23,7 @@ export async function kustomize(
   signal?: AbortSignal,
 ): Promise<RenderedKustomization> {
   const { remote, sources, doubt, refusal } = await kustomizeReferences(folder, workspace);
-  const result = { type: 'kustomization', uri: pathToFileURL(join(folder, '/')).href, sources } as const;
+  const result = { uri: pathToFileURL(join(folder, '/')).href, sources };
   for (const reference of remote) assertHarmless(reference);
   if (refusal) return { ...result, text: '', remote: [], error: withRemedy(refusal) };
   if (doubt !== undefined)
@@ -44,8 +44,9 @@ export async function kustomize(
     signal,
     isOffline: remote.length === 0,
   };
-  const { text, error } = await run(command, [own ? 'build' : 'kustomize', folder], options);
-  if (error === undefined) return { ...result, text, remote: [] };
+  const output = await run(command, [own ? 'build' : 'kustomize', folder], options);
+  const { error } = output;
+  if (error === undefined || output.wasStopped) return { ...result, ...output, remote: [] };
   const wasBlocked = /transport '\w+' not allowed|127\.0\.0\.1:0/.test(error);
   return { ...result, text: '', remote: [], error: wasBlocked ? `${error} ${buildYourself()}` : error };
 }

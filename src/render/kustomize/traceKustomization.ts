@@ -1,8 +1,9 @@
+import { memo } from '../../base/memo.ts';
 import { LineMap, type TextRange } from '../../base/text.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
-import { isKustomization, uriOfPath } from '../../manifests/yaml/kustomization.ts';
-import { stepsWithin, type NodeAtOffset } from '../../manifests/yaml/locate.ts';
+import { isKustomization, TRANSFORMERS, uriOfPath } from '../../manifests/yaml/kustomization.ts';
+import { nodeAt, stepsWithin, type NodeAtOffset } from '../../manifests/yaml/locate.ts';
 import {
   at,
   entryOf,
@@ -18,8 +19,8 @@ import {
   type ScalarNode,
   type YamlNode,
 } from '../../manifests/yaml/nodes.ts';
-import { parse, type KubeObject, type Manifest } from '../../manifests/yaml/parse.ts';
-import type { RenderFailure } from '../helm/helmErrors.ts';
+import { movedRange, parse, type KubeObject, type Manifest } from '../../manifests/yaml/parse.ts';
+import type { RenderFailure } from '../output.ts';
 import {
   agrees,
   lineAround,
@@ -46,18 +47,6 @@ interface Hit extends SourceLocation {
 
 const PATCHES = ['patches', 'patchesJson6902', 'patchesStrategicMerge'];
 
-/** The fields of a kustomization whose values end up in objects, with the fields that they set. */
-const TRANSFORMERS: Readonly<Record<string, RegExp>> = {
-  images: /\.image$/,
-  replicas: /\.replicas$/,
-  namespace: /\.namespace$/,
-  namePrefix: /name$/i,
-  nameSuffix: /name$/i,
-  labels: /labels|selector/i,
-  commonLabels: /labels|selector/i,
-  commonAnnotations: /annotations/,
-};
-
 /**
  * Returns a function that finds the patch, transformer or resource from which a node of the output comes.
  * @param files the sources, with each kustomization before its bases
@@ -70,15 +59,16 @@ export function kustomizationTracer(
 ): Trace {
   const kustomizations = [...files.values()].filter(({ uri }) => isKustomization(uri));
   const patches = listed(files, PATCHES);
-  const resources = listed(files, ['resources']);
+  const resourcesOf = resourceIndex(listed(files, ['resources']));
   return (finding) => {
     const subject = subjectOf(output, finding);
     const object = subject?.object;
     if (!subject || !object) return [topOf(files)];
     const hits = (parts: readonly Part[]): Hit[] =>
       parts.filter((part) => targets(part, object)).flatMap((part) => hitsOf(part, object, subject));
-    // The name of an object can contain that of another one.
-    const [resource] = hits([...resources].sort((a, b) => nameOf(b).length - nameOf(a).length));
+    const inFile = inGeneratorFile(files, output, subject.node, finding.range);
+    if (inFile) return [inFile];
+    const [resource] = hits(resourcesOf(object));
     if (resource && isKnown(finding, resource)) return [resource];
     const patched = hits(patches).sort((a, b) => b.depth - a.depth);
     const isChanged = !resource?.isExact;
@@ -91,9 +81,81 @@ export function kustomizationTracer(
       // A patch can also break an object by removing or changing something else.
       finding.severity === 'error' && patched[0],
     ].find(Boolean);
-    if (!cause) return [resource ?? generatorOf(kustomizations, object, subject) ?? topOf(files)];
-    return resource ? [cause, resource] : [cause];
+    const place = cause || (resource ?? generatorOf(kustomizations, object, subject) ?? topOf(files));
+    const exact = inSameBlock(files.get(place.uri), place.range, output, finding.range) ?? place;
+    return cause && resource ? [exact, resource] : [exact];
   };
+}
+
+/** Returns a function that finds the resources from which an object may come, the most likely one first. */
+function resourceIndex(resources: readonly Part[]): (object: KubeObject) => readonly Part[] {
+  // The name of an object can contain that of another one.
+  const sorted = resources.toSorted((a, b) => nameOf(b).length - nameOf(a).length);
+  const byKind = Map.groupBy(sorted, ({ root }) => stringAt(root, 'kind'));
+  const known = new Map<KubeObject, readonly Part[]>();
+  return (object) =>
+    memo(known, object, () => {
+      const named = (byKind.get(object.kind) ?? []).filter((part) => targets(part, object));
+      // Several namespaces can have the same name.
+      const same = named.filter((part) => nameOf(part) === nameOf(named[0] ?? part));
+      return same.length < 2
+        ? same
+        : same.toSorted((a, b) => likeness(b.root, object.node) - likeness(a.root, object.node));
+    });
+}
+
+/** Returns the number of values that an object has kept from a resource, minus that of the others. */
+function likeness(resource: YamlNode, object: YamlNode): number {
+  const scalars = scalarsIn(resource);
+  const kept = scalars.filter((one) => scalarAt(object, ...stepsOf(one))?.text === one.text);
+  return 2 * kept.length - scalars.length;
+}
+
+/** Finds a range inside a literal block of the output in the file that a generator has read. */
+function inGeneratorFile(
+  files: ReadonlyMap<string, ManifestFile>,
+  output: Manifest,
+  block: YamlNode,
+  range: TextRange,
+): SourceLocation | undefined {
+  const index = indexInBlock(output, block, range);
+  if (index === undefined) return undefined;
+  const file = [...files.values()].find(({ manifest }) => manifest.text === stringAt(block));
+  if (!file) return undefined;
+  const { text } = file.manifest;
+  return {
+    uri: file.uri,
+    range: sameColumns(output, range, lineAround(text, new LineMap(text).lineStart(index))),
+  };
+}
+
+/** Finds a range inside a literal block of the output, if the source has that very block at `key`. */
+function inSameBlock(
+  source: ManifestFile | undefined,
+  key: TextRange,
+  output: Manifest,
+  range: TextRange,
+): SourceLocation | undefined {
+  const block = scalarAt(nodeAt(output, range.start)?.node);
+  const index = block && indexInBlock(output, block, range);
+  if (!source || index === undefined) return undefined;
+  const written = scalarAt(nodeAt(source.manifest, key.start)?.node);
+  if (written?.style !== 'literal' || written.text !== block?.text) return undefined;
+  return {
+    uri: source.uri,
+    range: sameColumns(output, range, lineInBlock(source.manifest.text, written, index)),
+  };
+}
+
+/** Returns the line of a literal block's value on which a range starts, counted from 0. */
+function indexInBlock({ text }: Manifest, block: YamlNode, { start }: TextRange): number | undefined {
+  if (block.type !== 'scalar' || block.style !== 'literal' || start <= block.range.start) return undefined;
+  return text.slice(block.range.start, start).split('\n').length - 2;
+}
+
+/** Moves a range of the output to a line that has the same text. */
+function sameColumns({ text }: Manifest, range: TextRange, line: TextRange): TextRange {
+  return movedRange(range, line.start - lineAround(text, range.start).start);
 }
 
 function listed(files: ReadonlyMap<string, ManifestFile>, fields: readonly string[]): readonly Part[] {
@@ -109,7 +171,7 @@ function topOf(files: ReadonlyMap<string, ManifestFile>): SourceLocation {
 
 /** Shows an error of Kustomize on the field or patch that it names, or else on the last value of a kustomization that it quotes. */
 export function kustomizeFailure(files: ReadonlyMap<string, ManifestFile>, error: string): RenderFailure {
-  const message = error.replace(/^#.*\n/gm, '').replace(/^error: /i, '');
+  const message = error.replace(/^(?:#|W\d{4} ).*\n/gm, '').replace(/^(?:error: |[EF]\d{4} [^\]]*\] )/i, '');
   const nodes = [...files.values()].flatMap(({ uri, manifest }) => {
     const root = isKustomization(uri) ? manifest.documents[0]?.root : undefined;
     return root ? [...walk(root)].map((node) => ({ uri, node, range: tokenOf(node) })) : [];
@@ -150,7 +212,11 @@ function partsOf(
     const file = files.get(uriOfPath(scalar.text, uri) ?? '');
     const locate = (range: TextRange): SourceLocation =>
       file ? { uri: file.uri, range } : { uri, range: rangeInScalar(manifest.text, scalar, range) };
-    return (file?.manifest ?? parse(scalar.text)).documents.flatMap(({ root }) =>
+    // A document can be a list of objects.
+    const roots = (file?.manifest ?? parse(scalar.text)).documents.flatMap(({ root, objects }) =>
+      objects.length > 0 ? objects.map(({ node }) => node) : [root],
+    );
+    return roots.flatMap((root) =>
       root && root.type !== 'scalar' ? [{ root, target: at(value, 'target'), locate }] : [],
     );
   });

@@ -398,7 +398,7 @@ test('a set that an operator owns', async (t) => {
     ['Hold Rollout', { type: 'hold', set }, change],
     ['Grow Volumes', { type: 'grow', set, template: 'data', size: '2Mi' }, change],
     ['Delete, Keep Claims', { type: 'delete', objects, namespace, keep: 'data' }, deletion],
-    ['Delete, Keep Pods', { type: 'delete', objects, namespace, keep: 'pods' }, deletion],
+    ['Delete Without Pods', { type: 'delete', objects, namespace, keep: 'pods' }, deletion],
     ['Delete with Data', { type: 'delete', objects, namespace, keep: 'nothing' }, deletion],
   ];
   for (const [title, operation, advice] of refused) {

@@ -160,7 +160,7 @@ const failures: Readonly<Record<string, readonly [Files, RegExp]>> = {
   ],
   'a required value': [
     template('.Values.replicas }}', 'required "Set size" .Values.size }} ← render-failed'),
-    /^Set size\.$/,
+    /^Set size\. The chart may expect a values file/,
   ],
   'an error in a value that tpl prints': [
     template(
@@ -192,7 +192,6 @@ const failures: Readonly<Record<string, readonly [Files, RegExp]>> = {
     changed(chartFiles, 'Chart.yaml', '1.0.0', 'one ← render-failed'),
     /"one" is invalid/,
   ],
-  'a missing dependency': [{ 'Chart.yaml': dependency('db', ' ← render-failed') }, /helm dependency build/],
   'the documented example': [
     {
       ...chartFiles,
@@ -291,7 +290,7 @@ spec: {maxUnavailable: 1, selector: {}}`,
 const render = (folder: string, env: NodeJS.ProcessEnv = {}, timeout?: number) =>
   renderChart(
     { folder, workspace: [], values: [], version: '1.34' },
-    { env: { ...process.env, ...env }, ...(timeout && { timeout }) },
+    { env: { ...process.env, ...env }, findDependency: () => assert.fail(), ...(timeout && { timeout }) },
   );
 
 test('renders a chart without plugins, downloads or a cluster', async (t) => {

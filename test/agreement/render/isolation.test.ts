@@ -52,7 +52,7 @@ const parent = { 'Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' };
 const configMap = (data: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: ${data}}\n`;
 const render = (folder: string, workspace = [folder], values: readonly string[] = []) =>
-  renderChart({ folder, workspace, values, version: '1.34' }, { env });
+  renderChart({ folder, workspace, values, version: '1.34' }, { env, findDependency: () => assert.fail() });
 const build = (folder: string, workspace = [folder]) => kustomize({ folder, workspace, approved: [] }, env);
 const tar = (cwd: string, ...args: readonly string[]) => exec('tar', args, { cwd, env: systemEnv });
 

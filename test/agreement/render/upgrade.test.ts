@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { readRuleDocs } from '../../../scripts/lib/ruleDocs.ts';
-import { LineMap } from '../../../src/base/text.ts';
 import { systemClock } from '../../../src/base/timers.ts';
 import type { RenderInput } from '../../../src/features/editor/render/rendering.ui.ts';
 import { lookups } from '../../../src/state/protocol.ts';
@@ -35,7 +35,7 @@ after(async () => {
 /** Without pods, the tests need no node. */
 const original = changed(chartFiles, 'values.yaml', 'replicas: 1', 'replicas: 0');
 const example = readRuleDocs().get('upgrade-fails');
-const uriOf = (path: string) => new Uri(path) as RenderInput['folder'];
+const uriOf = (path: string) => new Uri(path) as RenderInput['uri'];
 let releases = 0;
 
 async function install(t: TestContext, files: Files, ...flags: readonly string[]) {
@@ -51,7 +51,7 @@ async function install(t: TestContext, files: Files, ...flags: readonly string[]
     const rendering = new Rendering(
       {
         type: 'chart',
-        folder: uriOf(folder),
+        uri: uriOf(folder),
         values: values.map((file) => uriOf(join(folder, file))),
         release: { name, namespace },
       },
@@ -91,14 +91,13 @@ async function install(t: TestContext, files: Files, ...flags: readonly string[]
 
 /** Returns the findings about the upgrade as `line text → message`. */
 function findingsOf(rendering: InstanceType<typeof Rendering>): readonly string[] {
-  return rendering.findings
+  return rendering.report.findings
     .filter(
       ({ code, severity }) =>
         code === 'upgrade-fails' && severity === (rendering.input.values.length > 0 ? 'error' : 'warning'),
     )
-    .map(({ uri, range, message, growth }) => {
-      const text = rendering.manifest?.files.get(uri)?.manifest.text ?? '';
-      const line = text.split('\n')[new LineMap(text).positionAt(range.start).line]?.trim();
+    .map(({ uri, range, message, remedy: { growth } = {} }) => {
+      const line = readFileSync(new URL(uri), 'utf8').split('\n')[range.start.line]?.trim();
       return `${line} → ${message}${growth ? ` (${growth.template} ${growth.size})` : ''}`;
     });
 }

@@ -4,8 +4,8 @@ import type { Commands } from '../../../host/command.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { SetInManifest } from '../../../state/protocol.ts';
-import type { Documents } from '../documents.ui.ts';
-import { chartOf } from '../render/chartFiles.ui.ts';
+import { manifestLanguages, type Documents } from '../documents.ui.ts';
+import { chartOf, hasChartValues } from '../render/chartFiles.ui.ts';
 import type { RenderingsLoader } from '../render/register.ui.ts';
 import type { SetLenses } from './lensCode.ui.ts';
 import type { FollowedSet } from './protocol.ts';
@@ -48,15 +48,18 @@ export function registerCodeLenses(deps: CodeLensDeps): CodeLenses {
     }),
   );
   store.add(
-    vscode.languages.registerCodeLensProvider([{ language: 'yaml' }, { language: 'helm' }], {
+    vscode.languages.registerCodeLensProvider(manifestLanguages, {
       onDidChangeCodeLenses: changed.event,
       async provideCodeLenses(document, token) {
         if (!isEnabled(document)) return [];
-        const isChart = vscode.workspace.isTrusted && (await chartOf(document.uri)) !== undefined;
-        const hasSets = deps.documents.get(document)?.documents.some(({ objects }) => objects.some(setIn));
-        if (!isChart && !hasSets) return [];
+        const mayRender = vscode.workspace.isTrusted && document.uri.scheme === 'file';
+        const isInChart = mayRender && (await chartOf(document.uri)) !== undefined;
+        const manifest = deps.documents.get(document);
+        const hasSets = manifest?.documents.some(({ objects }) => objects.some(setIn));
+        const isForChart = isInChart || (mayRender && !hasSets && hasChartValues(document.uri, manifest));
+        if (!isForChart && !hasSets) return [];
         const lenses = await (loading ??= load());
-        return [...(isChart ? lenses.ofChart(document) : await lenses.lenses(document, token))];
+        return [...(isForChart ? lenses.ofChart(document, isInChart) : await lenses.lenses(document, token))];
       },
     }),
   );

@@ -67,14 +67,14 @@ export class SetLenses implements Disposable {
     ];
   }
 
-  /** Returns the CodeLenses of a chart's file. A template shows the sets that exist in the cluster. */
-  ofChart(document: vscode.TextDocument): readonly vscode.CodeLens[] {
+  /** Returns the CodeLenses of a chart's file, or of values for other charts. A template shows the sets that exist in the cluster. */
+  ofChart(document: vscode.TextDocument, isInChart: boolean): readonly vscode.CodeLens[] {
     this.follow();
     const { commands, cluster, renderings } = this.#deps;
-    const [rendering] = renderings.loaded?.of(document.uri) ?? [];
+    const all = renderings.loaded?.of(document.uri) ?? [];
     return [
-      ...chartLenses(document.uri, rendering).map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
-      ...templateSets(document.uri, rendering).flatMap((set) => {
+      ...chartLenses(document.uri, all, isInChart).map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
+      ...templateSets(document.uri, all[0]).flatMap((set) => {
         const row = this.rowOf(set.target);
         const lenses = row ? lensesOf(commands, set, { row, live: cluster.live }) : [];
         return lenses.map((lens) => toCodeLens(lens, document.positionAt(set.offset)));

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Commands } from '../../../host/command.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
-import type { Documents } from '../documents.ui.ts';
+import { manifestLanguages, type Documents } from '../documents.ui.ts';
 import { setCommandsAt, type RowOf, type SetCommand } from './setCommands.ui.ts';
 
 const kind = vscode.CodeActionKind.Empty.append('kubesets');
@@ -32,7 +32,7 @@ export function registerSetActions({
       return setCommandsAt(commands, manifest, offset, { live: cluster.live, rowOf }).map(toAction);
     },
   };
-  return vscode.languages.registerCodeActionsProvider({ language: 'yaml' }, provider, {
+  return vscode.languages.registerCodeActionsProvider(manifestLanguages, provider, {
     providedCodeActionKinds: [kind],
   });
 }

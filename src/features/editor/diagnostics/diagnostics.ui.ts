@@ -4,7 +4,7 @@ import { LineMap } from '../../../base/text.ts';
 import type { Clock } from '../../../base/timers.ts';
 import type { Finding, Related } from '../../../manifests/lint/rule.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
-import type { Documents } from '../documents.ui.ts';
+import { hasManifestLanguage, type Documents } from '../documents.ui.ts';
 import { lintSection, versionKey, type Linter } from './linter.ui.ts';
 import type { LintStatus } from './lintStatus.ui.ts';
 import { rangeIn, toRange } from '../ranges.ui.ts';
@@ -36,18 +36,18 @@ export function registerDiagnostics(deps: DiagnosticsDeps): Disposable {
   };
   store.add(
     vscode.workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
-      if (contentChanges.length > 0 && document.languageId === 'yaml') everything();
+      if (contentChanges.length > 0 && hasManifestLanguage(document)) everything();
     }),
   );
   store.add(
     vscode.workspace.onDidOpenTextDocument((document) => {
-      if (document.languageId === 'yaml') everything();
+      if (hasManifestLanguage(document)) everything();
     }),
   );
   store.add(
     vscode.workspace.onDidCloseTextDocument((document) => {
       collection.delete(document.uri);
-      if (document.languageId === 'yaml') everything();
+      if (hasManifestLanguage(document)) everything();
     }),
   );
   store.add(
@@ -92,7 +92,7 @@ class Round implements Disposable {
     const { documents, linter, workspace, ruleDocs } = this.#deps;
     const manifest = documents.get(document);
     if (!manifest) return this.#collection.delete(document.uri);
-    if (manifest.documents.some(({ objects }) => objects.length > 0)) workspace.start();
+    if (manifest.documents.some(({ objects }) => objects.length > 0)) workspace.include(document.uri);
     void linter.load(document);
     const findings = linter.findings(document);
     this.#collection.set(
@@ -123,7 +123,7 @@ class Round implements Disposable {
 
 function byScreen(): readonly vscode.TextDocument[] {
   const visible = vscode.window.visibleTextEditors.map((editor) => editor.document);
-  return [...new Set([...visible, ...vscode.workspace.textDocuments])].filter((d) => d.languageId === 'yaml');
+  return [...new Set([...visible, ...vscode.workspace.textDocuments])].filter(hasManifestLanguage);
 }
 
 const severities = {

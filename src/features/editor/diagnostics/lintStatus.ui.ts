@@ -1,13 +1,16 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
+import { withoutLinks } from '../../../base/visible.ts';
 import type { CommandId } from '../../../host/contributions.ts';
 import { versionText } from '../../../manifests/schema/versions.ts';
-import { largestManifest } from '../documents.ui.ts';
+import { largestManifest, manifestLanguages } from '../documents.ui.ts';
+import type { RenderingsLoader } from '../render/register.ui.ts';
 import type { Linter } from './linter.ui.ts';
 import { statusOf, type Status } from './statusWords.ts';
 
 const showProblems = 'workbench.actions.view.problems';
 const showOutput: CommandId = 'kubesets.showLog';
+const checkValues: CommandId = 'kubesets.checkValues';
 
 const severities = {
   information: vscode.LanguageStatusSeverity.Information,
@@ -19,23 +22,27 @@ const commands: Readonly<Record<Status['opens'], () => vscode.Command>> = {
   problems: () => ({ command: showProblems, title: vscode.l10n.t('Problems') }),
   settings: () => ({
     command: 'workbench.action.openSettings',
-    arguments: ['kubesets.lint.enabled'],
+    arguments: ['kubesets.lint'],
     title: vscode.l10n.t('Settings'),
   }),
+  values: () => ({ command: checkValues, title: vscode.l10n.t('Check Chart Values') }),
   log: () => ({ command: showOutput, title: vscode.l10n.t('Show Extension Log') }),
 };
 
-/** Shows the number of findings in the language status of manifests. */
+/** Shows in the language status whether and how the active file is checked, and the number of its findings. */
 export class LintStatus implements Disposable {
   readonly #linter: Linter;
+  readonly #renderings: RenderingsLoader;
   readonly #store = new DisposableStore();
   #item: vscode.LanguageStatusItem | undefined;
   /** For each document, the version that an incomplete *Fix All* produced. */
   readonly #unfinished = new WeakMap<vscode.TextDocument, number>();
 
-  constructor(linter: Linter) {
+  constructor(linter: Linter, renderings: RenderingsLoader) {
+    this.#renderings = renderings;
     this.#linter = linter;
     this.#store.add(vscode.window.onDidChangeActiveTextEditor(() => this.update()));
+    this.#store.add(renderings.onDidChange(() => this.update()));
   }
 
   /** Shows that the document is being checked. Cheap enough for each keystroke. */
@@ -51,32 +58,30 @@ export class LintStatus implements Disposable {
 
   update(): void {
     const document = vscode.window.activeTextEditor?.document;
-    const state = document && this.#linter.state(document);
-    if (!document || state === undefined || state === 'none') {
+    const status = document && this.#statusOf(document);
+    if (!status) {
       this.#item?.dispose();
       this.#item = undefined;
       return;
     }
     const item = (this.#item ??= createItem());
+    item.busy = status.text === undefined;
+    if (status.text !== undefined) item.text = status.text;
+    item.detail = withoutLinks(status.detail ?? '');
+    item.severity = severities[status.severity];
+    item.command = commands[status.opens]();
+  }
+
+  #statusOf(document: vscode.TextDocument): Status | undefined {
+    const state = this.#linter.state(document);
     const unfinished = document.version <= (this.#unfinished.get(document) ?? -1);
     const findings = state === 'checked' ? this.#linter.findings(document) : [];
-    const {
-      text,
-      detail = '',
-      severity,
-      opens,
-    } = statusOf({
-      state,
-      findings,
-      unfinished,
-      largestManifest,
-      version: versionText(this.#linter.targetVersion(document)),
-    });
-    item.busy = state === 'waiting';
-    if (text !== undefined) item.text = text;
-    item.detail = detail;
-    item.severity = severities[severity];
-    item.command = commands[opens]();
+    const isUrgent = unfinished || ['off', 'failed', 'waiting'].includes(state);
+    const rendered = isUrgent ? undefined : this.#renderings.loaded?.statusOf(document, findings);
+    if (rendered || state === 'none') return rendered;
+    const omissions = this.#linter.omissions(document);
+    const version = versionText(this.#linter.targetVersion(document));
+    return statusOf({ state, findings, unfinished, omissions, largestManifest, version });
   }
 
   dispose(): void {
@@ -86,7 +91,7 @@ export class LintStatus implements Disposable {
 }
 
 function createItem(): vscode.LanguageStatusItem {
-  const item = vscode.languages.createLanguageStatusItem('kubesets.findings', { language: 'yaml' });
+  const item = vscode.languages.createLanguageStatusItem('kubesets.findings', manifestLanguages);
   item.name = vscode.l10n.t('Kube Sets findings');
   item.text = vscode.l10n.t('Kube Sets: checking');
   return item;

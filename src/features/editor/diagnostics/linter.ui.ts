@@ -4,17 +4,20 @@ import { Emitter } from '../../../base/emitter.ts';
 import type { LintCache } from '../../../manifests/lint/cache.ts';
 import type { LintOptions } from '../../../manifests/lint/lint.ts';
 import type { Finding, SeveritySetting } from '../../../manifests/lint/rule.ts';
+import type { BuildVerdicts } from '../../../manifests/lint/sources.ts';
+import { isValidated } from '../../../manifests/schema/kinds.ts';
 import { parse, type Manifest } from '../../../manifests/yaml/parse.ts';
 import { type Version, newestVersion, parseVersion } from '../../../manifests/schema/versions.ts';
 import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import { looksLikeManifest } from '../looksLikeManifest.ts';
+import { hasChartValues } from '../render/chartFiles.ui.ts';
 import type { CommittedManifests } from './committedManifests.ui.ts';
 import { largestManifest, type Documents } from '../documents.ui.ts';
 import { keepFindings, type Shown } from './keepFindings.ts';
 import type { ManifestCode, CodeLoader } from '../codeLoader.ts';
 import type { LiveFacts } from './liveFacts.ui.ts';
 import type { LintState } from './statusWords.ts';
-import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
+import { isExcluded, type WorkspaceManifests } from '../workspaceManifests.ui.ts';
 
 /** The maximum number of diagnostics that VS Code shows for a file. */
 const mostShown = 1000;
@@ -40,6 +43,7 @@ export class Linter implements Disposable {
   readonly #subscriptions: readonly Disposable[];
   #checked = new WeakMap<vscode.TextDocument, CheckedVersion>();
   #generation = 0;
+  #verdicts: ReadonlyMap<string, readonly BuildVerdicts[]> = new Map();
 
   /** Fires when findings may have changed for a reason other than an edit. */
   readonly onDidChange = this.#changed.event;
@@ -68,11 +72,31 @@ export class Linter implements Disposable {
   state(document: vscode.TextDocument): LintState {
     if (this.#deps.documents.isTooLarge(document)) return 'too-large';
     const manifest = this.#deps.documents.get(document);
-    if (!manifest || manifest.templated || !looksLikeManifest(manifest)) return 'none';
+    const hasValues = hasChartValues(document.uri, manifest);
+    if (!manifest || (!hasValues && !looksLikeManifest(manifest))) return 'none';
     if (!lintSettings(document.uri).enabled) return 'off';
+    if (manifest.templated) return 'template';
+    if (!looksLikeManifest(manifest)) return 'values';
     if (this.#deps.loader.failed) return 'failed';
     const known = this.#checked.get(document);
-    return known?.version === document.version && this.#deps.loader.code ? 'checked' : 'waiting';
+    if (known?.version !== document.version || !this.#deps.loader.code) return 'waiting';
+    if (known.findings.length > 0 || manifest.documents.some(({ objects }) => objects.some(isValidated)))
+      return 'checked';
+    return hasValues ? 'values' : 'other-kinds';
+  }
+
+  /** Says which parts of a document aren't checked. */
+  omissions(document: vscode.TextDocument): readonly string[] {
+    const manifest = this.#deps.documents.get(document);
+    return (manifest && this.#deps.loader.code?.omissionsIn(manifest)) ?? [];
+  }
+
+  /** Sets what the builds of kustomizations have shown, by the URI of the source. */
+  setBuildVerdicts(verdicts: ReadonlyMap<string, readonly BuildVerdicts[]>): void {
+    if (verdicts.size + this.#verdicts.size === 0) return;
+    this.#verdicts = verdicts;
+    this.#generation++;
+    this.#changed.fire();
   }
 
   targetVersion(document: vscode.TextDocument): Version {
@@ -126,7 +150,10 @@ export class Linter implements Disposable {
     const file = { uri: uri.toString(), manifest: parse(text) };
     if (file.manifest.templated || !looksLikeManifest(file.manifest)) return undefined;
     await Promise.all([loader.load(), workspace.ready()]);
-    return loader.code?.lint(file, this.#scope(file.uri), { ...options, maxFindings: mostShown });
+    return (
+      loader.code &&
+      this.#judged(loader.code, file, this.#scope(file.uri), { ...options, maxFindings: mostShown })
+    );
   }
 
   /** Returns edits that add comments to ignore the findings. */
@@ -188,7 +215,7 @@ export class Linter implements Disposable {
     const before = this.#deps.committed.get(document.uri);
     const facts = this.#deps.facts.current;
     const uri = document.uri.toString();
-    return this.#deps.loader.code.lint({ uri, manifest }, scope, {
+    return this.#judged(this.#deps.loader.code, { uri, manifest }, scope, {
       severities,
       version: this.targetVersion(document),
       cache,
@@ -196,6 +223,21 @@ export class Linter implements Disposable {
       ...(before ? { before } : {}),
       ...(facts ? { facts } : {}),
     });
+  }
+
+  #judged(
+    code: ManifestCode,
+    file: ManifestFile,
+    scope: readonly ManifestFile[],
+    options: LintOptions,
+  ): readonly Finding[] {
+    const { kustomizations } = new code.Scope(file, scope);
+    return code.judgedByBuilds(
+      file,
+      code.lint(file, scope, options),
+      kustomizations,
+      this.#verdicts.get(file.uri) ?? [],
+    );
   }
 
   /**
@@ -239,7 +281,7 @@ function versionSetting(uri: vscode.Uri): Version {
 function lintSettings(uri: vscode.Uri): LintSettings {
   const section = vscode.workspace.getConfiguration(lintSection, uri);
   return {
-    enabled: section.get<boolean>('enabled', true),
+    enabled: section.get<boolean>('enabled', true) && !isExcluded(uri),
     severities: section.get<Record<string, SeveritySetting>>('severity', {}),
   };
 }

@@ -7,6 +7,7 @@ import type { Finding, Fix } from '../../../manifests/lint/rule.ts';
 import { fixAll, preferredEdits } from './fixAll.ts';
 import type { Linter } from './linter.ui.ts';
 import type { LintStatus } from './lintStatus.ui.ts';
+import { manifestLanguages } from '../documents.ui.ts';
 import { toRange, toTextEdit } from '../ranges.ui.ts';
 
 const quickFix = vscode.CodeActionKind.QuickFix;
@@ -24,11 +25,12 @@ export interface QuickFixDeps {
 /** Provides actions to fix or ignore the findings under the cursor. Also provides *Fix All* for findings that have one obvious fix. */
 export function registerQuickFixes(deps: QuickFixDeps): Disposable {
   const store = new DisposableStore();
-  const yaml = { language: 'yaml' };
   const one = { providedCodeActionKinds: [quickFix] };
-  store.add(vscode.languages.registerCodeActionsProvider(yaml, quickFixProvider(deps.linter), one));
+  store.add(
+    vscode.languages.registerCodeActionsProvider(manifestLanguages, quickFixProvider(deps.linter), one),
+  );
   const all = { providedCodeActionKinds: [fixAllKind] };
-  store.add(vscode.languages.registerCodeActionsProvider(yaml, fixAllProvider(deps), all));
+  store.add(vscode.languages.registerCodeActionsProvider(manifestLanguages, fixAllProvider(deps), all));
   return store;
 }
 

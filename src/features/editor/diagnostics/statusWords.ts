@@ -2,72 +2,90 @@ import * as l10n from '@vscode/l10n';
 import type { Finding } from '../../../manifests/lint/rule.ts';
 
 /** The state of a document's check. `none`: the document isn't a manifest. */
-export type LintState = 'none' | 'too-large' | 'off' | 'failed' | 'waiting' | 'checked';
+export type LintState =
+  'none' | 'template' | 'values' | 'other-kinds' | 'too-large' | 'off' | 'failed' | 'waiting' | 'checked';
+
+type Counted = readonly Pick<Finding, 'severity'>[];
 
 export interface Status {
   /** The status text. If undefined, the previous text is kept. */
   readonly text?: string;
   readonly detail?: string;
   readonly severity: 'information' | 'warning' | 'error';
-  readonly opens: 'problems' | 'settings' | 'log';
+  readonly opens: 'problems' | 'settings' | 'log' | 'values';
 }
 
 export interface CheckResult {
   readonly state: Exclude<LintState, 'none'>;
   readonly findings: readonly Finding[];
   readonly unfinished: boolean;
+  /** The parts of the file that aren't checked. */
+  readonly omissions: readonly string[];
   /** The size limit in characters. */
   readonly largestManifest: number;
   /** The target version of Kubernetes: `1.34`. */
   readonly version: string;
 }
 
-export function statusOf({ state, findings, unfinished, largestManifest, version }: CheckResult): Status {
-  const unchecked = { text: l10n.t('Kube Sets: not checked'), severity: 'information' } as const;
+export function statusOf({
+  state,
+  findings,
+  unfinished,
+  omissions,
+  largestManifest,
+  version,
+}: CheckResult): Status {
   switch (state) {
     case 'waiting':
       return { severity: 'information', opens: 'problems' };
     case 'checked':
-      return {
-        text: l10n.t('Kube Sets: {0}', findingCounts(findings)),
-        detail: unfinished
-          ? l10n.t('Fix All ran out of time. Run it again to fix the rest')
-          : l10n.t('Kubernetes {0}', version),
-        severity: worst(findings),
-        opens: 'problems',
-      };
+      if (unfinished)
+        return checkedStatus(findings, l10n.t('Fix All ran out of time. Run it again to fix the rest'));
+      return checkedStatus(findings, [l10n.t('Kubernetes {0}', version), ...omissions].join('. '));
+    case 'other-kinds':
+      return uncheckedStatus(
+        omissions[0] ?? l10n.t('Charts and kustomizations are checked on save, in a trusted workspace'),
+      );
+    case 'template':
+      return uncheckedStatus(
+        l10n.t('A template. Those of Helm charts are checked on save, in a trusted workspace'),
+      );
+    case 'values':
+      return { ...uncheckedStatus(l10n.t('Values are checked with their chart')), opens: 'values' };
     case 'too-large':
-      return {
-        ...unchecked,
-        detail: l10n.t(
-          "Files with more than {0} characters aren't checked",
-          largestManifest.toLocaleString('en'),
-        ),
-        opens: 'problems',
-      };
+      return uncheckedStatus(
+        l10n.t("Files with more than {0} characters aren't checked", largestManifest.toLocaleString('en')),
+      );
     case 'off':
       return {
-        ...unchecked,
-        detail: l10n.t('The linter is turned off in the settings'),
+        ...uncheckedStatus(l10n.t('The settings turn off the linter for this file')),
         opens: 'settings',
       };
     case 'failed':
-      return {
-        ...unchecked,
-        detail: l10n.t("Couldn't load the linter"),
-        severity: 'error',
-        opens: 'log',
-      };
+      return { ...uncheckedStatus(l10n.t("Couldn't load the linter")), severity: 'error', opens: 'log' };
   }
 }
 
-function worst(findings: readonly Finding[]): Status['severity'] {
+export function checkedStatus(findings: Counted, detail: string): Status {
+  return {
+    text: l10n.t('Kube Sets: {0}', findingCounts(findings)),
+    detail,
+    severity: worst(findings),
+    opens: 'problems',
+  };
+}
+
+export function uncheckedStatus(detail: string): Status {
+  return { text: l10n.t('Kube Sets: not checked'), detail, severity: 'information', opens: 'problems' };
+}
+
+function worst(findings: Counted): Status['severity'] {
   if (findings.some(({ severity }) => severity === 'error')) return 'error';
   return findings.some(({ severity }) => severity === 'warning') ? 'warning' : 'information';
 }
 
 /** Formats the numbers of findings: `2 errors, 1 warning`. Like the Problems view, leaves out hints. */
-export function findingCounts(findings: readonly Finding[]): string {
+export function findingCounts(findings: Counted): string {
   const count = (severity: Finding['severity']): number =>
     findings.filter((finding) => finding.severity === severity).length;
   const parts = [errors(count('error')), warnings(count('warning')), infos(count('info'))];

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { Completion, CompletionKind, ClusterNameLookup } from '../../../manifests/language/sources.ts';
 import type { CodeLoader } from '../codeLoader.ts';
 import type { Linter } from '../diagnostics/linter.ui.ts';
-import type { Documents } from '../documents.ui.ts';
+import { manifestLanguages, type Documents } from '../documents.ui.ts';
 import { isManifestOrDraft } from '../looksLikeManifest.ts';
 import { toTextEdit } from '../ranges.ui.ts';
 
@@ -26,7 +26,7 @@ const kinds: Readonly<Record<CompletionKind, vscode.CompletionItemKind>> = {
 
 /** Provides completions in manifests. Loads nothing for other files. */
 export function registerCompletion(deps: CompletionDeps): vscode.Disposable {
-  return vscode.languages.registerCompletionItemProvider({ language: 'yaml' }, provider(deps), ...triggers);
+  return vscode.languages.registerCompletionItemProvider(manifestLanguages, provider(deps), ...triggers);
 }
 
 function provider({ documents, linter, loader, cluster }: CompletionDeps): vscode.CompletionItemProvider {
@@ -41,7 +41,7 @@ function provider({ documents, linter, loader, cluster }: CompletionDeps): vscod
       if (!code || token.isCancellationRequested) return undefined;
       const file = { uri: document.uri.toString(), manifest };
       const scope = new code.Scope(file, linter.others(document));
-      const fields = offersFields(document.uri);
+      const fields = offersFields(document);
       const found = await code.complete({
         file,
         scope,
@@ -73,11 +73,29 @@ function startsValue(text: string, offset: number): boolean {
   return /[:,[{-] $/.test(text.slice(Math.max(0, offset - 2), offset));
 }
 
-/** Returns whether to offer fields and enum values. By default, they aren't offered while Red Hat's YAML extension is active. */
-function offersFields(uri: vscode.Uri): boolean {
-  const setting = vscode.workspace.getConfiguration('kubesets.completion', uri).get<string>('fields', 'auto');
-  if (setting !== 'auto') return setting === 'always';
-  return vscode.extensions.getExtension('redhat.vscode-yaml')?.isActive !== true;
+/** Returns whether to offer fields and enum values. By default, they aren't offered if Red Hat's YAML extension does that. */
+function offersFields(document: vscode.TextDocument): boolean {
+  const setting = vscode.workspace
+    .getConfiguration('kubesets.completion', document)
+    .get<string>('fields', 'auto');
+  return setting === 'auto' ? !hasRedHatSchema(document) : setting === 'always';
+}
+
+/** That extension completes nothing until it gets a schema: from Microsoft's extension, a comment, or its settings. */
+function hasRedHatSchema(document: vscode.TextDocument): boolean {
+  const isActive = (id: string): boolean => vscode.extensions.getExtension(id)?.isActive === true;
+  if (document.languageId !== 'yaml' || !isActive('redhat.vscode-yaml')) return false;
+  if (isActive('ms-kubernetes-tools.vscode-kubernetes-tools')) return true;
+  if (/# *yaml-language-server: *\$schema=/.test(document.getText())) return true;
+  const schemas = vscode.workspace
+    .getConfiguration('yaml', document)
+    .get<Record<string, string | string[]>>('schemas', {});
+  const globs = Object.entries(schemas).flatMap(([schema, files]) =>
+    /kubernetes|k8s/i.test(schema) ? files : [],
+  );
+  return globs.some(
+    (glob) => vscode.languages.match({ pattern: `**/${glob.replace(/^\.?\//, '')}` }, document) > 0,
+  );
 }
 
 function toItem(

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Settings } from '../../../host/settings.ts';
 import type { CodeLoader } from '../codeLoader.ts';
-import type { Documents } from '../documents.ui.ts';
+import { manifestLanguages, type Documents } from '../documents.ui.ts';
 import { isManifestOrDraft } from '../looksLikeManifest.ts';
 import { toRange } from '../ranges.ui.ts';
 
@@ -12,26 +12,18 @@ interface HoverDeps {
 }
 
 export function registerHover({ documents, loader, settings }: HoverDeps): vscode.Disposable {
-  return vscode.languages.registerHoverProvider(
-    { language: 'yaml' },
-    {
-      async provideHover(document, position, token) {
-        const manifest = documents.get(document);
-        if (!manifest || !isManifestOrDraft(manifest)) return undefined;
-        const code = await loader.load();
-        if (!code) return undefined;
-        const docs = await code.loadDocs();
-        if (token.isCancellationRequested || document.getText() !== manifest.text) return undefined;
-        const found = code.hoverAt(
-          manifest,
-          document.offsetAt(position),
-          docs,
-          settings.cluster.clusterDomain,
-        );
-        if (!found) return undefined;
-        const parts = found.markdown.map((part) => new vscode.MarkdownString(part));
-        return new vscode.Hover(parts, toRange(document, found.range));
-      },
+  return vscode.languages.registerHoverProvider(manifestLanguages, {
+    async provideHover(document, position, token) {
+      const manifest = documents.get(document);
+      if (!manifest || !isManifestOrDraft(manifest)) return undefined;
+      const code = await loader.load();
+      if (!code) return undefined;
+      const docs = await code.loadDocs();
+      if (token.isCancellationRequested || document.getText() !== manifest.text) return undefined;
+      const found = code.hoverAt(manifest, document.offsetAt(position), docs, settings.cluster.clusterDomain);
+      if (!found) return undefined;
+      const parts = found.markdown.map((part) => new vscode.MarkdownString(part));
+      return new vscode.Hover(parts, toRange(document, found.range));
     },
-  );
+  });
 }

@@ -6,6 +6,7 @@ import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import type { Occurrence } from '../../../manifests/workspace/occurrence.ts';
 import type { CodeLoader, ManifestCode } from '../codeLoader.ts';
 import type { Linter } from '../diagnostics/linter.ui.ts';
+import { manifestLanguages } from '../documents.ui.ts';
 import { toRange } from '../ranges.ui.ts';
 
 interface NamesDeps {
@@ -28,14 +29,13 @@ type Providers = vscode.DefinitionProvider &
 
 /** Provides definitions, references, links and renaming for names in manifests. Loads nothing for other YAML files. */
 export function registerNames(deps: NamesDeps): Disposable {
-  const yaml = { language: 'yaml' };
   const providers = providersOf(deps);
   const store = new DisposableStore();
-  store.add(vscode.languages.registerDefinitionProvider(yaml, providers));
-  store.add(vscode.languages.registerReferenceProvider(yaml, providers));
-  store.add(vscode.languages.registerDocumentHighlightProvider(yaml, providers));
-  store.add(vscode.languages.registerDocumentLinkProvider(yaml, providers));
-  store.add(vscode.languages.registerRenameProvider(yaml, providers));
+  store.add(vscode.languages.registerDefinitionProvider(manifestLanguages, providers));
+  store.add(vscode.languages.registerReferenceProvider(manifestLanguages, providers));
+  store.add(vscode.languages.registerDocumentHighlightProvider(manifestLanguages, providers));
+  store.add(vscode.languages.registerDocumentLinkProvider(manifestLanguages, providers));
+  store.add(vscode.languages.registerRenameProvider(manifestLanguages, providers));
   return store;
 }
 

@@ -1,4 +1,6 @@
 import * as vscode from 'vscode';
+import type { Manifest } from '../../../manifests/yaml/parse.ts';
+import { declaresRelease } from '../../../render/gitops/releaseKinds.ts';
 
 /** The templates of a chart may be this many folders deep, including those of its dependencies. */
 const MAX_DEPTH = 8;
@@ -7,6 +9,15 @@ const MAX_DEPTH = 8;
 export function isValuesFile({ path }: vscode.Uri): boolean {
   const [folder, name = ''] = path.split('/').slice(-2);
   return /\.ya?ml$/.test(name) && (/values/i.test(name) || folder === 'ci' || folder === 'values');
+}
+
+/** Returns whether a file seems to have values for a chart, by its name or by its objects. */
+export function hasChartValues(uri: vscode.Uri, manifest: Manifest | undefined): boolean {
+  if (!manifest || manifest.templated) return false;
+  if (/^helmCharts:/m.test(manifest.text)) return true;
+  const objects = manifest.documents.flatMap((document) => document.objects);
+  if (objects.length === 0) return isValuesFile(uri) && !uri.path.includes('/ci/');
+  return objects.some(declaresRelease) && /\b(?:chart|chartRef|helm|values):/.test(manifest.text);
 }
 
 export async function exists(uri: vscode.Uri): Promise<boolean> {

@@ -24,11 +24,10 @@ export async function showRenderedChart(deps: Deps, file?: unknown): Promise<voi
   await withStatus(vscode.l10n.t('Rendering…'), () => rendering.settled());
   if (rendering.error) throw rendering.error;
   const source = sourceOf(file)?.fsPath;
-  const object = rendering.manifest?.output.documents
-    .flatMap(({ objects }) => objects)
-    .find((one) => vscode.Uri.parse(rendering.manifest?.templateOf(one)?.uri ?? 'none:').fsPath === source);
+  const [, offset = 0] =
+    rendering.output?.templates.find(([uri]) => vscode.Uri.parse(uri).fsPath === source) ?? [];
   const document = await vscode.workspace.openTextDocument(outputUri(rendering.input));
-  const start = document.positionAt(object?.node.range.start ?? 0);
+  const start = document.positionAt(offset);
   await vscode.window.showTextDocument(document, {
     viewColumn: vscode.ViewColumn.Beside,
     preserveFocus: true,
@@ -39,7 +38,7 @@ export async function showRenderedChart(deps: Deps, file?: unknown): Promise<voi
 
 /** *Select Values Files* sets the files with which a chart is rendered, in addition to its `values.yaml`. */
 export async function selectValuesFiles(deps: Deps, file?: unknown): Promise<void> {
-  const { folder } = (await selectedChart(deps, file)).input;
+  const folder = (await selectedChart(deps, file)).input.uri;
   const before = deps.choices.chart(folder);
   const browse = { label: vscode.l10n.t('Browse…'), uri: undefined };
   const known = new Map([...before.values, ...(await valuesFilesOf(folder))].map((uri) => [uri.fsPath, uri]));
@@ -82,20 +81,19 @@ export async function selectRelease(deps: Deps, file?: unknown): Promise<void> {
     [...choices, { label: vscode.l10n.t('None'), release: 'none' }],
     { placeHolder: vscode.l10n.t('Select the release whose next upgrade is checked') },
   );
-  await deps.choices.setChart(input.folder, { ...deps.choices.chart(input.folder), release });
+  await deps.choices.setChart(input.uri, { ...deps.choices.chart(input.uri), release });
   await (await deps.renderings.load()).reload();
 }
 
 /** *Check Upgrade with Cluster* sends the rendered chart to the API server as a dry run. */
 export async function checkUpgrade(deps: Deps, file?: unknown): Promise<void> {
   const rendering = await selectedChart(deps, file);
-  const { release, failures, checked, total } = await withProgress(
+  const { release, failure, checked, total } = await withProgress(
     vscode.l10n.t('Checking the upgrade…'),
     (_report, token) => rendering.checkUpgrade(token),
   );
-  const [failure] = failures;
-  if (failure) {
-    void notify('warning', failure.message, vscode.l10n.t('Show Problems')).then(
+  if (failure !== undefined) {
+    void notify('warning', failure, vscode.l10n.t('Show Problems')).then(
       (answer) => answer && vscode.commands.executeCommand('workbench.actions.view.problems'),
     );
     return;
@@ -136,7 +134,7 @@ async function valuesFilesOf(folder: vscode.Uri): Promise<readonly vscode.Uri[]>
   return [...sorted(own.filter((uri) => !isStandard(uri))), ...sorted(others)];
 }
 
-function sourceOf(file: unknown): vscode.Uri | undefined {
+export function sourceOf(file: unknown): vscode.Uri | undefined {
   return file instanceof vscode.Uri ? file : vscode.window.activeTextEditor?.document.uri;
 }
 
@@ -152,7 +150,7 @@ async function selectedRendering({ renderings }: Deps, file: unknown): Promise<R
   const all = uri ? await (await renderings.load()).follow(await vscode.workspace.openTextDocument(uri)) : [];
   if (!all[0]) throw noChart();
   if (all.length === 1) return all[0];
-  const choices = all.map((one) => ({ label: vscode.workspace.asRelativePath(one.input.folder), one }));
+  const choices = all.map((one) => ({ label: vscode.workspace.asRelativePath(one.input.uri), one }));
   return (await pick(choices, { placeHolder: vscode.l10n.t('Select a folder') })).one;
 }
 

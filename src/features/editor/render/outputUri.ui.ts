@@ -3,18 +3,18 @@ import { renderedScheme } from '../../../host/contributions.ts';
 import type { RenderInput } from './rendering.ui.ts';
 
 /** Returns the URI of the read-only document with the output. It stays the same when the user chooses other values. */
-export function outputUri({ type, folder, values, isExtra }: RenderInput): vscode.Uri {
+export function outputUri({ type, uri, values, isExtra }: RenderInput): vscode.Uri {
   const extra = isExtra ? values.map(String) : [];
-  const name = [folder, ...(isExtra ? values : [])].map(({ path }) => path.split('/').at(-1)).join(' + ');
+  const name = [uri, ...(isExtra ? values : [])].map(({ path }) => path.split('/').at(-1)).join(' + ');
   return vscode.Uri.from({
     scheme: renderedScheme,
     path: `/${vscode.l10n.t('{0} (rendered)', name)}.yaml`,
-    query: JSON.stringify([type, String(folder), ...extra]),
+    query: JSON.stringify([type, String(uri), ...extra]),
   });
 }
 
 /** Reverses {@link outputUri}, without the user's choices. */
 export function inputOf({ query }: vscode.Uri): RenderInput {
-  const [type, folder, ...values] = JSON.parse(query) as [RenderInput['type'], string, ...string[]];
-  return { type, folder: vscode.Uri.parse(folder), values: values.map((one) => vscode.Uri.parse(one)) };
+  const [type, uri, ...values] = JSON.parse(query) as [RenderInput['type'], string, ...string[]];
+  return { type, uri: vscode.Uri.parse(uri), values: values.map((one) => vscode.Uri.parse(one)) };
 }

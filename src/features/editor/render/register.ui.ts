@@ -4,8 +4,12 @@ import { Emitter, type Event } from '../../../base/emitter.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
 import { renderedScheme } from '../../../host/contributions.ts';
 import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
-import { chartOf } from './chartFiles.ui.ts';
+import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
+import { chartOf, isValuesFile } from './chartFiles.ui.ts';
 import type { Renderings, RenderingsDeps } from './renderings.ui.ts';
+
+/** The objects that Flux finds by name, wherever they are. */
+const SHARED_OBJECT = /^apiVersion: (?:source|kustomize)\.toolkit\.fluxcd\.io\/|^kind: ConfigMap/m;
 
 export interface RenderingsLoader extends Disposable {
   readonly loaded: Renderings | undefined;
@@ -29,17 +33,21 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
     ));
   const mayBeSource = async (document: vscode.TextDocument): Promise<boolean> => {
     const { uri } = document;
-    if (isKustomization(uri.path) || choices.chartsWith(uri).length > 0 || (await chartOf(uri))) return true;
+    const isChosen = choices.chartsWith(uri).length > 0 || choices.remoteChart(uri) !== undefined;
+    if (isChosen || isKustomization(uri.path) || isValuesFile(uri) || (await chartOf(uri))) return true;
+    const manifest = documents.get(document);
+    if (manifest && needsRendering(manifest)) return true;
     // A JSON patch has no objects.
-    if (!/^(?:kind|- op): /m.test(documents.get(document)?.text ?? '')) return false;
+    if (!/^kind: |^[- ] op: /m.test(manifest?.text ?? '')) return false;
     await workspace.ready();
     return [...workspace.files].some((file) => isKustomization(file.uri));
   };
   const follow = async (document: vscode.TextDocument, isSaved: boolean): Promise<void> => {
     if (!vscode.workspace.isTrusted || document.uri.scheme !== 'file') return;
     try {
-      if (isSaved) loaded?.changed(document.uri);
-      if (await mayBeSource(document)) await (await load()).follow(document);
+      if (isSaved) loaded?.changed(document.uri, SHARED_OBJECT.test(documents.get(document)?.text ?? ''));
+      if (deps.linter.options(document.uri) && (await mayBeSource(document)))
+        await (await load()).follow(document);
     } catch (error) {
       log.error(`Can't render ${document.uri.path}: ${String(error)}`);
     }

@@ -1,52 +1,63 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
-import { memo } from '../../../base/memo.ts';
-import { LineMap, type TextRange } from '../../../base/text.ts';
-import type { ManifestSelection } from '../../../host/contributions.ts';
+import type { CommandId, ManifestSelection } from '../../../host/contributions.ts';
+import { mergedOverlays } from '../../../manifests/lint/sources.ts';
+import { isSetKind } from '../../../state/objects/refs.ts';
 import { toDiagnostic } from '../diagnostics/diagnostics.ui.ts';
 import { ruleUri } from '../diagnostics/ruleDocs.ui.ts';
-import { rangeIn } from '../ranges.ui.ts';
 import { outputUri } from './outputUri.ui.ts';
+import type { PositionRange, ReportedFinding } from './protocol.ts';
 import type { Rendering } from './rendering.ui.ts';
 
-interface Shown {
-  readonly uri: vscode.Uri;
-  readonly diagnostic: vscode.Diagnostic;
-  /** The text of the source when it was rendered. */
-  readonly text: string;
-  readonly fixes: readonly vscode.CodeAction[];
+/** The maximum number of findings in a selection whose fixes are computed. */
+const MAX_FIXED = 10;
+
+interface Shown extends ReportedFinding {
+  readonly rendering: Rendering;
 }
 
-/** Shows the findings of charts and kustomizations in their sources, with their quick fixes. */
+/** Shows the findings of outputs in their sources, and asks the worker for their quick fixes. */
 export class RenderedDiagnostics implements Disposable {
   readonly #store = new DisposableStore();
   readonly #collection = this.#store.add(vscode.languages.createDiagnosticCollection('kubesets-rendered'));
-  #shown: readonly Shown[] = [];
+  /** By the path of the source. */
+  readonly #shown = new Map<string, readonly Shown[]>();
 
   constructor() {
-    // After an edit, the ranges are outdated until the file is saved.
-    const provideCodeActions = (document: vscode.TextDocument, range: vscode.Range): vscode.CodeAction[] =>
-      this.#shown
-        .filter(
-          ({ uri, diagnostic }) => uri.fsPath === document.uri.fsPath && diagnostic.range.intersection(range),
-        )
-        .flatMap(({ text, fixes }) => (text === document.getText() ? fixes : []));
+    const provideCodeActions = async (
+      document: vscode.TextDocument,
+      range: vscode.Range,
+    ): Promise<vscode.CodeAction[]> => {
+      const findings = this.findingsIn(document.uri).filter((finding) =>
+        toRange(finding.range).intersection(range),
+      );
+      const fixes = await Promise.all(
+        findings.slice(0, MAX_FIXED).map((finding) => quickFixes(finding, document)),
+      );
+      return fixes.flat();
+    };
     const kinds = { providedCodeActionKinds: [vscode.CodeActionKind.QuickFix] };
     this.#store.add(
       vscode.languages.registerCodeActionsProvider({ scheme: 'file' }, { provideCodeActions }, kinds),
     );
   }
 
+  findingsIn({ fsPath }: vscode.Uri): readonly Shown[] {
+    return this.#shown.get(fsPath) ?? [];
+  }
+
   show(renderings: readonly Rendering[]): void {
-    // Renderings share sources.
-    const shown = new Map<string, Shown>();
-    for (const one of renderings.flatMap(shownOf)) {
-      const key = JSON.stringify([one.uri.fsPath, one.diagnostic.range.start, one.diagnostic.message]);
-      if (!shown.has(key)) shown.set(key, one);
-    }
-    this.#shown = [...shown.values()];
+    const all = renderings.flatMap((rendering) =>
+      rendering.report.findings.map((finding) => ({ ...finding, rendering })),
+    );
+    this.#shown.clear();
     this.#collection.clear();
-    this.#collection.set(this.#shown.map(({ uri, diagnostic }) => [uri, [diagnostic]]));
+    for (const [source, findings] of Map.groupBy(all, ({ uri }) => uri)) {
+      const uri = vscode.Uri.parse(source);
+      const shown = mergedOverlays(source, findings);
+      this.#shown.set(uri.fsPath, shown);
+      this.#collection.set(uri, shown.map(diagnosticOf));
+    }
   }
 
   dispose(): void {
@@ -54,63 +65,67 @@ export class RenderedDiagnostics implements Disposable {
   }
 }
 
-function shownOf({ manifest, findings, input, release }: Rendering): readonly Shown[] {
-  if (!manifest) return [];
-  const lineMaps = new Map<string, LineMap>();
-  const locate = (uri: vscode.Uri, text: string, range: TextRange): vscode.Location =>
-    new vscode.Location(
-      uri,
-      rangeIn(
-        memo(lineMaps, uri.toString(), () => new LineMap(text)),
-        range,
-      ),
-    );
-  const inSource = ({ uri, range }: { uri: string; range: TextRange }): vscode.Location =>
-    locate(vscode.Uri.parse(uri), manifest.files.get(uri)?.manifest.text ?? '', range);
-  // The linter shows the findings of plain manifests while the user types.
-  return findings
-    .filter(({ isInSource }) => !isInSource)
-    .map((finding) => {
-      const { rendered, via, growth, replacements = [] } = finding;
-      const { uri, range } = inSource(finding);
-      const diagnostic = toDiagnostic(range, finding, ruleUri(finding.code));
-      const { kind = '', name = '', namespace = release?.namespace } = rendered?.object ?? {};
-      const related = (location: vscode.Location | undefined, message: string) =>
-        location ? [new vscode.DiagnosticRelatedInformation(location, message.trim())] : [];
-      diagnostic.relatedInformation = [
-        ...related(
-          via && inSource(via),
-          input.type === 'chart' ? vscode.l10n.t('Used here') : vscode.l10n.t('Changes this'),
-        ),
-        ...related(
-          rendered && locate(outputUri(input), manifest.output.text, rendered.range),
-          vscode.l10n.t('Rendered {0} {1}', kind, name),
-        ),
-      ];
-      const fixes = replacements.map(({ title, text }) => {
-        const edit = new vscode.WorkspaceEdit();
-        edit.replace(uri, range, text);
-        return quickFix(title, diagnostic, { edit });
-      });
-      if (growth) {
-        const title = vscode.l10n.t('Grow Volumes of {0} to {1}…', name, growth.size);
-        const selection: ManifestSelection = { manifest: { kind: 'StatefulSet', namespace, name }, growth };
-        fixes.push(
-          quickFix(title, diagnostic, {
-            command: { title, command: 'kubesets.growVolumes', arguments: [selection] },
-          }),
-        );
-      }
-      return { uri, diagnostic, text: manifest.files.get(finding.uri)?.manifest.text ?? '', fixes };
-    });
+function toRange({ start, end }: PositionRange): vscode.Range {
+  return new vscode.Range(start.line, start.character, end.line, end.character);
 }
 
-function quickFix(
-  title: string,
-  diagnostic: vscode.Diagnostic,
-  effect: Pick<vscode.CodeAction, 'edit' | 'command'>,
-): vscode.CodeAction {
-  return Object.assign(new vscode.CodeAction(title, vscode.CodeActionKind.QuickFix), effect, {
-    diagnostics: [diagnostic],
+function diagnosticOf(finding: Shown): vscode.Diagnostic {
+  const { via, rendered, rendering } = finding;
+  const related: vscode.DiagnosticRelatedInformation[] = [];
+  const add = (uri: vscode.Uri, range: PositionRange, message: string): void =>
+    void related.push(
+      new vscode.DiagnosticRelatedInformation(new vscode.Location(uri, toRange(range)), message.trim()),
+    );
+  if (via)
+    add(
+      vscode.Uri.parse(via.uri),
+      via.range,
+      via.uri.includes('/templates/') ? vscode.l10n.t('Used here') : vscode.l10n.t('Changes this'),
+    );
+  if (rendered)
+    add(
+      outputUri(rendering.input),
+      rendered.range,
+      vscode.l10n.t('Rendered {0} {1}', rendered.kind, rendered.name),
+    );
+  const diagnostic = toDiagnostic(toRange(finding.range), finding, ruleUri(finding.code));
+  diagnostic.relatedInformation = related;
+  return diagnostic;
+}
+
+async function quickFixes(
+  finding: Shown,
+  document: vscode.TextDocument,
+): Promise<readonly vscode.CodeAction[]> {
+  const quickFix = (title: string, effect: Pick<vscode.CodeAction, 'edit' | 'command'>): vscode.CodeAction =>
+    Object.assign(new vscode.CodeAction(title, vscode.CodeActionKind.QuickFix), effect, {
+      diagnostics: [diagnosticOf(finding)],
+    });
+  const replacements = await finding.rendering.fixes(finding, document.getText());
+  const edits = replacements.map(({ title, text }) => {
+    const edit = new vscode.WorkspaceEdit();
+    edit.replace(document.uri, toRange(finding.range), text);
+    return quickFix(title, { edit });
   });
+  // After an edit, the finding is outdated until the file is saved.
+  const command = document.isDirty ? undefined : remedyOf(finding);
+  return command ? [...edits, quickFix(command.title, { command })] : edits;
+}
+
+function remedyOf({
+  remedy,
+  rendered,
+  rendering,
+}: Shown): (vscode.Command & { command: CommandId }) | undefined {
+  if (!remedy || !rendered || !isSetKind(rendered.kind)) return undefined;
+  const { kind, name, namespace = rendering.release?.namespace } = rendered;
+  const selection: ManifestSelection = { manifest: { kind, namespace, name }, ...remedy };
+  if (!remedy.growth)
+    return {
+      title: vscode.l10n.t('Delete {0} Without Pods…', name),
+      command: 'kubesets.delete',
+      arguments: [selection],
+    };
+  const title = vscode.l10n.t('Grow Volumes of {0} to {1}…', name, remedy.growth.size);
+  return { title, command: 'kubesets.growVolumes', arguments: [selection] };
 }

@@ -7,29 +7,32 @@ import { workspacePaths } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { LintOptions } from '../../../manifests/lint/lint.ts';
 import { newestVersion, versionText } from '../../../manifests/schema/versions.ts';
-import { stringAt } from '../../../manifests/yaml/nodes.ts';
-import { parse, type KubeObject } from '../../../manifests/yaml/parse.ts';
-import { RenderedManifest, type TracedFinding } from '../../../render/lintRendered.ts';
-import { renderRequests, type Release, type Rendered } from '../../../render/protocol.ts';
-import { isSetKind } from '../../../state/objects/refs.ts';
-import { setsIn } from '../codeLens/setLenses.ui.ts';
+import type { Release, RemoteChart } from '../../../render/protocol.ts';
 import type { LiveFacts } from '../diagnostics/liveFacts.ui.ts';
+import { answersTo, type FactAnswers } from './facts.ts';
 import {
+  closeOutput,
+  outputRequests,
   releaseRequests,
   type ChartSet,
+  type LintReport,
   type LiveRelease,
-  type ObjectName,
-  type UpgradeVerdict,
+  type OutputSummary,
+  type RenderRequest,
+  type ReportedFinding,
+  type UpgradeCheck,
 } from './protocol.ts';
-import { upgradedObjects, upgradeFindings, type UpgradeFinding } from './upgrade.ts';
 
 /** The interval (ms) between comparisons for an upgrade that fails. */
 const RETRY_INTERVAL = 60_000;
 
-/** A chart with its values, or a kustomization. */
+/** A chart with its values, a kustomization, or a single file. */
 export interface RenderInput {
-  readonly type: Rendered['type'];
-  readonly folder: vscode.Uri;
+  readonly type: RenderRequest['type'];
+  /** The folder or file. */
+  readonly uri: vscode.Uri;
+  /** The chart whose values the file has. */
+  readonly chart?: RemoteChart | undefined;
   readonly values: readonly vscode.Uri[];
   /** True if the values are a file that the user has opened, but hasn't chosen for the chart. */
   readonly isExtra?: true;
@@ -38,30 +41,25 @@ export interface RenderInput {
 }
 
 export interface RenderingDeps {
-  readonly worker: Pick<WorkerClient, 'request'>;
+  readonly worker: Pick<WorkerClient, 'request' | 'notify'>;
   readonly cluster: Pick<LiveCluster, 'live'>;
   readonly clock: Clock;
   readonly facts: Pick<LiveFacts, 'current'>;
   /** Returns the options of the linter, or undefined if it is turned off. */
-  lintOptions(uri: vscode.Uri): LintOptions | undefined;
+  lintOptions(uri: vscode.Uri): Pick<LintOptions, 'severities' | 'version'> | undefined;
   changed(): void;
   failed(error: unknown): void;
 }
 
-/** The result of the server's check of an upgrade. */
-interface UpgradeCheck {
-  readonly release: Release;
-  readonly failures: readonly UpgradeFinding[];
-  /** The number of objects in the chart, and of those that the server has checked. */
-  readonly total: number;
-  readonly checked: number;
-}
+const EMPTY_REPORT: LintReport = { findings: [], omitted: 0, verdicts: [], questions: [] };
 
-/** The current output of a chart or kustomization, with its findings. */
+let lastId = 0;
+
+/** Keeps an output current in the worker, and has its findings. */
 export class Rendering implements vscode.Disposable {
   readonly input: RenderInput;
-  manifest: RenderedManifest | undefined;
-  findings: readonly (TracedFinding & Pick<UpgradeFinding, 'growth'>)[] = [];
+  output: (OutputSummary & { readonly id: number }) | undefined;
+  report = EMPTY_REPORT;
   /** Why there is no output, such as a missing program. */
   error: UserError | undefined;
   /** The releases of this chart in the connected cluster. */
@@ -70,7 +68,8 @@ export class Rendering implements vscode.Disposable {
   release: LiveRelease | undefined;
   readonly #deps: RenderingDeps;
   #sets: readonly ChartSet[] = [];
-  #verdicts: readonly (readonly [KubeObject, UpgradeVerdict])[] = [];
+  /** The facts of the last request to lint, as JSON. */
+  #lintedFacts: string | undefined;
   #retryAt = Infinity;
   #running: vscode.CancellationTokenSource | undefined;
   #done = Promise.resolve();
@@ -92,9 +91,25 @@ export class Rendering implements vscode.Disposable {
 
   /** Returns the output, or a comment that says why there is none. Waits only for the first run. */
   async text(): Promise<string> {
-    if (!this.manifest && !this.error) await this.settled();
-    const { text = '', error = this.error?.message } = this.manifest?.rendered ?? {};
-    return text || (error ?? this.findings[0]?.message ?? '').replace(/^/gm, '# ');
+    if (!this.output && !this.error) await this.settled();
+    const { output, error } = this;
+    const text = output && (await this.#deps.worker.request(outputRequests.text, { id: output.id }));
+    return text || (error?.message ?? output?.error ?? output?.gaps[0]?.reason ?? '').replace(/^/gm, '# ');
+  }
+
+  /** Returns the replacements for a finding's range, if its source still has this text. */
+  async fixes({ key }: ReportedFinding, text: string): Promise<readonly { title: string; text: string }[]> {
+    if (!this.output) return [];
+    return (await this.#deps.worker.request(outputRequests.fixes, { id: this.output.id, key, text })) ?? [];
+  }
+
+  /** Lints the output again if the facts about the cluster that it needs have changed. */
+  factsChanged(): void {
+    if (JSON.stringify(this.#facts()) !== this.#lintedFacts) this.#lintAgain();
+  }
+
+  #lintAgain(): void {
+    pendingWork.track(this.#lint()).catch((error: unknown) => this.#deps.failed(error));
   }
 
   /** Forgets everything about the previous cluster. */
@@ -102,8 +117,7 @@ export class Rendering implements vscode.Disposable {
     if (this.input.type !== 'chart') return;
     this.releases = [];
     this.release = undefined;
-    this.#verdicts = [];
-    this.lint();
+    this.#lintAgain();
     this.update();
   }
 
@@ -119,13 +133,13 @@ export class Rendering implements vscode.Disposable {
    * chart or its release changes.
    * @throws UserError if there is nothing to check, or the server can't be reached
    */
-  async checkUpgrade(token: vscode.CancellationToken): Promise<UpgradeCheck> {
+  async checkUpgrade(token: vscode.CancellationToken): Promise<UpgradeCheck & { readonly release: Release }> {
     this.update();
     await this.settled();
-    const { release, manifest, error } = this;
+    const { release, output, error } = this;
     if (error) throw error;
-    if (!manifest || manifest.rendered.error !== undefined) {
-      const message = vscode.l10n.t("The chart can't be rendered: {0}", manifest?.rendered.error ?? '');
+    if (!output || output.error !== undefined) {
+      const message = vscode.l10n.t("The chart can't be rendered: {0}", output?.error ?? '');
       throw new UserError({ code: 'invalid', message });
     }
     if (!release) {
@@ -139,24 +153,25 @@ export class Rendering implements vscode.Disposable {
           : vscode.l10n.t('Open the Kube Sets sidebar to connect to a cluster.'),
       });
     }
-    const upgraded = upgradedObjects(manifest);
-    const objects = upgraded.map((object) => ({ ...nameOf(object), text: JSON.stringify(object.toJs()) }));
     this.#retryAt = Infinity;
-    const verdicts = await this.#deps.worker.request(releaseRequests.tryUpgrade, { release, objects }, token);
-    if (!verdicts || manifest !== this.manifest || !isSameRelease(release, this.release)) {
+    const check = await this.#deps.worker.request(
+      releaseRequests.tryUpgrade,
+      { id: output.id, release },
+      token,
+    );
+    if (!check || output !== this.output || !isSameRelease(release, this.release)) {
       throw new UserError({
         code: 'invalid',
         message: vscode.l10n.t('The chart or the connection changed during the check.'),
         remedy: vscode.l10n.t('Try again.'),
       });
     }
-    const failures = this.#showVerdicts(upgraded, verdicts);
-    const total = manifest.output.documents.flatMap((document) => document.objects).length;
-    return { release, failures, total, checked: verdicts.filter(({ refusals }) => refusals).length };
+    await this.#lint();
+    return { ...check, release };
   }
 
   #start(work: (token: vscode.CancellationToken) => Promise<unknown>): void {
-    this.dispose();
+    this.#running?.cancel();
     const running = (this.#running = new vscode.CancellationTokenSource());
     this.#done = pendingWork
       .track(work(running.token))
@@ -170,27 +185,29 @@ export class Rendering implements vscode.Disposable {
 
   async #render(token: vscode.CancellationToken): Promise<void> {
     const { worker } = this.#deps;
-    const { type, folder, values } = this.input;
+    const { type, uri, values, chart } = this.input;
     const { release } = this;
-    const version = versionText(this.#deps.lintOptions(folder)?.version ?? newestVersion);
-    const location = { folder: folder.fsPath, workspace: workspacePaths() };
-    const chart = { ...location, values: values.map(({ fsPath }) => fsPath), release, version };
-    const rendered = await (
-      type === 'chart'
-        ? worker.request(renderRequests.chart, chart, token)
-        : worker.request(renderRequests.kustomization, { ...location, approved: [] }, token)
-    ).catch((error: unknown) => {
-      if (error instanceof UserError) return error;
-      throw error;
-    });
-    if (token.isCancellationRequested) return;
-    this.error = rendered instanceof UserError ? rendered : undefined;
-    this.manifest = rendered instanceof UserError ? undefined : new RenderedManifest(rendered);
-    this.#verdicts = [];
-    this.lint();
-    if (this.error) throw this.error;
-    if (type !== 'chart' || !this.manifest) return;
-    if (!release) this.#sets = setsIn(this.manifest.output).map(chartSet);
+    const id = ++lastId;
+    const version = versionText(this.#deps.lintOptions(uri)?.version ?? newestVersion);
+    const paths = {
+      path: uri.fsPath,
+      values: values.map(({ fsPath }) => fsPath),
+      workspace: workspacePaths(),
+    };
+    const result = await worker
+      .request(outputRequests.render, { id, type, chart, release, version, ...paths }, token)
+      .catch((error: unknown) => {
+        if (error instanceof UserError) return error;
+        throw error;
+      });
+    if (token.isCancellationRequested) return worker.notify(closeOutput, { id });
+    this.#close();
+    this.error = result instanceof UserError ? result : undefined;
+    this.output = result instanceof UserError ? undefined : { ...result, id };
+    if (type === 'chart' && !release && this.output)
+      this.#sets = this.output.sets.map((set) => ({ kind: set.kind, name: set.name, chart: set.chart }));
+    await this.#lint();
+    if (result instanceof UserError) throw result;
     if (!(await this.#follow(token))) await this.#compare(token);
   }
 
@@ -212,68 +229,60 @@ export class Rendering implements vscode.Disposable {
 
   /** Compares the output with the live objects. Nothing from the chart is sent to the cluster. */
   async #compare(token: vscode.CancellationToken): Promise<void> {
-    const { release, manifest } = this;
-    if (!release || !manifest || !this.#deps.lintOptions(this.input.folder)) return;
-    const upgraded = upgradedObjects(manifest);
-    const objects = upgraded.map(nameOf);
+    const { release, output } = this;
+    if (!release || !output || !this.#deps.lintOptions(this.input.uri)) return;
     this.#retryAt = this.#deps.clock.now() + RETRY_INTERVAL;
-    const verdicts = await this.#deps.worker.request(releaseRequests.readLive, { release, objects }, token);
-    if (token.isCancellationRequested) return;
-    const failures = this.#showVerdicts(upgraded, verdicts ?? []);
-    if (verdicts && failures.length === 0) this.#retryAt = Infinity;
-  }
-
-  /** Returns the reasons why the upgrade would fail. */
-  #showVerdicts(
-    objects: readonly KubeObject[],
-    verdicts: readonly UpgradeVerdict[],
-  ): readonly UpgradeFinding[] {
-    this.#verdicts = objects.map((object, i) => [object, verdicts[i] ?? {}]);
-    this.lint();
-    return this.#failures();
-  }
-
-  #failures(): readonly UpgradeFinding[] {
-    return this.#verdicts
-      .flatMap(([object, verdict]) => upgradeFindings(object, verdict))
-      .map((finding) => (this.input.values.length > 0 ? finding : withDoubt(finding)));
-  }
-
-  /** Lints the output again, without rendering it. */
-  lint(): void {
-    const { release, input } = this;
-    const options = this.#deps.lintOptions(input.folder);
-    const before = parse(
-      this.#verdicts.flatMap(([{ kind }, { live }]) => (isSetKind(kind) ? (live ?? []) : [])).join('\n---\n'),
+    const check = await this.#deps.worker.request(
+      releaseRequests.readLive,
+      { id: output.id, release },
+      token,
     );
-    const severities = { ...options?.severities, 'immutable-field': 'off' } as const;
-    // Without a release, the namespace of a chart is unknown.
-    const known = release || input.type !== 'chart' ? this.#deps.facts.current : undefined;
-    const facts = known && { facts: { ...known, namespace: release?.namespace ?? known.namespace } };
-    this.findings =
-      (options && this.manifest?.lint({ ...options, ...facts, severities, before }, this.#failures())) ?? [];
+    if (token.isCancellationRequested) return;
+    if (check && check.failure === undefined) this.#retryAt = Infinity;
+    await this.#lint();
+  }
+
+  /** The worker answers these requests in order, so the last one wins. */
+  async #lint(): Promise<void> {
+    const { output, release } = this;
+    const options = this.#deps.lintOptions(this.input.uri);
+    const facts = this.#facts();
+    this.#lintedFacts = JSON.stringify(facts);
+    const request = output &&
+      options && { ...options, id: output.id, facts, hasRelease: release !== undefined };
+    const report = request && (await this.#deps.worker.request(outputRequests.lint, request));
+    if (output !== this.output) return;
+    // An answer can spare the rules another question. Keeping all of them ensures that the rounds end.
+    const questions = [...this.report.questions, ...(report?.questions ?? [])];
+    const distinct = new Map(questions.map((one) => [JSON.stringify(one), one]));
+    this.report = { ...(report ?? EMPTY_REPORT), questions: [...distinct.values()] };
     this.#deps.changed();
+    if (report) this.factsChanged();
+  }
+
+  #facts(): FactAnswers | undefined {
+    const { release, input } = this;
+    // Without a release, the namespace of a chart is unknown.
+    const isChart = input.type === 'chart' || input.chart !== undefined;
+    const known = release || !isChart ? this.#deps.facts.current : undefined;
+    return (
+      known && {
+        ...answersTo(this.report.questions, known),
+        namespace: release?.namespace ?? known.namespace,
+      }
+    );
+  }
+
+  #close(): void {
+    if (this.output) this.#deps.worker.notify(closeOutput, { id: this.output.id });
+    this.output = undefined;
   }
 
   dispose(): void {
     this.#running?.cancel();
     this.#running = undefined;
+    this.#close();
   }
-}
-
-/** Most releases have values of their own. Without them, a difference may be only apparent. */
-function withDoubt(finding: UpgradeFinding): UpgradeFinding {
-  const doubt = vscode.l10n.t('If the release has more values than values.yaml, run Select Values Files.');
-  return { ...finding, severity: 'warning', message: `${finding.message} ${doubt}` };
-}
-
-function nameOf({ apiVersion, kind, name = '', namespace }: KubeObject): ObjectName {
-  return { apiVersion, kind, name, namespace };
-}
-
-function chartSet({ object, target: { kind, name } }: ReturnType<typeof setsIn>[number]): ChartSet {
-  const label = (key: string): string | undefined => stringAt(object.node, 'metadata', 'labels', key);
-  return { kind, name, chart: label('helm.sh/chart') ?? label('chart') };
 }
 
 export function isSameRelease(a: Release | undefined, b: Release | undefined): boolean {

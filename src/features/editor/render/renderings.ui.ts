@@ -1,21 +1,29 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { hasCode, UserError } from '../../../base/errors.ts';
+import { addTo } from '../../../base/multiMap.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
 import type { Clock } from '../../../base/timers.ts';
 import type { Choices } from '../../../host/choices.ts';
 import { renderedScheme } from '../../../host/contributions.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import { notify } from '../../../host/notify.ts';
+import { workspacePaths } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
-import { Scope } from '../../../manifests/workspace/scope.ts';
+import type { Finding } from '../../../manifests/lint/rule.ts';
+import type { BuildVerdicts } from '../../../manifests/lint/sources.ts';
+import { kustomizationsIn } from '../../../manifests/workspace/scope.ts';
+import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
 import { lintSection, versionKey, type Linter } from '../diagnostics/linter.ui.ts';
 import type { LiveFacts } from '../diagnostics/liveFacts.ui.ts';
+import type { Status } from '../diagnostics/statusWords.ts';
 import type { Documents } from '../documents.ui.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
 import { chartOf, isValuesFile } from './chartFiles.ui.ts';
 import { RenderedDiagnostics } from './renderedDiagnostics.ui.ts';
 import { outputUri, inputOf } from './outputUri.ui.ts';
+import { outputRequests } from './protocol.ts';
+import { renderedStatus } from './renderedStatus.ui.ts';
 import { Rendering, type RenderInput } from './rendering.ui.ts';
 
 /** The delay (ms) after a file has changed. Saving all files or switching branches changes many at once. */
@@ -26,7 +34,7 @@ const POLL_INTERVAL = 2000;
 const MAX_OVERLAYS = 10;
 
 export interface RenderingsDeps {
-  readonly worker: Pick<WorkerClient, 'request' | 'running'>;
+  readonly worker: Pick<WorkerClient, 'request' | 'notify' | 'running' | 'onDidDie'>;
   readonly cluster: Pick<LiveCluster, 'live' | 'onDidChange'>;
   readonly documents: Documents;
   readonly workspace: WorkspaceManifests;
@@ -68,17 +76,19 @@ export class Renderings implements Disposable {
         this.#show();
       }),
     );
-    this.#store.add(deps.facts.onDidChange(() => this.#all.forEach((rendering) => rendering.lint())));
+    this.#store.add(deps.facts.onDidChange(() => this.#all.forEach((rendering) => rendering.factsChanged())));
+    // The outputs are lost, and one of them may have caused the crash. The next save renders again.
     this.#store.add(
-      vscode.workspace.onDidChangeWorkspaceFolders(() =>
-        this.#all.forEach((rendering) => rendering.update()),
+      deps.worker.onDidDie(() =>
+        [...this.#followed.keys()].forEach((uri) => this.#set(vscode.Uri.parse(uri), [])),
       ),
     );
+    this.#store.add(vscode.workspace.onDidChangeWorkspaceFolders(() => this.update()));
     this.#store.add(vscode.workspace.onDidCloseTextDocument(({ uri }) => this.#set(uri, [])));
     this.#store.add(
       vscode.workspace.onDidChangeConfiguration((e) => {
         if (![lintSection, versionKey].some((key) => e.affectsConfiguration(key))) return;
-        for (const rendering of this.#all) rendering.update();
+        this.update();
       }),
     );
   }
@@ -94,6 +104,20 @@ export class Renderings implements Disposable {
     );
   }
 
+  /**
+   * Says how a document is checked, if it is rendered.
+   * @param own the findings that it has by itself
+   */
+  statusOf(document: vscode.TextDocument, own: readonly Finding[]): Status | undefined {
+    const findings = [...own, ...this.#diagnostics.findingsIn(document.uri)];
+    return renderedStatus(document.uri, this.#deps.documents.get(document), this.of(document.uri), findings);
+  }
+
+  /** Renders everything again. */
+  update(): void {
+    for (const rendering of this.#all) rendering.update();
+  }
+
   /** Starts rendering the charts and kustomizations that use a document, until it is closed. */
   async follow(document: vscode.TextDocument): Promise<readonly Rendering[]> {
     const inputs = await this.#inputsOf(document);
@@ -107,10 +131,14 @@ export class Renderings implements Disposable {
     await Promise.all(followed.map((document) => this.follow(document)));
   }
 
-  /** Called when a file has changed on disk. */
-  changed(file: vscode.Uri): void {
+  /**
+   * Called when a file has changed on disk.
+   * @param isShared true if builds may refer to its objects by name, as to Flux's sources and variables
+   */
+  changed(file: vscode.Uri, isShared = false): void {
     for (const entry of this.#entries.values()) {
-      if (!uses(entry.rendering, file)) continue;
+      const isAffected = isShared && entry.rendering.input.type !== 'chart';
+      if (!isAffected && !uses(entry.rendering, file)) continue;
       entry.delay?.dispose();
       entry.delay = pendingWork.trackTimers(this.#deps.clock).after(DELAY, () => entry.rendering.update());
     }
@@ -126,11 +154,14 @@ export class Renderings implements Disposable {
   }
 
   async #inputsOf(document: vscode.TextDocument): Promise<readonly RenderInput[]> {
-    const { choices, workspace, documents, linter } = this.#deps;
+    const { choices, workspace, documents, linter, worker } = this.#deps;
     const { uri } = document;
     if (uri.scheme === renderedScheme) return [this.#withChoices(inputOf(uri))];
     const chart = (folder: vscode.Uri, values: readonly vscode.Uri[] = []): RenderInput =>
-      this.#withChoices({ type: 'chart', folder, values });
+      this.#withChoices({ type: 'chart', uri: folder, values });
+    const file = (source: vscode.Uri): RenderInput =>
+      this.#withChoices({ type: 'file', uri: source, values: [] });
+    if (choices.remoteChart(uri)) return [file(uri)];
     const chosenBy = choices.chartsWith(uri);
     if (chosenBy.length > 0) return chosenBy.map((folder) => chart(folder));
     const folder = await chartOf(uri);
@@ -142,27 +173,40 @@ export class Renderings implements Disposable {
     await workspace.ready();
     const manifest = documents.get(document);
     if (!manifest) return [];
-    const { kustomizations } = new Scope({ uri: uri.toString(), manifest }, linter.others(document));
-    return kustomizations
-      .outermost(uri.toString())
-      .slice(0, MAX_OVERLAYS)
-      .map((one) => ({
-        type: 'kustomization',
-        folder: vscode.Uri.joinPath(vscode.Uri.parse(one), '..'),
-        values: [],
-      }));
+    const kustomizations = kustomizationsIn([{ uri: uri.toString(), manifest }, ...linter.others(document)]);
+    const usersOf = (source: vscode.Uri): readonly RenderInput[] =>
+      kustomizations
+        .outermost(source.toString())
+        .map((one) => ({
+          type: 'kustomization',
+          uri: vscode.Uri.joinPath(vscode.Uri.parse(one), '..'),
+          values: [],
+        }));
+    const overlays = usersOf(uri);
+    if (overlays.length > 0) return overlays.slice(0, MAX_OVERLAYS);
+    if (needsRendering(manifest)) return [file(uri)];
+    if (!isValuesFile(uri)) return [];
+    const applications = await worker.request(outputRequests.usersOf, {
+      path: uri.fsPath,
+      workspace: workspacePaths(),
+    });
+    return applications
+      .map((one) => vscode.Uri.parse(one))
+      .flatMap((one) => (usersOf(one).length > 0 ? usersOf(one) : file(one)))
+      .slice(0, MAX_OVERLAYS);
   }
 
   /** A values file that the user hasn't chosen is checked by itself. It may be meant for another release. */
   #withChoices(input: RenderInput): RenderInput {
-    if (input.type !== 'chart') return input;
+    if (input.type === 'kustomization') return input;
+    if (input.type === 'file') return { ...input, chart: this.#deps.choices.remoteChart(input.uri) };
     if (input.values.length > 0) return { ...input, release: 'none', isExtra: true };
-    return { ...input, ...this.#deps.choices.chart(input.folder) };
+    return { ...input, ...this.#deps.choices.chart(input.uri) };
   }
 
   #set(document: vscode.Uri, inputs: readonly RenderInput[]): void {
     const keyOf = (input: RenderInput): string =>
-      JSON.stringify([outputUri(input).toString(), input.values.map(String), input.release]);
+      JSON.stringify([outputUri(input).toString(), input.values.map(String), input.release, input.chart]);
     const keys = inputs.map(keyOf);
     if (keys.join() === (this.#followed.get(document.toString()) ?? []).join()) return;
     if (keys.length > 0) this.#followed.set(document.toString(), keys);
@@ -195,7 +239,11 @@ export class Renderings implements Disposable {
       }),
     );
     // Git and `helm dependency build` change files without an editor.
-    const watcher = vscode.workspace.createFileSystemWatcher(new vscode.RelativePattern(input.folder, '**'));
+    const watcher = vscode.workspace.createFileSystemWatcher(
+      input.type === 'file'
+        ? new vscode.RelativePattern(vscode.Uri.joinPath(input.uri, '..'), '*')
+        : new vscode.RelativePattern(input.uri, '**'),
+    );
     for (const event of [watcher.onDidChange, watcher.onDidCreate, watcher.onDidDelete])
       store.add(event((uri) => this.changed(uri)));
     store.add(watcher);
@@ -214,14 +262,18 @@ export class Renderings implements Disposable {
 
   #show(): void {
     this.#diagnostics.show(this.#all);
+    const verdicts = new Map<string, BuildVerdicts[]>();
+    for (const [uri, one] of this.#all.flatMap(({ report }) => report.verdicts))
+      addTo(verdicts, vscode.Uri.parse(uri).toString(), one);
+    this.#deps.linter.setBuildVerdicts(verdicts);
     this.#deps.changed();
   }
 
-  async #report(error: unknown, { type, folder }: RenderInput): Promise<void> {
+  async #report(error: unknown, { type, uri }: RenderInput): Promise<void> {
     const { log, globalState } = this.#deps;
     if (!(error instanceof UserError))
       return log.error(error instanceof Error ? (error.stack ?? error.message) : String(error));
-    log.info(`Can't check ${folder.path}: ${error.message}`);
+    log.info(`Can't check ${uri.path}: ${error.message}`);
     if (type !== 'chart' || !hasCode(error, 'not-found') || globalState.get('helmMentioned')) return;
     await globalState.update('helmMentioned', true);
     const message = vscode.l10n.t('Install Helm to check charts when you save them.');
@@ -240,10 +292,10 @@ export class Renderings implements Disposable {
 }
 
 /** After an error, the sources are unknown. Hidden folders belong to other tools, such as Git. */
-function uses({ input: { folder, values }, manifest, error }: Rendering, file: vscode.Uri): boolean {
-  if (file.path.startsWith(`${folder.path}/`))
-    return !/\/(?:\.[^/]*|node_modules)\//.test(file.path.slice(folder.path.length));
+function uses({ input: { uri, values }, output, error }: Rendering, file: vscode.Uri): boolean {
+  if (file.path.startsWith(`${uri.path}/`))
+    return !/\/(?:\.[^/]*|node_modules)\//.test(file.path.slice(uri.path.length));
   if (error) return /\.ya?ml$/.test(file.path);
-  const sources = manifest?.rendered.sources.map(({ uri }) => vscode.Uri.parse(uri)) ?? [];
-  return [...values, ...sources].some((one) => one.fsPath === file.fsPath);
+  const sources = output?.sources.map((source) => vscode.Uri.parse(source)) ?? [];
+  return [uri, ...values, ...sources].some((one) => one.fsPath === file.fsPath);
 }

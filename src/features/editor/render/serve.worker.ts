@@ -1,38 +1,67 @@
 import type { Env } from '../../../kube/auth/types.ts';
-import { renderRequests } from '../../../render/protocol.ts';
-import { renderChart } from '../../../render/helm/helm.worker.ts';
+import type { KubeObject } from '../../../manifests/yaml/parse.ts';
 import { kustomize } from '../../../render/kustomize/kustomize.worker.ts';
+import { renderRequests } from '../../../render/protocol.ts';
 import { knownNamespaces, liveSession } from '../../../state/session/lookups.ts';
 import type { Services } from '../../../state/session/services.ts';
-import { releaseRequests } from './protocol.ts';
+import type { Session } from '../../../state/session/session.ts';
+import type { Outputs } from './outputs.worker.ts';
+import {
+  closeOutput,
+  outputRequests,
+  releaseRequests,
+  type ObjectName,
+  type UpgradeVerdict,
+} from './protocol.ts';
 import { releasesOf } from './releases.ts';
 import { readLive, tryUpgrade } from './tryUpgrade.worker.ts';
 
 export function serveRendering({ router, sessions, log }: Services, env: Env): void {
-  router.on(renderRequests.chart, (request, signal) => renderChart(request, { env, signal }));
-  // A base has many overlays, so build one at a time. A download doesn't hold up the others.
-  let building: Promise<unknown> = Promise.resolve();
-  router.on(renderRequests.kustomization, (request, signal) => {
-    if (request.approved.length > 0) return kustomize(request, env, signal);
-    const built = building.then(() => kustomize(request, env, signal));
-    building = Promise.allSettled([built]);
-    return built;
-  });
+  // The first rows must not wait for the code of the linter.
+  let outputs: Outputs | undefined;
+  const load = async (): Promise<Outputs> => {
+    const code = await import('./outputs.worker.ts');
+    return (outputs ??= new code.Outputs(env));
+  };
+  router.on(renderRequests.kustomization, (request, signal) => kustomize(request, env, signal));
+  router.on(outputRequests.render, async (request, signal) => (await load()).render(request, signal));
+  router.on(outputRequests.usersOf, async ({ path, workspace }) => (await load()).usersOf(path, workspace));
+  router.on(outputRequests.download, async ({ charts }, signal) => (await load()).download(charts, signal));
+  router.on(outputRequests.lint, (request) => outputs?.open.get(request.id)?.lint(request) ?? null);
+  router.on(outputRequests.text, ({ id }) => outputs?.open.get(id)?.text ?? null);
+  router.on(outputRequests.fixes, ({ id, key, text }) => outputs?.open.get(id)?.fixes(key, text) ?? null);
+  router.onNotification(closeOutput, ({ id }) => void outputs?.open.delete(id));
+
   router.on(releaseRequests.find, (wanted) => {
     const session = liveSession(sessions);
     return session ? releasesOf(wanted, session.store.sets(session.namespaces)) : null;
   });
-  router.on(releaseRequests.readLive, async ({ release, objects }, signal) => {
+  const checkUpgrade = (
+    id: number,
+    judge: (session: Session, objects: readonly KubeObject[]) => Promise<readonly UpgradeVerdict[]>,
+  ) => {
     const session = liveSession(sessions);
-    if (!session) return null;
-    const namespaces = knownNamespaces(session);
-    const verdicts = await readLive(session.client, release, objects, { signal, log, namespaces });
-    return liveSession(sessions) === session ? verdicts : null;
-  });
-  router.on(releaseRequests.tryUpgrade, async ({ release, objects }, signal) => {
-    const session = liveSession(sessions);
-    if (!session) return null;
-    const verdicts = await tryUpgrade(session.client, release, objects, { signal, log });
-    return liveSession(sessions) === session ? verdicts : null;
-  });
+    const output = outputs?.open.get(id);
+    if (!session || !output) return null;
+    return output.checkUpgrade(async (objects) => {
+      const verdicts = await judge(session, objects);
+      return liveSession(sessions) === session ? verdicts : undefined;
+    });
+  };
+  router.on(releaseRequests.readLive, ({ id, release }, signal) =>
+    checkUpgrade(id, (session, objects) => {
+      const namespaces = knownNamespaces(session);
+      return readLive(session.client, release, objects.map(nameOf), { signal, log, namespaces });
+    }),
+  );
+  router.on(releaseRequests.tryUpgrade, ({ id, release }, signal) =>
+    checkUpgrade(id, ({ client }, objects) => {
+      const sent = objects.map((object) => ({ ...nameOf(object), text: JSON.stringify(object.toJs()) }));
+      return tryUpgrade(client, release, sent, { signal, log });
+    }),
+  );
+}
+
+function nameOf({ apiVersion, kind, name = '', namespace }: KubeObject): ObjectName {
+  return { apiVersion, kind, name, namespace };
 }

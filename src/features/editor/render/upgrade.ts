@@ -1,22 +1,30 @@
 import * as l10n from '@vscode/l10n';
 import { sentence } from '../../../base/text.ts';
-import type { ManifestSelection } from '../../../host/contributions.ts';
 import type { Finding } from '../../../manifests/lint/rule.ts';
 import { upgradeFails } from '../../../render/rules.ts';
 import { quantityOf } from '../../../manifests/schema/formats/quantity.ts';
 import { immutableChanges, type ImmutableChange } from '../../../manifests/schema/immutable.ts';
+import { labelsIn, selects } from '../../../manifests/workspace/workloads.ts';
 import { rangeOf } from '../../../manifests/yaml/locate.ts';
-import { at, stringAt, tokenOf, type PathStep, type YamlNode } from '../../../manifests/yaml/nodes.ts';
+import {
+  at,
+  mapAt,
+  mapsAt,
+  stringAt,
+  tokenOf,
+  type PathStep,
+  type YamlNode,
+} from '../../../manifests/yaml/nodes.ts';
 import { parse, type KubeObject } from '../../../manifests/yaml/parse.ts';
-import type { RenderedManifest } from '../../../render/lintRendered.ts';
+import type { ChartOutput } from '../../../render/helm/chartOutput.ts';
 import { isSetKind } from '../../../state/objects/refs.ts';
-import type { UpgradeVerdict } from './protocol.ts';
+import type { UpgradeRemedy, UpgradeVerdict } from './protocol.ts';
 
 /** The fields that the server adds to claim templates. */
 const SET_BY_SERVER = new Set<PathStep>(['apiVersion', 'kind', 'status', 'creationTimestamp']);
 
 export interface UpgradeFinding extends Finding {
-  readonly growth?: ManifestSelection['growth'];
+  readonly remedy?: UpgradeRemedy;
 }
 
 /** The server's ways to say that a field can't be changed. */
@@ -29,14 +37,13 @@ const UNPREDICTABLE = /\.Release\.(?:Revision|IsInstall|IsUpgrade)|\b(?:lookup|r
  * Returns the objects whose upgrade can be checked. We neither read nor send Secrets, and Helm re-creates hooks. The immutable
  * fields of sets don't depend on chance or on the revision, but the names of Jobs and the data of ConfigMaps often do.
  */
-export function upgradedObjects(manifest: RenderedManifest): readonly KubeObject[] {
+export function upgradedObjects(output: ChartOutput): readonly KubeObject[] {
   const isPredictable = (object: KubeObject): boolean => {
     if (object.kind === 'Job' && /-1(?:-|$)/.test(object.name ?? '')) return false;
-    const template = manifest.files.get(manifest.templateOf(object)?.uri ?? '')?.manifest.text ?? '';
+    const template = output.files.get(output.templateOf(object).uri)?.manifest.text ?? '';
     return isSetKind(object.kind) || !UNPREDICTABLE.test(template);
   };
-  return manifest.output.documents
-    .flatMap(({ objects, error }) => (error ? [] : objects))
+  return output.objects
     .filter(({ kind, name }) => kind !== 'Secret' && name !== undefined)
     .filter((object) => !at(object.node, 'metadata', 'annotations', 'helm.sh/hook') && isPredictable(object));
 }
@@ -62,7 +69,7 @@ export function upgradeFindings(
       ...base,
       range: tokenOf(change.after ?? change.within),
       path: change.field,
-      ...explain(object, change),
+      ...explain(object, change, before !== undefined && canAdopt(object, before)),
     })),
     ...(refusals ?? [])
       .filter(({ message }) => changes.length === 0 || !IMMUTABLE.test(message))
@@ -85,6 +92,19 @@ export function upgradeFindings(
   ];
 }
 
+/**
+ * Returns whether a new set would take over the pods of the live one, with their data. The controller can't add a volume to a pod.
+ */
+function canAdopt({ kind, node }: KubeObject, live: KubeObject): boolean {
+  const podLabels = labelsIn(mapAt(live.node, 'spec', 'template', 'metadata', 'labels'));
+  if (!isSetKind(kind) || !selects(mapAt(node, 'spec', 'selector'), podLabels)) return false;
+  const claimNames = (set: YamlNode): string =>
+    mapsAt(set, 'spec', 'volumeClaimTemplates')
+      .map(({ map }) => stringAt(map, 'metadata', 'name'))
+      .join();
+  return claimNames(node) === claimNames(live.node);
+}
+
 function hasValue(node: YamlNode | undefined): boolean {
   return node?.type === 'scalar' && node.value !== null && node.value !== '';
 }
@@ -96,7 +116,11 @@ function withoutValue(message: string): string {
     : message;
 }
 
-function explain(object: KubeObject, change: ImmutableChange): Pick<UpgradeFinding, 'message' | 'growth'> {
+function explain(
+  object: KubeObject,
+  change: ImmutableChange,
+  adoptsPods: boolean,
+): Pick<UpgradeFinding, 'message' | 'remedy'> {
   const { path, before, after } = change;
   const field = String(path.findLast((step) => typeof step === 'string'));
   const set = `${object.kind} ${object.name ?? ''}`;
@@ -112,8 +136,18 @@ function explain(object: KubeObject, change: ImmutableChange): Pick<UpgradeFindi
     after?.type === 'scalar'
   ) {
     return (quantityOf(after) ?? 0n) > (quantityOf(before) ?? 0n)
-      ? { message: `${problem} ${l10n.t('Run Grow Volumes first.')}`, growth: { template, size: after.text } }
+      ? {
+          message: `${problem} ${l10n.t('Run Grow Volumes first.')}`,
+          remedy: { growth: { template, size: after.text } },
+        }
       : { message: `${problem} ${l10n.t("Volumes can't shrink.")}` };
   }
+  // The existing claims would keep their old `spec`.
+  const changesClaims = path[1] === 'volumeClaimTemplates' && path[3] === 'spec';
+  if (adoptsPods && !changesClaims)
+    return {
+      message: `${problem} ${l10n.t('Restore it, or run Delete Without Pods first.')}`,
+      remedy: { keepsPods: true },
+    };
   return { message: `${problem} ${l10n.t('Restore it, or re-create the {0}.', object.kind)}` };
 }

@@ -29,11 +29,11 @@ test('asks for the kind of deletion before the dialog, and keeps claims by defau
   const plan = { kept, effects };
   assert.deepEqual(await run(plan, 'Delete, Keep Claims', 'Delete, Keep Claims'), ['data']);
   assert.deepEqual(fake.texts('pick'), [
-    'Select what to delete\nDelete, Keep Claims\nDelete with Data\nDelete, Keep Pods',
+    'Select what to delete\nDelete, Keep Claims\nDelete with Data\nDelete Without Pods',
   ]);
   assert.deepEqual(fake.buttons, [['Show Plan', 'Delete, Keep Claims']]);
   assert.deepEqual(await run(plan, 'Delete with Data', 'Delete and Lose Data'), ['nothing']);
-  assert.deepEqual(await run(plan, 'Delete, Keep Pods', 'Delete, Keep Pods'), ['pods']);
+  assert.deepEqual(await run(plan, 'Delete Without Pods', 'Delete Without Pods'), ['pods']);
 });
 
 test("doesn't promise to keep claims that others may delete", async () => {
@@ -47,7 +47,7 @@ test('offers a choice only if there is one', async () => {
   assert.deepEqual(await run({}, 'Delete'), ['data']);
   assert.deepEqual(fake.texts('pick'), []);
   assert.deepEqual(await run({ effects }, 'Delete', 'Delete'), ['data']);
-  assert.deepEqual(fake.texts('pick'), ['Select what to delete\nDelete\nDelete, Keep Pods']);
+  assert.deepEqual(fake.texts('pick'), ['Select what to delete\nDelete\nDelete Without Pods']);
   assert.deepEqual(await run({ steps: [], kept }, 'Delete and Lose Data'), ['nothing']);
   await assert.rejects(run({ steps: [] }), { code: 'not-found' });
 });

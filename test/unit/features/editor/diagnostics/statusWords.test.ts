@@ -17,7 +17,14 @@ const words = (
     message: 'x',
     document: 0,
   }));
-  const status = statusOf({ state, findings, unfinished, largestManifest: 2_000_000, version: '1.34' });
+  const status = statusOf({
+    state,
+    findings,
+    unfinished,
+    omissions: [],
+    largestManifest: 2_000_000,
+    version: '1.34',
+  });
   return [status.text ?? '', status.detail ?? '', status.severity, status.opens].join(' | ');
 };
 
@@ -27,7 +34,10 @@ test('shows why a manifest is not checked', () => {
     words('too-large'),
     `${not} | Files with more than 2,000,000 characters aren't checked | information | problems`,
   );
-  assert.equal(words('off'), `${not} | The linter is turned off in the settings | information | settings`);
+  assert.equal(
+    words('off'),
+    `${not} | The settings turn off the linter for this file | information | settings`,
+  );
   assert.equal(words('failed'), `${not} | Couldn't load the linter | error | log`);
 });
 

@@ -1,0 +1,113 @@
+import { readFile, realpath, stat } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { pathToFileURL } from 'node:url';
+import { decodeText } from '../base/text.ts';
+import { ignoring } from '../manifests/workspace/gitIgnore.ts';
+import { parse } from '../manifests/yaml/parse.ts';
+import { filesBelow, isYaml, pathFrom, textOf } from '../render/files.worker.ts';
+import { Boundary, ifReadable } from '../render/links.worker.ts';
+import type { Repositories } from '../render/repository.worker.ts';
+import { setsInText, type Coverage } from './coverage.ts';
+import { UsageError, type Options } from './options.ts';
+import type { NamedFile } from './result.ts';
+
+/** The files from which other tools generate manifests. */
+const OTHER_SOURCE =
+  /\.(?:j2|jinja2?|jsonnet|libsonnet|cue|tf|tftpl|tpl|tmpl|gotmpl|template|erb|dhall|pkl|k|nix|json|ya?ml\.\w+)$/i;
+
+/** The files in the arguments. */
+export class GivenFiles {
+  /** By URI. */
+  readonly files = new Map<string, NamedFile>();
+  /** The folders that symbolic links must not leave: the current one, and those in the arguments. */
+  readonly workspace = [process.cwd()];
+  readonly #options: Options;
+  readonly #repositories: Repositories;
+  readonly #coverage: Coverage;
+  readonly #excluded: ReturnType<typeof ignoring>;
+  readonly #seen = new Set<string>();
+
+  constructor(options: Options, repositories: Repositories, coverage: Coverage) {
+    this.#options = options;
+    this.#repositories = repositories;
+    this.#coverage = coverage;
+    this.#excluded = ignoring(options.exclude.map((pattern) => pattern.replace(/^\.\//, '/')));
+  }
+
+  /** @throws UsageError or an error of the file system if a path is wrong */
+  async read(): Promise<void> {
+    const { paths, stdinName, values } = this.#options;
+    const given = paths.filter((one) => one !== '-');
+    for (const path of given) if ((await stat(path)).isDirectory()) this.workspace.push(resolve(path));
+    for (const path of given) {
+      if (this.workspace.includes(resolve(path))) await this.#readFolder(path);
+      else if (this.isExcluded(path)) this.#coverage.skipPath(path, 'excluded');
+      else await this.#readFile(path);
+    }
+    // An editor can send unsaved text through standard input. Prefer this text to the file on disk.
+    if (paths.includes('-')) this.add(stdinName, decodeText(await buffer(process.stdin)));
+    // A mistyped path in a CI configuration must not look like a clean result.
+    if (this.files.size === 0 && this.#coverage.isEmpty)
+      throw new UsageError(`No YAML files in ${paths.join(', ')}.`);
+    for (const name of values) {
+      // Helm reads the file again, and would find a pipe empty.
+      if (!(await stat(name)).isFile()) throw new UsageError(`--values requires a regular file: ${name}`);
+      this.add(name, decodeText(await readFile(name)));
+    }
+  }
+
+  add(name: string, content: string): void {
+    const uri = pathToFileURL(name).href;
+    this.files.set(uri, { name, uri, manifest: parse(content) });
+  }
+
+  /** Returns whether `--exclude` matches a path, as seen from the current folder or a given one. */
+  isExcluded(path: string, isFolder = false): boolean {
+    return this.workspace
+      .map((folder) => pathFrom(folder, path))
+      .filter((inner) => inner !== '' && !inner.startsWith('../'))
+      .some((inner) => this.#excluded.ignores(isFolder ? `${inner}/` : inner));
+  }
+
+  async #readFolder(folder: string): Promise<void> {
+    const repository = await this.#repositories.around(resolve(folder), this.workspace);
+    // Whoever names an ignored folder, such as one with generated manifests, wants it checked.
+    const respectsGit = !(await repository.ignores(folder, true));
+    const isWanted = async (path: string, isFolder: boolean): Promise<boolean> => {
+      if (!isFolder && !isYaml(path) && !OTHER_SOURCE.test(path)) return false;
+      let reason: string | undefined;
+      if (this.isExcluded(path, isFolder)) reason = 'excluded';
+      else if (respectsGit && (await repository.ignores(path, isFolder))) reason = 'listed in .gitignore';
+      else if (await isGoVendorFolder(path)) reason = 'dependencies of a Go module';
+      if (reason !== undefined && (isFolder || isYaml(path)))
+        this.#coverage.skipPath(isFolder ? `${path}/` : path, reason);
+      return reason === undefined;
+    };
+    const { files, outside } = await filesBelow(folder, await Boundary.of(this.workspace), isWanted);
+    for (const link of outside)
+      this.#coverage.skipPath(link, 'a symbolic link that leaves the current folder and the given ones');
+    for (const name of files) {
+      if (!isYaml(name)) await this.#countOtherSource(name);
+      else if (await ifReadable(realpath(name))) await this.#readFile(name);
+      else this.#coverage.skipPath(name, 'broken symbolic link');
+    }
+  }
+
+  async #countOtherSource(name: string): Promise<void> {
+    const sets = setsInText((await textOf(name)) ?? '');
+    const reason = name.endsWith('.json') ? 'JSON; name the file to check it' : 'a template of another tool';
+    if (sets > 0) this.#coverage.skipPath(name, reason, sets);
+  }
+
+  async #readFile(name: string): Promise<void> {
+    const real = (await ifReadable(realpath(name))) ?? name;
+    if (this.#seen.has(real)) return;
+    this.#seen.add(real);
+    this.add(name, decodeText(await readFile(name)));
+  }
+}
+
+async function isGoVendorFolder(path: string): Promise<boolean> {
+  return basename(path) === 'vendor' && (await ifReadable(stat(join(path, 'modules.txt')))) !== undefined;
+}

@@ -1,0 +1,73 @@
+import { dirname } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { cancelled } from '../../../base/errors.ts';
+import type { Env } from '../../../kube/auth/types.ts';
+import { textOf } from '../../../render/files.worker.ts';
+import { applicationReleases } from '../../../render/gitops/applications.worker.ts';
+import { ChartCache } from '../../../render/helm/chartCache.worker.ts';
+import type { RemoteChart } from '../../../render/protocol.ts';
+import { Renderer } from '../../../render/renderer.worker.ts';
+import { Repositories } from '../../../render/repository.worker.ts';
+import { fileOf } from '../../../render/trace.ts';
+import { OpenOutput } from './openOutput.worker.ts';
+import type { OutputSummary, RenderRequest } from './protocol.ts';
+
+/** Answers the `outputRequests` that need no open output, and keeps the open ones. */
+export class Outputs {
+  readonly open = new Map<number, OpenOutput>();
+  readonly #env: Env;
+  /** A base has many overlays, so one is rendered at a time. */
+  #queue: Promise<unknown> = Promise.resolve();
+  /** The requests that wait together share one search of their repository, which begins after all of them were made. */
+  #unread: Repositories | undefined;
+
+  constructor(env: Env) {
+    this.#env = env;
+  }
+
+  render(request: RenderRequest, signal: AbortSignal): Promise<OutputSummary> {
+    const repositories = (this.#unread ??= new Repositories());
+    const rendered = this.#queue.then(async () => {
+      if (signal.aborted) throw cancelled();
+      if (this.#unread === repositories) this.#unread = undefined;
+      const cache = new ChartCache(this.#env, { mayDownload: false });
+      const output = await outputOf(
+        request,
+        new Renderer({ ...request, env: this.#env, repositories, cache, signal }),
+      );
+      if ('reason' in output) return { sources: [], charts: [], gaps: [output], sets: [], templates: [] };
+      const open = new OpenOutput(output);
+      this.open.set(request.id, open);
+      return open.summary();
+    });
+    this.#queue = Promise.allSettled([rendered]);
+    return rendered;
+  }
+
+  async usersOf(path: string, workspace: readonly string[]): Promise<readonly string[]> {
+    const repository = await new Repositories().around(dirname(path), workspace);
+    const users = new Set<string>();
+    for (const { object, file } of await repository.objects('Application')) {
+      const releases = await applicationReleases(object, { file, repository });
+      if (releases.some(({ values }) => values.includes(path))) users.add(file.uri);
+    }
+    return [...users];
+  }
+
+  async download(charts: readonly RemoteChart[], signal: AbortSignal): Promise<readonly string[]> {
+    const cache = new ChartCache(this.#env, { mayDownload: true });
+    const reasons = new Set<string>();
+    for (const chart of charts) {
+      const result = await cache.folderOf(chart, signal);
+      if (typeof result !== 'string') reasons.add(result.reason);
+    }
+    return [...reasons];
+  }
+}
+
+async function outputOf({ type, path, chart, values, release }: RenderRequest, renderer: Renderer) {
+  if (type === 'chart') return renderer.chart({ folder: path, values, release });
+  if (type === 'kustomization') return renderer.kustomization(path);
+  if (chart) return renderer.values(chart, [path]);
+  return renderer.manifest(fileOf({ uri: pathToFileURL(path).href, text: (await textOf(path)) ?? '' }));
+}

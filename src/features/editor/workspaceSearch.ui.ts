@@ -1,0 +1,45 @@
+import * as vscode from 'vscode';
+import { memo } from '../../base/memo.ts';
+import { decodeText } from '../../base/text.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import { GitIgnore } from '../../manifests/workspace/gitIgnore.ts';
+import { kustomizationsIn } from '../../manifests/workspace/scope.ts';
+
+/** Selects the files of the workspace that are worth indexing. */
+export class WorkspaceSearch {
+  /** By the URI of the workspace folder. */
+  readonly #gitIgnores = new Map<string, GitIgnore>();
+
+  /** Returns whether a `.gitignore` in the workspace matches a file. Each of them is read only once. */
+  async isIgnored(file: vscode.Uri): Promise<boolean> {
+    const root = vscode.workspace.getWorkspaceFolder(file)?.uri;
+    if (!root) return false;
+    const read = (path: string) =>
+      ifFound(vscode.workspace.fs.readFile(vscode.Uri.joinPath(root, path)).then(decodeText));
+    const gitIgnore = memo(this.#gitIgnores, root.toString(), () => new GitIgnore(read));
+    return gitIgnore.ignores(vscode.workspace.asRelativePath(file, false));
+  }
+
+  /** Returns the YAML files in a file's folder, followed by those that kustomizations apply with it. */
+  async around(file: vscode.Uri, known: readonly ManifestFile[]): Promise<readonly vscode.Uri[]> {
+    if (!vscode.workspace.getWorkspaceFolder(file)) return [];
+    const folder = vscode.Uri.joinPath(file, '..');
+    const entries = (await ifFound(vscode.workspace.fs.readDirectory(folder))) ?? [];
+    const applied = kustomizationsIn(known)
+      .around(file.toString())
+      .flatMap((one) => [...one.applied]);
+    return [
+      ...entries.map(([name]) => vscode.Uri.joinPath(folder, name)),
+      ...[...new Set(applied)].map((uri) => vscode.Uri.parse(uri)),
+    ].filter((uri) => /\.ya?ml$/.test(uri.path) && vscode.workspace.getWorkspaceFolder(uri));
+  }
+}
+
+async function ifFound<T>(read: Thenable<T>): Promise<T | undefined> {
+  try {
+    return await read;
+  } catch (error) {
+    if (error instanceof vscode.FileSystemError) return undefined;
+    throw error;
+  }
+}

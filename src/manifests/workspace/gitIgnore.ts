@@ -1,0 +1,37 @@
+import ignore, { type Ignore } from 'ignore';
+import { memo } from '../../base/memo.ts';
+
+/** The `.gitignore` files below a root. Paths are relative to it, with slashes, and those of folders end with one. */
+export class GitIgnore {
+  readonly #read: (path: string) => Promise<string | undefined>;
+  readonly #rules = new Map<string, Promise<Ignore | undefined>>();
+
+  /** @param read returns the text of a file, or undefined if there is none */
+  constructor(read: (path: string) => Promise<string | undefined>) {
+    this.#read = read;
+  }
+
+  /** Returns whether Git ignores a path. The innermost file with a matching pattern decides (git-scm.com/docs/gitignore). */
+  async ignores(path: string): Promise<boolean> {
+    if (path === '') return false;
+    const parents = path.replace(/\/$/, '').split('/').slice(0, -1);
+    for (let depth = parents.length; depth >= 0; depth--) {
+      const folder = [...parents.slice(0, depth), ''].join('/');
+      const verdict = (await this.#rulesIn(folder))?.test(path.slice(folder.length));
+      if (verdict?.ignored || verdict?.unignored) return verdict.ignored;
+    }
+    return false;
+  }
+
+  #rulesIn(folder: string): Promise<Ignore | undefined> {
+    return memo(this.#rules, folder, async () => {
+      const text = await this.#read(`${folder}.gitignore`);
+      return text === undefined ? undefined : ignoring(text);
+    });
+  }
+}
+
+/** Compiles patterns in the syntax of `.gitignore`. */
+export function ignoring(patterns: string | readonly string[]): Ignore {
+  return ignore({ ignorecase: false, allowRelativePaths: true }).add(patterns);
+}

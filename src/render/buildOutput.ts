@@ -1,0 +1,115 @@
+import * as l10n from '@vscode/l10n';
+import { lint, type LintOptions } from '../manifests/lint/lint.ts';
+import { withDoubt } from '../manifests/lint/rule.ts';
+import { canChange, type BuildVerdicts } from '../manifests/lint/sources.ts';
+import type { ManifestFile } from '../manifests/workspace/file.ts';
+import { nodeAt } from '../manifests/yaml/locate.ts';
+import type { YamlNode } from '../manifests/yaml/nodes.ts';
+import { movedRange, type KubeObject } from '../manifests/yaml/parse.ts';
+import type { Substituted } from './gitops/substitution.ts';
+import type { ChartOutput } from './helm/chartOutput.ts';
+import { buildFailures } from './kustomize/buildFailures.ts';
+import { kustomizationTracer } from './kustomize/traceKustomization.ts';
+import { failureFinding, moved, objectsOf, reported, type Output, type TracedFinding } from './output.ts';
+import type { Gap, RenderedKustomization } from './protocol.ts';
+import { SourceFindings } from './sourceFindings.ts';
+import type { Trace } from './trace.ts';
+
+/** The objects of a build as one Flux Kustomization applies them, or as they are, with the charts that they install. */
+export interface Applied extends Substituted {
+  /** The `spec` of the Flux Kustomization. */
+  readonly flux: YamlNode | undefined;
+  readonly charts: readonly ChartOutput[];
+}
+
+export interface Build {
+  /** Absent for a plain manifest, which is its own output. */
+  readonly kustomization?: RenderedKustomization;
+  readonly output: ManifestFile;
+  readonly sources: ReadonlyMap<string, ManifestFile>;
+  readonly applied: readonly Applied[];
+  readonly gaps: readonly Gap[];
+}
+
+const SEPARATOR = '\n---\n';
+
+/** The output of a kustomization or a plain manifest: with Flux's variables, and followed by the output of its releases. */
+export class BuildOutput implements Output {
+  readonly build: Build;
+  readonly charts: readonly ChartOutput[];
+  readonly text: string;
+  readonly objects: readonly KubeObject[];
+  readonly files: ReadonlyMap<string, ManifestFile>;
+  readonly error: string | undefined;
+  readonly gaps: readonly Gap[];
+  /** The verdicts of the last {@link lint}, by the URI of the source. Empty if nothing was built. */
+  verdicts: ReadonlyMap<string, BuildVerdicts> = new Map();
+
+  constructor(build: Build) {
+    this.build = build;
+    this.charts = build.applied.flatMap(({ charts }) => charts);
+    const parts = build.applied.flatMap(({ file, charts }) => [file.manifest, ...charts]);
+    this.text = parts.map(({ text }) => text).join(SEPARATOR);
+    this.objects = [...objectsOf(build.output.manifest), ...this.charts.flatMap(({ objects }) => objects)];
+    this.files = new Map([...this.charts.flatMap(({ files }) => [...files]), ...build.sources]);
+    this.error = build.kustomization?.error;
+    this.gaps = [...build.gaps, ...this.charts.flatMap(({ gaps }) => gaps)];
+  }
+
+  lint(options: LintOptions): readonly TracedFinding[] {
+    const { kustomization, output, sources, applied } = this.build;
+    const own = new SourceFindings(sources, [...sources.values()], options);
+    const trace: Trace = kustomization
+      ? kustomizationTracer(sources, output.manifest, (finding, place) => own.like(finding, place).length > 0)
+      : ({ range }) => [{ uri: output.uri, range }];
+    const findings = kustomization ? buildFailures(kustomization, sources).map(failureFinding) : [];
+    const isBuilt = findings.length === 0;
+    let offset = 0;
+    for (const one of applied) {
+      const parts = [
+        { text: one.file.manifest.text, found: this.#lintApplied(one, options) },
+        // The cluster's facts are about the context's namespace, not that of the release.
+        ...one.charts.map((chart) => ({
+          text: chart.text,
+          found: chart.lint({ ...options, facts: undefined }),
+        })),
+      ];
+      for (const { text, found } of parts) {
+        for (const finding of found) findings.push(shifted(this.#traced(finding, one, trace, own), offset));
+        offset += text.length + SEPARATOR.length;
+      }
+    }
+    if (kustomization && isBuilt) this.verdicts = own.verdicts(kustomization.uri);
+    return reported(findings, this.files, options, ({ message }) => message);
+  }
+
+  #lintApplied({ file }: Applied, options: LintOptions): readonly TracedFinding[] {
+    const isRendered = this.build.kustomization !== undefined;
+    return lint(file, [], { ...options, isRendered }).map((finding) => ({
+      ...finding,
+      uri: file.uri,
+      rendered: { range: finding.range, object: nodeAt(file.manifest, finding.range.start)?.object },
+    }));
+  }
+
+  #traced(finding: TracedFinding, applied: Applied, trace: Trace, own: SourceFindings): TracedFinding {
+    const { file, flux } = applied;
+    // A finding of a chart can already be in a values file or a template.
+    if (finding.uri !== file.uri) return finding;
+    const subject = nodeAt(file.manifest, finding.range.start);
+    const isOfChart = finding.rendered?.object !== subject?.object;
+    const path = isOfChart ? (subject?.path ?? '') : finding.path;
+    const [cause, via] = trace({ ...finding, path, range: applied.original(finding.range) });
+    const traced = { ...moved(finding, file.manifest, cause, this.files), via: finding.via ?? via };
+    if (finding.severity === 'error' && canChange(flux, subject?.object?.kind, path))
+      return withDoubt(traced, l10n.t('A Flux Kustomization may change this.'));
+    return { ...traced, isInSource: own.confirm(finding, cause) };
+  }
+}
+
+function shifted(finding: TracedFinding, offset: number): TracedFinding {
+  const { rendered } = finding;
+  return rendered
+    ? { ...finding, rendered: { ...rendered, range: movedRange(rendered.range, offset) } }
+    : finding;
+}

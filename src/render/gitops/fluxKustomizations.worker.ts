@@ -1,0 +1,74 @@
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { memo } from '../../base/memo.ts';
+import { addTo } from '../../base/multiMap.ts';
+import type { Located } from '../../manifests/workspace/scope.ts';
+import { kustomizationNames } from '../../manifests/yaml/kustomization.ts';
+import { at, mapAt, mapsAt, stringAt, type YamlNode } from '../../manifests/yaml/nodes.ts';
+import { foldersAround } from '../files.worker.ts';
+import { ifReadable } from '../links.worker.ts';
+import type { Repository } from '../repository.worker.ts';
+import { referenced } from './references.worker.ts';
+import type { Variables } from './substitution.ts';
+
+/** What a Flux Kustomization does to the objects at its path. */
+export interface FluxKustomization {
+  readonly spec: YamlNode | undefined;
+  /** Undefined if it substitutes nothing. */
+  readonly variables: Variables | undefined;
+}
+
+const indexes = new WeakMap<Repository, Promise<ReadonlyMap<string, readonly Located[]>>>();
+
+/**
+ * Returns the Flux Kustomizations that apply a kustomization's folder, or a manifest that no kustomization uses. If their path has no
+ * `kustomization.yaml`, they apply everything below it.
+ */
+export async function fluxKustomizationsOf(
+  path: string,
+  repository: Repository,
+): Promise<readonly FluxKustomization[]> {
+  const byPath = await memo(indexes, repository, () => indexOf(repository));
+  if (byPath.size === 0) return [];
+  for (const folder of foldersAround(path)) {
+    if (folder !== path && (await hasKustomization(folder))) break;
+    const found = byPath.get(folder);
+    if (found) return Promise.all(found.map((one) => described(one, repository)));
+  }
+  return [];
+}
+
+export async function hasKustomization(folder: string): Promise<boolean> {
+  const found = await Promise.all(kustomizationNames.map((name) => ifReadable(stat(join(folder, name)))));
+  return found.some(Boolean);
+}
+
+async function indexOf(repository: Repository): Promise<ReadonlyMap<string, readonly Located[]>> {
+  const byPath = new Map<string, Located[]>();
+  for (const located of await repository.objects('Kustomization')) {
+    const path = stringAt(located.object.node, 'spec', 'path');
+    const folder = path && (await repository.resolve(path, located.file.uri));
+    if (folder) addTo(byPath, folder, located);
+  }
+  return byPath;
+}
+
+async function described({ object, file }: Located, repository: Repository): Promise<FluxKustomization> {
+  const spec = at(object.node, 'spec');
+  if (!at(spec, 'postBuild')) return { spec, variables: undefined };
+  const values = new Map<string, string>();
+  const add = (map: YamlNode | undefined): void => {
+    for (const [name, { value }] of mapAt(map)?.byKey ?? [])
+      if (value.type === 'scalar') values.set(name, value.text);
+  };
+  let isComplete = true;
+  for (const { map } of mapsAt(spec, 'postBuild', 'substituteFrom')) {
+    // Findings quote values, so Secrets stay unknown.
+    const isConfigMap = stringAt(map, 'kind') === 'ConfigMap';
+    const found = isConfigMap ? await referenced(map, object.namespace, { file, repository }) : undefined;
+    if (found) add(at(found.object.node, 'data'));
+    else isComplete = false;
+  }
+  add(at(spec, 'postBuild', 'substitute'));
+  return { spec, variables: { values, isComplete } };
+}

@@ -1,0 +1,50 @@
+import { dirname, join } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import { mayShareNamespace, type Located } from '../../manifests/workspace/scope.ts';
+import { at, stringAt, toJs, type YamlNode } from '../../manifests/yaml/nodes.ts';
+import type { Unavailable } from '../helm/renderedChart.ts';
+import { nearestTo, objectsIn, type Repository } from '../repository.worker.ts';
+
+/** Where an object looks for the others that it names. */
+export interface Surroundings {
+  /** The file or build that has the object. */
+  readonly file: ManifestFile;
+  readonly repository: Repository;
+}
+
+/**
+ * Finds the object that a map with `kind`, `name` and perhaps `namespace` refers to: in the same file or build, or else in the repository.
+ * Returns undefined if it is missing or encrypted, or if the nearest ones differ.
+ */
+export async function referenced(
+  reference: YamlNode | undefined,
+  defaultNamespace: string | undefined,
+  { file, repository }: Surroundings,
+): Promise<Located | undefined> {
+  const kind = stringAt(reference, 'kind');
+  if (kind === undefined) return undefined;
+  const namespace = stringAt(reference, 'namespace') ?? defaultNamespace;
+  const fits = ({ object }: Located): boolean =>
+    object.name === stringAt(reference, 'name') && mayShareNamespace(object.namespace, namespace);
+  const own = objectsIn(file, kind).filter(fits);
+  const found = own.length > 0 ? own : nearestTo(file.uri, (await repository.objects(kind)).filter(fits));
+  const [first] = found;
+  const isClear = new Set(found.map(contentOf)).size === 1;
+  return isClear && !at(first?.object.node, 'sops') ? first : undefined;
+}
+
+/** Returns the fields that we read from ConfigMaps, Secrets and Flux's sources. */
+function contentOf({ object: { node } }: Located): string {
+  const inSpec = ['url', 'ref', 'chart', 'version'].map((key) => at(node, 'spec', key));
+  return JSON.stringify([at(node, 'data'), at(node, 'stringData'), ...inSpec].map((one) => one && toJs(one)));
+}
+
+/** Returns the folder of the chart at a path of a Git repository, if this repository has it. */
+export async function localChart(
+  path: string,
+  { file, repository }: Surroundings,
+): Promise<string | Unavailable> {
+  const found = await repository.resolve(join(path, 'Chart.yaml'), file.uri);
+  return found === undefined ? { reason: l10n.t('the chart is in another Git repository') } : dirname(found);
+}

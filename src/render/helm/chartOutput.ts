@@ -1,0 +1,219 @@
+import * as l10n from '@vscode/l10n';
+import { lint, type LintOptions } from '../../manifests/lint/lint.ts';
+import { withDoubt, type Finding } from '../../manifests/lint/rule.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import { nodeAt } from '../../manifests/yaml/locate.ts';
+import { setOf } from '../../manifests/yaml/objects.ts';
+import type { KubeObject } from '../../manifests/yaml/parse.ts';
+import {
+  failureFinding,
+  moved,
+  objectsOf,
+  outputFile,
+  reported,
+  type Output,
+  type RenderFailure,
+  type TracedFinding,
+} from '../output.ts';
+import type { Gap } from '../protocol.ts';
+import { versionImmutable } from '../rules.ts';
+import { SourceFindings } from '../sourceFindings.ts';
+import { filesOf, type SourceLocation } from '../trace.ts';
+import { ChartDoubts, type ChartUse } from './chartDoubts.ts';
+import { helmFailures } from './helmErrors.ts';
+import { MISPLACED } from './indentation.ts';
+import { MisspelledValues } from './misspelledValues.ts';
+import type { ForeignDependency, RenderedChart } from './renderedChart.ts';
+import { ChartTracer } from './traceChart.ts';
+import { versionFindings } from './versionLabels.ts';
+
+/** The output of a chart. */
+export class ChartOutput implements Output {
+  readonly chart: RenderedChart;
+  readonly text: string;
+  readonly objects: readonly KubeObject[];
+  readonly files: ReadonlyMap<string, ManifestFile>;
+  readonly error: string | undefined;
+  readonly #use: ChartUse | undefined;
+  readonly #output: ManifestFile;
+  readonly #tracer: ChartTracer;
+  readonly #doubts: ChartDoubts;
+
+  /** @param use absent if the chart is checked by itself */
+  constructor(chart: RenderedChart, use?: ChartUse) {
+    this.chart = chart;
+    this.text = chart.text;
+    this.error = chart.error;
+    this.#use = use;
+    this.#output = outputFile(chart.uri, chart.text);
+    this.objects = objectsOf(this.#output.manifest);
+    const inline = chart.values.flatMap((one) => (typeof one === 'string' ? [] : (one.file ?? [])));
+    this.files = new Map([...filesOf(chart.sources), ...inline.map((file) => [file.uri, file] as const)]);
+    this.#tracer = new ChartTracer(chart, this.files, this.#output.manifest, (uri) => this.isForeign(uri));
+    this.#doubts = new ChartDoubts(chart, use, this.#tracer, this.files);
+  }
+
+  get gaps(): readonly Gap[] {
+    const uri = this.#use?.at.uri ?? `${this.chart.uri}Chart.yaml`;
+    const gaps = this.chart.foreign.flatMap(({ name, missing }) =>
+      missing ? { uri, chart: name, ...missing } : [],
+    );
+    if (!this.#use || this.error === undefined) return gaps;
+    return [...gaps, { uri, chart: this.#use.name, reason: l10n.t("Helm can't render the chart") }];
+  }
+
+  /** Returns whether the user can't edit a source, because it is downloaded, packed, or belongs to another chart. */
+  isForeign(uri: string): boolean {
+    return this.#isDownloaded(uri) || this.#dependencyWith(uri) !== undefined;
+  }
+
+  #isDownloaded(uri: string): boolean {
+    return this.#use?.isRemote === true && uri.startsWith(this.chart.uri);
+  }
+
+  #dependencyWith(uri: string): ForeignDependency | undefined {
+    return this.chart.foreign.find((one) => uri.startsWith(one.uri));
+  }
+
+  /** Returns the line of a template that starts a rendered object. */
+  templateOf({ node }: KubeObject): SourceLocation {
+    return this.#tracer.inTemplate(node.byKey.get('kind')?.keyRange ?? node.range);
+  }
+
+  /** Returns the URIs of the templates that have printed an object, each with the offset of its first one. */
+  printedTemplates(): ReadonlyMap<string, number> {
+    const starts = new Map<string, number>();
+    for (const document of this.#output.manifest.documents) {
+      const { start } = (document.root ?? document).range;
+      const uri = this.#tracer.templateAt(start)?.uri;
+      if (uri !== undefined && !starts.has(uri)) starts.set(uri, start);
+    }
+    return starts;
+  }
+
+  /** @param more further findings in the output. Those for invalid objects are left out. */
+  lint(options: LintOptions, more: readonly Finding[] = []): readonly TracedFinding[] {
+    const own = lint(this.#output, [], { ...options, isRendered: true, isChartOutput: true });
+    // The server's messages about an invalid object say the same in other words.
+    const invalid = new Set(
+      own.flatMap((one) => (one.severity === 'error' && one.basis === 'api' ? one.document : [])),
+    );
+    const inOutput = [
+      ...own,
+      ...more.filter(({ document }) => !invalid.has(document)),
+      ...versionFindings(this.objects, this.#tracer, this.files),
+    ];
+    const failures = own.some(({ code }) => code === 'yaml-syntax') ? [] : this.#failures();
+    const findings = [
+      ...failures,
+      ...this.#notes().map(failureFinding),
+      ...inOutput.map((finding) => this.#traced(finding)).filter((finding) => this.#concernsUser(finding)),
+      ...this.#misspelledValues(),
+    ];
+    const distinct = reported(findings, this.files, options, (finding) => this.#variantOf(finding));
+    const inSources = new SourceFindings(this.files, [], options);
+    const shown = distinct.map((finding) => {
+      // A template can be a plain manifest.
+      const isOwnTemplate = finding.uri.startsWith(this.chart.uri) && !this.isForeign(finding.uri);
+      return {
+        ...this.#onOwnLine(finding),
+        isInSource: isOwnTemplate && inSources.confirm(finding, finding),
+      };
+    });
+    return reported(shown, this.files, options, ({ message }) => message);
+  }
+
+  #traced(finding: Finding): TracedFinding {
+    const { manifest } = this.#output;
+    const [cause, via] =
+      finding.code === versionImmutable.code
+        ? [this.#tracer.inIncludingTemplate(finding.range)]
+        : this.#tracer.trace(finding);
+    const traced = {
+      ...moved(finding, manifest, cause, this.files),
+      via: via && { uri: via.uri, range: via.range },
+      rendered: { range: finding.range, object: nodeAt(manifest, finding.range.start)?.object },
+    };
+    return finding.severity === 'error' ? withDoubt(traced, this.#doubts.aboutFinding(traced)) : traced;
+  }
+
+  /** Advice about someone else's templates would bury the findings on the user's values. */
+  #concernsUser({ uri, severity, basis, rendered }: TracedFinding): boolean {
+    if (!this.isForeign(uri) || severity === 'error') return true;
+    const isSet = rendered?.object !== undefined && setOf(rendered.object) !== undefined;
+    return severity === 'warning' && basis !== 'policy' && (isSet || this.error !== undefined);
+  }
+
+  /** Moves a finding in a foreign source to the line that names its chart. */
+  #onOwnLine(finding: TracedFinding): TracedFinding {
+    const { uri, via, message, rendered } = finding;
+    if (!this.isForeign(uri))
+      return via && this.isForeign(via.uri) ? { ...finding, via: undefined } : finding;
+    const place = this.#isDownloaded(uri)
+      ? this.#use?.at
+      : this.#tracer.dependency(this.#dependencyWith(uri)?.name);
+    const { kind, name = '' } = rendered?.object ?? {};
+    const named = kind === undefined ? message : `${kind} ${name}: ${message}`;
+    return { ...finding, ...place, via: undefined, message: named, fixes: () => [] };
+  }
+
+  /** The message can depend on where a value is used. */
+  #variantOf({ code, message, rendered, via }: TracedFinding): string {
+    // All fields of a block with the wrong indentation have the same cause.
+    if (MISPLACED.has(code)) return '';
+    const found = rendered && nodeAt(this.#output.manifest, rendered.range.start);
+    if (found?.node.type !== 'scalar' || found.onKey) return message;
+    return via ? '' : found.node.text;
+  }
+
+  #misspelledValues(): readonly TracedFinding[] {
+    if (this.chart.otherTemplates === undefined || this.#doubts.lacksHelpers) return [];
+    const misspelled = new MisspelledValues(this.chart, this.#tracer, this.files);
+    const layers = this.#tracer.values.layers.filter(({ uri }) => !this.isForeign(uri));
+    return layers.flatMap((layer) => misspelled.in(layer, this.#doubts.unknownKeys));
+  }
+
+  #failures(): readonly TracedFinding[] {
+    if (this.error === undefined) return [];
+    const failures = helmFailures(this.chart, this.error, this.#tracer).map(failureFinding);
+    if (this.chart.wasStopped) return failures.map((failure) => ({ ...failure, severity: 'warning' }));
+    return failures.map((failure) => withDoubt(failure, this.#doubts.aboutFailure(failure)));
+  }
+
+  /** Says which parts of the user's own chart weren't used as they will be. */
+  #notes(): readonly RenderFailure[] {
+    if (this.#use?.isRemote) return [];
+    const { foreign, remoteSchema } = this.chart;
+    const notes: RenderFailure[] = [];
+    const add = (dependency: string | undefined, message: string): void =>
+      void notes.push({ ...this.#tracer.dependency(dependency), message, severity: 'info' });
+    for (const { name, missing, otherVersion } of foreign) {
+      if (missing)
+        add(
+          name,
+          l10n.t(
+            'Dependency "{0}" is missing, so it is left out. Download it, or run "helm dependency build".',
+            name,
+          ),
+        );
+      else if (otherVersion !== undefined)
+        add(
+          name,
+          l10n.t(
+            'Dependency "{0}" is missing, so version {1} from this repository is used.',
+            name,
+            otherVersion,
+          ),
+        );
+    }
+    if (remoteSchema !== undefined && this.error === undefined)
+      add(
+        undefined,
+        l10n.t(
+          'The values aren\'t checked against a schema, because {0} may need a download. If you trust the chart, run "helm lint".',
+          remoteSchema,
+        ),
+      );
+    return notes;
+  }
+}

@@ -1,0 +1,54 @@
+import { dirname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import * as l10n from '@vscode/l10n';
+import { scalarAt } from '../../manifests/yaml/nodes.ts';
+import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
+import { textOf } from '../files.worker.ts';
+import type { Repository } from '../repository.worker.ts';
+import type { ChartCache } from './chartCache.worker.ts';
+import type { FindDependency } from './chartContents.worker.ts';
+import { isInRange } from './versions.ts';
+
+interface LocalChart {
+  readonly folder: string;
+  readonly name: string;
+  readonly version: string;
+  readonly type: string;
+}
+
+/**
+ * Looks for a dependency at its `file://` path, among the repository's library charts, and among the downloads. A library chart of another
+ * version is the last resort. Other charts with the same name aren't used, because wrappers often have the name of their dependency.
+ */
+export function dependencyFinder(repository: Repository, cache: ChartCache): FindDependency {
+  return async (dependency, folder) => {
+    const { name, version } = dependency;
+    if (dependency.repository.startsWith('file://')) {
+      const chart = await chartIn(resolve(folder, dependency.repository.slice('file://'.length)));
+      return chart.name === name ? chart : { reason: l10n.t("the dependency isn't at its file:// path") };
+    }
+    const sibling = await chartIn(join(folder, '..', name));
+    const isLibrary = (chart: LocalChart): boolean => chart.name === name && chart.type === 'library';
+    const libraries = isLibrary(sibling) ? [sibling] : (await chartsOf(repository)).filter(isLibrary);
+    const fitting = libraries.find((chart) => isInRange(chart.version, version));
+    if (fitting) return fitting;
+    const downloaded = await cache.folderOf(dependency);
+    if (typeof downloaded === 'string') return { folder: downloaded };
+    const [other] = libraries;
+    return other ? { folder: other.folder, otherVersion: other.version } : downloaded;
+  };
+}
+
+async function chartsOf(repository: Repository): Promise<readonly LocalChart[]> {
+  const files = await repository.filesNamed('Chart.yaml');
+  return files.map(({ uri, manifest }) => described(dirname(fileURLToPath(uri)), manifest));
+}
+
+async function chartIn(folder: string): Promise<LocalChart> {
+  return described(folder, parse((await textOf(join(folder, 'Chart.yaml'))) ?? ''));
+}
+
+function described(folder: string, { documents }: Manifest): LocalChart {
+  const field = (key: string): string => scalarAt(documents[0]?.root, key)?.text ?? '';
+  return { folder, name: field('name'), version: field('version'), type: field('type') };
+}

@@ -1,0 +1,26 @@
+import type { RemoteChart } from '../protocol.ts';
+
+/** Returns whether a chart's name is safe as the name of a folder, and as an argument. */
+export function isChartName(name: string): boolean {
+  return /^\w[\w.-]*$/.test(name);
+}
+
+/** Returns whether Helm can download a chart without a plugin. Also rejects placeholders, flags and paths. */
+export function isDownloadable({ repository, name, version }: RemoteChart): boolean {
+  const isRepository = /^(?:https?|oci):\/\/[\w.~:@%+/-]+$/.test(repository) || isChartName(repository);
+  return isRepository && name.split('/').every(isChartName) && /^[\w.+*^~<>=!|, -]*$/.test(version);
+}
+
+/** Parses `https://charts.example.com/db@1.2.3`, `oci://example.com/charts/db` or `example/db@1.x`. */
+export function parseChartAddress(address: string): RemoteChart | undefined {
+  const slash = address.lastIndexOf('/');
+  const [name = '', version = ''] = address.slice(slash + 1).split('@');
+  const chart = { repository: address.slice(0, slash), name, version };
+  return slash > 0 && isDownloadable(chart) ? chart : undefined;
+}
+
+/** Reverses {@link parseChartAddress}, but leaves out a user name and password. */
+export function chartAddress({ repository, name, version }: RemoteChart): string {
+  const base = repository.replace(/^(\w+:\/\/)[^/]*@/, '$1').replace(/\/$/, '');
+  return version === '' ? `${base}/${name}` : `${base}/${name}@${version}`;
+}

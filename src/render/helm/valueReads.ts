@@ -1,0 +1,104 @@
+// Finds out which values templates can read, without running them. A value is known only by its last key, so it can count as read although
+// it isn't.
+import { addTo } from '../../base/multiMap.ts';
+import { templateLines, type TemplateLine } from './goTemplate.ts';
+
+/** The functions and keywords that read all keys of a map. */
+const READS_ALL =
+  /(?<![\w.$"])(?:(?:mustTo|to)\w*(?:Yaml|YamlPretty|Json|Toml)|range|keys|values|merge\w*|mustMerge\w*|set)(?![\w"])/;
+
+/** A variable or field with its further fields, or a dot. */
+const OPERAND = /[$.][\w.]*/g;
+const STRING = /"(?:[^"\\]|\\.)*(?:"|\\?$)/gs;
+
+export class ValueReads {
+  /** All words in actions. */
+  readonly words = new Set<string>();
+  /** For each key, the keys that templates read below it. The root is `Values`. */
+  readonly keysBelow = new Map<string, string[]>();
+  /** The keys of the values that are read as a whole, among other names. */
+  readonly wholes = new Set<string>();
+  /** For each variable, entry of a `dict` and argument of a named template, the names of what it is set to. */
+  readonly #origins = new Map<string, string[]>();
+
+  constructor(templates: readonly string[]) {
+    for (const [file, text] of templates.entries()) {
+      for (const line of templateLines(text)) this.#addLine(line, file);
+    }
+    for (const name of this.wholes) {
+      for (const origin of this.#origins.get(name) ?? []) this.wholes.add(origin);
+    }
+  }
+
+  #addLine({ actions, scopes }: TemplateLine, file: number): void {
+    // A block can begin on the line itself.
+    const open = [...scopes];
+    for (const action of actions) {
+      this.#addAction(withFields(action), (code) => namesIn(code, open, file));
+      if (/^(?:define|with|range)\b/.test(action)) open.push(action);
+    }
+  }
+
+  #addAction(action: string, names: (code: string) => readonly string[]): void {
+    for (const [word] of action.matchAll(/[\w-]+/g)) this.words.add(word);
+    const code = action.replace(STRING, '""');
+    for (const [operand] of code.matchAll(OPERAND)) {
+      const keys = operand.split('.');
+      for (const [i, key] of keys.slice(1).entries()) addTo(this.keysBelow, keys[i] ?? '', key);
+    }
+    const [left = '', right] = code.split(/:?=/);
+    // The dot of `else with` isn't followed.
+    if (READS_ALL.test(code) || /^else\s+with\b/.test(code))
+      for (const name of names(right ?? left)) this.wholes.add(name);
+    if (right !== undefined) for (const variable of names(left)) this.#assign(variable, names(right));
+    for (const { 0: quoted, index } of action.matchAll(STRING)) {
+      const argument = argumentAt(action, index + quoted.length);
+      // The entries of a dict have their own names.
+      if (!/^\(\s*dict\b/.test(argument)) this.#assign(quoted.slice(1, -1), names(argument));
+    }
+  }
+
+  #assign(name: string, origins: readonly string[]): void {
+    for (const origin of origins) addTo(this.#origins, name, origin);
+  }
+}
+
+/** Rewrites `index .a "b"` and `(.a).b` to `.a.b`. */
+function withFields(action: string): string {
+  return action
+    .replace(
+      /\b(?:index|get) ([$.][\w.]*)((?: "\w+")+)/g,
+      (_, operand: string, keys: string) => operand + keys.replaceAll(' "', '.').replaceAll('"', ''),
+    )
+    .replace(/\(([$.][\w.]*)\)\./g, '$1.');
+}
+
+/**
+ * Returns the names of the operands in some code. The dot of a named template has that template's name, and variables have it as a prefix.
+ * @param scopes the actions around the code, outermost first
+ */
+function namesIn(code: string, scopes: readonly string[], file: number): readonly string[] {
+  const template = /^define\s+"([^"]*)"/.exec(scopes[0] ?? '')?.[1] ?? String(file);
+  const operands = new Set(code.replace(STRING, '""').match(OPERAND));
+  return [...operands].flatMap((operand) => {
+    if (operand === '$') return template;
+    if (!operand.includes('.')) return template + operand;
+    if (operand !== '.') return operand.slice(operand.lastIndexOf('.') + 1);
+    const inner = scopes.at(-1);
+    return inner === undefined || inner.startsWith('define')
+      ? template
+      : namesIn(withFields(inner), scopes.slice(0, -1), file);
+  });
+}
+
+/** Returns the next word, or the next expression in parentheses. */
+function argumentAt(action: string, start: number): string {
+  const rest = action.slice(start).trimStart();
+  let depth = 0;
+  for (const { 0: sign, index } of rest.matchAll(/[()\s]/g)) {
+    if (sign === '(') depth++;
+    else if (sign === ')') depth--;
+    if (depth <= 0) return rest.slice(0, index);
+  }
+  return rest;
+}

@@ -1,0 +1,58 @@
+import * as l10n from '@vscode/l10n';
+import { parse } from '../../manifests/yaml/parse.ts';
+import { hasPlaceholder } from '../../manifests/yaml/placeholders.ts';
+import type { Output, RenderFailure } from '../output.ts';
+import type { RenderedKustomization, SourceFile } from '../protocol.ts';
+import { kustomizeFailure } from './traceKustomization.ts';
+
+/** Why a kustomization wasn't built although it may be valid. */
+interface Obstacle {
+  /** Completes "because …". */
+  readonly reason: string;
+  /** The URL or file. */
+  readonly subject?: string;
+}
+
+/** Finds out whether a kustomization needs a download, or a flag that lets it run programs or read other files. */
+export function whyNotBuilt({
+  error = '',
+  remote: [remote],
+  doubt,
+  sources,
+}: RenderedKustomization): Obstacle | undefined {
+  if (doubt !== undefined) return { reason: doubt };
+  if (remote !== undefined) return { reason: l10n.t('it needs a download'), subject: remote };
+  if (error.includes('must specify --enable-helm'))
+    return { reason: l10n.t('it has "helmCharts", which are checked by themselves') };
+  if (error.includes('external plugins disabled')) return { reason: l10n.t('it would run a plugin') };
+  const isTemplate = ({ uri, text }: SourceFile): boolean =>
+    error.includes(uri.split('/').at(-1) ?? '') && parse(text).templated;
+  if (hasPlaceholder(missingPath(error) ?? '') || sources.some(isTemplate))
+    return { reason: l10n.t('it has templates of another tool') };
+  const file = /security; file '([^']*)' is not in or below/.exec(error)?.[1];
+  return file === undefined
+    ? undefined
+    : { reason: l10n.t('it reads a file outside its folder'), subject: file };
+}
+
+/** Returns the absolute path of the file or folder that Kustomize couldn't find. */
+export function missingPath(error: string): string | undefined {
+  return /evalsymlink failure on '([^']*)'/.exec(error)?.[1];
+}
+
+/** Returns why a kustomization has no output, if so. */
+export function buildFailures(
+  built: RenderedKustomization,
+  files: Output['files'],
+): readonly RenderFailure[] {
+  if (built.error === undefined && built.remote.length === 0) return [];
+  const obstacle = whyNotBuilt(built);
+  if (!obstacle)
+    return [
+      { ...kustomizeFailure(files, built.error ?? ''), severity: built.wasStopped ? 'warning' : 'error' },
+    ];
+  const reason = [obstacle.reason, obstacle.subject].filter(Boolean).join(': ');
+  const clue = built.error?.includes('--enable-helm') ? 'field "helmCharts"' : (built.error ?? reason);
+  const message = l10n.t("The built result isn't checked, because {0}.", reason);
+  return [{ ...kustomizeFailure(files, clue), message, severity: 'info' }];
+}

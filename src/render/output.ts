@@ -1,0 +1,98 @@
+import { memo } from '../base/memo.ts';
+import type { TextRange } from '../base/text.ts';
+import { ignores, type Ignored } from '../manifests/lint/ignore.ts';
+import type { LintOptions } from '../manifests/lint/lint.ts';
+import type { Finding, Fix, Severity } from '../manifests/lint/rule.ts';
+import type { ManifestFile } from '../manifests/workspace/file.ts';
+import { documentAt } from '../manifests/yaml/locate.ts';
+import { parse, type KubeObject, type Manifest } from '../manifests/yaml/parse.ts';
+import type { Gap } from './protocol.ts';
+import { renderFailed } from './rules.ts';
+import type { SourceLocation } from './trace.ts';
+
+/** A finding at its cause. `range`, `document` and `fixes` refer to the source, and `path` to the rendered object. */
+export interface TracedFinding extends Omit<Finding, 'related'>, SourceLocation {
+  /** The finding's place in the output. Absent if there is no output. */
+  readonly rendered?: { readonly range: TextRange; readonly object: KubeObject | undefined } | undefined;
+  /** The template line that prints the value, or the resource that the patch changes. */
+  readonly via?: SourceLocation | undefined;
+  /** True if linting the source by itself gives this finding, too. */
+  readonly isInSource?: boolean;
+}
+
+/** The objects of a chart, a kustomization or a manifest as they will be applied, with the means to trace them to their sources. */
+export interface Output {
+  /** The objects as YAML. */
+  readonly text: string;
+  readonly objects: readonly KubeObject[];
+  /** The sources, by URI. */
+  readonly files: ReadonlyMap<string, ManifestFile>;
+  /** The program's error message. */
+  readonly error: string | undefined;
+  readonly gaps: readonly Gap[];
+  /** Returns the findings at their causes. A cause that affects several objects is reported once. */
+  lint(options: LintOptions): readonly TracedFinding[];
+}
+
+/** A reason why a chart or kustomization has no output, or not all of it. */
+export interface RenderFailure extends SourceLocation {
+  readonly message: string;
+  readonly severity?: Severity;
+}
+
+export function failureFinding(failure: RenderFailure): TracedFinding {
+  return { ...renderFailed, ...failure, path: '', document: 0 };
+}
+
+export function outputFile(uri: string, text: string): ManifestFile {
+  // Rendered text can contain `{{`, for example in alerts.
+  return { uri: `${uri}#rendered`, manifest: { ...parse(text), templated: false } };
+}
+
+export function objectsOf({ documents }: Manifest): readonly KubeObject[] {
+  return documents.flatMap(({ objects, error }) => (error ? [] : objects));
+}
+
+/** Moves a finding from an output to a source. Keeps the fixes that replace only the marked token, if the source has that very token. */
+export function moved<T extends Finding>(
+  { related: _related, fixes, ...finding }: T,
+  output: Manifest,
+  { uri, range }: SourceLocation,
+  files: Output['files'],
+): Omit<T, 'related' | 'fixes'> & SourceLocation & Pick<Finding, 'fixes'> {
+  const { start, end } = finding.range;
+  const movedFixes = (): readonly Fix[] => {
+    const written = files.get(uri)?.manifest.text.slice(range.start, range.end);
+    if (!fixes || written !== output.text.slice(start, end)) return [];
+    return fixes().flatMap(({ title, edits: [edit, ...more] }) => {
+      const isReplacement = more.length === 0 && edit?.range.start === start && edit.range.end === end;
+      return isReplacement ? { title, edits: [{ range, text: edit.text }] } : [];
+    });
+  };
+  return { ...finding, uri, range, fixes: movedFixes };
+}
+
+/**
+ * Applies the user's severities and ignore comments, and drops repetitions.
+ * @param variantOf returns a text that tells apart findings with the same code and place
+ */
+export function reported(
+  findings: readonly TracedFinding[],
+  files: Output['files'],
+  { severities }: LintOptions,
+  variantOf: (finding: TracedFinding) => string,
+): readonly TracedFinding[] {
+  const comments = new Map<string, Ignored>();
+  const distinct = new Map<string, TracedFinding>();
+  for (const finding of findings) {
+    const { uri, range, code } = finding;
+    const severity = severities?.[code] ?? finding.severity;
+    const key = JSON.stringify([uri, range.start, code, severity, variantOf(finding)]);
+    if (severity === 'off' || distinct.has(key)) continue;
+    const manifest = files.get(uri)?.manifest;
+    const document = manifest && documentAt(manifest, range.start);
+    if (document && memo(comments, uri, () => ignores(manifest))(document, code, range.start)) continue;
+    distinct.set(key, { ...finding, severity, document: document?.index ?? 0 });
+  }
+  return [...distinct.values()];
+}

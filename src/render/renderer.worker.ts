@@ -1,0 +1,218 @@
+import { basename, dirname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import * as l10n from '@vscode/l10n';
+import { hasCode, UserError, withRemedy } from '../base/errors.ts';
+import type { Env } from '../kube/auth/types.ts';
+import { canChange } from '../manifests/lint/sources.ts';
+import type { ManifestFile } from '../manifests/workspace/file.ts';
+import { kustomizationsIn } from '../manifests/workspace/scope.ts';
+import { isKustomization } from '../manifests/yaml/kustomization.ts';
+import { scalarsIn, stringAt, type ScalarNode } from '../manifests/yaml/nodes.ts';
+import { parse } from '../manifests/yaml/parse.ts';
+import { hasPlaceholder } from '../manifests/yaml/placeholders.ts';
+import { BuildOutput, type Applied, type Build } from './buildOutput.ts';
+import { foldersAround, textOf } from './files.worker.ts';
+import type { DeclaredRelease } from './gitops/declaredRelease.ts';
+import { fluxKustomizationsOf } from './gitops/fluxKustomizations.worker.ts';
+import { helmChartsIn, releasesIn } from './gitops/releases.worker.ts';
+import { substituted } from './gitops/substitution.ts';
+import type { ChartCache } from './helm/chartCache.worker.ts';
+import type { ChartUse } from './helm/chartDoubts.ts';
+import { ChartOutput } from './helm/chartOutput.ts';
+import { dependencyFinder } from './helm/findDependency.worker.ts';
+import { renderChart } from './helm/helm.worker.ts';
+import type { ChartRequest } from './helm/renderedChart.ts';
+import { missingPath, whyNotBuilt } from './kustomize/buildFailures.ts';
+import { kustomize } from './kustomize/kustomize.worker.ts';
+import { outputFile } from './output.ts';
+import type { Gap, RemoteChart } from './protocol.ts';
+import type { Repositories, Repository } from './repository.worker.ts';
+import { filesOf, lineAround } from './trace.ts';
+
+interface RendererDeps extends Pick<ChartRequest, 'workspace' | 'version'> {
+  readonly env: Env;
+  readonly repositories: Repositories;
+  readonly cache: ChartCache;
+  readonly signal?: AbortSignal;
+}
+
+/** The names that Helm accepts for a release. Flux shortens longer ones, and others have placeholders. */
+const RELEASE_NAME = /^[a-z\d](?:[a-z\d.-]{0,51}[a-z\d])?$/;
+
+/**
+ * Turns files into the objects that will be applied. The errors of Helm and Kustomize are part of the output. All methods throw a
+ * UserError if the program that they need is missing, and paths are absolute.
+ */
+export class Renderer {
+  readonly #deps: RendererDeps;
+
+  constructor(deps: RendererDeps) {
+    this.#deps = deps;
+  }
+
+  async chart(request: Omit<ChartRequest, 'workspace' | 'version'>, use?: ChartUse): Promise<ChartOutput> {
+    const { workspace, version, env, signal, repositories, cache } = this.#deps;
+    const findDependency = dependencyFinder(await repositories.around(request.folder, workspace), cache);
+    return new ChartOutput(
+      await renderChart({ ...request, workspace, version }, { env, signal, findDependency }),
+      use,
+    );
+  }
+
+  /** Renders someone else's chart with values files. Findings that no value causes appear at the top of the last file. */
+  async values(chart: RemoteChart, paths: readonly string[]): Promise<ChartOutput | Gap> {
+    const last = paths.at(-1) ?? '';
+    const range = lineAround((await textOf(last)) ?? '', 0);
+    return this.#release(
+      { chart, range, name: 'release-name', namespace: undefined, values: paths },
+      pathToFileURL(last).href,
+    );
+  }
+
+  async kustomization(folder: string): Promise<BuildOutput> {
+    const { workspace, env, signal } = this.#deps;
+    let kustomization = await kustomize({ folder, workspace, approved: [] }, env, signal);
+    const missing = missingPath(kustomization.error ?? '');
+    const repository = await this.#deps.repositories.around(folder, workspace);
+    // Keys and generated manifests are added before the real build.
+    if (missing !== undefined && repository.contains(missing) && (await repository.ignores(missing, true)))
+      kustomization = {
+        ...kustomization,
+        doubt: l10n.t('it needs a file that .gitignore keeps out of the repository'),
+      };
+    const output = outputFile(kustomization.uri, kustomization.text);
+    const sources = filesOf(kustomization.sources);
+    const obstacle = whyNotBuilt(kustomization);
+    const gaps: Gap[] = [];
+    if (obstacle || kustomization.error !== undefined) {
+      const reason = obstacle
+        ? l10n.t('not built, because {0}', obstacle.reason)
+        : l10n.t("Kustomize can't build it");
+      gaps.push({ uri: kustomization.sources[0]?.uri ?? kustomization.uri, reason });
+    }
+    return this.#applied({ kustomization, output, sources, gaps }, folder, folder);
+  }
+
+  /** Renders a manifest that no kustomization uses. */
+  manifest(file: ManifestFile): Promise<BuildOutput> {
+    const path = fileURLToPath(file.uri);
+    return this.#applied(
+      { output: file, sources: new Map([[file.uri, file]]), gaps: [] },
+      path,
+      dirname(path),
+    );
+  }
+
+  /** Adds Flux's variables and the releases to a build. */
+  async #applied(build: Omit<Build, 'applied'>, path: string, folder: string): Promise<BuildOutput> {
+    const repository = await this.#deps.repositories.around(folder, this.#deps.workspace);
+    const appliers = await fluxKustomizationsOf(path, repository);
+    const gaps = [...build.gaps];
+    const applied = new Map<string, Applied>();
+    for (const flux of appliers.length > 0 ? appliers : [undefined]) {
+      const result = substituted(build.output, flux?.variables);
+      if (applied.has(result.file.manifest.text)) continue;
+      const declared =
+        build.gaps.length === 0
+          ? await releasesOf(result.file, repository)
+          : await releasesOfSources(build, repository);
+      const charts: ChartOutput[] = [];
+      for (const { uri, release } of declared) {
+        const namespace = release.namespace ?? stringAt(flux?.spec, 'targetNamespace');
+        const chart = await this.#release({ ...release, namespace }, uri);
+        if (chart instanceof ChartOutput) charts.push(chart);
+        else gaps.push(chart);
+      }
+      applied.set(result.file.manifest.text, { ...result, flux: flux?.spec, charts });
+    }
+    return new BuildOutput({ ...build, gaps, applied: [...applied.values()] });
+  }
+
+  /** @param uri the file that declares the release */
+  async #release(declared: DeclaredRelease, uri: string): Promise<ChartOutput | Gap> {
+    const { chart, range } = declared;
+    if (typeof chart !== 'string' && 'reason' in chart) return { uri, chart: declared.name, ...chart };
+    const isRemote = typeof chart !== 'string';
+    const name = isRemote ? chart.name : basename(chart);
+    try {
+      const folder = isRemote ? await this.#deps.cache.folderOf(chart, this.#deps.signal) : chart;
+      if (typeof folder !== 'string') return { uri, chart: name, ...folder };
+      const { values, hasUnknownValues } = await valuesOf(declared, folder);
+      const release = {
+        name: RELEASE_NAME.test(declared.name) ? declared.name : 'release-name',
+        namespace: declared.namespace?.match(RELEASE_NAME)?.[0] ?? 'default',
+      };
+      const skipsSchema = hasUnknownValues || declared.skipsSchema === true;
+      const use = {
+        name,
+        at: { uri, range },
+        isRemote,
+        hasUnknownValues,
+        isPatched: declared.isPatched === true,
+      };
+      return await this.chart({ folder, values, release, skipsSchema }, use);
+    } catch (error) {
+      if (!(error instanceof UserError) || hasCode(error, 'cancelled')) throw error;
+      return { uri, chart: name, reason: withRemedy(error) };
+    }
+  }
+}
+
+interface Declaration {
+  readonly uri: string;
+  readonly release: DeclaredRelease;
+}
+
+async function releasesOf(file: ManifestFile, repository: Repository): Promise<readonly Declaration[]> {
+  return (await releasesIn({ file, repository })).map((release) => ({ uri: file.uri, release }));
+}
+
+/** Returns the releases of a kustomization that wasn't built, as they are written. */
+async function releasesOfSources(
+  { sources }: Pick<Build, 'sources'>,
+  repository: Repository,
+): Promise<readonly Declaration[]> {
+  const files = [...sources.values()];
+  const kustomizations = kustomizationsIn(files);
+  const roots = files
+    .filter(({ uri }) => isKustomization(uri))
+    .map(({ manifest }) => manifest.documents[0]?.root);
+  const found: Declaration[] = [];
+  for (const file of files.filter(({ uri }) => !kustomizations.listsAsPatch(uri))) {
+    const { uri } = file;
+    const around = { file, repository };
+    const mayChange = kustomizations.around(uri).some(({ node }) => canChange(node, undefined, ''));
+    for (const release of await (isKustomization(uri) ? helmChartsIn(around, roots) : releasesIn(around)))
+      found.push({ uri, release: mayChange ? { ...release, isPatched: true } : release });
+  }
+  return found;
+}
+
+async function valuesOf(
+  { filesInChart = [], values: others }: DeclaredRelease,
+  chart: string,
+): Promise<Pick<ChartRequest, 'values'> & { readonly hasUnknownValues: boolean }> {
+  const inChart = filesInChart
+    .map((path) => join(chart, path))
+    .map((path) => (foldersAround(path).includes(chart) ? path : undefined));
+  const values: ChartRequest['values'][number][] = [];
+  let hasUnknownValues = false;
+  for (const one of [...inChart, ...others]) {
+    const text = typeof one === 'string' ? await textOf(one) : '';
+    const manifest = parse(text ?? '');
+    if (one === undefined || text === undefined || manifest.templated) {
+      hasUnknownValues = true;
+      continue;
+    }
+    values.push(one);
+    hasUnknownValues ||= scalarsIn(typeof one === 'string' ? manifest.documents[0]?.root : one.root).some(
+      isUnknown,
+    );
+  }
+  return { values, hasUnknownValues };
+}
+
+/** The chart itself replaces `{{ }}`, Kubernetes `$(NAME)`, and a longer text is a script or a configuration. */
+function isUnknown({ text }: ScalarNode): boolean {
+  return !/\{\{|\$\(|\n./.test(text) && hasPlaceholder(text);
+}

@@ -1,0 +1,130 @@
+import { access, constants, stat } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { memo } from '../base/memo.ts';
+import type { ManifestFile } from '../manifests/workspace/file.ts';
+import { GitIgnore } from '../manifests/workspace/gitIgnore.ts';
+import type { Located } from '../manifests/workspace/scope.ts';
+import { filesBelow, foldersAround, isYaml, pathFrom, textOf } from './files.worker.ts';
+import { Boundary, ifReadable } from './links.worker.ts';
+import type { SourceFile } from './protocol.ts';
+import { fileOf } from './trace.ts';
+
+/** The number of files that are read at a time. */
+const BATCH_SIZE = 32;
+
+/** The files in which charts and objects look for what they refer to by name. Each is read on first use, and only once. */
+export class Repository {
+  readonly root: string;
+  readonly #gitIgnore: GitIgnore;
+  readonly #files = new Map<string, Promise<(SourceFile & ManifestFile) | undefined>>();
+  readonly #objects = new Map<string, Promise<readonly Located[]>>();
+  #paths: Promise<readonly string[]> | undefined;
+
+  constructor(root: string) {
+    this.root = root;
+    this.#gitIgnore = new GitIgnore((path) => textOf(join(root, path)));
+  }
+
+  /** Returns whether a `.gitignore` matches a path below the root. */
+  ignores(path: string, isFolder: boolean): Promise<boolean> {
+    const inner = pathFrom(this.root, path);
+    return this.#gitIgnore.ignores(isFolder && inner !== '' ? `${inner}/` : inner);
+  }
+
+  contains(path: string): boolean {
+    return foldersAround(resolve(path)).includes(this.root);
+  }
+
+  /** Returns the YAML files with one of these names. */
+  async filesNamed(...names: readonly string[]): Promise<readonly ManifestFile[]> {
+    const paths = await this.#list();
+    return this.#read(paths.filter((path) => names.includes(basename(path))));
+  }
+
+  /** Returns the objects of a kind, except those in templates. */
+  objects(kind: string): Promise<readonly Located[]> {
+    return memo(this.#objects, kind, async () => {
+      const files = await this.#read(await this.#list());
+      return files
+        .filter((file) => file.text.includes(kind) && !file.manifest.templated)
+        .flatMap((file) => objectsIn(file, kind));
+    });
+  }
+
+  /**
+   * Resolves a path that Flux or Argo CD takes from the root of a Git repository. That root can be any folder around the file that has the
+   * path, because people copy whole repositories into others. Returns undefined if the path doesn't exist.
+   */
+  async resolve(path: string, from: string): Promise<string | undefined> {
+    const roots = foldersAround(dirname(fileURLToPath(from))).filter((folder) => this.contains(folder));
+    for (const root of roots.toReversed()) {
+      const found = resolve(join(root, path));
+      if (this.contains(found) && (await ifReadable(stat(found)))) return found;
+    }
+    return undefined;
+  }
+
+  #list(): Promise<readonly string[]> {
+    const isWanted = async (path: string, isFolder: boolean): Promise<boolean> => {
+      const isUsable = isFolder ? await canList(path) : isYaml(path);
+      return isUsable && !(await this.ignores(path, isFolder));
+    };
+    const list = async () => (await filesBelow(this.root, await Boundary.of([this.root]), isWanted)).files;
+    return (this.#paths ??= list());
+  }
+
+  async #read(paths: readonly string[]): Promise<readonly (SourceFile & ManifestFile)[]> {
+    const read = async (path: string) => {
+      const text = await textOf(path);
+      return text === undefined ? undefined : fileOf({ uri: pathToFileURL(path).href, text });
+    };
+    const files = [];
+    for (let start = 0; start < paths.length; start += BATCH_SIZE) {
+      const batch = paths.slice(start, start + BATCH_SIZE);
+      files.push(...(await Promise.all(batch.map((path) => memo(this.#files, path, () => read(path))))));
+    }
+    return files.filter((file) => file !== undefined);
+  }
+}
+
+async function canList(folder: string): Promise<boolean> {
+  return (await ifReadable(access(folder, constants.R_OK).then(() => true))) ?? false;
+}
+
+export function objectsIn(file: ManifestFile, kind: string): readonly Located[] {
+  return file.manifest.documents
+    .flatMap(({ objects, error }) => (error ? [] : objects))
+    .filter((object) => object.kind === kind)
+    .map((object) => ({ object, file }));
+}
+
+/** Returns the candidates that share the most folders with a URI. Repositories repeat their names for each cluster. */
+export function nearestTo<T extends { readonly file: ManifestFile }>(
+  uri: string,
+  candidates: readonly T[],
+): readonly T[] {
+  for (let folder = uri; folder.includes('/');) {
+    folder = folder.slice(0, folder.lastIndexOf('/'));
+    const found = candidates.filter(({ file }) => file.uri.startsWith(`${folder}/`));
+    if (found.length > 0) return found;
+  }
+  return candidates;
+}
+
+/** Shares each repository among the folders in it. */
+export class Repositories {
+  readonly #known = new Map<string, Repository>();
+
+  /** Returns the Git repository around a folder. Without one, uses the outermost workspace folder around it, or else the folder itself. */
+  async around(folder: string, workspace: readonly string[]): Promise<Repository> {
+    // Nobody wants their whole home folder to be searched.
+    const tooLarge = foldersAround(homedir());
+    const candidates = foldersAround(folder).filter((one) => !tooLarge.includes(one));
+    const gitEntries = await Promise.all(candidates.map((one) => ifReadable(stat(join(one, '.git')))));
+    const gitRoot = candidates.find((_, i) => gitEntries[i]);
+    const root = gitRoot ?? candidates.findLast((one) => workspace.includes(one)) ?? folder;
+    return memo(this.#known, root, () => new Repository(root));
+  }
+}

@@ -1,7 +1,8 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
+import { isManifestSelection } from '../../host/contributions.ts';
 import { selectedSet, setOf } from '../../host/pickers.ts';
-import { isManifestSelection, rowsOf } from '../../host/selection.ts';
+import { rowsOf } from '../../host/selection.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { shortName, type ClusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';

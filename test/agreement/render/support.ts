@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
-import type { TestContext } from 'node:test';
+import { delimiter, dirname, join, relative } from 'node:path';
+import { after, type TestContext } from 'node:test';
+import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
 import type { LintResult } from '../../../src/cli/lint.ts';
 import { builtCliParts } from '../../support/built.ts';
+import { helmFolder } from '../../support/helm.ts';
 
 export type Files = Readonly<Record<string, string>>;
 
@@ -60,4 +62,20 @@ export async function assertFindings(
 
 export function messagesOf({ results }: LintResult): readonly string[] {
   return results.flatMap(({ findings }) => findings.map(({ message }) => message));
+}
+
+/** Returns the findings as `severity: message`, on one line each. */
+export function reportOf({ results }: LintResult): string {
+  return results
+    .flatMap(({ findings }) => findings.map(({ severity, message }) => `${severity}: ${message}`))
+    .join('\n');
+}
+
+/** Puts only the real Helm and kubectl on the PATH, and gives this process its own cache of charts. */
+export async function useRealPrograms(): Promise<void> {
+  const { kubectl } = await ensureBinaries(console.error);
+  process.env['PATH'] = [await helmFolder(), dirname(kubectl)].join(delimiter);
+  const cache = await mkdtemp(join(tmpdir(), 'kubesets-cache-'));
+  process.env['XDG_CACHE_HOME'] = cache;
+  after(() => rm(cache, { recursive: true }));
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { argumentsOf } from './flags.ts';
 import { imageFacts } from './images.ts';
 import { kafkaVariables } from './kafka.ts';
 import { fieldsOf, firstValue, isBitnami, isLoopbackHost, itemsOf, serverOf, type Server } from './server.ts';
@@ -7,9 +8,9 @@ import { fieldsOf, firstValue, isBitnami, isLoopbackHost, itemsOf, serverOf, typ
 const voting: Readonly<Record<string, RegExp>> = {
   mongodb: /--replSet\b|\bMONGODB_REPLICA_SET_NAME\b/,
   kafka: /\bcontroller\b/i,
-  consul: /(?:^|\s)-server\b/,
-  vault: /\braft\b/,
-  nats: /(?:^|\s)(?:-js|--jetstream|-cluster|--cluster)\b/,
+  consul: /(?<!\S)-server(?![\w-]|=false)/,
+  vault: /(?<![\w-])raft(?![\w-])/,
+  nats: /(?<!\S)(?:-js|--jetstream|--?cluster)(?![\w-])/,
 };
 
 /** Returns whether a server is one of the members of which a majority must be available. */
@@ -26,9 +27,9 @@ export function isVoter(server: Server): boolean {
  */
 export const zookeeperReadiness = 'echo srvr | nc 127.0.0.1 2181 | grep -q Mode:';
 
-/** Returns the command line and the variables, as in `--quiet NAME=value`. */
-function settingsOf({ commandLine, env }: Server): string {
-  return [commandLine, ...[...env].map(([name, value = '']) => `${name}=${value}`)].join(' ');
+/** Returns the arguments and the names of the variables, as in `--quiet NAME=`. The values of most variables can be any text. */
+function settingsOf({ words, env }: Server): string {
+  return [argumentsOf(words, env), ...[...env.keys()].map((name) => `${name}=`)].join(' ');
 }
 
 export function isRedisCluster(server: Server): boolean {
@@ -151,12 +152,14 @@ const joins: Readonly<Record<string, RegExp | undefined>> = {
   zookeeper: /server\.\d+=|ZOO_SERVERS|ZOOKEEPER_SERVERS/,
   kafka: /\bKAFKA_(?:CONTROLLER_QUORUM|ZOOKEEPER_CONNECT)/,
   cassandra: /\bCASSANDRA_(?:SEEDS|NAME)=/,
-  elasticsearch: /discovery|seed_hosts|initial_master_nodes/,
+  elasticsearch: /discovery[._]|seed_hosts|initial_master_nodes/,
 };
 
 /** Bitnami's charts have one StatefulSet for the primary, and another one for its replicas. */
 function isPrimary(server: Server): boolean {
-  const isMaster = isBitnami(server) && /_REPLICATION_MODE=(?:master|primary)\b/.test(settingsOf(server));
+  const settings = [server.commandLine, ...[...server.env].map((variable) => variable.join('='))];
+  const isMaster =
+    isBitnami(server) && settings.some((one) => /_REPLICATION_MODE=(?:master|primary)\b/.test(one));
   return isMaster || server.env.get('discovery.type') === 'single-node';
 }
 

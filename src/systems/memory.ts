@@ -73,7 +73,8 @@ export function maxmemoryOf({ words, env }: Server): number | undefined {
   const args = words.filter((word) => !/^(?:redis|valkey)-server$/.test(word));
   const line = expand(args.join(' '), env).replace(/--requirepass[ =]\S+/, '--');
   // The first argument can name a configuration file.
-  if (/^[^-]|--include|--sentinel|\$\(/.test(line) || env.has('VALKEY_EXTRA_FLAGS')) return undefined;
-  const [, size = '0', unit] = /--maxmemory[ =](\d+)([kmg])?/i.exec(line) ?? [];
+  if (/^[^-]|(?<!\S)--(?:include|sentinel)|\$\(/.test(line) || env.has('VALKEY_EXTRA_FLAGS'))
+    return undefined;
+  const [, size = '0', unit] = /(?<!\S)--maxmemory[ =](\d+)([kmg])?/i.exec(line) ?? [];
   return mebibytesOf(size, unit) || Infinity;
 }

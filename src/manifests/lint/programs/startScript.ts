@@ -4,6 +4,7 @@ import { insertItem, insertKey, putIn } from '../../yaml/edits.ts';
 import { at, mapAt, scalarAt, scalarsIn, seqAt, stringAt, toJs, type JsonValue } from '../../yaml/nodes.ts';
 import type { ContainerView, EnvView, SetView } from '../../yaml/objects.ts';
 import type { Scope } from '../../workspace/scope.ts';
+import { argumentsOf } from '../../../systems/flags.ts';
 import { imageFacts, type ImageFacts } from '../../../systems/images.ts';
 import { serverOf, type Server } from '../../../systems/server.ts';
 import { problemAt, problemWithout, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
@@ -32,11 +33,13 @@ export function serverIn({ container }: SystemContainer): Server {
   return serverOf(toJs(container.node)) as Server;
 }
 
-/** Joins the container's command, arguments and environment variable values into one string. */
+/** Joins the container's command, its arguments and the variables that add to them into one string. */
 export function commandLine({ node, env }: ContainerView): string {
   const words = ['command', 'args'].flatMap((key) => scalarsIn(node.byKey.get(key)?.value));
-  const values = env.map((variable) => stringAt(variable.node, 'value') ?? '');
-  return [...words.map(({ text }) => text), ...values].join(' ');
+  return argumentsOf(
+    words.map(({ text }) => text),
+    new Map(env.map(({ name = '', value }) => [name, value?.text])),
+  );
 }
 
 /**

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { flagsIn } from '../../../../systems/flags.ts';
 import { trimEnd } from '../../../../base/text.ts';
 import { insertKey, putIn, setScalar, type EditStep, inSteps } from '../../../yaml/edits.ts';
 import {
@@ -229,7 +230,7 @@ export const dataNotKept: Rule = {
     for (const database of databasesOf(set)) {
       const { container, facts } = database;
       const [folder] = facts.dataPaths;
-      if (folder === undefined || elsewhere.test(commandLine(container))) continue;
+      if (folder === undefined || mayStoreElsewhere(commandLine(container))) continue;
       const astray = mountedAstray(set, database);
       if (!astray && keepsSomething(set, database)) continue;
       const node = at(container.node, 'image') ?? container.node;
@@ -250,9 +251,12 @@ export const dataNotKept: Rule = {
 
 const caches = new Set(['redis', 'valkey', 'memcached', 'nats', 'rabbitmq', 'vault', 'consul']);
 
-// Arguments and variables that move the data or turn off persistence.
-const elsewhere =
-  /--?(?:dbpath|datadir|data-dir|data-path|dir|config|path\.data|dev|save)\b|-D\s|\.conf\b|\.ya?ml\b/i;
+/** Flags that move the data or turn off persistence. */
+const storageFlag = /^--?(?:dbpath|data-?dir|data-path|dir|save|D|E?path\.data|(?:config|dev)(?:[-.].+)?)$/;
+
+function mayStoreElsewhere(line: string): boolean {
+  return flagsIn(line).some((flag) => storageFlag.test(flag)) || /\.(?:conf|ya?ml)(?![\w.-])/.test(line);
+}
 
 /**
  * Returns the mount path of a claim that is mounted outside the data directory. Skips containers that have other mounts or may be
@@ -266,8 +270,8 @@ function mountedAstray({ claimTemplates }: SetView, { container, facts }: Databa
   if (at(node, 'envFrom') || !claimTemplates.some(({ name }) => name === mount.name?.value)) return undefined;
   const path = scalarAt(mount.node, 'mountPath');
   const text = trimEnd(path?.text ?? '', '/');
-  if (!path || text === '' || !text.startsWith('/') || commandLine(container).includes(text))
-    return undefined;
+  const isMentioned = container.env.some(({ value }) => value?.text.includes(text));
+  if (!path || !text.startsWith('/') || isMentioned) return undefined;
   const touches = facts.dataPaths.some((one) => covers(mount.node, one) || text.startsWith(`${one}/`));
   return touches ? undefined : path;
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { flagsIn } from '../../../../systems/flags.ts';
 import { type TextEdit, trimEnd } from '../../../../base/text.ts';
 import { insertItem, putIn, setScalar, inSteps } from '../../../yaml/edits.ts';
 import {
@@ -25,6 +26,8 @@ import {
 } from '../../programs/startScript.ts';
 import { sameAs } from '../../objects/variables.ts';
 
+const authenticationFlag = /^(?:--(?:keyFile|clusterAuthMode|transitionToAuth|config|noauth)|-f)$/;
+
 /** See docker-library/mongo#475 and #504. */
 export const mongoKeyFileMissing: Rule = {
   code: 'mongo-key-file-missing',
@@ -40,12 +43,7 @@ export const mongoKeyFileMissing: Rule = {
       )
         continue;
       const option = replSetOption(container);
-      const line = commandLine(container);
-      if (
-        !option ||
-        /--keyFile|--clusterAuthMode|--transitionToAuth|--config\b|(?:^|\s)-f\s|--noauth/.test(line)
-      )
-        continue;
+      if (!option || flagsIn(commandLine(container)).some((flag) => authenticationFlag.test(flag))) continue;
       yield problemAt(option, l10n.t('A replica set with authentication requires --keyFile.'));
     }
   },

@@ -1,4 +1,6 @@
 import { EVENT_ID, parseEvents, SCALAR_STYLE, YAMLException, type Event } from 'js-yaml';
+import { applyEdits, type TextRange } from '../base/text.ts';
+import { joinFlowValues } from '../manifests/yaml/flowValues.ts';
 import type { YamlNode } from '../manifests/yaml/nodes.ts';
 import { parse } from '../manifests/yaml/parse.ts';
 
@@ -21,7 +23,7 @@ export function unambiguousYaml(original: string): readonly YamlNode[] | undefin
   return documents.flatMap(({ root }) => root ?? []);
 }
 
-/** Go accepts any indentation inside brackets and quotes. `parse` joins such lines, but has to guess where their comments start. */
+/** Go accepts any indentation inside brackets and quotes. `parse` joins such lines, but finds them without the parser. */
 function withIndentation(original: string): { readonly text: string; readonly events: readonly Event[] } {
   let text = original;
   for (let repairs = 0; ; repairs++) {
@@ -31,8 +33,42 @@ function withIndentation(original: string): { readonly text: string; readonly ev
       const isRepairable = error instanceof YAMLException && error.reason === 'deficient indentation';
       if (!isRepairable || !error.mark || repairs === MAX_REPAIRS) throw error;
       const lineStart = text.lastIndexOf('\n', error.mark.position - 1) + 1;
-      text = text.slice(0, lineStart) + INDENTATION + text.slice(lineStart);
+      const repaired = repairs === 0 ? withIndentedTexts(text) : undefined;
+      text = repaired ?? text.slice(0, lineStart) + INDENTATION + text.slice(lineStart);
     }
+  }
+}
+
+/** Indents all quoted texts at once. Returns undefined unless the parser confirms that each change is inside quotes, where it has no effect. */
+function withIndentedTexts(original: string): string | undefined {
+  const edits = quotedRanges(joinFlowValues(original)).map((range) => ({
+    range,
+    // Schemas of custom resources are nested deeply.
+    text: original.slice(range.start, range.end).replace(/\n(?!---|\.\.\.)/g, `\n${INDENTATION.repeat(2)}`),
+  }));
+  const indented = applyEdits(original, edits);
+  const confirmed = quotedRanges(indented);
+  let shift = 0;
+  for (const [i, { range, text }] of edits.entries()) {
+    const start = range.start + shift;
+    if (confirmed[i]?.start !== start || confirmed[i].end !== start + text.length) return undefined;
+    shift += text.length - (range.end - range.start);
+  }
+  return indented;
+}
+
+/** Returns the contents of all quotes, or nothing if the text is invalid. */
+function quotedRanges(text: string): readonly TextRange[] {
+  const styles: readonly number[] = [SCALAR_STYLE.SINGLE_QUOTED, SCALAR_STYLE.DOUBLE_QUOTED];
+  try {
+    return parseEvents(text, {}).flatMap((event) =>
+      event.type === EVENT_ID.SCALAR && styles.includes(event.style)
+        ? { start: event.valueStart, end: event.valueEnd }
+        : [],
+    );
+  } catch (error) {
+    if (error instanceof YAMLException) return [];
+    throw error;
   }
 }
 

@@ -9,6 +9,7 @@ import {
   parseEvents,
 } from 'js-yaml';
 import type { TextRange } from '../../base/text.ts';
+import { joinFlowValues } from './flowValues.ts';
 import type {
   MapEntry,
   MapNode,
@@ -31,7 +32,6 @@ export class TooComplex extends Error {
   }
 }
 
-const attempts = 20;
 const maxDepth = 100;
 
 /**
@@ -41,50 +41,22 @@ const maxDepth = 100;
  * @throws YAMLException, TooComplex
  */
 export function readEvents(text: string): Event[] {
-  let patched = text;
-  for (let attempt = 0; ; attempt++) {
-    try {
-      const events = parseEvents(patched, { maxDepth });
-      return patched === text ? events : events.map((event) => decodedFrom(text, event));
-    } catch (thrown) {
-      if (thrown instanceof YAMLException && thrown.reason.includes('maxDepth'))
-        throw new TooComplex(`it is nested more than ${maxDepth} levels deep`, thrown.mark?.position ?? 0);
-      const joined = attempt < attempts ? joinLine(patched, thrown) : undefined;
-      if (joined === undefined) throw thrown;
-      patched = joined;
-    }
+  try {
+    return strictEvents(text);
+  } catch (thrown) {
+    if (!(thrown instanceof YAMLException) || thrown.reason !== 'deficient indentation') throw thrown;
+    return strictEvents(joinFlowValues(text)).map((event) => decodedFrom(text, event));
   }
 }
 
-/** Joins the invalid line to the previous one. Spaces replace the line break, so that offsets stay the same. */
-function joinLine(text: string, thrown: unknown): string | undefined {
-  if (!(thrown instanceof YAMLException) || thrown.reason !== 'deficient indentation') return undefined;
-  const token = thrown.mark?.position ?? 0;
-  let start = token;
-  let broken = false;
-  for (;;) {
-    while (start > 0 && /\s/.test(text.charAt(start - 1)))
-      broken = /[\r\n]/.test(text.charAt(--start)) || broken;
-    const comment = commentEndingAt(text, start);
-    if (comment === undefined) break;
-    start = comment;
+function strictEvents(text: string): Event[] {
+  try {
+    return parseEvents(text, { maxDepth });
+  } catch (thrown) {
+    if (thrown instanceof YAMLException && thrown.reason.includes('maxDepth'))
+      throw new TooComplex(`it is nested more than ${maxDepth} levels deep`, thrown.mark?.position ?? 0);
+    throw thrown;
   }
-  return broken ? text.slice(0, start) + ' '.repeat(token - start) + text.slice(token) : undefined;
-}
-
-/** Returns the start of the comment that ends at `end`. A `#` inside quotes doesn't start a comment. */
-function commentEndingAt(text: string, end: number): number | undefined {
-  const line = text.slice(text.lastIndexOf('\n', end - 1) + 1, end);
-  let single = 0;
-  let double = 0;
-  for (let i = 0; i < line.length; i++) {
-    const c = line.charAt(i);
-    if (c === "'") single++;
-    else if (c === '"') double++;
-    else if (c !== '#' || single % 2 === 1 || double % 2 === 1) continue;
-    else if (i === 0 || /\s/.test(line.charAt(i - 1))) return end - line.length + i;
-  }
-  return undefined;
 }
 
 /** Forces js-yaml to decode a multi-line quoted scalar from the original text. */
@@ -210,7 +182,7 @@ export class Composer {
     const { start, end } = this.#extent(event, style);
     this.#cursor = Math.max(this.#cursor, end);
     const range = this.#range(start, end);
-    const text = event.valueStart < 0 ? '' : getScalarValue(this.#text, event);
+    const text = event.valueStart < 0 ? expressionAt(this.#text, end) : getScalarValue(this.#text, event);
     let value = style === 'plain' ? resolvePlain(text) : text;
     if (event.tagStart >= 0) {
       const tagged = resolveTagged(this.#text.slice(event.tagStart, event.tagEnd), text);
@@ -350,6 +322,11 @@ export class Composer {
       for (const [key, entry] of source.byKey) into.byKey.set(key, { ...entry, alias: alias ?? keyRange });
     }
   }
+}
+
+/** To YAML, `#@ name` of ytt and `#{name}#` are comments after an empty value. They become its text, like other placeholders. */
+function expressionAt(text: string, offset: number): string {
+  return /^ +(#@ .*|#\{[\w.-]+\}.*)/.exec(text.slice(offset))?.[1] ?? '';
 }
 
 function put(map: OpenMap, keys: Set<string>, entry: MapEntry): void {

@@ -14,8 +14,9 @@ import {
   type SeqItem,
   type SeqNode,
 } from './nodes.ts';
+import { hasPlaceholder, replacePlaceholders } from './placeholders.ts';
 import { splitDocuments, type DocumentRange } from './split.ts';
-import { templateSign, type TemplateSign } from './template.ts';
+import { hasStatements, templateSign, type TemplateSign } from './template.ts';
 
 export function movedRange(range: TextRange, by: number): TextRange {
   return { start: range.start + by, end: range.end + by };
@@ -116,8 +117,10 @@ export interface ManifestDocument {
   readonly lead: number;
   /** The syntax error, if any. After an error, `root` contains whatever could be parsed without the invalid line. */
   readonly error?: SyntaxProblem;
-  /** Evidence that the document failed to parse because it is a template. */
+  /** Evidence that the document is a template. */
   readonly template?: TemplateSign;
+  /** Absent if the document certainly has no placeholders, which saves searching its values. */
+  readonly mayHavePlaceholders?: true;
   /** Constructs that YAML parsers accept but Kubernetes rejects. */
   readonly problems: readonly YamlProblem[];
   readonly root?: YamlNode;
@@ -127,7 +130,7 @@ export interface ManifestDocument {
 export interface Manifest {
   readonly text: string;
   readonly documents: readonly ManifestDocument[];
-  /** Whether the file is a Helm or Go template. Templates aren't checked, because they become YAML only after rendering. */
+  /** Whether the file is a template, for example of Helm or Jinja. Templates aren't checked, because they become YAML only after rendering. */
   readonly templated: boolean;
 }
 
@@ -141,7 +144,7 @@ export function parse(text: string, before?: Manifest): Manifest {
     const same = known?.take(text.slice(piece.start, piece.end));
     return same ? moveDocument(same, piece, index) : parseDocument(text, piece, index);
   });
-  const templated = documents.some((document) => isTemplate(text, document));
+  const templated = documents.some(({ template }) => template);
   const manifest = { text, documents, templated };
   for (const document of documents) manifests.set(document, manifest);
   return manifest;
@@ -170,14 +173,14 @@ class KnownDocuments {
 function moveDocument(document: ManifestDocument, piece: DocumentRange, index: number): ManifestDocument {
   const by = piece.start - document.range.start;
   if (by === 0 && index === document.index && piece.lead === document.lead) return document;
-  const { error, template, problems, root } = document;
+  const { error, problems, root } = document;
   return complete({
+    ...document,
     index,
     range: { start: piece.start, end: piece.end },
     lead: piece.lead,
     problems: problems.map((problem) => ({ ...problem, range: movedRange(problem.range, by) })),
     ...(error ? { error: { ...error, range: movedRange(error.range, by) } } : {}),
-    ...(template ? { template } : {}),
     ...(root ? { root: by === 0 ? root : new Mover(by).node(root) } : {}),
   });
 }
@@ -222,8 +225,13 @@ function parseDocument(file: string, piece: DocumentRange, index: number): Manif
     const recovered = recover(text, at, (patched) => tryCompose(patched, piece.start));
     error = { reason: at.reason, range: faultAt(text, at, recovered.offset, piece.start) };
     composed = { root: recovered.value, problems: [] };
-    template = templateSign(file, { range, fault: error.range }, readsAlone);
+    template = templateSign(file, { range, fault: error.range }, (line) => isYaml(line.trim()));
   }
+  const isInvalid = error !== undefined || composed.problems.length > 0;
+  const mayHavePlaceholders = hasPlaceholder(text);
+  if (hasStatements(file, { start: piece.lead, end: piece.end }, composed.root)) template = 'line';
+  if (mayHavePlaceholders && isInvalid && isYaml(withoutPlaceholders(text)))
+    template ??= error ? 'fault' : 'line';
   return complete({
     index,
     range,
@@ -231,6 +239,7 @@ function parseDocument(file: string, piece: DocumentRange, index: number): Manif
     problems: composed.problems,
     ...(error ? { error } : {}),
     ...(template ? { template } : {}),
+    ...(mayHavePlaceholders ? { mayHavePlaceholders } : {}),
     ...(composed.root ? { root: composed.root } : {}),
   });
 }
@@ -243,9 +252,14 @@ function tryCompose(text: string, base: number): { value: YamlNode | undefined }
   }
 }
 
-function readsAlone(line: string): boolean {
+/** Removes the lines that are placeholders, and replaces other placeholders with a word. */
+function withoutPlaceholders(text: string): string {
+  return replacePlaceholders(text, '_').replace(/^[ \t_]+$/gm, '');
+}
+
+function isYaml(text: string): boolean {
   try {
-    return compose(line.trim(), 0).problems.length === 0;
+    return compose(text, 0).problems.length === 0;
   } catch (thrown) {
     if (!(thrown instanceof TooComplex)) syntaxError(thrown);
     return false;
@@ -336,21 +350,6 @@ function objectOf(node: YamlNode, document: ManifestDocument): KubeObject | unde
     document,
     toJs: () => toJs(node),
   };
-}
-
-const templateLine = /^[ \t]*(?:- +)*(?:[\w./-]+:[ \t]+)?\{\{/m;
-
-function isTemplate(file: string, document: ManifestDocument): boolean {
-  if (document.template) return true;
-  return document.problems.some(
-    (problem) => problem.code === 'bad-key' && templateLine.test(lineOf(file, problem.range.start)),
-  );
-}
-
-function lineOf(text: string, offset: number): string {
-  const start = text.lastIndexOf('\n', offset - 1) + 1;
-  const end = text.indexOf('\n', offset);
-  return text.slice(start, end < 0 ? text.length : end);
 }
 
 /** Returns the parsed value, or the offset of the syntax error. */

@@ -1,41 +1,37 @@
 // No form can contain its own opening characters, so a search takes linear time.
 const forms = [
   // SOPS
-  /ENC\[\w+,[^[\]]*\]/,
+  /ENC\[\w+,[^[\]]*\]/g,
   // Go templates, Jinja and GitHub Actions
-  /\$?\{\{(?:(?!\{\{)[^])*?\}\}/,
-  /\{%[^{\n]*%\}/,
+  /\$?\{\{(?:(?!\{\{)[^])*?\}\}/g,
+  /\{%[^{\n]*%\}/g,
   // Flux, envsubst, Terraform and Azure DevOps. A default can be another variable.
-  /[$#%]\{(?:[^{}\n]|\{[^{}\n]*\})+\}#?/,
+  /[$#%]\{(?:[^{}\n]|\{[^{}\n]*\})+\}#?/g,
   // envsubst without braces, but not `pa$$word` or the directives of a patch
-  /(?<!\$)\$[A-Z][A-Z\d_]+\b/,
-  /(?<![\w$])\$(?!patch|retainKeys|setElementOrder|deleteFrom)[A-Za-z_]\w*/,
+  /(?<!\$)\$[A-Z][A-Z\d_]+\b/g,
+  /(?<![\w$])\$(?!patch|retainKeys|setElementOrder|deleteFrom)[A-Za-z_]\w*/g,
   // Kustomize, BOSH and Concourse
-  /\$\([^()\n]+\)/,
-  /\(\([^()\n]+\)\)/,
+  /\$\([^()\n]+\)/g,
+  /\(\([^()\n]+\)\)/g,
   // ERB and argocd-vault-plugin, but not what Go prints for a missing value
-  /<%[^<\n]*%>/,
-  /<(?!nil>|no value>)[A-Za-z+][^<>\n]*>/,
-  // sed and build tools
-  /\b__\w+__\b/,
-  /%%?[A-Za-z][\w.-]+%%?/,
-  /@@?[A-Za-z][\w.-]+@@?/,
+  /<%[^<\n]*%>/g,
+  /<(?!nil>|no value>)[A-Za-z+][^<>\n]*>/g,
+  // sed and build tools, but not the paths `/__heartbeat__` and `/caf%C3%A9`
+  /\b__[A-Z]\w*__\b/g,
+  /(?<![\w/])__[a-z]\w*__\b/g,
+  /%%?(?![\dA-Fa-f]{2}%)[A-Za-z][\w.-]+%%?/g,
+  /@@?[A-Za-z][\w.-]+@@?/g,
+  // ytt
+  /#@ .*/g,
   // ko and vals
-  /\b(?:ko|ref\+\w+):\/\/[^\s"',\]}]+/,
+  /\b(?:ko|ref\+\w+):\/\/[^\s"',\]}]+/g,
 ];
-
-const placeholder = new RegExp(forms.map(({ source }) => source).join('|'), 'g');
 
 /** Returns whether a text has something that another tool may replace before the manifest is applied, such as `${NAME}`. */
 export function hasPlaceholder(text: string): boolean {
-  return text.search(placeholder) >= 0;
+  return forms.some((form) => text.search(form) >= 0);
 }
 
 export function replacePlaceholders(text: string, replacement: string): string {
-  return text.replace(placeholder, replacement);
-}
-
-/** Returns whether a text has nothing but placeholders. */
-export function isPlaceholder(text: string): boolean {
-  return hasPlaceholder(text) && replacePlaceholders(text, '').trim() === '';
+  return forms.reduce((rest, form) => rest.replace(form, replacement), text);
 }

@@ -1,4 +1,5 @@
 import type { TextRange } from '../../base/text.ts';
+import { scalarsIn, type YamlNode } from './nodes.ts';
 import { closingQuote } from './scalars.ts';
 
 /**
@@ -26,23 +27,20 @@ export function templateSign(
     if (action.test(line)) return 'line';
     const atFault = start <= fault.start && fault.start <= start + line.length;
     if (!atFault && actionAsValue.test(line)) return 'line';
-    if (atFault && isTemplated(line) && !isYaml(line)) sign = 'fault';
+    if (atFault && line.replace(quoted, '').includes('{{') && !isYaml(line)) sign = 'fault';
   }
   return sign;
 }
 
-function isTemplated(line: string): boolean {
-  return line.includes('{{') && (endsInAction(line) || line.replace(quoted, '').includes('{{'));
-}
+const statement = /^[ \t]*(?:\{[%#]|<%[^=]|%\{|#@ ?(?:if|for|def|overlay)\b)/gm;
 
-/** Detects nested quotes, as in `"{{ .x | default "y" }}"`. Helm accepts them, but YAML ends the string at the inner quote. */
-function endsInAction(line: string): boolean {
-  const double = line.indexOf('"');
-  const single = line.indexOf("'");
-  return [...line.matchAll(/\{\{([^{}]*)\}\}/g)].some(({ 1: inside = '', index }) => {
-    const ends = double >= 0 && double < index && /^[^"]*[^\\"]"/.test(inside);
-    return ends || (single >= 0 && single < index && inside.includes("'"));
-  });
+/** Returns whether Jinja, ERB, Terraform or ytt decides which lines a document has. Statements inside its texts don't count. */
+export function hasStatements(file: string, document: TextRange, root: YamlNode | undefined): boolean {
+  const count = ({ start, end }: TextRange): number => file.slice(start, end).match(statement)?.length ?? 0;
+  let outside = count(document);
+  for (const { style, range } of outside > 0 ? scalarsIn(root) : [])
+    if (style !== 'plain') outside -= count(range);
+  return outside > 0;
 }
 
 /** Returns whether a line starts a multi-line scalar, either with a block indicator or with an unclosed quote. */

@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import type { TextRange } from '../../base/text.ts';
 import { setOf, type SetView } from '../yaml/objects.ts';
 import type { KubeObject, Manifest, ManifestDocument } from '../yaml/parse.ts';
@@ -20,6 +21,8 @@ export interface Environment {
   readonly version?: Version;
   /** True for the output of Helm or Kustomize, whose objects are complete. */
   readonly isRendered?: boolean;
+  /** True for the output of Helm, in which `{{ }}` is a mistake and not a placeholder. */
+  readonly isChartOutput?: boolean;
 }
 
 const none: readonly Typed[] = [];
@@ -122,10 +125,16 @@ function isPartialWorkload(object: KubeObject): boolean {
   );
 }
 
+const objectsByName = new WeakMap<Manifest, ReadonlyMap<string, readonly KubeObject[]>>();
+
+const fullName = ({ kind, namespace, name }: KubeObject): string => JSON.stringify([kind, namespace, name]);
+
 /** Returns the object with the same kind, namespace and name from another version of the file. */
-function sameObject(manifest: Manifest, { kind, name, namespace }: KubeObject): KubeObject | undefined {
-  if (name === undefined || manifest.templated) return undefined;
-  return manifest.documents
-    .flatMap((document) => (document.error ? [] : document.objects))
-    .find((object) => object.kind === kind && object.name === name && object.namespace === namespace);
+function sameObject(manifest: Manifest, object: KubeObject): KubeObject | undefined {
+  if (object.name === undefined || manifest.templated) return undefined;
+  const byName = memo(objectsByName, manifest, () => {
+    const objects = manifest.documents.flatMap((document) => (document.error ? [] : document.objects));
+    return Map.groupBy(objects, fullName);
+  });
+  return byName.get(fullName(object))?.[0];
 }

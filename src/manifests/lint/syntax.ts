@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { YamlProblem } from '../yaml/compose.ts';
+import { movedEdits } from '../yaml/edits.ts';
 import { type ManifestDocument, parse } from '../yaml/parse.ts';
 import type { Fix, LintProblem, Rule } from './rule.ts';
 import { type TextEdit, type TextRange, applyEdits } from '../../base/text.ts';
@@ -75,7 +76,7 @@ export function spacesForTabs(file: string, { start, end }: TextRange): readonly
       range: { start: start + from, end: start + from + indent.length },
       text: expanded(indent, width),
     }));
-    if (parse(applyEdits(file, edits).slice(start)).documents[0]?.error) continue;
+    if (parse(applyEdits(file.slice(start, end), movedEdits(edits, -start))).documents[0]?.error) continue;
     mostAligned = aligned;
     best = edits;
   }

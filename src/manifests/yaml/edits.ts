@@ -13,10 +13,10 @@ import {
   walk,
   type SeqItem,
 } from './nodes.ts';
-import { type ManifestDocument, manifestOf, parse, type KubeObject } from './parse.ts';
+import { type ManifestDocument, movedRange, parse, type KubeObject } from './parse.ts';
 import { type Scalar, skipTrivia, toYaml } from './scalars.ts';
 
-// Each edit preserves the surrounding comments, quotes, order and indentation. `text` is always the whole file, and nodes must
+// Each edit preserves the surrounding comments, quotes, order and indentation. `text` is usually the whole file, and nodes must
 // have been parsed from exactly this text.
 
 function replace(start: number, end: number, text: string): TextEdit {
@@ -230,7 +230,10 @@ export function insertDocumentAfter(text: string, document: ManifestDocument, va
   return [replace(end, end, `${lead}---${eol}${added}${eol}`)];
 }
 
-/** Returns the edits of one step. `text` and `root` (the object's map) include the changes of previous steps. */
+/**
+ * Returns the edits of one step. `text` and `root` (the object's map) include the changes of previous steps. After the first change,
+ * `text` is only the object's document.
+ */
 export type EditStep = (text: string, root: MapNode) => readonly TextEdit[];
 
 /** The maximum number of UTF-16 units to parse for one edit. */
@@ -244,19 +247,23 @@ export function inSteps(text: string, object: KubeObject, steps: readonly EditSt
   const { range } = object.document;
   if (steps.length * (range.end - range.start) > mostParsed) return [];
   const place = object.document.objects.indexOf(object);
-  let after = text;
+  const original = text.slice(range.start, range.end);
+  let changed: string | undefined;
   let root: MapNode | undefined = object.node;
-  let before = manifestOf(object.document);
   for (const step of steps) {
     if (!root) return [];
-    const edits = step(after, root);
+    const edits: readonly TextEdit[] =
+      changed === undefined ? movedEdits(step(text, root), -range.start) : step(changed, root);
     if (edits.length === 0) continue;
-    after = applyEdits(after, edits);
-    before = parse(after, before);
-    root = before.documents[object.document.index]?.objects[place]?.node;
+    changed = applyEdits(changed ?? original, edits);
+    root = parse(changed).documents[0]?.objects[place]?.node;
   }
-  const edit = difference(text, after);
-  return edit ? [edit] : [];
+  const edit = difference(original, changed ?? original);
+  return edit ? movedEdits([edit], range.start) : [];
+}
+
+export function movedEdits(edits: readonly TextEdit[], by: number): TextEdit[] {
+  return edits.map(({ range, text }) => ({ range: movedRange(range, by), text }));
 }
 
 export function eolOf(text: string): string {

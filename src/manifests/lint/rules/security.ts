@@ -15,8 +15,9 @@ import {
   toJs,
 } from '../../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../../yaml/objects.ts';
+import type { KubeObject } from '../../yaml/parse.ts';
 import { given, isTrue } from '../../schema/given.ts';
-import { mayShareNamespace, type KeysOf } from '../../workspace/scope.ts';
+import { mayShareNamespace, type KeysOf, type Located } from '../../workspace/scope.ts';
 import { labelsIn, selects } from '../../workspace/workloads.ts';
 import { agentsOf, beforeContainers, isSystemAgent } from '../programs/agents.ts';
 import { hardened, notDropped, type Profile, type Violation, violations } from '../objects/podSecurity.ts';
@@ -199,20 +200,7 @@ export const networkPolicyMissing: Rule = {
     const { set: view, file, document } = context;
     const name = scalarAt(view?.object.node, 'metadata', 'name');
     if (!view?.templateLabels || !name || isTrue(view.podSpec, 'hostNetwork')) return;
-    const { namespace } = view;
-    const policies = [
-      ...context.scope
-        .own('NetworkPolicy')
-        .filter(({ object }) => mayShareNamespace(object.namespace, namespace)),
-      ...(namespace === undefined ? [] : context.scope.by('NetworkPolicy', namespaceOf, namespace)),
-    ];
-    const labels = labelsIn(view.templateLabels);
-    // A policy without a selector applies to all pods.
-    const covers = (node: Parameters<typeof mapAt>[0]): boolean => {
-      const selector = mapAt(node, 'spec', 'podSelector');
-      return !selector || selects(selector, labels);
-    };
-    if (policies.length === 0 || policies.some(({ object }) => covers(object.node))) return;
+    if (!lacksPolicy(context, view)) return;
     yield problemAt(
       name,
       l10n.t('Missing NetworkPolicy. All pods in the cluster can connect to these pods.'),
@@ -227,6 +215,33 @@ export const networkPolicyMissing: Rule = {
     );
   },
 };
+
+/** A policy without a selector applies to all pods. */
+const podSelectorOf = ({ node }: KubeObject) => mapAt(node, 'spec', 'podSelector');
+
+const selectedPair: KeysOf = (policy) => {
+  const [first] = labelsIn(mapAt(podSelectorOf(policy), 'matchLabels'));
+  return [first ? first.join('=') : ''];
+};
+
+/** Returns whether the set's file or namespace has policies, but none for its pods. */
+function lacksPolicy({ scope, file }: RuleContext, { namespace, templateLabels }: SetView): boolean {
+  const isRelevant = ({ object, file: { uri } }: Located): boolean =>
+    uri === file.uri
+      ? mayShareNamespace(object.namespace, namespace)
+      : namespace !== undefined && object.namespace === namespace;
+  const hasPolicies =
+    scope.own('NetworkPolicy').some(isRelevant) ||
+    (namespace !== undefined && scope.by('NetworkPolicy', namespaceOf, namespace).length > 0);
+  if (!hasPolicies) return false;
+  const labels = labelsIn(templateLabels);
+  const pairs = [...labels].map((pair) => pair.join('='));
+  return scope
+    .by('NetworkPolicy', selectedPair, '', ...pairs)
+    .filter(isRelevant)
+    .map(({ object }) => podSelectorOf(object))
+    .every((selector) => selector && !selects(selector, labels));
+}
 
 function policyFor(view: SetView, name: string): JsonValue {
   const ports = view.containers.flatMap((container) =>

@@ -27,6 +27,7 @@ import { hasAll, labelsIn, selects } from '../../workspace/workloads.ts';
 import { isSlip, nearest } from '../fixes.ts';
 import { matching } from '../objects/relabel.ts';
 import { problemAt, relatedAt, relatedObject, type Fix, type Rule, type RuleContext } from '../rule.ts';
+import { neighbors } from '../objects/neighbors.ts';
 import { governedBy, headlessService, isHeadless, isLabel } from '../objects/services.ts';
 
 export const serviceNameMissing: Rule = {
@@ -267,7 +268,7 @@ function meantBy(
   { scope, object }: RuleContext,
   wanted: ReadonlyMap<string, string>,
 ): LocatedWorkload | undefined {
-  return scope.ownUnlike().find(({ workload: { labels, object: made } }) => {
+  return neighbors(scope.ownUnlike(), object).find(({ workload: { labels, object: made } }) => {
     if (!mayShareNamespace(made.namespace, object.namespace)) return false;
     const unmatched = [...wanted].filter(([key, value]) => labels.get(key) !== value);
     return unmatched.every(([key, value]) => isSlip(value, labels.get(key)));

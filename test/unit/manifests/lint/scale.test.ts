@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lint } from '../../../../src/manifests/lint/lint.ts';
+import { inSteps, putIn, type EditStep } from '../../../../src/manifests/yaml/edits.ts';
 import { setExample } from '../../../support/examples.ts';
 import { fileOf, fixesOf } from './support.ts';
 
@@ -46,9 +47,17 @@ spec:
 `;
 const set = `${setExample('StatefulSet')}---\n`;
 
+const policy = `apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: other}
+spec: {podSelector: {matchLabels: {app: other}}}
+---
+`;
+
 const files: Readonly<Record<string, (n: number) => string>> = {
   'sets with the same name': (n) => set.repeat(n),
   'sets and Services without pods': (n) => set.repeat(n) + service.repeat(n),
+  'sets and policies for other pods': (n) => (set + policy).repeat(n),
   'sets and claims': (n) => set.repeat(n) + claim.repeat(n),
 };
 
@@ -95,4 +104,34 @@ test('takes linear time for the fixes of a duplicate key', () => {
   slices = 0;
   for (const finding of findings) assert.equal(fixesOf(finding)[0]?.preferred, true);
   assert.ok(slices < 6 * 50, `${slices} pieces of the text`);
+});
+
+test('reads the previous version of a file only once', () => {
+  const file = fileOf(set.repeat(20));
+  let reads = 0;
+  const before = {
+    ...file.manifest,
+    get documents() {
+      reads++;
+      return file.manifest.documents;
+    },
+  };
+  lint(file, [], { before });
+  assert.equal(reads, 1);
+});
+
+test('a fix in several steps costs only its own document', () => {
+  const steps = ['a', 'b'].map(
+    (key): EditStep =>
+      (text, root) =>
+        putIn(text, root, [key], 1),
+  );
+  const [few, many] = [3, 100].map((n) => {
+    const { text, documents } = fileOf(set.repeat(n)).manifest;
+    const object = documents[1]?.objects[0];
+    assert.ok(object);
+    inSteps(text, object, steps);
+    return lookUps(() => inSteps(text, object, steps));
+  });
+  assert.equal(many, few);
 });

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { memo } from '../../base/memo.ts';
 import { addTo } from '../../base/multiMap.ts';
+import { mapAt } from '../yaml/nodes.ts';
 import type { Manifest, ManifestDocument } from '../yaml/parse.ts';
 import { isKnown, kindNamed } from '../schema/kinds.ts';
 import { appliesTo, newestVersion, versionText, type Version } from '../schema/versions.ts';
@@ -13,6 +14,7 @@ import type { Finding, LintProblem, Rule, SeveritySetting } from './rule.ts';
 import { rules } from './rules.ts';
 import { syntaxProblems, yamlSyntax } from './syntax.ts';
 import { typeProblems, untyped } from './typeMeta.ts';
+import { Unknowns } from './unknowns.ts';
 
 export interface LintOptions extends Environment {
   /** Severity overrides by rule code. Unlisted rules keep their default severity. */
@@ -37,6 +39,7 @@ export function lint(
     options.version,
     around.kustomizations.listsAsPatch(file.uri),
   );
+  const unknowns = new Unknowns(file.uri, around, options.isChartOutput);
   const isOff = (rule: Rule): boolean => options.severities?.[rule.code] === 'off';
   const found: Finding[] = [];
   const add = (
@@ -52,7 +55,7 @@ export function lint(
   for (const document of manifest.documents) {
     for (const problem of syntaxProblems(document, manifest.text)) add(yamlSyntax, document, problem);
     // After a syntax error, other findings would be unreliable.
-    if (document.error) continue;
+    if (document.error || isEncryptedData(document)) continue;
     for (const [rule, problem] of typeProblems(manifest.text, document)) add(rule, document, problem);
     const cached = cache.document(document);
     for (const [i, object] of document.objects.entries()) {
@@ -61,7 +64,8 @@ export function lint(
       if (!isKnown(object.apiVersion, object.kind)) continue;
       const context = new ObjectContext(object, file, around, options);
       cached.check(rulesOf(object.kind), i, context, isOff, (rule, problem) => {
-        if (appliesTo(problem, context.version) && !context.isUnsupported(problem.range))
+        if (!appliesTo(problem, context.version) || context.isUnsupported(problem.range)) return;
+        if (!unknowns.affect(object, rule.code, problem))
           add(rule, document, withVersion(problem, options.version));
       });
     }
@@ -74,6 +78,11 @@ export function lint(
     )
     .sort((a, b) => a.range.start - b.range.start || rank(a) - rank(b) || (a.code < b.code ? -1 : 1));
   return withoutRepeats(shown, file);
+}
+
+/** Plugins of Argo CD read values from SOPS files that look like a Secret without apiVersion or metadata. They are never applied. */
+function isEncryptedData({ root, objects }: ManifestDocument): boolean {
+  return mapAt(root, 'sops') !== undefined && (objects.length === 0 || !mapAt(root, 'metadata'));
 }
 
 /** Reports the same warning or note once per object, with links to its other places. Each error needs a fix of its own. */

@@ -43,6 +43,8 @@ export interface LintProblem extends Versioned {
   readonly severity?: Severity;
   readonly related?: readonly Related[];
   readonly tags?: readonly ('unnecessary' | 'deprecated')[];
+  /** Fields or paths that this problem depends on, in addition to those of its rule in `ruleInputs`. */
+  readonly inputs?: readonly string[];
   readonly fixes?: () => readonly Fix[];
 }
 
@@ -86,10 +88,15 @@ export interface Rule {
   check(context: RuleContext): Iterable<LintProblem>;
 }
 
-type More = Pick<LintProblem, 'severity' | 'related' | 'tags' | 'fixes' | 'since' | 'until'>;
+type More = Pick<LintProblem, 'severity' | 'related' | 'tags' | 'inputs' | 'fixes' | 'since' | 'until'>;
 
 export function problemAt(node: YamlNode, message: string, more: More = {}): LintProblem {
   return { range: tokenOf(node), path: pathOf(node), message, ...more };
+}
+
+/** Returns the path of a field, which may be missing, for {@link LintProblem.inputs}. */
+export function inputAt(map: MapNode, field: string): string {
+  return [pathOf(map), field].filter(Boolean).join('.');
 }
 
 export function relatedAt({ uri }: ManifestFile, node: YamlNode, message: string): Related {

@@ -3,6 +3,7 @@ import type { TextEdit } from '../../base/text.ts';
 import { setScalar, columnOf, eolOf, markedStart } from '../yaml/edits.ts';
 import { mapAt, tokenOf, type MapEntry, type MapNode, type ScalarNode } from '../yaml/nodes.ts';
 import type { KubeObject, ManifestDocument } from '../yaml/parse.ts';
+import { hasPlaceholder } from '../yaml/placeholders.ts';
 import { kinds, knownKind, successorOf } from '../schema/kinds.ts';
 import { isServed, kindLike, type KindLike } from '../schema/served.ts';
 import { nearest } from './fixes.ts';
@@ -118,7 +119,7 @@ function atTop(text: string, root: MapNode, key: string, value: string): readonl
 function* unknownType({ apiVersion, kind, node }: KubeObject): Generator<LintProblem> {
   if (knownKind(apiVersion, kind) || successorOf(apiVersion, kind) !== undefined) return;
   // Placeholders such as `${VERSION}` are replaced before the manifest is used.
-  if (!/^[\w./-]+$/.test(apiVersion + kind)) return;
+  if ([apiVersion, kind].some((text) => /[^\w./-]/.test(text) || hasPlaceholder(text))) return;
   const served = isServed(apiVersion, kind);
   if (served === 'yes' || served === 'unknown') return;
   const meant = kindLike(kind) ?? kindNear(kind);

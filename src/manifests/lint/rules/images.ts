@@ -193,8 +193,8 @@ const part = /^[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*$/;
 const tag = /^\w[\w.-]{0,127}$/;
 const digest = /^[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}$/;
 
-// Matches placeholders that are substituted before the file is applied.
-const placeholder = /[${}<>%()]|@@|^@|@$|__|^[A-Z][A-Z0-9_]*$|^(?:REPLACE|CHANGE|YOUR|TODO)/i;
+// Images have more kinds of placeholders than `hasPlaceholder` accepts, such as `{tag}`, `%s` and `IMAGE`.
+const placeholder = /\$|(?<!\{)\{\w*\}|%[sv(]|@@|^@|@$|__|^[A-Z][A-Z0-9_]*$|^(?:REPLACE|CHANGE|YOUR|TODO)/i;
 
 export const imageUnreadable: Rule = {
   code: 'image-unreadable',

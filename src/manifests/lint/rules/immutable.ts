@@ -3,6 +3,7 @@ import type { TextEdit } from '../../../base/text.ts';
 import { putIn, removeKey, setScalar } from '../../yaml/edits.ts';
 import { type MapNode, toJs, tokenOf } from '../../yaml/nodes.ts';
 import { type ImmutableChange, immutableChanges } from '../../schema/immutable.ts';
+import { placeholdersIn } from '../../schema/unknownValues.ts';
 import type { Fix, Rule } from '../rule.ts';
 
 export const immutableField: Rule = {
@@ -13,6 +14,8 @@ export const immutableField: Rule = {
   *check({ object, before, file }) {
     if (!before) return;
     for (const change of immutableChanges(before, object)) {
+      if (placeholdersIn(before).some(({ node, mayBeText }) => node === change.before && !mayBeText))
+        continue;
       const name = object.name ?? '';
       const field = String(change.path.findLast((step) => typeof step === 'string'));
       const problem = l10n.t('{0} can\'t be changed once {1} "{2}" exists.', field, object.kind, name);

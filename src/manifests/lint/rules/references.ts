@@ -20,6 +20,7 @@ import {
   type Rule,
   type RuleContext,
 } from '../rule.ts';
+import { neighbors } from '../objects/neighbors.ts';
 import { namesInCluster, requiredObjects } from '../objects/references.ts';
 import { headlessService, isHeadless } from '../objects/services.ts';
 
@@ -122,6 +123,7 @@ function missing(
     : l10n.t('No {0} "{1}" in these files.', kind, name);
   return problemAt(scalarAt(holder, field) ?? holder, `${message} ${advice(reference, meant)}`.trimEnd(), {
     ...(live?.complete || meant ? { severity: 'warning' } : {}),
+    inputs: [`${kind}:metadata.name`, `${kind}:metadata.namespace`],
     related: (meant ? [meant] : context.scope.anywhere(kind, name)).map((one) =>
       relatedObject(
         one,
@@ -161,7 +163,7 @@ function advice({ breaks }: Reference, meant: Located | undefined): string {
 
 /** Finds an object in the same file that has a similar name and isn't used yet. */
 function meantBy({ scope, file, set }: RuleContext, named: NamedObject): Located | undefined {
-  for (const located of scope.own(named.kind)) {
+  for (const located of neighbors(scope.own(named.kind), named.object)) {
     const { object } = located;
     if (!isSlip(named.name, object.name) || !mayShareNamespace(object.namespace, named.namespace)) continue;
     if (set && named.kind === 'Service' && !(isHeadless(object) && selects(object.node, set.templateLabels)))

@@ -13,6 +13,7 @@ import {
   tokenOf,
   type YamlNode,
 } from '../../yaml/nodes.ts';
+import { hasPlaceholder } from '../../yaml/placeholders.ts';
 import { labelValueFault } from '../../schema/formats/labels.ts';
 import { given, textsIn } from '../../schema/given.ts';
 import { type Typed, within } from '../../schema/typed.ts';
@@ -55,11 +56,14 @@ function* mismatch(context: RuleContext, spec: MapNode): Generator<LintProblem> 
   if (labels.size < (own?.byKey.size ?? 0) || selects(selector, labels)) return;
   const wanted = labelsIn(mapAt(selector, 'matchLabels'));
   const unmet = [...wanted].filter(([key, value]) => labels.get(key) !== value);
-  const [key = '', value] = unmet[0] ?? [];
+  const certain = unmet.find(([name, text]) => ![text, labels.get(name) ?? ''].some(hasPlaceholder));
+  const [key = '', value] = certain ?? unmet[0] ?? [];
   const written = scalarAt(own, key);
   const place = scalarAt(selector, 'matchLabels', key);
   yield {
     ...problemAt(written ?? own ?? template, messageOf(key, value, written?.text)),
+    // Without an unmet label, an expression doesn't match.
+    inputs: value === undefined ? ['template.metadata.labels'] : [],
     // The API server reports the mismatch at the labels, even if the selector is wrong.
     path: `${pathOf(template)}.metadata.labels`,
     related: place ? [{ uri: context.file.uri, range: tokenOf(place), message: l10n.t('The selector') }] : [],

@@ -28,7 +28,15 @@ import { requiredFields } from '../../schema/required.ts';
 import { unordered } from '../../schema/same.ts';
 import { within, type Typed } from '../../schema/typed.ts';
 import { changeTo, freeName, textsUnder, withKey, without, withoutItem } from '../fixes.ts';
-import { isPatch, problemAt, problemWithout, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
+import {
+  inputAt,
+  isPatch,
+  problemAt,
+  problemWithout,
+  type Fix,
+  type LintProblem,
+  type RuleContext,
+} from '../rule.ts';
 import { missingRequired } from './required.ts';
 
 export type Checker<C extends Constraint> = (
@@ -42,9 +50,10 @@ export function checkOf<C extends Constraint>(key: string, check: Checker<C>) {
   const own = constraints.filter((constraint): constraint is C => key in constraint);
   return function* (context: RuleContext): Generator<LintProblem> {
     for (const constraint of own) {
-      const { type, when, whole, since, until, path } = constraint;
+      const { type, when, whole, since, until, path, inputs } = constraint;
       if (whole && context.partial) continue;
       const more = {
+        ...(inputs === undefined ? {} : { inputs }),
         ...(since === undefined ? {} : { since }),
         ...(until === undefined ? {} : { until }),
       };
@@ -109,9 +118,10 @@ export const requires: Checker<Requires> = function* (constraint, part, context)
           : []),
       ];
     };
-    if (reports === 'field') yield problemAt(given(node, field ?? '') ?? node, message, { fixes });
-    else if (written) yield problemAt(written, message, { fixes });
-    else yield problemWithout(other.node, other.name, message, { fixes });
+    const more = { fixes, inputs: [inputAt(other.node, other.name)] };
+    if (reports === 'field') yield problemAt(given(node, field ?? '') ?? node, message, more);
+    else if (written) yield problemAt(written, message, more);
+    else yield problemWithout(other.node, other.name, message, more);
   }
 };
 

@@ -13,7 +13,15 @@ import { given, integerIn, textsIn } from '../../schema/given.ts';
 import type { Typed } from '../../schema/typed.ts';
 import { withKey, freeName, textsUnder } from '../fixes.ts';
 import { isMisspelled } from './misplaced.ts';
-import { isPatch, problemAt, problemWithout, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
+import {
+  inputAt,
+  isPatch,
+  problemAt,
+  problemWithout,
+  type Fix,
+  type LintProblem,
+  type RuleContext,
+} from '../rule.ts';
 import { imageOf } from '../../../systems/images.ts';
 import { groupOfResource } from '../../schema/apiGroups.ts';
 import { asName, labelFault } from '../../schema/formats/names.ts';
@@ -34,7 +42,9 @@ export function* missingRequired(
     const fixes = () => suggested(context, part, field, suggest ?? suggestions[`${part.type}.${field}`]);
     const message = value ? l10n.t("{0} can't be empty.", field) : l10n.t('{0} is required.', field);
     const written = at(node, ...path);
-    yield written ? problemAt(written, message, { fixes }) : problemWithout(node, field, message, { fixes });
+    yield written
+      ? problemAt(written, message, { fixes })
+      : problemWithout(node, field, message, { fixes, inputs: [inputAt(node, field)] });
   }
 }
 

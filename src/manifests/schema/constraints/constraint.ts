@@ -11,6 +11,8 @@ interface Base extends Versioned {
   readonly type: string;
   /** Limits the constraint to parts for which this returns true. */
   readonly when?: (part: Typed) => boolean;
+  /** Other fields that the constraint reads. It doesn't apply if one of them is a placeholder. */
+  readonly inputs?: readonly string[];
   /** True if the constraint applies only to complete objects, not to patches. */
   readonly whole?: true;
   /** The last part of the path that the API server reports in its error. Needed only if it differs from the field's own path. */

@@ -176,6 +176,7 @@ export const containerConstraints: readonly Constraint[] = [
     field,
     requires: { restartPolicy: ['Always'] },
     reports: 'field',
+    inputs: ['initContainers.restartPolicy'],
     when: (container) => isInitContainer(container) && !(field === 'lifecycle' && isStopSignal(container)),
   })),
   { type: 'Probe', oneOf: ['exec', 'httpGet', 'tcpSocket', 'grpc'], reports: 'second', when: runs },

@@ -80,6 +80,7 @@ export const networkConstraints: readonly Constraint[] = [
     fields: [sourceRanges],
     format: () => l10n.t('it requires {0}', 'type: LoadBalancer'),
     empty: true,
+    inputs: ['spec.type'],
     when: ({ owner }) => owner?.type === 'Service' && textIn(owner.node, 'spec', 'type') !== 'LoadBalancer',
   },
   {
@@ -135,6 +136,7 @@ export const networkConstraints: readonly Constraint[] = [
   {
     type: 'NetworkPolicyPort',
     fields: ['endPort'],
+    inputs: ['ports.port'],
     format: (end, { node }) => {
       const port = scalarAt(node, 'port')?.value;
       if (typeof port !== 'number') return l10n.t('{0} must be a number', 'port');
@@ -176,6 +178,7 @@ export const serviceConstraints: readonly Constraint[] = [
   {
     type: 'ServiceSpec',
     requires: { ports: true },
+    inputs: ['spec.type', 'spec.clusterIP', 'spec.clusterIPs'],
     when: (part) => !service(part).headless && service(part).type !== 'ExternalName',
   },
   { type: 'ServicePort', requires: { name: true }, when: (part) => service(part).ports.length > 1 },

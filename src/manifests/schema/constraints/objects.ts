@@ -92,6 +92,7 @@ export const rbacConstraints: readonly Constraint[] = [
     fields: ['apiGroup'],
     format: oneOfFault([group]),
     nearest: () => group,
+    inputs: ['subjects.kind'],
     when: (part) => !isAccount(part),
   },
 ];

@@ -229,6 +229,7 @@ export const volumeConstraints: readonly Constraint[] = [
     type: 'AzureDiskVolumeSource',
     fields: ['diskURI'],
     format: (uri) => startFault(uri, 'https://'),
+    inputs: ['azureDisk.kind'],
     when: ({ node }) => textIn(node, 'kind') !== 'Managed',
   },
   ...['FlexVolumeSource', 'FlexPersistentVolumeSource'].map((type): Constraint => ({

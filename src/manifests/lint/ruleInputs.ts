@@ -1,0 +1,110 @@
+/**
+ * Fields that a rule's findings depend on, apart from the places that they point to. A finding isn't reported if one of them is unknown.
+ *
+ * A field is any part of a path without indexes, and includes everything below it. `labels.*` means only the keys of `labels`.
+ * `Service:selector` is a field of the Services nearby.
+ */
+type Inputs = readonly string[];
+
+const ofWorkloads = (fields: Inputs): Inputs =>
+  ['StatefulSet', 'DaemonSet', 'Deployment'].flatMap((kind) => fields.map((field) => `${kind}:${field}`));
+
+const namespace = 'metadata.namespace';
+const podLabels = 'template.metadata.labels';
+const image = 'containers.image';
+const variables = ['env.name'];
+const settings = [...variables, 'containers.command', 'containers.args'];
+const volumeNames = ['volumes.name', 'volumeClaimTemplates.metadata.name'];
+const mounts = ['volumeMounts.name', 'volumeMounts.mountPath'];
+const hostMounts = [...mounts, 'volumes.name', 'volumes.hostPath.path'];
+/** These show whether a set is part of the cluster's infrastructure. */
+const role = [image, 'priorityClassName', namespace];
+
+export const ruleInputs: Readonly<Record<string, Inputs>> = {
+  'agent-rights-missing': [
+    'ClusterRoleBinding:subjects',
+    'ClusterRoleBinding:roleRef',
+    'ClusterRole:rules',
+    namespace,
+  ],
+  'agent-update-pace': ['updateStrategy'],
+  'budget-missing': [
+    podLabels,
+    namespace,
+    'PodDisruptionBudget:spec.selector',
+    `PodDisruptionBudget:${namespace}`,
+  ],
+  'claim-differs': ['StatefulSet:volumeClaimTemplates.spec'],
+  'claim-shared-by-replicas': [
+    'PersistentVolumeClaim:metadata.name',
+    'PersistentVolumeClaim:spec.accessModes',
+  ],
+  'claim-unused': [...ofWorkloads(['volumes.persistentVolumeClaim']), 'StatefulSet:metadata.name'],
+  'data-not-kept': [...mounts, 'containers.command', 'containers.args'],
+  'elasticsearch-mmap': variables,
+  'env-not-of-image': ['args'],
+  'env-reference-undefined': variables,
+  'heap-exceeds-limit': variables,
+  'host-network-dns': ['dnsPolicy'],
+  'host-privileges': role,
+  'hostpath-writable': ['mountPropagation', image, 'hostPath.path', 'volumeMounts.readOnly'],
+  'kafka-cluster-id': variables,
+  'key-missing': ['optional', 'ConfigMap:data.*', 'Secret:data.*', 'Secret:stringData.*'],
+  'liveness-needs-elasticsearch': variables,
+  'liveness-probe-missing': [image],
+  'log-positions-lost': [
+    ...hostMounts,
+    ...variables,
+    'env.value.FLUENT_POS_DIR',
+    'env.value.FLUENT_POS_EXTRA_DIR',
+  ],
+  'may-run-as-root': ['securityContext'],
+  'members-not-joined': settings,
+  'members-not-spread': ['affinity.podAntiAffinity', 'topologySpreadConstraints'],
+  'memory-limit-missing': ['resources.limits.*'],
+  'mongo-key-file-missing': ['args'],
+  'mongo-password-missing': variables,
+  'mongo-username-missing': variables,
+  'mount-without-volume': volumeNames,
+  'mysql-password-missing': variables,
+  'mysql-user-incomplete': variables,
+  'network-policy-missing': [podLabels, 'NetworkPolicy:spec.podSelector'],
+  'node-logs-not-mounted': hostMounts,
+  'os-not-selected': ['nodeSelector.*', ...role],
+  'peer-host-unknown': ['spec.ordinals', 'spec.serviceName', namespace],
+  'peers-unpublished': ['Service:spec.publishNotReadyAddresses'],
+  'pod-annotation-invalid': ['containers.name', 'seccompProfile', 'appArmorProfile'],
+  'pod-resources': ['resources'],
+  'pod-security-refused': ['securityContext'],
+  'postgres-data-path': [...variables, 'env.value.PGDATA'],
+  'postgres-password-missing': [...variables, 'env.value.POSTGRES_HOST_AUTH_METHOD'],
+  'privileges-not-dropped': ['os.name', 'securityContext'],
+  'probe-before-ready': ['exec.command'],
+  'probe-port-unknown': ['ports.name'],
+  'redis-maxmemory-missing': ['args'],
+  'reference-missing': [namespace, 'subjects.namespace', 'optional'],
+  'requests-missing': ['resources.requests.*'],
+  'resource-not-shared': ['resources.limits'],
+  'secret-keys-missing': ['data.*', 'stringData.*'],
+  'selector-mismatch': [`${podLabels}.*`, 'spec.selector.matchLabels.*', 'spec.selector.matchExpressions'],
+  'service-links-clash': ['enableServiceLinks'],
+  'service-not-headless': ['spec.clusterIP', 'Service:spec.clusterIP'],
+  'service-selector-mismatch': ['spec.selector', `StatefulSet:${podLabels}`],
+  'service-selects-nothing': ['spec.selector', namespace, ...ofWorkloads([podLabels, namespace])],
+  'spread-selector-mismatch': [podLabels, 'labelSelector'],
+  'target-port-unknown': ofWorkloads(['containers.ports.name', 'containers.ports.containerPort']),
+  'toleration-master-only': ['tolerations.key'],
+  'tolerations-missing': role,
+  'volume-unused': ['containers.volumeMounts.name', 'initContainers.volumeMounts.name', 'volumeDevices.name'],
+  'zookeeper-same-id': variables,
+};
+
+/** Rules about text that the API server parses, such as some annotations. A placeholder in such a text can't be meant literally. */
+export const parsingRules: ReadonlySet<string> = new Set(['docker-config-invalid', 'pod-annotation-invalid']);
+
+/** Returns whether a placeholder at `field` is inside an input, or stands for a map or list that contains it. */
+export function overlaps(field: string, input: string): boolean {
+  const steps = input.split('.');
+  const parents = steps.map((_, i) => steps.slice(0, i + 1).join('.'));
+  return `.${field}.`.includes(`.${input}.`) || parents.some((parent) => `.${field}`.endsWith(`.${parent}`));
+}

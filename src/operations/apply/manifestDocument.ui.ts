@@ -5,9 +5,11 @@ import { showDialog } from '../../host/notify.ts';
 import { workspacePaths } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
+import { unknownValues } from '../../manifests/schema/unknownValues.ts';
 import { isKustomization } from '../../manifests/yaml/kustomization.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 import { renderRequests } from '../../render/protocol.ts';
+import { assertNoPlaceholders, type Needs } from './placeholders.ts';
 
 /** A manifest, along with its objects in the form that is sent to the API server. */
 export interface OpenManifest {
@@ -21,17 +23,18 @@ export interface OpenManifest {
 /**
  * Returns the manifests on which a command runs: the files and folders selected in the Explorer, or else the active editor.
  * Builds kustomizations.
- * @throws UserError if there is none, or if one isn't valid
+ * @throws UserError if there is none, or if one isn't valid or has placeholders
  */
 export async function openManifests(
   [clicked, selected]: readonly unknown[],
   worker: Pick<WorkerClient, 'request'>,
+  needs: Needs = 'values',
 ): Promise<readonly OpenManifest[]> {
   const uris = (Array.isArray(selected) ? selected : []).filter((uri) => uri instanceof vscode.Uri);
   if (uris.length <= 1) {
     const uri =
       uris[0] ?? (clicked instanceof vscode.Uri ? clicked : vscode.window.activeTextEditor?.document.uri);
-    if (uri) return openUri(uri, worker);
+    if (uri) return openUri(uri, worker, needs);
     throw new UserError({
       code: 'invalid',
       message: vscode.l10n.t('No manifest is open.'),
@@ -43,7 +46,7 @@ export async function openManifests(
     if (/\.ya?ml$/i.test(uri.path) || uri.toString() === String(clicked) || (await isFolder(uri)))
       wanted.push(uri);
   }
-  return (await Promise.all(wanted.map((uri) => named(uri, () => openUri(uri, worker))))).flat();
+  return (await Promise.all(wanted.map((uri) => named(uri, () => openUri(uri, worker, needs))))).flat();
 }
 
 /** Finds the Namespace objects with these names in the folders of the manifests. Leaves out the other objects of their files. */
@@ -64,7 +67,10 @@ export async function namespacesBeside(
       if (type !== vscode.FileType.File || !/\.ya?ml$/i.test(name)) continue;
       const document = await vscode.workspace.openTextDocument(vscode.Uri.joinPath(folder, name));
       const manifest = parse(document.getText());
-      if (manifest.templated) continue;
+      const isIncomplete = manifest.documents
+        .flatMap(({ objects }) => objects)
+        .some((object) => object.kind === 'Namespace' && unknownValues(object).length > 0);
+      if (manifest.templated || isIncomplete) continue;
       const all = documentsOf(manifest);
       const objects = all.filter(
         (one) => one.apiVersion === 'v1' && one.kind === 'Namespace' && wanted.delete(one.name),
@@ -84,6 +90,7 @@ async function isFolder(uri: vscode.Uri): Promise<boolean> {
 async function openUri(
   uri: vscode.Uri,
   worker: Pick<WorkerClient, 'request'>,
+  needs: Needs,
 ): Promise<readonly OpenManifest[]> {
   if (/\.ya?ml$/i.test(uri.path) || uri.scheme === 'untitled' || !(await isFolder(uri))) {
     const document = await vscode.workspace.openTextDocument(uri);
@@ -93,24 +100,26 @@ async function openUri(
       isKustomization(uri.path) ||
       manifest.documents.some(({ objects }) => objects.some(isKustomizeObject))
     )
-      return [await buildKustomization(vscode.Uri.joinPath(uri, '..'), worker)];
+      return [await buildKustomization(vscode.Uri.joinPath(uri, '..'), worker, needs)];
     assertValid(document, manifest);
+    assertNoPlaceholders(manifest, needs);
     return [{ document, manifest, objects: objectsOf(manifest) }];
   }
   const files = (await vscode.workspace.fs.readDirectory(uri)).map(([name]) =>
     vscode.Uri.joinPath(uri, name),
   );
-  if (files.some(({ path }) => isKustomization(path))) return [await buildKustomization(uri, worker)];
+  if (files.some(({ path }) => isKustomization(path))) return [await buildKustomization(uri, worker, needs)];
   const manifests = files.filter(({ path }) => /\.ya?ml$/i.test(path));
   if (manifests.length === 0) {
     throw new UserError({ code: 'invalid', message: vscode.l10n.t('The folder has no YAML files.') });
   }
-  return (await Promise.all(manifests.map((file) => named(file, () => openUri(file, worker))))).flat();
+  return (await Promise.all(manifests.map((file) => named(file, () => openUri(file, worker, needs))))).flat();
 }
 
 async function buildKustomization(
   folder: vscode.Uri,
   worker: Pick<WorkerClient, 'request'>,
+  needs: Needs,
   approved: readonly string[] = [],
 ): Promise<OpenManifest> {
   const built = await worker.request(renderRequests.kustomization, {
@@ -137,9 +146,10 @@ async function buildKustomization(
       actions: [vscode.l10n.t('Download')],
     });
     if (answer === undefined) throw cancelled();
-    return buildKustomization(folder, worker, built.remote);
+    return buildKustomization(folder, worker, needs, built.remote);
   }
   const manifest = parse(built.text);
+  assertNoPlaceholders(manifest, needs);
   return { folder, manifest, objects: objectsOf(manifest) };
 }
 

@@ -14,7 +14,7 @@ import type { Plan } from '../plan/protocol.ts';
 
 /** *Delete Manifest Objects in Order* deletes dependent objects first and waits until each is gone. */
 export async function deleteManifest(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
-  const objects = (await openManifests(args, deps.worker)).flatMap((manifest) => manifest.objects);
+  const objects = (await openManifests(args, deps.worker, 'names')).flatMap((manifest) => manifest.objects);
   const where = await deps.worker.request(stateRequests.where);
   await deleteObjects(deps, where, { objects, namespace: where.namespace });
 }

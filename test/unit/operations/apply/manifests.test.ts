@@ -10,6 +10,7 @@ import type { Plan } from '../../../../src/operations/plan/protocol.ts';
 import { fakePlanner, planWith, risk } from '../support.ts';
 
 const { applyManifest } = await import('../../../../src/operations/apply/applyManifest.ui.ts');
+const { openManifests } = await import('../../../../src/operations/apply/manifestDocument.ui.ts');
 
 beforeEach(() => fake.reset());
 
@@ -201,4 +202,39 @@ test('passes on the arguments with which kubectl reads the same files', async ()
       ['-k', '/base'],
     ],
   );
+});
+
+const secret = 'apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData:\n  a: ';
+const pod = 'apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec:\n  containers:\n  - ';
+
+test('refuses placeholders that the server would accept, but can delete their objects', async () => {
+  for (const [text, message] of [
+    [`${secret}ENC[AES256_GCM,data:AAAA]\nsops: {version: 3.9.0}`, /encrypted with SOPS/],
+    [`${secret}\${PASSWORD}`, /^Secret "db" has a placeholder in stringData\.a\.$/],
+    [`${configMap('a')}data:\n  a: <path:a#b>`, /placeholder in data\.a/],
+    [`${pod}image: \${IMAGE}`, /placeholder in spec\.containers\[0\]\.image/],
+  ] as const) {
+    fake.files = { '/a.yaml': text, '/app/kustomization.yaml': 'resources: []' };
+    const worker = { request: () => Promise.resolve({ text, remote: [] }) } as never;
+    await assert.rejects(applyManifest(deps().deps, new Uri('/a.yaml')), { message, remedy: /first/ });
+    await assert.rejects(openManifests([new Uri('/app/kustomization.yaml')], worker), { message });
+    await openManifests([new Uri('/a.yaml')], worker, 'names');
+  }
+  fake.files = { '/a.yaml': configMap('$NAME') };
+  await assert.rejects(openManifests([new Uri('/a.yaml')], {} as never, 'names'), /metadata\.name/);
+});
+
+test('applies scripts with variables and alerts with templates', async () => {
+  for (const text of [
+    `${pod}args: ['echo \${HOME}']`,
+    `${secret}echo \${HOME}`,
+    `${configMap('a')}data: {a: '{{ $value }}'}`,
+    "apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nmetadata: {name: a}\nspec: {a: '{{ $value }}'}",
+  ]) {
+    fake.files = { '/a.yaml': text };
+    const { runs, deps: all } = deps();
+    fake.reset('Apply');
+    await applyManifest(all, new Uri('/a.yaml'));
+    assert.equal(runs.length, 1);
+  }
 });

@@ -51,13 +51,14 @@ export function checkOf<C extends Constraint>(key: string, check: Checker<C>) {
   return function* (context: RuleContext): Generator<LintProblem> {
     for (const constraint of own) {
       const { type, when, whole, since, until, path, inputs } = constraint;
-      if (whole && context.partial) continue;
+      const parts = context.typed(type);
+      if (parts.length === 0 || (whole && context.partial)) continue;
       const more = {
         ...(inputs === undefined ? {} : { inputs }),
         ...(since === undefined ? {} : { since }),
         ...(until === undefined ? {} : { until }),
       };
-      for (const part of context.typed(type)) {
+      for (const part of parts) {
         if (when && !when(part)) continue;
         for (const problem of check(constraint, part, context)) {
           yield { ...problem, ...more, ...(path === undefined ? {} : { path: pathOf(part.node) + path }) };

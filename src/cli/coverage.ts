@@ -107,7 +107,11 @@ export function setsInText(text: string): number {
   const isReference = (offset: number): boolean =>
     /target|ownerRef/i.test(text.slice(Math.max(0, offset - 80), offset));
   if (!/template|\.new\(/.test(text)) return 0;
-  return [...text.matchAll(SET_DECLARATION)].filter(({ index }) => !isReference(index)).length;
+  const count = [...text.matchAll(SET_DECLARATION)].filter(({ index }) => !isReference(index)).length;
+  // A value can choose the kind.
+  const mayBeSet =
+    /^kind: ["']?(?:\{\{|\$)/m.test(text) && /statefulset|daemonset|volumeClaimTemplates/i.test(text);
+  return Math.max(count, Number(mayBeSet));
 }
 
 /** Counts the sets inside other YAML, such as an OpenShift Template, an Ansible task or a ConfigMap, and those with syntax errors. */

@@ -12,7 +12,7 @@ import {
 } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
 import { hasPlaceholder, replacePlaceholders } from '../yaml/placeholders.ts';
-import { isKnown, kindNamed } from './kinds.ts';
+import { isValidated } from './kinds.ts';
 
 /** A value or key that another tool may replace before the object is applied. */
 export interface Placeholder {
@@ -98,10 +98,6 @@ function isPlaceholder(text: string): boolean {
 
 function isFreeText(object: KubeObject, field: string): boolean {
   return !commonField.test(field) && (!isValidated(object) || textField.test(field));
-}
-
-function isValidated({ apiVersion, kind }: KubeObject): boolean {
-  return isKnown(apiVersion, kind) && kindNamed(kind)?.validated === true;
 }
 
 function fieldOf(object: KubeObject, node: YamlNode): string {

@@ -13,9 +13,9 @@ const forms = [
   // Kustomize, BOSH and Concourse
   /\$\([^()\n]+\)/g,
   /\(\([^()\n]+\)\)/g,
-  // ERB and argocd-vault-plugin, but not what Go prints for a missing value
+  // ERB and argocd-vault-plugin, but not what Go prints for a missing value, or a note for people such as `<your password>`
   /<%[^<\n]*%>/g,
-  /<(?!nil>|no value>)[A-Za-z+][^<>\n]*>/g,
+  /<(?!nil>|\w+ \w)[A-Za-z+][^<>\n]*>/g,
   // sed and build tools, but not the paths `/__heartbeat__` and `/caf%C3%A9`
   /\b__[A-Z]\w*__\b/g,
   /(?<![\w/])__[a-z]\w*__\b/g,

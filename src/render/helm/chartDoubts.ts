@@ -74,6 +74,9 @@ export class ChartDoubts {
     if (error.includes('chart requires kubeVersion'))
       return l10n.t('Set the Kubernetes version of your cluster to check the chart.');
     if (!isAboutValues) return undefined;
+    // With `required`, `fail` and its schema, a chart asks its users for values.
+    const asksForValues = /execution error at|missing propert|is required|minLength/.test(error);
+    if (asksForValues && this.#hasOnlyDefaults) return needsValues();
     const aboutDependencies = this.#aboutDependencies((key) => message.includes(key));
     if (aboutDependencies !== undefined) return aboutDependencies;
     if (this.#use?.hasUnknownValues || this.#use?.isPatched) return unknownValues();
@@ -82,9 +85,6 @@ export class ChartDoubts {
       /execution error at|lookup/.test(error)
     )
       return l10n.t("Helm can't see the cluster, which may be the cause.");
-    // With `required`, `fail` and its schema, a chart asks its users for values.
-    const asksForValues = /execution error at|missing propert|is required|minLength/.test(error);
-    if (asksForValues && this.#hasOnlyDefaults) return needsValues();
     return undefined;
   }
 

@@ -1,7 +1,7 @@
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as l10n from '@vscode/l10n';
-import { scalarAt } from '../../manifests/yaml/nodes.ts';
+import { mapsAt, scalarAt, stringAt } from '../../manifests/yaml/nodes.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 import { textOf } from '../files.worker.ts';
 import type { Repository } from '../repository.worker.ts';
@@ -14,11 +14,12 @@ interface LocalChart {
   readonly name: string;
   readonly version: string;
   readonly type: string;
+  readonly dependencies: readonly (string | undefined)[];
 }
 
 /**
- * Looks for a dependency at its `file://` path, among the repository's library charts, and among the downloads. A library chart of another
- * version is the last resort. Other charts with the same name aren't used, because wrappers often have the name of their dependency.
+ * Looks for a dependency at its `file://` path, among the repository's library charts, among the downloads, and beside the chart. A library
+ * chart of another version is the last resort.
  */
 export function dependencyFinder(repository: Repository, cache: ChartCache): FindDependency {
   return async (dependency, folder) => {
@@ -34,6 +35,9 @@ export function dependencyFinder(repository: Repository, cache: ChartCache): Fin
     if (fitting) return fitting;
     const downloaded = await cache.folderOf(dependency);
     if (typeof downloaded === 'string') return { folder: downloaded };
+    // A wrapper often has the name and version of its dependency.
+    if (sibling.name === name && !sibling.dependencies.includes(name) && isInRange(sibling.version, version))
+      return sibling;
     const [other] = libraries;
     return other ? { folder: other.folder, otherVersion: other.version } : downloaded;
   };
@@ -50,5 +54,6 @@ async function chartIn(folder: string): Promise<LocalChart> {
 
 function described(folder: string, { documents }: Manifest): LocalChart {
   const field = (key: string): string => scalarAt(documents[0]?.root, key)?.text ?? '';
-  return { folder, name: field('name'), version: field('version'), type: field('type') };
+  const dependencies = mapsAt(documents[0]?.root, 'dependencies').map(({ map }) => stringAt(map, 'name'));
+  return { folder, dependencies, name: field('name'), version: field('version'), type: field('type') };
 }

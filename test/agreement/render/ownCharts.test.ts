@@ -78,6 +78,21 @@ for (const source of [REMOTE, 'version: 1.x, repository: "file://../../lib/share
   });
 }
 
+test('uses the chart beside it, unless that is another version or only wraps the dependency', async (t) => {
+  const siblings = [
+    [chartFiles, 1],
+    [changed(chartFiles, 'Chart.yaml', '1.0.0', '2.0.0'), 0],
+    [dependingOn(`name: db, ${REMOTE}`, chartFiles), 0],
+  ] as const;
+  for (const [sibling, sets] of siblings) {
+    const root = await temporaryFolder(t, {
+      ...inFolder('shop', dependingOn(`name: db, ${REMOTE}`, {})),
+      ...inFolder('db', sibling),
+    });
+    assert.equal((await assertFindings(root, {}, [join(root, 'shop')])).sets, sets);
+  }
+});
+
 const withValues = (values: string, notes = ''): Files => ({
   ...inFolder('db', { ...chartFiles, 'templates/NOTES.txt': `{{ if false }}${notes}{{ end }}` }),
   'prod.yaml': values,

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { bundles as build } from '../lib/bundle.ts';
 import * as assist from './assist.ts';
 import * as bundles from './bundles.ts';
+import * as charts from './charts.ts';
 import * as firstRows from './firstRows.ts';
 import * as forward from './forward.ts';
 import * as lint from './lint.ts';
@@ -20,6 +21,7 @@ const benches: Readonly<Record<string, () => Promise<BenchResult[]>>> = {
   bundles: bundles.run,
   lint: lint.run,
   assist: assist.run,
+  charts: charts.run,
   firstRows: firstRows.run,
   rows: rows.run,
   scale: scale.run,

@@ -4,7 +4,7 @@ import type { Operation } from '../../src/operations/model/operation.ts';
 import { makePlan } from '../../src/operations/plan/plan.worker.ts';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
 import { workload } from '../cluster/workload.ts';
-import { percentile, round } from './statistics.ts';
+import { duration, percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 
 const KINDS = 300;
@@ -69,13 +69,6 @@ async function prepare(cluster: Cluster): Promise<void> {
   const podSpec = { containers: [{ name: 'main', image: 'db:1' }] };
   await cluster.apply(workload('StatefulSet', 'db', { namespace, spec, podSpec }));
   await untilReady(cluster, namespace, 'db');
-}
-
-/** Returns how long `action` takes, in ms. */
-async function duration(action: () => Promise<unknown>): Promise<number> {
-  const start = performance.now();
-  await action();
-  return performance.now() - start;
 }
 
 function resultsOf(title: string, ours: number, peer: number, requests: number): readonly BenchResult[] {

@@ -11,3 +11,10 @@ export const median = (values: readonly number[]): number => percentile(values, 
 
 /** Rounds to three significant digits. */
 export const round = (value: number): number => Number(value.toPrecision(3));
+
+/** Returns how long `action` takes, in ms. */
+export async function duration(action: () => Promise<unknown>): Promise<number> {
+  const start = performance.now();
+  await action();
+  return performance.now() - start;
+}

@@ -132,8 +132,13 @@ export async function startServer(options: {
     ...(options.env?.['PATH'] === undefined ? [] : ['--force-disable-user-env']),
     ...options.args,
   ];
-  // Keep the sockets in the temporary folder. `{}` disables the extension gallery and its requests.
-  const own = { EXTENSIONS_GALLERY: '{}', TMPDIR: options.temp, XDG_RUNTIME_DIR: options.temp };
+  // Keep the sockets and downloaded charts in the temporary folder. `{}` disables the extension gallery and its requests.
+  const own = {
+    EXTENSIONS_GALLERY: '{}',
+    TMPDIR: options.temp,
+    XDG_RUNTIME_DIR: options.temp,
+    XDG_CACHE_HOME: options.temp,
+  };
   const child = spawn(node, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,

@@ -18,10 +18,17 @@ const originalPaths: Plugin = {
   },
 };
 
-/** VS Code runs tests only for an extension in development. This one is empty, so that Kube Sets can be installed like any other. */
+/**
+ * VS Code runs tests only for an extension in development. This one has no code, so that Kube Sets can be installed like any other. It is
+ * also a fake of Red Hat's YAML extension, and of those that add the language `helm`.
+ */
 const stub = {
-  name: 'stub',
-  publisher: 'kube-sets-tests',
+  name: 'vscode-yaml',
+  publisher: 'redhat',
+  contributes: {
+    languages: [{ id: 'helm' }],
+    configuration: { properties: { 'yaml.schemas': { type: 'object' } } },
+  },
   version: '1.0.0',
   engines: { vscode: manifest.engines.vscode },
 };

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { expandableClass, fakeResizer } from '../support/fakeResizer.ts';
 import { chartFiles, helm, inFolder } from '../support/helm.ts';
+import { change, errors } from './findings.ts';
 import { journey } from './journey.ts';
-import type { JourneyWindow } from './window.ts';
 
 const namespace = 'chart';
 
@@ -21,39 +21,6 @@ const files = {
     'apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  ports:\n    - port: 80\n',
   'prod/kustomization.yaml': 'resources: [../base]\nnamespace: prod\n',
 };
-
-/** Replaces a text in the active editor, and saves the file. */
-async function change(window: JourneyWindow, from: string, to: string): Promise<void> {
-  await window.bridge.run(
-    async ({ window: { activeTextEditor }, Range }, [old, text]) => {
-      const { document } = activeTextEditor!;
-      const start = document.getText().indexOf(old);
-      const range = new Range(document.positionAt(start), document.positionAt(start + old.length));
-      if (start < 0 || !(await activeTextEditor!.edit((edit) => edit.replace(range, text))))
-        throw new Error(`Can't replace ${old}.`);
-      await document.save();
-    },
-    [from, to] as const,
-  );
-}
-
-/** Waits until the errors, each as `file: marked text: message`, match. */
-function errors(window: JourneyWindow, expected: RegExp): Promise<void> {
-  return untilPasses(async () => {
-    const found = await window.bridge.run(async ({ languages, workspace }) => {
-      const lines: string[] = [];
-      for (const [uri, diagnostics] of languages.getDiagnostics()) {
-        for (const { severity, range, message } of diagnostics) {
-          if (Number(severity) !== 0) continue;
-          const text = (await workspace.openTextDocument(uri)).getText(range);
-          lines.push(`${workspace.asRelativePath(uri)}: ${text}: ${message}`);
-        }
-      }
-      return lines;
-    });
-    assert.match(found.join('\n'), expected);
-  });
-}
 
 journey(
   namespace,
@@ -139,6 +106,23 @@ journey(
     await lens('Check Upgrade with Cluster').click();
     await window.toast(/accepted the upgrade of shop/);
     await upgrade();
+
+    // The set of the next upgrade adopts the pod.
+    const pod = () => cluster.get<{ metadata: { uid: string } }>('pod', 'shop-db-0', namespace);
+    const before = (await pod())?.metadata.uid;
+    await window.openFile('db/templates/statefulset.yaml');
+    await change(window, '  replicas:', '  podManagementPolicy: Parallel\n  replicas:');
+    await errors(window, /Parallel: The upgrade will fail: .* run Delete Without Pods first/);
+    await window.cursorAt('Parallel');
+    await window.quickFix(/Delete shop-db Without Pods/);
+    assert.match((await window.dialog('Delete Without Pods')).message, /shop-db without the pods/);
+    await errors(window, /^$/);
+    await untilPasses(async () =>
+      assert.equal(await cluster.get('statefulset', 'shop-db', namespace), undefined),
+    );
+    await upgrade();
+    await window.until('shop-db', /1\/1 ready/);
+    assert.equal((await pod())?.metadata.uid, before);
 
     // A kustomization is checked when its base or its own file is saved.
     await window.openFile('prod/kustomization.yaml');

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { chartFiles, inFolder } from '../support/helm.ts';
+import { errors } from './findings.ts';
 import { finishScaffold } from './scaffold.ts';
 import { statefulSet } from './sets.ts';
 import { journey } from './journey.ts';
@@ -29,10 +30,15 @@ spec:
         - containerPort: 8080
 `;
 
+const kustomized = {
+  'shop/kustomization.yaml': 'namespace: shop\nresources: [namespace.yaml]\n',
+  'shop/namespace.yaml': 'apiVersion: v1\nkind: Namespace\nmetadata:\n  name: _\n',
+};
+
 journey(
   namespace,
   'supports writing manifests in Restricted Mode, and connects after the workspace is trusted',
-  { newWindow: 'restricted', files: { 'web.yaml': manifest, ...inFolder('db', chartFiles) } },
+  { newWindow: 'restricted', files: { 'web.yaml': manifest, ...kustomized, ...inFolder('db', chartFiles) } },
   async ({ window, cluster }) => {
     await cluster.create(namespace, statefulSet('web', 1, { ports: [8080] }));
     await window.openView('Kube Sets');
@@ -66,6 +72,11 @@ journey(
     await window.milestone('port-forward-refused');
     assert.deepEqual(await window.labels(), []);
     await window.command('notifications.clearAll');
+
+    // Without a build, what a kustomization could repair is only a warning.
+    await window.openFile('shop/namespace.yaml');
+    await errors(window, /namespace\.yaml: _: .* A kustomization may change this/, { andWarnings: true });
+    await errors(window, /^$/);
 
     await window.openFile('db/values.yaml');
     await window.palette('Show Rendered Chart');

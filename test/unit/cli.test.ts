@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { readRuleDocs as readExamples } from '../../scripts/lib/ruleDocs.ts';
@@ -69,7 +69,7 @@ test('exits with 0 if there are no errors', () => {
   const { code, output } = run(['a.yaml']);
   assert.equal(code, 0);
   assert.match(output, /^a\.yaml:\d+:\d+: info: .+ \[reference-missing\]$/m);
-  assert.match(output, /\n1 info message in 1 file\n$/);
+  assert.match(output, /\n1 info message in 1 file\n/);
 });
 
 test('reads standard input instead of the file given by --stdin-filename', () => {
@@ -77,7 +77,7 @@ test('reads standard input instead of the file given by --stdin-filename', () =>
   const { code, output } = run(['--stdin-filename', 'saved.yaml', '-', 'saved.yaml'], mismatch);
   assert.equal(code, 1);
   assert.match(output, /^saved\.yaml:12:14: error: /m);
-  assert.match(output, /in 1 file\n$/);
+  assert.match(output, /in 1 file\n/);
   assert.match(run(['-'], mismatch).output, /^<stdin>:12:14: error: /m);
 });
 
@@ -95,17 +95,86 @@ test('reads each file once, and says which files it skips', () => {
   const links = { a: '.', b: '.', parent: '..', 'alias.yaml': 'set.yaml', 'broken.yaml': 'missing' };
   for (const [name, target] of Object.entries(links)) symlinkSync(target, join(folder, 'links', name));
   const skipped = [
+    'Checked 1 StatefulSet or DaemonSet, and 0 other objects',
     'Skipped 1 file (links/broken.yaml): broken symbolic link',
-    "Skipped 1 file (links/custom.yaml): only kinds that aren't checked, such as custom resources",
+    "Skipped 1 file (links/custom.yaml): only kinds that aren't validated",
     'Skipped 2 files (links/more.yaml, …): no Kubernetes objects',
-    "Skipped 1 file (links/template.yaml): a template; for a chart, pass the chart's folder",
+    'Skipped 1 file (links/template.yaml): a template of another tool',
+    "Skipped 1 object (1 Gadget): their kinds aren't validated",
     '',
   ];
   const lines = (text: string): string[] => text.replaceAll('\\', '/').split('\n');
   const { output } = run(['--severity=error', 'links', 'links/a/set.yaml']);
   assert.match(output, /^links.set\.yaml:12:14: error/);
-  assert.deepEqual(lines(output).slice(-6), ['1 error in 1 file', ...skipped]);
+  assert.deepEqual(lines(output).slice(-8), ['1 error in 1 file', ...skipped]);
   assert.deepEqual(lines(run(['--format=json', 'links']).error), skipped);
+});
+
+function folderWith(files: Readonly<Record<string, string>>): string {
+  const root = mkdtempSync(join(folder, 'repository-'));
+  for (const [name, text] of Object.entries({ ...files, '.git': '' })) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(join(root, name), text);
+  }
+  return root;
+}
+
+test('exits with 2 if nothing could be checked, and says why', () => {
+  const cases = [
+    ['values.yaml', 'resources: {limits: {memory: 2GB}}', /values without a chart; use --chart/],
+    [
+      'web.yaml',
+      'apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: Web_Site}',
+      /\(1 Ingress\): their kinds aren't validated/,
+    ],
+    [
+      'set.yaml.j2',
+      mismatch,
+      /Checked 0 of 1 .*\nSkipped 1 file with 1 workload .*a template of another tool/,
+    ],
+  ] as const;
+  for (const [name, text, reason] of cases) {
+    const { code, output } = run([folderWith({ [name]: text })]);
+    assert.equal(code, 2);
+    assert.match(output, /^Nothing could be checked\n/);
+    assert.match(output, reason);
+  }
+});
+
+test('counts the sets that other tools generate', () => {
+  const root = folderWith({
+    'plain.yaml': mismatch,
+    'set.libsonnet': "{ kind: 'StatefulSet', spec: { template: {} } }",
+    'main.tf': 'resource "kubernetes_daemon_set_v1" "a" { spec { template {} } }',
+    'task.yaml': `- k8s:\n    definition:\n${mismatch.replace(/^/gm, '      ')}`,
+    'autoscaler.yaml.j2': '# A template\nspec:\n  scaleTargetRef:\n    kind: StatefulSet',
+  });
+  assert.match(run([root]).output, /^Checked 1 of 4 StatefulSets and DaemonSets/m);
+});
+
+test('respects --exclude and .gitignore, unless an ignored folder is named', () => {
+  const names = [
+    'app/set.yaml',
+    'app/kept.out.yaml',
+    'app/set.out.yaml',
+    'app/old/set.yaml',
+    'build/set.yaml',
+  ];
+  const root = folderWith({
+    ...Object.fromEntries(names.map((name) => [name, mismatch])),
+    '.gitignore': '/build/\n*.out.yaml',
+    'app/.gitignore': '!kept*',
+  });
+  const checked = (...args: readonly string[]) =>
+    findingsIn(run(['--format=json', '--severity=error', ...args]).output).map(({ file }) => file);
+  const paths = (...inner: readonly string[]) => inner.map((name) => join(root, name));
+  for (const given of paths('', 'app'))
+    assert.deepEqual(checked(given, '--exclude=old'), paths('app/kept.out.yaml', 'app/set.yaml'));
+  assert.deepEqual(checked(join(root, 'build')), paths('build/set.yaml'));
+  assert.match(
+    run([root, '--exclude=app/old/']).output,
+    /Skipped 1 path .*: excluded\nSkipped 2 paths .*: listed in \.gitignore/,
+  );
 });
 
 test('exits with 2 on invalid arguments and missing files', () => {
@@ -118,6 +187,7 @@ test('exits with 2 on invalid arguments and missing files', () => {
     [['--severity', 'fatal', '.'], /^Unknown severity "fatal"/],
     [['--kubernetes-version', 'new', '.'], /^Invalid Kubernetes version "new"/],
     [['--values', 'a.yaml', 'a.yaml'], /^--values requires a chart/],
+    [['--chart', './db', 'a.yaml'], /^Invalid chart/],
     [['--unknown', '.'], /^Unknown option '--unknown'\. See --help\.\n$/],
   ];
   for (const [args, message] of cases) {

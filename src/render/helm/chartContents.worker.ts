@@ -26,9 +26,14 @@ const MAX_CHART_MB = 100;
 /** Charts can depend on each other. */
 const MAX_DEPENDENCIES = 100;
 
+interface Dependency extends RemoteChart {
+  /** The version in the lock file. */
+  readonly locked: string | undefined;
+}
+
 /** Returns the folder that has a dependency of the chart in `folder`, or why there is none. */
 export type FindDependency = (
-  dependency: RemoteChart,
+  dependency: Dependency,
   folder: string,
 ) => Promise<({ readonly folder: string } & Pick<ForeignDependency, 'otherVersion'>) | Unavailable>;
 
@@ -107,7 +112,7 @@ export class ChartContents {
   }
 
   /** @param charts the path of the `charts` folder that should have the dependency */
-  async #addDependency(dependency: RemoteChart, parent: string, charts: string): Promise<void> {
+  async #addDependency(dependency: Dependency, parent: string, charts: string): Promise<void> {
     const { name } = dependency;
     const paths = [...this.files.keys(), ...this.stubs.keys()].filter((path) => path.startsWith(charts));
     const entries = new Set(paths.map((path) => path.slice(charts.length).split('/')[0]));
@@ -137,7 +142,7 @@ export class ChartContents {
   }
 
   /** Returns the dependencies of the chart at a path, with the versions of its lock file. */
-  #dependenciesOf(prefix: string): readonly RemoteChart[] {
+  #dependenciesOf(prefix: string): readonly Dependency[] {
     const listedIn = (extension: string): readonly RemoteChart[] =>
       ['Chart', 'requirements']
         .flatMap((file) => mapsAt(this.#rootOf(`${prefix}${file}.${extension}`), 'dependencies'))
@@ -154,7 +159,7 @@ export class ChartContents {
       const lock = locked.find(
         ({ name, version }) => name === wanted.name && isInRange(version, wanted.version),
       );
-      return { ...wanted, version: lock?.version ?? wanted.version };
+      return { ...wanted, locked: lock?.version };
     });
   }
 

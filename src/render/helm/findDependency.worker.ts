@@ -22,7 +22,7 @@ interface LocalChart {
  * chart of another version is the last resort.
  */
 export function dependencyFinder(repository: Repository, cache: ChartCache): FindDependency {
-  return async (dependency, folder) => {
+  return async ({ locked, ...dependency }, folder) => {
     const { name, version } = dependency;
     if (dependency.repository.startsWith('file://')) {
       const chart = await chartIn(resolve(folder, dependency.repository.slice('file://'.length)));
@@ -33,7 +33,7 @@ export function dependencyFinder(repository: Repository, cache: ChartCache): Fin
     const libraries = isLibrary(sibling) ? [sibling] : (await chartsOf(repository)).filter(isLibrary);
     const fitting = libraries.find((chart) => isInRange(chart.version, version));
     if (fitting) return fitting;
-    const downloaded = await cache.folderOf(dependency);
+    const downloaded = await cache.folderOf({ ...dependency, version: locked ?? version });
     if (typeof downloaded === 'string') return { folder: downloaded };
     // A wrapper often has the name and version of its dependency.
     if (sibling.name === name && !sibling.dependencies.includes(name) && isInRange(sibling.version, version))

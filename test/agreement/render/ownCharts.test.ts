@@ -70,6 +70,8 @@ for (const source of [REMOTE, 'version: 1.x, repository: "file://../../lib/share
     const files = {
       ...inFolder('apps/db', dependingOn(`name: common, ${source}`, withoutHelpers)),
       ...inFolder('lib/shared', library),
+      'apps/db/Chart.lock': 'dependencies: [{name: common, version: 1.1.0}]',
+      'apps/db/values.yaml': `${wrongSize['values.yaml']?.replace('env: {}', 'Env: {} ← value-misspelled')}`,
       '.git': '',
     };
     const root = await temporaryFolder(t, files);

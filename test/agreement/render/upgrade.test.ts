@@ -120,9 +120,13 @@ const refused: Readonly<Record<string, readonly [before: Files, after: Files, fi
   'another selector': [
     original,
     changed(original, 'templates/_helpers.tpl', 'tier: data', 'tier: storage'),
-    /^tier: storage → .*has tier "data"/,
+    /^tier: storage → .*has tier "data".*re-create the StatefulSet\.$/,
   ],
-  'an added field': [original, parallel, /^podManagementPolicy: Parallel → .*"OrderedReady"/],
+  'an added field': [
+    original,
+    parallel,
+    /^podManagementPolicy: Parallel → .*"OrderedReady".*Delete Without Pods/,
+  ],
   'a removed field': [parallel, original, /^spec: → .*podManagementPolicy "Parallel"/],
   'the documented example': [
     { ...original, 'templates/a.yaml': example?.before ?? '' },

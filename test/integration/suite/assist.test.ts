@@ -98,6 +98,27 @@ describe('completion and hover', () => {
     ]);
   });
 
+  it("suggests fields until Red Hat's YAML extension has a schema for the file", async () => {
+    const fake = vscode.extensions.getExtension('redhat.vscode-yaml');
+    await fake?.activate();
+    assert.ok(fake?.isActive);
+    const text = set.replace('  serviceName: db\n', '  pod¦\n');
+    const hasFields = async (marked: string, language?: string) =>
+      names(await offered(marked, language)).includes('podManagementPolicy');
+    const configure = (schemas: object | undefined) =>
+      vscode.workspace.getConfiguration('yaml').update('schemas', schemas, true);
+    assert.ok(await hasFields(text));
+    assert.ok(!(await hasFields(`# yaml-language-server: $schema=set.json\n${text}`)));
+    try {
+      await configure({ kubernetes: 'other/*.yaml' });
+      assert.ok(await hasFields(text));
+      await configure({ kubernetes: ['*'] });
+      assert.deepEqual([await hasFields(text), await hasFields(text, 'helm')], [false, true]);
+    } finally {
+      await configure(undefined);
+    }
+  });
+
   it('completes kind: Stat to a StatefulSet', async () => {
     const { document } = await open('kind: Stat¦');
     await vscode.commands.executeCommand('editor.action.triggerSuggest');

@@ -132,6 +132,11 @@ describe('the linter in the editor', () => {
     }
   });
 
+  it('checks a plain manifest that has the language helm', async () => {
+    const { document } = await openText(broken, 'helm');
+    await until('the finding', () => codes(document).includes('mount-without-volume'));
+  });
+
   it('checks a document 100 ms after the last keystroke', async () => {
     const { document } = await openText(good);
     const clock = new FakeClock();

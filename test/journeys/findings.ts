@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { untilPasses } from '../../dev/lib/waiting.ts';
+import type { JourneyWindow } from './window.ts';
+
+/** Replaces a text in the active editor, and saves the file. */
+export async function change(window: JourneyWindow, from: string, to: string): Promise<void> {
+  await window.bridge.run(
+    async ({ window: { activeTextEditor }, Range }, [old, text]) => {
+      const { document } = activeTextEditor!;
+      const start = document.getText().indexOf(old);
+      const range = new Range(document.positionAt(start), document.positionAt(start + old.length));
+      if (start < 0 || !(await activeTextEditor!.edit((edit) => edit.replace(range, text))))
+        throw new Error(`Can't replace ${old}.`);
+      await document.save();
+    },
+    [from, to] as const,
+  );
+}
+
+/** Waits until the errors, each as `file: marked text: message`, match. */
+export function errors(window: JourneyWindow, expected: RegExp, { andWarnings = false } = {}): Promise<void> {
+  return untilPasses(async () => {
+    const found = await window.bridge.run(async ({ languages, workspace }, lowest) => {
+      const lines: string[] = [];
+      for (const [uri, diagnostics] of languages.getDiagnostics()) {
+        for (const { severity, range, message } of diagnostics) {
+          if (Number(severity) > lowest) continue;
+          const text = (await workspace.openTextDocument(uri)).getText(range);
+          lines.push(`${workspace.asRelativePath(uri)}: ${text}: ${message}`);
+        }
+      }
+      return lines;
+    }, Number(andWarnings));
+    assert.match(found.join('\n'), expected);
+  });
+}
+
+/** Waits until the language status of the active editor has a text. */
+export async function languageStatus(window: JourneyWindow, text: RegExp, milestone: string): Promise<void> {
+  // The hover doesn't change once it is open.
+  await untilPasses(async () => {
+    await window.page.keyboard.press('Escape');
+    await window.page.locator('[id="status.languageStatus"]').click();
+    assert.match((await window.page.locator('.hover-language-status').allTextContents()).join(), text);
+  });
+  await window.milestone(milestone);
+  await window.page.keyboard.press('Escape');
+}

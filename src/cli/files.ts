@@ -81,7 +81,7 @@ export class GivenFiles {
       else if (respectsGit && (await repository.ignores(path, isFolder))) reason = 'listed in .gitignore';
       else if (await isGoVendorFolder(path)) reason = 'dependencies of a Go module';
       if (reason !== undefined && (isFolder || isYaml(path)))
-        this.#coverage.skipPath(isFolder ? `${path}/` : path, reason);
+        this.#coverage.skipPath(isFolder ? `${path}/` : path, reason, setsInText((await textOf(path)) ?? ''));
       return reason === undefined;
     };
     const { files, outside } = await filesBelow(folder, await Boundary.of(this.workspace), isWanted);

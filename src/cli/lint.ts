@@ -14,7 +14,7 @@ import { kustomizationsIn } from '../manifests/workspace/scope.ts';
 import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
 import type { BuildOutput } from '../render/buildOutput.ts';
 import { isYaml } from '../render/files.worker.ts';
-import { hasKustomization } from '../render/gitops/fluxKustomizations.worker.ts';
+import { hasKustomization } from '../render/gitops/appliers.worker.ts';
 import { declaresRelease, needsRendering } from '../render/gitops/releaseKinds.ts';
 import { ChartCache } from '../render/helm/chartCache.worker.ts';
 import { ChartOutput } from '../render/helm/chartOutput.ts';
@@ -57,6 +57,7 @@ class LintRun {
   readonly #plain = new Map<string, NamedFile>();
   /** The folders of the charts that were rendered with the values of a release. */
   readonly #released = new Set<string>();
+  #hasFlux = false;
 
   constructor(options: Options) {
     this.#options = options;
@@ -88,6 +89,7 @@ class LintRun {
     this.#findPlainFiles(charts);
     const scope = [...this.#plain.values(), ...(await this.#otherKustomizations())];
     const kustomizations = kustomizationsIn(scope);
+    this.#hasFlux = scope.some(({ manifest }) => manifest.text.includes('kustomize.toolkit.fluxcd.io/v'));
     const overlays = new Set([...this.#plain.keys()].flatMap((uri) => kustomizations.outermost(uri)));
     for (const uri of overlays) await this.#lintKustomization(uri);
     for (const file of this.#plain.values()) await this.#lintFile(file, scope, kustomizations);
@@ -140,9 +142,8 @@ class LintRun {
       this.#addBuild(output, this.#plain.has(uri));
       const gap = output.gaps.find(({ chart }) => chart === undefined);
       for (const file of output.build.sources.values()) {
-        if (!this.#plain.has(uri) && !this.#plain.has(file.uri)) continue;
-        if (!gap) this.#addBuilt(file);
-        else if (isKustomization(file.uri)) this.#coverage.skipPath(this.#nameOf(file.uri), gap.reason);
+        if (!gap && (this.#plain.has(uri) || this.#plain.has(file.uri))) this.#addBuilt(file);
+        if (gap && isKustomization(file.uri)) this.#coverage.skipPath(this.#nameOf(file.uri), gap.reason);
       }
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
@@ -151,17 +152,20 @@ class LintRun {
   }
 
   #addBuilt({ uri, manifest }: ManifestFile): void {
+    if (this.given.isExcluded(fileURLToPath(uri))) return;
     const objects = isKustomization(uri) ? [] : objectsOf(manifest);
     if (objects.length === 0 || objects.some(isValidated)) this.#coverage.check(uri);
     if (!this.#plain.has(uri)) this.#coverage.addObjects(uri, objects);
   }
 
-  /** @param isGiven false if the build only serves to judge the given files */
+  /** @param isGiven false if the kustomization only uses one of the given files */
   #addBuild(output: BuildOutput, isGiven: boolean): void {
     const overlay = output.build.kustomization?.uri;
     for (const finding of output.lint(this.#lint)) {
-      const isWanted = this.#plain.has(finding.uri) ? !finding.isInSource : isGiven;
-      if (isWanted) this.#addTraced(finding, output, overlay);
+      // A source's own findings are reported with that file, if it is among the given ones.
+      const isLeftToSource =
+        output.build.sources.has(finding.uri) && (this.#plain.has(finding.uri) || !isGiven);
+      if (!finding.isInSource || !isLeftToSource) this.#addTraced(finding, output, overlay);
     }
     for (const [uri, verdicts] of output.verdicts) addTo(this.#verdicts, uri, verdicts);
     this.#coverage.skipCharts(output.gaps.filter(({ chart }) => chart !== undefined));
@@ -179,21 +183,27 @@ class LintRun {
     scope: readonly ManifestFile[],
     kustomizations: Kustomizations,
   ): Promise<void> {
-    const { uri, name, manifest } = file;
-    const findings = judgedByBuilds(
-      file,
-      lint(file, scope, this.#lint),
-      kustomizations,
-      this.#verdicts.get(uri) ?? [],
-    );
-    for (const finding of findings) addTo(this.#findings, uri, finding);
+    const { uri, manifest } = file;
+    const own = lint(file, scope, this.#lint);
     const isUsed = kustomizations.outermost(uri).length > 0;
+    const isWhole = !isUsed && !isKustomization(uri) && !kustomizations.listsAsPatch(uri);
+    const mayBePatched = this.#hasFlux && own.some(({ severity }) => severity === 'error');
+    if (isWhole && (mayBePatched || needsRendering(manifest)))
+      this.#addBuild(await this.#renderer.manifest(file), true);
+    const findings = judgedByBuilds(file, own, kustomizations, this.#verdicts.get(uri) ?? []);
+    for (const finding of findings) addTo(this.#findings, uri, finding);
+    this.#countFile(file, findings.length > 0, kustomizations);
+  }
+
+  #countFile(file: NamedFile, hasFindings: boolean, kustomizations: Kustomizations): void {
+    const { uri, name, manifest } = file;
     if (isKustomization(uri)) {
-      if (!isUsed) this.#coverage.skipPath(name, 'a component that no kustomization uses');
+      if (kustomizations.outermost(uri).length === 0)
+        this.#coverage.skipPath(name, 'a component that no kustomization uses');
       return;
     }
     if (manifest.templated) return this.#skip(file, 'a template of another tool');
-    const reason = findings.length > 0 ? undefined : whySkipped(file);
+    const reason = hasFindings ? undefined : whySkipped(file);
     if (reason === undefined) this.#coverage.check(uri);
     else this.#coverage.skipPath(name, reason);
     if (kustomizations.listsAsPatch(uri)) return;
@@ -203,7 +213,6 @@ class LintRun {
       'workloads inside other objects, or in invalid YAML',
       embeddedSets(manifest),
     );
-    if (!isUsed && needsRendering(manifest)) this.#addBuild(await this.#renderer.manifest(file), true);
   }
 
   /** Returns whether the user has asked for this very chart. */
@@ -234,6 +243,7 @@ class LintRun {
   #countChart(output: ChartOutput, origin: string): void {
     const printed = output.printedTemplates();
     const whyNot = (uri: string): string | undefined => {
+      if (this.given.isExcluded(fileURLToPath(uri))) return 'excluded';
       if (output.error?.includes('library charts are not installable')) return 'library chart';
       if (output.text === '' && output.error !== undefined) return "Helm can't render the chart";
       if (printed.size === 0) return 'the chart has no output of its own';
@@ -241,7 +251,10 @@ class LintRun {
         uri.slice(output.chart.uri.length - 1).includes('/templates/') && !/\/_[^/]*$/.test(uri);
       return isTemplate && !printed.has(uri) ? 'the template has no output with these values' : undefined;
     };
-    this.#coverage.addObjects(origin, output.objects);
+    this.#coverage.addObjects(
+      origin,
+      output.objects.filter((one) => whyNot(output.templateOf(one).uri) !== 'excluded'),
+    );
     for (const { uri, text } of output.chart.sources) {
       const sets = setsInText(text);
       if (output.isForeign(uri) || !(isYaml(uri) || sets > 0 || this.given.files.has(uri))) continue;
@@ -310,6 +323,6 @@ function whySkipped({ name, manifest }: NamedFile): string | undefined {
   if (/^releases:/m.test(manifest.text) && name.includes('helmfile'))
     return "a Helmfile, whose charts aren't checked";
   return /values/i.test(basename(name))
-    ? 'values without a chart; use --chart or --values'
+    ? 'values whose chart is unknown or skipped; see --chart and --values'
     : 'no Kubernetes objects';
 }

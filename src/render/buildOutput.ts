@@ -17,8 +17,8 @@ import type { Trace } from './trace.ts';
 
 /** The objects of a build as one Flux Kustomization applies them, or as they are, with the charts that they install. */
 export interface Applied extends Substituted {
-  /** The `spec` of the Flux Kustomization. */
-  readonly flux: YamlNode | undefined;
+  /** The further changes of the Flux Kustomization or Argo CD Application. */
+  readonly applier: YamlNode | undefined;
   readonly charts: readonly ChartOutput[];
 }
 
@@ -79,7 +79,7 @@ export class BuildOutput implements Output {
         offset += text.length + SEPARATOR.length;
       }
     }
-    if (kustomization && isBuilt) this.verdicts = own.verdicts(kustomization.uri);
+    if (isBuilt) this.verdicts = own.verdicts((kustomization ?? output).uri);
     return reported(findings, this.files, options, ({ message }) => message);
   }
 
@@ -93,7 +93,7 @@ export class BuildOutput implements Output {
   }
 
   #traced(finding: TracedFinding, applied: Applied, trace: Trace, own: SourceFindings): TracedFinding {
-    const { file, flux } = applied;
+    const { file, applier } = applied;
     // A finding of a chart can already be in a values file or a template.
     if (finding.uri !== file.uri) return finding;
     const subject = nodeAt(file.manifest, finding.range.start);
@@ -101,8 +101,8 @@ export class BuildOutput implements Output {
     const path = isOfChart ? (subject?.path ?? '') : finding.path;
     const [cause, via] = trace({ ...finding, path, range: applied.original(finding.range) });
     const traced = { ...moved(finding, file.manifest, cause, this.files), via: finding.via ?? via };
-    if (finding.severity === 'error' && canChange(flux, subject?.object?.kind, path))
-      return withDoubt(traced, l10n.t('A Flux Kustomization may change this.'));
+    if (finding.severity === 'error' && canChange(applier, subject?.object?.kind, path))
+      return withDoubt(traced, l10n.t('Flux or Argo CD may patch this.'));
     return { ...traced, isInSource: own.confirm(finding, cause) };
   }
 }

@@ -22,8 +22,8 @@ export interface RemoteChart {
 
 /** A chart or kustomization that wasn't checked, or not completely. */
 export interface Gap {
-  /** The file that refers to it. */
-  readonly uri: string;
+  /** The name of the object that declares the release. */
+  readonly owner?: string | undefined;
   /** The name of the chart. Absent for a kustomization. */
   readonly chart?: string;
   /** Completes "not checked: …". Gaps with the same cause have the same text. */

@@ -9,11 +9,11 @@ import { kustomizationsIn } from '../manifests/workspace/scope.ts';
 import { isKustomization } from '../manifests/yaml/kustomization.ts';
 import { scalarsIn, stringAt, type ScalarNode } from '../manifests/yaml/nodes.ts';
 import { parse } from '../manifests/yaml/parse.ts';
-import { hasPlaceholder } from '../manifests/yaml/placeholders.ts';
+import { replacePlaceholders } from '../manifests/yaml/placeholders.ts';
 import { BuildOutput, type Applied, type Build } from './buildOutput.ts';
 import { foldersAround, textOf } from './files.worker.ts';
 import type { DeclaredRelease } from './gitops/declaredRelease.ts';
-import { fluxKustomizationsOf } from './gitops/fluxKustomizations.worker.ts';
+import { appliersOf } from './gitops/appliers.worker.ts';
 import { helmChartsIn, releasesIn } from './gitops/releases.worker.ts';
 import { substituted } from './gitops/substitution.ts';
 import type { ChartCache } from './helm/chartCache.worker.ts';
@@ -22,8 +22,9 @@ import { ChartOutput } from './helm/chartOutput.ts';
 import { dependencyFinder } from './helm/findDependency.worker.ts';
 import { renderChart } from './helm/helm.worker.ts';
 import type { ChartRequest } from './helm/renderedChart.ts';
-import { missingPath, whyNotBuilt } from './kustomize/buildFailures.ts';
+import { whyNotBuilt } from './kustomize/buildFailures.ts';
 import { kustomize } from './kustomize/kustomize.worker.ts';
+import { missingPath } from './kustomize/traceKustomization.ts';
 import { outputFile } from './output.ts';
 import type { Gap, RemoteChart } from './protocol.ts';
 import type { Repositories, Repository } from './repository.worker.ts';
@@ -53,8 +54,10 @@ export class Renderer {
   async chart(request: Omit<ChartRequest, 'workspace' | 'version'>, use?: ChartUse): Promise<ChartOutput> {
     const { workspace, version, env, signal, repositories, cache } = this.#deps;
     const findDependency = dependencyFinder(await repositories.around(request.folder, workspace), cache);
+    // A placeholder has the wrong type for a schema.
+    const skipsSchema = request.skipsSchema ?? (await valuesOf(request, request.folder)).hasUnknownValues;
     return new ChartOutput(
-      await renderChart({ ...request, workspace, version }, { env, signal, findDependency }),
+      await renderChart({ ...request, workspace, version, skipsSchema }, { env, signal, findDependency }),
       use,
     );
   }
@@ -88,7 +91,7 @@ export class Renderer {
       const reason = obstacle
         ? l10n.t('not built, because {0}', obstacle.reason)
         : l10n.t("Kustomize can't build it");
-      gaps.push({ uri: kustomization.sources[0]?.uri ?? kustomization.uri, reason });
+      gaps.push({ reason });
     }
     return this.#applied({ kustomization, output, sources, gaps }, folder, folder);
   }
@@ -106,11 +109,11 @@ export class Renderer {
   /** Adds Flux's variables and the releases to a build. */
   async #applied(build: Omit<Build, 'applied'>, path: string, folder: string): Promise<BuildOutput> {
     const repository = await this.#deps.repositories.around(folder, this.#deps.workspace);
-    const appliers = await fluxKustomizationsOf(path, repository);
+    const appliers = await appliersOf(path, repository);
     const gaps = [...build.gaps];
     const applied = new Map<string, Applied>();
-    for (const flux of appliers.length > 0 ? appliers : [undefined]) {
-      const result = substituted(build.output, flux?.variables);
+    for (const applier of appliers.length > 0 ? appliers : [undefined]) {
+      const result = substituted(build.output, applier?.variables);
       if (applied.has(result.file.manifest.text)) continue;
       const declared =
         build.gaps.length === 0
@@ -118,25 +121,26 @@ export class Renderer {
           : await releasesOfSources(build, repository);
       const charts: ChartOutput[] = [];
       for (const { uri, release } of declared) {
-        const namespace = release.namespace ?? stringAt(flux?.spec, 'targetNamespace');
-        const chart = await this.#release({ ...release, namespace }, uri);
+        const namespace = release.namespace ?? stringAt(applier?.spec, 'targetNamespace');
+        const isPatched = release.isPatched === true || canChange(applier?.spec, 'HelmRelease', '');
+        const chart = await this.#release({ ...release, namespace, isPatched }, uri);
         if (chart instanceof ChartOutput) charts.push(chart);
         else gaps.push(chart);
       }
-      applied.set(result.file.manifest.text, { ...result, flux: flux?.spec, charts });
+      applied.set(result.file.manifest.text, { ...result, applier: applier?.spec, charts });
     }
     return new BuildOutput({ ...build, gaps, applied: [...applied.values()] });
   }
 
   /** @param uri the file that declares the release */
   async #release(declared: DeclaredRelease, uri: string): Promise<ChartOutput | Gap> {
-    const { chart, range } = declared;
-    if (typeof chart !== 'string' && 'reason' in chart) return { uri, chart: declared.name, ...chart };
+    const { chart, range, owner } = declared;
+    if (typeof chart !== 'string' && 'reason' in chart) return { owner, chart: declared.name, ...chart };
     const isRemote = typeof chart !== 'string';
     const name = isRemote ? chart.name : basename(chart);
     try {
       const folder = isRemote ? await this.#deps.cache.folderOf(chart, this.#deps.signal) : chart;
-      if (typeof folder !== 'string') return { uri, chart: name, ...folder };
+      if (typeof folder !== 'string') return { owner, chart: name, ...folder };
       const { values, hasUnknownValues } = await valuesOf(declared, folder);
       const release = {
         name: RELEASE_NAME.test(declared.name) ? declared.name : 'release-name',
@@ -145,6 +149,7 @@ export class Renderer {
       const skipsSchema = hasUnknownValues || declared.skipsSchema === true;
       const use = {
         name,
+        owner,
         at: { uri, range },
         isRemote,
         hasUnknownValues,
@@ -153,7 +158,7 @@ export class Renderer {
       return await this.chart({ folder, values, release, skipsSchema }, use);
     } catch (error) {
       if (!(error instanceof UserError) || hasCode(error, 'cancelled')) throw error;
-      return { uri, chart: name, reason: withRemedy(error) };
+      return { owner, chart: name, reason: withRemedy(error) };
     }
   }
 }
@@ -189,7 +194,7 @@ async function releasesOfSources(
 }
 
 async function valuesOf(
-  { filesInChart = [], values: others }: DeclaredRelease,
+  { filesInChart = [], values: others }: Pick<DeclaredRelease, 'filesInChart' | 'values'>,
   chart: string,
 ): Promise<Pick<ChartRequest, 'values'> & { readonly hasUnknownValues: boolean }> {
   const inChart = filesInChart
@@ -212,7 +217,8 @@ async function valuesOf(
   return { values, hasUnknownValues };
 }
 
-/** The chart itself replaces `{{ }}`, Kubernetes `$(NAME)`, and a longer text is a script or a configuration. */
+/** The chart itself replaces `{{ }}`, and Kubernetes `$(NAME)`. Within a text, only the forms of Flux and of vaults are unambiguous. */
 function isUnknown({ text }: ScalarNode): boolean {
-  return !/\{\{|\$\(|\n./.test(text) && hasPlaceholder(text);
+  if (/\{\{|\$\(|\n./.test(text)) return false;
+  return /(?<!\$)\$\{|<path:/.test(text) || (text !== '' && replacePlaceholders(text, '') === '');
 }

@@ -1,4 +1,4 @@
-import { access, constants, stat } from 'node:fs/promises';
+import { access, constants, realpath, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -17,12 +17,14 @@ const BATCH_SIZE = 32;
 /** The files in which charts and objects look for what they refer to by name. Each is read on first use, and only once. */
 export class Repository {
   readonly root: string;
+  readonly isGit: boolean;
   readonly #gitIgnore: GitIgnore;
   readonly #files = new Map<string, Promise<(SourceFile & ManifestFile) | undefined>>();
   readonly #objects = new Map<string, Promise<readonly Located[]>>();
   #paths: Promise<readonly string[]> | undefined;
 
-  constructor(root: string) {
+  constructor(root: string, isGit: boolean) {
+    this.isGit = isGit;
     this.root = root;
     this.#gitIgnore = new GitIgnore((path) => textOf(join(root, path)));
   }
@@ -35,6 +37,20 @@ export class Repository {
 
   contains(path: string): boolean {
     return foldersAround(resolve(path)).includes(this.root);
+  }
+
+  /** Returns whether a path exists, and stays in the repository even through symbolic links. */
+  async has(path: string): Promise<boolean> {
+    const real = this.contains(path) ? await ifReadable(realpath(path)) : undefined;
+    return real !== undefined && (await Boundary.of([this.root])).contains(real);
+  }
+
+  /** Returns false if a Git URL names another repository than all remotes do. Forks and mirrors keep only the last part. */
+  async mayBeAt(url: string): Promise<boolean> {
+    const nameIn = (address: string): string => basename(address.trim().toLowerCase(), '.git');
+    const lines = (await textOf(join(this.root, '.git', 'config')))?.split('\n') ?? [];
+    const names = lines.filter((line) => /^\s*url = (?:\w+:\/\/\w|\w+@)/.test(line)).map(nameIn);
+    return names.length === 0 || !url.includes('/') || names.includes(nameIn(url));
   }
 
   /** Returns the YAML files with one of these names. */
@@ -61,7 +77,7 @@ export class Repository {
     const roots = foldersAround(dirname(fileURLToPath(from))).filter((folder) => this.contains(folder));
     for (const root of roots.toReversed()) {
       const found = resolve(join(root, path));
-      if (this.contains(found) && (await ifReadable(stat(found)))) return found;
+      if (await this.has(found)) return found;
     }
     return undefined;
   }
@@ -125,6 +141,6 @@ export class Repositories {
     const gitEntries = await Promise.all(candidates.map((one) => ifReadable(stat(join(one, '.git')))));
     const gitRoot = candidates.find((_, i) => gitEntries[i]);
     const root = gitRoot ?? candidates.findLast((one) => workspace.includes(one)) ?? folder;
-    return memo(this.#known, root, () => new Repository(root));
+    return memo(this.#known, root, () => new Repository(root, gitRoot !== undefined));
   }
 }

@@ -121,7 +121,7 @@ function folderWith(files: Readonly<Record<string, string>>): string {
 
 test('exits with 2 if nothing could be checked, and says why', () => {
   const cases = [
-    ['values.yaml', 'resources: {limits: {memory: 2GB}}', /values without a chart; use --chart/],
+    ['values.yaml', 'resources: {limits: {memory: 2GB}}', /values whose chart is unknown/],
     [
       'web.yaml',
       'apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: Web_Site}',

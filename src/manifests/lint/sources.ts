@@ -31,7 +31,7 @@ export function judgedByBuilds(
   builds: readonly BuildVerdicts[],
 ): readonly Finding[] {
   const around = kustomizations.around(uri);
-  if (around.length === 0) return findings;
+  if (around.length + builds.length === 0) return findings;
   const areAllBuilt = builds.length > 0 && builds.length >= kustomizations.outermost(uri).length;
   return findings.flatMap((finding) => {
     const key = verdictKey(finding);

@@ -30,7 +30,7 @@ export interface Placeholder {
 
 /** Fields in which programs in the cluster have variables and templates of their own. */
 const textField =
-  /^(?:data\.|stringData\.|parameters\.|description$)|(?:^|\.)(?:env\.value\.|(?:annotations|volumeAttributes|options|managedFields)\.|(?:command|args|workingDir|subPathExpr|mountOptions|message|httpHeaders\.value)$)/;
+  /^(?:data\.|stringData\.|parameters\.|description$)|(?:^|\.)(?:env\.value\.|(?:annotations|volumeAttributes|options|managedFields)\.|(?:command|args|workingDir|subPathExpr|mountOptions|message|httpHeaders\.value|httpGet\.path)$)/;
 
 /** Fields that mean the same in all kinds. */
 const commonField = /^(?:apiVersion$|kind$|metadata\.(?:name$|namespace$|labels))/;
@@ -85,8 +85,9 @@ function inValue(object: KubeObject, node: ScalarNode): readonly Placeholder[] {
 function isOrdinaryText(object: KubeObject, field: string, { text, parent }: ScalarNode): boolean {
   if (secretReference.test(text)) return false;
   if (object.kind === 'Secret' && field.startsWith('data.')) return false;
-  // A Secret can hold a script or a random password, but neither is only `${NAME}`.
-  if (object.kind === 'Secret' && field.startsWith('stringData.')) return !isPlaceholder(text);
+  // A Secret can hold a script or a random password, but neither is only a placeholder, or one line with `${NAME}`.
+  if (object.kind === 'Secret' && field.startsWith('stringData.'))
+    return !isPlaceholder(text) && (text.trim().includes('\n') || !/\$\{\w+[:}]/.test(text));
   const replacesList = /ontainers\.(?:.*exec\.)?(?:command|args)$/.test(field) && parent?.node.type === 'map';
   return replacesList && isValidated(object) ? !isPlaceholder(text) : isFreeText(object, field);
 }

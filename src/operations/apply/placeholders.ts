@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { placeholdersIn, sopsKey } from '../../manifests/schema/unknownValues.ts';
-import type { Manifest } from '../../manifests/yaml/parse.ts';
+import { placeholdersIn, sopsKey, type Placeholder } from '../../manifests/schema/unknownValues.ts';
+import { scalarsIn } from '../../manifests/yaml/nodes.ts';
+import type { KubeObject, Manifest } from '../../manifests/yaml/parse.ts';
 
 /** What a command reads from its objects. Deleting needs only their kinds, namespaces and names. */
 export type Needs = 'values' | 'names';
@@ -15,7 +16,9 @@ const nameFields = new Set(['apiVersion', 'kind', 'metadata', 'metadata.name', '
 export function assertNoPlaceholders({ documents }: Manifest, needs: Needs): void {
   for (const object of documents.flatMap(({ objects }) => objects)) {
     const unknown = placeholdersIn(object).find(
-      ({ mayBeText, field }) => !mayBeText && (needs === 'values' || nameFields.has(field)),
+      (one) =>
+        (!one.mayBeText || hasUndefinedVariable(one, object)) &&
+        (needs === 'values' || nameFields.has(one.field)),
     );
     if (!unknown) continue;
     if (sopsKey(object) || unknown.text.startsWith('ENC[')) {
@@ -36,4 +39,13 @@ export function assertNoPlaceholders({ documents }: Manifest, needs: Needs): voi
       remedy: l10n.t('Replace it first, for example with envsubst. To use the text literally, use kubectl.'),
     });
   }
+}
+
+/** Returns whether a short value outside scripts and configuration files has a `${NAME}` that the object doesn't define. */
+function hasUndefinedVariable({ text, field }: Placeholder, { node }: KubeObject): boolean {
+  if (/\s/.test(text) || /^data\.|\.annotations\.|\.(?:command|args)$/.test(field)) return false;
+  const name = /(?<!\$)\$\{([A-Z][A-Z\d_]*)[:}]/.exec(text)?.[1];
+  if (name === undefined || ['HOSTNAME', 'HOME', 'PATH'].includes(name)) return false;
+  // A variable can't be defined by itself.
+  return field.endsWith(`.${name}`) || !scalarsIn(node).some((other) => other.text === name);
 }

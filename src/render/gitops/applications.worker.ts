@@ -27,6 +27,7 @@ export async function applicationReleases(
     releases.push({
       range: tokenOf(at(source, 'chart') ?? at(source, 'path') ?? source),
       chart: hasParameters ? { reason: l10n.t('an ApplicationSet generates the release') } : chart,
+      owner: name,
       name: stringAt(source, 'helm', 'releaseName') ?? name,
       namespace: stringAt(spec, 'destination', 'namespace'),
       filesInChart: paths.filter(isInDownload),
@@ -53,7 +54,7 @@ async function chartOf(
   // An address without a scheme is that of an OCI registry.
   if (name !== undefined) return { repository: url.includes('://') ? url : `oci://${url}`, name, version };
   const path = stringAt(source, 'path');
-  const chart = path === undefined ? undefined : await localChart(path, around);
+  const chart = path === undefined ? undefined : await localChart({ path, url, revision: version }, around);
   return typeof chart === 'string' || at(source, 'helm') ? chart : undefined;
 }
 

@@ -11,6 +11,8 @@ export interface DeclaredRelease {
   readonly range: TextRange;
   /** The chart, the folder of one in the repository, or why it can't be found. */
   readonly chart: RemoteChart | string | Unavailable;
+  /** The name of the declaring object. */
+  readonly owner?: string;
   readonly name: string;
   readonly namespace: string | undefined;
   /** The values files within the chart. They come before `values`. */
@@ -43,7 +45,7 @@ export function valuesIn(
 }
 
 /** Like {@link valuesIn}, for a text that has no place in a file. */
-export function decodedValues(text: string): readonly (InlineValues | undefined)[] {
+function decodedValues(text: string): readonly (InlineValues | undefined)[] {
   return parse(text).documents.map(({ root, error, problems }) => {
     const isValid = root?.type === 'map' && !error && problems.length === 0;
     return isValid ? { root } : undefined;

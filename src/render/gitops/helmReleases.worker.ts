@@ -1,8 +1,8 @@
 // fluxcd.io/flux/components/helm/helmreleases
 import * as l10n from '@vscode/l10n';
 import { at, mapsAt, scalarsIn, stringAt, tokenOf, type YamlNode } from '../../manifests/yaml/nodes.ts';
-import type { KubeObject } from '../../manifests/yaml/parse.ts';
-import { decodedValues, textAt, valuesIn, type DeclaredRelease } from './declaredRelease.ts';
+import { parse, type KubeObject } from '../../manifests/yaml/parse.ts';
+import { textAt, valuesIn, type DeclaredRelease } from './declaredRelease.ts';
 import { localChart, referenced, type Surroundings } from './references.worker.ts';
 
 /** Reads a HelmRelease of Flux. */
@@ -30,6 +30,7 @@ export async function helmRelease(
   return {
     range: tokenOf(at(spec, 'chart', 'spec', 'chart') ?? at(spec, 'chartRef', 'name') ?? node),
     chart,
+    owner: name,
     name: stringAt(spec, 'releaseName') ?? (target === undefined ? name : `${target}-${name}`),
     namespace: target ?? namespace,
     filesInChart: isLocal ? [] : paths,
@@ -45,9 +46,12 @@ async function chartOf(
   around: Surroundings,
 ): Promise<DeclaredRelease['chart']> {
   const name = textAt(spec, 'chart');
-  if (textAt(spec, 'sourceRef', 'kind') === 'GitRepository') return localChart(name, around);
-  const source = await referenced(at(spec, 'sourceRef'), namespace, around);
-  const repository = stringAt(source?.object.node, 'spec', 'url');
+  const source = at((await referenced(at(spec, 'sourceRef'), namespace, around))?.object.node, 'spec');
+  const repository = stringAt(source, 'url');
+  if (textAt(spec, 'sourceRef', 'kind') === 'GitRepository') {
+    const revision = textAt(source, 'ref', 'tag') || textAt(source, 'ref', 'commit');
+    return localChart({ path: name, url: repository ?? '', revision }, around);
+  }
   if (repository === undefined)
     return { reason: l10n.t("the chart's source isn't defined in this repository") };
   return { repository, name, version: textAt(spec, 'version') };
@@ -66,12 +70,15 @@ async function valuesFrom(
   namespace: string | undefined,
   around: Surroundings,
 ): Promise<DeclaredRelease['values']> {
-  const found = at(reference, 'targetPath') ? undefined : await referenced(reference, namespace, around);
-  if (!found) return [undefined];
-  const { kind, node } = found.object;
-  const key = stringAt(reference, 'valuesKey') ?? 'values.yaml';
-  const plain = at(node, kind === 'Secret' ? 'stringData' : 'data', key);
-  if (plain) return valuesIn(plain, found.file);
-  const encoded = stringAt(node, 'data', key);
-  return encoded === undefined ? [undefined] : decodedValues(Buffer.from(encoded, 'base64').toString());
+  const name = stringAt(reference, 'targetPath');
+  if (name !== undefined) {
+    // Like a parameter, it takes precedence over all other values.
+    const root = parse('${UNKNOWN}').documents[0]?.root;
+    return [root && { root, parameter: { name, isString: true } }];
+  }
+  const found = await referenced(reference, namespace, around);
+  // Findings quote values, so the encoded ones of a Secret stay unknown.
+  const field = found?.object.kind === 'Secret' ? 'stringData' : 'data';
+  const text = at(found?.object.node, field, stringAt(reference, 'valuesKey') ?? 'values.yaml');
+  return found && text ? valuesIn(text, found.file) : [undefined];
 }

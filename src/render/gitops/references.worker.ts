@@ -40,11 +40,17 @@ function contentOf({ object: { node } }: Located): string {
   return JSON.stringify([at(node, 'data'), at(node, 'stringData'), ...inSpec].map((one) => one && toJs(one)));
 }
 
-/** Returns the folder of the chart at a path of a Git repository, if this repository has it. */
+/** A tag or commit, whose files can differ from those on disk. */
+const PINNED = /\d\.\d|^[\da-f]{7,}$/;
+
+/** Returns the folder of the chart at a path of a Git repository, if that is this repository. */
 export async function localChart(
-  path: string,
+  { path, url, revision }: Readonly<Record<'path' | 'url' | 'revision', string>>,
   { file, repository }: Surroundings,
 ): Promise<string | Unavailable> {
-  const found = await repository.resolve(join(path, 'Chart.yaml'), file.uri);
-  return found === undefined ? { reason: l10n.t('the chart is in another Git repository') } : dirname(found);
+  const isHere = !PINNED.test(revision) && (await repository.mayBeAt(url));
+  const found = isHere ? await repository.resolve(join(path, 'Chart.yaml'), file.uri) : undefined;
+  return found === undefined
+    ? { reason: l10n.t('the chart is in another Git repository or revision') }
+    : dirname(found);
 }

@@ -4,7 +4,6 @@ import * as l10n from '@vscode/l10n';
 import { canChange } from '../../manifests/lint/sources.ts';
 import { at, mapsAt, scalarsIn, stringAt, tokenOf, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import type { KubeObject } from '../../manifests/yaml/parse.ts';
-import { textOf } from '../files.worker.ts';
 import { parseChartAddress } from '../helm/remoteChart.ts';
 import { objectsOf } from '../output.ts';
 import { applicationReleases } from './applications.worker.ts';
@@ -50,17 +49,15 @@ export function helmChartsIn(
   const root = file.manifest.documents[0]?.root;
   const folder = dirname(fileURLToPath(file.uri));
   const home = resolve(folder, stringAt(root, 'helmGlobals', 'chartHome') ?? 'charts');
-  const exists = async (path: string): Promise<boolean> =>
-    repository.contains(path) && (await textOf(path)) !== undefined;
   const filesAt = (node: YamlNode | undefined) => {
     const paths = scalarsIn(node).map(({ text }) => resolve(folder, text));
-    return Promise.all(paths.map(async (path) => ((await exists(path)) ? path : undefined)));
+    return Promise.all(paths.map(async (path) => ((await repository.has(path)) ? path : undefined)));
   };
   const chartOf = async (entry: YamlNode): Promise<DeclaredRelease['chart']> => {
     const name = textAt(entry, 'name');
     if (at(entry, 'repo'))
       return { repository: textAt(entry, 'repo'), name, version: textAt(entry, 'version') };
-    if (await exists(join(home, name, 'Chart.yaml'))) return join(home, name);
+    if (await repository.has(join(home, name, 'Chart.yaml'))) return join(home, name);
     return { reason: l10n.t("the chart's source isn't defined in this repository") };
   };
   return Promise.all(

@@ -19,7 +19,7 @@ const SOURCE = /^(?:charts\/[^/]+\/)*(?:(?:Chart|requirements)\.(?:yaml|lock)|va
 const ARCHIVE = /^(?:charts\/[^/]+\/)*charts\/[^/]+\.tgz$/;
 
 /** Folders such as `.terraform` can be large, and have no templates. */
-const OF_OTHER_TOOLS = /(?:^|\/)\.[^/]*\/|(?<!(?:^|\/)charts\/)\bnode_modules\//;
+const OF_OTHER_TOOLS = /^(?:charts\/[^/]+\/)*\.[^/]*\/|(?<!(?:^|\/)charts\/)\bnode_modules\//;
 
 /** The limit for the files that are copied, in MB. Helm has the same one for archives. */
 const MAX_CHART_MB = 100;

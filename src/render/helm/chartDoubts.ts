@@ -2,13 +2,14 @@ import * as l10n from '@vscode/l10n';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { at, stringAt } from '../../manifests/yaml/nodes.ts';
 import type { TracedFinding } from '../output.ts';
+import type { Gap } from '../protocol.ts';
 import type { SourceLocation } from '../trace.ts';
 import { dependenciesIn } from './dependencies.ts';
 import type { RenderedChart } from './renderedChart.ts';
 import type { ChartTracer } from './traceChart.ts';
 
 /** The use of a chart by an object such as a HelmRelease, or by a values file. */
-export interface ChartUse {
+export interface ChartUse extends Pick<Gap, 'owner'> {
   readonly name: string;
   /** The line that names the chart. */
   readonly at: SourceLocation;
@@ -19,7 +20,7 @@ export interface ChartUse {
   readonly isPatched?: boolean;
 }
 
-const MISSING_HELPER = /no template "|template "[^"]*" not defined/;
+const MISSING_HELPER = /no template "([^"]*)|template "([^"]*)" not defined/;
 
 /** Finds the reasons why an error may not occur when a chart is really installed. Each is a sentence. */
 export class ChartDoubts {
@@ -53,13 +54,21 @@ export class ChartDoubts {
     this.unknownKeys = names.length > 0 ? [...names, ...aliases, 'global'] : [];
     this.#lacksImports = missing.some(({ map }) => at(map, 'import-values'));
     const hasOtherVersion = chart.foreign.some(({ otherVersion }) => otherVersion !== undefined);
-    this.lacksHelpers = hasOtherVersion || (names.length > 0 && MISSING_HELPER.test(chart.error ?? ''));
+    // By convention, the name of a helper starts with that of its chart.
+    const prefix = MISSING_HELPER.exec(chart.error ?? '')
+      ?.slice(1)
+      .join('')
+      .split('.')[0];
+    const ownName = stringAt(files.get(`${chart.uri}Chart.yaml`)?.manifest.documents[0]?.root, 'name');
+    const mayBeForeign = prefix !== undefined && (prefix !== ownName || names.includes(prefix));
+    this.lacksHelpers = hasOtherVersion || (names.length > 0 && mayBeForeign);
   }
 
-  aboutFinding({ uri, via, rendered, code }: TracedFinding): string | undefined {
+  aboutFinding({ uri, via, rendered, code, message }: TracedFinding): string | undefined {
     if (this.#use?.isPatched) return l10n.t('A patch may change this.');
     const layer = via && this.#tracer.values.layers.find((one) => one.uri === uri);
-    if (layer && !layer.isDefault) return undefined;
+    if (layer?.isDefault === false)
+      return message.includes('{{') ? l10n.t('Another tool may replace this value.') : undefined;
     if (this.#use?.hasUnknownValues) return unknownValues();
     // A chart should have no default password.
     if (code.endsWith('-password-missing') && this.#hasOnlyDefaults) return needsValues();

@@ -34,7 +34,7 @@ export class ChartOutput implements Output {
   readonly objects: readonly KubeObject[];
   readonly files: ReadonlyMap<string, ManifestFile>;
   readonly error: string | undefined;
-  readonly #use: ChartUse | undefined;
+  readonly use: ChartUse | undefined;
   readonly #output: ManifestFile;
   readonly #tracer: ChartTracer;
   readonly #doubts: ChartDoubts;
@@ -44,7 +44,7 @@ export class ChartOutput implements Output {
     this.chart = chart;
     this.text = chart.text;
     this.error = chart.error;
-    this.#use = use;
+    this.use = use;
     this.#output = outputFile(chart.uri, chart.text);
     this.objects = objectsOf(this.#output.manifest);
     const inline = chart.values.flatMap((one) => (typeof one === 'string' ? [] : (one.file ?? [])));
@@ -54,12 +54,12 @@ export class ChartOutput implements Output {
   }
 
   get gaps(): readonly Gap[] {
-    const uri = this.#use?.at.uri ?? `${this.chart.uri}Chart.yaml`;
+    const owner = this.use?.owner;
     const gaps = this.chart.foreign.flatMap(({ name, missing }) =>
-      missing ? { uri, chart: name, ...missing } : [],
+      missing ? { owner, chart: name, ...missing } : [],
     );
-    if (!this.#use || this.error === undefined) return gaps;
-    return [...gaps, { uri, chart: this.#use.name, reason: l10n.t("Helm can't render the chart") }];
+    if (!this.use || this.error === undefined) return gaps;
+    return [...gaps, { owner, chart: this.use.name, reason: l10n.t("Helm can't render the chart") }];
   }
 
   /** Returns whether the user can't edit a source, because it is downloaded, packed, or belongs to another chart. */
@@ -68,7 +68,7 @@ export class ChartOutput implements Output {
   }
 
   #isDownloaded(uri: string): boolean {
-    return this.#use?.isRemote === true && uri.startsWith(this.chart.uri);
+    return this.use?.isRemote === true && uri.startsWith(this.chart.uri);
   }
 
   #dependencyWith(uri: string): ForeignDependency | undefined {
@@ -150,7 +150,7 @@ export class ChartOutput implements Output {
     if (!this.isForeign(uri))
       return via && this.isForeign(via.uri) ? { ...finding, via: undefined } : finding;
     const place = this.#isDownloaded(uri)
-      ? this.#use?.at
+      ? this.use?.at
       : this.#tracer.dependency(this.#dependencyWith(uri)?.name);
     const { kind, name = '' } = rendered?.object ?? {};
     const named = kind === undefined ? message : `${kind} ${name}: ${message}`;
@@ -182,7 +182,7 @@ export class ChartOutput implements Output {
 
   /** Says which parts of the user's own chart weren't used as they will be. */
   #notes(): readonly RenderFailure[] {
-    if (this.#use?.isRemote) return [];
+    if (this.use?.isRemote) return [];
     const { foreign, remoteSchema } = this.chart;
     const notes: RenderFailure[] = [];
     const add = (dependency: string | undefined, message: string): void =>

@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { mapsAt, scalarAt, stringAt } from '../../manifests/yaml/nodes.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 import { textOf } from '../files.worker.ts';
-import type { Repository } from '../repository.worker.ts';
+import { Repository } from '../repository.worker.ts';
 import type { ChartCache } from './chartCache.worker.ts';
 import type { FindDependency } from './chartContents.worker.ts';
 import { isInRange } from './versions.ts';
@@ -22,13 +22,18 @@ interface LocalChart {
  * chart of another version is the last resort.
  */
 export function dependencyFinder(repository: Repository, cache: ChartCache): FindDependency {
+  // Outside Git, a chart that is checked alone is its own repository.
+  const siblings = new Repository(dirname(repository.root), false);
   return async ({ locked, ...dependency }, folder) => {
     const { name, version } = dependency;
+    const reach = repository.isGit || repository.contains(dirname(folder)) ? repository : siblings;
     if (dependency.repository.startsWith('file://')) {
-      const chart = await chartIn(resolve(folder, dependency.repository.slice('file://'.length)));
-      return chart.name === name ? chart : { reason: l10n.t("the dependency isn't at its file:// path") };
+      const chart = await chartIn(resolve(folder, dependency.repository.slice('file://'.length)), reach);
+      return chart.name === name
+        ? chart
+        : { reason: l10n.t("the dependency isn't at its file:// path in this repository") };
     }
-    const sibling = await chartIn(join(folder, '..', name));
+    const sibling = await chartIn(join(folder, '..', name), reach);
     const isLibrary = (chart: LocalChart): boolean => chart.name === name && chart.type === 'library';
     const libraries = isLibrary(sibling) ? [sibling] : (await chartsOf(repository)).filter(isLibrary);
     const fitting = libraries.find((chart) => isInRange(chart.version, version));
@@ -48,8 +53,10 @@ async function chartsOf(repository: Repository): Promise<readonly LocalChart[]> 
   return files.map(({ uri, manifest }) => described(dirname(fileURLToPath(uri)), manifest));
 }
 
-async function chartIn(folder: string): Promise<LocalChart> {
-  return described(folder, parse((await textOf(join(folder, 'Chart.yaml'))) ?? ''));
+async function chartIn(folder: string, repository: Repository): Promise<LocalChart> {
+  const file = join(folder, 'Chart.yaml');
+  const isInside = (await repository.has(folder)) && (await repository.has(file));
+  return described(folder, parse((isInside && (await textOf(file))) || ''));
 }
 
 function described(folder: string, { documents }: Manifest): LocalChart {

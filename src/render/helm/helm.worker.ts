@@ -126,10 +126,20 @@ async function load(
     const files = await Promise.all(values.filter((one) => typeof one === 'string').map(read));
     await contents.read();
     const { sources, foreign, otherTemplates } = contents;
-    return { ...empty, sources: [...sources.values(), ...files], foreign, otherTemplates };
+    const borrowed = contents.loaded
+      .map((file) => pathToFileURL(file).href)
+      .filter((uri) => !uri.startsWith(empty.uri));
+    return { ...empty, sources: [...sources.values(), ...files], foreign, borrowed, otherTemplates };
   } catch (error) {
     if (!(error instanceof UserError) || hasCode(error, 'cancelled')) throw error;
-    return { ...empty, sources: [own], foreign: [], otherTemplates: undefined, error: withRemedy(error) };
+    return {
+      ...empty,
+      sources: [own],
+      foreign: [],
+      borrowed: [],
+      otherTemplates: undefined,
+      error: withRemedy(error),
+    };
   }
 }
 
@@ -156,7 +166,7 @@ async function valuesFlag(values: string | InlineValues, temporary: string): Pro
   // Argo CD escapes commas, except in a list (`cleanSetParameters` in util/helm).
   const text = scalarAt(root)?.text ?? '';
   const value = text.startsWith('{') && text.endsWith('}') ? text : text.replace(/(?<!\\),/g, '\\,');
-  return `${parameter.isString ? '--set-string' : '--set'}=${parameter.name}=${value}`;
+  return `${parameter.isString ? '--set-string' : '--set'}=${parameter.name}=${value}`.replaceAll('\0', '');
 }
 
 function markedTemplates({ sources, files }: ChartContents): ReadonlyMap<string, string> {

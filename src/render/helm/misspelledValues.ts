@@ -64,7 +64,8 @@ export class MisspelledValues {
       names.slice(0, -1).join() === keys.join() ? names.slice(-1) : [],
     );
     const known = [...defaults, ...dependencies, ...(keysBelow.get(keys.at(-1) ?? 'Values') ?? [])];
-    const meant = known.find((other) => isNearMiss(key, other) && !at(map, other));
+    // Beside the key that it resembles, a chart's default is a leftover rather than a typo.
+    const meant = known.find((other) => isNearMiss(key, other) && !(layer.isDefault && at(map, other)));
     return meant === undefined || this.#isMentionedElsewhere(key) ? undefined : meant;
   }
 
@@ -93,10 +94,11 @@ function bare(key: string): string {
 
 function finding(
   uri: string,
-  { key, keyRange: range }: MapEntry,
+  { key, keyRange: range, value }: MapEntry,
   keys: readonly string[],
   meant: string,
 ): TracedFinding {
+  const isTaken = at(value.parent?.node, meant) !== undefined;
   return {
     ...valueMisspelled,
     uri,
@@ -104,6 +106,7 @@ function finding(
     document: 0,
     path: [...keys, key].join('.'),
     message: l10n.t('The chart ignores "{0}". Did you mean "{1}"?', key, meant),
-    fixes: () => [{ title: l10n.t('Change to "{0}"', meant), edits: [{ range, text: meant }] }],
+    fixes: () =>
+      isTaken ? [] : [{ title: l10n.t('Change to "{0}"', meant), edits: [{ range, text: meant }] }],
   };
 }

@@ -47,6 +47,8 @@ export interface RenderedChart extends Rendered {
   readonly remoteSchema?: string | undefined;
   /** Each comes before its own dependencies. */
   readonly foreign: readonly ForeignDependency[];
+  /** The real URIs of the files that were taken from other folders. */
+  readonly borrowed: readonly string[];
   /** The other files that can read values through `tpl`. Undefined if an archive can't be read. */
   readonly otherTemplates: readonly string[] | undefined;
 }

@@ -3,9 +3,9 @@
 import { addTo } from '../../base/multiMap.ts';
 import { templateLines, type TemplateLine } from './goTemplate.ts';
 
-/** The functions and keywords that read all keys of a map. */
+/** The functions that read all keys of a map. */
 const READS_ALL =
-  /(?<![\w.$"])(?:(?:mustTo|to)\w*(?:Yaml|YamlPretty|Json|Toml)|range|keys|values|merge\w*|mustMerge\w*|set)(?![\w"])/;
+  /(?<![\w.$"])(?:(?:mustTo|to)\w*(?:Yaml|YamlPretty|Json|Toml)|keys|values|merge\w*|mustMerge\w*|set)(?![\w"])/;
 
 /** A variable or field with its further fields, or a dot. */
 const OPERAND = /[$.][\w.]*/g;
@@ -20,14 +20,17 @@ export class ValueReads {
   readonly wholes = new Set<string>();
   /** For each variable, entry of a `dict` and argument of a named template, the names of what it is set to. */
   readonly #origins = new Map<string, string[]>();
+  /** The same for the items of a `list`. A loop over the list doesn't read their keys. */
+  readonly #items = new Map<string, string[]>();
+  readonly #looped = new Set<string>();
 
   constructor(templates: readonly string[]) {
     for (const [file, text] of templates.entries()) {
       for (const line of templateLines(text)) this.#addLine(line, file);
     }
-    for (const name of this.wholes) {
-      for (const origin of this.#origins.get(name) ?? []) this.wholes.add(origin);
-    }
+    addOrigins(this.wholes, [this.#origins, this.#items]);
+    addOrigins(this.#looped, [this.#origins]);
+    for (const name of this.#looped) this.wholes.add(name);
   }
 
   #addLine({ actions, scopes }: TemplateLine, file: number): void {
@@ -39,27 +42,51 @@ export class ValueReads {
     }
   }
 
-  #addAction(action: string, names: (code: string) => readonly string[]): void {
+  /** @param code the action without the content of its strings */
+  #addKeys(action: string, code: string): void {
     for (const [word] of action.matchAll(/[\w-]+/g)) this.words.add(word);
-    const code = action.replace(STRING, '""');
     for (const [operand] of code.matchAll(OPERAND)) {
       const keys = operand.split('.');
       for (const [i, key] of keys.slice(1).entries()) addTo(this.keysBelow, keys[i] ?? '', key);
     }
+  }
+
+  #addAction(action: string, names: (code: string) => readonly string[]): void {
+    const code = action.replace(STRING, '""');
+    this.#addKeys(action, code);
     const [left = '', right] = code.split(/:?=/);
+    const expression = right ?? left;
     // The dot of `else with` isn't followed.
     if (READS_ALL.test(code) || /^else\s+with\b/.test(code))
-      for (const name of names(right ?? left)) this.wholes.add(name);
-    if (right !== undefined) for (const variable of names(left)) this.#assign(variable, names(right));
+      for (const name of names(expression)) this.wholes.add(name);
+    if (/^range\b/.test(code)) {
+      // The dot or a variable can be an item of a list.
+      const isField = /\.\w/.test(expression) && !/\(/.test(code);
+      for (const name of names(expression)) (isField ? this.#looped : this.wholes).add(name);
+    }
+    if (right !== undefined)
+      for (const variable of names(left)) assign(this.#origins, variable, names(right));
     for (const { 0: quoted, index } of action.matchAll(STRING)) {
       const argument = argumentAt(action, index + quoted.length);
       // The entries of a dict have their own names.
-      if (!/^\(\s*dict\b/.test(argument)) this.#assign(quoted.slice(1, -1), names(argument));
+      if (/^\(\s*dict\b/.test(argument)) continue;
+      assign(
+        /^\(\s*list\b/.test(argument) ? this.#items : this.#origins,
+        quoted.slice(1, -1),
+        names(argument),
+      );
     }
   }
+}
 
-  #assign(name: string, origins: readonly string[]): void {
-    for (const origin of origins) addTo(this.#origins, name, origin);
+function assign(table: Map<string, string[]>, name: string, origins: readonly string[]): void {
+  for (const origin of origins) addTo(table, name, origin);
+}
+
+/** Adds everything that the names are set to, directly or not. */
+function addOrigins(names: Set<string>, tables: readonly ReadonlyMap<string, readonly string[]>[]): void {
+  for (const name of names) {
+    for (const origin of tables.flatMap((table) => table.get(name) ?? [])) names.add(origin);
   }
 }
 

@@ -3,7 +3,7 @@ import { parse } from '../../manifests/yaml/parse.ts';
 import { hasPlaceholder } from '../../manifests/yaml/placeholders.ts';
 import type { Output, RenderFailure } from '../output.ts';
 import type { RenderedKustomization, SourceFile } from '../protocol.ts';
-import { kustomizeFailure } from './traceKustomization.ts';
+import { kustomizeFailure, missingPath } from './traceKustomization.ts';
 
 /** Why a kustomization wasn't built although it may be valid. */
 interface Obstacle {
@@ -33,11 +33,6 @@ export function whyNotBuilt({
   return file === undefined
     ? undefined
     : { reason: l10n.t('it reads a file outside its folder'), subject: file };
-}
-
-/** Returns the absolute path of the file or folder that Kustomize couldn't find. */
-export function missingPath(error: string): string | undefined {
-  return /evalsymlink failure on '([^']*)'/.exec(error)?.[1];
 }
 
 /** Returns why a kustomization has no output, if so. */

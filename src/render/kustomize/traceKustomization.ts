@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { memo } from '../../base/memo.ts';
 import { LineMap, type TextRange } from '../../base/text.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
@@ -60,6 +61,8 @@ export function kustomizationTracer(
   const kustomizations = [...files.values()].filter(({ uri }) => isKustomization(uri));
   const patches = listed(files, PATCHES);
   const resourcesOf = resourceIndex(listed(files, ['resources']));
+  const madeBy = (object: KubeObject, subject: NodeAtOffset): SourceLocation =>
+    generatorOf(kustomizations, object, subject) ?? topOf(files);
   return (finding) => {
     const subject = subjectOf(output, finding);
     const object = subject?.object;
@@ -81,7 +84,7 @@ export function kustomizationTracer(
       // A patch can also break an object by removing or changing something else.
       finding.severity === 'error' && patched[0],
     ].find(Boolean);
-    const place = cause || (resource ?? generatorOf(kustomizations, object, subject) ?? topOf(files));
+    const place = cause || (resource ?? madeBy(object, subject));
     const exact = inSameBlock(files.get(place.uri), place.range, output, finding.range) ?? place;
     return cause && resource ? [exact, resource] : [exact];
   };
@@ -171,11 +174,22 @@ function topOf(files: ReadonlyMap<string, ManifestFile>): SourceLocation {
 
 /** Shows an error of Kustomize on the field or patch that it names, or else on the last value of a kustomization that it quotes. */
 export function kustomizeFailure(files: ReadonlyMap<string, ManifestFile>, error: string): RenderFailure {
-  const message = error.replace(/^(?:#|W\d{4} ).*\n/gm, '').replace(/^(?:error: |[EF]\d{4} [^\]]*\] )/i, '');
+  const message = messageOf(error);
   const nodes = [...files.values()].flatMap(({ uri, manifest }) => {
     const root = isKustomization(uri) ? manifest.documents[0]?.root : undefined;
     return root ? [...walk(root)].map((node) => ({ uri, node, range: tokenOf(node) })) : [];
   });
+  const missing = missingPath(message)?.replaceAll('\\', '/');
+  const reference = nodes.find(({ uri, node }) => {
+    const target = uriOfPath(stringAt(node)?.replace(/\/$/, '') ?? '', uri);
+    return missing !== undefined && decodeURIComponent(target ?? '').endsWith(missing);
+  });
+  if (reference)
+    return {
+      uri: reference.uri,
+      range: reference.range,
+      message: l10n.t('"{0}" doesn\'t exist.', stringAt(reference.node) ?? ''),
+    };
   const field = /field (?:"|[\w.]+\.)(\w+)(?:"| of type)/.exec(message)?.[1];
   const named = nodes.find(({ node }) => field !== undefined && node.parent?.step === field);
   const quoted = nodes.findLast(
@@ -184,6 +198,18 @@ export function kustomizeFailure(files: ReadonlyMap<string, ManifestFile>, error
   );
   const { uri, range } = named ?? failedPatch(listed(files, PATCHES), message) ?? quoted ?? topOf(files);
   return { uri, range, message };
+}
+
+/** Removes warnings, and the log format of some versions of kubectl. */
+function messageOf(error: string): string {
+  const message = error.replace(/^(?:#|W\d{4} ).*\n/gm, '').replace(/^error: /i, '');
+  const logged = /^E\d{4} [^\]]*\] "command failed" err=["<](.*)[">]$/s.exec(message)?.[1];
+  return logged?.trim().replaceAll('\\"', '"') ?? message;
+}
+
+/** Returns the absolute path of the file or folder that Kustomize couldn't find. */
+export function missingPath(error: string): string | undefined {
+  return /evalsymlink failure on '([^']*)'/.exec(error)?.[1];
 }
 
 /** Finds the path of a JSON patch that doesn't apply, or the name of a patch that matches no resource. */

@@ -104,6 +104,9 @@ const cases: Readonly<Record<string, Files>> = {
     'other ← render-failed',
   ),
   'an unknown field of the kustomization': overlay('patchs: [] ← render-failed'),
+  'a missing file in a folder that is named like a value': overlay(
+    '  - missing.yaml ← render-failed\nnamespace: prod',
+  ),
   'a missing file': overlay('patches:\n  - path: missing.yaml ← render-failed'),
 };
 

@@ -116,3 +116,31 @@ for (const [name, [size, postBuild]] of Object.entries(substitutions)) {
     await check(t, { ...files, 'app/kustomization.yaml': 'resources: [claim.yaml]' });
   });
 }
+
+test('only warns of what Flux or Argo CD may patch', async (t) => {
+  const patches = 'patches: [{patch: a}]';
+  const flux = sync('').replace('postBuild: {}', patches);
+  const argo = `apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec: {source: {path: app, kustomize: {${patches}}}}`;
+  const built = { 'app/kustomization.yaml': 'resources: [claim.yaml]' };
+  for (const files of [
+    { 'sync.yaml': flux },
+    { 'sync.yaml': flux, ...built },
+    { 'sync.yaml': argo, ...built },
+  ]) {
+    const result = await check(t, { ...files, 'app/claim.yaml': claim('none ← quantity-invalid') });
+    assert.match(reportOf(result), /^warning: .* may patch this\.$/);
+  }
+});
+
+test('reports the failed overlay of a file that is given alone', async (t) => {
+  const files = {
+    ...base('1Gi'),
+    'prod/kustomization.yaml': 'resources: [../base, gone.yaml] ← render-failed',
+    '.git': '',
+  };
+  const root = await temporaryFolder(t, files);
+  assert.equal(
+    reportOf(await assertFindings(root, files, [join(root, 'base/claim.yaml')])),
+    'error: "gone.yaml" doesn\'t exist.',
+  );
+});

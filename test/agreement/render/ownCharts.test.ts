@@ -111,6 +111,14 @@ const spellings: Readonly<Record<string, Files>> = {
     `${TYPO} ← value-misspelled`,
     '{{ with .Values.persistence }}{{ .size }}{{ end }}',
   ),
+  'a key of an item in a list': withValues(
+    `${TYPO} ← value-misspelled`,
+    '{{ with dict "disks" (list .Values.persistence) }}{{ range .disks }}{{ .size }}{{ end }}{{ end }}',
+  ),
+  'a printed item of a list': withValues(
+    TYPO,
+    '{{ with dict "disks" (list .Values.persistence) }}{{ range .disks }}{{ toYaml . }}{{ end }}{{ end }}',
+  ),
   'a key that is no near miss': withValues('owner: me'),
   'a key that a template reads': withValues(TYPO, '{{ index .Values.persistence "sizee" }}'),
   'a key that a value reads': withValues(`${TYPO}\nnote: "{{ .Values.persistence.sizee }}"`),
@@ -214,4 +222,26 @@ test('limits the size of the copy', async (t) => {
   const root = await temporaryFolder(t, files);
   for (let i = 0; i < 30; i++) await symlink('large', join(root, `link${i}`));
   assert.match(reportOf(await assertFindings(root, files)), /The chart is larger than 100 MB/);
+});
+
+test('takes no dependency from outside the repository', async (t) => {
+  const root = await temporaryFolder(t, {
+    ...inFolder('db', wrongSize),
+    ...inFolder('work', {
+      '.git': '',
+      ...dependingOn('name: db, version: 1.x, repository: "file://../db"', {}),
+    }),
+  });
+  assert.equal((await assertFindings(root, {}, [join(root, 'work')])).sets, 0);
+});
+
+test("reports a typo in the chart's own helper although a dependency is missing", async (t) => {
+  const files = template('{{ .Values.replicas }}', '{{ include "db.typo" . }} ← render-failed');
+  assert.match(reportOf(await check(t, dependingOn(`name: cache, ${REMOTE}`, files))), /^error: /);
+});
+
+test("doesn't count an excluded template as checked", async (t) => {
+  const root = await temporaryFolder(t, chartFiles);
+  const { sets, skippedSets } = await assertFindings(root, {}, [root, '--exclude=statefulset.yaml']);
+  assert.deepEqual([sets, skippedSets.get('excluded')], [0, 1]);
 });

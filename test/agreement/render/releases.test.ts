@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { coverageText } from '../../../src/cli/text.ts';
@@ -71,6 +72,13 @@ const cases: Readonly<Record<string, Files>> = {
   'a patch of a HelmRelease': withValues('replicas: 3', overlay(WRONG)),
   'a value that a patch repairs': withValues('persistence: {size: 1GB}', overlay('persistence: {size: 1Gi}')),
   'an unknown variable beside a mistake': withValues(`replicas: \${COUNT}\n${WRONG}`),
+  'a value that a Secret overrides': flux(
+    'valuesFrom: [{kind: Secret, name: a, targetPath: persistence.size}]\nvalues: {persistence: {size: none}}',
+  ),
+  'no encoded value of a Secret': flux('valuesFrom: [{kind: Secret, name: a}]', {
+    'app/secret.yaml': `apiVersion: v1\nkind: Secret\nmetadata: {name: a}\ndata: {values.yaml: ${btoa('persistence: {size: hunter2}')}}`,
+  }),
+  'a parameter with a null character': argo('parameters: [{name: a, value: "a\\0b"}]'),
   'a ConfigMap': flux(fromConfigMap, {
     'app/map.yaml': `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: values}\ndata:\n  values.yaml: |\n    ---\n${indented(WRONG, 4)}\n`,
   }),
@@ -132,7 +140,10 @@ test("reports Helm's errors, but only warns if some values are unknown", async (
       'db\n      version: 1.x',
       'db ← render-failed\n      version: 2.0.0',
     );
-  assert.equal(reportOf(await check(t, failing('values: {}'), '--download-charts')), 'error: Set password.');
+  assert.equal(
+    reportOf(await check(t, failing('values: {from: "Ops <ops@example.com>"}'), '--download-charts')),
+    'error: Set password.',
+  );
   const secret = await check(t, failing('valuesFrom: [{kind: Secret, name: db}]'));
   assert.match(reportOf(secret), /^warning: Set password\. Some of the release's values are unknown/);
   assert.deepEqual([...secret.charts.keys()], ["Helm can't render the chart"]);
@@ -198,10 +209,43 @@ test("a release can't pass flags to Helm, or read files outside the repository",
     'private.yaml': WRONG,
     ...inFolder('work', {
       ...changed(withValues('a: 1'), 'app/release.yaml', 'chart: db', 'chart: --untardir=..'),
-      ...argo('valueFiles: [$git/../private.yaml]'),
+      ...argo('valueFiles: [$git/../private.yaml, $git/link.yaml]'),
+      '.git': '',
       ...inFolder('more', helmCharts('valuesFile: ../../private.yaml')),
     }),
   });
+  await symlink('../private.yaml', join(root, 'work/link.yaml'));
+  await assertFindings(root, {}, [join(root, 'work/apps'), '--download-charts']);
   const { sets, charts } = await assertFindings(root, {}, [join(root, 'work'), '--download-charts']);
   assert.deepEqual([sets, [...charts.keys()]], [2, ['the chart has no plain HTTP or OCI address']]);
+});
+
+test('checks the chart of a release that is given alone', async (t) => {
+  const files = {
+    ...application(
+      'source: {path: db}',
+      inFolder('db', changed(chartFiles, 'values.yaml', '1Mi', '1GB ← quantity-invalid')),
+    ),
+    'apps/kustomization.yaml': 'resources: [shop.yaml]',
+    '.git': '',
+  };
+  const root = await temporaryFolder(t, files);
+  await assertFindings(root, files, [join(root, 'apps/shop.yaml')]);
+});
+
+test("doesn't mistake a chart in another repository or revision for the local one", async (t) => {
+  const local = {
+    ...inFolder('db', chartFiles),
+    '.git/config': '[remote "origin"]\n\turl = git@example.com:me/shop.git\n',
+  };
+  const sources = {
+    'repoURL: "https://example.com/team/shop"': ' ← number-out-of-range',
+    'repoURL: "https://example.com/me/other"': '',
+    'repoURL: "https://example.com/me/shop", targetRevision: v1.0': '',
+  };
+  for (const [source, mark] of Object.entries(sources))
+    await check(
+      t,
+      application(`source: {${source}, path: db, helm: {valuesObject: {replicas: -1}}}${mark}`, local),
+    );
 });

@@ -53,8 +53,14 @@ export class OpenOutput {
     );
     return {
       error: output.error,
-      sources: [...ofCharts, ...(output instanceof BuildOutput ? output.build.sources.keys() : [])],
-      charts: [...new Set(charts.filter(({ error }) => error === undefined).map(chartLabel))],
+      sources: [
+        ...ofCharts,
+        ...charts.flatMap(({ chart }) => chart.borrowed),
+        ...(output instanceof BuildOutput ? output.build.sources.keys() : []),
+      ],
+      charts: charts
+        .filter(({ error }) => error === undefined)
+        .map((one) => ({ owner: one.use?.owner, label: chartLabel(one) })),
       gaps: output.gaps,
       sets: output instanceof ChartOutput ? setsOf(output) : [],
       templates: output instanceof ChartOutput ? [...output.printedTemplates()] : [],

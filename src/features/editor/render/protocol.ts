@@ -30,8 +30,8 @@ export interface OutputSummary {
   readonly error?: string | undefined;
   /** The URIs of the user's files. */
   readonly sources: readonly string[];
-  /** The charts that were rendered, such as `db 1.2.3`. */
-  readonly charts: readonly string[];
+  /** The charts that were rendered, with labels such as `db 1.2.3`. */
+  readonly charts: readonly (Pick<Gap, 'owner'> & { readonly label: string })[];
   readonly gaps: readonly Gap[];
   /** The first sets of a chart, each with its YAML and its start in a template. */
   readonly sets: readonly (ChartSet & {

@@ -4,7 +4,7 @@ import { visible } from '../../../base/visible.ts';
 import type { Finding } from '../../../manifests/lint/rule.ts';
 import { isValidated } from '../../../manifests/schema/kinds.ts';
 import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
-import type { Manifest } from '../../../manifests/yaml/parse.ts';
+import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
 import { declaresRelease } from '../../../render/gitops/releaseKinds.ts';
 import type { Gap } from '../../../render/protocol.ts';
 import { omissionsIn } from '../diagnostics/omissions.ts';
@@ -19,33 +19,32 @@ export function renderedStatus(
   renderings: readonly Rendering[],
   findings: readonly Pick<Finding, 'severity'>[],
 ): Status | undefined {
-  const [first] = renderings;
-  if (!first) return undefined;
   if (renderings.some(({ output, error }) => !output && !error))
     return { severity: 'information', opens: 'problems' };
-  const objects = manifest?.documents.flatMap((document) => document.objects) ?? [];
-  const isPlain = objects.some(isValidated) && !manifest?.templated;
-  const hasValues =
-    first.input.type === 'chart' ||
-    first.input.chart !== undefined ||
-    isValuesFile(file) ||
-    objects.some(declaresRelease);
-  const isBuilt =
-    first.input.type === 'kustomization' && (isPlain || objects.length === 0 || isKustomization(file.path));
-  if (!hasValues && !isBuilt) return undefined;
-  const { how, problem } = hasValues ? aboutCharts(file, renderings) : aboutBuilds(renderings);
+  const objects =
+    manifest?.templated === false ? manifest.documents.flatMap((document) => document.objects) : [];
+  const { how, problem, canDownload } = accountOf(file, objects, renderings);
   if (how === undefined && problem === undefined) return undefined;
+  const isPlain = objects.some(isValidated);
   const omitted = Math.max(...renderings.map(({ report }) => report.omitted));
-  const parts = [
-    how,
-    problem,
-    ...(manifest && !hasValues ? omissionsIn(manifest) : []),
-    omitted > 0 && vscode.l10n.t('Further findings: {0}', omitted),
-  ];
+  const parts = [how, problem, ...(manifest && isPlain ? omissionsIn(manifest) : [])];
+  if (omitted > 0) parts.push(vscode.l10n.t('Further findings: {0}', omitted));
   const detail = visible(parts.filter(Boolean).join('. '));
   const isChecked = how !== undefined || isPlain || findings.some(({ severity }) => severity === 'error');
   const status = isChecked ? checkedStatus(findings, detail) : uncheckedStatus(detail);
-  return gapsOf(renderings).some(({ download }) => download) ? { ...status, opens: 'values' } : status;
+  return canDownload ? { ...status, opens: 'values' } : status;
+}
+
+function accountOf(
+  file: vscode.Uri,
+  objects: readonly KubeObject[],
+  renderings: readonly Rendering[],
+): Account {
+  const names = objects.filter(declaresRelease).map(({ name = '' }) => name);
+  const isOfChart = renderings.some(({ input }) => input.type === 'chart' || input.chart !== undefined);
+  if (isOfChart || names.length > 0 || isValuesFile(file)) return aboutCharts(file, names, renderings);
+  const isChecked = objects.length === 0 || objects.some(isValidated) || isKustomization(file.path);
+  return isChecked ? aboutBuilds(renderings.filter(({ input }) => input.type === 'kustomization')) : {};
 }
 
 export function gapsOf(renderings: readonly Rendering[]): readonly Gap[] {
@@ -56,16 +55,27 @@ interface Account {
   /** Absent if nothing was checked. */
   readonly how?: string | undefined;
   readonly problem?: string | undefined;
+  readonly canDownload?: boolean;
 }
 
-function aboutCharts(file: vscode.Uri, renderings: readonly Rendering[]): Account {
-  const gap = gapsOf(renderings).find(({ chart }) => chart !== undefined);
-  const problem = gap ? vscode.l10n.t('Skipped {0}: {1}', gap.chart ?? '', gap.reason) : errorOf(renderings);
+/** @param names those of the file's objects that declare releases */
+function aboutCharts(file: vscode.Uri, names: readonly string[], renderings: readonly Rendering[]): Account {
   const outputs = renderings.flatMap(({ output }) => output ?? []);
-  const charts = [...new Set(outputs.flatMap((output) => output.charts))];
+  const gaps = gapsOf(renderings).filter(({ chart }) => chart !== undefined);
+  const rendered = outputs.flatMap((output) => output.charts);
+  // An overlay can have other releases, too. If it renames them, all count.
+  const isNamed = ({ owner = '' }: Pick<Gap, 'owner'>): boolean => names.includes(owner);
+  const isOwn = [...gaps, ...rendered].some(isNamed) ? isNamed : () => true;
+  const gap = gaps.find(isOwn);
+  const problem = gap ? vscode.l10n.t('Skipped {0}: {1}', gap.chart ?? '', gap.reason) : errorOf(renderings);
+  const canDownload = gap?.download !== undefined;
+  const charts = [...new Set(rendered.filter(isOwn).map(({ label }) => label))];
   if (charts.length === 0) {
     const hasFailed = outputs.some(({ error }) => error !== undefined);
-    return { problem: problem ?? (hasFailed ? vscode.l10n.t("Helm can't render the chart") : undefined) };
+    return {
+      canDownload,
+      problem: problem ?? (hasFailed ? vscode.l10n.t("The files can't be rendered") : undefined),
+    };
   }
   const isTemplate =
     renderings[0]?.input.type === 'chart' && /\/templates\/(?:.*\/)?[^_/][^/]*$/.test(file.path);
@@ -74,7 +84,7 @@ function aboutCharts(file: vscode.Uri, renderings: readonly Rendering[]): Accoun
   );
   if (isTemplate && !hasOutput)
     return { problem: vscode.l10n.t('The template has no output with these values') };
-  return { how: vscode.l10n.t('Rendered on save with {0}', shortListText(charts)), problem };
+  return { how: vscode.l10n.t('Rendered on save with {0}', shortListText(charts)), problem, canDownload };
 }
 
 function aboutBuilds(renderings: readonly Rendering[]): Account {

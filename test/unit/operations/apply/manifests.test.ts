@@ -212,6 +212,8 @@ test('refuses placeholders that the server would accept, but can delete their ob
     [`${secret}ENC[AES256_GCM,data:AAAA]\nsops: {version: 3.9.0}`, /encrypted with SOPS/],
     [`${secret}\${PASSWORD}`, /^Secret "db" has a placeholder in stringData\.a\.$/],
     [`${configMap('a')}data:\n  a: <path:a#b>`, /placeholder in data\.a/],
+    [`${secret}postgres://a:\${PASSWORD}@db`, /stringData\.a/],
+    [`${pod}env: [{name: PASSWORD, value: '\${PASSWORD}'}]`, /env\[0\]\.value/],
     [`${pod}image: \${IMAGE}`, /placeholder in spec\.containers\[0\]\.image/],
   ] as const) {
     fake.files = { '/a.yaml': text, '/app/kustomization.yaml': 'resources: []' };
@@ -227,7 +229,8 @@ test('refuses placeholders that the server would accept, but can delete their ob
 test('applies scripts with variables and alerts with templates', async () => {
   for (const text of [
     `${pod}args: ['echo \${HOME}']`,
-    `${secret}echo \${HOME}`,
+    `${secret}|\n    set -e\n    echo \${HOME}`,
+    `${pod}env: [{name: POD, value: a}, {name: node.name, value: '\${POD}'}]`,
     `${configMap('a')}data: {a: '{{ $value }}'}`,
     "apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nmetadata: {name: a}\nspec: {a: '{{ $value }}'}",
   ]) {

@@ -11,8 +11,9 @@ import type { Repository } from '../repository.worker.ts';
 import { referenced } from './references.worker.ts';
 import type { Variables } from './substitution.ts';
 
-/** What a Flux Kustomization does to the objects at its path. */
-export interface FluxKustomization {
+/** What a Flux Kustomization or an Argo CD Application does to the objects at its path. */
+interface Applier {
+  /** Has fields like those of a kustomization, such as `patches`. */
   readonly spec: YamlNode | undefined;
   /** Undefined if it substitutes nothing. */
   readonly variables: Variables | undefined;
@@ -21,13 +22,10 @@ export interface FluxKustomization {
 const indexes = new WeakMap<Repository, Promise<ReadonlyMap<string, readonly Located[]>>>();
 
 /**
- * Returns the Flux Kustomizations that apply a kustomization's folder, or a manifest that no kustomization uses. If their path has no
+ * Returns the objects that apply a kustomization's folder, or a manifest that no kustomization uses. If their path has no
  * `kustomization.yaml`, they apply everything below it.
  */
-export async function fluxKustomizationsOf(
-  path: string,
-  repository: Repository,
-): Promise<readonly FluxKustomization[]> {
+export async function appliersOf(path: string, repository: Repository): Promise<readonly Applier[]> {
   const byPath = await memo(indexes, repository, () => indexOf(repository));
   if (byPath.size === 0) return [];
   for (const folder of foldersAround(path)) {
@@ -45,16 +43,19 @@ export async function hasKustomization(folder: string): Promise<boolean> {
 
 async function indexOf(repository: Repository): Promise<ReadonlyMap<string, readonly Located[]>> {
   const byPath = new Map<string, Located[]>();
-  for (const located of await repository.objects('Kustomization')) {
-    const path = stringAt(located.object.node, 'spec', 'path');
+  const all = [...(await repository.objects('Kustomization')), ...(await repository.objects('Application'))];
+  for (const located of all) {
+    const spec = at(located.object.node, 'spec');
+    const path = stringAt(spec, 'path') ?? stringAt(spec, 'source', 'path');
     const folder = path && (await repository.resolve(path, located.file.uri));
     if (folder) addTo(byPath, folder, located);
   }
   return byPath;
 }
 
-async function described({ object, file }: Located, repository: Repository): Promise<FluxKustomization> {
+async function described({ object, file }: Located, repository: Repository): Promise<Applier> {
   const spec = at(object.node, 'spec');
+  if (object.kind === 'Application') return { spec: at(spec, 'source', 'kustomize'), variables: undefined };
   if (!at(spec, 'postBuild')) return { spec, variables: undefined };
   const values = new Map<string, string>();
   const add = (map: YamlNode | undefined): void => {

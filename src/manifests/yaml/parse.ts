@@ -145,16 +145,7 @@ export function parse(text: string, before?: Manifest): Manifest {
     return same ? moveDocument(same, piece, index) : parseDocument(text, piece, index);
   });
   const templated = documents.some(({ template }) => template);
-  const manifest = { text, documents, templated };
-  for (const document of documents) manifests.set(document, manifest);
-  return manifest;
-}
-
-const manifests = new WeakMap<ManifestDocument, Manifest>();
-
-/** Returns the document's file. If several versions of the file contain the document, returns the latest one. */
-export function manifestOf(document: ManifestDocument): Manifest | undefined {
-  return manifests.get(document);
+  return { text, documents, templated };
 }
 
 class KnownDocuments {

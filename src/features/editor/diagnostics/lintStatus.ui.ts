@@ -1,10 +1,11 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
+import type { Event } from '../../../base/emitter.ts';
 import { withoutLinks } from '../../../base/visible.ts';
 import type { CommandId } from '../../../host/contributions.ts';
+import type { Finding } from '../../../manifests/lint/rule.ts';
 import { versionText } from '../../../manifests/schema/versions.ts';
 import { largestManifest, manifestLanguages } from '../documents.ui.ts';
-import type { RenderingsLoader } from '../render/register.ui.ts';
 import type { Linter } from './linter.ui.ts';
 import { statusOf, type Status } from './statusWords.ts';
 
@@ -29,16 +30,22 @@ const commands: Readonly<Record<Status['opens'], () => vscode.Command>> = {
   log: () => ({ command: showOutput, title: vscode.l10n.t('Show Extension Log') }),
 };
 
+interface RenderedStatuses {
+  readonly loaded:
+    { statusOf(document: vscode.TextDocument, own: readonly Finding[]): Status | undefined } | undefined;
+  readonly onDidChange: Event<void>;
+}
+
 /** Shows in the language status whether and how the active file is checked, and the number of its findings. */
 export class LintStatus implements Disposable {
   readonly #linter: Linter;
-  readonly #renderings: RenderingsLoader;
+  readonly #renderings: RenderedStatuses;
   readonly #store = new DisposableStore();
   #item: vscode.LanguageStatusItem | undefined;
   /** For each document, the version that an incomplete *Fix All* produced. */
   readonly #unfinished = new WeakMap<vscode.TextDocument, number>();
 
-  constructor(linter: Linter, renderings: RenderingsLoader) {
+  constructor(linter: Linter, renderings: RenderedStatuses) {
     this.#renderings = renderings;
     this.#linter = linter;
     this.#store.add(vscode.window.onDidChangeActiveTextEditor(() => this.update()));

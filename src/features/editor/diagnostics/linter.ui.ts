@@ -282,6 +282,7 @@ function lintSettings(uri: vscode.Uri): LintSettings {
   const section = vscode.workspace.getConfiguration(lintSection, uri);
   return {
     enabled: section.get<boolean>('enabled', true) && !isExcluded(uri),
-    severities: section.get<Record<string, SeveritySetting>>('severity', {}),
+    // VS Code returns a proxy, which can't be sent to the worker.
+    severities: { ...section.get<Record<string, SeveritySetting>>('severity') },
   };
 }

@@ -175,13 +175,11 @@ export class Renderings implements Disposable {
     if (!manifest) return [];
     const kustomizations = kustomizationsIn([{ uri: uri.toString(), manifest }, ...linter.others(document)]);
     const usersOf = (source: vscode.Uri): readonly RenderInput[] =>
-      kustomizations
-        .outermost(source.toString())
-        .map((one) => ({
-          type: 'kustomization',
-          uri: vscode.Uri.joinPath(vscode.Uri.parse(one), '..'),
-          values: [],
-        }));
+      kustomizations.outermost(source.toString()).map((one) => ({
+        type: 'kustomization',
+        uri: vscode.Uri.joinPath(vscode.Uri.parse(one), '..'),
+        values: [],
+      }));
     const overlays = usersOf(uri);
     if (overlays.length > 0) return overlays.slice(0, MAX_OVERLAYS);
     if (needsRendering(manifest)) return [file(uri)];

@@ -68,7 +68,7 @@ export class Coverage {
       this.#objects.set(JSON.stringify([origin, i, name]), {
         apiVersion,
         kind,
-        isSet: setOf(object) !== undefined,
+        isSet: setOf(object)?.partial === false,
       });
     }
   }

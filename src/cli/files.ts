@@ -14,7 +14,7 @@ import type { NamedFile } from './result.ts';
 
 /** The files from which other tools generate manifests. */
 const OTHER_SOURCE =
-  /\.(?:j2|jinja2?|jsonnet|libsonnet|cue|tf|tftpl|tpl|tmpl|gotmpl|template|erb|dhall|pkl|k|nix|json|ya?ml\.\w+)$/i;
+  /\.(?:j2|jinja2?|jsonnet|libsonnet|cue|tf|tftpl|tpl|tmpl|gotmpl|template|erb|dhall|pkl|k|nix|sh|json|ya?ml\.\w+)$/i;
 
 /** The files in the arguments. */
 export class GivenFiles {

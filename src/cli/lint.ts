@@ -140,9 +140,11 @@ class LintRun {
     try {
       const output = await this.#renderer.kustomization(dirname(fileURLToPath(uri)));
       this.#addBuild(output, this.#plain.has(uri));
+      const kustomizations = kustomizationsIn([...output.build.sources.values()]);
       const gap = output.gaps.find(({ chart }) => chart === undefined);
       for (const file of output.build.sources.values()) {
-        if (!gap && (this.#plain.has(uri) || this.#plain.has(file.uri))) this.#addBuilt(file);
+        if (!gap && (this.#plain.has(uri) || this.#plain.has(file.uri)))
+          this.#addBuilt(file, kustomizations.listsAsPatch(file.uri));
         if (gap && isKustomization(file.uri)) this.#coverage.skipPath(this.#nameOf(file.uri), gap.reason);
       }
     } catch (error) {
@@ -151,11 +153,11 @@ class LintRun {
     }
   }
 
-  #addBuilt({ uri, manifest }: ManifestFile): void {
+  #addBuilt({ uri, manifest }: ManifestFile, isPatch: boolean): void {
     if (this.given.isExcluded(fileURLToPath(uri))) return;
     const objects = isKustomization(uri) ? [] : objectsOf(manifest);
     if (objects.length === 0 || objects.some(isValidated)) this.#coverage.check(uri);
-    if (!this.#plain.has(uri)) this.#coverage.addObjects(uri, objects);
+    if (!this.#plain.has(uri) && !isPatch) this.#coverage.addObjects(uri, objects);
   }
 
   /** @param isGiven false if the kustomization only uses one of the given files */
@@ -199,7 +201,7 @@ class LintRun {
     const { uri, name, manifest } = file;
     if (isKustomization(uri)) {
       if (kustomizations.outermost(uri).length === 0)
-        this.#coverage.skipPath(name, 'a component that no kustomization uses');
+        this.#coverage.skipPath(name, 'a component that no kustomization.yaml includes');
       return;
     }
     if (manifest.templated) return this.#skip(file, 'a template of another tool');

@@ -58,7 +58,6 @@ journey(
     await window.choose('Chart in a Repository');
     await window.page.locator('.quick-input-title', { hasText: 'Select Chart for Values' }).waitFor();
     await window.type(`${repository.url}/db@1.x`);
-    await window.accept();
     await problems(/^test-values\.yaml: replica: The chart ignores "replica"[^\n]*$/);
     await lens('Chart: db').waitFor();
     await window.milestone('values');

@@ -10,11 +10,11 @@ import { Scope } from '../workspace/scope.ts';
 import { LintCache } from './cache.ts';
 import { ObjectContext, type Environment } from './context.ts';
 import { ignores } from './ignore.ts';
-import type { Finding, LintProblem, Rule, SeveritySetting } from './rule.ts';
+import { withDoubt, type Finding, type LintProblem, type Rule, type SeveritySetting } from './rule.ts';
 import { rules } from './rules.ts';
 import { syntaxProblems, yamlSyntax } from './syntax.ts';
 import { typeProblems, untyped } from './typeMeta.ts';
-import { Unknowns } from './unknowns.ts';
+import { markerDoubt, Unknowns } from './unknowns.ts';
 
 export interface LintOptions extends Environment {
   /** Severity overrides by rule code. Unlisted rules keep their default severity. */
@@ -50,7 +50,8 @@ export function lint(
     const setting = options.severities?.[rule.code] ?? problem.severity ?? rule.severity;
     if (setting === 'off') return;
     const { code, basis } = rule;
-    found.push({ ...problem, code, basis, severity: setting, document: document.index });
+    const finding = { ...problem, code, basis, severity: setting, document: document.index };
+    found.push(withDoubt(finding, markerDoubt(finding, manifest.text)));
   };
   for (const document of manifest.documents) {
     for (const problem of syntaxProblems(document, manifest.text)) add(yamlSyntax, document, problem);

@@ -36,7 +36,17 @@ export function untyped({ root, objects }: ManifestDocument): MapNode | undefine
   const likeKind = kind !== undefined && kindLike(kind)?.kind === kind;
   const likeVersion = version !== undefined && kinds.some((one) => one.apiVersion === version);
   const named = mapAt(root, 'metadata') !== undefined;
-  return (likeKind && (named || version !== undefined)) || (likeVersion && named) ? root : undefined;
+  return (likeKind && (named || version !== undefined)) || (likeVersion && named && !isOfOtherTool(root))
+    ? root
+    : undefined;
+}
+
+/** The usual top-level fields of objects, in lowercase. */
+const OBJECT_FIELD = /^(?:kind|spec|data|stringdata|rules|subjects|provisioner|value|secrets)$/;
+
+/** Configurations such as OpenShift's `install-config.yaml` have `apiVersion: v1` and `metadata`, followed by fields of their own. */
+function isOfOtherTool({ entries }: MapNode): boolean {
+  return entries.length > 4 && !entries.some(({ key }) => OBJECT_FIELD.test(key.toLowerCase()));
 }
 
 function isPatchList(root: MapNode): boolean {

@@ -1,10 +1,11 @@
+import * as l10n from '@vscode/l10n';
 import { memo } from '../../base/memo.ts';
 import type { TextRange } from '../../base/text.ts';
 import { tokenOf } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
 import { placeholdersIn, unknownValues, type Placeholder } from '../schema/unknownValues.ts';
 import type { KeysOf, Scope } from '../workspace/scope.ts';
-import type { LintProblem } from './rule.ts';
+import type { Finding, LintProblem } from './rule.ts';
 import { overlaps, parsingRules, ruleInputs } from './ruleInputs.ts';
 
 /** The values that are unknown while one file is checked. Rules read placeholders as text, and the linter drops what depends on them. */
@@ -78,4 +79,17 @@ function isInOtherContainer(problem: LintProblem, placeholder: Placeholder): boo
     ({ path }) => /(?:initC|c)ontainers\[\d+\]/.exec(path)?.[0],
   );
   return own !== undefined && other !== undefined && own !== other;
+}
+
+/** The rules about values for which nobody writes a word in capitals by mistake. In a name, people do. */
+const MARKER_RULES = new Set(['wrong-type', 'not-base64', 'quantity-invalid', 'image-unreadable']);
+
+/** Returns a doubt if a finding is about a word such as `CA_BUNDLE`, which is probably a marker for sed. */
+export function markerDoubt({ code, path, range }: Finding, text: string): string | undefined {
+  if (!MARKER_RULES.has(code) && !/\.(?:namespace|nodeName|storageClassName)$/.test(path)) return undefined;
+  const words = text.slice(range.start, range.end).split(/\W/);
+  const marker = words.find((word) =>
+    /^(?:[A-Z][A-Z\d]*_[A-Z\d_]+|NAMESPACE|HOSTNAME|PLACEHOLDER|IMAGE)$/.test(word),
+  );
+  return marker && l10n.t('A script may replace this word.');
 }

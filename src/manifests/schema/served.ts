@@ -36,8 +36,8 @@ const groups: ReadonlySet<string> = new Set(['', 'apps', 'batch', 'autoscaling',
 export function isServed(apiVersion: string, kind: string): 'yes' | 'no' | 'unlikely' | 'unknown' {
   const group = apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : '';
   if (group.includes('.')) return isServedInDomain(apiVersion, group, kind);
-  // Other tools, such as Talos, also use versions without a group.
-  if (/^v\d+alpha\d+$/.test(apiVersion) && !kindLike(kind)) return 'unknown';
+  // Other tools, such as Talos and OpenShift's installer, also use versions without a group.
+  if (/^v\d+(?:alpha|beta)\d+$/.test(apiVersion) && !kindLike(kind)) return 'unknown';
   if (!groups.has(group)) return 'unlikely';
   const served = Object.hasOwn(builtIn, apiVersion) ? builtIn[apiVersion] : undefined;
   const single = kind.endsWith('List') ? kind.slice(0, -4) : kind;

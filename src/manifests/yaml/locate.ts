@@ -27,8 +27,14 @@ function holds(range: TextRange, offset: number): boolean {
   return range.start <= offset && offset <= range.end;
 }
 
-export function documentAt(manifest: Manifest, offset: number): ManifestDocument | undefined {
-  return manifest.documents.findLast((document) => document.range.start <= offset) ?? manifest.documents[0];
+export function documentAt({ documents }: Manifest, offset: number): ManifestDocument | undefined {
+  let [low, high] = [0, documents.length - 1];
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2);
+    if ((documents[middle]?.range.start ?? 0) <= offset) low = middle;
+    else high = middle - 1;
+  }
+  return documents[low];
 }
 
 /** Returns the innermost node at `offset`, along with its path and the enclosing object. Returns undefined between documents. */

@@ -53,7 +53,7 @@ async function chartOf(
     return localChart({ path: name, url: repository ?? '', revision }, around);
   }
   if (repository === undefined)
-    return { reason: l10n.t("the chart's source isn't defined in this repository") };
+    return { reason: l10n.t('this repository has no source for the chart, or several different ones') };
   return { repository, name, version: textAt(spec, 'version') };
 }
 

@@ -25,10 +25,16 @@ export async function referenced(
   const kind = stringAt(reference, 'kind');
   if (kind === undefined) return undefined;
   const namespace = stringAt(reference, 'namespace') ?? defaultNamespace;
-  const fits = ({ object }: Located): boolean =>
-    object.name === stringAt(reference, 'name') && mayShareNamespace(object.namespace, namespace);
-  const own = objectsIn(file, kind).filter(fits);
-  const found = own.length > 0 ? own : nearestTo(file.uri, (await repository.objects(kind)).filter(fits));
+  const select = (all: readonly Located[]): readonly Located[] =>
+    all.filter(({ object }) => {
+      // Flux's `targetNamespace` can move a source, and sources with the same name rarely differ.
+      const isInReach = kind.endsWith('Repository') || mayShareNamespace(object.namespace, namespace);
+      return object.name === stringAt(reference, 'name') && isInReach;
+    });
+  const own = select(objectsIn(file, kind));
+  const named = own.length > 0 ? own : select(await repository.objects(kind));
+  const inNamespace = named.filter(({ object }) => mayShareNamespace(object.namespace, namespace));
+  const found = nearestTo(file.uri, inNamespace.length > 0 ? inNamespace : named);
   const [first] = found;
   const isClear = new Set(found.map(contentOf)).size === 1;
   return isClear && !at(first?.object.node, 'sops') ? first : undefined;

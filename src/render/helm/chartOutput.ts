@@ -180,9 +180,8 @@ export class ChartOutput implements Output {
     return failures.map((failure) => withDoubt(failure, this.#doubts.aboutFailure(failure)));
   }
 
-  /** Says which parts of the user's own chart weren't used as they will be. */
+  /** Says which parts of the chart weren't used as they will be. */
   #notes(): readonly RenderFailure[] {
-    if (this.use?.isRemote) return [];
     const { foreign, remoteSchema } = this.chart;
     const notes: RenderFailure[] = [];
     const add = (dependency: string | undefined, message: string): void =>

@@ -80,12 +80,17 @@ export class MisspelledValues {
   }
 }
 
-/** Accepts another case, other separators, swapped letters, and a few wrong ones. */
+/** Accepts another case, other separators, another usual ending, swapped letters, and a few wrong ones. */
 function isNearMiss(written: string, known: string): boolean {
   const [a, b] = [bare(written), bare(known)];
-  if (a === b) return true;
+  if (stem(a) === stem(b)) return true;
   if (a.length < 3 || a[0] !== b[0] || Math.abs(a.length - b.length) > 2) return false;
   return nearest(a, [b]) !== undefined || a.split('').sort().join() === b.split('').sort().join();
+}
+
+/** Charts differ in endings: `storageClass` or `storageClassName`, `replicas` or `replicaCount`. */
+function stem(key: string): string {
+  return key.replace(/(?<=...)(?:name|count|s)$/, '');
 }
 
 function bare(key: string): string {

@@ -67,7 +67,16 @@ export class Values {
       return root ? [{ uri, root, prefix, isDefault }] : [];
     };
     const inline = ({ file, root, parameter }: InlineValues): readonly Layer[] =>
-      file ? [{ uri: file.uri, root, prefix: parameter?.name.split('.') ?? [], isDefault: false }] : [];
+      file
+        ? [
+            {
+              uri: file.uri,
+              root,
+              prefix: parameter?.name.replace(/\[\d+\]/g, '').split('.') ?? [],
+              isDefault: false,
+            },
+          ]
+        : [];
     this.layers = [
       ...chart.values
         .toReversed()

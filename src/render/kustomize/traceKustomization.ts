@@ -192,7 +192,11 @@ export function kustomizeFailure(files: ReadonlyMap<string, ManifestFile>, error
     };
   const field = /field (?:"|[\w.]+\.)(\w+)(?:"| of type)/.exec(message)?.[1];
   const named = nodes.find(({ node }) => field !== undefined && node.parent?.step === field);
-  const quoted = nodes.findLast(
+  const folder = [...message.matchAll(/recursed accumulation of path '([^']*)'/g)]
+    .at(-1)?.[1]
+    ?.replaceAll('\\', '/');
+  const inFailing = nodes.filter(({ uri }) => decodeURIComponent(uri).includes(`${folder}/kustomization.`));
+  const quoted = [...nodes, ...inFailing].findLast(
     ({ node }) =>
       node.type === 'scalar' && /[./]|^[a-z][\w-]{2,}$/.test(node.text) && message.includes(node.text),
   );
@@ -204,7 +208,11 @@ export function kustomizeFailure(files: ReadonlyMap<string, ManifestFile>, error
 function messageOf(error: string): string {
   const message = error.replace(/^(?:#|W\d{4} ).*\n/gm, '').replace(/^error: /i, '');
   const logged = /^E\d{4} [^\]]*\] "command failed" err=["<](.*)[">]$/s.exec(message)?.[1];
-  return logged?.trim().replaceAll('\\"', '"') ?? message;
+  // Each level of bases escapes the quotes again, and the address differs in each run.
+  return (logged ?? message)
+    .trim()
+    .replace(/(?<!\\)\\+"/g, '"')
+    .replace(/ &\{0x\w+ <nil>\}/, '');
 }
 
 /** Returns the absolute path of the file or folder that Kustomize couldn't find. */

@@ -102,6 +102,9 @@ const withValues = (values: string, notes = ''): Files => ({
 const TYPO = 'persistence:\n  sizee: 1Gi';
 const spellings: Readonly<Record<string, Files>> = {
   'a top-level key': withValues('persistance: ← value-misspelled\n  sizee: 1Gi'),
+  "another chart's endings": withValues(
+    'replicaCount: 2 ← value-misspelled\npersistence:\n  storageClassName: a ← value-misspelled',
+  ),
   'swapped letters': withValues('image:\n  tga: "1" ← value-misspelled'),
   'a key that only templates have': withValues(
     'fullNameOverride: a ← value-misspelled',

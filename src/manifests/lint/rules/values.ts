@@ -156,8 +156,6 @@ export const wrongType: Rule = {
 function isWrongType({ node, expected }: Mismatch): boolean {
   if (node.type !== 'scalar' || expected === 'list' || expected === 'map') return true;
   if (expected === 'quantity' || expected === 'time' || expected === 'text') return false;
-  // Nobody means `NUM_NODES` as a number or boolean: it is a marker for sed.
-  if (/^[A-Z]+_[A-Z\d_]+$/.test(node.text)) return false;
   if (typeof node.value === 'string') return !isQuotedFor(node.value, node.style, expected);
   return typeof node.value === 'boolean' || (expected !== 'integer' && expected !== 'intOrString');
 }

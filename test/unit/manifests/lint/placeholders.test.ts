@@ -8,6 +8,7 @@ import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
 import { unknownValues } from '../../../../src/manifests/schema/unknownValues.ts';
 import { pathOf, scalarsIn } from '../../../../src/manifests/yaml/nodes.ts';
+import { lint } from '../../../../src/manifests/lint/lint.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { hasPlaceholder } from '../../../../src/manifests/yaml/placeholders.ts';
 import { find } from './support.ts';
@@ -206,10 +207,23 @@ test("replacing a placeholder doesn't count as a change", () => {
 test("files of other tools aren't judged as objects", () => {
   assert.deepEqual(codes(`kind: Secret\napiVersion: v1\ndata:\n  a: ${encrypted}\nsops: {}\n`), []);
   assert.deepEqual(codes('apiVersion: v1alpha1\nkind: EthernetConfig\nname: eth0\n'), []);
+  assert.deepEqual(codes('apiVersion: v1beta1\nkind: AgentConfig\nmetadata: {name: a}\n'), []);
+  assert.deepEqual(
+    codes('apiVersion: v1\nmetadata: {name: a}\nbaseDomain: a\ncompute: []\nplatform: {}\n'),
+    [],
+  );
   assert.deepEqual(codes(secret.replace('v1', 'v1alpha1')), ['kind-unknown']);
 });
 
-test('a marker for sed can stand for a number', () => {
-  assert.deepEqual(codes(set.replace('5', 'READY_SECONDS')), []);
-  assert.deepEqual(codes(set.replace('5', 'five')), ['wrong-type']);
+test('only warns of a word that a script may replace', () => {
+  const severities = (text: string) =>
+    lint({ uri: 'file:///a.yaml', manifest: parse(text) }, [])
+      .filter(({ basis }) => basis === 'api')
+      .map(({ severity }) => severity);
+  assert.deepEqual(severities(set.replace('5', 'READY_SECONDS')), ['warning']);
+  assert.deepEqual(
+    severities('apiVersion: v1\nkind: Secret\nmetadata: {name: MY_CA}\ndata: {a: CA_BUNDLE}'),
+    ['error', 'warning'],
+  );
+  assert.deepEqual(severities(set.replace('5', 'five')), ['error']);
 });

@@ -13,14 +13,16 @@ import type { Layer } from './values.ts';
 
 /** Finds the keys of values that no template can read, and that are close to one that templates do read. */
 export class MisspelledValues {
+  readonly #output: string;
   readonly #tracer: ChartTracer;
   readonly #files: ReadonlyMap<string, ManifestFile>;
   readonly #reads: ValueReads;
-  /** The texts that can name a key in another way: the output, strings in values, and the conditions of dependencies. */
+  /** The texts that can name a key in another way: strings in values, and the conditions of dependencies. */
   readonly #otherTexts: readonly string[];
   readonly #isMentioned = new Map<string, boolean>();
 
   constructor(chart: RenderedChart, tracer: ChartTracer, files: ReadonlyMap<string, ManifestFile>) {
+    this.#output = chart.text;
     this.#tracer = tracer;
     this.#files = files;
     const textsOf = (path: RegExp): readonly string[] =>
@@ -32,7 +34,7 @@ export class MisspelledValues {
       ...(chart.otherTemplates ?? []),
       ...withActions,
     ]);
-    this.#otherTexts = [chart.text, strings.join('\n'), ...textsOf(/\/(?:Chart|requirements)\.yaml$/)];
+    this.#otherTexts = [strings.join('\n'), ...textsOf(/\/(?:Chart|requirements)\.yaml$/)];
   }
 
   /** @param unknown the keys below which templates are missing */
@@ -43,7 +45,7 @@ export class MisspelledValues {
       return map.entries.flatMap((entry) => {
         if (entry.alias || this.#hasAnchor(layer, entry)) return [];
         const meant = this.#meantBy(entry.key, map, keys, layer);
-        if (meant !== undefined) return finding(layer.uri, entry, keys, meant);
+        if (meant !== undefined && !this.#isPrinted(entry)) return finding(layer.uri, entry, keys, meant);
         return visit(mapAt(entry.value), [...keys, entry.key]);
       });
     };
@@ -74,6 +76,13 @@ export class MisspelledValues {
     return memo(this.#isMentioned, key, () => this.#otherTexts.some((text) => word.test(text)));
   }
 
+  /** The output has the last word. A key such as `replicas` is there anyway, so its value must be, too. */
+  #isPrinted({ key, value }: MapEntry): boolean {
+    const word = wholeWord(key);
+    const text = value.type === 'scalar' && !value.text.includes('\n') ? value.text : '';
+    return this.#output.split('\n').some((line) => line.includes(text) && word.test(line));
+  }
+
   /** A value with an anchor can be read under the key of its alias. */
   #hasAnchor({ uri }: Layer, { keyRange, value }: MapEntry): boolean {
     return this.#files.get(uri)?.manifest.text.slice(keyRange.end, value.range.start).includes('&') ?? false;
@@ -90,7 +99,7 @@ function isNearMiss(written: string, known: string): boolean {
 
 /** Charts differ in endings: `storageClass` or `storageClassName`, `replicas` or `replicaCount`. */
 function stem(key: string): string {
-  return key.replace(/(?<=...)(?:name|count|s)$/, '');
+  return key.replace(/(?<=...)(?:name|count)$/, '').replace(/s$/, '');
 }
 
 function bare(key: string): string {

@@ -105,6 +105,7 @@ const spellings: Readonly<Record<string, Files>> = {
   "another chart's endings": withValues(
     'replicaCount: 2 ← value-misspelled\npersistence:\n  storageClassName: a ← value-misspelled',
   ),
+  'a key that is also a field': withValues('ports: 6543 ← value-misspelled'),
   'swapped letters': withValues('image:\n  tga: "1" ← value-misspelled'),
   'a key that only templates have': withValues(
     'fullNameOverride: a ← value-misspelled',

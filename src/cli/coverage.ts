@@ -100,12 +100,12 @@ export class Coverage {
 
 /** The ways to declare a set in YAML, JSON, Jsonnet, CUE and Terraform. */
 const SET_DECLARATION =
-  /\bkind["']? {0,20}[:=] {0,20}["']?(?:StatefulSet|DaemonSet)\b|\b(?:statefulSet|daemonSet)\.new\(|\bresource "kubernetes_(?:stateful_set|daemon_?set)/g;
+  /\bkind["']? {0,20}[:=] {0,20}["']?(?:StatefulSet|DaemonSet)\b|\b(?:stateful|daemon)[sS]et(?:\.new\(|: "?[\w-]{1,63}"?: \{)|\bresource "kubernetes_(?:stateful_set|daemon_?set)/g;
 
-/** Estimates the number of sets in a text that isn't a manifest. An autoscaler only refers to one. */
+/** Estimates the number of sets in a text that isn't a manifest. An autoscaler or a patch only refers to one. */
 export function setsInText(text: string): number {
   const isReference = (offset: number): boolean =>
-    /target|ownerRef/i.test(text.slice(Math.max(0, offset - 80), offset));
+    /target|ownerRef|overlay\./i.test(text.slice(Math.max(0, offset - 80), offset));
   if (!/template|\.new\(/.test(text)) return 0;
   const count = [...text.matchAll(SET_DECLARATION)].filter(({ index }) => !isReference(index)).length;
   // A value can choose the kind.

@@ -145,11 +145,14 @@ test('counts the sets that other tools generate', () => {
   const root = folderWith({
     'plain.yaml': mismatch,
     'set.libsonnet': "{ kind: 'StatefulSet', spec: { template: {} } }",
+    'agent.jsonnet': 'daemonset.new()',
+    'agent.cue': 'daemonset: "agent": {spec: template: {}}',
+    'install.sh': `cat <<END\n${mismatch}END`,
     'main.tf': 'resource "kubernetes_daemon_set_v1" "a" { spec { template {} } }',
     'task.yaml': `- k8s:\n    definition:\n${mismatch.replace(/^/gm, '      ')}`,
     'autoscaler.yaml.j2': '# A template\nspec:\n  scaleTargetRef:\n    kind: StatefulSet',
   });
-  assert.match(run([root]).output, /^Checked 1 of 4 StatefulSets and DaemonSets/m);
+  assert.match(run([root]).output, /^Checked 1 of 7 StatefulSets and DaemonSets/m);
 });
 
 test('respects --exclude and .gitignore, unless an ignored folder is named', () => {

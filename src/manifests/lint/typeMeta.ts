@@ -135,6 +135,8 @@ function* unknownType({ apiVersion, kind, node }: KubeObject): Generator<LintPro
   const meant = kindLike(kind) ?? kindNear(kind);
   // Custom resources aren't checked, unless the kind is well known.
   if (served === 'unlikely' && meant?.kind !== kind) return;
+  // Every object has metadata. A kubeconfig and the files of other tools don't.
+  if (!meant && !node.byKey.has('metadata')) return;
   const kindNode = scalarOf(node, 'kind');
   const versionNode = scalarOf(node, 'apiVersion');
   if (!kindNode || !versionNode) return;

@@ -88,7 +88,7 @@ function isOrdinaryText(object: KubeObject, field: string, { text, parent }: Sca
   // A Secret can hold a script or a random password, but neither is only a placeholder, or one line with `${NAME}`.
   if (object.kind === 'Secret' && field.startsWith('stringData.'))
     return !isPlaceholder(text) && (text.trim().includes('\n') || !/\$\{\w+[:}]/.test(text));
-  const replacesList = /ontainers\.(?:.*exec\.)?(?:command|args)$/.test(field) && parent?.node.type === 'map';
+  const replacesList = /(?:ontainers|\.exec)\.(?:command|args)$/.test(field) && parent?.node.type === 'map';
   return replacesList && isValidated(object) ? !isPlaceholder(text) : isFreeText(object, field);
 }
 

@@ -78,7 +78,9 @@ function aboutCharts(file: vscode.Uri, names: readonly string[], renderings: rea
     };
   }
   const isTemplate =
-    renderings[0]?.input.type === 'chart' && /\/templates\/(?:.*\/)?[^_/][^/]*$/.test(file.path);
+    renderings[0]?.input.type === 'chart' &&
+    file.path.includes('/templates/') &&
+    !/\/_[^/]*$/.test(file.path);
   const hasOutput = outputs.some(({ templates }) =>
     templates.some(([uri]) => vscode.Uri.parse(uri).fsPath === file.fsPath),
   );

@@ -212,6 +212,7 @@ test("files of other tools aren't judged as objects", () => {
     codes('apiVersion: v1\nmetadata: {name: a}\nbaseDomain: a\ncompute: []\nplatform: {}\n'),
     [],
   );
+  assert.deepEqual(codes('apiVersion: v1\nkind: Config\nclusters: []\n'), []);
   assert.deepEqual(codes(secret.replace('v1', 'v1alpha1')), ['kind-unknown']);
 });
 

@@ -17,6 +17,8 @@ export interface CoverageReport {
   readonly sets: number;
   /** The number of sets in skipped files. */
   readonly skippedSets: ReadonlyMap<string, number>;
+  /** The number of releases whose values were checked with their chart. */
+  readonly releases: number;
   /** The charts that weren't rendered, once for each use. Their sets are unknown. */
   readonly charts: ReadonlyMap<string, readonly Gap[]>;
   /** The number of objects of each kind that the linter doesn't validate. */
@@ -31,6 +33,7 @@ interface Skip {
 
 /** Collects a {@link CoverageReport}. */
 export class Coverage {
+  releases = 0;
   readonly #checked = new Set<string>();
   readonly #skipped = new Map<string, Skip>();
   readonly #objects = new Map<
@@ -92,6 +95,7 @@ export class Coverage {
       objects: all.length - others.length,
       sets: all.filter(({ isSet }) => isSet).length,
       skippedSets,
+      releases: this.releases,
       charts: Map.groupBy(this.#charts, ({ reason }) => reason),
       kinds: new Map(byKind.toSorted((a, b) => b[1] - a[1])),
     };

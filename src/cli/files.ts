@@ -48,7 +48,7 @@ export class GivenFiles {
     // An editor can send unsaved text through standard input. Prefer this text to the file on disk.
     if (paths.includes('-')) this.add(stdinName, decodeText(await buffer(process.stdin)));
     // A mistyped path in a CI configuration must not look like a clean result.
-    if (this.files.size === 0 && this.#coverage.isEmpty)
+    if (paths.length > 0 && this.files.size === 0 && this.#coverage.isEmpty)
       throw new UsageError(`No YAML files in ${paths.join(', ')}.`);
     for (const name of values) {
       // Helm reads the file again, and would find a pipe empty.

@@ -75,7 +75,8 @@ class LintRun {
   async lintValues(chart: RemoteChart): Promise<void> {
     const paths = [...this.#options.paths, ...this.#options.values];
     for (const path of paths)
-      if (!(await stat(path)).isFile()) throw new UsageError(`--chart requires values files: ${path}`);
+      if (path === '-' || !(await stat(path)).isFile())
+        throw new UsageError(`--chart requires values files: ${path}`);
     const output = await this.#renderer.values(
       chart,
       paths.map((path) => resolve(path)),
@@ -172,6 +173,7 @@ class LintRun {
     for (const [uri, verdicts] of output.verdicts) addTo(this.#verdicts, uri, verdicts);
     this.#coverage.skipCharts(output.gaps.filter(({ chart }) => chart !== undefined));
     for (const [i, chart] of output.charts.entries()) {
+      if (chart.error === undefined) this.#coverage.releases++;
       this.#released.add(resolve(fileURLToPath(chart.chart.uri)));
       this.#countChart(chart, `${output.build.output.uri} ${i}`);
     }

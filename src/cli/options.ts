@@ -125,7 +125,8 @@ export function parseOptions(args: readonly string[]): Options {
       `Invalid Kubernetes version "${target}". Use a version such as ${versionText(newestVersion)}.`,
     );
   const wants = values.help ? 'help' : values.version ? 'version' : undefined;
-  if (positionals.length === 0 && !wants) throw new UsageError('No files specified. See --help.');
+  if (positionals.length === 0 && !wants && !(values.chart && values.values))
+    throw new UsageError('No files specified. See --help.');
   const { kubeconfig, context, namespace, replicas, 'stdin-filename': stdinName } = values;
   return {
     paths: positionals,

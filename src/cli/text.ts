@@ -72,12 +72,21 @@ const WORKLOADS = ['workload', 'workloads'] as const;
 const MAX_NAMES = 5;
 
 /** Says how many sets were checked, followed by a line for each reason why something wasn't. */
-export function coverageText({ objects, sets, skipped, skippedSets, charts, kinds }: CoverageReport): string {
+export function coverageText({
+  objects,
+  sets,
+  releases,
+  skipped,
+  skippedSets,
+  charts,
+  kinds,
+}: CoverageReport): string {
   const total = sets + sum(skippedSets.values());
   const share = total === sets ? String(sets) : `${sets} of ${total}`;
   const noun = total === 1 ? 'StatefulSet or DaemonSet' : 'StatefulSets and DaemonSets';
   const others = count(Math.max(0, objects - sets), ['other object', 'other objects']);
   const lines = objects + total > 0 ? [`Checked ${share} ${noun}, and ${others}`] : [];
+  if (releases > 0) lines.push(`Checked the values of ${count(releases, ['release', 'releases'])}`);
   for (const [reason, gaps] of charts) {
     const names = listed([...new Set(gaps.map(({ chart = '' }) => chart))], MAX_NAMES);
     const remedy = gaps.some(({ download }) => download) ? '; use --download-charts' : '';

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { chartRepository, helmRelease, helmRepository } from '../support/chartRepository.ts';
-import { chartFiles } from '../support/helm.ts';
+import { chartFiles, inFolder } from '../support/helm.ts';
 import { change, errors, languageStatus } from './findings.ts';
 import { journey } from './journey.ts';
 
@@ -11,6 +11,13 @@ const files = {
   'shop/kustomization.yaml': 'namespace: shop\nresources: [release.yaml, namespace.yaml]\n',
   'shop/namespace.yaml': 'apiVersion: v1\nkind: Namespace\nmetadata:\n  name: _\n',
   'shop/release.yaml': helmRelease('values:\n  persistence:\n    size: 5Gi'),
+  ...inFolder('db', chartFiles),
+  'application.yaml': `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: db}
+spec: {source: {path: db, helm: {valueFiles: [../staging.yaml]}}}
+`,
+  'staging.yaml': 'replicas: 2\n',
   'test-values.yaml': 'replica: 2\n',
   'archive/old.yaml': 'apiVersion: v1\nkind: Namespace\nmetadata:\n  name: Old\n',
 };
@@ -62,5 +69,11 @@ journey(
     await lens('Chart: db').waitFor();
     await window.milestone('values');
     assert.equal(repository.requests.length, 2);
+
+    // Only the Application tells that this file has values.
+    await window.openFile('staging.yaml');
+    await change(window, '2', '-2');
+    await errors(window, /^staging\.yaml: -2: [^\n]*$/);
+    await languageStatus(window, /1 error.*Rendered on save with db/, 'application');
   },
 );

@@ -15,6 +15,8 @@ const kustomizationPattern = `**/{${kustomizationNames.join()}}`;
 /** The number of files that are indexed besides kustomizations, and again for the surroundings of each open file. Renaming reads all. */
 const mostFiles = 500;
 const largestFile = 256 * 1024;
+/** The number of files that are read at a time. */
+const BATCH_SIZE = 25;
 
 /** Returns whether a file or folder is in one of the folders of the setting `kubesets.lint.exclude`. */
 export function isExcluded(uri: vscode.Uri): boolean {
@@ -29,7 +31,7 @@ export function isExcluded(uri: vscode.Uri): boolean {
 }
 
 /**
- * Indexes the manifests on disk, so that references to other files can be resolved. The files are read one by one when the first manifest
+ * Indexes the manifests on disk, so that references to other files can be resolved. The files are read when the first manifest
  * is opened, and again when they change.
  */
 export class WorkspaceManifests implements vscode.Disposable {
@@ -116,9 +118,9 @@ export class WorkspaceManifests implements vscode.Disposable {
 
   async #readNew(files: readonly vscode.Uri[]): Promise<void> {
     const before = this.#files.size;
-    for (const uri of files) {
-      if (this.#disposed) return;
-      if (!this.#files.has(uri.toString())) await this.#read(uri);
+    for (let start = 0; start < files.length && !this.#disposed; start += BATCH_SIZE) {
+      const batch = files.slice(start, start + BATCH_SIZE).filter((uri) => !this.#files.has(uri.toString()));
+      await Promise.all(batch.map((uri) => this.#read(uri)));
     }
     if (this.#files.size > before) this.#changed.fire();
   }

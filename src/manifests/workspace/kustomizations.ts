@@ -141,6 +141,17 @@ export class Kustomizations {
   }
 }
 
+let last: { readonly nodes: ReadonlyMap<string, YamlNode>; readonly relations: Kustomizations } | undefined;
+
+/** Reuses the last result. Each open file has its own list of other files, but they all have the same kustomizations. */
+export function kustomizationsOf(found: readonly WrittenKustomization[]): Kustomizations {
+  const known = last;
+  if (known?.nodes.size === found.length && found.every(({ uri, node }) => known.nodes.get(uri) === node))
+    return known.relations;
+  last = { nodes: new Map(found.map(({ uri, node }) => [uri, node])), relations: new Kustomizations(found) };
+  return last.relations;
+}
+
 function folderOf(uri: string): string {
   return uri.slice(0, uri.lastIndexOf('/') + 1);
 }

@@ -5,7 +5,7 @@ import { mapAt, stringAt, walk, type MapNode, type YamlNode } from '../yaml/node
 import { setOf, type SetView } from '../yaml/objects.ts';
 import type { KubeObject, Manifest, ManifestDocument } from '../yaml/parse.ts';
 import type { ManifestFile } from './file.ts';
-import { Kustomizations, type WrittenKustomization } from './kustomizations.ts';
+import { kustomizationsOf, type Kustomizations, type WrittenKustomization } from './kustomizations.ts';
 import { hasAll, labelsIn, selects, identityOf, workloadOf, type Workload } from './workloads.ts';
 
 export interface Located {
@@ -76,7 +76,7 @@ class Index {
   #kustomizations: Kustomizations | undefined;
 
   get kustomizations(): Kustomizations {
-    return (this.#kustomizations ??= new Kustomizations(this.writtenKustomizations));
+    return (this.#kustomizations ??= kustomizationsOf(this.writtenKustomizations));
   }
 
   constructor(files: readonly ManifestFile[]) {
@@ -187,7 +187,7 @@ export class Scope {
     this.kustomizations =
       manifest === own.manifest || (manifest === undefined && written.length === 0)
         ? this.#all.kustomizations
-        : new Kustomizations([
+        : kustomizationsOf([
             ...written,
             ...this.#all.writtenKustomizations.filter(({ uri }) => uri !== own.uri),
           ]);
@@ -342,7 +342,7 @@ export function closest<T extends { readonly file: ManifestFile }>(
 }
 
 export function kustomizationsIn(files: readonly ManifestFile[]): Kustomizations {
-  return new Kustomizations(
+  return kustomizationsOf(
     files.flatMap((file) => {
       const node = kustomizationIn(file);
       return node ? [{ uri: file.uri, node }] : [];

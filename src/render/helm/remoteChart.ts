@@ -14,9 +14,9 @@ export function isDownloadable({ repository, name, version }: RemoteChart): bool
 /** Parses `https://charts.example.com/db@1.2.3`, `oci://example.com/charts/db` or `example/db@1.x`. */
 export function parseChartAddress(address: string): RemoteChart | undefined {
   const slash = address.lastIndexOf('/');
-  const [name = '', version = ''] = address.slice(slash + 1).split('@');
+  const [name = '', version = ''] = address.slice(slash + 1).split(/[@:](.*)/s);
   const chart = { repository: address.slice(0, slash), name, version };
-  return slash > 0 && isDownloadable(chart) ? chart : undefined;
+  return slash > 0 && !name.endsWith('.tgz') && isDownloadable(chart) ? chart : undefined;
 }
 
 /** Reverses {@link parseChartAddress}, but leaves out a user name and password. */

@@ -23,7 +23,7 @@ export function whyNotBuilt({
   if (doubt !== undefined) return { reason: doubt };
   if (remote !== undefined) return { reason: l10n.t('it needs a download'), subject: remote };
   if (error.includes('must specify --enable-helm'))
-    return { reason: l10n.t('it has "helmCharts", which are checked by themselves') };
+    return { reason: l10n.t('it has "helmCharts", which are checked separately') };
   if (error.includes('external plugins disabled')) return { reason: l10n.t('it would run a plugin') };
   const isTemplate = ({ uri, text }: SourceFile): boolean =>
     error.includes(uri.split('/').at(-1) ?? '') && parse(text).templated;

@@ -125,11 +125,9 @@ for (const [name, files] of Object.entries(cases)) {
 test('checks a plain values file with the given chart', async (t) => {
   const files = { 'prod.yaml': WRONG };
   const root = await temporaryFolder(t, files);
-  await assertFindings(root, files, [
-    join(root, 'prod.yaml'),
-    `--chart=${url}/db@1.0.0`,
-    '--download-charts',
-  ]);
+  const file = join(root, 'prod.yaml');
+  await assertFindings(root, files, [file, `--chart=${url}/db@1.0.0`, '--download-charts']);
+  await assertFindings(root, files, ['--values', file, `--chart=${url}/db:1.0.0`]);
 });
 
 test("reports Helm's errors, but only warns if some values are unknown", async (t) => {
@@ -184,6 +182,22 @@ for (const version of [3, 4]) {
     );
   });
 }
+
+test('finds the chart of an OCIRepository', async (t) => {
+  const files = {
+    'a.yaml': `apiVersion: source.toolkit.fluxcd.io/v1
+kind: OCIRepository
+metadata: {name: db}
+spec: {url: "oci://example.com/charts/db", ref: {tag: 1.10}}
+---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: shop}
+spec: {chartRef: {kind: OCIRepository, name: db}}`,
+  };
+  const [gap] = [...(await check(t, files)).charts.values()].flat();
+  assert.deepEqual(gap?.download, { repository: 'oci://example.com/charts', name: 'db', version: '1.10' });
+});
 
 test('says once that repositories are unreachable', async (t) => {
   const releases = ['a', 'b'].map((name) => helmRelease('values: {}').replace('chart: db', `chart: ${name}`));

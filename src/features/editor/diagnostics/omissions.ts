@@ -15,6 +15,6 @@ export function omissionsIn({ documents }: Manifest): readonly string[] {
   const omissions: string[] = [];
   if (kinds.length > 0) omissions.push(l10n.t('Not validated: {0}', shortListText([...new Set(kinds)])));
   if (objects.filter(isValidated).some((object) => unknownValues(object).length > 0))
-    omissions.push(l10n.t("Placeholders aren't checked"));
+    omissions.push(l10n.t('Placeholders and encrypted values are skipped'));
   return omissions;
 }

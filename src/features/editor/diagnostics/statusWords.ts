@@ -43,15 +43,11 @@ export function statusOf({
         return checkedStatus(findings, l10n.t('Fix All ran out of time. Run it again to fix the rest'));
       return checkedStatus(findings, [l10n.t('Kubernetes {0}', version), ...omissions].join('. '));
     case 'other-kinds':
-      return uncheckedStatus(
-        omissions[0] ?? l10n.t('Charts and kustomizations are checked on save, in a trusted workspace'),
-      );
+      return uncheckedStatus(omissions[0] ?? l10n.t('Save the file in a trusted workspace to check it'));
     case 'template':
-      return uncheckedStatus(
-        l10n.t('A template. Those of Helm charts are checked on save, in a trusted workspace'),
-      );
+      return uncheckedStatus(l10n.t('Only the templates of charts are checked, on save'));
     case 'values':
-      return { ...uncheckedStatus(l10n.t('Values are checked with their chart')), opens: 'values' };
+      return { ...uncheckedStatus(l10n.t('These values need their chart')), opens: 'values' };
     case 'too-large':
       return uncheckedStatus(
         l10n.t("Files with more than {0} characters aren't checked", largestManifest.toLocaleString('en')),

@@ -3,6 +3,7 @@ import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { Emitter, type Event } from '../../../base/emitter.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
 import { renderedScheme } from '../../../host/contributions.ts';
+import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
 import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
 import { chartOf, isValuesFile } from './chartFiles.ui.ts';
@@ -36,11 +37,13 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
     const isChosen = choices.chartsWith(uri).length > 0 || choices.remoteChart(uri) !== undefined;
     if (isChosen || isKustomization(uri.path) || isValuesFile(uri) || (await chartOf(uri))) return true;
     const manifest = documents.get(document);
-    if (manifest && needsRendering(manifest)) return true;
-    // A JSON patch has no objects.
-    if (!/^kind: |^[- ] op: /m.test(manifest?.text ?? '')) return false;
+    if (!manifest) return false;
+    if (needsRendering(manifest)) return true;
     await workspace.ready();
-    return [...workspace.files].some((file) => isKustomization(file.uri));
+    const name = uri.path.split('/').at(-1) ?? '';
+    const mayUse = ({ uri: other, manifest: { text } }: ManifestFile): boolean =>
+      (isKustomization(other) || text.includes('valueFiles')) && text.includes(name);
+    return [...workspace.files].some(mayUse);
   };
   const follow = async (document: vscode.TextDocument, isSaved: boolean): Promise<void> => {
     if (!vscode.workspace.isTrusted || document.uri.scheme !== 'file') return;

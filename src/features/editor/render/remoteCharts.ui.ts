@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../../base/errors.ts';
+import { shortListText } from '../../../base/listText.ts';
 import { sentence } from '../../../base/text.ts';
 import type { Choices } from '../../../host/choices.ts';
 import { showDialog, showStatus, withProgress, withStatus } from '../../../host/notify.ts';
@@ -45,7 +46,7 @@ export async function checkValues(deps: Deps, file?: unknown): Promise<void> {
     if (reasons[0] !== undefined)
       throw uncheckedError(
         reasons[0],
-        vscode.l10n.t('Check the address and your connection, then try again.'),
+        vscode.l10n.t('Check your connection and {0}, then try again.', shortListText([...charts.keys()])),
       );
   }
   const error = followed.find((one) => one.error)?.error;

@@ -9,7 +9,7 @@ import { declaresRelease } from '../../../render/gitops/releaseKinds.ts';
 import type { Gap } from '../../../render/protocol.ts';
 import { omissionsIn } from '../diagnostics/omissions.ts';
 import { checkedStatus, uncheckedStatus, type Status } from '../diagnostics/statusWords.ts';
-import { isValuesFile } from './chartFiles.ui.ts';
+import { hasChartValues } from './chartFiles.ui.ts';
 import type { Rendering } from './rendering.ui.ts';
 
 /** Says how a file is checked by its renderings. Returns undefined if they add nothing to what the linter says about it. */
@@ -23,12 +23,13 @@ export function renderedStatus(
     return { severity: 'information', opens: 'problems' };
   const objects =
     manifest?.templated === false ? manifest.documents.flatMap((document) => document.objects) : [];
-  const { how, problem, canDownload } = accountOf(file, objects, renderings);
+  const { how, problem, canDownload } = accountOf(file, manifest, objects, renderings);
   if (how === undefined && problem === undefined) return undefined;
   const isPlain = objects.some(isValidated);
   const omitted = Math.max(...renderings.map(({ report }) => report.omitted));
   const parts = [how, problem, ...(manifest && isPlain ? omissionsIn(manifest) : [])];
   if (omitted > 0) parts.push(vscode.l10n.t('Further findings: {0}', omitted));
+  if (hasErrorsElsewhere(file, renderings)) parts.unshift(vscode.l10n.t('Related files have errors'));
   const detail = visible(parts.filter(Boolean).join('. '));
   const isChecked = how !== undefined || isPlain || findings.some(({ severity }) => severity === 'error');
   const status = isChecked ? checkedStatus(findings, detail) : uncheckedStatus(detail);
@@ -37,14 +38,24 @@ export function renderedStatus(
 
 function accountOf(
   file: vscode.Uri,
+  manifest: Manifest | undefined,
   objects: readonly KubeObject[],
   renderings: readonly Rendering[],
 ): Account {
   const names = objects.filter(declaresRelease).map(({ name = '' }) => name);
   const isOfChart = renderings.some(({ input }) => input.type === 'chart' || input.chart !== undefined);
-  if (isOfChart || names.length > 0 || isValuesFile(file)) return aboutCharts(file, names, renderings);
+  const hasOnlyValues = objects.length === 0 && renderings.some(({ input }) => input.type === 'file');
+  if (isOfChart || hasOnlyValues || names.length > 0 || hasChartValues(file, manifest))
+    return aboutCharts(file, names, renderings);
   const isChecked = objects.length === 0 || objects.some(isValidated) || isKustomization(file.path);
   return isChecked ? aboutBuilds(renderings.filter(({ input }) => input.type === 'kustomization')) : {};
+}
+
+function hasErrorsElsewhere({ fsPath }: vscode.Uri, renderings: readonly Rendering[]): boolean {
+  const errors = renderings
+    .flatMap(({ report }) => report.findings)
+    .filter(({ severity }) => severity === 'error');
+  return errors.some(({ uri }) => vscode.Uri.parse(uri).fsPath !== fsPath);
 }
 
 export function gapsOf(renderings: readonly Rendering[]): readonly Gap[] {

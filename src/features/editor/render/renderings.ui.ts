@@ -183,7 +183,7 @@ export class Renderings implements Disposable {
     const overlays = usersOf(uri);
     if (overlays.length > 0) return overlays.slice(0, MAX_OVERLAYS);
     if (needsRendering(manifest)) return [file(uri)];
-    if (!isValuesFile(uri)) return [];
+    if (manifest.documents.some(({ objects }) => objects.length > 0)) return [];
     const applications = await worker.request(outputRequests.usersOf, {
       path: uri.fsPath,
       workspace: workspacePaths(),

@@ -4,7 +4,7 @@ import { setScalar, columnOf, eolOf, markedStart } from '../yaml/edits.ts';
 import { mapAt, tokenOf, type MapEntry, type MapNode, type ScalarNode } from '../yaml/nodes.ts';
 import type { KubeObject, ManifestDocument } from '../yaml/parse.ts';
 import { hasPlaceholder } from '../yaml/placeholders.ts';
-import { kinds, knownKind, successorOf } from '../schema/kinds.ts';
+import { isKnown, kinds } from '../schema/kinds.ts';
 import { isServed, kindLike, type KindLike } from '../schema/served.ts';
 import { nearest } from './fixes.ts';
 import type { Fix, LintProblem, Rule } from './rule.ts';
@@ -29,7 +29,7 @@ export function* typeProblems(
 /** Returns the document's map if it seems to be a Kubernetes object without an `apiVersion` or `kind`. */
 export function untyped({ root, objects }: ManifestDocument): MapNode | undefined {
   if (root?.type !== 'map' || objects.length > 0) return undefined;
-  const has = root.byKey.has('metadata') || root.byKey.has('spec') || root.byKey.has('data');
+  const has = ['metadata', 'spec', 'data'].some((key) => root.byKey.has(key));
   if (!has || isPatchList(root)) return undefined;
   const kind = wordOf(root, 'kind');
   const version = wordOf(root, 'apiVersion');
@@ -127,11 +127,11 @@ function atTop(text: string, root: MapNode, key: string, value: string): readonl
 }
 
 function* unknownType({ apiVersion, kind, node }: KubeObject): Generator<LintProblem> {
-  if (knownKind(apiVersion, kind) || successorOf(apiVersion, kind) !== undefined) return;
+  if (isKnown(apiVersion, kind)) return;
   // Placeholders such as `${VERSION}` are replaced before the manifest is used.
   if ([apiVersion, kind].some((text) => /[^\w./-]/.test(text) || hasPlaceholder(text))) return;
   const served = isServed(apiVersion, kind);
-  if (served === 'yes' || served === 'unknown') return;
+  if (['yes', 'unknown'].includes(served)) return;
   const meant = kindLike(kind) ?? kindNear(kind);
   // Custom resources aren't checked, unless the kind is well known.
   if (served === 'unlikely' && meant?.kind !== kind) return;

@@ -11,6 +11,8 @@ import { pathOf, scalarsIn } from '../../../../src/manifests/yaml/nodes.ts';
 import { lint } from '../../../../src/manifests/lint/lint.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { hasPlaceholder } from '../../../../src/manifests/yaml/placeholders.ts';
+import { assertNoPlaceholders } from '../../../../src/operations/apply/placeholders.ts';
+import { allAnswers } from '../../../support/answers.ts';
 import { find } from './support.ts';
 
 const set = `apiVersion: apps/v1
@@ -172,9 +174,11 @@ test('variables in scripts and configuration are text', () => {
   assert.deepEqual(codes(`${set}          args: \${A}\n`), []);
 });
 
-test('scaffolds have no unknown values', () => {
-  for (const system of catalogue())
-    assert.deepEqual(unknownIn(scaffold(system, {}, (count) => new Uint8Array(count)).text), []);
+test('Apply Manifest finds no placeholder in any scaffold', () => {
+  for (const system of catalogue()) {
+    for (const answers of allAnswers(system))
+      assertNoPlaceholders(parse(scaffold(system, answers, (count) => new Uint8Array(count)).text), 'values');
+  }
 });
 
 test("an unknown value adds no finding to a rule's correct example", () => {

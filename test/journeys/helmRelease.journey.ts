@@ -25,7 +25,8 @@ spec: {source: {path: db, helm: {valueFiles: [../staging.yaml]}}}
 journey(
   'helm-release',
   "checks the values of someone else's chart, and says how each file is checked",
-  { files, settings: { 'kubesets.lint.exclude': ['archive'] } },
+  // A used window remembers the values files that other journeys have selected for the chart.
+  { files, newWindow: 'trusted', settings: { 'kubesets.lint.exclude': ['archive'] } },
   async ({ window }) => {
     await using repository = await chartRepository(chartFiles);
     await writeFile(join(window.folder, 'sources.yaml'), helmRepository(repository.url));

@@ -4,6 +4,7 @@ import { readRuleDocs } from '../../../scripts/lib/ruleDocs.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { Agreement, documentsOf, judgeOf, mutants, shown } from '../../support/agreement.ts';
+import { renderRules } from '../../../src/render/rules.ts';
 import { podAnswers } from '../../support/answers.ts';
 import { rounds, seed } from '../../support/seed.ts';
 
@@ -13,9 +14,12 @@ const allowed = rounds(0, 0.005);
 
 const judge = judgeOf('lint');
 
+// The examples for charts are templates and values. The tests in ../render run them through Helm.
+const plainRules = [...readRuleDocs()].filter(([code]) => !renderRules.some((rule) => rule.code === code));
+
 /** The scaffolds and the examples from the rule documentation. */
 const documents = [
-  ...[...readRuleDocs().values()].flatMap(({ incorrect, correct }) => [incorrect, correct]),
+  ...plainRules.flatMap(([, { incorrect, correct }]) => [incorrect, correct]),
   ...[...catalogue('StatefulSet'), ...catalogue('DaemonSet')].flatMap((system) =>
     podAnswers(system).map((answers) => scaffold(system, answers, random).text),
   ),

@@ -37,12 +37,8 @@ export function errors(window: JourneyWindow, expected: RegExp, { andWarnings = 
 
 /** Waits until the language status of the active editor has a text. */
 export async function languageStatus(window: JourneyWindow, text: RegExp, milestone: string): Promise<void> {
-  // The hover doesn't change once it is open.
-  await untilPasses(async () => {
-    await window.page.keyboard.press('Escape');
-    await window.page.locator('[id="status.languageStatus"]').click();
-    assert.match((await window.page.locator('.hover-language-status').allTextContents()).join(), text);
-  });
+  // The label for screen readers has the same text as the hover, and stays current.
+  const status = window.page.locator('[id="status.languageStatus"]');
+  await untilPasses(async () => assert.match((await status.getAttribute('aria-label')) ?? '', text));
   await window.milestone(milestone);
-  await window.page.keyboard.press('Escape');
 }

@@ -35,7 +35,9 @@ journey(
 
     // Saving downloads nothing.
     await window.openFile('shop/release.yaml');
+    await lens('Check Chart Values').waitFor();
     await change(window, '5Gi', '6Gi');
+    await lens('Download Chart').waitFor();
     await languageStatus(window, /not checked.*Skipped db: the chart isn't downloaded/, 'not-downloaded');
     await lens('Download Chart').click();
     await window.page.locator('.monaco-dialog-box').waitFor();

@@ -13,7 +13,7 @@ import { volumeLabel } from './fileText.ts';
 import type { Change, PodContainer, Reachability, Volume } from './protocol.ts';
 import type { Access } from './runScript.worker.ts';
 import { PROBE } from './scripts.ts';
-import { podsOf, readClaim, type Scope } from './volumes.worker.ts';
+import { podsOf, readClaim, recentPodsOf, type Scope } from './volumes.worker.ts';
 
 /** A container's mount of the volume. */
 interface Mount extends PodContainer, V1VolumeMount {
@@ -46,7 +46,9 @@ function mountsIn(
     status.initContainerStatuses,
     status.ephemeralContainerStatuses,
   ].flat();
-  return [...own, ...(spec.ephemeralContainers ?? [])].flatMap((container) => {
+  // Repair and debug containers have the server's user. A sidecar may have another, which can't read the files.
+  const [main, ...others] = own;
+  return [main ?? [], spec.ephemeralContainers?.toReversed() ?? [], others].flat().flatMap((container) => {
     const { state, ready, restartCount, containerID } =
       statuses.find((one) => one?.name === container.name) ?? {};
     const isRunning = state?.running !== undefined;
@@ -65,8 +67,8 @@ function mountsIn(
   });
 }
 
-async function mountsOf(scope: Scope, volume: Volume): Promise<readonly Mount[]> {
-  const pods = await podsOf(scope, volume);
+async function mountsOf(scope: Scope, volume: Volume, findPods = podsOf): Promise<readonly Mount[]> {
+  const pods = await findPods(scope, volume);
   return pods.flatMap((pod) => mountsIn(pod, volume, scope.client.clock.date()));
 }
 
@@ -92,7 +94,7 @@ async function firstAccess(
     if (!mount.isUsable || prefix === undefined) continue;
     const key = `${mount.containerId} ${root}${prefix}`;
     if (!probed.has(key)) {
-      const { status } = await runProgram(
+      const { status, output } = await runProgram(
         client,
         mount,
         ['/bin/sh', '-c', PROBE, 'sh', root + prefix],
@@ -104,16 +106,29 @@ async function firstAccess(
           message: l10n.t("Container {0} doesn't respond.", mount.container),
         });
       if (status.status !== 'Success') continue;
+      // An added container is the last resort, and its error names the folder's owner.
+      if (output !== '' && mount.isWorkload) continue;
       probed.set(key, true);
     }
     return {
       root,
       prefix,
       signal,
+      clock: client.clock,
+      deniedRemedy: deniedRemedyOf(mount),
       start: (command) => startProgram(client, mount, command, { stdin: true, signal }),
     };
   }
   return undefined;
+}
+
+function deniedRemedyOf({ pod, container }: Mount): string {
+  return isHelperName(pod.name)
+    ? l10n.t("If you chose the temporary pod's user, run Close Volume, and browse again as the owner.")
+    : l10n.t(
+        "Container {0} runs as another user. To use the server's, run Open Debug Container or Repair Pod.",
+        container,
+      );
 }
 
 /** Finds a container that shows the files, or else what to add. @throws UserError if the volume can't have files */
@@ -127,7 +142,7 @@ export async function reach(scope: Scope, volume: Volume): Promise<Reachability>
     const part = { ...volume, subPath };
     if (await firstAccess(scope, part, mounts)) return { type: 'reachable', volume: part };
   }
-  const [target] = own;
+  const target = own.find(({ readOnly }) => !readOnly) ?? own[0];
   if (target) return { type: 'needsDebugger', pod: target.pod, container: target.container };
   if (volume.podVolume === undefined) return { type: 'needsHelper' };
   throw new UserError({ code: 'invalid', message: l10n.t('No container mounts {0}.', volumeLabel(volume)) });
@@ -159,7 +174,9 @@ export async function userOf(scope: Scope, volume: Volume): Promise<PodContainer
 
 /** Looks for a container each time, so that editors outlast the re-creation of a pod. */
 export async function accessToRead(scope: Scope, volume: Volume): Promise<Access> {
-  const access = await firstAccess(scope, volume, await mountsOf(scope, volume));
+  const access =
+    (await firstAccess(scope, volume, await mountsOf(scope, volume, recentPodsOf))) ??
+    (await firstAccess(scope, volume, await mountsOf(scope, volume)));
   if (access) return access;
   throw new UserError({
     code: 'not-found',

@@ -77,9 +77,7 @@ export async function makeReachable(deps: ConfirmDeps, volume: Volume): Promise<
   throw new UserError({
     code: 'invalid',
     message: vscode.l10n.t('No running container can read {0}.', label),
-    remedy: vscode.l10n.t(
-      'Check that its user can read the folder, and that the image in kubesets.debugImage has the tools of BusyBox.',
-    ),
+    remedy: vscode.l10n.t('Check that the image in kubesets.debugImage has the tools of BusyBox.'),
   });
 }
 

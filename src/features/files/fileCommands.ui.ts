@@ -148,11 +148,12 @@ export async function downloadFiles({ worker }: FilesDeps, arg?: unknown): Promi
   });
   const { usedBy } = await worker.request(fileRequests.use, volume);
   const title = vscode.l10n.t('Downloading {0}', entry?.name ?? volumeLabel(volume));
-  const { localPath, skipped } = await withFileProgress(worker, title, (id, token) =>
+  const { localPath, skipped, hasChanged } = await withFileProgress(worker, title, (id, token) =>
     worker.request(fileRequests.download, { id, volume, path, localFolder: folder.fsPath }, token),
   );
   const sentences = [
     vscode.l10n.t('Downloaded {0}.', localPath),
+    hasChanged && vscode.l10n.t('Files changed meanwhile, so the copy may be inconsistent.'),
     skipped > 0 && vscode.l10n.t('Skipped links, special files and other volumes: {0}.', skipped),
     usedBy &&
       vscode.l10n.t(
@@ -162,9 +163,11 @@ export async function downloadFiles({ worker }: FilesDeps, arg?: unknown): Promi
   ];
   // VS Code shows only the first line of a notification without a button.
   const copy = vscode.l10n.t('Copy Path');
-  void notify(usedBy ? 'warning' : 'information', sentences.filter(Boolean).join(' '), copy).then((answer) =>
-    answer === copy ? vscode.env.clipboard.writeText(localPath) : undefined,
-  );
+  void notify(
+    usedBy || hasChanged ? 'warning' : 'information',
+    sentences.filter(Boolean).join(' '),
+    copy,
+  ).then((answer) => (answer === copy ? vscode.env.clipboard.writeText(localPath) : undefined));
 }
 
 /** Returns files or folders that the worker can access. @throws UserError */

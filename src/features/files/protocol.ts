@@ -64,6 +64,8 @@ export interface Downloaded {
   readonly localPath: string;
   /** The number of symbolic links, special files and other volumes in a folder. */
   readonly skipped: number;
+  /** True if a file was written, created or deleted during the download. */
+  readonly hasChanged: boolean;
 }
 
 /** The file that a write may replace: `none`, `any`, or the one with this checksum. */

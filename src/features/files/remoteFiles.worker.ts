@@ -9,12 +9,15 @@ import { scripts } from './scripts.ts';
 /** The limit for what is held in memory: a file in an editor, or the list of a folder. */
 const MAX_BYTES = 32 << 20;
 
+/** Programs hang if a network file system doesn't respond. Every access begins with a script that has this time limit (ms). */
+const timeout = 60_000;
+
 /** The file types of stat(2), by the highest four bits of the mode. */
 const TYPES: Readonly<Record<number, Entry['type']>> = { 0x4: 'folder', 0x8: 'file', 0xa: 'link' };
 
 export async function statEntry(access: Access, path: string): Promise<Entry> {
-  const [entry] = parseEntries(await textOf(runScript(access, scripts.stat, path || '/')));
-  if (!entry) throw new UserError({ code: 'server', message: l10n.t('Unexpected output from stat.') });
+  const [entry] = parseEntries(await textOf(runScript(access, scripts.stat, path || '/', { timeout })));
+  if (!entry) throw unexpectedOutput();
   return entry;
 }
 
@@ -22,12 +25,17 @@ export async function listFolder(access: Access, path: string): Promise<readonly
   // A running server can delete a file while it is being listed.
   const tolerates = (errors: readonly string[]) =>
     errors.every((line) => /^(?:stat|find): .*No such file/.test(line));
-  return parseEntries(await textOf(runScript(access, scripts.list, `${path}/`, { tolerates })));
+  return parseEntries(await textOf(runScript(access, scripts.list, `${path}/`, { timeout, tolerates })));
+}
+
+function unexpectedOutput(): UserError {
+  return new UserError({ code: 'server', message: l10n.t('Unexpected output from stat.') });
 }
 
 function parseEntries(text: string): readonly Entry[] {
-  const lines = text.matchAll(/([\da-f]+) (\d+) (-?\d+) (\d+:\d+) \.\/([^/]*)\/\n/gy);
-  return [...lines].map(([, hex = '', size, seconds, owner = '', name = '']) => {
+  const lines = [...text.matchAll(/([\da-f]+) (\d+) (-?\d+) (\d+:\d+) \.\/([^/]*)\/\n/gy)];
+  if (lines.map(([line]) => line).join('') !== text) throw unexpectedOutput();
+  return lines.map(([, hex = '', size, seconds, owner = '', name = '']) => {
     const bits = parseInt(hex, 16);
     const mode = (bits & 0o7777).toString(8).padStart(3, '0');
     return {
@@ -56,6 +64,11 @@ export async function folderSizes(access: Access, path: string): Promise<readonl
     size: Number(kilobytes) * 1024,
     isPartial: unreadable.some((line) => line.includes(`./${name}`)),
   }));
+}
+
+/** Returns a text that changes with the name, size or modification time of any file at or below a path. */
+export function fingerprint(access: Access, path: string): Promise<string> {
+  return textOf(runScript(access, scripts.fingerprint, path || '/'));
 }
 
 /** Yields the first `size` bytes of a regular file. @throws UserError after the last chunk, unless length and checksum are right */
@@ -104,17 +117,18 @@ export async function writeFile(
   replaces: Replaces,
 ): Promise<void> {
   await assertSameVolume(access, path);
+  const staged = Promise.withResolvers<unknown>();
   async function* input(): AsyncGenerator<Uint8Array> {
-    let sent = 0;
-    for await (const chunk of withLength(chunks, size, path)) {
-      sent += chunk.length;
-      // A pod may have started during a long upload. Nothing is replaced without the last chunk.
-      if (sent === size && chunk.length < size) await access.recheck?.();
-      yield chunk;
-    }
+    yield* withLength(chunks, size, path);
+    await staged.promise;
+    // Meanwhile, a pod may have started, or the user may have cancelled.
+    await access.recheck?.();
+    access.signal.throwIfAborted();
+    yield Buffer.from('\n');
   }
   const args = [String(size), checksum, replaces];
-  await collect(runScript(access, scripts.write, path, { args, input: input() }));
+  for await (const line of runScript(access, scripts.write, path, { args, input: input() }))
+    staged.resolve(line);
 }
 
 /** Deletes a file, link or folder. Needs no free space. */
@@ -135,7 +149,9 @@ async function assertSameVolume(access: Access, path: string): Promise<void> {
 
 /** Returns the paths within a folder, such as `/wal`, at which the container has other volumes. */
 export async function mountsBelow(access: Access, path: string): Promise<readonly string[]> {
-  const [top = '', ...lines] = (await textOf(runScript(access, scripts.mounts, '/'))).trimEnd().split('\n');
+  const [top = '', ...lines] = (await textOf(runScript(access, scripts.mounts, '/', { timeout })))
+    .trimEnd()
+    .split('\n');
   const folder = top + path;
   const points = lines.map(mountPointOf).filter((point) => point.startsWith(`${folder}/`));
   return points.map((point) => point.slice(folder.length));
@@ -161,7 +177,8 @@ async function* withLength(chunks: Chunks, size: number, path: string): AsyncGen
   if (length !== size) throw damaged(path);
 }
 
-async function collect(chunks: Chunks): Promise<Buffer> {
+/** Joins chunks in memory. @throws UserError above 32 MiB */
+export async function collect(chunks: Chunks): Promise<Buffer> {
   const all: Uint8Array[] = [];
   let length = 0;
   for await (const chunk of chunks) {

@@ -2,8 +2,8 @@ import { createHash, randomUUID } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { maskCredentials } from '../../base/mask.ts';
-import { systemClock } from '../../base/timers.ts';
-import type { Program } from '../../kube/api/exec.ts';
+import type { Clock } from '../../base/timers.ts';
+import { MAX_ERROR_CHARS, type Program } from '../../kube/api/exec.ts';
 import { NO_FILE } from './fileText.ts';
 import { exitCodes, TRAILER_DIGITS } from './scripts.ts';
 
@@ -13,16 +13,24 @@ export interface Access {
   /** The folder below `root` at which paths start, such as `/data`. Unlike `root`, it could be a link. */
   readonly prefix?: string;
   readonly signal: AbortSignal;
+  readonly clock: Clock;
+  /** What users can do if the container's user can't read a file. */
+  readonly deniedRemedy?: string;
   start(command: readonly string[]): Promise<Program>;
   /** Checks again that a change is allowed. @throws UserError */
   recheck?(): Promise<unknown>;
 }
+
+/** The first character of a trailer, which occurs nowhere else in it. */
+const MARKER_START = '@';
 
 export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 export interface ScriptOptions {
   readonly args?: readonly string[];
   readonly input?: Chunks;
+  /** The time limit in ms. */
+  readonly timeout?: number;
   /** Gets the error messages of a tool that has failed, and returns whether its output is useful anyway. */
   readonly tolerates?: (errors: readonly string[]) => boolean;
 }
@@ -36,9 +44,9 @@ export async function* runScript(
   access: Access,
   script: string,
   path: string,
-  { args = [], input = [], tolerates }: ScriptOptions = {},
+  { args = [], input = [], timeout, tolerates }: ScriptOptions = {},
 ): AsyncGenerator<Buffer> {
-  const marker = randomUUID();
+  const marker = MARKER_START + randomUUID();
   const [folder, name] = splitPath(path);
   const program = await access.start([
     '/bin/sh',
@@ -52,23 +60,26 @@ export async function* runScript(
     ...args,
   ]);
   const sending = new AbortController();
-  let inputError: Error | undefined;
-  send(program, input, sending.signal).catch((error: Error) => {
-    inputError = error;
+  let failure: Error | undefined;
+  const fail = (error: Error): void => {
+    failure ??= error;
     program.disconnect();
-  });
+  };
+  send(program, input, sending.signal).catch(fail);
+  const timer = timeout === undefined ? undefined : access.clock.after(timeout, () => fail(timedOut(path)));
   try {
     const trailer = yield* untilTrailer(program.output, marker);
     sending.abort();
-    if (!trailer || inputError) {
+    if (!trailer || failure) {
       access.signal.throwIfAborted();
-      throw inputError ?? interrupted(path);
+      throw failure ?? interrupted(path);
     }
-    const lines = await finish(program, trailer.exitCode);
-    const isTolerated = trailer.exitCode === 1 && lines.length > 0 && tolerates?.(lines);
-    if (trailer.exitCode !== 0 && !isTolerated) throw failureOf(trailer.exitCode, path, lines);
+    const errors = await finish(program, access.clock, trailer.exitCode);
+    const isTolerated = trailer.exitCode === 1 && errors.isComplete && tolerates?.(errors.lines);
+    if (trailer.exitCode !== 0 && !isTolerated) throw failureOf(access, trailer.exitCode, path, errors.lines);
     if (!trailer.isIntact) throw damaged(path);
   } finally {
+    timer?.dispose();
     sending.abort();
     program.disconnect();
   }
@@ -79,14 +90,20 @@ const DD_STATISTICS = /^\d+(?:\+\d+ records| bytes)/;
 /** How long (ms) to wait for error messages after the trailer. */
 const ERRORS_WAIT = 3_000;
 
-/** Lets a script end, and returns its error messages. A failed write ends only with its connection. */
-async function finish(program: Program, exitCode: number): Promise<readonly string[]> {
+/** Lets a script end, and returns its error messages if its exit code needs them. A failed write ends only with its connection. */
+async function finish(
+  program: Program,
+  clock: Clock,
+  exitCode: number,
+): Promise<{ readonly lines: readonly string[]; readonly isComplete: boolean }> {
   void program.write(Buffer.from('\n'));
-  if (Object.values<number>(exitCodes).includes(exitCode)) return [];
-  const timer = systemClock.after(ERRORS_WAIT, () => program.disconnect());
-  const { errors } = await program.ended;
+  const hasOwnMessage = Object.values<number>(exitCodes).includes(exitCode) && exitCode !== exitCodes.denied;
+  if (hasOwnMessage) return { lines: [], isComplete: false };
+  const timer = clock.after(ERRORS_WAIT, () => program.disconnect());
+  const { status, errors } = await program.ended;
   timer.dispose();
-  return errors.split('\n').filter((line) => line !== '' && !DD_STATISTICS.test(line));
+  const lines = errors.split('\n').filter((line) => line !== '' && !DD_STATISTICS.test(line));
+  return { lines, isComplete: status !== undefined && lines.length > 0 && errors.length < MAX_ERROR_CHARS };
 }
 
 /** Returns the folder and the name as the scripts expect them. Neither can be mistaken for an option. */
@@ -115,32 +132,36 @@ async function* untilTrailer(
   output: AsyncIterable<Buffer>,
   marker: string,
 ): AsyncGenerator<Buffer, { readonly exitCode: number; readonly isIntact: boolean } | undefined> {
-  const length = marker.length + TRAILER_DIGITS;
   const hash = createHash('md5');
   let held: Buffer = Buffer.alloc(0);
   for await (const chunk of output) {
-    // The trailer can span chunks. A chunk that is longer shows that the previous ones have no part of it.
-    if (chunk.length >= length || held.length > MAX_HELD) {
-      const data = chunk.length >= length ? held : held.subarray(0, -length);
-      held = held.subarray(data.length);
-      hash.update(data);
-      yield data;
-    }
-    held = held.length === 0 ? chunk : Buffer.concat([held, chunk]);
-    const end = held.subarray(-length).toString('latin1');
-    if (end.length < length || !end.startsWith(marker)) continue;
-    const rest = held.subarray(0, -length);
-    yield rest;
-    const digits = end.slice(marker.length);
-    return {
-      exitCode: Number(digits.slice(0, 3)),
-      isIntact: digits.slice(3) === hash.update(rest).digest('hex'),
-    };
+    const all = held.length === 0 ? chunk : Buffer.concat([held, chunk]);
+    const trailer = trailerSoFar(all, marker);
+    const data = all.subarray(0, all.length - trailer.length);
+    held = all.subarray(data.length);
+    hash.update(data);
+    if (data.length > 0) yield data;
+    const digits = trailer.slice(marker.length);
+    if (digits.length === TRAILER_DIGITS)
+      return { exitCode: Number(digits.slice(0, 3)), isIntact: digits.slice(3) === hash.digest('hex') };
   }
   return undefined;
 }
 
-const MAX_HELD = 4096;
+/** Returns the end of the data that is, or could become, the trailer. */
+function trailerSoFar(data: Buffer, marker: string): string {
+  const end = data.subarray(-(marker.length + TRAILER_DIGITS)).toString('latin1');
+  const start = end.lastIndexOf(MARKER_START);
+  return start >= 0 && marker.startsWith(end.slice(start, start + marker.length)) ? end.slice(start) : '';
+}
+
+function timedOut(path: string): UserError {
+  return new UserError({
+    code: 'timeout',
+    message: l10n.t('Timed out reading {0}.', path),
+    remedy: l10n.t("Check that the volume's storage responds. For a very large folder, use a shell."),
+  });
+}
 
 function interrupted(path: string): UserError {
   return new UserError({
@@ -158,7 +179,12 @@ export function damaged(path: string): UserError {
   });
 }
 
-function failureOf(exitCode: number, path: string, errors: readonly string[]): UserError {
+function failureOf(
+  { deniedRemedy }: Access,
+  exitCode: number,
+  path: string,
+  errors: readonly string[],
+): UserError {
   const invalid = (message: string) => new UserError({ code: 'invalid', message });
   switch (exitCode) {
     case exitCodes.missing:
@@ -166,6 +192,12 @@ function failureOf(exitCode: number, path: string, errors: readonly string[]): U
         code: 'not-found',
         reason: NO_FILE,
         message: l10n.t("{0} doesn't exist.", path),
+      });
+    case exitCodes.denied:
+      return new UserError({
+        code: 'invalid',
+        message: l10n.t('Permission denied: {0} belongs to user {1}.', path, errors.at(-1) ?? '?'),
+        remedy: deniedRemedy,
       });
     case exitCodes.exists:
       return new UserError({ code: 'conflict', message: l10n.t('{0} already exists.', path) });

@@ -10,14 +10,16 @@ export const exitCodes = {
   exists: 84,
   incomplete: 85,
   owner: 86,
+  denied: 87,
 } as const;
 
-/** Succeeds if a container has all tools, and $1 is a folder that it can read. */
+/** Succeeds if a container has all tools, and the folder $1. Prints a line if it can't read that folder. */
 export const PROBE = `
 for tool in cat chmod chown dd du find head md5sum mv rm stat sync tar tee wc; do
   command -v "$tool" >/dev/null || exit 1
 done
-[ -d "$1" ] && [ -r "$1" ] && [ -x "$1" ]`;
+[ -d "$1" ] || exit 1
+[ -r "$1" ] && [ -x "$1" ] || echo unreadable`;
 
 /** The marker is followed by the exit code in three digits, and the MD5 sum of the output. */
 export const TRAILER_DIGITS = 3 + 32;
@@ -39,6 +41,18 @@ guarded() {
   return $status
 } 8<&0`;
 
+/** Defines `fail`, which ends the script with the reason why it can't access a path. With `denied`, the last message is the owner's ID. */
+const FAIL = `
+fail() {
+  owner=$(stat -c %u "$1" 2>&1)
+  echo "$owner" >&2
+  case $owner in
+    *'No such file or directory' | *'Not a directory') exit ${exitCodes.missing} ;;
+    *[!0-9]*) exit 2 ;;
+  esac
+  exit ${exitCodes.denied}
+}`;
+
 /**
  * Enters the folder without following links, runs `body`, and appends the trailer. `body` writes its output to descriptor 3, and a copy
  * for the checksum to standard output. The script then waits for a byte, because runtimes can drop the unread output of a program that has
@@ -51,10 +65,11 @@ function withTrailer(body: string, { hasInput = false } = {}): string {
 export LC_ALL=C
 exec 3>&1
 ${GUARDED}
+${FAIL}
 main() (
-  cd -P "$2" || exit
+  cd -P "$2" || fail "$2"
   top=$PWD
-  cd -P ".$3" || exit
+  cd -P ".$3" || fail ".$3"
   [ "$PWD/" = "$top$3" ] || exit ${exitCodes.link}
   ${body}
 )
@@ -74,7 +89,7 @@ code=$({ { (${body}
 exit "$code"`);
 }
 
-const MUST_EXIST = `[ -e "$4" ] || [ -L "$4" ] || exit ${exitCodes.missing}`;
+const MUST_EXIST = '[ -e "$4" ] || [ -L "$4" ] || fail "$4"';
 const MUST_BE_REGULAR = `[ -f "$4" ] && [ ! -L "$4" ] || exit ${exitCodes.notRegular}`;
 /** A slash ends the name, because a name can contain any other character. */
 const STAT = `stat -c '%f %s %Y %u:%g %n/'`;
@@ -84,6 +99,7 @@ export const scripts = {
   list: script(`find . -mindepth 1 -maxdepth 1 -exec ${STAT} {} +`),
   folderSizes: script('guarded du -xk -d 1 .'),
   mounts: script('pwd -P; cat /proc/self/mounts'),
+  fingerprint: script(`{ find "$4" -xdev -type f -exec stat -c '%i %s %y %n' {} +; } 2>&1 | md5sum`),
   remove: withTrailer(`${MUST_EXIST}; rm -rf "$4"`),
 
   // Skips the paths from $5 on, and lost+found, which only root can read. BusyBox can lack --exclude, so this may send several archives.
@@ -99,9 +115,13 @@ pack() (
     esac
   done
   $has_skipped && [ -r "$entry" ] && [ -x "$entry" ] || exec tar -cf - "$entry"
+  worst=0
   for inner in "$entry"/* "$entry"/.[!.]* "$entry"/..?*; do
-    if [ -e "$inner" ] || [ -L "$inner" ]; then pack "$inner" "$@" || exit; fi
+    [ -e "$inner" ] || [ -L "$inner" ] || continue
+    pack "$inner" "$@" || worst=$?
+    [ $worst -le 1 ] || break
   done
+  exit $worst
 )
 unset TAR_OPTIONS
 shift 4
@@ -111,6 +131,7 @@ pack . "$@"`),
   // Sends the first $5 bytes, so a log may grow meanwhile. BusyBox's head and tee are much slower than reading twice with dd.
   read: withTrailer(`
 ${MUST_BE_REGULAR}
+true <"$4" || fail "$4"
 part() {
   if [ "$1" -ge 1048576 ]; then guarded dd bs=1048576 count=$(($1 / 1048576)) || return; fi
   guarded head -c $(($1 % 1048576))
@@ -122,6 +143,7 @@ sent=$?
 wait $copy && exit $sent`),
 
   // Receives $5 bytes with the checksum $6. $7 is the file that may be replaced. The length is needed, because older servers can't close input.
+  // Once the copy is checked, it prints a line, and waits for a line before it replaces anything.
   // Unlike BusyBox's head, cat reports why it can't write.
   // Many images run commands as root, but not their server. So root gives a new file to the owner of the folder.
   write: withTrailer(
@@ -136,7 +158,7 @@ check() {
   fi
 }
 check "$@"
-new=./.kubesets-$1
+new=./.kubesets-\${1#?}
 trap 'rm -f "$new"' EXIT
 trap 'exit 1' HUP PIPE TERM
 [ "$7" = none ] || umask 077
@@ -151,6 +173,9 @@ elif [ "$(stat -c %u "$new")" = 0 ] && [ "$(stat -c %u .)" != 0 ]; then
   chown -h "$(stat -c %u:%g .)" "$new" || exit
 fi
 sync "$new" || exit
+echo >&3
+echo
+read -r line || exit
 check "$@"
 mv -f "$new" "$4"`,
     { hasInput: true },

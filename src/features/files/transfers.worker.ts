@@ -1,13 +1,20 @@
-import { appendFile, appendFileSync, closeSync, createReadStream, mkdirSync, openSync } from 'node:fs';
+import { createReadStream, createWriteStream, mkdirSync, writeFileSync } from 'node:fs';
 import { link, mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { promisify } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import tar from 'tar-stream';
 import { UserError } from '../../base/errors.ts';
 import type { Downloaded, Replaces } from './protocol.ts';
-import { measure, mountsBelow, statEntry, streamFile, writeFile } from './remoteFiles.worker.ts';
+import {
+  collect,
+  fingerprint,
+  measure,
+  mountsBelow,
+  statEntry,
+  streamFile,
+  writeFile,
+} from './remoteFiles.worker.ts';
 import { runScript, type Access, type Chunks } from './runScript.worker.ts';
 import { scripts } from './scripts.ts';
 
@@ -26,6 +33,7 @@ export function download(
 ): Promise<Downloaded> {
   return withLocalErrors(async () => {
     const { type, size } = await statEntry(access, path);
+    const before = await fingerprint(access, path);
     const staging = await mkdtemp(join(local.folder, '.kubesets-'));
     try {
       const partial = join(staging, 'partial');
@@ -33,16 +41,25 @@ export function download(
       if (type === 'folder') {
         const mounts = await mountsBelow(access, path);
         const args = mounts.map((point) => `.${point}`);
-        const archive = runScript(access, scripts.archive, `${path}/`, { args });
+        const archive = runScript(access, scripts.archive, `${path}/`, { args, tolerates: areOnlyChanges });
         skipped = mounts.length + (await extract(counted(archive, onProgress), partial));
-      } else await save(counted(streamFile(access, path, size), onProgress, size), partial);
+      } else await save(counted(streamFile(access, path, size), onProgress, size), size, partial);
+      const hasChanged = (await fingerprint(access, path)) !== before;
       const localPath = await unusedPath(local.folder, localName(local.name));
       await rename(partial, localPath);
-      return { localPath, skipped };
+      return { localPath, skipped, hasChanged };
     } finally {
       await rm(staging, { recursive: true, force: true });
     }
   });
+}
+
+/** Matches tar's messages about a folder that is in use. A file that has shrunk isn't among them, because GNU tar fills it with zeros. */
+const CHANGE =
+  /: (?:file changed as we read it|File removed before we read it|No such file or directory|socket ignored|error exit delayed from previous errors)$/;
+
+function areOnlyChanges(errors: readonly string[]): boolean {
+  return errors.every((line) => CHANGE.test(line));
 }
 
 export function upload(
@@ -67,26 +84,16 @@ export function upload(
 
 /** Only the user can read a download, because volumes often have credentials. */
 const PRIVATE = 0o600;
-const BATCH_BYTES = 1 << 20;
+const BUFFER_BYTES = 1 << 20;
 
-/** Creates a file. Each trip to the thread pool costs more than a small write, so it writes large batches, and small files directly. */
-async function save(chunks: Chunks, path: string): Promise<void> {
-  const file = openSync(path, 'wx', PRIVATE);
-  try {
-    let batch: Uint8Array[] = [];
-    let length = 0;
-    for await (const chunk of chunks) {
-      batch.push(chunk);
-      length += chunk.length;
-      if (length < BATCH_BYTES) continue;
-      await promisify(appendFile)(file, Buffer.concat(batch));
-      batch = [];
-      length = 0;
-    }
-    appendFileSync(file, Buffer.concat(batch));
-  } finally {
-    closeSync(file);
-  }
+/** Creates a file. It writes a small one directly, because the trips to the thread pool would take longer. */
+async function save(chunks: Chunks, size: number, path: string): Promise<void> {
+  if (size < BUFFER_BYTES) writeFileSync(path, await collect(chunks), { flag: 'wx', mode: PRIVATE });
+  else
+    await pipeline(
+      chunks,
+      createWriteStream(path, { flags: 'wx', mode: PRIVATE, highWaterMark: BUFFER_BYTES }),
+    );
 }
 
 /** Extracts the files and folders of an untrusted archive into a new folder. Returns the number of other entries. */
@@ -98,11 +105,14 @@ export async function extract(archive: Chunks, folder: string): Promise<number> 
   };
   let skipped = 0;
   const saveEntries = async (): Promise<void> => {
+    let lastParent = folder;
     for await (const entry of entries) {
-      const { type, name, linkname } = entry.header;
+      const { type, name, linkname, size = 0 } = entry.header;
       // The folders around a skipped path have no entries of their own.
-      mkdirSync(dirname(pathOf(name)), { recursive: true });
-      if (type === 'file') await save(entry as AsyncIterable<Buffer>, pathOf(name));
+      const parent = dirname(pathOf(name));
+      if (parent !== lastParent) mkdirSync(parent, { recursive: true });
+      lastParent = parent;
+      if (type === 'file') await save(entry as AsyncIterable<Buffer>, size, pathOf(name));
       else if (type === 'directory') await mkdir(pathOf(name), { recursive: true });
       // A hard link names an earlier file of the archive.
       else if (type === 'link') await link(pathOf(linkname ?? ''), pathOf(name));

@@ -1,5 +1,6 @@
 import type { V1PersistentVolumeClaim, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
+import { LRUCache } from 'lru-cache';
 import { UserError } from '../../base/errors.ts';
 import { compareNames, parsePodName } from '../../domain/names.ts';
 import { allItems, ifExists, readPod, typedClients } from '../../kube/api/typedClients.ts';
@@ -54,17 +55,32 @@ export async function volumesOfPod(scope: Scope, pod: PodRef): Promise<readonly 
   return [...(await Promise.all(claims)), ...others.map(({ name }) => ({ ...pod, podVolume: name }))];
 }
 
+/** The names of the pods that had a claim when they were last listed, by the claim's UID. */
+const recentPods = new LRUCache<string, readonly string[]>({ max: 100 });
+
 /** Returns the pods that have the volume and haven't ended. @throws UserError if the volume was replaced or deleted */
 export async function podsOf(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
   if (volume.podVolume !== undefined) return [await readSamePod(scope, volume)];
-  const { client, signal } = scope;
-  const { namespace } = volume;
   const query = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' };
-  const all = await podsWithClaims(client, namespace, { query, signal });
-  const users = all.filter(({ claims }) => claims.includes(volume.name));
-  const pods = await Promise.all(users.map(({ name }) => readPod(client, { namespace, name }, signal)));
+  const all = await podsWithClaims(scope.client, volume.namespace, { query, signal: scope.signal });
+  const names = all.filter(({ claims }) => claims.includes(volume.name)).map(({ name }) => name);
+  recentPods.set(volume.uid, names);
+  return readPods(scope, volume, names);
+}
+
+/** Like {@link podsOf}, but only reads the pods of its last result again. That saves listing a large namespace. */
+export function recentPodsOf(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
+  const names = recentPods.get(volume.uid);
+  return names ? readPods(scope, volume, names) : podsOf(scope, volume);
+}
+
+async function readPods(scope: Scope, claim: Volume, names: readonly string[]): Promise<readonly V1Pod[]> {
+  const { namespace } = claim;
+  const pods = await Promise.all(
+    names.map((name) => readPod(scope.client, { namespace, name }, scope.signal)),
+  );
   // Pods only name their claims. If the claim is still the same afterwards, they have meant this one.
-  await readClaim(scope, volume);
+  await readClaim(scope, claim);
   return pods.filter((pod) => pod !== undefined);
 }
 

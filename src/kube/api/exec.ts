@@ -13,7 +13,8 @@ export const ERROR = 3;
 export const RESIZE = 4;
 export const PROTOCOLS = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
 
-const MAX_ERROR_CHARS = 65_536;
+/** Further error messages of a program are dropped. */
+export const MAX_ERROR_CHARS = 65_536;
 /** The connection pauses while this many frames are unread. A frame has up to 32 KB. */
 const MAX_UNREAD_FRAMES = 64;
 

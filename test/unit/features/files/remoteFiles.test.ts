@@ -20,6 +20,7 @@ import {
 import { runScript, type Access } from '../../../../src/features/files/runScript.worker.ts';
 import { scripts } from '../../../../src/features/files/scripts.ts';
 import { download, extract, localName, upload } from '../../../../src/features/files/transfers.worker.ts';
+import { FakeClock } from '../../fakeClock.ts';
 
 // Runs the scripts with this machine's shells and tools, in place of a container.
 
@@ -39,15 +40,19 @@ const HOSTILE = [
 const temp = fs.mkdtempSync(join(tmpdir(), 'kubesets-files-'));
 after(() => fs.rmSync(temp, { recursive: true }));
 const newFolder = () => fs.mkdtempSync(join(temp, 'a $b '));
+const isRoot = process.getuid?.() === 0;
 const ignore = () => undefined;
 
 type Fault = (output: AsyncIterable<Buffer>) => AsyncIterable<Buffer>;
 
 class FakeContainer implements Access {
   readonly root = newFolder();
-  readonly signal = new AbortController().signal;
+  readonly abort = new AbortController();
+  readonly signal = this.abort.signal;
+  readonly clock = new FakeClock();
   readonly ends: Promise<unknown>[] = [];
   prefix = '';
+  uid: number | undefined;
   recheck = () => Promise.resolve();
   fault: Fault = (output) => output;
   readonly #bin: string;
@@ -57,7 +62,7 @@ class FakeContainer implements Access {
   }
 
   start([, ...args]: readonly string[]): ReturnType<Access['start']> {
-    const child = spawn(join(this.#bin, 'sh'), args, { env: { PATH: this.#bin } });
+    const child = spawn(join(this.#bin, 'sh'), args, { env: { PATH: this.#bin }, uid: this.uid });
     // Like a runtime, drops the input of a program that has ended.
     child.stdin.on('error', ignore);
     this.ends.push(once(child, 'exit'));
@@ -160,7 +165,7 @@ for (const tools of ['GNU', 'BusyBox']) {
       const box = new FakeContainer(bin);
       const file = box.put('conf', 'one');
       fs.chmodSync(file, 0o640);
-      if (process.getuid?.() === 0) fs.chownSync(file, 12, 34);
+      if (isRoot) fs.chownSync(file, 12, 34);
       const before = fs.statSync(file);
       const { checksum } = await readFile(box, '/conf');
       await writeFile(box, '/conf', await contentOf('two'), checksum);
@@ -175,11 +180,92 @@ for (const tools of ['GNU', 'BusyBox']) {
           writeFile(box, '/conf', { ...three, chunks: [Buffer.from(sent)] }, 'any'),
           /discarded/,
         );
-      box.recheck = () => Promise.reject(new Error('in use'));
-      const chunks = [Buffer.from('thr'), Buffer.from('ee')];
-      await assert.rejects(writeFile(box, '/conf', { ...three, chunks }, 'any'), /in use/);
       await Promise.all(box.ends);
       assert.deepEqual([fs.readdirSync(box.root), fs.readFileSync(file, 'utf8')], [['conf'], 'two']);
+    });
+
+    test('replaces nothing if a pod returns or the user cancels after the last byte', async () => {
+      for (const reason of ['in use', 'cancelled']) {
+        const box = new FakeContainer(bin);
+        box.put('conf', 'old');
+        const contents = () =>
+          fs.readdirSync(box.root).map((name) => fs.readFileSync(join(box.root, name), 'utf8'));
+        box.recheck = () => {
+          assert.deepEqual(contents(), ['new', 'old']);
+          if (reason === 'in use') return Promise.reject(new Error(reason));
+          box.abort.abort(new Error(reason));
+          return Promise.resolve();
+        };
+        await assert.rejects(writeFile(box, '/conf', await contentOf('new'), 'any'), { message: reason });
+        await Promise.all(box.ends);
+        assert.deepEqual(contents(), ['old']);
+      }
+    });
+
+    test('a new file belongs to the owner of its folder', async () => {
+      const box = new FakeContainer(bin);
+      if (isRoot) fs.chownSync(box.root, 12, 34);
+      await writeFile(box, '/new', await contentOf('new'), 'none');
+      assert.equal(fs.statSync(join(box.root, 'new')).uid, fs.statSync(box.root).uid);
+    });
+
+    test('tells a missing file from an unreadable one, and names its owner', async (t) => {
+      const box = new FakeContainer(bin);
+      fs.chmodSync(box.put('key', 'secret'), 0);
+      box.put('closed/file', 'secret');
+      fs.chmodSync(join(box.root, 'closed'), 0);
+      t.after(() => fs.chmodSync(join(box.root, 'closed'), 0o700));
+      for (const folder of [temp, bin, box.root]) if (folder.startsWith(temp)) fs.chmodSync(folder, 0o755);
+      if (isRoot) box.uid = 12;
+      const denied = new RegExp(`belongs to user ${process.getuid?.()}`);
+      await assert.rejects(listFolder(box, '/closed'), denied);
+      await assert.rejects(readFile(box, '/key'), denied);
+      await assert.rejects(
+        download(box, '', { folder: newFolder(), name: 'all' }, ignore),
+        /Permission denied/,
+      );
+      for (const path of ['/none', '/none/file', '/key/file'])
+        await assert.rejects(readFile(box, path), { code: 'not-found' });
+    });
+
+    test('a download reports files that grow, change or disappear meanwhile', async () => {
+      const changes: Record<string, (file: string) => void> = {
+        nothing: ignore,
+        grows: (file) => fs.appendFileSync(file, 'more'),
+        rewritten: (file) => fs.writeFileSync(file, 'new', { flag: 'r+' }),
+        deleted: (file) => fs.rmSync(file),
+      };
+      for (const [name, change] of Object.entries(changes)) {
+        const box = new FakeContainer(bin);
+        const files = ['a', 'b'].map((file) => box.put(file, Buffer.alloc(4 << 20)));
+        box.put('quiet', 'quiet');
+        for (const file of files) fs.utimesSync(file, 1, 1);
+        const changeOnce = () => files.splice(0).forEach((file) => change(file));
+        const { localPath, hasChanged } = await download(box, '', { folder: newFolder(), name }, changeOnce);
+        assert.equal(hasChanged, name !== 'nothing', name);
+        assert.equal(fs.readFileSync(join(localPath, 'quiet'), 'utf8'), 'quiet');
+      }
+    });
+
+    test("a folder doesn't download with a file that has shrunk", async () => {
+      const box = new FakeContainer(bin);
+      const file = box.put('log', Buffer.alloc(4 << 20));
+      const folder = newFolder();
+      await assert.rejects(
+        download(box, '', { folder, name: 'all' }, () => fs.truncateSync(file)),
+        /shrank|short read/,
+      );
+      assert.deepEqual(fs.readdirSync(folder), []);
+    });
+
+    test("gives up on a folder that doesn't respond", async () => {
+      const box = new FakeContainer(bin);
+      box.fault = async function* () {
+        box.clock.advance(60_000);
+        await Promise.all(box.ends);
+        yield Buffer.alloc(0);
+      };
+      await assert.rejects(listFolder(box, ''), { code: 'timeout' });
     });
 
     test('transfers files of any size, and replaces no local file', async () => {

@@ -107,16 +107,30 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.idle();
   await window.focusEditor();
   await window.goTo(1);
+  await page.keyboard.type('?');
+  // VS Code's own check misses a change that keeps the length. Comparing reads the file, but must not allow replacing it.
+  await exec('echo NAME=db-0 > /data/server.conf');
+  await window.command('File: Compare Active File with Saved');
+  await page.locator('.monaco-diff-editor .view-line', { hasText: 'NAME=db-0' }).first().waitFor();
+  await page.keyboard.press('Control+s');
+  await window.toast('has changed since you opened it');
+  await window.milestone('conflict');
+  assert.equal(await exec('cat /data/server.conf'), 'NAME=db-0\n');
+  await window.command('View: Close Editor');
+  await window.command('File: Revert File');
+  await untilPasses(async () => assert.match(await window.editorText(), /^NAME=db-0/));
+  await window.focusEditor();
+  await window.goTo(1);
   await page.keyboard.type('#');
   await page.keyboard.press('Control+s');
-  await untilPasses(async () => assert.equal(await exec('cat /data/server.conf'), '#name=db-0\n'));
+  await untilPasses(async () => assert.equal(await exec('cat /data/server.conf'), '#NAME=db-0\n'));
 
   const folder = await mkdtemp(join(cluster.dir, 'download-'));
   await mkdtemp(join(folder, 'marker'));
   await window.menu('server.conf', 'Download…', 'Files');
   await chooseLocal(`${folder}/`, 'marker');
   await window.toast("aren't a backup");
-  assert.equal(await readFile(join(folder, 'server.conf'), 'utf8'), '#name=db-0\n');
+  assert.equal(await readFile(join(folder, 'server.conf'), 'utf8'), '#NAME=db-0\n');
   await window.menu('base', 'Upload…', 'Files');
   await chooseLocal(join(folder, 'server.conf'), 'server.conf');
   await confirm('Upload', 'upload');
@@ -131,6 +145,12 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.collapse('data-db-0', 1);
   await window.menu('data-db-1', 'Close Volume', 'Files');
   await untilPasses(async () => assert.deepEqual(await cluster.list('jobs', namespace), []));
+
+  await window.expand('data-db-0');
+  await window.menu('base', 'Delete Permanently', 'Files');
+  await window.dialog('Repair Pod');
+  await window.dialog('Stop Pod');
+  await window.until('db', /Stopped for repair/, 120_000);
 }
 
 if (skip) test(title, { skip });

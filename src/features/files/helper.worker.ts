@@ -1,13 +1,16 @@
-import type { V1Pod } from '@kubernetes/client-node';
+import type { CoreV1Event, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { hasCode, ifForbidden, UserError } from '../../base/errors.ts';
+import { cancelled, hasCode, ifForbidden, UserError } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
 import { maskCredentials } from '../../base/mask.ts';
-import { delay, poll } from '../../base/waiting.ts';
+import { delay, onAbort, poll } from '../../base/waiting.ts';
 import { isHelperName } from '../../domain/names.ts';
 import { MERGE_PATCH } from '../../kube/api/api.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import type { Client } from '../../kube/client.ts';
 import { LEASE_SECONDS } from '../../operations/browse/helperPod.ts';
+import { watchPodsWithClaims } from '../../state/session/claimUsers.ts';
 import type { Services } from '../../state/session/services.ts';
 import type { Volume } from './protocol.ts';
 import { podsOf, readClaim, type Scope } from './volumes.worker.ts';
@@ -24,6 +27,7 @@ export class Helper {
   readonly #abort = new AbortController();
   readonly #createdAt: number;
   #renewedAt: number;
+  #findPods = podsOf;
 
   constructor(services: Services, volume: Volume, job: string) {
     this.#services = services;
@@ -36,11 +40,13 @@ export class Helper {
 
   /** Waits until the pod runs, and then keeps it running. `report` gets the latest warning. Deletes the Job if this fails or is cancelled. */
   async start(scope: Scope, report: (message: string) => void): Promise<void> {
+    this.#findPods = watchedPodsOf(scope.client, this.#volume, this.#services.log, this.#abort.signal);
     const isRunning = async (): Promise<boolean> => {
       const { metadata, status } = (await this.#pod(scope)) ?? {};
       await this.#renew(scope);
       if (status?.phase === 'Running') return true;
-      report(await this.#lastWarning(scope, metadata?.name ?? this.#job));
+      const warnings = await this.#warnings(scope, `involvedObject.name=${metadata?.name ?? this.#job}`);
+      report(maskCredentials(warnings.at(-1)?.message ?? ''));
       return false;
     };
     try {
@@ -50,7 +56,8 @@ export class Helper {
         signal: scope.signal,
       });
       this.#hold().catch((error: unknown) => {
-        if (!this.#abort.signal.aborted) this.#services.log('error', `Job ${this.#job}: ${String(error)}`);
+        this.dispose();
+        if (!hasCode(error, 'cancelled')) this.#services.log('error', `Job ${this.#job}: ${String(error)}`);
       });
     } catch (error) {
       await this.remove();
@@ -62,7 +69,7 @@ export class Helper {
   async #pod(scope: Scope): Promise<V1Pod | undefined> {
     const end = (message: string) => new UserError({ code: 'not-found', message });
     const claim = this.#volume.name;
-    const pods = await podsOf(scope, this.#volume);
+    const pods = await this.#findPods(scope, this.#volume);
     const other = pods.map(({ metadata }) => metadata?.name ?? '').find((name) => !isHelperName(name));
     if (other) throw end(l10n.t('Pod {0} now uses {1}. Run Browse Files again.', other, claim));
     if ((await readClaim(scope, this.#volume)).metadata?.deletionTimestamp)
@@ -72,17 +79,25 @@ export class Helper {
       throw end(
         l10n.t('The temporary pod has ended. Check that the image in kubesets.debugImage has /bin/sh.'),
       );
+    if (pod && (await this.#blocksMember(scope, pod)))
+      throw end(l10n.t('The pod of {0} needs the quota that the temporary pod uses.', claim));
     return pod;
   }
 
-  async #lastWarning({ client, signal }: Scope, name: string): Promise<string> {
+  /** Returns whether a quota has rejected the claim's own pod since the temporary one was created. Only an event shows that. */
+  async #blocksMember(scope: Scope, { metadata }: V1Pod): Promise<boolean> {
+    const events = await this.#warnings(scope, 'involvedObject.kind=StatefulSet,reason=FailedCreate');
+    return events.some(({ message = '', lastTimestamp }) => {
+      const [, member] = /pods "([^"]+)" is forbidden: exceeded quota/.exec(message) ?? [];
+      const isRecent = Number(lastTimestamp) >= Number(metadata?.creationTimestamp);
+      return member !== undefined && isRecent && this.#volume.name.endsWith(`-${member}`);
+    });
+  }
+
+  async #warnings({ client, signal }: Scope, selector: string): Promise<readonly CoreV1Event[]> {
     const { core } = await typedClients(client, { signal });
-    const query = {
-      namespace: this.#volume.namespace,
-      fieldSelector: `type=Warning,involvedObject.name=${name}`,
-    };
-    const events = await core.listNamespacedEvent(query).catch(ifForbidden(undefined));
-    return maskCredentials(events?.items.at(-1)?.message ?? '');
+    const query = { namespace: this.#volume.namespace, fieldSelector: `type=Warning,${selector}` };
+    return (await core.listNamespacedEvent(query).catch(ifForbidden(undefined)))?.items ?? [];
   }
 
   async #renew({ client, signal }: Scope): Promise<void> {
@@ -115,15 +130,11 @@ export class Helper {
         await delay(clock, CHECK_INTERVAL, signal);
       }
     }
-    await this.#deleteJob();
+    await this.remove();
   }
 
   async remove(): Promise<void> {
     this.dispose();
-    await this.#deleteJob();
-  }
-
-  async #deleteJob(): Promise<void> {
     const { client } = await this.#services.sessions.openForCluster(this.#volume);
     await ifExists(
       client.json({ method: 'DELETE', path: this.#path, body: { propagationPolicy: 'Background' } }),
@@ -132,6 +143,23 @@ export class Helper {
 
   /** Stops renewing the lease. */
   dispose(): void {
-    this.#abort.abort();
+    this.#abort.abort(cancelled());
   }
+}
+
+/** Returns a `podsOf` for frequent checks. It doesn't list the namespace while a watch shows that the claim's pods are unchanged. */
+function watchedPodsOf(client: Client, claim: Volume, log: Log, signal: AbortSignal): typeof podsOf {
+  const watched = watchPodsWithClaims(client, claim.namespace, log);
+  let changes = 0;
+  let listed = { changes: -1, pods: [] as readonly V1Pod[] };
+  watched.onDelta((delta) => {
+    if (delta.type !== 'put' || delta.object.claims.includes(claim.name)) changes++;
+  });
+  watched.start();
+  onAbort(signal, () => watched.stop());
+  return async (scope) => {
+    const isWatched = scope.client === client && watched.state.type === 'live';
+    if (!isWatched || listed.changes !== changes) listed = { changes, pods: await podsOf(scope, claim) };
+    return listed.pods;
+  };
 }

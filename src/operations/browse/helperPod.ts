@@ -16,6 +16,7 @@ export interface HelperOptions {
   readonly image: string;
   readonly user: number;
   readonly origin: Origin | undefined;
+  readonly tolerations: Json<V1PodSpec>['tolerations'];
   readonly readOnly: boolean;
 }
 
@@ -41,8 +42,15 @@ export function identityOf(origin: Origin | undefined): Json<V1PodSecurityContex
 }
 
 /** Returns a pod that only mounts a claim. It meets the Pod Security level `restricted`, unless the user is root. */
-export function helperPod({ claim, image, user, origin, readOnly }: HelperOptions): Json<V1PodTemplateSpec> {
-  const { tolerations, imagePullSecrets, nodeSelector } = origin?.spec ?? {};
+export function helperPod({
+  claim,
+  image,
+  user,
+  origin,
+  tolerations,
+  readOnly,
+}: HelperOptions): Json<V1PodTemplateSpec> {
+  const { imagePullSecrets, nodeSelector } = origin?.spec ?? {};
   const identity = identityOf(origin);
   const isRoot = user === 0;
   return {
@@ -53,7 +61,7 @@ export function helperPod({ claim, image, user, origin, readOnly }: HelperOption
     },
     spec: {
       restartPolicy: 'Never',
-      terminationGracePeriodSeconds: 1,
+      terminationGracePeriodSeconds: 2,
       automountServiceAccountToken: false,
       enableServiceLinks: false,
       nodeSelector: { ...nodeSelector, 'kubernetes.io/os': 'linux' },
@@ -72,7 +80,12 @@ export function helperPod({ claim, image, user, origin, readOnly }: HelperOption
         {
           name: 'files',
           image,
-          command: ['/bin/sh', '-c', `trap exit TERM; sleep ${MAX_HOURS * 3600} & wait`],
+          // The signal and the pause let an upload remove its temporary file.
+          command: [
+            '/bin/sh',
+            '-c',
+            `trap 'kill -TERM -1; sleep 1; exit' TERM; sleep ${MAX_HOURS * 3600} & wait`,
+          ],
           volumeMounts: [{ name: 'volume', mountPath: '/volume', readOnly }],
           resources: { requests: { cpu: '10m', memory: '32Mi' }, limits: { cpu: '500m', memory: '128Mi' } },
           securityContext: {

@@ -1,12 +1,15 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { sentence } from '../../base/text.ts';
-import { claimBase, isHelperName, parseOrdinal } from '../../domain/names.ts';
+import { claimBase, parseOrdinal } from '../../domain/names.ts';
+import type { Taint } from '../../domain/tolerations.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
-import { isPod, isSet, types } from '../model/item.ts';
+import { canReach, volumeTermsOf } from '../../state/needs/volumeNodes.ts';
+import { hasType, isPod, isSet, types, type Item } from '../model/item.ts';
+import { volumeOf } from '../model/model.ts';
 import type { OperationOf } from '../model/operation.ts';
 import { refused, type Draft } from '../plan/draft.worker.ts';
 import type { Snapshot } from '../prediction/snapshot.worker.ts';
@@ -15,10 +18,11 @@ import { helperJob, helperPod, identityOf, LEASE_SECONDS, MAX_HOURS, type Origin
 /** Plans a temporary pod for a claim that no pod uses. */
 export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'browse'>): Promise<Draft> {
   const { job: name, image } = operation;
-  const { name: claim, namespace = '' } = await snapshot.existing(types.Claim, operation.claim);
+  const item = await snapshot.existing(types.Claim, operation.claim);
+  const { name: claim, namespace = '' } = item;
   await snapshot.loadNamespace(namespace);
   const pods = [...snapshot.items.values()].filter(isPod);
-  const other = pods.find((pod) => pod.claims.includes(claim) && !pod.hasEnded && !isHelperName(pod.name));
+  const other = pods.find((pod) => pod.claims.includes(claim) && !pod.hasEnded);
   if (other)
     return refused('no-browsing', l10n.t('Pod {0} now uses {1}. Run Browse Files again.', other.name, claim));
   const origin = originOf(snapshot, claim);
@@ -26,7 +30,8 @@ export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'bro
   if (user === undefined)
     return refused('unknown-user', l10n.t('The owner of the files in {0} is unknown.', claim));
 
-  const options = { claim, image, user, origin, readOnly: false };
+  const tolerations = origin ? origin.spec.tolerations : await taintsAround(snapshot, item);
+  const options = { claim, image, user, origin, tolerations, readOnly: false };
   const admitted = await admit(snapshot, namespace, name, helperPod(options));
   if (admitted instanceof ApiError)
     return refused('rejected', l10n.t('Temporary pod rejected: {0}', sentence(admitted.message)));
@@ -59,6 +64,19 @@ function originOf({ items }: Snapshot, claim: string): Origin | undefined {
     if (volume !== undefined) return { spec: raw.spec?.template?.spec ?? {}, volume };
   }
   return undefined;
+}
+
+/** Returns the taints of the only node that can reach a claim's volume, without those for its conditions or a cordon. */
+async function taintsAround(snapshot: Snapshot, claim: Item): Promise<Taint[]> {
+  const name = volumeOf(claim);
+  await snapshot.loadVolumes(name ? [name] : []);
+  const volume = [...snapshot.items.values()].find((one) => hasType(one, types.Volume) && one.name === name);
+  const terms = volume?.raw && volumeTermsOf(volume.raw);
+  if (!terms) return [];
+  await snapshot.loadNodes();
+  const [node, ...others] = [...snapshot.nodes.values()].filter((one) => one && canReach(one, terms));
+  if (!node || others.length > 0) return [];
+  return node.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
 }
 
 /** Returns the pod after a dry run, or its rejection. The dry run of a Job doesn't enforce Pod Security or the quotas of pods. */

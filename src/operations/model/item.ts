@@ -1,4 +1,5 @@
 import type { V1DaemonSet, V1LabelSelector, V1Pod, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node';
+import { isHelperName } from '../../domain/names.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { containerFailure } from '../../state/members/podState.ts';
@@ -167,7 +168,8 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     ...item,
     spec,
     node: targetNode(spec),
-    claims: claimsOfPod(item.name, spec),
+    // The temporary pod of Browse Files ends when its claim is needed or deleted.
+    claims: isHelperName(item.name) ? [] : claimsOfPod(item.name, spec),
     ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),
     generation: metadata?.generation ?? 0,
     hostNetwork: spec.hostNetwork ?? false,

@@ -1,9 +1,14 @@
 import type { V1CronJob, V1Job, V1OwnerReference, V1Pod } from '@kubernetes/client-node';
 import { ifForbidden } from '../../base/errors.ts';
+import type { Log } from '../../base/log.ts';
+import { isHelperName } from '../../domain/names.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { listAll, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Message } from '../../kube/api/protobuf.ts';
+import type { Watched } from '../../kube/api/types.ts';
+import { watchResource } from '../../kube/api/watch.ts';
+import type { Client } from '../../kube/client.ts';
 import { claimsOfPod, workloadUsesClaim } from '../needs/claims.ts';
 import { VOLUME } from '../store/protobufMessages.ts';
 
@@ -40,6 +45,20 @@ export async function podsWithClaims(
   return (await listAll({ ...options, client, path, protobuf: POD, trim: podUser })).objects;
 }
 
+/** Like {@link podsWithClaims}, as a watch that the caller starts and stops. */
+export function watchPodsWithClaims(client: Client, namespace: string, log: Log): Watched<ClaimUser> {
+  const path = apiPath('v1', 'pods', { namespace });
+  return watchResource({
+    client,
+    path,
+    protobuf: POD,
+    trim: podUser,
+    clock: client.clock,
+    log,
+    random: Math.random,
+  });
+}
+
 function podUser(raw: unknown): ClaimUser | undefined {
   const pod = raw as V1Pod;
   const { name = '', uid = '', ownerReferences: owners = [] } = pod.metadata ?? {};
@@ -57,7 +76,8 @@ const WORKLOADS = {
 
 /**
  * Lists the workloads whose next pods will use some of the claims `names`. No pod protects these claims while a workload is scaled to zero,
- * suspended, between runs or still starting. Skips finished Jobs, workloads that are being deleted, and the kinds that the user can't list.
+ * suspended, between runs or still starting. Skips finished Jobs, those of Browse Files, workloads that are being deleted, and the
+ * kinds that the user can't list.
  */
 export async function workloadsUsing(
   client: Api,
@@ -80,7 +100,7 @@ function workloadUser(kind: string, raw: unknown, names: readonly string[]): Cla
   const isFinished = status?.conditions?.some(
     (c) => c.status === 'True' && /^(?:Complete|Failed)$/.test(c.type),
   );
-  if (isFinished || metadata.deletionTimestamp) return undefined;
+  if (isFinished || metadata.deletionTimestamp || isHelperName(name)) return undefined;
   const spec = kind === 'CronJob' ? (raw as V1CronJob).spec?.jobTemplate.spec : (raw as V1Job).spec;
   const claims = spec ? names.filter((claim) => workloadUsesClaim(name, spec, claim)) : [];
   return claims.length === 0 ? undefined : { kind, name, uid, owners, claims };

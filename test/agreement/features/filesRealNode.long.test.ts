@@ -3,7 +3,13 @@ import { execFileSync } from 'node:child_process';
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { testNamespace, type Cluster, type TestNamespace } from '../../../dev/cluster/cluster.ts';
+import {
+  startCluster,
+  testNamespace,
+  type Cluster,
+  type TestNamespace,
+} from '../../../dev/cluster/cluster.ts';
+import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { fileProgress, fileRequests } from '../../../src/features/files/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
@@ -96,4 +102,17 @@ describe('large downloads and temporary pods on a real node', { skip }, () => {
       [],
     );
   });
+});
+
+test('a temporary pod reaches the local volume of a deleted set on a tainted node', { skip }, async (t) => {
+  await using cluster = await startCluster({ nodes: 0, realNode: true, images: [busybox] });
+  await cluster.create('default', restrictedSet('db', IDLE));
+  await untilStarted(cluster, 'default', 'db-0');
+  await cluster.must(['delete', 'statefulset', 'db', '--cascade=foreground']);
+  await cluster.must(['taint', 'node', 'real-1', 'dedicated=db:NoSchedule']);
+  const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
+  t.after(() => worker.dispose());
+  fake.reset('999', 'Start');
+  const volume = await makeReachable(commandDeps(worker), await testVolume(worker, 'default', 'data-db-0'));
+  assert.deepEqual(await worker.client.request(fileRequests.list, { volume, path: '' }), []);
 });

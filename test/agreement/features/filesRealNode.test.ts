@@ -3,16 +3,18 @@ import { mkdtemp, readdir, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { testNamespace, type Cluster, type TestNamespace } from '../../../dev/cluster/cluster.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
 import { fileProgress, fileRequests, type Volume } from '../../../src/features/files/protocol.ts';
-import type { WorkerSettings } from '../../../src/state/protocol.ts';
+import { clusterRef } from '../../../src/state/objects/refs.ts';
+import { stateRequests, type WorkerSettings } from '../../../src/state/protocol.ts';
 import { distrolessSet } from '../../support/distrolessSet.ts';
 import { CancellationTokenSource, fake } from '../../support/fakeVscode.ts';
 import { proxied } from '../../support/proxiedCluster.ts';
 import { RESTRICTED, restrictedSet } from '../../support/repairSets.ts';
 import { IDLE, testVolume, untilStarted } from '../../support/testVolume.ts';
 import { TestWorker } from '../../support/worker.ts';
-import type { Pod } from '../controllers.ts';
+import { isReady, type Pod } from '../controllers.ts';
 import { commandDeps, perform } from '../operations/commandSupport.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 
@@ -193,6 +195,32 @@ describe('the files of volumes on a real node', { skip }, () => {
     const volume = await open('data-app-0', 'Add');
     assert.equal(await read(volume, '/answer'), 'forty-two\n');
     await assert.rejects(create(volume, '/other', true), /No running container can write/);
+  });
+
+  test("reads and writes the host path of a DaemonSet's pod", async (t) => {
+    // The level `restricted` forbids host paths.
+    const agents = await testNamespace(cluster, 'agents');
+    t.after(() => agents.remove());
+    const hostPath = { path: `/var/log/${agents.name}`, type: 'DirectoryOrCreate' };
+    const { spec } = restrictedSet('', IDLE, { securityContext: {}, volumes: [{ name: 'data', hostPath }] })
+      .spec.template;
+    await cluster.create(agents.name, workload('DaemonSet', 'agent', { podSpec: spec }));
+    const readyPod = async () => (await cluster.list<Pod>('pods', agents.name)).find(isReady);
+    const { name, uid } = (await eventually('the agent is ready', readyPod, 180_000)).metadata;
+    const pod = {
+      ...clusterRef(await worker.client.request(stateRequests.where)),
+      namespace: agents.name,
+      name,
+      uid,
+    };
+    const [volume] = await worker.client.request(fileRequests.volumesOfPod, pod);
+    assert.ok(volume);
+    await create(await makeReachable(commandDeps(worker), volume), '/positions', true);
+    assert.equal(
+      await cluster.must(['exec', '-n', agents.name, name, '--', 'cat', '/data/positions']),
+      'new',
+    );
+    assert.equal(await read(volume, '/positions'), 'new');
   });
 
   test('shows the same folder below a subPath during a repair, and only then counts it as unused', async () => {

@@ -110,14 +110,14 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await page.keyboard.type('?');
   // VS Code's own check misses a change that keeps the length. Comparing reads the file, but must not allow replacing it.
   await exec('echo NAME=db-0 > /data/server.conf');
-  await window.command('File: Compare Active File with Saved');
+  await window.command('workbench.files.action.compareWithSaved');
   await page.locator('.monaco-diff-editor .view-line', { hasText: 'NAME=db-0' }).first().waitFor();
   await page.keyboard.press('Control+s');
   await window.toast('has changed since you opened it');
   await window.milestone('conflict');
   assert.equal(await exec('cat /data/server.conf'), 'NAME=db-0\n');
-  await window.command('View: Close Editor');
-  await window.command('File: Revert File');
+  await window.command('workbench.action.closeActiveEditor');
+  await window.command('workbench.action.files.revert');
   await untilPasses(async () => assert.match(await window.editorText(), /^NAME=db-0/));
   await window.focusEditor();
   await window.goTo(1);

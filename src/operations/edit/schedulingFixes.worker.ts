@@ -47,7 +47,8 @@ export async function requestFix(context: FixContext): Promise<Fix | undefined> 
     );
     if (fitting < room.pods) continue;
     const note = l10n.t(
-      'A node has room for {0} with this request. Check that it is enough for the program.',
+      'With this request, a node has enough {0} for {1}. Check that the program can run with it.',
+      resource,
       pod.name,
     );
     return { path, value: formatQuantity(steps * step), note };

@@ -198,7 +198,7 @@ export async function accessToChange(scope: Scope, change: Change): Promise<Acce
   }
   const writable = mounts.filter(({ readOnly }) => !readOnly);
   const access = await firstAccess(scope, volume, writable);
-  if (access) return { ...access, recheck: () => accessToChange(scope, change) };
+  if (access) return allowsInUse ? access : { ...access, recheck: () => accessToChange(scope, change) };
   throw new UserError({
     code: 'invalid',
     message: l10n.t('No running container can write to {0}.', volumeLabel(volume)),

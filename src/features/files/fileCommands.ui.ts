@@ -30,9 +30,12 @@ export async function closeVolume({ files }: FilesDeps, arg?: unknown): Promise<
 /** *Allow Changes* lets editors save the files of a volume, until it is closed. */
 export async function allowFileChanges(deps: FilesDeps, arg?: unknown): Promise<void> {
   const { open } = nodeOf(arg);
+  const hasAutoSave = vscode.workspace.getConfiguration('files').get('autoSave') !== 'off';
   const { consent } = await confirmChange(deps, open.volume, {
     message: (place) => vscode.l10n.t('Allow changes to the files of {0}?', place),
-    detail: vscode.l10n.t('Saving a file then replaces it in the volume.'),
+    detail: hasAutoSave
+      ? vscode.l10n.t('Auto Save is on, so even unfinished edits then replace the file in the volume.')
+      : vscode.l10n.t('Saving a file then replaces it in the volume.'),
     action: vscode.l10n.t('Allow Changes'),
   });
   open.consent = consent;
@@ -154,20 +157,22 @@ export async function downloadFiles({ worker }: FilesDeps, arg?: unknown): Promi
   const sentences = [
     vscode.l10n.t('Downloaded {0}.', localPath),
     hasChanged && vscode.l10n.t('Files changed meanwhile, so the copy may be inconsistent.'),
-    skipped > 0 && vscode.l10n.t('Skipped links, special files and other volumes: {0}.', skipped),
+    skipped.length > 0 &&
+      vscode.l10n.t(
+        'The copy lacks {0}. Links, other volumes and deleted files are skipped.',
+        shortListText(skipped),
+      ),
     usedBy &&
       vscode.l10n.t(
         "Pod {0} uses this volume: the files of a running database aren't a backup.",
         usedBy.pod.name,
       ),
-  ];
+  ].filter(Boolean);
   // VS Code shows only the first line of a notification without a button.
   const copy = vscode.l10n.t('Copy Path');
-  void notify(
-    usedBy || hasChanged ? 'warning' : 'information',
-    sentences.filter(Boolean).join(' '),
-    copy,
-  ).then((answer) => (answer === copy ? vscode.env.clipboard.writeText(localPath) : undefined));
+  void notify(sentences.length > 1 ? 'warning' : 'information', sentences.join(' '), copy).then((answer) =>
+    answer === copy ? vscode.env.clipboard.writeText(localPath) : undefined,
+  );
 }
 
 /** Returns files or folders that the worker can access. @throws UserError */

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import * as vscode from 'vscode';
 import { UserError, withRemedy } from '../../base/errors.ts';
 import { withoutLinks } from '../../base/visible.ts';
@@ -24,8 +25,9 @@ export function uriOf({ volume, path }: Location): vscode.Uri {
   });
 }
 
+/** Identifies a volume. It is short, because VS Code's errors show whole URIs. */
 export function keyOf({ context, clusterId, uid, podVolume, subPath }: Volume): string {
-  return JSON.stringify([context, clusterId, uid, podVolume, subPath]);
+  return hash('sha256', JSON.stringify([context, clusterId, uid, podVolume, subPath])).slice(0, 16);
 }
 
 /** @throws UserError unless the user has allowed changes */

@@ -4,7 +4,7 @@ import { cancelled, hasCode, ifForbidden, UserError } from '../../base/errors.ts
 import type { Log } from '../../base/log.ts';
 import { maskCredentials } from '../../base/mask.ts';
 import { delay, onAbort, poll } from '../../base/waiting.ts';
-import { isHelperName } from '../../domain/names.ts';
+import { isHelperName, parsePodName } from '../../domain/names.ts';
 import { MERGE_PATCH } from '../../kube/api/api.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
@@ -80,18 +80,20 @@ export class Helper {
         l10n.t('The temporary pod has ended. Check that the image in kubesets.debugImage has /bin/sh.'),
       );
     if (pod && (await this.#blocksMember(scope, pod)))
-      throw end(l10n.t('The pod of {0} needs the quota that the temporary pod uses.', claim));
+      throw end(l10n.t('The StatefulSet of {0} needs the quota that the temporary pod uses.', claim));
     return pod;
   }
 
-  /** Returns whether a quota has rejected the claim's own pod since the temporary one was created. Only an event shows that. */
+  /** Returns whether a quota has rejected a pod of the claim's set since the temporary one was created. Only an event shows that. */
   async #blocksMember(scope: Scope, { metadata }: V1Pod): Promise<boolean> {
     const events = await this.#warnings(scope, 'involvedObject.kind=StatefulSet,reason=FailedCreate');
-    return events.some(({ message = '', lastTimestamp }) => {
-      const [, member] = /pods "([^"]+)" is forbidden: exceeded quota/.exec(message) ?? [];
-      const isRecent = Number(lastTimestamp) >= Number(metadata?.creationTimestamp);
-      return member !== undefined && isRecent && this.#volume.name.endsWith(`-${member}`);
-    });
+    const base = parsePodName(this.#volume.name)?.parent ?? '';
+    return events.some(
+      ({ involvedObject, message = '', lastTimestamp }) =>
+        base.endsWith(`-${involvedObject.name}`) &&
+        message.includes('exceeded quota') &&
+        Number(lastTimestamp) >= Number(metadata?.creationTimestamp),
+    );
   }
 
   async #warnings({ client, signal }: Scope, selector: string): Promise<readonly CoreV1Event[]> {

@@ -62,8 +62,8 @@ export interface VolumeUse {
 
 export interface Downloaded {
   readonly localPath: string;
-  /** The number of symbolic links, special files and other volumes in a folder. */
-  readonly skipped: number;
+  /** The relative paths that the copy of a folder lacks: links, special files, other volumes, and files that disappeared meanwhile. */
+  readonly skipped: readonly string[];
   /** True if a file was written, created or deleted during the download. */
   readonly hasChanged: boolean;
 }

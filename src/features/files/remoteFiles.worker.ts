@@ -3,20 +3,23 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { sizeText } from './fileText.ts';
 import type { Entry, FolderSize, Replaces } from './protocol.ts';
-import { damaged, runScript, type Access, type Chunks } from './runScript.worker.ts';
+import { damaged, MAX_SILENCE, runScript, type Access, type Chunks } from './runScript.worker.ts';
 import { scripts } from './scripts.ts';
 
 /** The limit for what is held in memory: a file in an editor, or the list of a folder. */
 const MAX_BYTES = 32 << 20;
 
-/** Programs hang if a network file system doesn't respond. Every access begins with a script that has this time limit (ms). */
-const timeout = 60_000;
+/** The options of scripts that walk a whole tree without output. */
+const SILENT = { maxSilence: Infinity };
+
+/** A slow volume checks and stores this many bytes per ms. */
+const SLOWEST_WRITE = 2_000;
 
 /** The file types of stat(2), by the highest four bits of the mode. */
 const TYPES: Readonly<Record<number, Entry['type']>> = { 0x4: 'folder', 0x8: 'file', 0xa: 'link' };
 
 export async function statEntry(access: Access, path: string): Promise<Entry> {
-  const [entry] = parseEntries(await textOf(runScript(access, scripts.stat, path || '/', { timeout })));
+  const [entry] = parseEntries(await textOf(runScript(access, scripts.stat, path || '/')));
   if (!entry) throw unexpectedOutput();
   return entry;
 }
@@ -25,7 +28,7 @@ export async function listFolder(access: Access, path: string): Promise<readonly
   // A running server can delete a file while it is being listed.
   const tolerates = (errors: readonly string[]) =>
     errors.every((line) => /^(?:stat|find): .*No such file/.test(line));
-  return parseEntries(await textOf(runScript(access, scripts.list, `${path}/`, { timeout, tolerates })));
+  return parseEntries(await textOf(runScript(access, scripts.list, `${path}/`, { tolerates })));
 }
 
 function unexpectedOutput(): UserError {
@@ -56,7 +59,7 @@ export async function folderSizes(access: Access, path: string): Promise<readonl
     unreadable = errors;
     return errors.every((line) => /Permission denied|No such file/.test(line));
   };
-  const text = await textOf(runScript(access, scripts.folderSizes, `${path}/`, { tolerates }));
+  const text = await textOf(runScript(access, scripts.folderSizes, `${path}/`, { ...SILENT, tolerates }));
   // A name ends at the last line break before the next slash. The final line is the total.
   const lines = text.trimEnd().matchAll(/(\d+)\t\.\/([^/]*)\n/gy);
   return [...lines].map(([, kilobytes, name = '']) => ({
@@ -68,12 +71,12 @@ export async function folderSizes(access: Access, path: string): Promise<readonl
 
 /** Returns a text that changes with the name, size or modification time of any file at or below a path. */
 export function fingerprint(access: Access, path: string): Promise<string> {
-  return textOf(runScript(access, scripts.fingerprint, path || '/'));
+  return textOf(runScript(access, scripts.fingerprint, path || '/', SILENT));
 }
 
-/** Yields the first `size` bytes of a regular file. @throws UserError after the last chunk, unless length and checksum are right */
-export function streamFile(access: Access, path: string, size: number): AsyncIterable<Uint8Array> {
-  return withLength(runScript(access, scripts.read, path, { args: [String(size)] }), size, path);
+/** Yields a regular file, without what is appended meanwhile. @throws UserError after the last chunk, if it has shrunk or its checksum is wrong */
+export function streamFile(access: Access, path: string): AsyncIterable<Uint8Array> {
+  return runScript(access, scripts.read, path);
 }
 
 export async function readFile(
@@ -89,7 +92,7 @@ export async function readFile(
     );
     throw new UserError({ code: 'invalid', message });
   }
-  const content = await collect(streamFile(access, path, size));
+  const content = await collect(streamFile(access, path));
   return { content, checksum: (await measure([content])).checksum };
 }
 
@@ -127,14 +130,15 @@ export async function writeFile(
     yield Buffer.from('\n');
   }
   const args = [String(size), checksum, replaces];
-  for await (const line of runScript(access, scripts.write, path, { args, input: input() }))
+  const maxSilence = MAX_SILENCE + size / SLOWEST_WRITE;
+  for await (const line of runScript(access, scripts.write, path, { args, input: input(), maxSilence }))
     staged.resolve(line);
 }
 
 /** Deletes a file, link or folder. Needs no free space. */
 export async function removeEntry(access: Access, path: string): Promise<void> {
   await assertSameVolume(access, path);
-  await collect(runScript(access, scripts.remove, path));
+  await collect(runScript(access, scripts.remove, path, SILENT));
 }
 
 /** @throws UserError if a change of the path would reach into another volume */
@@ -149,9 +153,7 @@ async function assertSameVolume(access: Access, path: string): Promise<void> {
 
 /** Returns the paths within a folder, such as `/wal`, at which the container has other volumes. */
 export async function mountsBelow(access: Access, path: string): Promise<readonly string[]> {
-  const [top = '', ...lines] = (await textOf(runScript(access, scripts.mounts, '/', { timeout })))
-    .trimEnd()
-    .split('\n');
+  const [top = '', ...lines] = (await textOf(runScript(access, scripts.mounts, '/'))).trimEnd().split('\n');
   const folder = top + path;
   const points = lines.map(mountPointOf).filter((point) => point.startsWith(`${folder}/`));
   return points.map((point) => point.slice(folder.length));

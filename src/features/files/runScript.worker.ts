@@ -24,13 +24,16 @@ export interface Access {
 /** The first character of a trailer, which occurs nowhere else in it. */
 const MARKER_START = '@';
 
+/** Scripts hang if a network file system doesn't respond, or if their last bytes are lost. In ms. */
+export const MAX_SILENCE = 60_000;
+
 export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 export interface ScriptOptions {
   readonly args?: readonly string[];
   readonly input?: Chunks;
-  /** The time limit in ms. */
-  readonly timeout?: number;
+  /** How long (ms) the script may neither send nor receive. The default is {@link MAX_SILENCE}. */
+  readonly maxSilence?: number;
   /** Gets the error messages of a tool that has failed, and returns whether its output is useful anyway. */
   readonly tolerates?: (errors: readonly string[]) => boolean;
 }
@@ -44,7 +47,7 @@ export async function* runScript(
   access: Access,
   script: string,
   path: string,
-  { args = [], input = [], timeout, tolerates }: ScriptOptions = {},
+  { args = [], input = [], maxSilence = MAX_SILENCE, tolerates }: ScriptOptions = {},
 ): AsyncGenerator<Buffer> {
   const marker = MARKER_START + randomUUID();
   const [folder, name] = splitPath(path);
@@ -65,10 +68,10 @@ export async function* runScript(
     failure ??= error;
     program.disconnect();
   };
-  send(program, input, sending.signal).catch(fail);
-  const timer = timeout === undefined ? undefined : access.clock.after(timeout, () => fail(timedOut(path)));
+  const silence = silenceTimer(access.clock, maxSilence, () => fail(timedOut(path)));
+  send(program, silence.watch(input), sending.signal).catch(fail);
   try {
-    const trailer = yield* untilTrailer(program.output, marker);
+    const trailer = yield* untilTrailer(silence.watch(program.output), marker);
     sending.abort();
     if (!trailer || failure) {
       access.signal.throwIfAborted();
@@ -79,10 +82,29 @@ export async function* runScript(
     if (trailer.exitCode !== 0 && !isTolerated) throw failureOf(access, trailer.exitCode, path, errors.lines);
     if (!trailer.isIntact) throw damaged(path);
   } finally {
-    timer?.dispose();
+    silence.dispose();
     sending.abort();
     program.disconnect();
   }
+}
+
+/** Calls `onSilence` once none of the watched streams has had a chunk for `ms`. */
+function silenceTimer(clock: Clock, ms: number, onSilence: () => void) {
+  let lastChunkAt = clock.now();
+  const check = (): void => {
+    if (clock.now() - lastChunkAt >= ms) onSilence();
+    else timer = clock.after(1000, check);
+  };
+  let timer = clock.after(1000, check);
+  return {
+    async *watch<T>(chunks: AsyncIterable<T> | Iterable<T>): AsyncGenerator<T> {
+      for await (const chunk of chunks) {
+        lastChunkAt = clock.now();
+        yield chunk;
+      }
+    },
+    dispose: () => timer.dispose(),
+  };
 }
 
 const DD_STATISTICS = /^\d+(?:\+\d+ records| bytes)/;
@@ -158,8 +180,8 @@ function trailerSoFar(data: Buffer, marker: string): string {
 function timedOut(path: string): UserError {
   return new UserError({
     code: 'timeout',
-    message: l10n.t('Timed out reading {0}.', path),
-    remedy: l10n.t("Check that the volume's storage responds. For a very large folder, use a shell."),
+    message: l10n.t('Timed out accessing {0}.', path),
+    remedy: l10n.t("Check that the volume's storage responds, and try again."),
   });
 }
 
@@ -212,7 +234,12 @@ function failureOf(
     case exitCodes.incomplete:
       return damaged(path);
     case exitCodes.owner:
-      return invalid(l10n.t("{0} wasn't saved: the container's user can't keep the file's owner.", path));
+      return invalid(
+        l10n.t(
+          "{0} wasn't saved: the container's user can't keep the file's owner. Edit it in a shell.",
+          path,
+        ),
+      );
     default:
       return invalid(`${path}: ${maskCredentials(errors[0] ?? l10n.t('exit code {0}', exitCode))}`);
   }

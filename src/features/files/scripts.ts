@@ -96,10 +96,10 @@ const STAT = `stat -c '%f %s %Y %u:%g %n/'`;
 
 export const scripts = {
   stat: script(`${MUST_EXIST}; ${STAT} "$4"`),
-  list: script(`find . -mindepth 1 -maxdepth 1 -exec ${STAT} {} +`),
+  list: script(`true <. || fail .; find . -mindepth 1 -maxdepth 1 -exec ${STAT} {} +`),
   folderSizes: script('guarded du -xk -d 1 .'),
   mounts: script('pwd -P; cat /proc/self/mounts'),
-  fingerprint: script(`{ find "$4" -xdev -type f -exec stat -c '%i %s %y %n' {} +; } 2>&1 | md5sum`),
+  fingerprint: script(`{ guarded find "$4" -xdev -type f -exec stat -c '%i %s %y %n' {} +; } 2>&1 | md5sum`),
   remove: withTrailer(`${MUST_EXIST}; rm -rf "$4"`),
 
   // Skips the paths from $5 on, and lost+found, which only root can read. BusyBox can lack --exclude, so this may send several archives.
@@ -125,10 +125,14 @@ pack() (
 )
 unset TAR_OPTIONS
 shift 4
-if [ -d lost+found ] && [ ! -r lost+found ]; then set -- "$@" ./lost+found; fi
+if [ -d lost+found ] && [ ! -r lost+found ]; then
+  echo './lost+found: skipped' >&2
+  pack . "$@" ./lost+found || exit
+  exit 1
+fi
 pack . "$@"`),
 
-  // Sends the first $5 bytes, so a log may grow meanwhile. BusyBox's head and tee are much slower than reading twice with dd.
+  // Sends a file up to the length at which it was opened, so a log may grow. BusyBox's head and tee are much slower than reading twice with dd.
   read: withTrailer(`
 ${MUST_BE_REGULAR}
 true <"$4" || fail "$4"
@@ -136,16 +140,21 @@ part() {
   if [ "$1" -ge 1048576 ]; then guarded dd bs=1048576 count=$(($1 / 1048576)) || return; fi
   guarded head -c $(($1 % 1048576))
 }
-part "$5" <"$4" &
+exec 6<"$4" 9<"$4"
+size=$(stat -L -c %s /proc/self/fd/9) || exit
+part "$size" <&6 &
 copy=$!
-part "$5" <"$4" >&3
+part "$size" <&9 >&3
 sent=$?
-wait $copy && exit $sent`),
+wait $copy || exit
+[ "$(stat -L -c %s /proc/self/fd/9)" -ge "$size" ] || exit ${exitCodes.incomplete}
+exit $sent`),
 
   // Receives $5 bytes with the checksum $6. $7 is the file that may be replaced. The length is needed, because older servers can't close input.
+  // The file may also have the new content, from a save whose response was lost.
   // Once the copy is checked, it prints a line, and waits for a line before it replaces anything.
   // Unlike BusyBox's head, cat reports why it can't write.
-  // Many images run commands as root, but not their server. So root gives a new file to the owner of the folder.
+  // Many images run commands as root, but not their server. So root gives a new file to the owner of the folder, if it may.
   write: withTrailer(
     `
 check() {
@@ -154,7 +163,7 @@ check() {
   else
     ${MUST_EXIST}
     ${MUST_BE_REGULAR}
-    [ "$7" = any ] || [ "$(md5sum <"$4")" = "$7  -" ] || exit ${exitCodes.changed}
+    [ "$7" = any ] || [ "$(md5sum <"$4")" = "$7  -" ] || [ "$(md5sum <"$4")" = "$6  -" ] || exit ${exitCodes.changed}
   fi
 }
 check "$@"
@@ -165,18 +174,18 @@ trap 'exit 1' HUP PIPE TERM
 set -C
 head -c "$5" | cat >"$new" || exit
 [ "$(md5sum <"$new")" = "$6  -" ] || exit ${exitCodes.incomplete}
-if [ "$7" != none ]; then
-  owner=$(stat -c %u:%g "$4") || exit
-  [ "$(stat -c %u:%g "$new")" = "$owner" ] || chown -h "$owner" "$new" || exit ${exitCodes.owner}
-  chmod "$(stat -c %a "$4")" "$new" || exit
-elif [ "$(stat -c %u "$new")" = 0 ] && [ "$(stat -c %u .)" != 0 ]; then
-  chown -h "$(stat -c %u:%g .)" "$new" || exit
-fi
 sync "$new" || exit
 echo >&3
 echo
 read -r line || exit
 check "$@"
+if [ "$7" != none ]; then
+  owner=$(stat -c %u:%g "$4") || exit
+  [ "$(stat -c %u:%g "$new")" = "$owner" ] || chown -h "$owner" "$new" || exit ${exitCodes.owner}
+  chmod "$(stat -c %a "$4")" "$new" || exit
+elif [ "$(stat -c %u "$new")" = 0 ] && [ "$(stat -c %u .)" != 0 ]; then
+  chown -h "$(stat -c %u:%g .)" "$new"
+fi
 mv -f "$new" "$4"`,
     { hasInput: true },
   ),

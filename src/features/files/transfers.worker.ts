@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { createReadStream, createWriteStream, mkdirSync, writeFileSync } from 'node:fs';
 import { link, mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
@@ -37,13 +38,9 @@ export function download(
     const staging = await mkdtemp(join(local.folder, '.kubesets-'));
     try {
       const partial = join(staging, 'partial');
-      let skipped = 0;
-      if (type === 'folder') {
-        const mounts = await mountsBelow(access, path);
-        const args = mounts.map((point) => `.${point}`);
-        const archive = runScript(access, scripts.archive, `${path}/`, { args, tolerates: areOnlyChanges });
-        skipped = mounts.length + (await extract(counted(archive, onProgress), partial));
-      } else await save(counted(streamFile(access, path, size), onProgress, size), size, partial);
+      let skipped: readonly string[] = [];
+      if (type === 'folder') skipped = await saveFolder(access, path, partial, onProgress);
+      else await save(counted(streamFile(access, path), onProgress, size), partial);
       const hasChanged = (await fingerprint(access, path)) !== before;
       const localPath = await unusedPath(local.folder, localName(local.name));
       await rename(partial, localPath);
@@ -54,12 +51,28 @@ export function download(
   });
 }
 
-/** Matches tar's messages about a folder that is in use. A file that has shrunk isn't among them, because GNU tar fills it with zeros. */
-const CHANGE =
-  /: (?:file changed as we read it|File removed before we read it|No such file or directory|socket ignored|error exit delayed from previous errors)$/;
+/** Matches the messages about an entry that the archive lacks, such as one that was deleted meanwhile. */
+const LEFT_OUT = /'?: (?:File removed before we read it|No such file or directory|socket ignored|skipped)$/;
+/** A file that has shrunk isn't harmless, because GNU tar fills it with zeros. */
+const HARMLESS = /: (?:file changed as we read it|error exit delayed from previous errors)$/;
 
-function areOnlyChanges(errors: readonly string[]): boolean {
-  return errors.every((line) => CHANGE.test(line));
+/** Returns the relative paths that the copy lacks. */
+async function saveFolder(
+  access: Access,
+  path: string,
+  localPath: string,
+  onProgress: OnProgress,
+): Promise<readonly string[]> {
+  const mounts = (await mountsBelow(access, path)).map((point) => `.${point}`);
+  let problems: readonly string[] = [];
+  const tolerates = (errors: readonly string[]): boolean => {
+    problems = errors.filter((line) => !HARMLESS.test(line));
+    return problems.every((line) => LEFT_OUT.test(line));
+  };
+  const archive = runScript(access, scripts.archive, `${path}/`, { args: mounts, tolerates });
+  const special = await extract(counted(archive, onProgress), localPath);
+  const leftOut = problems.map((line) => line.replace(LEFT_OUT, ''));
+  return [...leftOut, ...mounts, ...special].map((text) => text.replace(/^[^/]*\.\//, ''));
 }
 
 export function upload(
@@ -86,24 +99,37 @@ export function upload(
 const PRIVATE = 0o600;
 const BUFFER_BYTES = 1 << 20;
 
-/** Creates a file. It writes a small one directly, because the trips to the thread pool would take longer. */
-async function save(chunks: Chunks, size: number, path: string): Promise<void> {
-  if (size < BUFFER_BYTES) writeFileSync(path, await collect(chunks), { flag: 'wx', mode: PRIVATE });
-  else
-    await pipeline(
-      chunks,
-      createWriteStream(path, { flags: 'wx', mode: PRIVATE, highWaterMark: BUFFER_BYTES }),
-    );
+function save(chunks: Chunks, path: string): Promise<void> {
+  return pipeline(
+    chunks,
+    createWriteStream(path, { flags: 'wx', mode: PRIVATE, highWaterMark: BUFFER_BYTES }),
+  );
 }
 
-/** Extracts the files and folders of an untrusted archive into a new folder. Returns the number of other entries. */
-export async function extract(archive: Chunks, folder: string): Promise<number> {
-  const entries = tar.extract();
+/** The trips to the thread pool would take longer than writing a small file directly. */
+async function saveSmall(chunks: Chunks, path: string): Promise<void> {
+  writeFileSync(path, await collect(chunks), { flag: 'wx', mode: PRIVATE });
+}
+
+/** Decodes a name whose characters are bytes. If it isn't UTF-8, it is escaped, so that two names never become one. */
+function decodeName(name: string): string {
+  const bytes = Buffer.from(name, 'latin1');
+  // The names in pax headers are already decoded.
+  if (bytes.toString('latin1') !== name) return name;
+  return isUtf8(bytes)
+    ? bytes.toString()
+    : name.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
+}
+
+/** Extracts the files and folders of an untrusted archive into a new folder. Returns the paths of the other entries. */
+export async function extract(archive: Chunks, folder: string): Promise<readonly string[]> {
+  // The types of tar-stream lack this option.
+  const entries = tar.extract({ filenameEncoding: 'latin1' } as object);
   const pathOf = (name: string): string => {
     const parts = name.split('/').filter((part) => part !== '' && part !== '.');
-    return join(folder, ...parts.map((part) => localName(part)));
+    return join(folder, ...parts.map((part) => localName(decodeName(part))));
   };
-  let skipped = 0;
+  const skipped = new Set<string>();
   const saveEntries = async (): Promise<void> => {
     let lastParent = folder;
     for await (const entry of entries) {
@@ -112,11 +138,13 @@ export async function extract(archive: Chunks, folder: string): Promise<number> 
       const parent = dirname(pathOf(name));
       if (parent !== lastParent) mkdirSync(parent, { recursive: true });
       lastParent = parent;
-      if (type === 'file') await save(entry as AsyncIterable<Buffer>, size, pathOf(name));
+      const saveFile = size < BUFFER_BYTES ? saveSmall : save;
+      if (type === 'file') await saveFile(entry as AsyncIterable<Buffer>, pathOf(name));
       else if (type === 'directory') await mkdir(pathOf(name), { recursive: true });
       // A hard link names an earlier file of the archive.
-      else if (type === 'link') await link(pathOf(linkname ?? ''), pathOf(name));
-      else skipped++;
+      else if (type === 'link' && linkname && !skipped.has(linkname))
+        await link(pathOf(linkname), pathOf(name));
+      else skipped.add(name);
       entry.resume();
     }
   };
@@ -128,7 +156,7 @@ export async function extract(archive: Chunks, folder: string): Promise<number> 
   ]);
   const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as Error] : []));
   const [cause] = errors;
-  if (!cause) return skipped;
+  if (!cause) return [...skipped].map(decodeName);
   const message = l10n.t('The download is damaged, and was discarded: {0}', cause.message);
   throw (
     errors.find((error) => error instanceof UserError || 'syscall' in error) ??

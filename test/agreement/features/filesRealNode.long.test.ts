@@ -29,6 +29,7 @@ cd many
 for i in $(seq 10000); do echo $i > $i; done
 for name in "$(printf 'a\nb')" "it's" '"; $(reboot)' '..\..\x' "$(seq -s x 70)"; do echo hostile > "$name"; done
 mkdir 'a..'; echo hostile > 'a../b'
+truncate -s 512M 2
 ln 1 hard
 ln -s / root
 ln -s ../.. up`;
@@ -65,8 +66,8 @@ describe('large downloads and temporary pods on a real node', { skip }, () => {
     await worker.client.request(fileRequests.download, { ...download, path: '/large' });
     const { skipped } = await worker.client.request(fileRequests.download, { ...download, path: '/many' });
     t.diagnostic(`Memory grew by ${growth >> 20} MiB`);
-    assert.ok(growth < 300 << 20);
-    assert.equal(skipped, 2);
+    assert.ok(growth > 0 && growth < 300 << 20);
+    assert.deepEqual(skipped.toSorted(), ['root', 'up']);
     assert.deepEqual(await readdir(localFolder), ['large', 'many']);
     assert.equal((await readdir(join(localFolder, 'many'))).length, 10_007);
     const local = execFileSync('sh', ['-c', CHECKSUM], { cwd: localFolder, encoding: 'utf8' });

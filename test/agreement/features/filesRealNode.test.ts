@@ -149,7 +149,7 @@ describe('the files of volumes on a real node', { skip }, () => {
       path: '/nested',
       localFolder,
     });
-    assert.deepEqual([await readdir(localPath), skipped], [[], 1]);
+    assert.deepEqual([await readdir(localPath), skipped], [[], ['my scratch']]);
     await client.request(fileRequests.remove, { ...change, path: '/big' });
     assert.equal(await exec('db-0', 'cd /data/nested/my*; ls -A; cat conf'), 'conf\nnew');
   });

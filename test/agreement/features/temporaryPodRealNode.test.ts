@@ -121,9 +121,13 @@ describe('the temporary pod of Browse Files on a real node', { skip, concurrency
     const hasBegun = new Promise((resolve) => worker.client.on(fileProgress, resolve));
     const upload = { id: '', volume, path: '/private/dump', localPath, allowsInUse: false, replaces: 'none' };
     await Promise.all([
-      assert.rejects(worker.client.request(fileRequests.upload, upload), /Lost connection|now uses/),
-      hasBegun.then(() => scale(1)),
+      assert.rejects(worker.client.request(fileRequests.upload, upload), /Lost connection/),
+      hasBegun.then(async () => {
+        await eventually('the temporary file', async () => (await list('/private')).length === 1);
+        await worker.client.request(fileRequests.close, volume);
+      }),
     ]);
+    await scale(1);
     await untilStarted(cluster, namespace, 'db-0');
     await eventually('the folder is empty', async () => (await list('/private')).length === 0);
   });

@@ -62,7 +62,10 @@ class FakeContainer implements Access {
   }
 
   start([, ...args]: readonly string[]): ReturnType<Access['start']> {
-    const child = spawn(join(this.#bin, 'sh'), args, { env: { PATH: this.#bin }, uid: this.uid });
+    const child = spawn(join(this.#bin, 'sh'), args, {
+      env: { PATH: `${this.#bin}:/usr/bin` },
+      uid: this.uid,
+    });
     // Like a runtime, drops the input of a program that has ended.
     child.stdin.on('error', ignore);
     this.ends.push(once(child, 'exit'));
@@ -87,6 +90,13 @@ async function contentOf(content: string) {
   return { ...(await measure(chunks)), chunks };
 }
 
+/** Returns a progress listener that acts once the content of a large file is being sent. */
+function midway(act: () => void): (done: number) => void {
+  return (done) => {
+    if (done > 100_000) act();
+  };
+}
+
 /** Changes the first large chunk. If `change` returns undefined, the output ends there. */
 function inLargeChunk(change: (chunk: Buffer) => Buffer | undefined): Fault {
   return async function* (output) {
@@ -100,11 +110,12 @@ function inLargeChunk(change: (chunk: Buffer) => Buffer | undefined): Fault {
   };
 }
 
-for (const tools of ['GNU', 'BusyBox']) {
+for (const tools of ['GNU', 'Bash and GNU', 'BusyBox']) {
   const isMissing = process.platform !== 'linux' || (tools === 'BusyBox' && !fs.existsSync(BUSYBOX));
   describe(`with the tools of ${tools}`, { skip: isMissing && `Needs Linux with ${tools}` }, () => {
     const bin = tools === 'GNU' ? '/usr/bin' : newFolder();
     if (tools === 'BusyBox') execFileSync(BUSYBOX, ['--install', '-s', bin]);
+    if (tools === 'Bash and GNU') fs.symlinkSync('/bin/bash', join(bin, 'sh'));
 
     test('hostile names never reach the parser of a shell', async () => {
       const box = new FakeContainer(bin);
@@ -144,6 +155,7 @@ for (const tools of ['GNU', 'BusyBox']) {
       const secret = outside.put('secret', 'secret');
       fs.symlinkSync(outside.root, join(box.root, 'folder'));
       fs.symlinkSync(secret, join(box.root, 'file'));
+      fs.linkSync(join(box.root, 'file'), join(box.root, 'hard'));
       execFileSync('mkfifo', [join(box.root, 'pipe')]);
       await assert.rejects(listFolder(box, '/folder'), /symbolic link/);
       await assert.rejects(removeEntry(box, '/folder/secret'), /symbolic link/);
@@ -153,7 +165,10 @@ for (const tools of ['GNU', 'BusyBox']) {
       }
       for (const path of ['', '/..', '/../x']) await assert.rejects(removeEntry(box, path), /Invalid path/);
       const { localPath, skipped } = await download(box, '', { folder: newFolder(), name: 'all' }, ignore);
-      assert.deepEqual([fs.readdirSync(localPath), skipped], [[], 3]);
+      assert.deepEqual(
+        [fs.readdirSync(localPath), skipped.toSorted()],
+        [[], ['file', 'folder', 'hard', 'pipe']],
+      );
       box.prefix = '/folder';
       await assert.rejects(removeEntry(box, '/secret'), /symbolic link/);
       box.prefix = '';
@@ -202,9 +217,9 @@ for (const tools of ['GNU', 'BusyBox']) {
       }
     });
 
-    test('a new file belongs to the owner of its folder', async () => {
+    test('a new file belongs to the owner of its folder', { skip: !isRoot && 'Needs root' }, async () => {
       const box = new FakeContainer(bin);
-      if (isRoot) fs.chownSync(box.root, 12, 34);
+      fs.chownSync(box.root, 12, 34);
       await writeFile(box, '/new', await contentOf('new'), 'none');
       assert.equal(fs.statSync(join(box.root, 'new')).uid, fs.statSync(box.root).uid);
     });
@@ -226,6 +241,11 @@ for (const tools of ['GNU', 'BusyBox']) {
       );
       for (const path of ['/none', '/none/file', '/key/file'])
         await assert.rejects(readFile(box, path), { code: 'not-found' });
+      box.put('disk/file', 'data');
+      fs.mkdirSync(join(box.root, 'disk/lost+found'), 0);
+      t.after(() => fs.rmdirSync(join(box.root, 'disk/lost+found')));
+      const { skipped } = await download(box, '/disk', { folder: newFolder(), name: 'disk' }, ignore);
+      assert.deepEqual(skipped, ['lost+found']);
     });
 
     test('a download reports files that grow, change or disappear meanwhile', async () => {
@@ -240,32 +260,66 @@ for (const tools of ['GNU', 'BusyBox']) {
         const files = ['a', 'b'].map((file) => box.put(file, Buffer.alloc(4 << 20)));
         box.put('quiet', 'quiet');
         for (const file of files) fs.utimesSync(file, 1, 1);
-        const changeOnce = () => files.splice(0).forEach((file) => change(file));
-        const { localPath, hasChanged } = await download(box, '', { folder: newFolder(), name }, changeOnce);
+        const changeOnce = midway(() => files.splice(0).forEach((file) => change(file)));
+        const { localPath, hasChanged, skipped } = await download(
+          box,
+          '',
+          { folder: newFolder(), name },
+          changeOnce,
+        );
         assert.equal(hasChanged, name !== 'nothing', name);
+        assert.deepEqual([...fs.readdirSync(localPath), ...skipped].sort(), ['a', 'b', 'quiet']);
         assert.equal(fs.readFileSync(join(localPath, 'quiet'), 'utf8'), 'quiet');
       }
     });
 
-    test("a folder doesn't download with a file that has shrunk", async () => {
+    test('a file that shrinks meanwhile fails its download', async () => {
       const box = new FakeContainer(bin);
-      const file = box.put('log', Buffer.alloc(4 << 20));
       const folder = newFolder();
-      await assert.rejects(
-        download(box, '', { folder, name: 'all' }, () => fs.truncateSync(file)),
-        /shrank|short read/,
-      );
+      for (const path of ['', '/log']) {
+        const file = box.put('log', Buffer.alloc(8 << 20));
+        await assert.rejects(
+          download(
+            box,
+            path,
+            { folder, name: 'copy' },
+            midway(() => fs.truncateSync(file)),
+          ),
+          /shrank|short read|discarded/,
+        );
+      }
       assert.deepEqual(fs.readdirSync(folder), []);
     });
 
-    test("gives up on a folder that doesn't respond", async () => {
+    test('gives up if the last byte never arrives', async () => {
       const box = new FakeContainer(bin);
-      box.fault = async function* () {
-        box.clock.advance(60_000);
-        await Promise.all(box.ends);
-        yield Buffer.alloc(0);
+      box.put('file', 'data');
+      box.fault = async function* (output) {
+        for await (const chunk of output) {
+          yield chunk.subarray(0, -1);
+          box.clock.advance(60_000);
+        }
       };
-      await assert.rejects(listFolder(box, ''), { code: 'timeout' });
+      await assert.rejects(text(streamFile(box, '/file')), { code: 'timeout' });
+    });
+
+    test('reads all of a file that was replaced after its size was read', async () => {
+      const box = new FakeContainer(bin);
+      const file = box.put('dump', 'old');
+      box.fault = async function* (output) {
+        for await (const chunk of output) {
+          fs.renameSync(box.put('temp', 'much longer'), file);
+          yield chunk;
+        }
+      };
+      assert.equal(Buffer.from((await readFile(box, '/dump')).content).toString(), 'much longer');
+    });
+
+    test("keeps names apart that aren't UTF-8", async () => {
+      const box = new FakeContainer(bin);
+      for (const name of ['ä', 'ö']) fs.mkdirSync(Buffer.from(join(box.root, name), 'latin1'));
+      const { localPath } = await download(box, '', { folder: newFolder(), name: 'all' }, ignore);
+      assert.deepEqual(fs.readdirSync(localPath), ['%e4', '%f6']);
     });
 
     test('transfers files of any size, and replaces no local file', async () => {
@@ -299,14 +353,13 @@ for (const tools of ['GNU', 'BusyBox']) {
       assert.deepEqual(fs.readdirSync(folder), []);
     });
 
-    test('reads a file that has grown, but not one that has shrunk, however the output is split', async () => {
+    test('reads a file however the output is split', async () => {
       const box = new FakeContainer(bin);
-      box.put('log', 'x'.repeat(5000));
+      box.put('log', '@'.repeat(5000));
       box.fault = async function* (output) {
         for await (const chunk of output) for (const byte of chunk) yield Buffer.of(byte);
       };
-      assert.equal(await text(streamFile(box, '/log', 4999)), 'x'.repeat(4999));
-      await assert.rejects(text(streamFile(box, '/log', 5001)), /discarded/);
+      assert.equal(await text(streamFile(box, '/log')), '@'.repeat(5000));
     });
   });
 }

@@ -6,6 +6,7 @@ import { commands } from './commands.ts';
 import type { ServerDiagnostics } from './features/editor/diagnostics/serverDiagnostics.ui.ts';
 import { registerEditor } from './features/editor/register.ui.ts';
 import type { FilesView } from './features/files/filesView.ui.ts';
+import { UnclosedVolumes } from './features/files/unclosedVolumes.ui.ts';
 import { ForwardClient, restoredText } from './features/forward/forwardClient.ts';
 import { offerMongoDB } from './features/forward/mongoDBExtension.ui.ts';
 import { rememberForwards } from './features/forward/rememberForwards.ui.ts';
@@ -32,7 +33,7 @@ import { clusterIdAssigned } from './state/protocol.ts';
  * Creates and connects the parts. The worker starts later, with the first visible view, cluster command or restored port forward.
  * `activate` returns no API, because any installed extension could use it to access the cluster.
  */
-export function activate(context: vscode.ExtensionContext): void {
+export async function activate(context: vscode.ExtensionContext): Promise<void> {
   if (vscode.l10n.bundle) l10n.config({ contents: vscode.l10n.bundle });
   const register = <T extends vscode.Disposable>(part: T): T => {
     context.subscriptions.push(part);
@@ -77,6 +78,14 @@ export function activate(context: vscode.ExtensionContext): void {
   register(registerTools({ worker, lint: editor.lintText }));
   register(rememberForwards({ worker, forwards, views, workspaceState, log }));
 
+  const unclosedVolumes = new UnclosedVolumes(workspaceState);
+  const loadFiles = async () => {
+    const { FilesView } = await import('./features/files/filesView.ui.ts');
+    return register(new FilesView(worker, unclosedVolumes));
+  };
+  let filesView: Promise<FilesView> | undefined;
+  const files = () => (filesView ??= loadFiles());
+
   /** Creates the parts that only commands use, and offers to resume interrupted re-creations. */
   const load = async () => {
     const { LiveDocuments } = await import('./features/yaml/liveDocuments.ui.ts');
@@ -87,11 +96,6 @@ export function activate(context: vscode.ExtensionContext): void {
     const differences = register(new DiffDocuments());
     register(worker.on(savedSetChanged, (change) => savedSets.update(change)));
     offerResume({ worker, settings, differences, savedSets, log });
-    const loadFiles = async () => {
-      const { FilesView } = await import('./features/files/filesView.ui.ts');
-      return register(new FilesView(worker));
-    };
-    let files: Promise<FilesView> | undefined;
     return {
       worker,
       forwards,
@@ -103,7 +107,7 @@ export function activate(context: vscode.ExtensionContext): void {
       views,
       differences,
       liveEdits,
-      files: () => (files ??= loadFiles()),
+      files,
       yaml: new LiveDocuments(yamlScheme),
       podLogs: new PodLogs(worker, context.globalStorageUri),
       pages: register(new Pages({ worker, commands, log, extension: context.extension })),
@@ -120,6 +124,8 @@ export function activate(context: vscode.ExtensionContext): void {
   register(
     vscode.commands.registerCommand(whenIdleCommand, () => pendingWork.whenIdle(() => worker.whenIdle())),
   );
+  // VS Code restores the editors of a volume as soon as the activation ends.
+  if (unclosedVolumes.all.size > 0) await files();
 }
 
 /**

@@ -26,7 +26,7 @@ else
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('dialog');
     const { detail } = await window.dialog('Add');
-    assert.match(detail, /can't be removed until the pod is re-created/);
+    assert.match(detail, /can't be removed/);
     await untilPasses(async () => assert.match(await window.terminalText(), /\$\s*$/m));
     await window.terminal('cat /data/answer');
     await untilPasses(async () => assert.match(await window.terminalText(), /^forty-two/m));

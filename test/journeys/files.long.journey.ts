@@ -113,8 +113,8 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.command('workbench.files.action.compareWithSaved');
   await page.locator('.monaco-diff-editor .view-line', { hasText: 'NAME=db-0' }).first().waitFor();
   await page.keyboard.press('Control+s');
+  await confirm("Don't Overwrite", 'conflict');
   await window.toast('has changed since you opened it');
-  await window.milestone('conflict');
   assert.equal(await exec('cat /data/server.conf'), 'NAME=db-0\n');
   await window.command('workbench.action.closeActiveEditor');
   await window.command('workbench.action.files.revert');
@@ -151,6 +151,40 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.dialog('Repair Pod');
   await window.dialog('Stop Pod');
   await window.until('db', /Stopped for repair/, 120_000);
+  await window.dialog('Keep');
+
+  await window.command('workbench.action.closeAllEditors');
+  await window.row('server.conf', 'Files').click();
+  await untilPasses(async () => assert.match(await window.editorText(), /^#NAME/));
+  await window.focusEditor();
+  await window.goTo(1);
+  await page.keyboard.type('!');
+  await window.reload();
+  await untilPasses(async () => assert.match(await window.editorText(), /^!#NAME/));
+  await window.milestone('reloaded');
+  await page.locator('.editor-actions').getByRole('button', { name: 'Allow Changes' }).click();
+  await window.dialog('Allow Changes');
+  await page
+    .locator('.editor-actions')
+    .getByRole('button', { name: 'Allow Changes' })
+    .waitFor({ state: 'hidden' });
+  await window.focusEditor();
+  await page.keyboard.press('Control+s');
+  await window.dialog('Overwrite');
+  await page.locator('.tab.dirty').waitFor({ state: 'hidden' });
+  await window.command('kubesets.refreshFiles');
+  await window.expand('data-db-0');
+  await window.until('server.conf', '12 bytes', 60_000, 'Files');
+
+  await cluster.must(['delete', 'statefulset', 'db', '-n', namespace, '--cascade=foreground']);
+  await window.command('workbench.action.closeAllEditors');
+  await window.row('server.conf', 'Files').click();
+  await window.toast('No running container can read');
+  await window.command('kubesets.refreshFiles');
+  await window.row('Browse Files Again', 'Files').click();
+  await window.type('999');
+  await confirm('Start', 'again');
+  await window.until('server.conf', '12 bytes', 120_000, 'Files');
 }
 
 if (skip) test(title, { skip });

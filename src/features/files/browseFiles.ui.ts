@@ -28,6 +28,7 @@ export async function browseFiles(deps: FilesDeps, arg?: unknown): Promise<void>
 }
 
 async function selectedVolume(worker: WorkerClient, arg: unknown): Promise<Volume> {
+  if (typeof arg === 'object' && arg !== null && 'volume' in arg) return arg.volume as Volume;
   const row = rowOf(arg);
   if (row?.type === 'claim')
     return worker.request(fileRequests.claim, {

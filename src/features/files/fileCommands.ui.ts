@@ -29,7 +29,9 @@ export async function closeVolume({ files }: FilesDeps, arg?: unknown): Promise<
 
 /** *Allow Changes* lets editors save the files of a volume, until it is closed. */
 export async function allowFileChanges(deps: FilesDeps, arg?: unknown): Promise<void> {
-  const { open } = nodeOf(arg);
+  const target = arg ?? vscode.window.activeTextEditor?.document.uri;
+  const open =
+    target instanceof vscode.Uri ? await (await deps.files()).volumeOf(target) : nodeOf(target).open;
   const hasAutoSave = vscode.workspace.getConfiguration('files').get('autoSave') !== 'off';
   const { consent } = await confirmChange(deps, open.volume, {
     message: (place) => vscode.l10n.t('Allow changes to the files of {0}?', place),
@@ -50,12 +52,8 @@ interface ChangeQuestion {
 }
 
 /** Asks before a change, and offers Repair Pod instead if a pod uses the volume. @throws UserError (`cancelled`) */
-async function confirmChange(
-  { worker }: FilesDeps,
-  volume: Volume,
-  question: ChangeQuestion,
-): Promise<OpenVolume> {
-  const { usedBy, contextLabel, isProtected } = await worker.request(fileRequests.use, volume);
+async function confirmChange(deps: FilesDeps, volume: Volume, question: ChangeQuestion): Promise<OpenVolume> {
+  const { usedBy, contextLabel, isProtected } = await deps.worker.request(fileRequests.use, volume);
   const place = vscode.l10n.t(
     '{0} in {1} (namespace {2})',
     volumeLabel(volume),
@@ -83,6 +81,8 @@ async function confirmChange(
   if (usedBy && answer === repair) {
     const row = { type: 'container', pod: usedBy.pod, name: usedBy.container };
     await vscode.commands.executeCommand('kubesets.repairPod', { row });
+    const isStopped = !(await deps.worker.request(fileRequests.use, volume)).usedBy;
+    if (isStopped) return confirmChange(deps, volume, question);
   }
   if (answer !== question.action) throw cancelled();
   if (isProtected) await confirmByName(message, volume.name, { label: contextLabel });
@@ -212,7 +212,12 @@ export async function compareFile(deps: FilesDeps, arg?: unknown): Promise<void>
       code: 'invalid',
       message: vscode.l10n.t('Only {0} of {1} is mounted.', prefix, other.name),
     });
-  const theirs = uriOf({ volume: other, path: path.slice(prefix.length) });
+  const theirs = { volume: other, path: path.slice(prefix.length) };
+  // The diff editor wouldn't show which side has failed.
+  await deps.worker.request(fileRequests.stat, theirs).catch((error: unknown) => {
+    if (!(error instanceof UserError)) throw error;
+    throw new UserError({ ...error.toData(), message: `${other.name}: ${error.message}` });
+  });
   const title = visibleLine(`${entry?.name} (${other.name} ↔ ${volume.name})`);
-  await vscode.commands.executeCommand('vscode.diff', theirs, uriOf({ volume, path }), title);
+  await vscode.commands.executeCommand('vscode.diff', uriOf(theirs), uriOf({ volume, path }), title);
 }

@@ -3,9 +3,17 @@ import * as vscode from 'vscode';
 import { UserError, withRemedy } from '../../base/errors.ts';
 import { withoutLinks } from '../../base/visible.ts';
 import { filesScheme } from '../../host/contributions.ts';
+import { notify, showDialog } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { NO_FILE, volumeLabel } from './fileText.ts';
-import { fileRequests, type Change, type Entry, type Location, type Volume } from './protocol.ts';
+import { NO_FILE, OTHER_CONTENT, volumeLabel } from './fileText.ts';
+import {
+  fileRequests,
+  type Change,
+  type Entry,
+  type Location,
+  type Replaces,
+  type Volume,
+} from './protocol.ts';
 
 /** The changes that the user has allowed: none, only while no pod uses the volume, or all. */
 export type Consent = 'none' | 'whileUnused' | 'always';
@@ -42,9 +50,8 @@ export function changeOf({ volume, consent }: OpenVolume, path: string): Change 
 
 /** Lets editors read and save the files of open volumes. Any extension can use a URI, so others stay out of reach. */
 export class VolumeFileSystem implements vscode.FileSystemProvider {
-  /** The open volumes by {@link keyOf}. */
-  readonly volumes = new Map<string, OpenVolume>();
   readonly #worker: WorkerClient;
+  readonly #volumeOf: (uri: vscode.Uri) => Promise<OpenVolume>;
   /** The checksum of each file as it was last read or saved, by URI. Saving replaces only that content. */
   readonly #checksums = new Map<string, string>();
   /** The checksums of reads that an editor with unsaved changes hasn't loaded, such as for a comparison. */
@@ -52,7 +59,8 @@ export class VolumeFileSystem implements vscode.FileSystemProvider {
   readonly #changed = new vscode.EventEmitter<vscode.FileChangeEvent[]>();
   readonly onDidChangeFile = this.#changed.event;
 
-  constructor(worker: WorkerClient) {
+  constructor(worker: WorkerClient, volumeOf: (uri: vscode.Uri) => Promise<OpenVolume>) {
+    this.#volumeOf = volumeOf;
     this.#worker = worker;
   }
 
@@ -95,17 +103,25 @@ export class VolumeFileSystem implements vscode.FileSystemProvider {
       const checksums = isDirty ? this.#unseenChecksums : this.#checksums;
       checksums.set(key, checksum);
       return content;
+    }).catch((error: unknown) => {
+      // The editor only shows "unexpected error".
+      if (error instanceof vscode.FileSystemError && error.code === 'Unavailable')
+        void notify('error', error.message);
+      throw error;
     });
   }
 
   writeFile(uri: vscode.Uri, content: Uint8Array): Promise<void> {
     return this.#at(uri, async (open, path) => {
-      const replaces = this.#checksums.get(uri.toString()) ?? 'none';
-      const checksum = await this.#worker.request(fileRequests.write, {
-        ...changeOf(open, path),
-        content,
-        replaces,
-      });
+      const write = (replaces: Replaces) =>
+        this.#worker.request(fileRequests.write, { ...changeOf(open, path), content, replaces });
+      const checksum = await write(this.#checksums.get(uri.toString()) ?? 'none').catch(
+        async (error: unknown) => {
+          const isConflict = error instanceof UserError && error.reason === OTHER_CONTENT;
+          if (isConflict && (await confirmOverwrite(open.volume, path))) return write('any');
+          throw error;
+        },
+      );
       this.#checksums.set(uri.toString(), checksum);
       this.#unseenChecksums.delete(uri.toString());
     });
@@ -113,13 +129,8 @@ export class VolumeFileSystem implements vscode.FileSystemProvider {
 
   /** Runs a request for a URI, and converts its errors for VS Code. */
   async #at<T>(uri: vscode.Uri, run: (open: OpenVolume, path: string) => Promise<T>): Promise<T> {
-    const open = this.volumes.get(uri.query);
-    if (!open)
-      throw vscode.FileSystemError.Unavailable(
-        vscode.l10n.t('This volume is closed. Run Browse Files again.'),
-      );
     try {
-      return await run(open, uri.path.replace(/^\/[^/]*/, ''));
+      return await run(await this.#volumeOf(uri), uri.path.replace(/^\/[^/]*/, ''));
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
       if (error.reason === NO_FILE) {
@@ -138,6 +149,20 @@ export class VolumeFileSystem implements vscode.FileSystemProvider {
   readonly delete = unsupported;
   readonly rename = unsupported;
   readonly createDirectory = unsupported;
+}
+
+async function confirmOverwrite(volume: Volume, path: string): Promise<boolean> {
+  const overwrite = vscode.l10n.t('Overwrite');
+  const answer = await showDialog({
+    message: vscode.l10n.t(
+      'Overwrite {0} in {1}? It may have changed since you opened it.',
+      path,
+      volumeLabel(volume),
+    ),
+    detail: [vscode.l10n.t('To see what would be lost, run Compare Active File with Saved.')],
+    actions: [vscode.l10n.t("Don't Overwrite"), overwrite],
+  });
+  return answer === overwrite;
 }
 
 function unsupported(uri: vscode.Uri): never {

@@ -3,6 +3,8 @@ import type { Volume } from './protocol.ts';
 
 /** The `reason` of the error for a missing file. */
 export const NO_FILE = 'NoFile';
+/** The `reason` of the error for a write that would replace unknown content. */
+export const OTHER_CONTENT = 'OtherContent';
 
 /** For example `data-db-0`, or `agent-x7k2p.logs` for a volume without a claim. It is also a valid file name. */
 export function volumeLabel({ name, podVolume }: Volume): string {

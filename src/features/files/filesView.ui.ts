@@ -10,6 +10,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import { keyOf, uriOf, VolumeFileSystem, type OpenVolume } from './fileSystem.ui.ts';
 import { sizeText, volumeLabel } from './fileText.ts';
 import { fileRequests, type Entry, type FolderSize, type Volume } from './protocol.ts';
+import type { UnclosedVolumes } from './unclosedVolumes.ui.ts';
 
 /** The row of a volume, which has no `entry`, or of a file or folder in it. */
 export interface FileNode {
@@ -25,6 +26,7 @@ export interface FileNode {
 interface Note {
   readonly note: string;
   readonly icon: string;
+  readonly command?: vscode.Command;
 }
 
 type Node = FileNode | Note;
@@ -34,7 +36,10 @@ const SIZES_WAIT = 2_000;
 
 /** The Files view, which appears while a volume is open. It lists the largest entries first. */
 export class FilesView extends DisposableStore implements vscode.TreeDataProvider<Node> {
-  readonly fileSystem: VolumeFileSystem;
+  readonly #fileSystem: VolumeFileSystem;
+  /** The open volumes by {@link keyOf}. */
+  readonly #volumes = new Map<string, OpenVolume>();
+  readonly #unclosed: UnclosedVolumes;
   readonly #worker: WorkerClient;
   readonly #view: vscode.TreeView<Node>;
   /** A refresh creates new nodes, and so measures again. */
@@ -43,24 +48,37 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
   readonly #changed = this.add(new vscode.EventEmitter<Node | undefined>());
   readonly onDidChangeTreeData = this.#changed.event;
 
-  constructor(worker: WorkerClient) {
+  constructor(worker: WorkerClient, unclosed: UnclosedVolumes) {
     super();
     this.#worker = worker;
-    this.fileSystem = new VolumeFileSystem(worker);
+    this.#unclosed = unclosed;
+    this.#fileSystem = new VolumeFileSystem(worker, (uri) => this.volumeOf(uri));
     this.add(
-      vscode.workspace.registerFileSystemProvider(filesScheme, this.fileSystem, { isCaseSensitive: true }),
+      vscode.workspace.registerFileSystemProvider(filesScheme, this.#fileSystem, { isCaseSensitive: true }),
     );
-    this.add(vscode.workspace.onDidChangeTextDocument((event) => this.fileSystem.noteChange(event)));
+    this.add(vscode.workspace.onDidChangeTextDocument((event) => this.#fileSystem.noteChange(event)));
     this.#view = this.add(vscode.window.createTreeView(filesViewId, { treeDataProvider: this }));
   }
 
   /** Adds a volume, read-only, unless it is open. */
   async open(volume: Volume): Promise<FileNode> {
-    const { volumes } = this.fileSystem;
-    const open = volumes.get(keyOf(volume)) ?? { volume, consent: 'none' };
-    volumes.set(keyOf(volume), open);
+    const open = this.#volumes.get(keyOf(volume)) ?? { volume, consent: 'none' };
+    this.#volumes.set(keyOf(volume), open);
+    await this.#unclosed.update(keyOf(volume), volume);
     await this.refresh();
     return { open, path: '' };
+  }
+
+  /** Returns the volume of an editor, and opens it again after a reload. @throws UserError if the user has closed it */
+  async volumeOf({ query }: vscode.Uri): Promise<OpenVolume> {
+    const open = this.#volumes.get(query);
+    if (open) return open;
+    const unclosed = this.#unclosed.all.get(query);
+    if (unclosed) return (await this.open(unclosed)).open;
+    throw new UserError({
+      code: 'invalid',
+      message: vscode.l10n.t('This volume is closed. Run Browse Files again.'),
+    });
   }
 
   async reveal(node: FileNode): Promise<void> {
@@ -68,17 +86,20 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
   }
 
   async close({ volume }: OpenVolume): Promise<void> {
-    this.fileSystem.volumes.delete(keyOf(volume));
+    this.#volumes.delete(keyOf(volume));
+    await this.#unclosed.update(keyOf(volume), undefined);
     await this.refresh();
     await this.#worker.request(fileRequests.close, volume);
   }
 
   async refresh(): Promise<void> {
-    await vscode.commands.executeCommand('setContext', 'kubesets.hasFiles', this.fileSystem.volumes.size > 0);
+    await vscode.commands.executeCommand('setContext', 'kubesets.hasFiles', this.#volumes.size > 0);
+    const hasReadOnly = [...this.#volumes.values()].some(({ consent }) => consent === 'none');
+    await vscode.commands.executeCommand('setContext', 'kubesets.hasReadOnlyFiles', hasReadOnly);
     this.#measurements.cancel();
     this.#measurements = new vscode.CancellationTokenSource();
     this.#changed.fire(undefined);
-    this.fileSystem.reloadEditors();
+    this.#fileSystem.reloadEditors();
   }
 
   getParent(node: Node): Node | undefined {
@@ -86,12 +107,12 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
   }
 
   async getChildren(parent?: FileNode): Promise<Node[]> {
-    if (!parent) return [...this.fileSystem.volumes.values()].map((open) => ({ open, path: '' }));
+    if (!parent) return [...this.#volumes.values()].map((open) => ({ open, path: '' }));
     const { open, path } = parent;
     const entries = await this.#worker
       .request(fileRequests.list, { volume: open.volume, path })
       .catch(noteOf);
-    if ('note' in entries) return [entries];
+    if ('note' in entries) return [entries, retryNote(open.volume)];
     if (entries.length === 0) return [{ note: vscode.l10n.t('No files'), icon: 'info' }];
     const sizes = entries.some(({ type }) => type === 'folder') ? await this.#sizesIn(parent) : [];
     const sizesByName = new Map('note' in sizes ? [] : sizes.map((size) => [size.name, size]));
@@ -121,7 +142,12 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
 
   getTreeItem(node: Node): vscode.TreeItem {
     if ('note' in node)
-      return { label: node.note, tooltip: node.note, iconPath: new vscode.ThemeIcon(node.icon) };
+      return {
+        label: node.note,
+        tooltip: node.note,
+        iconPath: new vscode.ThemeIcon(node.icon),
+        command: node.command,
+      };
     return node.entry ? entryItem(node, node.entry) : volumeItem(node.open);
   }
 }
@@ -131,9 +157,18 @@ function noteOf(error: unknown): Note {
   return { note: visibleLine(withRemedy(error)), icon: 'warning' };
 }
 
+function retryNote(volume: Volume): Note {
+  const title = vscode.l10n.t('Browse Files Again');
+  return {
+    note: title,
+    icon: 'refresh',
+    command: { title, command: 'kubesets.browseFiles', arguments: [{ volume }] },
+  };
+}
+
 function volumeItem({ volume, consent }: OpenVolume): vscode.TreeItem {
   const label = visibleLine([volumeLabel(volume), volume.subPath ?? []].flat().join('/'));
-  const state = consent === 'none' ? vscode.l10n.t('Read-only') : vscode.l10n.t('Writable');
+  const state = consent === 'none' ? vscode.l10n.t('Read-only editors') : vscode.l10n.t('Writable');
   const facts = [state, volume.namespace, visibleLine(volume.context)];
   return {
     id: keyOf(volume),

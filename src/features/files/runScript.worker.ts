@@ -4,7 +4,7 @@ import { UserError } from '../../base/errors.ts';
 import { maskCredentials } from '../../base/mask.ts';
 import type { Clock } from '../../base/timers.ts';
 import { MAX_ERROR_CHARS, type Program } from '../../kube/api/exec.ts';
-import { NO_FILE } from './fileText.ts';
+import { NO_FILE, OTHER_CONTENT } from './fileText.ts';
 import { exitCodes, TRAILER_DIGITS } from './scripts.ts';
 
 /** A way to the files of a volume: a container that mounts it at `root`. */
@@ -208,6 +208,7 @@ function failureOf(
   errors: readonly string[],
 ): UserError {
   const invalid = (message: string) => new UserError({ code: 'invalid', message });
+  const conflict = (message: string) => new UserError({ code: 'conflict', reason: OTHER_CONTENT, message });
   switch (exitCode) {
     case exitCodes.missing:
       return new UserError({
@@ -222,15 +223,13 @@ function failureOf(
         remedy: deniedRemedy,
       });
     case exitCodes.exists:
-      return new UserError({ code: 'conflict', message: l10n.t('{0} already exists.', path) });
+      return conflict(l10n.t('{0} already exists.', path));
     case exitCodes.link:
       return invalid(l10n.t("{0} is behind a symbolic link. Links aren't followed.", path));
     case exitCodes.notRegular:
       return invalid(l10n.t("{0} isn't a regular file.", path));
     case exitCodes.changed:
-      return invalid(
-        l10n.t('{0} has changed since you opened it. Copy your changes, and run Revert File.', path),
-      );
+      return conflict(l10n.t('{0} has changed since you opened it.', path));
     case exitCodes.incomplete:
       return damaged(path);
     case exitCodes.owner:

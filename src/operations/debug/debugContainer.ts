@@ -53,7 +53,7 @@ export function debugContainerFor(
   const mounts = mountsOf(volumeMounts);
   const security = securityOf(pod, target, status);
   const permanent = l10n.t(
-    "A debug container can't be removed until the pod is re-created. It keeps running after you close the terminal.",
+    "A debug container can't be removed. It keeps running until the pod is re-created.",
   );
   return {
     container: {

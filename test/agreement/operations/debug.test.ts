@@ -122,7 +122,7 @@ describe('debug containers', { concurrency: 4 }, () => {
     ]);
     assert.deepEqual(summaryOf(plan).flat(), [
       `Pod agent: ${added.name}: image tools:1 added`,
-      "A debug container can't be removed until the pod is re-created. It keeps running after you close the terminal.",
+      "A debug container can't be removed. It keeps running until the pod is re-created.",
       'It shares the processes of main, and may end if main restarts.',
       'It mounts /data (read-only), /plugins. Volumes that use subPath or would hide its programs are mounted in full at /kubesets/config (read-only), /kubesets/logs (read-only), /kubesets/tools (read-only).',
       "It runs as user 1000, like main. It has the same capabilities as main: SYS_ADMIN. Unlike main, it isn't privileged.",

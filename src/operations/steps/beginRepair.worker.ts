@@ -2,11 +2,10 @@ import type { V1Container, V1EphemeralContainer, V1Pod } from '@kubernetes/clien
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { maskCredentials } from '../../base/mask.ts';
-import { poll } from '../../base/waiting.ts';
 import type { Api } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { imageAnnotation, REPAIR_LABEL, repairSince, STOPPED_IMAGE } from '../../state/objects/repair.ts';
-import { namesText, objectLabel } from '../model/changeText.ts';
+import { objectLabel } from '../model/changeText.ts';
 import { missingError } from '../model/missingError.ts';
 import type { StepObject } from '../model/refs.ts';
 import { addDebugContainer } from './addDebugContainer.worker.ts';
@@ -20,6 +19,7 @@ import {
   runningContainers,
 } from './helpers/podContainers.ts';
 import { mutatedError, patchSame, readSame } from './helpers/requests.worker.ts';
+import { waitForKubelet } from './helpers/waitForKubelet.worker.ts';
 import type { BaseStep, StepHandler, StepRunner } from './stepHandler.ts';
 
 type Pod = Json<V1Pod>;
@@ -55,38 +55,35 @@ export const beginRepairHandler: StepHandler<BeginRepairStep> = {
 
 async function beginRepair(
   { object, check, container }: BeginRepairStep,
-  { client, signal }: StepRunner,
+  runner: StepRunner,
   report: (message: string) => void,
 ): Promise<void> {
-  const until = async (condition: (pod: Pod) => boolean): Promise<void> => {
-    const isMet = async (): Promise<boolean> => {
+  const { client, signal } = runner;
+  const until = async (text: string, condition: (pod: Pod) => boolean): Promise<void> => {
+    const isDone = async (): Promise<boolean> => {
       const pod = await readSame<Pod>(client, object, signal);
       if (pod.metadata?.deletionTimestamp || pod.status?.phase === 'Failed')
         throw missingError(object, undefined);
       return condition(pod);
     };
-    await poll(isMet, { clock: client.clock, interval: 250, signal });
+    await waitForKubelet(object, runner, report, { text, isDone });
   };
 
-  report(l10n.t('Checking that a shell can start in {0}', object.name));
   await addOnce(client, object, check, signal);
-  await until((pod) => {
+  await until(l10n.t('Checking that a shell can start in {0}', object.name), (pod) => {
     const hasPassed = ephemeralState(pod, check.name).terminated?.exitCode === 0;
     if (!hasPassed) assertNotFailed(pod, check);
     return hasPassed;
   });
 
   await stopContainers(client, object, signal);
-  await until((pod) => {
+  await until(l10n.t('Waiting for {0} to stop', object.name), (pod) => {
     assertCannotRestart(pod);
-    const running = runningContainers(pod);
-    if (running.length > 0) report(l10n.t('Waiting for {0} to stop', namesText(running)));
-    return running.length === 0;
+    return runningContainers(pod).length === 0;
   });
 
-  report(l10n.t('Starting the repair container'));
   await addOnce(client, object, container, signal);
-  await until((pod) => {
+  await until(l10n.t('Starting the repair container'), (pod) => {
     assertCannotRestart(pod);
     assertNotFailed(pod, container);
     return isReadyForRepair(pod, container.name);

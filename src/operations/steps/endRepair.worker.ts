@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../base/errors.ts';
-import { poll } from '../../base/waiting.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { readPod } from '../../kube/api/typedClients.ts';
 import { objectLabel } from '../model/changeText.ts';
@@ -8,6 +7,7 @@ import type { StepObject } from '../model/refs.ts';
 import { deletePod, deletePodHandler } from './deletePod.worker.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import { patchSame } from './helpers/requests.worker.ts';
+import { waitForKubelet } from './helpers/waitForKubelet.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
 /**
@@ -30,14 +30,16 @@ export const endRepairHandler: StepHandler<EndRepairStep> = {
     await expire(api, step.object, signal);
     await deletePod(api, step, signal);
   },
-  async run(step, { client, signal }) {
+  async run(step, runner, report) {
+    const { client, signal } = runner;
     const { namespace = '', name, uid } = step.object;
     await expire(client, step.object, signal);
-    const hasEnded = async (): Promise<boolean> => {
+    const isDone = async (): Promise<boolean> => {
       const pod = await readPod(client, { namespace, name }, signal);
       return pod?.metadata?.uid !== uid || pod?.status?.phase === 'Failed';
     };
-    await poll(hasEnded, { clock: client.clock, interval: 250, signal });
+    const text = l10n.t('Waiting for {0} to stop', name);
+    await waitForKubelet(step.object, runner, report, { text, isDone });
     await deletePod(client, step, signal).catch((error: unknown) => {
       // The controller was faster.
       if (!hasCode(error, 'conflict', 'not-found')) throw error;

@@ -6,6 +6,7 @@ import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
+import { REPAIR_LABEL } from '../../../src/state/objects/repair.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { fake, Uri } from '../../support/fakeVscode.ts';
@@ -28,6 +29,7 @@ const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.
 const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
 const { unblockRollout } = await import('../../../src/operations/rollout/unblockRollout.ui.ts');
 const { openDebugContainer } = await import('../../../src/features/shell/openDebugContainer.ui.ts');
+const { finishRepair, repairPod } = await import('../../../src/features/shell/repairPod.ui.ts');
 const { showError } = await import('../../../src/host/errors.ts');
 
 // Records what users see if a change fails or isn't allowed. Tests every command that changes the cluster, with the real worker
@@ -59,6 +61,9 @@ const pod: Row = (context) => ({
     set: { kind: 'StatefulSet', context, ...known('StatefulSet db') },
     pod: { ref: { context, ...known('Pod db-0') } },
   },
+});
+const podInRepair: Row = (context) => ({
+  row: { type: 'ordinal', pod: { ref: { context, ...known('Pod held-0') } } },
 });
 const container: Row = (context) => ({
   row: { type: 'container', name: 'main', pod: { context, ...known('Pod db-0') } },
@@ -105,6 +110,8 @@ const commands: Readonly<Record<string, Command>> = {
   'Delete Pod': { command: deletePod, arg: pod, answers: ['Delete'] },
   'Force Delete Pod': { command: forceDeletePod, arg: pod, answers: ['Force Delete', 'Force Delete'] },
   'Open Debug Container': { command: openDebugContainer, arg: container, answers: ['Add'] },
+  'Repair Pod': { command: repairPod, arg: container, answers: ['Stop Pod'] },
+  'Finish Repair': { command: finishRepair, arg: podInRepair, answers: ['Finish Repair'] },
   Cordon: { command: cordonNode, arg: node, answers: ['Cordon'] },
   Uncordon: { command: uncordonNode, arg: node, answers: ['Uncordon'] },
 };
@@ -164,6 +171,7 @@ async function create(): Promise<void> {
   await cluster.apply(manifest('stuck'));
   await settled('stuck', 2, 0);
   await settled('db', 2, 1);
+  await cluster.patch('pod', 'held-0', namespace.name, { metadata: { labels: { [REPAIR_LABEL]: '1' } } });
   for (const kind of ['StatefulSet', 'Pod'])
     for (const { metadata } of await cluster.list(kind.toLowerCase(), namespace.name))
       uids.set(`${kind} ${metadata.name}`, metadata.uid);

@@ -1,7 +1,6 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
-import { containerPicker } from '../../host/pickContainer.ts';
-import { podOfCause, selectedMembers, selectedPods } from '../../host/pickers.ts';
+import { podOfCause, selectedContainer, selectedMembers } from '../../host/pickers.ts';
 import { rowOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { confirmPlan, type ConfirmDeps } from '../../operations/plan/confirm.ui.ts';
@@ -12,7 +11,7 @@ import { showShell } from './openShell.ui.ts';
 
 /** *Repair Pod* stops the containers of a pod, and opens a terminal with the image and volumes of one of them. */
 export async function repairPod(deps: ConfirmDeps, arg?: unknown): Promise<void> {
-  const { pod, name } = await selectedContainer(deps.worker, arg);
+  const { pod, name } = await containerToRepair(deps.worker, arg);
   const { debugContainer, greeting } = await confirmPlan(deps, {
     target: pod,
     operation: { type: 'repair', pod, container: name },
@@ -25,7 +24,7 @@ export async function repairPod(deps: ConfirmDeps, arg?: unknown): Promise<void>
 }
 
 /** Doesn't ask for the container if it is the one whose cause needs the repair. */
-async function selectedContainer(
+async function containerToRepair(
   worker: WorkerClient,
   arg: unknown,
 ): Promise<{ readonly pod: PodRef; readonly name: string }> {
@@ -34,10 +33,7 @@ async function selectedContainer(
   const cause = row && rowCause(row);
   const blamed = cause && needsRepair(cause) && (await podOfCause(worker, row));
   if (blamed && cause.object) return { pod: blamed.ref, name: cause.object.name };
-  const [member] = await selectedPods(worker, [arg], vscode.l10n.t('Repair Pod'));
-  const name = member && (await containerPicker()(member.pod.containers));
-  if (!member || name === undefined) throw cancelled();
-  return { pod: member.pod.ref, name };
+  return selectedContainer(worker, arg, vscode.l10n.t('Repair Pod'));
 }
 
 /** *Finish Repair* ends the repair container, and lets the controller re-create the pod. */

@@ -38,10 +38,10 @@ const TOOLS: Readonly<Record<string, RepairTool>> = {
   },
   zookeeper: {
     command: 'zkTxnLogToolkit.sh --recover LOG_FILE',
-    url: 'https://zookeeper.apache.org/doc/current/zookeeperTools.html',
+    url: 'https://zookeeper.apache.org/doc/r3.10.0/admin-ops/tools/',
   },
   elasticsearch: {
-    command: 'elasticsearch-shard remove-corrupted-data --dir SHARD_FOLDER',
+    command: 'elasticsearch-shard remove-corrupted-data --index INDEX --shard-id SHARD',
     url: 'https://www.elastic.co/docs/reference/elasticsearch/command-line-tools/shard-tool',
   },
 };

@@ -26,6 +26,9 @@ const writer = (name: string): string =>
   `trap '' TERM; while :; do echo ${name} >> /data/writes; sleep 0.1; done`;
 const server = { command: ['sh', '-c', writer('server')], env: [{ name: 'MODE', value: 'on' }] };
 const crashing = { command: ['sh', '-c', 'echo server >> /data/writes; grep -q repair /data/writes'] };
+/** Fails at once the first time, and then after writing for 20 seconds. */
+const slowRetry = `grep -q repair /data/writes && exit
+  mkdir /data/tried || for i in $(seq 200); do echo server >> /data/writes; sleep 0.1; done; exit 1`;
 
 describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
   let cluster: Cluster;
@@ -60,6 +63,9 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
       pod,
       repair: { type: 'repair', pod, container: 'main' } satisfies Operation,
       finish: { type: 'finishRepair', pod } satisfies Operation,
+      /** Makes the repair container outlast its grace period. Needs `shareProcessNamespace`, because process 1 ignores the signal. */
+      freeze: (container = '') =>
+        exec(name, container, 'for id in $(pidof sh); do [ $id = $$ ] || kill -STOP $id; done; true'),
       /** Starts a writer in the repair container, and returns its user and variable. */
       write: (container = '') =>
         exec(
@@ -96,6 +102,14 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
       restrictedSet('db', server, { initContainers: [restrictedContainer({ ...crashing, name: 'init' })] }),
       hasRestarted,
     ],
+    [
+      // The kubelet stops all other containers before it starts an ephemeral one, so only this case depends on our wait.
+      'a failing init container that is still running',
+      restrictedSet('db', server, {
+        initContainers: [restrictedContainer({ name: 'init', command: ['sh', '-c', slowRetry] })],
+      }),
+      (pod) => hasRestarted(pod) && runningContainers(pod).length > 0,
+    ],
   ];
   for (const [title, set, hasStarted] of cases) {
     test(`has one writer at a time with ${title}`, async (t) => {
@@ -112,12 +126,16 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
     const podSpec = {
       ...restrictedSet('', server).spec.template.spec,
       securityContext: {},
+      shareProcessNamespace: true,
+      terminationGracePeriodSeconds: 10,
       volumes: [{ name: 'data', hostPath }],
     };
     const spec = { updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
     // The level `restricted` forbids host paths.
     const world = await start(t, workload('DaemonSet', 'agent', { podSpec, spec }), isReady, {});
-    await world.write((await performWith(world.client, world.repair)).debugContainer);
+    const { debugContainer } = await performWith(world.client, world.repair);
+    await world.freeze(debugContainer);
+    await world.write(debugContainer);
     await performWith(world.client, world.finish);
     assert.equal(await world.writers(), 'server repair server');
   });

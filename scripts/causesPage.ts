@@ -58,7 +58,7 @@ The row of a workload starts with the reason why a pod is missing or not ready. 
 [\`status\`](command-line.md#status) prints the same. A message that Kube Sets doesn't know is shown as it is.
 
 Only the evidence of the stage that a pod is stuck in counts. For visible rows, Kube Sets reads the pod's events, its PersistentVolumes and
-VolumeAttachments, and the last 80 lines of the log of each container that has exited, or isn't ready after 30 seconds. It does this for up to 50 pods at a time. What you may not read is left out, without an error.
+VolumeAttachments, and the last 120 lines of the log of each container that has exited, or isn't ready after 30 seconds. It does this for up to 50 pods at a time. What you may not read is left out, without an error.
 
 The page and \`status\` show the last ten lines of these logs, [masked](security.md#masking). A line becomes the summary only if it is an error,
 which may still be unrelated to the exit. A summary with "may" fits the evidence, but isn't proven. If a log names a Service or pod of another

@@ -187,11 +187,12 @@ function exitMatch(
 function crashMatch(exitCode: number, error: string | undefined): Match {
   const code = String(exitCode);
   const signal = signalOf(exitCode);
-  // A program aborts itself after an error. Other signals have nothing to do with its last lines.
-  if (signal && !(signal === 'SIGABRT' && error)) return match('crash-signal', signal, code);
+  const known = error ? matchMessage('log', error) : undefined;
+  // A program aborts itself after an error, which ends process 1 with SIGSEGV. Other signals have nothing to do with its last lines.
+  const hasAborted = signal === 'SIGABRT' || (signal === 'SIGSEGV' && known?.cause === 'data-damaged');
+  if (signal && !(hasAborted && error)) return match('crash-signal', signal, code);
   if (error === undefined) return match('crash', '', code);
   if (error === '') return match('silent-exit', code);
-  const known = matchMessage('log', error);
   if (known) return match(known.cause, ...known.values, pathIn(error));
   return match('crash', signal ? `${signal}: ${errorFirst(error)}` : errorFirst(error), code);
 }

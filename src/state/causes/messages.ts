@@ -31,7 +31,8 @@ export function innermost(message: string): string {
 
 /** Moves what a program was trying to do behind the error itself: `failed to a: b` becomes `b (failed to a)`. */
 export function errorFirst(line: string): string {
-  const parts = line.split(': ');
+  // A colon in brackets, as in `[page id: 5]`, doesn't start an error.
+  const parts = line.split(/: (?![^[\]]{0,80}\])/);
   const at =
     1 +
     parts.findLastIndex((part) =>
@@ -72,7 +73,7 @@ function soundsBad(line: string): boolean {
 
 /** Lines that follow the real error. */
 const AFTERMATH =
-  /^\W*(?:aborting|bootstrap checks failed$|exiting|terminating|shutting down|fatal assertion|startup failed|exception encountered during startup$|unexpected exception, exiting|failed to initialize DD|data dictionary initialization failed|plugin initialization aborted|initialization of .* failed|failed to initialize (?:builtin )?plugins|elasticsearch (?:did not exit normally|exited unexpectedly|died)|worker \d+ (?:finished|exited)|the designated data directory|exit status|got signal|invalid access at|writing fatal message|aborted$|continuing anyway|shutdown complete)/i;
+  /^\W*(?:aborting|bootstrap checks failed$|exiting|terminating|shutting down|fatal assertion|startup failed|exception encountered during startup$|unexpected exception, exiting|failed to initialize DD|data dictionary initialization failed|plugin initialization aborted|initialization of .* failed|failed to initialize (?:builtin )?plugins|elasticsearch (?:did not exit normally|exited unexpectedly|died)|worker \d+ (?:finished|exited)|the designated data directory|exit status|got signal|invalid access at|dumping siginfo|can also be caused by malfunctioning|writing fatal message|aborted$|continuing anyway|shutdown complete)/i;
 
 /**
  * Returns the error in a program's output that most likely names the cause, without its timestamp, level and recognizable credentials.
@@ -80,6 +81,8 @@ const AFTERMATH =
  */
 export function errorLine(output: string): string | undefined {
   const line = causeLine(maskCredentials(output));
+  // Only the stack trace shows that ZooKeeper was reading its data.
+  if (line === 'EOFException' && output.includes('(FileTxnLog.java')) return `${line} in FileTxnLog`;
   // Decoding a line of JSON can reveal more.
   return line && maskCredentials(line);
 }
@@ -90,6 +93,8 @@ export function statedReason(message: string): string | undefined {
   return text === '' || text.includes('\n') || LEVEL.test(text.slice(0, 120)) ? undefined : text;
 }
 
+const MONGODB_DUMP = /"msg":"(?:Frame"|BACKTRACE"|__bm_corrupt_dump)|\{"message":"\\n"\}/;
+
 /** Splits a program's output into lines, without empty ones and the frames of stack traces. */
 export function messageLines(output: string): readonly string[] {
   return output
@@ -98,7 +103,8 @@ export function messageLines(output: string): readonly string[] {
     .filter(
       (line) =>
         /\w/.test(line) &&
-        !/^\s+(?:at |from |File "|\.\.\. \d+ |\/)|^goroutine \d|^[^\s(]+\(.*\)$/.test(line),
+        !/^\s+(?:at |from |File "|\.\.\. \d+ |\/|#\d+ 0x)|^goroutine \d|^[^\s(]+\(.*\)$/.test(line) &&
+        !MONGODB_DUMP.test(line),
     );
 }
 
@@ -108,13 +114,19 @@ function withoutUsage(lines: readonly string[]): readonly string[] {
   return start > 0 && soundsBad(lines[start - 1] ?? '') ? lines.slice(0, start) : lines;
 }
 
+/** Removes the dozens of lines that Kafka logs after its fatal exception and the causes of that. */
+function withoutShutdown(lines: readonly string[]): readonly string[] {
+  const start = lines.findLastIndex((line) => line.includes('Exiting Kafka due to fatal exception'));
+  return start < 0 ? lines : lines.slice(0, start + 10);
+}
+
 /** Returns the last line that is or sounds like an error, however much follows it. `output` must be masked. */
 export function lastComplaint(output: string): string | undefined {
   return messageLines(output).findLast((line) => parseLine(line).level > 0);
 }
 
 function causeLine(output: string): string | undefined {
-  const lines = withoutUsage(messageLines(output)).map(parseLine);
+  const lines = withoutShutdown(withoutUsage(messageLines(output))).map(parseLine);
   const telling = lines.filter(({ text }) => !AFTERMATH.test(text));
   // The innermost exception of a stack trace is the root cause.
   const exception = telling
@@ -154,12 +166,14 @@ function parseLine(line: string): LogLine {
   const json = line.startsWith('{') ? parseJson(line) : undefined;
   if (json) return json;
   // A banner only announces the error that follows it.
+  if (line === '--- RDB ERROR DETECTED ---') return { level: 2, text: 'RDB error detected:' };
   const banner = /^[*=#!]{3,80} ([^*=#!]+) [*=#!]{3}/.exec(line)?.[1];
   return banner ? { level: Number(soundsBad(banner)), text: banner } : parseText(line);
 }
 
 function parseText(line: string): LogLine {
-  const match = LEVEL.exec(line.slice(0, 120));
+  // In the message of an exception, a word such as "log" isn't a level.
+  const match = /^(?:Caused by: )?[\w.$]+Exception: /.test(line) ? null : LEVEL.exec(line.slice(0, 120));
   const word = match?.[1] ?? match?.[2] ?? /^([EFIW])\d{4} /.exec(line)?.[1];
   const rest = match
     ? line.slice(match.index + match[0].length)
@@ -190,7 +204,10 @@ function parseJson(line: string): LogLine | undefined {
   const first = (object: unknown, ...keys: readonly string[]): string | undefined =>
     keys.map((key) => (object as typeof fields | null)?.[key]).find((value) => typeof value === 'string');
   const attributes = fields['attr'] as typeof fields | undefined;
+  // WiredTiger nests its message, which starts with a function and a line number.
+  const nested = first(attributes?.['message'], 'msg')?.replace(/^\w+:\d+:/, '');
   const text =
+    (nested && [nested, first(attributes?.['message'], 'error_str') ?? []].flat().join(': ')) ??
     first(attributes?.['error'], 'errmsg', 'what') ??
     first(attributes, 'error', 'message', 'reason') ??
     first(fields, 'error.message', 'error', 'err', 'msg', 'message');

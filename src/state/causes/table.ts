@@ -796,7 +796,10 @@ const containers = {
     messages: from(
       'log',
       /^(.*(?:reading the append only file|(?:OOM|error) loading (?:the )?DB|valid checkpoint record|incorrect checksum in control file).*)/i,
-      /^(.*(?:corrupt(?! jarfile)|(?:invalid|bad) magic|crc mismatch|segments are not sequential|unable to load database|safe to bootstrap).*)/i,
+      /^(.*(?:RDB error detected|checksum mismatch in datafile|EOFException in FileTxnLog).*)/i,
+      // glibc uses the same word for the heap.
+      /^(?!double free|\w+\(\): )(.*corrupt(?! jarfile|ed size vs|ed double-linked).*)/i,
+      /^(.*(?:(?:invalid|bad) magic|crc (?:mismatch|check failed)|segments are not sequential|unable to load database|safe to bootstrap).*)/i,
     ),
     summary: firstSentence,
     remedy: () =>
@@ -804,8 +807,12 @@ const containers = {
     command: 'showPreviousLog',
   },
   'data-in-use': {
-    messages: from('log', /^(?=.*unable to lock)(.*(?:error: 11|temporarily unavailable).*)/i),
-    summary: firstSentence,
+    messages: from(
+      'log',
+      /^(?=.*unable to lock)(.*(?:error: 11|temporarily unavailable).*)/i,
+      /^(.*Kafka instance in another process.*)/,
+    ),
+    summary: (line = '') => line.split('. ', 1)[0] ?? '',
     remedy: () =>
       l10n.t("Another process or NFS client has locked this file. Stop it, and don't delete the file."),
     command: 'showPreviousLog',

@@ -23,8 +23,8 @@ import { mentionedSet } from './mentionedSets.ts';
 import type { Session } from './session.ts';
 
 const TIMEOUT_MS = 3_000;
-/** Enough for a stack trace and the lines before it. */
-const LOG_QUERY = { tailLines: 80, limitBytes: 128 * 1024 };
+/** Enough for MongoDB's two stack traces and the lines before them. */
+const LOG_QUERY = { tailLines: 120, limitBytes: 192 * 1024 };
 /** The number of nodes whose free resources are added up. Each costs a request. */
 const MAX_MEASURED_NODES = 3;
 

@@ -818,11 +818,7 @@ const containers = {
     command: 'showPreviousLog',
   },
   'data-locked': {
-    messages: from(
-      'log',
-      /^(?=.*(?:\block ?file|\.lock\b))(.*(?:exists|held|acquire|in use|is empty|bogus).*)/i,
-      /^(.*(?:locked by other process|failed to obtain node locks).*)/i,
-    ),
+    messages: from('log', /^(?=.*(?:\block ?file|\.lock\b))(.*(?:exists|is empty|bogus).*)/i),
     summary: firstSentence,
     remedy: () =>
       l10n.t(

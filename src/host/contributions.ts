@@ -27,8 +27,8 @@ export const renderedScheme = 'kubesets-rendered';
 
 export const logScheme = 'kubesets-log';
 
-/** The URI scheme for the files of volumes. */
-export const filesScheme = 'kubesets-files';
+/** The URI scheme for the files of volumes. In remote windows, VS Code replaces "file" anywhere in the scheme of a `when` clause. */
+export const filesScheme = 'kubesets-volume';
 
 /** The view of Browse Files. Unlike the others, it has no rows from the worker. */
 export const filesViewId = 'kubesets.files';

@@ -159,6 +159,7 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.focusEditor();
   await window.goTo(1);
   await page.keyboard.type('!');
+  await window.untilBackedUp('!#NAME');
   await window.reload();
   await untilPasses(async () => assert.match(await window.editorText(), /^!#NAME/));
   await window.milestone('reloaded');

@@ -1,6 +1,8 @@
+import { globSync, readFileSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { eventually } from '../../dev/lib/waiting.ts';
 import { hostSupport } from '../../dev/vscode/host.ts';
 import {
   browserPath,
@@ -101,6 +103,13 @@ export class JourneyWindow extends Driver {
       `kubesets_${name}`,
       input,
     );
+  }
+
+  /** Waits until VS Code has stored the unsaved text of an editor. An earlier reload would lose it. */
+  async untilBackedUp(text: string): Promise<void> {
+    const backups = () =>
+      globSync(join(this.#temp, 'user/User/Backups/*/*/*')).filter((path) => !path.endsWith('.vsctmp'));
+    await eventually('the backup', () => backups().some((path) => readFileSync(path, 'utf8').includes(text)));
   }
 
   /** Reloads with VS Code's command, which saves the state of the workspace first. The browser's reload can lose it. */

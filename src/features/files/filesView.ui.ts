@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../base/disposable.ts';
 import { UserError, withRemedy } from '../../base/errors.ts';
@@ -31,6 +32,12 @@ interface Note {
 
 type Node = FileNode | Note;
 
+/** The rows of a folder, and the latest attempt to read them. */
+interface Folder {
+  rows?: Node[];
+  read?: { readonly token: vscode.CancellationToken; readonly done: Thenable<void> };
+}
+
 /** A folder waits this long (ms) for the sizes of its folders, so that its rows rarely move after they have appeared. */
 const SIZES_WAIT = 2_000;
 
@@ -42,9 +49,10 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
   readonly #unclosed: UnclosedVolumes;
   readonly #worker: WorkerClient;
   readonly #view: vscode.TreeView<Node>;
-  /** A refresh creates new nodes, and so measures again. */
-  readonly #sizes = new WeakMap<FileNode, Promise<readonly FolderSize[] | Note>>();
-  #measurements = new vscode.CancellationTokenSource();
+  /** The folders that have been shown, by volume and path. */
+  readonly #folders = new WeakMap<OpenVolume, Map<string, Folder>>();
+  /** Each refresh cancels and replaces this. */
+  #reads = new vscode.CancellationTokenSource();
   readonly #changed = this.add(new vscode.EventEmitter<Node | undefined>());
   readonly onDidChangeTreeData = this.#changed.event;
 
@@ -94,10 +102,10 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
 
   async refresh(): Promise<void> {
     await vscode.commands.executeCommand('setContext', 'kubesets.hasFiles', this.#volumes.size > 0);
-    const hasReadOnly = [...this.#volumes.values()].some(({ consent }) => consent === 'none');
-    await vscode.commands.executeCommand('setContext', 'kubesets.hasReadOnlyFiles', hasReadOnly);
-    this.#measurements.cancel();
-    this.#measurements = new vscode.CancellationTokenSource();
+    const areWritable = [...this.#volumes.values()].every(({ consent }) => consent !== 'none');
+    await vscode.commands.executeCommand('setContext', 'kubesets.allFilesWritable', areWritable);
+    this.#reads.cancel();
+    this.#reads = new vscode.CancellationTokenSource();
     this.#changed.fire(undefined);
     this.#fileSystem.reloadEditors();
   }
@@ -108,36 +116,44 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
 
   async getChildren(parent?: FileNode): Promise<Node[]> {
     if (!parent) return [...this.#volumes.values()].map((open) => ({ open, path: '' }));
-    const { open, path } = parent;
-    const entries = await this.#worker
-      .request(fileRequests.list, { volume: open.volume, path })
-      .catch(noteOf);
-    if ('note' in entries) return [entries, retryNote(open.volume)];
-    if (entries.length === 0) return [{ note: vscode.l10n.t('No files'), icon: 'info' }];
-    const sizes = entries.some(({ type }) => type === 'folder') ? await this.#sizesIn(parent) : [];
-    const sizesByName = new Map('note' in sizes ? [] : sizes.map((size) => [size.name, size]));
-    const nodes = entries.map((entry) => {
-      const usage = entry.type === 'file' ? entry : sizesByName.get(entry.name);
-      return { open, path: `${path}/${entry.name}`, parent, entry, usage };
-    });
-    nodes.sort((a, b) => (b.usage?.size ?? 0) - (a.usage?.size ?? 0) || compareNames(a.path, b.path));
-    return 'note' in sizes ? [sizes, ...nodes] : nodes;
+    const folders = this.#folders.get(parent.open) ?? new Map<string, Folder>();
+    const folder = folders.get(parent.path) ?? {};
+    this.#folders.set(parent.open, folders.set(parent.path, folder));
+    // VS Code passes no row to commands while it waits for this method. So a refresh keeps the old rows until it has new ones.
+    do {
+      const { token } = this.#reads;
+      if (folder.read?.token !== token) {
+        const location = { viewId: filesViewId };
+        const done = vscode.window.withProgress({ location }, () => this.#read(parent, folder, token));
+        folder.read = { token, done };
+      }
+      if (!folder.rows) await folder.read.done;
+    } while (!folder.rows);
+    return folder.rows;
   }
 
-  /** Returns a note if measuring takes long, and updates the folder when it is done. */
-  async #sizesIn(folder: FileNode): Promise<readonly FolderSize[] | Note> {
-    const location = { volume: folder.open.volume, path: folder.path };
-    const { token } = this.#measurements;
-    const measuring =
-      this.#sizes.get(folder) ??
-      this.#worker.request(fileRequests.folderSizes, location, token).catch(noteOf);
-    this.#sizes.set(folder, measuring);
+  /** Sets the rows of a folder, unless it is cancelled. If measuring takes long, it sets them again later. */
+  async #read(parent: FileNode, folder: Folder, token: vscode.CancellationToken): Promise<void> {
+    const show = (rows: Node[]): void => {
+      if (token.isCancellationRequested) return;
+      const hasChanged = folder.rows !== undefined && !isDeepStrictEqual(folder.rows, rows);
+      folder.rows = rows;
+      if (hasChanged) this.#changed.fire(undefined);
+    };
+    const location = { volume: parent.open.volume, path: parent.path };
+    const entries = await this.#worker.request(fileRequests.list, location, token).catch(noteOf);
+    if ('note' in entries) {
+      show([entries, retryNote(location.volume)]);
+      return;
+    }
+    const measuring = entries.some(({ type }) => type === 'folder')
+      ? this.#worker.request(fileRequests.folderSizes, location, token).catch(noteOf)
+      : Promise.resolve([]);
     const sizes = await Promise.race([measuring, delay(systemClock, SIZES_WAIT)]);
-    if (sizes) return sizes;
-    void measuring.finally(() => {
-      if (!token.isCancellationRequested) this.#changed.fire(folder);
-    });
-    return { note: vscode.l10n.t('Measuring folders…'), icon: 'loading~spin' };
+    show(
+      rowsIn(parent, entries, sizes ?? { note: vscode.l10n.t('Measuring folders…'), icon: 'loading~spin' }),
+    );
+    if (!sizes) void measuring.then((late) => show(rowsIn(parent, entries, late)));
   }
 
   getTreeItem(node: Node): vscode.TreeItem {
@@ -150,6 +166,17 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
       };
     return node.entry ? entryItem(node, node.entry) : volumeItem(node.open);
   }
+}
+
+function rowsIn(parent: FileNode, entries: readonly Entry[], sizes: readonly FolderSize[] | Note): Node[] {
+  if (entries.length === 0) return [{ note: vscode.l10n.t('No files'), icon: 'info' }];
+  const sizesByName = new Map('note' in sizes ? [] : sizes.map((size) => [size.name, size]));
+  const nodes = entries.map((entry) => {
+    const usage = entry.type === 'file' ? entry : sizesByName.get(entry.name);
+    return { open: parent.open, path: `${parent.path}/${entry.name}`, parent, entry, usage };
+  });
+  nodes.sort((a, b) => (b.usage?.size ?? 0) - (a.usage?.size ?? 0) || compareNames(a.path, b.path));
+  return 'note' in sizes ? [sizes, ...nodes] : nodes;
 }
 
 function noteOf(error: unknown): Note {

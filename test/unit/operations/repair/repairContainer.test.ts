@@ -36,14 +36,11 @@ test('offers no repair for a lock that a process holds, or for errors that only 
         logError,
       }),
     );
-  for (const line of [
-    'lock file "postmaster.pid" is empty',
-    'Failed to acquire lock on file .lock',
-    'wal: crc mismatch',
-  ])
+  for (const line of ['lock file "postmaster.pid" is empty', 'wal: crc mismatch'])
     assert.ok(isOffered(line), line);
   for (const line of [
     'Unable to lock ./ibdata1 error: 11',
+    'Failed to acquire lock on file .lock',
     'Invalid or corrupt jarfile a.jar',
     'unable to lock memory',
   ])

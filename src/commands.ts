@@ -274,7 +274,6 @@ export const commands = {
   },
   allowFileChanges: {
     load: async () => (await import('./features/files/fileCommands.ui.ts')).allowFileChanges,
-    palette: false,
   },
   closeVolume: {
     load: async () => (await import('./features/files/fileCommands.ui.ts')).closeVolume,

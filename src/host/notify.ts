@@ -54,6 +54,10 @@ export function withStatus<T>(title: string, run: () => Promise<T>): Thenable<T>
   );
 }
 
+export function withViewProgress<T>(viewId: string, run: () => Promise<T>): Thenable<T> {
+  return vscode.window.withProgress({ location: { viewId } }, run);
+}
+
 /** Reports progress. `increment` is the percentage to add to the progress bar. */
 export type ReportProgress = (message: string, increment?: number) => void;
 

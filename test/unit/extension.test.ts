@@ -58,14 +58,14 @@ const context = (): ExtensionContext =>
     globalState: { get: () => undefined },
   }) as unknown as ExtensionContext;
 
-test('exports nothing to other extensions', () => {
-  assert.equal(activate(context()), undefined);
+test('exports nothing to other extensions', async () => {
+  assert.equal(await activate(context()), undefined);
 });
 
 test('starts no worker in Restricted Mode, even on request', async () => {
   const { WorkerClient } = (await import(new URL('host/workerClient.ts?fake', url).href)) as typeof Worker;
   const activated = context();
-  activate(activated);
+  await activate(activated);
   const worker = activated.subscriptions.find((part) => part instanceof WorkerClient);
   assert.ok(worker);
   for (const request of [

@@ -82,35 +82,19 @@ function prefixIn({ subPath, subPathExpr }: Mount, volume: Volume): string | und
 /** The containers and folders that have passed the probe. */
 const probed = new LRUCache<string, true>({ max: 100 });
 
-/** Returns the access through the first container that runs and has the tools. */
+/** Returns the access through the first container that runs, has the tools, and can read the top folder. */
 async function firstAccess(
-  { client, signal }: Scope,
+  scope: Scope,
   volume: Volume,
   mounts: readonly Mount[],
 ): Promise<Access | undefined> {
+  const { client, signal } = scope;
+  let lastResort: Access | undefined;
   for (const mount of mounts) {
     const root = posix.join('/', mount.mountPath);
     const prefix = prefixIn(mount, volume);
     if (!mount.isUsable || prefix === undefined) continue;
-    const key = `${mount.containerId} ${root}${prefix}`;
-    if (!probed.has(key)) {
-      const { status, output } = await runProgram(
-        client,
-        mount,
-        ['/bin/sh', '-c', PROBE, 'sh', root + prefix],
-        signal,
-      );
-      if (!status)
-        throw new UserError({
-          code: 'timeout',
-          message: l10n.t("Container {0} doesn't respond.", mount.container),
-        });
-      if (status.status !== 'Success') continue;
-      // An added container is the last resort, and its error names the folder's owner.
-      if (output !== '' && mount.isWorkload) continue;
-      probed.set(key, true);
-    }
-    return {
+    const access: Access = {
       root,
       prefix,
       signal,
@@ -118,8 +102,31 @@ async function firstAccess(
       deniedRemedy: deniedRemedyOf(mount),
       start: (command) => startProgram(client, mount, command, { stdin: true, signal }),
     };
+    const result = await probe(scope, mount, root + prefix);
+    if (result === 'readable') return access;
+    // Adding another container wouldn't help, and the errors of this one name the folder's owner.
+    if (result === 'unreadable' && !mount.isWorkload) lastResort ??= access;
   }
-  return undefined;
+  return lastResort;
+}
+
+async function probe(
+  { client, signal }: Scope,
+  mount: Mount,
+  folder: string,
+): Promise<'readable' | 'unreadable' | 'unusable'> {
+  const key = `${mount.containerId} ${folder}`;
+  if (probed.has(key)) return 'readable';
+  const { status, output } = await runProgram(client, mount, ['/bin/sh', '-c', PROBE, 'sh', folder], signal);
+  if (!status)
+    throw new UserError({
+      code: 'timeout',
+      message: l10n.t("Container {0} doesn't respond.", mount.container),
+    });
+  if (status.status !== 'Success') return 'unusable';
+  if (output !== '') return 'unreadable';
+  probed.set(key, true);
+  return 'readable';
 }
 
 function deniedRemedyOf({ pod, container }: Mount): string {

@@ -156,7 +156,8 @@ export async function downloadFiles({ worker }: FilesDeps, arg?: unknown): Promi
   );
   const sentences = [
     vscode.l10n.t('Downloaded {0}.', localPath),
-    hasChanged && vscode.l10n.t('Files changed meanwhile, so the copy may be inconsistent.'),
+    hasChanged &&
+      vscode.l10n.t('The copy may be inconsistent: files changed meanwhile, or the pod became unreachable.'),
     skipped.length > 0 &&
       vscode.l10n.t(
         'The copy lacks {0}. Links, other volumes and deleted files are skipped.',

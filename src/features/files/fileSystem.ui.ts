@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import * as vscode from 'vscode';
 import { UserError, withRemedy } from '../../base/errors.ts';
 import { withoutLinks } from '../../base/visible.ts';
@@ -33,9 +32,8 @@ export function uriOf({ volume, path }: Location): vscode.Uri {
   });
 }
 
-/** Identifies a volume. It is short, because VS Code's errors show whole URIs. */
 export function keyOf({ context, clusterId, uid, podVolume, subPath }: Volume): string {
-  return hash('sha256', JSON.stringify([context, clusterId, uid, podVolume, subPath])).slice(0, 16);
+  return JSON.stringify([context, clusterId, uid, podVolume, subPath]);
 }
 
 /** @throws UserError unless the user has allowed changes */
@@ -48,10 +46,17 @@ export function changeOf({ volume, consent }: OpenVolume, path: string): Change 
   });
 }
 
+export function closedError(): UserError {
+  return new UserError({
+    code: 'invalid',
+    message: vscode.l10n.t('This volume is closed. Run Browse Files again.'),
+  });
+}
+
 /** Lets editors read and save the files of open volumes. Any extension can use a URI, so others stay out of reach. */
 export class VolumeFileSystem implements vscode.FileSystemProvider {
   readonly #worker: WorkerClient;
-  readonly #volumeOf: (uri: vscode.Uri) => Promise<OpenVolume>;
+  readonly #volumes: ReadonlyMap<string, OpenVolume>;
   /** The checksum of each file as it was last read or saved, by URI. Saving replaces only that content. */
   readonly #checksums = new Map<string, string>();
   /** The checksums of reads that an editor with unsaved changes hasn't loaded, such as for a comparison. */
@@ -59,8 +64,8 @@ export class VolumeFileSystem implements vscode.FileSystemProvider {
   readonly #changed = new vscode.EventEmitter<vscode.FileChangeEvent[]>();
   readonly onDidChangeFile = this.#changed.event;
 
-  constructor(worker: WorkerClient, volumeOf: (uri: vscode.Uri) => Promise<OpenVolume>) {
-    this.#volumeOf = volumeOf;
+  constructor(worker: WorkerClient, volumes: ReadonlyMap<string, OpenVolume>) {
+    this.#volumes = volumes;
     this.#worker = worker;
   }
 
@@ -130,7 +135,9 @@ export class VolumeFileSystem implements vscode.FileSystemProvider {
   /** Runs a request for a URI, and converts its errors for VS Code. */
   async #at<T>(uri: vscode.Uri, run: (open: OpenVolume, path: string) => Promise<T>): Promise<T> {
     try {
-      return await run(await this.#volumeOf(uri), uri.path.replace(/^\/[^/]*/, ''));
+      const open = this.#volumes.get(uri.query);
+      if (!open) throw closedError();
+      return await run(open, uri.path.replace(/^\/[^/]*/, ''));
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
       if (error.reason === NO_FILE) {

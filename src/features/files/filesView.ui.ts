@@ -1,14 +1,15 @@
-import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../base/disposable.ts';
 import { UserError, withRemedy } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import { systemClock } from '../../base/timers.ts';
 import { visibleLine } from '../../base/visible.ts';
 import { delay } from '../../base/waiting.ts';
 import { compareNames } from '../../domain/names.ts';
 import { filesScheme, filesViewId } from '../../host/contributions.ts';
+import { withViewProgress } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { keyOf, uriOf, VolumeFileSystem, type OpenVolume } from './fileSystem.ui.ts';
+import { closedError, keyOf, uriOf, VolumeFileSystem, type OpenVolume } from './fileSystem.ui.ts';
 import { sizeText, volumeLabel } from './fileText.ts';
 import { fileRequests, type Entry, type FolderSize, type Volume } from './protocol.ts';
 import type { UnclosedVolumes } from './unclosedVolumes.ui.ts';
@@ -60,7 +61,7 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     super();
     this.#worker = worker;
     this.#unclosed = unclosed;
-    this.#fileSystem = new VolumeFileSystem(worker, (uri) => this.volumeOf(uri));
+    this.#fileSystem = new VolumeFileSystem(worker, this.#volumes);
     this.add(
       vscode.workspace.registerFileSystemProvider(filesScheme, this.#fileSystem, { isCaseSensitive: true }),
     );
@@ -77,16 +78,11 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     return { open, path: '' };
   }
 
-  /** Returns the volume of an editor, and opens it again after a reload. @throws UserError if the user has closed it */
+  /** Returns the volume of an editor, and opens it again after a reload. Only a command may do that, because it can start a sign-in. */
   async volumeOf({ query }: vscode.Uri): Promise<OpenVolume> {
-    const open = this.#volumes.get(query);
-    if (open) return open;
-    const unclosed = this.#unclosed.all.get(query);
-    if (unclosed) return (await this.open(unclosed)).open;
-    throw new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t('This volume is closed. Run Browse Files again.'),
-    });
+    const volume = this.#volumes.get(query)?.volume ?? this.#unclosed.all.get(query);
+    if (!volume) throw closedError();
+    return (await this.open(volume)).open;
   }
 
   async reveal(node: FileNode): Promise<void> {
@@ -123,8 +119,7 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     do {
       const { token } = this.#reads;
       if (folder.read?.token !== token) {
-        const location = { viewId: filesViewId };
-        const done = vscode.window.withProgress({ location }, () => this.#read(parent, folder, token));
+        const done = withViewProgress(filesViewId, () => this.#read(parent, folder, token));
         folder.read = { token, done };
       }
       if (!folder.rows) await folder.read.done;
@@ -136,7 +131,7 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
   async #read(parent: FileNode, folder: Folder, token: vscode.CancellationToken): Promise<void> {
     const show = (rows: Node[]): void => {
       if (token.isCancellationRequested) return;
-      const hasChanged = folder.rows !== undefined && !isDeepStrictEqual(folder.rows, rows);
+      const hasChanged = folder.rows !== undefined && !isSameJson(folder.rows, rows);
       folder.rows = rows;
       if (hasChanged) this.#changed.fire(undefined);
     };

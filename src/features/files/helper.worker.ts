@@ -91,7 +91,7 @@ export class Helper {
     return events.some(
       ({ involvedObject, message = '', lastTimestamp }) =>
         base.endsWith(`-${involvedObject.name}`) &&
-        message.includes('exceeded quota') &&
+        /pods "[^"]+" is forbidden: exceeded quota/.test(message) &&
         Number(lastTimestamp) >= Number(metadata?.creationTimestamp),
     );
   }
@@ -160,7 +160,7 @@ function watchedPodsOf(client: Client, claim: Volume, log: Log, signal: AbortSig
   watched.start();
   onAbort(signal, () => watched.stop());
   return async (scope) => {
-    const isWatched = scope.client === client && watched.state.type === 'live';
+    const isWatched = scope.client === client && watched.state.type === 'live' && !watched.state.polled;
     if (!isWatched || listed.changes !== changes) listed = { changes, pods: await podsOf(scope, claim) };
     return listed.pods;
   };

@@ -64,7 +64,7 @@ export interface Downloaded {
   readonly localPath: string;
   /** The relative paths that the copy of a folder lacks: links, special files, other volumes, and files that disappeared meanwhile. */
   readonly skipped: readonly string[];
-  /** True if a file was written, created or deleted during the download. */
+  /** True if a file was written, created or deleted during the download, or if that couldn't be checked. */
   readonly hasChanged: boolean;
 }
 

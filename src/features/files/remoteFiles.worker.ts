@@ -26,8 +26,7 @@ export async function statEntry(access: Access, path: string): Promise<Entry> {
 
 export async function listFolder(access: Access, path: string): Promise<readonly Entry[]> {
   // A running server can delete a file while it is being listed.
-  const tolerates = (errors: readonly string[]) =>
-    errors.every((line) => /^(?:stat|find): .*No such file/.test(line));
+  const tolerates = (error: string) => /^(?:stat|find): .*No such file/.test(error);
   return parseEntries(await textOf(runScript(access, scripts.list, `${path}/`, { tolerates })));
 }
 
@@ -54,10 +53,10 @@ function parseEntries(text: string): readonly Entry[] {
 
 /** Returns the disk usage of the folders in a folder. */
 export async function folderSizes(access: Access, path: string): Promise<readonly FolderSize[]> {
-  let unreadable: readonly string[] = [];
-  const tolerates = (errors: readonly string[]) => {
-    unreadable = errors;
-    return errors.every((line) => /Permission denied|No such file/.test(line));
+  const unreadable: string[] = [];
+  const tolerates = (error: string) => {
+    unreadable.push(error);
+    return /Permission denied|No such file/.test(error);
   };
   const text = await textOf(runScript(access, scripts.folderSizes, `${path}/`, { ...SILENT, tolerates }));
   // A name ends at the last line break before the next slash. The final line is the total.

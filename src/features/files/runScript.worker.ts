@@ -34,8 +34,8 @@ export interface ScriptOptions {
   readonly input?: Chunks;
   /** How long (ms) the script may neither send nor receive. The default is {@link MAX_SILENCE}. */
   readonly maxSilence?: number;
-  /** Gets the error messages of a tool that has failed, and returns whether its output is useful anyway. */
-  readonly tolerates?: (errors: readonly string[]) => boolean;
+  /** Gets each error message, and returns whether the output is useful despite it. */
+  readonly tolerates?: (error: string) => boolean;
 }
 
 /**
@@ -78,8 +78,10 @@ export async function* runScript(
       throw failure ?? interrupted(path);
     }
     const errors = await finish(program, access.clock, trailer.exitCode);
-    const isTolerated = trailer.exitCode === 1 && errors.isComplete && tolerates?.(errors.lines);
-    if (trailer.exitCode !== 0 && !isTolerated) throw failureOf(access, trailer.exitCode, path, errors.lines);
+    const serious = errors.lines.filter((line) => !tolerates?.(line));
+    const isTolerated = trailer.exitCode === 1 && errors.isComplete && serious.length === 0;
+    if (trailer.exitCode !== 0 && !isTolerated)
+      throw failureOf(access, trailer.exitCode, path, serious.length > 0 ? serious : errors.lines);
     if (!trailer.isIntact) throw damaged(path);
   } finally {
     silence.dispose();

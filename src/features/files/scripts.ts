@@ -127,8 +127,7 @@ unset TAR_OPTIONS
 shift 4
 if [ -d lost+found ] && [ ! -r lost+found ]; then
   echo './lost+found: skipped' >&2
-  pack . "$@" ./lost+found || exit
-  exit 1
+  set -- "$@" ./lost+found
 fi
 pack . "$@"`),
 

@@ -41,7 +41,7 @@ export function download(
       let skipped: readonly string[] = [];
       if (type === 'folder') skipped = await saveFolder(access, path, partial, onProgress);
       else await save(counted(streamFile(access, path), onProgress, size), partial);
-      const hasChanged = (await fingerprint(access, path)) !== before;
+      const hasChanged = await differsFrom(before, access, path);
       const localPath = await unusedPath(local.folder, localName(local.name));
       await rename(partial, localPath);
       return { localPath, skipped, hasChanged };
@@ -49,6 +49,16 @@ export function download(
       await rm(staging, { recursive: true, force: true });
     }
   });
+}
+
+/** Also returns true if it can't check, such as after a crash of the container. The complete copy may be the last one. */
+async function differsFrom(before: string, access: Access, path: string): Promise<boolean> {
+  try {
+    return (await fingerprint(access, path)) !== before;
+  } catch (error) {
+    if (access.signal.aborted || !(error instanceof UserError)) throw error;
+    return true;
+  }
 }
 
 /** Matches the messages about an entry that the archive lacks, such as one that was deleted meanwhile. */
@@ -64,14 +74,14 @@ async function saveFolder(
   onProgress: OnProgress,
 ): Promise<readonly string[]> {
   const mounts = (await mountsBelow(access, path)).map((point) => `.${point}`);
-  let problems: readonly string[] = [];
-  const tolerates = (errors: readonly string[]): boolean => {
-    problems = errors.filter((line) => !HARMLESS.test(line));
-    return problems.every((line) => LEFT_OUT.test(line));
+  const leftOut: string[] = [];
+  const tolerates = (error: string): boolean => {
+    if (!LEFT_OUT.test(error)) return HARMLESS.test(error);
+    leftOut.push(error.replace(LEFT_OUT, ''));
+    return true;
   };
   const archive = runScript(access, scripts.archive, `${path}/`, { args: mounts, tolerates });
   const special = await extract(counted(archive, onProgress), localPath);
-  const leftOut = problems.map((line) => line.replace(LEFT_OUT, ''));
   return [...leftOut, ...mounts, ...special].map((text) => text.replace(/^[^/]*\.\//, ''));
 }
 

@@ -4,7 +4,7 @@ import type { Volume } from './protocol.ts';
 const KEY = 'unclosedVolumes';
 const MAX_VOLUMES = 20;
 
-/** Remembers the volumes that the user hasn't closed, so that their editors work after a reload. */
+/** Remembers the volumes that the user hasn't closed, so that their editors can be saved after a reload. */
 export class UnclosedVolumes {
   readonly #state: vscode.Memento;
 

@@ -61,7 +61,7 @@ export function helperPod({
     },
     spec: {
       restartPolicy: 'Never',
-      terminationGracePeriodSeconds: 2,
+      terminationGracePeriodSeconds: 3,
       automountServiceAccountToken: false,
       enableServiceLinks: false,
       nodeSelector: { ...nodeSelector, 'kubernetes.io/os': 'linux' },
@@ -84,7 +84,7 @@ export function helperPod({
           command: [
             '/bin/sh',
             '-c',
-            `trap 'kill -TERM -1; sleep 1; exit' TERM; sleep ${MAX_HOURS * 3600} & wait`,
+            `trap 'kill -TERM -1; sleep 2; exit' TERM; sleep ${MAX_HOURS * 3600} & wait`,
           ],
           volumeMounts: [{ name: 'volume', mountPath: '/volume', readOnly }],
           resources: { requests: { cpu: '10m', memory: '32Mi' }, limits: { cpu: '500m', memory: '128Mi' } },

@@ -168,8 +168,7 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     ...item,
     spec,
     node: targetNode(spec),
-    // The temporary pod of Browse Files ends when its claim is needed or deleted.
-    claims: isHelperName(item.name) ? [] : claimsOfPod(item.name, spec),
+    claims: heldClaims(item.name, spec),
     ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),
     generation: metadata?.generation ?? 0,
     hostNetwork: spec.hostNetwork ?? false,
@@ -181,6 +180,11 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     readySince: new Date(ready?.lastTransitionTime ?? 0).getTime(),
     failures: ready?.status === 'True' ? [] : failuresOf({ metadata, spec, status }),
   };
+}
+
+/** The temporary pod of Browse Files holds no claim: it ends when the claim is needed or deleted. */
+function heldClaims(pod: string, spec: Json<V1Pod>['spec']): readonly string[] {
+  return isHelperName(pod) ? [] : claimsOfPod(pod, spec);
 }
 
 function failuresOf(raw: Json<V1Pod>): readonly Reason[] {

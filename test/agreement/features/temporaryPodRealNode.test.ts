@@ -8,6 +8,7 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import { fileProgress, fileRequests } from '../../../src/features/files/protocol.ts';
 import { startWebhook } from '../../support/admission.ts';
 import { CancellationTokenSource } from '../../support/fakeVscode.ts';
+import { proxied } from '../../support/proxiedCluster.ts';
 import { RESTRICTED, restrictedSet } from '../../support/repairSets.ts';
 import { IDLE, testVolume, untilStarted } from '../../support/testVolume.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -113,22 +114,29 @@ describe('the temporary pod of Browse Files on a real node', { skip, concurrency
   });
 
   test('leaves nothing of an upload that it interrupts', async (t) => {
-    const { worker, namespace, volume, scale, browse, list } = await retainedVolume(t);
+    const { worker, namespace, volume, scale, untilNone, browse, list } = await retainedVolume(t);
     await browse();
     const localPath = join(cluster.dir, `${namespace}.upload`);
     await writeFile(localPath, '');
-    await truncate(localPath, 1 << 30);
-    const hasBegun = new Promise((resolve) => worker.client.on(fileProgress, resolve));
-    const upload = { id: '', volume, path: '/private/dump', localPath, allowsInUse: false, replaces: 'none' };
-    await Promise.all([
-      assert.rejects(worker.client.request(fileRequests.upload, upload), /Lost connection/),
-      hasBegun.then(async () => {
-        await eventually('the temporary file', async () => (await list('/private')).length === 1);
-        await worker.client.request(fileRequests.close, volume);
-      }),
-    ]);
+    await truncate(localPath, 256 << 20);
+    await using proxy = await proxied(cluster);
+    const sender = new TestWorker({ kubeconfig: [proxy.kubeconfig] });
+    t.after(() => sender.dispose());
+    sender.client.on(fileProgress, () => proxy.network.hold('all', ['up']));
+    const upload = { id: '', path: '/private/dump', localPath, allowsInUse: false, replaces: 'none' };
+    const uploading = sender.client.request(fileRequests.upload, {
+      ...upload,
+      volume: await testVolume(sender, namespace, volume.name),
+    });
+    const interrupt = async (): Promise<void> => {
+      await eventually('the temporary file', async () => (await list('/private')).length === 1);
+      await worker.client.request(fileRequests.close, volume);
+      await untilNone('pods');
+      proxy.disconnect();
+    };
+    await Promise.all([assert.rejects(uploading, /Lost connection|Timed out/), interrupt()]);
     await scale(1);
     await untilStarted(cluster, namespace, 'db-0');
-    await eventually('the folder is empty', async () => (await list('/private')).length === 0);
+    assert.deepEqual(await list('/private'), []);
   });
 });

@@ -97,14 +97,14 @@ function midway(act: () => void): (done: number) => void {
   };
 }
 
-/** Changes the first large chunk. If `change` returns undefined, the output ends there. */
-function inLargeChunk(change: (chunk: Buffer) => Buffer | undefined): Fault {
+/** Changes the chunk that has byte 100,000, far from the trailer. If `change` returns undefined, the output ends there. */
+function inContent(change: (chunk: Buffer) => Buffer | undefined): Fault {
   return async function* (output) {
-    let isDone = false;
+    let remaining = 100_000;
     for await (const chunk of output) {
-      const changed: Buffer | undefined = isDone || chunk.length < 500 ? chunk : change(chunk);
+      const changed = remaining >= 0 && remaining < chunk.length ? change(chunk) : chunk;
       if (!changed) return;
-      isDone ||= changed !== chunk;
+      remaining -= chunk.length;
       yield changed;
     }
   };
@@ -246,6 +246,11 @@ for (const tools of ['GNU', 'Bash and GNU', 'BusyBox']) {
       t.after(() => fs.rmdirSync(join(box.root, 'disk/lost+found')));
       const { skipped } = await download(box, '/disk', { folder: newFolder(), name: 'disk' }, ignore);
       assert.deepEqual(skipped, ['lost+found']);
+      fs.chmodSync(join(box.root, 'disk/file'), 0);
+      await assert.rejects(
+        download(box, '/disk', { folder: newFolder(), name: 'disk' }, ignore),
+        /Permission denied/,
+      );
     });
 
     test('a download reports files that grow, change or disappear meanwhile', async () => {
@@ -271,6 +276,19 @@ for (const tools of ['GNU', 'Bash and GNU', 'BusyBox']) {
         assert.deepEqual([...fs.readdirSync(localPath), ...skipped].sort(), ['a', 'b', 'quiet']);
         assert.equal(fs.readFileSync(join(localPath, 'quiet'), 'utf8'), 'quiet');
       }
+    });
+
+    test('keeps a complete download whose original has disappeared', async () => {
+      const box = new FakeContainer(bin);
+      box.put('old/dump', 'data');
+      const remove = () => fs.rmSync(join(box.root, 'old'), { recursive: true, force: true });
+      const { localPath, hasChanged } = await download(
+        box,
+        '/old/dump',
+        { folder: newFolder(), name: 'dump' },
+        remove,
+      );
+      assert.deepEqual([fs.readFileSync(localPath, 'utf8'), hasChanged], ['data', true]);
     });
 
     test('a file that shrinks meanwhile fails its download', async () => {
@@ -335,7 +353,7 @@ for (const tools of ['GNU', 'Bash and GNU', 'BusyBox']) {
 
     test('lost or changed output gives an error and no file', async () => {
       const box = new FakeContainer(bin);
-      box.put('folder/file', randomBytes(300_000));
+      box.put('folder/file', randomBytes(2 << 20));
       const folder = newFolder();
       const faults = [
         () => undefined,
@@ -343,7 +361,7 @@ for (const tools of ['GNU', 'Bash and GNU', 'BusyBox']) {
         (chunk: Buffer) => Buffer.alloc(chunk.length),
       ];
       for (const change of faults) {
-        box.fault = inLargeChunk(change);
+        box.fault = inContent(change);
         for (const path of ['/folder', '/folder/file'])
           await assert.rejects(
             download(box, path, { folder, name: 'copy' }, ignore),

@@ -110,6 +110,11 @@ test('a temporary pod reaches the local volume of a deleted set on a tainted nod
   await cluster.create('default', restrictedSet('db', IDLE));
   await untilStarted(cluster, 'default', 'db-0');
   await cluster.must(['delete', 'statefulset', 'db', '--cascade=foreground']);
+  // Our provisioner doesn't tie its volumes to a node.
+  const onNode = { key: 'kubernetes.io/hostname', operator: 'In', values: ['real-1'] };
+  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [onNode] }] } };
+  const name = await cluster.must(['get', 'pvc', 'data-db-0', '-o', 'jsonpath={.spec.volumeName}']);
+  await cluster.patch('persistentvolumes', name, undefined, { spec: { nodeAffinity } });
   await cluster.must(['taint', 'node', 'real-1', 'dedicated=db:NoSchedule']);
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
   t.after(() => worker.dispose());

@@ -289,11 +289,11 @@ export class Renderings implements Disposable {
   }
 }
 
-/** After an error, the sources are unknown. Hidden folders belong to other tools, such as Git. */
+/** During the first run and after an error, the sources are unknown. Hidden folders belong to other tools, such as Git. */
 function uses({ input: { uri, values }, output, error }: Rendering, file: vscode.Uri): boolean {
   if (file.path.startsWith(`${uri.path}/`))
     return !/\/(?:\.[^/]*|node_modules)\//.test(file.path.slice(uri.path.length));
-  if (error) return /\.ya?ml$/.test(file.path);
-  const sources = output?.sources.map((source) => vscode.Uri.parse(source)) ?? [];
+  if (error || !output) return /\.ya?ml$/.test(file.path);
+  const sources = output.sources.map((source) => vscode.Uri.parse(source));
   return [uri, ...values, ...sources].some((one) => one.fsPath === file.fsPath);
 }

@@ -126,7 +126,7 @@ export const commands = {
   },
   showMap: { load: async () => (await import('./features/page/showDetails.ui.ts')).showMap },
   copyAsKubectl: {
-    load: async () => (await import('./operations/plan/copyAsKubectl.ui.ts')).copyAsKubectl,
+    load: async () => (await import('./operations/kubectl/copyAsKubectl.ui.ts')).copyAsKubectl,
     rows: (row) => isSetRow(row) || hasPod(row),
   },
 

@@ -18,13 +18,24 @@ export const modules = {
   'manifests/language': manifests('yaml', 'schema', 'workspace'),
   'manifests/scaffold': ['systems', ...manifests('yaml')],
   render: ['kube', 'rpc', ...lint],
-  cli: ['kube', 'state', 'views', 'operations', 'render', ...lint],
+  cli: ['kube', 'state', 'views', 'plans', 'operations', 'render', ...lint],
   kube: [],
   state: ['kube', 'rpc'],
   views: ['kube', 'state', 'rpc'],
   rpc: [],
   host: ['kube', 'state', 'views', 'rpc'],
-  operations: ['systems', 'kube', 'state', 'views', 'rpc', 'host', 'render', ...manifests('yaml', 'schema')],
+  plans: ['systems', 'kube', 'state', 'views'],
+  operations: [
+    'systems',
+    'kube',
+    'state',
+    'views',
+    'rpc',
+    'host',
+    'plans',
+    'render',
+    ...manifests('yaml', 'schema'),
+  ],
   features: [
     'systems',
     'kube',
@@ -32,6 +43,7 @@ export const modules = {
     'views',
     'rpc',
     'host',
+    'plans',
     'operations',
     'render',
     ...lint,
@@ -39,11 +51,12 @@ export const modules = {
   ],
 };
 
-/** The lower layers of `operations`, and the other parts of it that each may import. The rest of `operations` may import all of them. */
+/** The lower layers of `plans`, and the other parts of it that each may import. The rest of `plans` may import all of them. */
 export const layers = {
-  'operations/model': [],
-  'operations/steps': ['operations/model'],
-  'operations/prediction': ['operations/model', 'operations/steps'],
+  'plans/model': [],
+  'plans/steps': ['plans/model'],
+  'plans/simulation': ['plans/model', 'plans/steps'],
+  'plans/risks': ['plans/model', 'plans/steps', 'plans/simulation'],
 };
 
 /** All other modules may import these, and `domain` may import `base`. */
@@ -58,10 +71,10 @@ const inSrc = (file) => relative(src, file).replaceAll('\\', '/');
 /** Returns the module of a path in src, or undefined for the entry points. */
 const moduleOf = (path) => Object.keys(modules).find((name) => path.startsWith(`${name}/`));
 
-/** Returns whether a file in one of the {@link layers} imports a part of `operations` that is above it. */
+/** Returns whether a file in one of the {@link layers} imports a part of `plans` that is above it. */
 function importsUpward(from, to) {
   const layer = Object.keys(layers).find((name) => from.startsWith(`${name}/`));
-  if (layer === undefined || moduleOf(to) !== 'operations') return false;
+  if (layer === undefined || moduleOf(to) !== 'plans') return false;
   return ![layer, ...layers[layer]].some((name) => to.startsWith(`${name}/`));
 }
 
@@ -97,7 +110,7 @@ function problemOf(file, source, isType) {
   if (other !== module && !allowed.includes(other))
     return `${module} may not import ${other ?? path}. See the table in docs/architecture.md.`;
   if (importsUpward(inSrc(file), path))
-    return `This layer of operations may not import ${path}. See the table in docs/architecture.md.`;
+    return `This layer of plans may not import ${path}. See the table in docs/architecture.md.`;
   if (!mayImportFeature(featureOf(inSrc(file)), featureOf(path), isType))
     return 'A feature may not import another feature, except types from the tree. The page may also import the map.';
   if (isType || sideOf(path) === 'shared' || sideOf(path) === side) return undefined;

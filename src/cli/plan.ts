@@ -1,10 +1,10 @@
 import { hasCode } from '../base/errors.ts';
-import type { Operation } from '../operations/model/operation.ts';
-import { namedOperation } from '../operations/plan/namedOperation.ts';
-import { makePlan } from '../operations/plan/plan.worker.ts';
-import { losesData, planText, refusalOf } from '../operations/plan/planText.ts';
-import type { Plan } from '../operations/plan/protocol.ts';
-import { types } from '../operations/model/item.ts';
+import type { Operation } from '../operations/operation.ts';
+import { namedOperation } from '../operations/namedOperation.ts';
+import { makePlan } from '../plans/plan.worker.ts';
+import { losesData, planText, refusalOf } from '../plans/dialog/planText.ts';
+import type { Plan } from '../operations/protocol.ts';
+import { types } from '../plans/model/item.ts';
 import { connect } from './connect.ts';
 import { UsageError, type Options } from './options.ts';
 

@@ -3,7 +3,7 @@ import { clustersInUse, type Cluster } from '../../dev/cluster/cluster.ts';
 import type { Listed } from '../../dev/cluster/objects.ts';
 import { eventually } from '../../dev/lib/waiting.ts';
 import type { Json } from '../../src/kube/api/types.ts';
-import type { Operation } from '../../src/operations/model/operation.ts';
+import type { Operation } from '../../src/operations/operation.ts';
 
 // Waits for what the controllers report, never for a period of time.
 

@@ -7,7 +7,7 @@ import { askText, pick } from '../../host/quickInput.ts';
 import { rowOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { startDebugger } from '../../operations/debug/startDebugger.ui.ts';
-import { confirmPlan, type ConfirmDeps, type Question } from '../../operations/plan/confirm.ui.ts';
+import { confirmPlan, type ConfirmDeps, type Question } from '../../operations/confirm.ui.ts';
 import { clusterRef } from '../../state/objects/refs.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import { isSetRow } from '../../views/rows/rows.ts';

@@ -4,7 +4,7 @@ import { shortListText } from '../../base/listText.ts';
 import { visibleLine } from '../../base/visible.ts';
 import { notify, showDialog, withStatus } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
-import { confirmByName } from '../../operations/plan/confirm.ui.ts';
+import { confirmByName } from '../../operations/confirm.ui.ts';
 import { makeReachable, withFileProgress, type FilesDeps } from './browseFiles.ui.ts';
 import { changeOf, uriOf, type OpenVolume } from './fileSystem.ui.ts';
 import type { FileNode } from './filesView.ui.ts';

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { readPod, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
-import { readSet } from '../../operations/steps/helpers/requests.worker.ts';
+import { readSet } from '../../plans/steps/helpers/requests.worker.ts';
 import { podName } from '../../domain/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { Sessions } from '../../state/session/sessions.ts';

@@ -14,7 +14,7 @@ import type { Session } from '../../state/session/session.ts';
 import type { Fact, Timeline } from './page.ts';
 import { containerFact, dnsNames, fact, volumeLines } from './podDetails.ts';
 import type { Reads } from './reads.worker.ts';
-import { realContainers } from '../../operations/steps/helpers/podContainers.ts';
+import { realContainers } from '../../plans/steps/helpers/podContainers.ts';
 import { versionLabels } from './versions.ts';
 
 // The parts of a page that need objects which aren't watched. None of them reads a Secret.

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer, DeadlineTimer } from '../../base/timers.ts';
-import type { DeniedPermissions } from '../../operations/plan/deniedPermissions.worker.ts';
+import type { DeniedPermissions } from '../../operations/deniedPermissions.worker.ts';
 import type { Node, SetObject } from '../../state/objects/objects.ts';
 import { setKinds, setResources, type ClusterRef } from '../../state/objects/refs.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { selectedContainer } from '../../host/pickers.ts';
 import { startDebugger } from '../../operations/debug/startDebugger.ui.ts';
-import type { ConfirmDeps } from '../../operations/plan/confirm.ui.ts';
+import type { ConfirmDeps } from '../../operations/confirm.ui.ts';
 import { showShell } from './openShell.ui.ts';
 
 /** *Open Debug Container* adds an ephemeral container to a pod, or reuses an earlier one, and opens a shell in it. */

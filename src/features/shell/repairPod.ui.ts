@@ -3,7 +3,7 @@ import { cancelled } from '../../base/errors.ts';
 import { podOfCause, selectedContainer, selectedMembers } from '../../host/pickers.ts';
 import { rowOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { confirmPlan, type ConfirmDeps } from '../../operations/plan/confirm.ui.ts';
+import { confirmPlan, type ConfirmDeps } from '../../operations/confirm.ui.ts';
 import { needsRepair } from '../../state/causes/fixes.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';

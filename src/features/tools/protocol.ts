@@ -1,4 +1,4 @@
-import type { NamedOperation } from '../../operations/plan/namedOperation.ts';
+import type { NamedOperation } from '../../operations/namedOperation.ts';
 import { request } from '../../rpc/messages.ts';
 import type { Answer } from './answer.ts';
 

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { DisposableStore } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
-import { namedOperation } from '../../operations/plan/namedOperation.ts';
-import { makePlan } from '../../operations/plan/plan.worker.ts';
-import { losesData, refusalOf, summaryOf } from '../../operations/plan/planText.ts';
+import { namedOperation } from '../../operations/namedOperation.ts';
+import { makePlan } from '../../plans/plan.worker.ts';
+import { losesData, refusalOf, summaryOf } from '../../plans/dialog/planText.ts';
 import { setResources } from '../../state/objects/refs.ts';
 import { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';

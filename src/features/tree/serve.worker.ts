@@ -1,4 +1,4 @@
-import type { DeniedPermissions } from '../../operations/plan/deniedPermissions.worker.ts';
+import type { DeniedPermissions } from '../../operations/deniedPermissions.worker.ts';
 import { rowCollapsed, viewRequests } from '../../views/protocol.ts';
 import { parseKey } from '../../views/rows/keys.ts';
 import type { Row } from '../../views/rows/rows.ts';

@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import type { ErrorData } from '../../base/errors.ts';
 import { sentence } from '../../base/text.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import type { ApplyOutcome } from '../model/applyOutcome.ts';
-import { objectLabel } from '../model/changeText.ts';
+import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
+import { objectLabel } from '../../plans/model/changeText.ts';
 
 /** Returns the error of the first object that the server rejected. */
 export function failureOf(

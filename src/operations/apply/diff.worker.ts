@@ -4,9 +4,9 @@ import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
-import type { ApplyOutcome } from '../model/applyOutcome.ts';
-import { tryAll, type ApplyOptions, type Attempt } from '../steps/helpers/serverSideApply.worker.ts';
-import { LAST_APPLIED } from '../steps/helpers/clientSideFields.worker.ts';
+import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
+import { tryAll, type ApplyOptions, type Attempt } from '../../plans/steps/helpers/serverSideApply.worker.ts';
+import { LAST_APPLIED } from '../../plans/steps/helpers/clientSideFields.worker.ts';
 import type { Comparison } from './protocol.ts';
 
 /**

@@ -5,7 +5,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { shortName } from '../../state/objects/refs.ts';
 import { type Where, stateRequests } from '../../state/protocol.ts';
-import type { ApplyOutcome } from '../model/applyOutcome.ts';
+import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 import { conflictLines, failureOf } from './applyOutcomes.ts';
 import type { DiffDocuments } from './diffDocuments.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';

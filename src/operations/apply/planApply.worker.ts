@@ -5,28 +5,31 @@ import { resourceOf } from '../../kube/api/discovery.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { managerOf } from '../../state/objects/managers.ts';
-import { applyOrder } from '../model/deleteOrder.ts';
-import { namesText, objectLabel } from '../model/changeText.ts';
-import type { Risk } from '../model/consequences.ts';
-import { merged } from '../model/mergePatch.ts';
-import type { OperationOf } from '../model/operation.ts';
-import type { StepObject } from '../model/refs.ts';
-import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
-import { refused, type Draft } from '../plan/draft.worker.ts';
-import { explainChange } from '../model/explainChange.ts';
-import type { KubectlCommand } from '../steps/helpers/kubectl.ts';
-import { FIELD_MANAGER } from '../steps/helpers/requests.worker.ts';
-import { hasType, nameKey, stepObject, types, type AnySet } from '../model/item.ts';
-import type { Template } from '../prediction/revisions.ts';
-import type { Snapshot } from '../prediction/snapshot.worker.ts';
-import type { Step } from '../steps/table.worker.ts';
+import { applyOrder } from '../../plans/model/deleteOrder.ts';
+import { namesText, objectLabel } from '../../plans/model/changeText.ts';
+import type { Risk } from '../../plans/model/consequences.ts';
+import { merged } from '../../plans/model/mergePatch.ts';
+import type { OperationOf } from '../operation.ts';
+import type { StepObject } from '../../plans/model/refs.ts';
+import { definitionOf, REPLACEABLE, type SavedSet } from '../../plans/model/savedSet.ts';
+import { refused, type Draft } from '../../plans/draft.worker.ts';
+import { explainChange } from '../../plans/model/explainChange.ts';
+import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
+import { FIELD_MANAGER } from '../../plans/steps/helpers/requests.worker.ts';
+import { hasType, nameKey, stepObject, types, type AnySet } from '../../plans/model/item.ts';
+import type { Template } from '../../plans/simulation/revisions.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import type { Step } from '../../plans/steps/table.worker.ts';
 import { recreation } from '../volumes/planVolumes.worker.ts';
-import { tryCreation, type RecreateSetStep } from '../steps/recreateSet.worker.ts';
-import { tryAll, type Trial } from '../steps/helpers/serverSideApply.worker.ts';
+import { tryCreation, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
+import { tryAll, type Trial } from '../../plans/steps/helpers/serverSideApply.worker.ts';
 import { failureOf } from './applyOutcomes.ts';
 import { assertNoScaleDownBetween, recreationRisk, replaceableFields } from './immutableFields.worker.ts';
-import { CLIENT_SIDE_MANAGER, hasClientSideFields } from '../steps/helpers/clientSideFields.worker.ts';
-import { Provided, written } from '../steps/helpers/provided.ts';
+import {
+  CLIENT_SIDE_MANAGER,
+  hasClientSideFields,
+} from '../../plans/steps/helpers/clientSideFields.worker.ts';
+import { Provided, written } from '../../plans/steps/helpers/provided.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
 interface Planned extends Trial {

@@ -1,7 +1,7 @@
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { request } from '../../rpc/messages.ts';
 import type { Where } from '../../state/protocol.ts';
-import type { ApplyOutcome } from '../model/applyOutcome.ts';
+import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 
 /**
  * An object before and after a document is applied, as YAML.

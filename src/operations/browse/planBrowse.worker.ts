@@ -8,11 +8,11 @@ import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { canReach, volumeTermsOf } from '../../state/needs/volumeNodes.ts';
-import { hasType, isPod, isSet, types, type Item } from '../model/item.ts';
-import { volumeOf } from '../model/model.ts';
-import type { OperationOf } from '../model/operation.ts';
-import { refused, type Draft } from '../plan/draft.worker.ts';
-import type { Snapshot } from '../prediction/snapshot.worker.ts';
+import { hasType, isPod, isSet, types, type Item } from '../../plans/model/item.ts';
+import { volumeOf } from '../../plans/model/model.ts';
+import type { OperationOf } from '../operation.ts';
+import { refused, type Draft } from '../../plans/draft.worker.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { helperJob, helperPod, identityOf, LEASE_SECONDS, MAX_HOURS, type Origin } from './helperPod.ts';
 
 /** Plans a temporary pod for a claim that no pod uses. */

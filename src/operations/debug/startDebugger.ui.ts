@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { withProgress } from '../../host/notify.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
-import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import { debugRequests } from './protocol.ts';
 
 /** Adds a debug container for the container `name` after a plan, or reuses an earlier one. Returns its name once it runs. */

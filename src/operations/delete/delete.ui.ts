@@ -7,11 +7,11 @@ import type { ManifestObject } from '../../kube/api/types.ts';
 import { shortName, type ClusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
-import { objectsText } from '../model/changeText.ts';
-import type { OperationOf } from '../model/operation.ts';
-import { confirmPlan, targetOf, type ConfirmDeps, type Decision, type Question } from '../plan/confirm.ui.ts';
-import { losesData } from '../plan/planText.ts';
-import type { Plan } from '../plan/protocol.ts';
+import { objectsText } from '../../plans/model/changeText.ts';
+import type { OperationOf } from '../operation.ts';
+import { confirmPlan, targetOf, type ConfirmDeps, type Decision, type Question } from '../confirm.ui.ts';
+import { losesData } from '../../plans/dialog/planText.ts';
+import type { Plan } from '../protocol.ts';
 
 /** *Delete Manifest Objects in Order* deletes dependent objects first and waits until each is gone. */
 export async function deleteManifest(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {

@@ -7,7 +7,7 @@ import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
 import type { DiffDeps } from '../apply/diffManifest.ui.ts';
 import { assertValid } from '../apply/manifestDocument.ui.ts';
-import type { Question } from '../plan/confirm.ui.ts';
+import type { Question } from '../confirm.ui.ts';
 import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
 import { editable } from './editable.ts';
 import { tabsOf, uriOf, type LiveEdit, type LiveEdits } from './liveEdits.ui.ts';

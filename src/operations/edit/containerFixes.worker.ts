@@ -4,7 +4,7 @@ import { formatQuantity, parseQuantity } from '../../domain/quantity.ts';
 import type { Json } from '../../kube/api/types.ts';
 import type { JsonValue } from '../../manifests/yaml/nodes.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
-import { revisionsOf } from '../prediction/revisions.ts';
+import { revisionsOf } from '../../plans/simulation/revisions.ts';
 import { containersIn, POD_SPEC, type FixContext, type LocatedContainer } from './fixContext.worker.ts';
 import type { Fix } from './protocol.ts';
 

@@ -3,7 +3,7 @@ import { flowText } from '../../manifests/yaml/edits.ts';
 import { lastKeys } from '../../manifests/yaml/proposal.ts';
 import type { SetSource } from '../../render/source/setSource.ts';
 import { managerText } from '../../state/objects/managers.ts';
-import { REPLACEABLE } from '../model/savedSet.ts';
+import { REPLACEABLE } from '../../plans/model/savedSet.ts';
 import type { EditableSet, Fix } from './protocol.ts';
 
 /** @param isProposed whether the editor has the fix's value as an unsaved change */

@@ -16,7 +16,7 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { pageCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow } from '../../views/rows/rows.ts';
-import { targetOf } from '../plan/confirm.ui.ts';
+import { targetOf } from '../confirm.ui.ts';
 import { newEdit } from './applyEdit.ui.ts';
 import { differencesText, fixText, needsLiveEdit, sourceText } from './editText.ts';
 import { hasChanges, tabsOf, uriOf, type LiveEdits } from './liveEdits.ui.ts';

@@ -1,6 +1,6 @@
 import { isMap, isSameJson } from '../../base/json.ts';
 import type { RawObject } from '../../kube/api/types.ts';
-import { merged } from '../model/mergePatch.ts';
+import { merged } from '../../plans/model/mergePatch.ts';
 
 /** Removes the fields that the server or kubectl maintains. */
 const WITHOUT_SERVER_FIELDS = {

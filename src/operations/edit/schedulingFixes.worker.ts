@@ -7,10 +7,10 @@ import { exclusionsOf, placementOn } from '../../state/needs/placement.ts';
 import { isUsableNode } from '../../state/needs/usableNodes.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import { itemOf, types, type PodItem } from '../model/item.ts';
-import { Model, volumeOf } from '../model/model.ts';
-import { usageOf } from '../model/quotaUsage.ts';
-import type { Snapshot } from '../prediction/snapshot.worker.ts';
+import { itemOf, types, type PodItem } from '../../plans/model/item.ts';
+import { Model, volumeOf } from '../../plans/model/model.ts';
+import { usageOf } from '../../plans/model/quotaUsage.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { containersIn, POD_SPEC, type FixContext, type LocatedContainer } from './fixContext.worker.ts';
 import type { Fix } from './protocol.ts';
 

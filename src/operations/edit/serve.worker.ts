@@ -6,10 +6,10 @@ import { managerOf } from '../../state/objects/managers.ts';
 import { clusterRef } from '../../state/objects/refs.ts';
 import type { Services } from '../../state/session/services.ts';
 import type { Session } from '../../state/session/session.ts';
-import { isAllowed } from '../plan/draft.worker.ts';
-import { Snapshot } from '../prediction/snapshot.worker.ts';
-import type { Item } from '../model/item.ts';
-import { permissionOn } from '../steps/helpers/permissions.ts';
+import { isAllowed } from '../../plans/draft.worker.ts';
+import { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import type { Item } from '../../plans/model/item.ts';
+import { permissionOn } from '../../plans/steps/helpers/permissions.ts';
 import { proposeFix } from './fixes.worker.ts';
 import { editRequests } from './protocol.ts';
 

@@ -7,8 +7,8 @@ import { clusterRef, type NodeRef } from '../../state/objects/refs.ts';
 import { viewRequests } from '../../views/protocol.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import type { Row } from '../../views/rows/rows.ts';
-import type { Named } from '../model/refs.ts';
-import { confirmPlan, targetOf, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import type { Named } from '../../plans/model/refs.ts';
+import { confirmPlan, targetOf, type ConfirmDeps } from '../confirm.ui.ts';
 
 export async function cordonNode(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
   await change(deps, await selectedNodes(deps, args, vscode.l10n.t('Cordon'), false), true);

@@ -5,12 +5,12 @@ import { dryRun } from '../../kube/api/api.ts';
 import { METADATA_LIST } from '../../kube/api/list.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import { objectsText } from '../model/changeText.ts';
-import type { Risk } from '../model/consequences.ts';
-import type { OperationOf } from '../model/operation.ts';
-import type { Draft } from '../plan/draft.worker.ts';
-import { controllerOf, metadataItem, stepObject, types, type Item } from '../model/item.ts';
-import { inParallel, type Snapshot } from '../prediction/snapshot.worker.ts';
+import { objectsText } from '../../plans/model/changeText.ts';
+import type { Risk } from '../../plans/model/consequences.ts';
+import type { OperationOf } from '../operation.ts';
+import type { Draft } from '../../plans/draft.worker.ts';
+import { controllerOf, metadataItem, stepObject, types, type Item } from '../../plans/model/item.ts';
+import { inParallel, type Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 
 export async function planCordon(
   snapshot: Snapshot,

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { selectedPods } from '../../host/pickers.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
-import { confirmPlan, targetOf, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
+import { confirmPlan, targetOf, type ConfirmDeps, type Question } from '../confirm.ui.ts';
 
 /** *Delete Pod* deletes the selected pods by UID, so that it can't delete a re-created one. */
 export async function deletePod(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {

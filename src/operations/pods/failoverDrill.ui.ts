@@ -5,8 +5,8 @@ import { selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { viewRequests } from '../../views/protocol.ts';
-import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import type { Recovery } from '../steps/stepHandler.ts';
+import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
+import type { Recovery } from '../../plans/steps/stepHandler.ts';
 
 /** *Run Failover Drill* deletes a set's pods one at a time, and reports how the set recovered. */
 export async function failoverDrill(deps: ConfirmDeps, arg?: unknown): Promise<void> {

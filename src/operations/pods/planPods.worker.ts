@@ -5,13 +5,20 @@ import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { roleOf } from '../../state/objects/managers.ts';
 import { compareNames, parseOrdinal } from '../../domain/names.ts';
 import { placementSpec, trimStatefulSet } from '../../state/objects/trim.ts';
-import { missingError } from '../model/missingError.ts';
-import type { OperationOf } from '../model/operation.ts';
-import { refused, type Draft } from '../plan/draft.worker.ts';
-import { stepObject, types, type Item, type PodItem, type SetItem, isAvailable } from '../model/item.ts';
-import { isUnchecked } from '../model/model.ts';
-import type { Snapshot } from '../prediction/snapshot.worker.ts';
-import type { Step } from '../steps/table.worker.ts';
+import { missingError } from '../../plans/model/missingError.ts';
+import type { OperationOf } from '../operation.ts';
+import { refused, type Draft } from '../../plans/draft.worker.ts';
+import {
+  stepObject,
+  types,
+  type Item,
+  type PodItem,
+  type SetItem,
+  isAvailable,
+} from '../../plans/model/item.ts';
+import { isUnchecked } from '../../plans/model/model.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import type { Step } from '../../plans/steps/table.worker.ts';
 
 export async function planDeletePods(
   snapshot: Snapshot,

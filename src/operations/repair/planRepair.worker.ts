@@ -6,8 +6,8 @@ import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { time, trimStatefulSet } from '../../state/objects/trim.ts';
 import { ephemeralName, whyNoContainerStarts } from '../debug/planDebug.worker.ts';
-import { objectsText } from '../model/changeText.ts';
-import type { Risk } from '../model/consequences.ts';
+import { objectsText } from '../../plans/model/changeText.ts';
+import type { Risk } from '../../plans/model/consequences.ts';
 import {
   controllerOf,
   isSet,
@@ -17,16 +17,16 @@ import {
   type Item,
   type PodItem,
   type SetItem,
-} from '../model/item.ts';
-import { Model } from '../model/model.ts';
-import type { OperationOf } from '../model/operation.ts';
-import { refused, type Draft } from '../plan/draft.worker.ts';
-import { trySteps } from '../plan/trySteps.worker.ts';
-import type { Snapshot } from '../prediction/snapshot.worker.ts';
+} from '../../plans/model/item.ts';
+import { Model } from '../../plans/model/model.ts';
+import type { OperationOf } from '../operation.ts';
+import { refused, type Draft } from '../../plans/draft.worker.ts';
+import { trySteps } from '../../plans/preflight/trySteps.worker.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
-import type { BeginRepairStep } from '../steps/beginRepair.worker.ts';
-import { isReadyForRepair, realContainers } from '../steps/helpers/podContainers.ts';
-import { readSame } from '../steps/helpers/requests.worker.ts';
+import type { BeginRepairStep } from '../../plans/steps/beginRepair.worker.ts';
+import { isReadyForRepair, realContainers } from '../../plans/steps/helpers/podContainers.ts';
+import { readSame } from '../../plans/steps/helpers/requests.worker.ts';
 import { repairContainerFor, repairGreeting } from './repairContainer.ts';
 
 type Pod = Json<V1Pod>;

@@ -2,8 +2,8 @@ import * as vscode from 'vscode';
 import { selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import { planRequests } from '../plan/protocol.ts';
+import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
+import { planRequests } from '../protocol.ts';
 
 /** *Hold Rollout* keeps the remaining pods at their current revision. If no rollout is in progress, it holds all pods. */
 export async function holdRollout(deps: ConfirmDeps, arg?: unknown): Promise<void> {

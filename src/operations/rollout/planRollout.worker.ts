@@ -2,12 +2,12 @@ import * as l10n from '@vscode/l10n';
 import { managerOf } from '../../state/objects/managers.ts';
 import { parseOrdinal } from '../../domain/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import type { DeletePodStep } from '../steps/deletePod.worker.ts';
-import { LAST_APPLIED } from '../steps/helpers/clientSideFields.worker.ts';
-import { namesText } from '../model/changeText.ts';
-import type { Risk } from '../model/consequences.ts';
-import type { OperationOf } from '../model/operation.ts';
-import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
+import type { DeletePodStep } from '../../plans/steps/deletePod.worker.ts';
+import { LAST_APPLIED } from '../../plans/steps/helpers/clientSideFields.worker.ts';
+import { namesText } from '../../plans/model/changeText.ts';
+import type { Risk } from '../../plans/model/consequences.ts';
+import type { OperationOf } from '../operation.ts';
+import { combined, patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
 import { membersOf, replacements } from '../pods/planPods.worker.ts';
 import {
   revisionOf,
@@ -17,12 +17,12 @@ import {
   type PodItem,
   type SetItem,
   isAvailable,
-} from '../model/item.ts';
-import { isUnchecked, Model } from '../model/model.ts';
-import type { Template } from '../prediction/revisions.ts';
-import { Rollout } from '../prediction/rollout.ts';
-import type { Snapshot } from '../prediction/snapshot.worker.ts';
-import { kubectlPath } from '../steps/helpers/kubectl.ts';
+} from '../../plans/model/item.ts';
+import { isUnchecked, Model } from '../../plans/model/model.ts';
+import type { Template } from '../../plans/simulation/revisions.ts';
+import { Rollout } from '../../plans/simulation/rollout.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
 
 type Set = SetItem & Item;
 

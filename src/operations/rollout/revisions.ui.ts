@@ -7,8 +7,8 @@ import { pick } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
-import { changeText } from '../model/changeText.ts';
-import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
+import { changeText } from '../../plans/model/changeText.ts';
+import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import { type RevisionSummary, rolloutRequests } from './protocol.ts';
 
 /** *Show Revisions*: compares any two versions of a set's pod template. */

@@ -7,10 +7,10 @@ import { everyMemberRow } from '../../views/rows/memberRows.ts';
 import { ordinalMembersOf } from '../../views/rows/setRows.ts';
 import { sameCluster } from '../../state/session/sessions.ts';
 import type { ViewServices } from '../../views/services.ts';
-import { revisionOf, types } from '../model/item.ts';
-import { isUnchecked } from '../model/model.ts';
-import { revisionsOf, templateChanges } from '../prediction/revisions.ts';
-import { Snapshot } from '../prediction/snapshot.worker.ts';
+import { revisionOf, types } from '../../plans/model/item.ts';
+import { isUnchecked } from '../../plans/model/model.ts';
+import { revisionsOf, templateChanges } from '../../plans/simulation/revisions.ts';
+import { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { unlistedRevisions } from './planRollout.worker.ts';
 import { rolloutRequests, type RevisionSummary } from './protocol.ts';
 

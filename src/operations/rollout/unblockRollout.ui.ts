@@ -3,8 +3,8 @@ import { cancelled, UserError } from '../../base/errors.ts';
 import { showDialog } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { present } from '../../views/text/present.ts';
-import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import { fittingLines } from '../plan/dialogText.ts';
+import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
+import { fittingLines } from '../../plans/dialog/dialogText.ts';
 import { rolloutRequests } from './protocol.ts';
 import { rollBack } from './revisions.ui.ts';
 

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { selectedSet } from '../../host/pickers.ts';
 import { askText } from '../../host/quickInput.ts';
-import { confirmPlan, type ConfirmDeps } from '../plan/confirm.ui.ts';
-import { planRequests } from '../plan/protocol.ts';
+import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
+import { planRequests } from '../protocol.ts';
 
 export async function scaleSet(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const set = await selectedSet(deps.worker, arg, vscode.l10n.t('Scale'), 'StatefulSet');

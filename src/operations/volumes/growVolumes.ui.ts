@@ -10,8 +10,8 @@ import type { ClaimTemplate } from '../../state/objects/objects.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import { isMember } from '../../views/rows/rows.ts';
-import type { ConfirmDeps } from '../plan/confirm.ui.ts';
-import { planRequests } from '../plan/protocol.ts';
+import type { ConfirmDeps } from '../confirm.ui.ts';
+import { planRequests } from '../protocol.ts';
 import { confirmRecreation, type RecreateDeps } from './resume.ui.ts';
 
 /**

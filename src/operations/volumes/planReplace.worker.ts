@@ -8,17 +8,17 @@ import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimName, podName } from '../../domain/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import { membershipOf } from '../../systems/members.ts';
-import { bytes } from '../steps/growClaim.worker.ts';
-import { objectsText } from '../model/changeText.ts';
-import type { Risk } from '../model/consequences.ts';
-import type { OperationOf } from '../model/operation.ts';
-import { combined, isAllowed, refused, type Draft } from '../plan/draft.worker.ts';
+import { bytes } from '../../plans/steps/growClaim.worker.ts';
+import { objectsText } from '../../plans/model/changeText.ts';
+import type { Risk } from '../../plans/model/consequences.ts';
+import type { OperationOf } from '../operation.ts';
+import { combined, isAllowed, refused, type Draft } from '../../plans/draft.worker.ts';
 import { membersOf } from '../pods/planPods.worker.ts';
-import { refOf, stepObject, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
-import { Model, reclaimPolicyOf, volumeOf } from '../model/model.ts';
-import type { Snapshot } from '../prediction/snapshot.worker.ts';
-import { permissionOn } from '../steps/helpers/permissions.ts';
-import type { Step } from '../steps/table.worker.ts';
+import { refOf, stepObject, types, type Item, type PodItem, type SetItem } from '../../plans/model/item.ts';
+import { Model, reclaimPolicyOf, volumeOf } from '../../plans/model/model.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import { permissionOn } from '../../plans/steps/helpers/permissions.ts';
+import type { Step } from '../../plans/steps/table.worker.ts';
 
 type Template = Json<V1PersistentVolumeClaim>;
 

@@ -5,21 +5,29 @@ import { isSameJson } from '../../base/json.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { compareNames } from '../../domain/names.ts';
-import { isTemplateClaim } from '../model/claimTemplates.ts';
-import type { Risk } from '../model/consequences.ts';
-import { merged } from '../model/mergePatch.ts';
-import type { OperationOf } from '../model/operation.ts';
-import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
-import { combined, patchSet, refused, type Draft } from '../plan/draft.worker.ts';
-import { isRejection } from '../plan/trySteps.worker.ts';
-import { isClaim, isPod, stepObject, types, type AnySet, type Item, type SetItem } from '../model/item.ts';
-import { isUnchecked } from '../model/model.ts';
-import type { Snapshot } from '../prediction/snapshot.worker.ts';
+import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
+import type { Risk } from '../../plans/model/consequences.ts';
+import { merged } from '../../plans/model/mergePatch.ts';
+import type { OperationOf } from '../operation.ts';
+import { definitionOf, REPLACEABLE, type SavedSet } from '../../plans/model/savedSet.ts';
+import { combined, patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
+import { isRejection } from '../../plans/preflight/trySteps.worker.ts';
+import {
+  isClaim,
+  isPod,
+  stepObject,
+  types,
+  type AnySet,
+  type Item,
+  type SetItem,
+} from '../../plans/model/item.ts';
+import { isUnchecked } from '../../plans/model/model.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
-import { bytes, hasGrown, resize } from '../steps/growClaim.worker.ts';
-import { isHalfDone, type RecreateSetStep } from '../steps/recreateSet.worker.ts';
-import { retainsAll } from '../steps/retainClaims.worker.ts';
-import type { Step } from '../steps/table.worker.ts';
+import { bytes, hasGrown, resize } from '../../plans/steps/growClaim.worker.ts';
+import { isHalfDone, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
+import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
+import type { Step } from '../../plans/steps/table.worker.ts';
 
 type Set = SetItem & Item;
 type Claim = Json<V1PersistentVolumeClaim>;

@@ -5,9 +5,9 @@ import { claimName, parseOrdinal, podName } from '../../domain/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow, type OrdinalRow, type Row } from '../../views/rows/rows.ts';
-import { objectsText } from '../model/changeText.ts';
-import type { Named } from '../model/refs.ts';
-import { confirmPlan, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
+import { objectsText } from '../../plans/model/changeText.ts';
+import type { Named } from '../../plans/model/refs.ts';
+import { confirmPlan, type ConfirmDeps, type Question } from '../confirm.ui.ts';
 import { pickTemplate } from './growVolumes.ui.ts';
 
 interface Member {

@@ -3,9 +3,9 @@ import { cancelled, UserError } from '../../base/errors.ts';
 import { showError } from '../../host/errors.ts';
 import { notify, showDialog } from '../../host/notify.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
-import { definitionOf, type SavedSet } from '../model/savedSet.ts';
-import { confirmPlan, type ConfirmDeps, type Question } from '../plan/confirm.ui.ts';
-import { planRequests, type Plan } from '../plan/protocol.ts';
+import { definitionOf, type SavedSet } from '../../plans/model/savedSet.ts';
+import { confirmPlan, type ConfirmDeps, type Question } from '../confirm.ui.ts';
+import { planRequests, type Plan } from '../protocol.ts';
 import type { SavedSets } from './savedSets.ui.ts';
 
 export interface RecreateDeps extends ConfirmDeps {

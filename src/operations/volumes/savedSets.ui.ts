@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import type { SavedSet } from '../model/savedSet.ts';
+import type { SavedSet } from '../../plans/model/savedSet.ts';
 
 const KEY = 'replacements';
 

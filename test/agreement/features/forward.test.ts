@@ -22,7 +22,7 @@ import { TestWorker } from '../../support/worker.ts';
 import { Caller, channelsThrough, WatchedPod } from './forwardSupport.ts';
 import { rounds } from '../../support/seed.ts';
 import { acceptedOn, connectionsTo, listenersOn } from '../../support/openSockets.ts';
-import { deletePod } from '../../../src/operations/steps/deletePod.worker.ts';
+import { deletePod } from '../../../src/plans/steps/deletePod.worker.ts';
 
 const RECREATIONS = rounds(5, 100);
 const PORT = 27017;

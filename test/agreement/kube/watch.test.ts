@@ -12,7 +12,7 @@ import { rounds, seed } from '../../support/seed.ts';
 import { simple } from '../operations/deleteSupport.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { connectionsTo } from '../../support/openSockets.ts';
-import { deletePod } from '../../../src/operations/steps/deletePod.worker.ts';
+import { deletePod } from '../../../src/plans/steps/deletePod.worker.ts';
 
 const cluster = await exclusiveCluster();
 after(() => cluster.stop());

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import { changeText } from '../../../src/operations/model/changeText.ts';
+import { changeText } from '../../../src/plans/model/changeText.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf } from '../support.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { UserError } from '../../../src/base/errors.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
 import type { Client } from '../../../src/kube/client.ts';
-import type { Operation } from '../../../src/operations/model/operation.ts';
-import { makePlan } from '../../../src/operations/plan/plan.worker.ts';
-import { refusalOf } from '../../../src/operations/plan/planText.ts';
-import type { Plan } from '../../../src/operations/plan/protocol.ts';
-import { runPlan, type Runner } from '../../../src/operations/plan/run.worker.ts';
+import type { Operation } from '../../../src/operations/operation.ts';
+import { makePlan } from '../../../src/plans/plan.worker.ts';
+import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import type { Plan } from '../../../src/operations/protocol.ts';
+import { runPlan, type Runner } from '../../../src/plans/run.worker.ts';
 import { untilPlannable } from '../controllers.ts';
 
 // Runs plans without a worker thread, so that tests can intercept their requests.

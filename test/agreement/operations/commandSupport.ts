@@ -1,11 +1,11 @@
 import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
-import type { Operation } from '../../../src/operations/model/operation.ts';
+import type { Operation } from '../../../src/operations/operation.ts';
 import type { TestWorker } from '../../support/worker.ts';
 import { UserError } from '../../../src/base/errors.ts';
 import type { applyManifest } from '../../../src/operations/apply/applyManifest.ui.ts';
-import { refusalOf } from '../../../src/operations/plan/planText.ts';
-import { planRequests } from '../../../src/operations/plan/protocol.ts';
-import type { Plan, RunResult } from '../../../src/operations/plan/protocol.ts';
+import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { planRequests } from '../../../src/operations/protocol.ts';
+import type { Plan, RunResult } from '../../../src/operations/protocol.ts';
 import { savedSetChanged } from '../../../src/operations/volumes/protocol.ts';
 import { SavedSets } from '../../../src/operations/volumes/savedSets.ui.ts';
 import { clusterRef, type ClusterRef } from '../../../src/state/objects/refs.ts';

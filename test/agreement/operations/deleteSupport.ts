@@ -1,7 +1,7 @@
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
-import type { Operation, OperationOf } from '../../../src/operations/model/operation.ts';
+import type { Operation, OperationOf } from '../../../src/operations/operation.ts';
 import { claimsIn } from '../../support/fakeResizer.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { TestWorker } from '../../support/worker.ts';

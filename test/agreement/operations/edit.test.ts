@@ -4,7 +4,7 @@ import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { editRequests } from '../../../src/operations/edit/protocol.ts';
-import { refusalOf } from '../../../src/operations/plan/planText.ts';
+import { refusalOf } from '../../../src/plans/dialog/planText.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { untilReady, type Pod } from '../controllers.ts';
 import {

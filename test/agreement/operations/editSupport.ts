@@ -7,7 +7,7 @@ import { parse } from '../../../src/manifests/yaml/parse.ts';
 import { toYaml } from '../../../src/manifests/yaml/scalars.ts';
 import { editable } from '../../../src/operations/edit/editable.ts';
 import { editRequests, type Problem } from '../../../src/operations/edit/protocol.ts';
-import type { Operation } from '../../../src/operations/model/operation.ts';
+import type { Operation } from '../../../src/operations/operation.ts';
 import type { SetKind } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestWorker } from '../../support/worker.ts';

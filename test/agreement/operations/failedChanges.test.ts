@@ -14,7 +14,7 @@ import { TestWorker } from '../../support/worker.ts';
 import { commandDeps, type OperationCommand } from './commandSupport.ts';
 import { RecordedWorker } from './deleteSupport.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import { planRequests } from '../../../src/operations/plan/protocol.ts';
+import { planRequests } from '../../../src/operations/protocol.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { cordonNode, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');

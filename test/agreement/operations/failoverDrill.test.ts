@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { after, describe, test } from 'node:test';
-import type { Recovery } from '../../../src/operations/steps/stepHandler.ts';
+import type { Recovery } from '../../../src/plans/steps/stepHandler.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import type { OrdinalRow } from '../../../src/views/rows/rows.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
@@ -11,7 +11,7 @@ import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { statefulSet } from './deleteSupport.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
-import { planProgress } from '../../../src/operations/plan/protocol.ts';
+import { planProgress } from '../../../src/operations/protocol.ts';
 import { perform } from './commandSupport.ts';
 import { untilObserved } from '../controllers.ts';
 

@@ -3,14 +3,14 @@ import { after, describe, test } from 'node:test';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
-import type { SavedSet } from '../../../src/operations/model/savedSet.ts';
+import type { SavedSet } from '../../../src/plans/model/savedSet.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { claimsIn, expandableClass, fakeResizer, type Claim } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestPage } from '../../support/page.ts';
-import { planProgress } from '../../../src/operations/plan/protocol.ts';
+import { planProgress } from '../../../src/operations/protocol.ts';
 import { perform, planOf, riskCodes, runPlan, savedSetsOf, stepLabels } from './commandSupport.ts';
 import { untilReady } from '../controllers.ts';
 

@@ -16,7 +16,7 @@ import { TestWorker } from '../../support/worker.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 import { proxied, type ProxiedCluster } from '../../support/proxiedCluster.ts';
-import { planProgress } from '../../../src/operations/plan/protocol.ts';
+import { planProgress } from '../../../src/operations/protocol.ts';
 import { commandDeps, savedSetsOf } from './commandSupport.ts';
 
 const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Risk } from '../../../src/operations/model/consequences.ts';
-import type { Plan } from '../../../src/operations/plan/protocol.ts';
+import type { Risk } from '../../../src/plans/model/consequences.ts';
+import type { Plan } from '../../../src/operations/protocol.ts';
 import type { Manifest } from './deleteSupport.ts';
 import type { Scenario, SetOptions } from './scenarioSupport.ts';
 

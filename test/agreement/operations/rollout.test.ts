@@ -19,7 +19,7 @@ import {
 } from './commandSupport.ts';
 import { type Blocked, rolloutRequests } from '../../../src/operations/rollout/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import { planProgress } from '../../../src/operations/plan/protocol.ts';
+import { planProgress } from '../../../src/operations/protocol.ts';
 import { untilObserved } from '../controllers.ts';
 
 const { unblockRollout } = await import('../../../src/operations/rollout/unblockRollout.ui.ts');

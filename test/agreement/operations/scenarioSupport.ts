@@ -5,7 +5,7 @@ import type { Listed } from '../../../dev/cluster/objects.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
 import { hasCode } from '../../../src/base/errors.ts';
-import type { Plan } from '../../../src/operations/plan/protocol.ts';
+import type { Plan } from '../../../src/operations/protocol.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { fake, Uri, window } from '../../support/fakeVscode.ts';
 import { isReady, untilReady, type LiveSet, type Pod } from '../controllers.ts';

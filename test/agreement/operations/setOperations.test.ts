@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import { changeText } from '../../../src/operations/model/changeText.ts';
+import { changeText } from '../../../src/plans/model/changeText.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { clientOf } from '../support.ts';
@@ -9,7 +9,7 @@ import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { listRevisions } from '../../../src/operations/rollout/serve.worker.ts';
 import { performWith, planWith, runSteps } from './clientSupport.ts';
 import { effectsOn, keptNames, riskCodes } from './commandSupport.ts';
-import { deletePod } from '../../../src/operations/steps/deletePod.worker.ts';
+import { deletePod } from '../../../src/plans/steps/deletePod.worker.ts';
 import { untilReady } from '../controllers.ts';
 
 const cluster = await sharedCluster();

@@ -3,7 +3,7 @@ import { after, suite, test } from 'node:test';
 import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
-import type { Operation } from '../../../src/operations/model/operation.ts';
+import type { Operation } from '../../../src/operations/operation.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import type { Operation } from '../../../src/operations/model/operation.ts';
+import type { Operation } from '../../../src/operations/operation.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import type { Row } from '../../../src/views/rows/rows.ts';
 import { present } from '../../../src/views/text/present.ts';
@@ -11,7 +11,7 @@ import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { commandDeps, keptNames, lostNames, planOf, riskCodes } from './commandSupport.ts';
 import { claim, deleting, statefulSet, written, type Manifest, type SetOptions } from './deleteSupport.ts';
-import { planRequests } from '../../../src/operations/plan/protocol.ts';
+import { planRequests } from '../../../src/operations/protocol.ts';
 import { untilReady } from '../controllers.ts';
 
 const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');

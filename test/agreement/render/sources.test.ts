@@ -10,7 +10,7 @@ import type { RawObject } from '../../../src/kube/api/types.ts';
 import { parse } from '../../../src/manifests/yaml/parse.ts';
 import type { Proposal } from '../../../src/manifests/yaml/proposal.ts';
 import { toYaml } from '../../../src/manifests/yaml/scalars.ts';
-import { merged } from '../../../src/operations/model/mergePatch.ts';
+import { merged } from '../../../src/plans/model/mergePatch.ts';
 import { ChartCache } from '../../../src/render/helm/chartCache.worker.ts';
 import { findSources } from '../../../src/render/source/findSources.worker.ts';
 import type { SourceSearch } from '../../../src/render/source/setSource.ts';

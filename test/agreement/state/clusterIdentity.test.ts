@@ -22,7 +22,7 @@ import { type StartForward, forwardRequests } from '../../../src/features/forwar
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { logRequests } from '../../../src/features/logs/protocol.ts';
 import { shellRequests } from '../../../src/features/shell/protocol.ts';
-import { planRequests } from '../../../src/operations/plan/protocol.ts';
+import { planRequests } from '../../../src/operations/protocol.ts';
 
 const set = workload('StatefulSet', 'db', {
   spec: { serviceName: 'db' },

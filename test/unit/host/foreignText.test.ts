@@ -4,7 +4,7 @@ import { fake } from '../../support/fakeVscode.ts';
 import { fakePlanner } from '../operations/support.ts';
 
 const { copyForwardConnection } = await import('../../../src/features/forward/copyForwardConnection.ui.ts');
-const { confirmPlan } = await import('../../../src/operations/plan/confirm.ui.ts');
+const { confirmPlan } = await import('../../../src/operations/confirm.ui.ts');
 const { notify, showDialog, showStatus, withProgress, withStatus } =
   await import('../../../src/host/notify.ts');
 

@@ -1,11 +1,11 @@
 import type { Settings } from '../../../src/host/settings.ts';
-import type { Risk } from '../../../src/operations/model/consequences.ts';
-import type { Operation } from '../../../src/operations/model/operation.ts';
-import type { StepObject } from '../../../src/operations/model/refs.ts';
-import { plannedStep } from '../../../src/operations/plan/plan.worker.ts';
-import { planRequests } from '../../../src/operations/plan/protocol.ts';
-import type { Plan, PlanRequest, RunRequest, RunResult } from '../../../src/operations/plan/protocol.ts';
-import type { Step } from '../../../src/operations/steps/table.worker.ts';
+import type { Risk } from '../../../src/plans/model/consequences.ts';
+import type { Operation } from '../../../src/operations/operation.ts';
+import type { StepObject } from '../../../src/plans/model/refs.ts';
+import { plannedStep } from '../../../src/plans/plan.worker.ts';
+import { planRequests } from '../../../src/operations/protocol.ts';
+import type { Plan, PlanRequest, RunRequest, RunResult } from '../../../src/operations/protocol.ts';
+import type { Step } from '../../../src/plans/steps/table.worker.ts';
 
 export const podObject = (name: string): StepObject => ({
   apiVersion: 'v1',

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { typedClients } from '../../../src/kube/api/typedClients.ts';
-import { attempt } from '../../../src/operations/steps/helpers/serverSideApply.worker.ts';
-import { runPlan, type Runner } from '../../../src/operations/plan/run.worker.ts';
-import { Snapshot } from '../../../src/operations/prediction/snapshot.worker.ts';
+import { attempt } from '../../../src/plans/steps/helpers/serverSideApply.worker.ts';
+import { runPlan, type Runner } from '../../../src/plans/run.worker.ts';
+import { Snapshot } from '../../../src/plans/preflight/snapshot.worker.ts';
 import { planRollBack } from '../../../src/operations/rollout/planRollout.worker.ts';
 import { listRevisions } from '../../../src/operations/rollout/serve.worker.ts';
 import { planGrow } from '../../../src/operations/volumes/planVolumes.worker.ts';
-import { recreateSet } from '../../../src/operations/steps/recreateSet.worker.ts';
+import { recreateSet } from '../../../src/plans/steps/recreateSet.worker.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../kube/support.ts';
 import { planWith } from './support.ts';
 

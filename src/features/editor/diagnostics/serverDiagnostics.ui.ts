@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
-import type { ApplyOutcome } from '../../../operations/model/applyOutcome.ts';
+import type { ApplyOutcome } from '../../../plans/model/applyOutcome.ts';
 import { toRange } from '../ranges.ui.ts';
 import { serverFindings } from './serverFindings.ts';
 

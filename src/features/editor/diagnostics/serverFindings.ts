@@ -1,7 +1,7 @@
 import type { TextRange } from '../../../base/text.ts';
 import { rangeOf } from '../../../manifests/yaml/locate.ts';
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
-import type { ApplyOutcome } from '../../../operations/model/applyOutcome.ts';
+import type { ApplyOutcome } from '../../../plans/model/applyOutcome.ts';
 
 /** An error or warning from the API server about a token in a manifest. */
 export interface ServerFinding {

@@ -1,5 +1,5 @@
-import type { Effect } from '../../../../src/operations/model/consequences.ts';
-import type { Plan } from '../../../../src/operations/plan/protocol.ts';
+import type { Effect } from '../../../../src/plans/model/consequences.ts';
+import type { Plan } from '../../../../src/operations/protocol.ts';
 import { isReady, type Live, type View } from './observer.ts';
 import { creationObstacles, startObstacles } from './realObstacles.ts';
 import type { Scenario } from './scenarios.ts';

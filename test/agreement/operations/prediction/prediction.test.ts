@@ -3,13 +3,13 @@ import { after, test } from 'node:test';
 import { CancellationTokenSource } from 'vscode-jsonrpc';
 import { exclusiveCluster } from '../../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../../dev/lib/waiting.ts';
-import type { Operation } from '../../../../src/operations/model/operation.ts';
+import type { Operation } from '../../../../src/operations/operation.ts';
 import {
   planProgress,
   planRequests,
   type Plan,
   type RunResult,
-} from '../../../../src/operations/plan/protocol.ts';
+} from '../../../../src/operations/protocol.ts';
 import { savedSetChanged } from '../../../../src/operations/volumes/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { expandableClass } from '../../../support/fakeResizer.ts';

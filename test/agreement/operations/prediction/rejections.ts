@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '../../../../dev/cluster/cluster.ts';
-import type { Operation } from '../../../../src/operations/model/operation.ts';
+import type { Operation } from '../../../../src/operations/operation.ts';
 import type { Live } from './observer.ts';
 import { rejectionOf } from './obstacles.ts';
 import type { World } from './world.ts';

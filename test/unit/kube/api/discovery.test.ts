@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
-import { makePlan } from '../../../../src/operations/plan/plan.worker.ts';
+import { makePlan } from '../../../../src/plans/plan.worker.ts';
 import { objectPath } from '../../../../src/kube/api/discovery.ts';
 import { clientFor, FakeApiServer } from '../support.ts';
 

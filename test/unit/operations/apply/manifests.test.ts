@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
-import type { Operation } from '../../../../src/operations/model/operation.ts';
-import type { Step } from '../../../../src/operations/steps/table.worker.ts';
+import type { Operation } from '../../../../src/operations/operation.ts';
+import type { Step } from '../../../../src/plans/steps/table.worker.ts';
 import { fake, Uri } from '../../../support/fakeVscode.ts';
 import { applyRequests } from '../../../../src/operations/apply/protocol.ts';
 import { renderRequests } from '../../../../src/render/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
-import type { Plan } from '../../../../src/operations/plan/protocol.ts';
+import type { Plan } from '../../../../src/operations/protocol.ts';
 import { fakePlanner, planWith, risk } from '../support.ts';
 
 const { applyManifest } = await import('../../../../src/operations/apply/applyManifest.ui.ts');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fake } from '../../../support/fakeVscode.ts';
-import type { Plan } from '../../../../src/operations/plan/protocol.ts';
+import type { Plan } from '../../../../src/operations/protocol.ts';
 import { fakePlanner, planWith, podObject, risk } from '../support.ts';
 
 const { deleteRows } = await import('../../../../src/operations/delete/delete.ui.ts');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { serverFindings } from '../../../../../src/features/editor/diagnostics/serverFindings.ts';
 import { parse } from '../../../../../src/manifests/yaml/parse.ts';
-import type { ApplyOutcome } from '../../../../../src/operations/model/applyOutcome.ts';
+import type { ApplyOutcome } from '../../../../../src/plans/model/applyOutcome.ts';
 
 const service = `apiVersion: v1
 kind: Service

@@ -1,0 +1,343 @@
+import * as vscode from 'vscode';
+import { cancelled, UserError } from '../base/errors.ts';
+import { visible } from '../base/visible.ts';
+import { diffScheme } from '../host/contributions.ts';
+import { notify, showDialog, withProgress, withStatus } from '../host/notify.ts';
+import { askText, pick, type Choice } from '../host/quickInput.ts';
+import type { Settings } from '../host/settings.ts';
+import type { WorkerClient } from '../host/workerClient.ts';
+import { toYaml } from '../manifests/yaml/scalars.ts';
+import { clusterRef, type ClusterRef } from '../state/objects/refs.ts';
+import type { DiffDocuments } from './apply/diffDocuments.ui.ts';
+import { objectLabel } from '../plans/model/changeText.ts';
+import type { Risk } from '../plans/model/consequences.ts';
+import type { Operation } from './operation.ts';
+import { definitionOf } from '../plans/model/savedSet.ts';
+import {
+  dialogText,
+  dialogTitle,
+  fittingLines,
+  headlineOf,
+  namespaceOf,
+  placeOf,
+} from '../plans/dialog/dialogText.ts';
+import { kubectlText } from './kubectl/kubectl.ui.ts';
+import { losesData, planText, refusalOf } from '../plans/dialog/planText.ts';
+import { planProgress, planRequests } from './protocol.ts';
+import type { Failure, Plan, PlannedCluster, Progress, RunResult } from './protocol.ts';
+
+export interface ConfirmDeps {
+  readonly worker: WorkerClient;
+  readonly settings: Settings;
+  readonly differences: DiffDocuments;
+}
+
+/** What a command adds to the dialog. Everything about consequences comes from the plan. */
+export interface Question {
+  readonly target: ClusterRef;
+  readonly operation: Operation;
+  /** Returns the question for a place such as `prod (namespace shop)`. */
+  readonly message: (place: string) => string;
+  /** The label of the button that runs the plan. The dialog extends it if data is lost. A preview has none. */
+  readonly action: string | ((plan: Plan) => string) | undefined;
+  /** The text that the user must type in a protected context. Defaults to the context. */
+  readonly name?: string | undefined;
+  /** A line below the summary. It must say something about this case, not about the command. */
+  readonly detail?: string | undefined;
+  /** Returns what the user must decide before the dialog, if anything. */
+  decision?(plan: Plan): Decision | undefined;
+  /** Opens a comparison, which *Show Plan* puts beside the plan. */
+  showDiff?(): Promise<unknown>;
+  /** Called with each plan before it is shown. Can return a question to ask instead. */
+  onPlan?(plan: Plan): Question | undefined | Promise<Question | undefined>;
+  /** Called after the confirmation. Throws to prevent the run. */
+  beforeRun?(): void;
+  onProgress?(progress: Progress): void;
+  /** Offers *Try Again* if only some steps fail. */
+  readonly canRetry?: boolean;
+}
+
+/** A quick pick between variants of a change. Enter chooses the first one, so it must be the safest. */
+export interface Decision {
+  readonly placeHolder: string;
+  /** A choice without `instead` continues with the current question. */
+  readonly choices: readonly (Choice & { readonly instead?: Question })[];
+}
+
+/** Returns the cluster of the selected objects. @throws UserError (`invalid`) if they are in different clusters */
+export function targetOf([first, ...others]: readonly [ClusterRef, ...ClusterRef[]]): ClusterRef {
+  if (others.every(({ context, clusterId }) => context === first.context && clusterId === first.clusterId))
+    return clusterRef(first);
+  throw new UserError({
+    code: 'invalid',
+    message: vscode.l10n.t('The selected objects are in different contexts.'),
+    remedy: vscode.l10n.t('Select objects of one context.'),
+  });
+}
+
+interface Asked {
+  readonly question: Question;
+  readonly plan: Plan;
+  readonly cluster: PlannedCluster;
+  /** The first paragraph of the dialog. */
+  readonly note?: string;
+}
+
+let runs = 0;
+
+/**
+ * Plans an operation, lets the user choose a variant, shows the plan, and runs it after the user has confirmed it. Asks again if the plan has changed by then. Returns the
+ * plan that ran, without asking if it has no steps.
+ * @throws UserError if the plan is refused or a step fails, or `cancelled`
+ */
+export async function confirmPlan(deps: ConfirmDeps, first: Question): Promise<Plan> {
+  let asked = await planned(deps, first);
+  asked = await decided(deps, asked, asked.question.decision?.(asked.plan));
+  for (;;) {
+    asked = await decided(deps, asked, retainDecision(asked));
+    const { question, plan, cluster } = asked;
+    if (plan.steps.length === 0 && question.action !== undefined) return plan;
+    await ask(deps, asked);
+    const result = await run(deps, asked);
+    if ('changed' in result) {
+      const note = vscode.l10n.t('The cluster has changed. Review the new plan.');
+      asked = await checked(deps, { ...asked, plan: result.changed, note });
+    } else if (result.failures.length === 0) return plan;
+    else {
+      await assertRetry(asked, result);
+      asked = await planned(deps, { ...question, target: cluster });
+    }
+  }
+}
+
+async function planned(deps: ConfirmDeps, question: Question): Promise<Asked> {
+  const { operation } = question;
+  const target = clusterRef(question.target);
+  const title = vscode.l10n.t('Checking the effects…');
+  const response = await withStatus(title, () =>
+    deps.worker.request(planRequests.plan, { target, operation }),
+  );
+  return checked(deps, { question, ...response });
+}
+
+/** Lets the command react to a new plan. @throws UserError if the plan is refused */
+async function checked(deps: ConfirmDeps, asked: Asked): Promise<Asked> {
+  const { question, plan, cluster } = asked;
+  const instead = await question.onPlan?.(plan);
+  if (instead) return planned(deps, { ...instead, target: cluster });
+  const refusal = refusalOf(plan);
+  return refusal ? refuse(refusal, cluster) : asked;
+}
+
+/** Returns the plan of the variant that the user chooses. @throws UserError (`cancelled`) */
+async function decided(deps: ConfirmDeps, asked: Asked, decision: Decision | undefined): Promise<Asked> {
+  if (!decision || asked.plan.steps.length === 0) return asked;
+  const { choices, placeHolder } = decision;
+  const { instead } = await pick(choices, { title: messageOf(asked), placeHolder });
+  return instead ? { ...asked, ...(await planned(deps, { ...instead, target: asked.cluster })) } : asked;
+}
+
+/** Offers to keep the volumes of claims that disappear, or may disappear, although the user didn't ask to delete them. */
+function retainDecision({ question, plan }: Asked): Decision | undefined {
+  const { operation, action } = question;
+  const isMeant = operation.type === 'delete' && operation.keep === 'nothing';
+  // Replace Volume already retains the volumes that it can.
+  const isSideEffect =
+    !isMeant && operation.type !== 'replaceVolume' && plan.effects.some(({ cause }) => cause === 'reclaim');
+  // Without a headline, the volumes are already retained.
+  const isAtRisk = plan.risks.some(
+    ({ code, headline }) => code === 'claims-at-risk' && headline !== undefined,
+  );
+  if (action === undefined || operation.retainVolumes || !(isSideEffect || isAtRisk)) return undefined;
+  return {
+    placeHolder: vscode.l10n.t('This change can delete volumes. Select what happens to their data'),
+    choices: [
+      {
+        label: vscode.l10n.t('Retain Volumes First'),
+        detail: vscode.l10n.t('Sets their reclaim policy to Retain, so the data stays if a claim is deleted'),
+        instead: { ...question, operation: { ...operation, retainVolumes: true } },
+      },
+      {
+        label: vscode.l10n.t("Don't Retain Volumes"),
+        detail: vscode.l10n.t('The data is deleted with its claim'),
+      },
+    ],
+  };
+}
+
+function messageOf({ question, plan, cluster }: Asked): string {
+  return question.message(placeOf(plan, cluster));
+}
+
+/** Offers to open the resource of an operator, and throws. */
+function refuse({ code, message, objects: [set] = [] }: Risk, cluster: ClusterRef): never {
+  if (code !== 'managed' || !set)
+    throw new UserError({ code: code === 'forbidden' ? code : 'invalid', reason: code, message });
+  const open = vscode.l10n.t('Show Managing Resource');
+  const row = { type: set.kind.toLowerCase(), set: { ...set, ...clusterRef(cluster) } };
+  void notify('warning', message, open).then(
+    (answer) => answer === open && vscode.commands.executeCommand('kubesets.showManager', { row }),
+  );
+  throw cancelled();
+}
+
+/** Shows the dialog until the user has confirmed the plan. @throws UserError (`cancelled`) */
+async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
+  const { question, plan, cluster, note } = asked;
+  const message = dialogTitle(messageOf(asked), plan);
+  const detail = [
+    ...(note === undefined ? [] : [note]),
+    ...dialogText(plan, question.operation, question.detail),
+  ];
+  const showPlan = vscode.l10n.t('Show Plan');
+  // Enter chooses the first button.
+  const actions =
+    headlineOf(plan) === undefined ? [...actionOf(asked), showPlan] : [showPlan, ...actionOf(asked)];
+  for (;;) {
+    const answer = await showDialog({ message, detail, actions });
+    if (answer === undefined) throw cancelled();
+    if (answer !== showPlan) break;
+    await openPlan(deps, asked);
+    // A dialog would cover the editor and prevent scrolling.
+    if (!(await wantsBack(message))) throw cancelled();
+  }
+  if (cluster.isProtected) await confirmByName(message, question.name ?? cluster.context, cluster);
+  question.beforeRun?.();
+}
+
+/** The notification hides after a few seconds, so closing the editor also returns to the dialog. */
+async function wantsBack(message: string): Promise<boolean> {
+  const closing = Promise.withResolvers<true>();
+  const subscription = vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
+    const inputs = closed.map(
+      ({ input }) => input as { uri?: vscode.Uri; modified?: vscode.Uri } | undefined,
+    );
+    if (inputs.some((input) => (input?.uri ?? input?.modified)?.scheme === diffScheme)) closing.resolve(true);
+  });
+  try {
+    const answer = notify('information', message, vscode.l10n.t('Back to Dialog'));
+    return Boolean(await Promise.race([answer, closing.promise]));
+  } finally {
+    subscription.dispose();
+  }
+}
+
+function actionOf({ question: { action, operation }, plan }: Asked): readonly string[] {
+  if (action === undefined) return [];
+  const label = typeof action === 'string' ? action : action(plan);
+  if (losesData(plan)) return [vscode.l10n.t('{0} and Lose Data', label)];
+  return [operation.retainVolumes ? vscode.l10n.t('Retain and {0}', label) : label];
+}
+
+function location({ plan, cluster: { context, server } }: Asked): string {
+  const namespace = namespaceOf(plan);
+  return namespace === undefined
+    ? vscode.l10n.t('Context {0} ({1})', context, server)
+    : vscode.l10n.t('Context {0} ({1}), namespace {2}', context, server, namespace);
+}
+
+async function openPlan({ differences, settings }: ConfirmDeps, asked: Asked): Promise<void> {
+  const { question, plan } = asked;
+  const { operation } = question;
+  const definition =
+    operation.type === 'resume' ? toYaml(definitionOf(operation.saved).spec).trimEnd().split('\n') : [];
+  const text = planText(plan, [
+    ['kubectl', kubectlLines(settings, asked)],
+    [vscode.l10n.t('Note'), kubectlNotes(plan)],
+    [vscode.l10n.t('Saved definition'), definition],
+  ]);
+  const title = dialogTitle(messageOf(asked), plan);
+  const hint = vscode.l10n.t('Nothing has changed yet. Close this editor to return to the dialog.');
+  const header = [title, location(asked), question.detail ?? [], hint].flat().map(visible).join('\n');
+  await question.showDiff?.();
+  await differences.showText(vscode.l10n.t('Plan'), `${header}\n\n${text}`, {
+    isBeside: question.showDiff !== undefined,
+  });
+}
+
+/** Returns the equivalent commands, or the reason why the user's shell can't run them. */
+function kubectlLines(settings: Settings, { plan, cluster }: Asked): readonly string[] {
+  if (plan.kubectl.length === 0) return [];
+  try {
+    return kubectlText(plan.kubectl, cluster, settings.cluster).split('\n');
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return [error.message, error.remedy ?? []].flat();
+  }
+}
+
+function kubectlNotes({ kubectl, steps }: Plan): readonly string[] {
+  if (kubectl.length === 0 || !steps.some(({ type }) => type === 'releaseFields')) return [];
+  return [
+    vscode.l10n.t(
+      'After these commands, the next server-side apply, such as helm upgrade, may need --force-conflicts.',
+    ),
+  ];
+}
+
+/** Makes the user type a name, as protected contexts require. @throws UserError (`cancelled`) */
+export async function confirmByName(
+  title: string,
+  name: string,
+  { label }: Pick<PlannedCluster, 'label'>,
+): Promise<void> {
+  const typed = await askText({
+    title,
+    prompt: vscode.l10n.t('{0} is a protected context. Type {1} to continue.', label, name),
+    ignoreFocusOut: true,
+    problemOf: (value) => (value === name ? undefined : vscode.l10n.t('Type {0} exactly.', name)),
+  });
+  if (typed !== name) throw cancelled();
+}
+
+async function run({ worker }: ConfirmDeps, { question, plan, cluster }: Asked): Promise<RunResult> {
+  const id = `run-${++runs}`;
+  const request = {
+    target: clusterRef(cluster),
+    operation: question.operation,
+    confirmed: { fingerprint: plan.fingerprint, availability: plan.availability },
+    id,
+  };
+  const title = vscode.l10n.t('Changing {0}', cluster.label);
+  if (!plan.steps.some(({ isSlow }) => isSlow))
+    return withStatus(title, () => worker.request(planRequests.run, request));
+  return withProgress(title, async (report, token) => {
+    let reported = 0;
+    const subscription = worker.on(planProgress, (progress) => {
+      if (progress.id !== id) return;
+      report(progress.message, ((progress.done - reported) / plan.steps.length) * 100);
+      reported = progress.done;
+      question.onProgress?.(progress);
+    });
+    try {
+      return await worker.request(planRequests.run, request, token);
+    } finally {
+      subscription.dispose();
+    }
+  });
+}
+
+/** @throws UserError with the failures, unless the user wants to try again */
+async function assertRetry(
+  { question, plan }: Asked,
+  { done, failures }: { readonly done: number; readonly failures: readonly Failure[] },
+): Promise<void> {
+  const [{ error }] = failures as [Failure];
+  const objects = new Set(plan.steps.map(({ object }) => objectLabel(object)));
+  if (objects.size === 1 && done === 0) throw new UserError(error);
+  const lines = failures.map((one) => `${objectLabel(one.object)}: ${one.error.message}`);
+  const progress = vscode.l10n.t('Completed {0} of {1} steps.', done, plan.steps.length);
+  if (question.canRetry && done > 0) {
+    const actions = [vscode.l10n.t('Try Again')];
+    if (await showDialog({ message: progress, detail: [fittingLines(lines), error.remedy ?? []], actions }))
+      return;
+    throw cancelled();
+  }
+  // Show a remedy only if it applies to all failures.
+  const remedy = failures.every((one) => one.error.remedy === error.remedy) ? error.remedy : undefined;
+  throw new UserError({
+    ...error,
+    message: lines.join(' '),
+    remedy: [done > 0 && progress, remedy].filter(Boolean).join(' '),
+  });
+}

@@ -1,0 +1,86 @@
+import * as vscode from 'vscode';
+import { UserError } from '../../base/errors.ts';
+import type { ClusterSettings } from '../../host/settings.ts';
+import type { ClusterRef } from '../../state/objects/refs.ts';
+import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
+
+/** Formats kubectl commands for the user's default shell. Each command runs only if the previous one succeeds. */
+export function kubectlText(
+  commands: readonly KubectlCommand[],
+  { context }: ClusterRef,
+  { kubeconfig }: Pick<ClusterSettings, 'kubeconfig'>,
+): string {
+  const name = /(pwsh|powershell|cmd)(\.exe)?$/i.exec(vscode.env.shell)?.[1]?.toLowerCase();
+  const { quote, files, chain } = name === undefined ? posix : name === 'cmd' ? commandPrompt : powerShell;
+  const prefix = kubeconfig.length === 0 ? '' : files(kubeconfig);
+  const argument = (arg: KubectlCommand[number]): string =>
+    typeof arg === 'string' ? quote(arg) : `> ${quote(arg.to)}`;
+  return chain(
+    commands.map((args) => `${prefix}${['kubectl', '--context', context, ...args].map(argument).join(' ')}`),
+  );
+}
+
+interface Shell {
+  readonly chain: (commands: readonly string[]) => string;
+  readonly quote: (text: string) => string;
+  /** Returns a prefix that selects kubeconfig files for the following command. */
+  readonly files: (paths: readonly string[]) => string;
+}
+
+function posixFiles(paths: readonly string[]): string {
+  const files = paths.map((path) =>
+    path.startsWith('~/') ? `~/${quoteForPosix(path.slice(2))}` : quoteForPosix(path),
+  );
+  return `KUBECONFIG=${files.join(':')} `;
+}
+
+function powerShellFiles(paths: readonly string[]): string {
+  const files = paths.map((path) =>
+    /^~[\\/]/.test(path) ? `$HOME+${powerShellLiteral(path.slice(1))}` : powerShellLiteral(path),
+  );
+  const separator = vscode.env.shell.startsWith('/') ? ':' : ';';
+  return `$env:KUBECONFIG=${files.join(`+'${separator}'+`)}; `;
+}
+
+/** Windows PowerShell has no `&&`. */
+function powerShellChain([first = '', ...rest]: readonly string[]): string {
+  return rest.length === 0 ? first : `${first}; if ($?) {\n${powerShellChain(rest)} }`;
+}
+
+const posix: Shell = { quote: quoteForPosix, files: posixFiles, chain: (all) => all.join(' &&\n') };
+const powerShell: Shell = { quote: quoteForPowerShell, files: powerShellFiles, chain: powerShellChain };
+const commandPrompt: Shell = {
+  chain: (all) => all.join(' && '),
+  quote: quoteForCommandPrompt,
+  files: (paths) =>
+    `set ${quoteForCommandPrompt(`KUBECONFIG=${paths.join(';')}`).replaceAll('~\\', '%USERPROFILE%\\')}&& `,
+};
+
+/** Matches text that needs no quoting in any shell. */
+const PLAIN = /^[\w./:=-]+$/;
+
+/** Puts backslashes outside the quotes, because fish interprets them even within quotes. */
+export function quoteForPosix(text: string): string {
+  return PLAIN.test(text) ? text : `'${text.replace(/['\\]/g, "'\\$&'")}'`;
+}
+
+/** Quotes an argument if necessary. Options that contain a dot or colon need quotes, because PowerShell would split them there. */
+export function quoteForPowerShell(text: string): string {
+  return PLAIN.test(text) && !/^-.*[.:]/.test(text) ? text : powerShellLiteral(text);
+}
+
+/** Returns a single-quoted string. Curly quotes are escaped, too, because PowerShell treats them like straight quotes. */
+function powerShellLiteral(text: string): string {
+  return `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
+}
+
+/** @throws UserError if the text has characters that cmd.exe interprets even within quotes */
+export function quoteForCommandPrompt(text: string): string {
+  if (PLAIN.test(text)) return text;
+  if (!/["%!\r\n]/.test(text)) return `"${text}"`;
+  throw new UserError({
+    code: 'invalid',
+    message: vscode.l10n.t("{0} can't be quoted for cmd.exe.", text),
+    remedy: vscode.l10n.t('Select PowerShell as the default terminal profile.'),
+  });
+}

@@ -1,0 +1,73 @@
+import type { ManifestObject, RawObject } from '../kube/api/types.ts';
+import type { Named, NamedSet } from '../plans/model/refs.ts';
+import type { SavedSet } from '../plans/model/savedSet.ts';
+
+/** A change that the user has asked for. It names no cluster, so all its objects are in the cluster of the request. */
+export type Operation = (
+  | { readonly type: 'scale'; readonly set: NamedSet; readonly replicas: number }
+  /** Makes the changes from `base`, the set as the user first saw it, to `edited`. `problems` are as for `apply`. */
+  | {
+      readonly type: 'edit';
+      readonly set: NamedSet;
+      readonly base: RawObject;
+      readonly edited: RawObject;
+      readonly problems?: readonly string[];
+    }
+  | { readonly type: 'restart'; readonly sets: readonly NamedSet[] }
+  /** `revision` is the name of a ControllerRevision. The default is the previous one. */
+  | { readonly type: 'rollBack'; readonly set: NamedSet; readonly revision?: string }
+  | { readonly type: 'hold'; readonly set: NamedSet }
+  | { readonly type: 'continue'; readonly set: NamedSet; readonly pods: 'next' | 'all' }
+  | { readonly type: 'unblock'; readonly set: NamedSet }
+  | { readonly type: 'deletePods'; readonly pods: readonly Named[]; readonly force?: boolean }
+  /** Without `pod`, the drill replaces each pod in turn. */
+  | { readonly type: 'drill'; readonly set: NamedSet; readonly pod?: Named }
+  /** Adds an ephemeral container that sees the processes and volumes of `container`. */
+  | { readonly type: 'debug'; readonly pod: Named; readonly container: string; readonly image: string }
+  /** Stops the containers of a pod, and adds an ephemeral one that is like `container`. Continues a repair that has begun. */
+  | { readonly type: 'repair'; readonly pod: Named; readonly container: string }
+  | { readonly type: 'finishRepair'; readonly pod: Named }
+  /** Creates the Job `job`, whose pod mounts an unused claim. `user` defaults to that of the claim's StatefulSet. */
+  | {
+      readonly type: 'browse';
+      readonly claim: Named;
+      readonly job: string;
+      readonly image: string;
+      readonly user?: number | undefined;
+    }
+  | { readonly type: 'grow'; readonly set: NamedSet; readonly template: string; readonly size: string }
+  /** Gives the pod with this ordinal new, empty claims. */
+  | {
+      readonly type: 'replaceVolume';
+      readonly set: NamedSet;
+      readonly ordinal: number;
+      readonly claims: readonly Named[];
+    }
+  /** Completes or gives up an interrupted re-creation. */
+  | { readonly type: 'resume' | 'discard'; readonly saved: SavedSet }
+  | {
+      readonly type: 'apply';
+      readonly objects: readonly ManifestObject[];
+      /** The namespace of objects that don't name one. */
+      readonly namespace: string;
+      /** The linter's reasons why the objects can't work. */
+      readonly problems?: readonly string[];
+      /** The arguments with which kubectl reads the same objects, if there are any. */
+      readonly files?: readonly string[] | undefined;
+    }
+  | {
+      readonly type: 'delete';
+      readonly objects: readonly ManifestObject[];
+      readonly namespace: string;
+      /** `data` skips the objects whose deletion would delete data. `pods` deletes only sets, and nothing that they own. */
+      readonly keep: 'data' | 'pods' | 'nothing';
+    }
+  | { readonly type: 'cordon'; readonly nodes: readonly Named[]; readonly unschedulable: boolean }
+  /** Can be planned, but not run. */
+  | { readonly type: 'drain'; readonly node: string }
+) & {
+  /** First sets the reclaim policy of the volumes that would or may be deleted to `Retain`. */
+  readonly retainVolumes?: boolean;
+};
+
+export type OperationOf<T extends Operation['type']> = Operation & { readonly type: T };

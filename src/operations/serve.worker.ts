@@ -1,0 +1,111 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../base/errors.ts';
+import { poll } from '../base/waiting.ts';
+import { readOnlyError } from '../kube/api/api.ts';
+import { matchesContext } from '../state/objects/contexts.ts';
+import { clusterRef, type SetKind } from '../state/objects/refs.ts';
+import { everyMemberRow } from '../views/rows/memberRows.ts';
+import type { ViewServices } from '../views/services.ts';
+import { present } from '../views/text/present.ts';
+import { findSet, type Session } from '../state/session/session.ts';
+import { replacePod, type ForwardList } from '../plans/steps/replacePod.worker.ts';
+import { isClaim } from '../plans/model/item.ts';
+import { savedSetChanged } from './volumes/protocol.ts';
+import { isConfirmed, makePlan } from '../plans/plan.worker.ts';
+import { refusalOf } from '../plans/dialog/planText.ts';
+import { planProgress, planRequests, type PlanRequest, type RunRequest, type RunResult } from './protocol.ts';
+import { readSet } from '../plans/steps/helpers/requests.worker.ts';
+import { runPlan, type Runner } from '../plans/run.worker.ts';
+
+/** Serves the plans of all operations. The steps never come from the other thread: the worker runs only what it has just planned. */
+export function servePlans(services: ViewServices, forwards: ForwardList): void {
+  const { router, sessions } = services;
+  const open = async ({ target, operation }: PlanRequest): Promise<Session> => {
+    const session = await sessions.openForCluster(target);
+    const { context } = session.target;
+    if (operation.type !== 'drain' && sessions.isReadOnly(context)) throw readOnlyError(context.name);
+    if (operation.type === 'drill' && isProtected(session)) {
+      const message = l10n.t('{0} is a protected context. Run failover drills elsewhere.', context.name);
+      throw new UserError({ code: 'forbidden', message });
+    }
+    return session;
+  };
+  const isProtected = ({ target }: Session): boolean =>
+    matchesContext(sessions.settings.protectedContexts ?? [], target.context);
+
+  router.on(planRequests.plan, async (request, signal) => {
+    const session = await open(request);
+    const { client, store } = session;
+    const cluster = {
+      ...clusterRef(store),
+      label: sessions.labelOf(store.context),
+      server: client.server,
+      isProtected: isProtected(session),
+    };
+    return {
+      cluster,
+      plan: await sessions.keepAliveDuring(session, () =>
+        makePlan(client, request.operation, signal, sessions.settings.readSecrets),
+      ),
+    };
+  });
+  router.on(planRequests.run, async (request, signal) => {
+    const session = await open(request);
+    return sessions.keepAliveDuring(session, () => run(services, forwards, session, request, signal));
+  });
+  router.on(planRequests.readSet, async ({ set }, signal) =>
+    readSet((await sessions.openForCluster(set)).client, set, signal),
+  );
+}
+
+async function run(
+  { router, sessions, rows, clock }: ViewServices,
+  forwards: ForwardList,
+  session: Session,
+  { operation, confirmed, id }: RunRequest,
+  signal: AbortSignal,
+): Promise<RunResult> {
+  const { client, store } = session;
+  const { readSecrets } = sessions.settings;
+  const plan = await makePlan(client, operation, signal, readSecrets);
+  if (!isConfirmed(plan, confirmed) || refusalOf(plan)) return { changed: plan };
+  if (operation.type === 'delete') store.keepClaims(plan.kept.filter(isClaim).map(({ uid = '' }) => uid));
+  // Replacing pods needs the watches of their namespace, even if the window shows another context.
+  const watched = new Set(
+    plan.steps.flatMap(({ type, object }) => (type === 'replacePod' ? object.namespace : [])),
+  );
+  const keepAlives = [...watched].map((namespace) => sessions.keepAlive(session, namespace));
+  const runner: Runner = {
+    client,
+    signal,
+    readSecrets,
+    report: (progress) => router.notify(planProgress, { id, ...progress }),
+    savedSets: {
+      save: (saved) =>
+        router.request(savedSetChanged, {
+          saved: { ...saved, set: { ...saved.set, ...clusterRef(store) } },
+          isDone: false,
+        }),
+      forget: (saved) => router.request(savedSetChanged, { saved, isDone: true }),
+    },
+    async untilReady({ kind, name, namespace = '' }, report) {
+      await sessions.untilListed(session, namespace, signal);
+      const isReady = (): boolean => {
+        const set = findSet(session, { kind: kind as SetKind, namespace, name }, namespace);
+        const unready = everyMemberRow(set, rows.of(session).sources).find(
+          ({ state }) => state !== 'ready' && state !== 'misscheduled',
+        );
+        if (unready) report(l10n.t('Waiting for {0}', present(unready).label));
+        return !unready;
+      };
+      await poll(isReady, { clock, interval: 250, signal });
+    },
+    replacePod: ({ namespace = '', name, uid = '' }) =>
+      replacePod(session, forwards, { ...clusterRef(store), namespace, name, uid }, signal),
+  };
+  try {
+    return await runPlan(runner, operation, plan);
+  } finally {
+    for (const keepAlive of keepAlives) keepAlive.dispose();
+  }
+}

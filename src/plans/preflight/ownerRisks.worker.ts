@@ -1,0 +1,127 @@
+import type { V1PersistentVolume } from '@kubernetes/client-node';
+import * as l10n from '@vscode/l10n';
+import { hasCode } from '../../base/errors.ts';
+import { objectPath } from '../../kube/api/discovery.ts';
+import { getObject, METADATA } from '../../kube/api/typedClients.ts';
+import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
+import { namesText, objectLabel } from '../model/changeText.ts';
+import { isTemplateClaim } from '../model/claimTemplates.ts';
+import type { Risk } from '../model/consequences.ts';
+import { hasType, isClaim, types } from '../model/item.ts';
+import type { Prediction } from '../risks/prediction.ts';
+import type { Snapshot } from './snapshot.worker.ts';
+import { written } from '../steps/helpers/provided.ts';
+import type { Step } from '../steps/table.worker.ts';
+
+/** Finds the objects that the garbage collector deletes after they are written, because none of their owners exists. */
+export async function ownerRisks(snapshot: Snapshot, prediction: Prediction): Promise<readonly Risk[]> {
+  const { steps } = prediction;
+  // A re-created set gets a new UID.
+  const replaced = new Set(steps.flatMap(({ type, object }) => (type === 'recreateSet' ? object.uid : [])));
+  const dependents = [
+    ...steps.map((step) => ({ object: step.object, references: newOwners(step) })),
+    ...newClaims(prediction),
+  ];
+  const risks: Risk[] = [];
+  for (const step of steps) risks.push(...(await staleClaimRef(snapshot, step)));
+  for (const { object, references } of dependents) {
+    const owners = references.map(({ apiVersion = '', kind = '', name = '', uid = '' }) => ({
+      apiVersion,
+      kind,
+      name,
+      uid,
+    }));
+    const found = await Promise.all(
+      owners.map(async (owner) => !replaced.has(owner.uid) && exists(snapshot, owner, object.namespace)),
+    );
+    if (found.length === 0 || found.includes(true)) continue;
+    const names = [objectLabel(object), namesText(owners.map(objectLabel))];
+    risks.push(
+      found.includes(undefined)
+        ? {
+            code: 'unchecked',
+            level: 'data',
+            message: l10n.t(
+              "Can't read the owners of {0}: {1}. If none exists with the UID in metadata.ownerReferences, the garbage collector deletes it.",
+              ...names,
+            ),
+          }
+        : {
+            code: 'owner-missing',
+            level: 'refusal',
+            message: l10n.t(
+              'The garbage collector would delete {0}, because its owners are deleted or replaced: {1}. Remove metadata.ownerReferences from the manifest, or from the webhook that adds it.',
+              ...names,
+            ),
+          },
+    );
+  }
+  return risks;
+}
+
+/** Returns the first new claim of each claim template. It gets the owners of that template. */
+function newClaims({ rollouts, effects }: Prediction) {
+  const created = effects.filter((effect) => effect.action === 'create' && isClaim(effect));
+  return rollouts.flatMap(({ set }) =>
+    (set.raw.spec?.volumeClaimTemplates ?? []).flatMap(({ metadata = {} }) => {
+      const object = created.find(
+        ({ namespace, name }) =>
+          namespace === set.namespace && isTemplateClaim(name, set, [metadata.name ?? '']),
+      );
+      return object ? { object, references: metadata.ownerReferences ?? [] } : [];
+    }),
+  );
+}
+
+/** Returns the owners of a step's object, if its manifest or admission sets them. */
+function newOwners(step: Step) {
+  if (step.type === 'editSet') return (step.result as RawObject).metadata?.ownerReferences ?? [];
+  if (step.type !== 'apply') return (step.mutation as RawObject | undefined)?.metadata?.ownerReferences ?? [];
+  const isChanged = step.changes.some(({ path }) => path.startsWith('metadata.ownerReferences'));
+  const isSet =
+    isChanged || step.object.uid === undefined || written(step.manifest).metadata?.ownerReferences?.length;
+  return isSet ? (step.after.metadata?.ownerReferences ?? []) : [];
+}
+
+/** A volume counts as released if no claim has the UID in its `claimRef`, as in a backup (`syncVolume` in pkg/controller/volume/persistentvolume). */
+async function staleClaimRef(snapshot: Snapshot, step: Step): Promise<readonly Risk[]> {
+  if (step.type !== 'apply' || !hasType(step.object, types.Volume)) return [];
+  const { claimRef = {}, persistentVolumeReclaimPolicy } =
+    (step.after as Json<V1PersistentVolume>).spec ?? {};
+  const { namespace, name = '', uid } = claimRef;
+  const isNew =
+    step.object.uid === undefined || step.changes.some(({ path }) => path.startsWith('spec.claimRef'));
+  if (!uid || !isNew || persistentVolumeReclaimPolicy === 'Retain') return [];
+  const isFound = await exists(snapshot, { ...types.Claim, name, uid }, namespace ?? 'default');
+  if (isFound) return [];
+  if (isFound === undefined) {
+    const message = l10n.t(
+      "Can't read the claim of PersistentVolume {0}. Unless it has the UID in spec.claimRef, the volume is deleted with its data.",
+      step.object.name,
+    );
+    return [{ code: 'unchecked', level: 'data', message }];
+  }
+  const message = l10n.t(
+    'PersistentVolume {0} would be deleted with its data, because no claim with the UID in spec.claimRef was found. Remove the UID from the manifest.',
+    step.object.name,
+  );
+  return [{ code: 'owner-missing', level: 'refusal', message }];
+}
+
+/** Returns undefined if the owner can't be read. `namespace` is that of the dependent. */
+async function exists(
+  { client, signal }: Snapshot,
+  owner: Pick<ManifestObject, 'apiVersion' | 'kind' | 'name'> & { readonly uid: string },
+  namespace: string | undefined,
+): Promise<boolean | undefined> {
+  try {
+    const found = await objectPath(client, { ...owner, namespace }, 'default', signal);
+    // The garbage collector ignores a cluster-scoped object that names a namespaced owner.
+    if (namespace === undefined && found.namespace !== undefined) return true;
+    const { metadata } = (await getObject(client, found.path, signal, METADATA)) ?? {};
+    return metadata?.uid === owner.uid && !metadata.deletionTimestamp;
+  } catch (error) {
+    if (hasCode(error, 'forbidden', 'invalid', 'server')) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,97 @@
+import { hasType, isClaim, isPod, types, type Item } from '../model/item.ts';
+import { volumeOf, type Model } from '../model/model.ts';
+import type { Step } from '../steps/table.worker.ts';
+import { simulate, type Outcome } from '../simulation/simulate.worker.ts';
+import { inParallel, type Snapshot } from './snapshot.worker.ts';
+import { verdictOn } from './verdicts.worker.ts';
+
+/**
+ * Simulates the steps on the current state of the cluster. Each simulation shows what else has to be read or asked, such as the dependents
+ * of a deleted object or whether a new pod is admitted, so it repeats until nothing is missing.
+ * With `skipsDependents`, it reads only pods, claims, sets and the like.
+ * @throws UserError if the server can't be reached. What the user may not read is noted in `snapshot.unchecked`.
+ */
+export async function predict(
+  snapshot: Snapshot,
+  steps: readonly Step[],
+  { skipsDependents = false } = {},
+): Promise<Outcome> {
+  const namespaces = new Set(steps.flatMap(({ object }) => object.namespace ?? []));
+  await inParallel([...namespaces], (namespace) => snapshot.loadNamespace(namespace));
+  // The preview of a drain spans many namespaces, and deletes nothing.
+  const isPreview = steps.some(({ type }) => type === 'evictPod');
+  for (;;) {
+    const outcome = simulate(snapshot, steps);
+    const { loads } = snapshot;
+    for (const one of [outcome, outcome.unblocked ?? []].flat()) {
+      await Promise.all([
+        loadAffected(snapshot, one),
+        !isPreview && !skipsDependents && loadDependents(snapshot, one.model, steps),
+      ]);
+    }
+    if (snapshot.loads !== loads) continue;
+    const open = [...outcome.model.inquiries].filter(([key]) => !snapshot.verdicts.has(key));
+    if (open.length === 0) return outcome;
+    await inParallel(open, async ([key, inquiry]) =>
+      snapshot.verdicts.set(key, await verdictOn(snapshot, inquiry, steps)),
+    );
+  }
+}
+
+function deletedItems({ fates }: Model): readonly Item[] {
+  return [...fates].flatMap(([item, fate]) => (fate.isDeleted && !fate.isCreated ? item : []));
+}
+
+async function loadAffected(snapshot: Snapshot, { model, rollouts }: Outcome): Promise<void> {
+  const deleted = deletedItems(model);
+  const namespaces = new Set(deleted.flatMap((item) => namespaceOf(item) ?? []));
+  const pods = [...deleted.filter(isPod), ...rollouts.flatMap(({ initialPods }) => initialPods)];
+  const hasDaemonSet = rollouts.some(({ set }) => set.kind === 'DaemonSet' && !set.isTerminating);
+  // A volume can tie a new pod to a node.
+  const newPods = [...model.fates].flatMap(([item, { member }]) => (member && isPod(item) ? item : []));
+  const claims = [...deleted.filter(isClaim), ...newPods.flatMap((pod) => model.claimsOf(pod))];
+  // A node's new labels or taints can exclude its network plugin.
+  const changesNode = [...model.fates].some(
+    ([item, { changes = [] }]) =>
+      hasType(item, types.Node) && changes.some(({ path }) => path !== 'spec.unschedulable'),
+  );
+  await Promise.all([
+    changesNode && snapshot.loadNetworkPlugins(),
+    snapshot.loadNodes(
+      hasDaemonSet || changesNode ? undefined : [...new Set(pods.flatMap(({ node }) => node ?? []))],
+    ),
+    snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || [])),
+    rollouts.length > 0 && snapshot.loadVersion(),
+    ...[...namespaces].map((namespace) => snapshot.loadNamespace(namespace)),
+  ]);
+}
+
+/** Returns the namespace that the deletion of an object affects. */
+function namespaceOf(item: Item): string | undefined {
+  if (hasType(item, types.Namespace)) return item.name;
+  if (!hasType(item, types.Volume)) return item.namespace;
+  const { claimRef } = (item.raw['spec'] ?? {}) as { claimRef?: { namespace?: string } };
+  return claimRef?.namespace;
+}
+
+/** The kinds that pods and claims are known to own. */
+const OWNED_BY_PODS = [types.Secret, types.ConfigMap, types.Service, types.VolumeSnapshot];
+
+/** Searches all kinds only if a step deletes an object of the user's choice. That takes a request for each kind. */
+async function loadDependents(snapshot: Snapshot, model: Model, steps: readonly Step[]): Promise<void> {
+  // The dependents of a cluster-scoped object can be anywhere. Volumes aren't worth a search of the whole cluster.
+  const scopes = new Set(
+    deletedItems(model).flatMap((item) => {
+      if (hasType(item, types.Namespace)) return [item.name, undefined];
+      return hasType(item, types.Volume) ? [] : [item.namespace];
+    }),
+  );
+  const searchesAll = steps.some(({ type }) => type === 'delete');
+  for (const namespace of scopes) {
+    if (searchesAll || namespace === undefined) await snapshot.loadDependents(namespace);
+    else {
+      const lists = OWNED_BY_PODS.map((type) => snapshot.loadMetadata(type, namespace));
+      await Promise.all([...lists, snapshot.loadOwnersOfClaims(namespace)]);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+import * as l10n from '@vscode/l10n';
+import { hasCode, UserError } from '../../base/errors.ts';
+import { sentence } from '../../base/text.ts';
+import type { Permission } from '../../kube/api/types.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import type { Risk } from '../model/consequences.ts';
+import { groupOf } from '../model/item.ts';
+import { inParallel, type Snapshot } from './snapshot.worker.ts';
+import { handlerOf, type Step } from '../steps/table.worker.ts';
+import { combined, isAllowed, type Draft } from '../draft.worker.ts';
+import { permissionText } from '../dialog/planText.ts';
+
+/**
+ * Checks the permissions of the steps, and sends each of their writes as a dry run. Returns the steps with what the server would add to
+ * them, and a refusal if one of them would fail.
+ * @throws UserError if the server can't be reached
+ */
+export async function trySteps(snapshot: Snapshot, steps: readonly Step[]): Promise<Draft> {
+  const checked = steps.filter((step) => !handlerOf(step).skipsAccessReview);
+  const refusals = await denied(snapshot, permissionsOf(checked));
+  if (refusals.length > 0) return { steps, risks: refusals };
+  const removal = steps.findIndex(
+    ({ type, object }) => type === 'delete' && groupOf(object) === 'admissionregistration.k8s.io',
+  );
+  const drafts: Draft[] = [];
+  await inParallel([...steps.entries()], async ([at, step]) => {
+    drafts[at] = await tryStep(snapshot, step, removal >= 0 && at > removal);
+  });
+  const draft = combined(drafts);
+  return { ...draft, risks: [...new Map(draft.risks?.map((risk) => [risk.message, risk])).values()] };
+}
+
+/** With `isAdmissionRemoved`, an earlier step deletes a webhook or policy, which may be the one that rejects this step. */
+async function tryStep(snapshot: Snapshot, step: Step, isAdmissionRemoved: boolean): Promise<Draft> {
+  const handler = handlerOf(step);
+  try {
+    const mutation = await handler.dryRun?.(step, snapshot.dryRun, snapshot.signal);
+    return { steps: [mutation ? { ...step, mutation } : step] };
+  } catch (error) {
+    // The object has just changed. The step notices that itself, because it names its object by UID and generation.
+    if (hasCode(error, 'conflict', 'not-found')) return { steps: [step] };
+    if (!isRejection(error)) throw error;
+    if (handler.riskIfSkipped) return { steps: [], risks: [handler.riskIfSkipped(step)] };
+    if (isAdmissionRemoved || error.message.includes('does not support dry run')) {
+      const message = l10n.t("Couldn't check whether admission accepts all steps.");
+      return { steps: [step], risks: [{ code: 'unchecked', level: 'other', message }] };
+    }
+    const message = l10n.t(
+      'Can\'t make this change, because "{0}" would fail: {1}',
+      handler.text(step),
+      sentence(error.message),
+    );
+    return { steps: [step], risks: [{ code: 'rejected', level: 'refusal', message }] };
+  }
+}
+
+/** Returns whether validation or admission has rejected a write. Any other error says nothing about the write. */
+export function isRejection(error: unknown): error is UserError {
+  if (!(error instanceof UserError)) return false;
+  if (error.reason === 'Mutated') return true;
+  const isFromWebhook = /failed calling webhook|denied the request/.test(error.message);
+  return error instanceof ApiError && (hasCode(error, 'forbidden', 'invalid') || isFromWebhook);
+}
+
+export function permissionsOf(steps: readonly Step[]): readonly Permission[] {
+  const all = steps.flatMap((step) => handlerOf(step).permissions(step));
+  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
+}
+
+async function denied(snapshot: Snapshot, permissions: readonly Permission[]): Promise<readonly Risk[]> {
+  const missing = new Set<Permission>();
+  await inParallel(permissions, async (one) => (await isAllowed(snapshot, one)) || missing.add(one));
+  const texts = new Set(permissions.filter((one) => missing.has(one)).map(permissionText));
+  if (texts.size === 0) return [];
+  const message = l10n.t(
+    "You don't have permission to {0}. Ask your cluster administrator for a role that allows this.",
+    [...texts].join(', '),
+  );
+  return [{ code: 'forbidden', level: 'refusal', message }];
+}

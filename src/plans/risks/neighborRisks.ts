@@ -1,0 +1,188 @@
+import type { V1CronJob, V1PodSpec, V1Service } from '@kubernetes/client-node';
+import * as l10n from '@vscode/l10n';
+import { isSameJson } from '../../base/json.ts';
+import type { Json } from '../../kube/api/types.ts';
+import { referencesOf } from '../../state/needs/references.ts';
+import { namesText, objectsText } from '../model/changeText.ts';
+import type { Effect, Risk } from '../model/consequences.ts';
+import { groupOf, hasType, isPod, isSet, selects, types } from '../model/item.ts';
+import type { AnySet, Item, PodItem, Type } from '../model/item.ts';
+import type { Model } from '../model/model.ts';
+import type { Prediction } from './prediction.ts';
+import type { Outcome } from '../simulation/simulate.worker.ts';
+import { deletedBy } from './surroundings.ts';
+
+// What a change breaks in objects that it doesn't touch.
+
+type Labels = Item['labels'];
+
+const CRON_JOB: Type = { apiVersion: 'batch/v1', kind: 'CronJob', resource: 'cronjobs' };
+
+/** Returns the lists that the risks in this file need. Sets have already been read. */
+export function neighborsToRead(outcome: Outcome): readonly { type: Type; namespace: string }[] {
+  const namespacesOf = (items: readonly Item[]): readonly string[] => [
+    ...new Set(items.flatMap(({ namespace }) => namespace ?? [])),
+  ];
+  return [
+    ...namespacesOf(deletedReferences(outcome)).flatMap((namespace) =>
+      [types.Deployment, CRON_JOB].map((type) => ({ type, namespace })),
+    ),
+    ...namespacesOf(relabeledWorkloads(outcome.model)).map((namespace) => ({
+      type: types.Service,
+      namespace,
+    })),
+  ];
+}
+
+/** Returns the deleted objects that a workload can refer to. */
+function deletedReferences(outcome: Outcome): readonly Item[] {
+  return deletedBy(outcome).filter((item) => {
+    if (groupOf(item) !== '' || outcome.model.fates.get(item)?.cause === 'namespace') return false;
+    // A controller creates this ServiceAccount again.
+    if (item.kind === 'ServiceAccount') return item.name !== 'default';
+    return ['ConfigMap', 'Secret', 'Service'].includes(item.kind);
+  });
+}
+
+function podSpecOf({ kind, raw }: Item): Json<V1PodSpec> {
+  const spec = kind === 'CronJob' ? (raw as Json<V1CronJob>).spec?.jobTemplate?.spec : (raw as AnySet).spec;
+  return spec?.template?.spec ?? {};
+}
+
+function refersTo(workload: Item, { kind, name }: Item): boolean {
+  if (kind === 'Service') return (workload.raw as AnySet).spec?.serviceName === name;
+  const spec = podSpecOf(workload);
+  if (kind === 'ServiceAccount') return spec.serviceAccountName === name;
+  const sources = (spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
+  const others =
+    kind === 'Secret'
+      ? [...sources.map(({ secret }) => secret), ...(spec.imagePullSecrets ?? [])]
+      : sources.map(({ configMap }) => configMap);
+  const references = referencesOf(spec).filter((reference) => reference.kind === kind);
+  return [...references, ...others].some((reference) => reference?.name === name);
+}
+
+/** Finds the deleted objects that a remaining workload refers to. */
+export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
+  const { model, surroundings } = prediction;
+  const objects = deletedReferences(prediction);
+  if (objects.length === 0) return;
+  const gone = new Set(deletedBy(prediction).map(({ uid }) => uid));
+  const workloads = [...[...model.items.values()].filter(isSet), ...surroundings.neighbors].filter(
+    ({ uid, isTerminating }) => !isTerminating && !gone.has(uid),
+  );
+  for (const object of objects) {
+    const users = workloads.filter((one) => one.namespace === object.namespace && refersTo(one, object));
+    if (users.length === 0) continue;
+    const names = namesText(users.map(({ kind, name }) => `${kind} ${name}`));
+    const message =
+      object.kind === 'Service'
+        ? l10n.t('Without Service {0}, the pods of {1} lose their DNS names.', object.name, names)
+        : l10n.t(
+            '{0} {1} is still used by {2}. Without it, new pods may not start.',
+            object.kind,
+            object.name,
+            names,
+          );
+    yield { code: 'object-in-use', level: 'availability', message };
+  }
+}
+
+function templateLabelsOf(workload: Item | undefined): Labels {
+  return (workload?.raw as AnySet | undefined)?.spec?.template?.metadata?.labels ?? {};
+}
+
+function isWorkload(item: Item): boolean {
+  return isSet(item) || hasType(item, types.Deployment);
+}
+
+/** Returns the workloads whose pod template loses or changes a label. */
+function relabeledWorkloads(model: Model): readonly Item[] {
+  return [...model.fates.keys()].filter(isWorkload).filter((workload) => {
+    const after = templateLabelsOf(workload);
+    const before = templateLabelsOf(model.state.items.get(workload.uid));
+    return Object.entries(before).some(([key, value]) => after[key] !== value);
+  });
+}
+
+/** Returns the labels that a pod has once it is updated. Labels that aren't from the template are assumed to come back. */
+function updatedLabels(model: Model, pod: Item, relabeled: readonly Item[]): Labels {
+  const workload = relabeled.find(
+    ({ namespace, raw }) => namespace === pod.namespace && selects((raw as AnySet).spec?.selector, pod),
+  );
+  if (!workload) return pod.labels;
+  const before = templateLabelsOf(model.state.items.get(workload.uid));
+  const others = Object.entries(pod.labels).filter(([key]) => !(key in before));
+  return { ...Object.fromEntries(others), ...templateLabelsOf(workload) };
+}
+
+function selectorOf(service: Item | undefined): Labels {
+  return (service?.raw as Json<V1Service> | undefined)?.spec?.selector ?? {};
+}
+
+/** A Service without a selector selects nothing. */
+function matches(selector: Labels, labels: Labels): boolean {
+  const entries = Object.entries(selector);
+  return entries.length > 0 && entries.every(([key, value]) => labels[key] === value);
+}
+
+/** Finds the Services that stop selecting pods, because the labels of the pods or their own selector change. */
+export function* lostEndpoints({ model, surroundings }: Prediction): Iterable<Risk> {
+  const isService = (item: Item): boolean => hasType(item, types.Service);
+  const relabeled = relabeledWorkloads(model);
+  const changed = [...model.fates].flatMap(([item, { changes, isDeleted }]) =>
+    isService(item) && changes && !isDeleted ? item : [],
+  );
+  const unchanged = surroundings.neighbors.filter(
+    (item) => isService(item) && !changed.some(({ uid }) => uid === item.uid),
+  );
+  const created = [...model.fates].flatMap(([item, { isCreated }]) =>
+    isCreated && isWorkload(item) ? item : [],
+  );
+  for (const service of [...changed, ...unchanged]) {
+    const isNear = ({ namespace }: Item): boolean => namespace === service.namespace;
+    const after = selectorOf(service);
+    const before = changed.includes(service) ? selectorOf(model.state.items.get(service.uid)) : after;
+    const pods = [...model.state.items.values()].filter(isPod).filter(isNear);
+    const staysSelected = (pod: Item): boolean => matches(after, updatedLabels(model, pod, relabeled));
+    const dropped = pods.filter((pod) => matches(before, pod.labels) && !staysSelected(pod));
+    if (dropped.length === 0 || Object.keys(after).length === 0) continue;
+    const hasOthers =
+      pods.some(staysSelected) || created.filter(isNear).some((one) => matches(after, templateLabelsOf(one)));
+    // A new selector that finds other pods is meant to do so.
+    if (hasOthers && !isSameJson(before, after)) continue;
+    const message = hasOthers
+      ? l10n.t('Service {0} will no longer select {1}.', service.name, objectsText(dropped))
+      : l10n.t(
+          'Service {0} will have no endpoints: it will no longer select {1}.',
+          service.name,
+          objectsText(dropped),
+        );
+    yield { code: 'no-endpoints', level: 'availability', message };
+  }
+}
+
+/** If no node has room for a pod, the scheduler evicts pods with a lower priority. Only the pods that were read are checked for data. */
+export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
+  const priorityOf = ({ spec }: PodItem): number => spec.priority ?? 0;
+  const needsRoom = ({ action, changes = [] }: Effect): boolean =>
+    action === 'create' || changes.some(({ path }) => /\.(?:resources|priorityClassName)\b/.test(path));
+  if (!effects.some((effect) => hasType(effect, types.Pod) && needsRoom(effect))) return;
+  const pods = [...model.items.values()].filter(isPod);
+  const priority = pods
+    .filter((pod) => model.fates.get(pod)?.isCreated && pod.spec.preemptionPolicy !== 'Never')
+    .reduce((highest, pod) => Math.max(highest, priorityOf(pod)), 0);
+  if (priority === 0) return;
+  const message = l10n.t('If no node has room, the new pods evict pods with a lower priority.');
+  const claims = pods
+    .filter((pod) => pod.isScheduled && !pod.hasEnded && priorityOf(pod) < priority)
+    .flatMap((pod) => model.claimsOf(pod))
+    .filter(({ isTerminating }) => isTerminating);
+  const loss = l10n.t(
+    'These volume claims are being deleted, and would go with them: {0}.',
+    objectsText(claims),
+  );
+  yield claims.length === 0
+    ? { code: 'preemption', level: 'detail', message }
+    : { code: 'preemption', level: 'data', message: `${message} ${loss}` };
+}

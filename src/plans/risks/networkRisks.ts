@@ -1,0 +1,67 @@
+import * as l10n from '@vscode/l10n';
+import { compareNames } from '../../domain/names.ts';
+import { placementOn } from '../../state/needs/placement.ts';
+import { isNetworkPlugin } from '../../state/objects/network.ts';
+import { placementSpec, trimNode } from '../../state/objects/trim.ts';
+import { namesText } from '../model/changeText.ts';
+import type { Risk } from '../model/consequences.ts';
+import { controllerOf, isPod, isSet, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
+import { isUnchecked, type Model } from '../model/model.ts';
+import { isPlacementChange } from '../simulation/daemonSetController.ts';
+import type { Prediction } from './prediction.ts';
+
+/**
+ * Says what happens to the network of nodes that lose the pod of their network plugin, for good or for a while.
+ * The kernel keeps forwarding without that pod, but its routes and policies go stale. Traffic through Cilium's proxies is interrupted
+ * ("Upgrade Impact" in its Upgrade Guide), and Calico marks the node as NetworkUnavailable (node/pkg/lifecycle/shutdown).
+ */
+export function* networkRisks({ model, rollouts }: Prediction): Iterable<Risk> {
+  for (const set of [...model.state.items.values()].filter(isSet)) {
+    if (set.kind !== 'DaemonSet' || !isNetworkPlugin(set.raw)) continue;
+    const isOwn = (item: Item): item is Item & PodItem => isPod(item) && controllerOf(item)?.uid === set.uid;
+    const deleted = [...model.fates].flatMap(([item, { isDeleted, isCreated, cause }]) =>
+      isOwn(item) && isDeleted && !isCreated && cause !== 'terminating' ? item : [],
+    );
+    const remaining = [...model.items.values()].filter(isOwn).filter((pod) => !pod.isTerminating);
+    const covered = new Set(remaining.flatMap((pod) => (model.blockages.has(pod) ? [] : pod.node)));
+    const vacated = deleted.flatMap(({ node = '' }) => (covered.has(node) ? [] : node));
+    const lost = [...new Set([...vacated, ...newlyExcluded(model, set)])].sort(compareNames);
+    const isDeleted = !set.isTerminating && (model.find(set)?.isTerminating ?? true);
+    const isMoved = rollouts.some((rollout) => rollout.set.uid === set.uid && isPlacementChange(rollout));
+    if (lost.length > 0) yield lossRisk(set, namesText(lost, 3));
+    else if (
+      (isDeleted && isUnchecked(model.state, types.Pod, set.namespace)) ||
+      (isMoved && !model.state.hasAllNodes)
+    )
+      yield lossRisk(set, l10n.t('the nodes of {0}', set.name));
+    else if (deleted.some((pod) => model.wasServing(pod))) yield pauseRisk(set);
+  }
+}
+
+/** Returns the nodes that a change of the template or of the node excludes. This also works if the pods weren't read. */
+function newlyExcluded(model: Model, set: SetItem & Item): readonly string[] {
+  const placementOf = ({ raw }: SetItem) => placementSpec(raw.spec?.template?.spec);
+  const [before, after] = [placementOf(set), placementOf((model.find(set) ?? set) as SetItem)];
+  return [...model.state.nodes].flatMap(([name, node]) => {
+    if (!node || !placementOn(before, node).shouldRun) return [];
+    const item = model.named(types.Node, undefined, name);
+    return placementOn(after, item && model.fates.has(item) ? trimNode(item.raw) : node).keep ? [] : name;
+  });
+}
+
+function lossRisk({ name }: Item, nodes: string): Risk {
+  const headline = l10n.t('Pods on {0} may lose their network.', nodes);
+  const details = l10n.t(
+    "Without network plugin {0}, new pods there may not start, and its routes and network policies aren't updated.",
+    name,
+  );
+  return { code: 'network-plugin', level: 'availability', headline, message: `${headline} ${details}` };
+}
+
+function pauseRisk({ name }: Item): Risk {
+  const message = l10n.t(
+    'While network plugin {0} is down on a node, new pods there may have to wait. Running pods usually keep their network.',
+    name,
+  );
+  return { code: 'network-pause', level: 'other', message };
+}

@@ -1,0 +1,114 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../base/errors.ts';
+import { sentence } from '../base/text.ts';
+import { objectLabel, objectsText } from './model/changeText.ts';
+import type { Effect } from './model/consequences.ts';
+import { isClaim, nameKey } from './model/item.ts';
+import type { Operation } from '../operations/operation.ts';
+import type { StepObject } from './model/refs.ts';
+import type { Prediction } from './risks/prediction.ts';
+import { risksOf } from './risks/risks.ts';
+import { Snapshot } from './preflight/snapshot.worker.ts';
+import { FATAL } from './steps/helpers/serverSideApply.worker.ts';
+import type { StepRunner } from './steps/stepHandler.ts';
+import { handlerOf } from './steps/table.worker.ts';
+import { assess } from './plan.worker.ts';
+import type { Failure, Plan, Progress, RunResult } from '../operations/protocol.ts';
+
+/** What running a plan needs from the rest of the worker. */
+export interface Runner extends StepRunner {
+  readonly readSecrets?: boolean | undefined;
+  report(progress: Omit<Progress, 'id'>): void;
+}
+
+/** After this time (ms), a prediction is checked again before a step that can delete data indirectly. */
+const FRESH_MS = 1_000;
+
+/**
+ * Runs the steps of a confirmed plan in order. After a failure, it continues with the steps of other groups, unless the connection is lost.
+ * @throws UserError (`cancelled`)
+ */
+export async function runPlan(runner: Runner, operation: Operation, plan: Plan): Promise<RunResult> {
+  const { client, signal } = runner;
+  const { clock } = client;
+  const failures: Failure[] = [];
+  const failed = new Set<string | undefined>();
+  let [done, predicted] = [0, clock.now()];
+  for (const [at, step] of plan.steps.entries()) {
+    if (failed.has(step.group)) continue;
+    const handler = handlerOf(step);
+    const report = (message: string): void => runner.report({ done, message });
+    const assertCovered = async (): Promise<void> => {
+      const canDeleteData = handler.canDeleteData(step);
+      const isDirect = canDeleteData === 'directly';
+      if (!canDeleteData || (!isDirect && clock.now() - predicted < FRESH_MS)) return;
+      // The other steps are checked when their turn comes.
+      const rest = plan.steps.slice(at, isDirect ? at + 1 : undefined);
+      const prediction = await assess(new Snapshot(client, signal, runner.readSecrets), operation, rest, {
+        skipsDependents: isDirect,
+      });
+      assertNoMoreLoss(prediction, plan);
+      if (step.type === 'replacePod') assertComesBack(step.object, prediction, plan);
+      if (!isDirect) predicted = clock.now();
+    };
+    try {
+      signal.throwIfAborted();
+      report(step.text);
+      await handler.waitForTurn?.(step, runner, report);
+      await assertCovered();
+      const recovery = await handler.run(step, runner, report);
+      runner.report({ done: ++done, message: '', recovery: recovery ?? undefined });
+    } catch (error) {
+      if (!(error instanceof UserError) || error.code === 'cancelled') throw error;
+      failures.push({ object: step.object, error: error.toData() });
+      failed.add(step.group);
+      if (step.group === undefined || FATAL.includes(error.code)) break;
+    }
+  }
+  return { done, failures };
+}
+
+/** @throws UserError (`conflict`) if a pod's successor has an obstacle that the confirmed plan didn't name */
+function assertComesBack({ name, uid }: StepObject, prediction: Prediction, confirmed: Plan): void {
+  const obstacleIn = ({ effects }: Pick<Plan, 'effects'>) =>
+    effects.find((effect) => effect.uid === uid)?.obstacle;
+  const obstacle = obstacleIn(prediction);
+  if (!obstacle || obstacleIn(confirmed)) return;
+  throw new UserError({
+    code: 'conflict',
+    message: l10n.t("Stopped, because {0} wouldn't come back now: {1}", name, sentence(obstacle.summary)),
+    remedy: l10n.t('Run the command again to see what it will do now.'),
+  });
+}
+
+/** @throws UserError (`conflict`) if the steps would now delete data that the confirmed plan didn't list, or a claim that is in use */
+function assertNoMoreLoss(prediction: Prediction, confirmed: Plan): void {
+  const remedy = l10n.t('Run the command again to see what it will do now.');
+  // The garbage collector may not have reached everything that earlier steps have deleted.
+  const leaving = new Set(confirmed.effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
+  const inUse = risksOf(prediction, []).find(
+    ({ code, objects: [user] = [] }) => code === 'claim-in-use' && !leaving.has(user?.uid ?? ''),
+  );
+  if (inUse) throw new UserError({ code: 'conflict', message: inUse.message });
+  // An ephemeral claim gets a new UID with each pod.
+  const keyOf = (effect: Effect): string =>
+    `${effect.cause === 'owner' ? nameKey(effect) : effect.uid} ${effect.losesData}`;
+  const known = new Set(
+    confirmed.effects.flatMap((one) => [`${one.uid} ${one.losesData}`, `${nameKey(one)} ${one.losesData}`]),
+  );
+  const added = prediction.effects.filter(
+    (effect) =>
+      effect.action === 'delete' &&
+      effect.cause !== 'reclaim' &&
+      (effect.losesData || isClaim(effect)) &&
+      !known.has(keyOf(effect)),
+  );
+  const [first] = added;
+  if (!first) return;
+  const what = added.length === 1 ? objectLabel(first) : objectsText(added);
+  throw new UserError({
+    code: 'conflict',
+    message: l10n.t('Stopped, because the change would now also delete {0}.', what),
+    remedy,
+  });
+}

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Effect } from '../../../../src/plans/model/consequences.ts';
+import type { Operation } from '../../../../src/operations/operation.ts';
+import { dialogText, dialogTitle, fittingLines, placeOf } from '../../../../src/plans/dialog/dialogText.ts';
+import { summaryOf } from '../../../../src/plans/dialog/planText.ts';
+import { planWith, podObject, risk } from '../../operations/support.ts';
+
+const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', namespace: 'shop', name: 'db' } as const;
+const scale: Operation = { type: 'scale', set, replicas: 1 };
+const apply: Operation = { type: 'apply', objects: [], namespace: 'shop' };
+const deletion = (name: string): Effect => ({ ...podObject(name), action: 'delete', losesData: false });
+const change = (name: string, path: string): Effect => ({
+  ...set,
+  name,
+  action: 'update',
+  losesData: false,
+  changes: [{ path, from: '2', to: '1' }],
+});
+
+test('a routine change has three lines, and what stays as it is gives way to a remark', () => {
+  const plan = planWith({
+    effects: [change('db', 'spec.replicas'), deletion('db-1')],
+    kept: [{ ...podObject('data-db-1'), kind: 'PersistentVolumeClaim' }],
+    availability: [{ set, now: 2, fewest: 1 }],
+  });
+  const effects = ['Will be deleted: Pod db-1', 'Will be kept: PersistentVolumeClaim data-db-1'];
+  assert.deepEqual(dialogText(plan, scale), [
+    [...effects, 'Ready pods of db: 2 now, at least 1 at all times.'],
+  ]);
+  const managed = { ...plan, risks: [risk('other', 'managed', 'Managed by Helm.')] };
+  assert.deepEqual(dialogText(managed, scale), [effects, ['Managed by Helm.']]);
+  const limited = { ...plan, risks: [...managed.risks, risk('other', 'unchecked', 'Unchecked.')] };
+  assert.deepEqual(dialogText(limited, scale).flat(), [effects[0], 'Managed by Helm.', 'Unchecked.']);
+});
+
+test("doesn't repeat the headline below the title", () => {
+  const headline = "db-1 won't come back: Quota exceeded: pods.";
+  const obstacle = { ...risk('availability', 'obstacle', `${headline} Raise the quota.`), headline };
+  const plan = planWith({ risks: [obstacle] });
+  assert.equal(dialogTitle('Delete pod db-1?', plan), `Delete pod db-1? ${headline}`);
+  assert.deepEqual(dialogText(plan, scale), [['Raise the quota.']]);
+});
+
+test('says if effects are left out, but never leaves out a deletion', () => {
+  const changes = ['a', 'b', 'c'].map((name) => change(name, `spec.${name}`));
+  assert.deepEqual(dialogText(planWith({ effects: [...changes, deletion('db-1')] }), apply).flat(), [
+    'Will be deleted: Pod db-1',
+    'StatefulSet a: a 2 → 1',
+    'StatefulSet b: b 2 → 1. Show Plan has more.',
+  ]);
+});
+
+test('names the namespaces in the effects if there are several', () => {
+  const effects = [deletion('db-1'), { ...change('db', 'spec.replicas'), namespace: 'blog' }];
+  assert.deepEqual(dialogText(planWith({ effects }), apply).flat(), [
+    'Will be deleted: Pod shop/db-1',
+    'StatefulSet blog/db: replicas 2 → 1',
+  ]);
+});
+
+test('fits hundreds of risks with hostile names, and keeps the cluster and the worst risk visible', () => {
+  const long = 'x\n'.repeat(5_000);
+  const many = Array.from({ length: 300 }, (_, i) => `${i}${long}`);
+  const plan = planWith({
+    steps: [{ type: 'deletePod', object: { ...podObject(long), namespace: long } }],
+    effects: many.map(deletion),
+    risks: [
+      ...many.map((text) => risk('availability', 'lint', text)),
+      { ...risk('availability', 'majority', 'No majority.'), headline: `${long} will lose its quorum.` },
+      ...many.map((text) => risk('other', 'warning', text)),
+    ],
+  });
+  const place = placeOf(plan, { context: '', label: `${long}-prod`, server: '', isProtected: false });
+  const title = dialogTitle(`Delete pod ${long} in ${place}?`, plan);
+  assert.match(title, /^Delete pod .*-prod \(namespace .*\)\? .* will lose its quorum\.$/);
+  assert.ok(title.length < 400, title);
+  const lines = dialogText(plan, apply, long).flat();
+  assert.equal(lines[0], 'No majority.');
+  assert.match(lines.at(-1) ?? '', /^Will be deleted: .* Show Plan has more\.$/);
+  for (const shown of [lines, fittingLines(many)]) {
+    const text = shown.join('\n');
+    assert.ok(text.split('\n').length <= 8 && text.length < 1_500, text);
+  }
+  assert.equal(fittingLines(many).at(-1), 'and 293 more');
+  assert.equal(summaryOf(plan).flat().length, plan.risks.length + 1, 'a language model gets all risks');
+});
+
+test('a lost quorum is worse than a blocked pod, a conflict, or claims whose volumes are retained', () => {
+  const risks = [
+    risk('data', 'claims-at-risk'),
+    { ...risk('data', 'conflict'), headline: 'Overwrites fields.' },
+    { ...risk('availability', 'obstacle'), headline: 'Blocked.' },
+    { ...risk('availability', 'majority'), headline: 'No quorum.' },
+  ];
+  assert.equal(dialogTitle('Restart?', planWith({ risks })), 'Restart? No quorum.');
+});
+
+test('a pod without a successor is dangerous, unless its controller no longer needs it', () => {
+  const titleWith = (cause: Effect['cause']) =>
+    dialogTitle('Go on?', planWith({ effects: [{ ...deletion('db-1'), cause }] }));
+  assert.equal(titleWith(undefined), "Go on? db-1 won't come back.");
+  assert.equal(titleWith('owner'), "Go on? The pods won't come back.");
+  assert.equal(titleWith('controller'), 'Go on?');
+});

@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { namesText } from '../../../../src/plans/model/changeText.ts';
+import { dialogText } from '../../../../src/plans/dialog/dialogText.ts';
+import { planText, summaryOf } from '../../../../src/plans/dialog/planText.ts';
+import { item, patch, predicted, remove, statefulSet, templateWith } from '../support.ts';
+
+test('lists consecutive ordinals as ranges, and counts the names that it omits', () => {
+  const names = [
+    'data-db-10',
+    'backup',
+    ...Array.from({ length: 9 }, (_, i) => `data-db-${i}`),
+    'log-db-0',
+    'log-db-1',
+  ];
+  assert.equal(namesText(names), 'backup, data-db-0 to data-db-8, data-db-10, log-db-0, log-db-1');
+  assert.equal(namesText(names, 1), 'backup and 12 more');
+});
+
+test('counts 31 claims with long names in the dialog, and lists all in the complete plan', () => {
+  const ownerReferences = [{ kind: 'StatefulSet', uid: 'db', controller: true }];
+  for (const length of [60, 240]) {
+    const names = Array.from({ length: 31 }, (_, i) => `${'x'.repeat(length)}-${i}-data`);
+    const claims = names.map((name) =>
+      item('Claim', name, { ownerReferences }, { spec: { volumeName: 'pv' } }),
+    );
+    const plan = predicted([...statefulSet({ pods: 0 }), ...claims], remove);
+    const line = dialogText(plan, { type: 'deletePods', pods: [] })[0]?.[0] ?? '';
+    assert.match(line, /^Data loss: 31 volume claims /);
+    assert.match(line, / and 23 more\.$/);
+    const text = planText(plan);
+    for (const name of names)
+      assert.ok(text.includes(`Delete PersistentVolumeClaim shop/${name} (loses data)`), name);
+  }
+});
+
+test('never hides Retain → Delete behind other fields', () => {
+  const spec = (version: number, policy: string): object => ({
+    template: templateWith(...Array.from({ length: 5 }, () => ({ image: `app:${version}` }))),
+    persistentVolumeClaimRetentionPolicy: { whenDeleted: policy, whenScaled: policy },
+  });
+  const plan = predicted(statefulSet({ spec: spec(1, 'Retain') }), patch('apply', spec(2, 'Delete')));
+  const [data = [], ...others] = summaryOf(plan);
+  assert.match(data.join('\n'), /whenDeleted: Delete.*\n.*whenScaled: Delete/);
+  assert.match(
+    others.flat().join('\n'),
+    /whenDeleted Retain → Delete; whenScaled Retain → Delete;.*3 more fields/,
+  );
+});

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { headlineOf } from '../../../../src/plans/dialog/dialogText.ts';
+import { trimNode } from '../../../../src/state/objects/trim.ts';
+import { item, pod, predicted, restart, templateWith } from '../support.ts';
+
+const names = ['a', 'b', 'c', 'd'];
+
+/** Predicts the restart of a DaemonSet after one of its nodes was tainted. */
+function restarted(tainted: string, maxUnavailable: number) {
+  const spec = {
+    template: templateWith({ image: 'agent:1' }),
+    updateStrategy: { rollingUpdate: { maxUnavailable } },
+  };
+  const set = item('DaemonSet', 'agent', {}, { spec });
+  const pods = names.map((nodeName) => pod(set, `agent-${nodeName}`, { nodeName }));
+  const node = (name: string) => {
+    const taints = name === tainted ? [{ key: 'gpu', effect: 'NoSchedule' }] : [];
+    const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+    return trimNode({ metadata: { name }, spec: { taints }, status });
+  };
+  const nodes = new Map(names.map((name) => [name, node(name)]));
+  return predicted([set, ...pods], restart, { nodes, hasAllNodes: true });
+}
+
+test('the pod of an excluded node may be gone before the others are replaced', () => {
+  for (const tainted of names) {
+    const fewest = [1, 2, 3].map((most) => restarted(tainted, most).availability[0]?.fewest);
+    assert.deepEqual(fewest, [2, 1, 0], tainted);
+  }
+});
+
+test('a restart that leaves a node without a pod is dangerous', () => {
+  assert.equal(headlineOf(restarted('b', 1)), "agent won't come back on b.");
+  assert.equal(headlineOf(restarted('none', 1)), undefined);
+});

@@ -1,0 +1,117 @@
+import type { Operation } from '../../../src/operations/operation.ts';
+import type { Plan } from '../../../src/operations/protocol.ts';
+import { availabilityOf, effectsOf } from '../../../src/plans/simulation/effects.ts';
+import { itemOf, stepObject, types, type Item } from '../../../src/plans/model/item.ts';
+import type { ClusterState } from '../../../src/plans/model/model.ts';
+import { threatsOf } from '../../../src/plans/risks/threats/claimThreats.ts';
+import { risksOf } from '../../../src/plans/risks/risks.ts';
+import { simulate } from '../../../src/plans/simulation/simulate.worker.ts';
+import type { Step } from '../../../src/plans/steps/table.worker.ts';
+import { planWith } from '../operations/support.ts';
+
+/** Returns an object in namespace `shop`, whose UID is its name. */
+export function item(type: keyof typeof types, name: string, metadata: object = {}, rest: object = {}): Item {
+  const namespace = type === 'Volume' ? undefined : 'shop';
+  return itemOf(types[type], { metadata: { namespace, name, uid: name, ...metadata }, ...rest });
+}
+
+export function pod(set: Item, name: string, spec: object, isReady = true): Item {
+  const labels = { 'controller-revision-hash': 'old' };
+  const ownerReferences = [{ kind: set.kind, uid: set.uid, controller: true }];
+  const status = { phase: 'Running', conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }] };
+  return item('Pod', name, { labels, ownerReferences }, { spec, status });
+}
+
+export const templateWith = (...containers: readonly object[]): object => ({
+  spec: { containers: containers.map((one, i) => ({ name: `c${i}`, ...one })) },
+});
+
+interface SetOptions {
+  readonly name?: string;
+  readonly pods?: number;
+  readonly unready?: readonly number[];
+  readonly metadata?: object;
+  readonly spec?: object;
+}
+
+/** Returns a StatefulSet, followed by its pods, claims and volumes. */
+export function statefulSet({
+  name = 'db',
+  pods = 3,
+  unready = [],
+  metadata,
+  spec,
+}: SetOptions = {}): readonly [Item, ...Item[]] {
+  const set = item('StatefulSet', name, metadata, {
+    spec: {
+      replicas: pods,
+      template: templateWith({ image: 'app:1' }),
+      updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: 0 } },
+      volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+      ...spec,
+    },
+    status: { currentRevision: 'old', updateRevision: 'old' },
+  });
+  const members = Array.from({ length: pods }, (_, i) => {
+    const [claimName, volumeName] = [`data-${name}-${i}`, `pv-${name}-${i}`];
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName } }];
+    const claimRef = { namespace: 'shop', name: claimName };
+    return [
+      pod(set, `${name}-${i}`, { nodeName: 'n1', volumes }, !unready.includes(i)),
+      item('Claim', claimName, {}, { spec: { volumeName } }),
+      item('Volume', volumeName, {}, { spec: { claimRef, persistentVolumeReclaimPolicy: 'Delete' } }),
+    ];
+  });
+  return [set, ...members.flat()];
+}
+
+type Change = (set: Item) => { readonly operation: Operation; readonly step: Step };
+
+export function patch(type: Operation['type'], spec: object): Change {
+  // Risks depend only on the type of these operations.
+  return (set) => ({
+    operation: { type } as Operation,
+    step: { type: 'patch', object: stepObject(set), patch: { spec } },
+  });
+}
+
+export const scale = (replicas: number): Change => patch('scale', { replicas });
+
+export const restart = patch('restart', {
+  template: { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': 'now' } } },
+});
+
+export const remove: Change = (set) => ({
+  operation: { type: 'delete', objects: [], namespace: 'shop', keep: 'data' },
+  step: { type: 'delete', object: stepObject(set) },
+});
+
+/** Predicts a change of the first item. */
+export function predicted(
+  items: readonly [Item, ...Item[]],
+  change: Change,
+  more: Partial<ClusterState> = {},
+): Plan {
+  const { operation, step } = change(items[0]);
+  const steps = [step];
+  const state = {
+    items: new Map(items.map((one) => [one.uid, one])),
+    nodes: new Map(),
+    hasAllNodes: false,
+    unchecked: [],
+    verdicts: new Map(),
+    minorVersion: 36,
+    date: Date.now(),
+    ...more,
+  };
+  const outcome = simulate(state, steps);
+  const { model, rollouts } = outcome;
+  const [effects, availability] = [effectsOf(outcome), availabilityOf(outcome)];
+  const simulated = { model, rollouts, operation, steps };
+  const surroundings = { managers: new Map(), pruners: [], neighbors: [] };
+  const threats = threatsOf(simulated, surroundings);
+  const risks = risksOf({ ...simulated, effects, availability, claimUsers: [], surroundings, threats }, []);
+  return planWith({ steps, effects, availability, risks });
+}
+
+export const codesOf = ({ risks }: Plan): readonly string[] => risks.map(({ code }) => code);

@@ -13,7 +13,7 @@ import type { OperationOf } from '../operation.ts';
 import type { StepObject } from '../../plans/model/refs.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../../plans/model/savedSet.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
-import { explainChange } from '../../plans/model/explainChange.ts';
+import { explainChange } from '../../plans/model/diff.ts';
 import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
 import { FIELD_MANAGER } from '../../plans/steps/helpers/requests.worker.ts';
 import { hasType, nameKey, stepObject, types, type AnySet } from '../../plans/model/item.ts';
@@ -111,9 +111,9 @@ async function stepsOf(
     resource: resource?.name ?? kind.toLowerCase(),
   };
   const live = before && stepObject(snapshot.include(named, before));
-  const { data: _data, stringData: _strings, ...rest } = planned.after ?? written(manifest);
-  const after = { ...rest, metadata: { ...rest.metadata, namespace, name } };
-  const changes = outcome.type === 'configured' ? (outcome.changes ?? []) : [];
+  const after = merged(planned.after ?? written(manifest), { metadata: { namespace, name } }) as RawObject;
+  const current = recreation ? { ...before, spec: definitionOf(recreation.saved).spec } : before;
+  const changes = outcome.type === 'configured' ? diff(current, after) : [];
   const group = objectLabel(named);
   const object = live && !recreation ? live : named;
   return [
@@ -248,15 +248,7 @@ async function withRecreation(
   const step = stepWith(changed);
   const after = { ...rest.after, spec: { ...(rest.after['spec'] as object), ...changed } };
   assertNoScaleDownBetween(snapshot, set, after.spec);
-  const changes = explainChange({ ...rest.before, spec: definitionOf(step.saved).spec }, after);
-  return {
-    ...rest,
-    object,
-    after,
-    conflict: trial.conflict,
-    recreation: step,
-    outcome: rest.outcome.type === 'configured' ? { ...rest.outcome, changes } : rest.outcome,
-  };
+  return { ...rest, object, after, conflict: trial.conflict, recreation: step };
 }
 
 /**

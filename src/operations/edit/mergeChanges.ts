@@ -1,5 +1,5 @@
 import { isMap, isSameJson } from '../../base/json.ts';
-import { itemsByName } from '../../plans/model/explainChange.ts';
+import { itemsByName } from '../../plans/model/diff.ts';
 
 /** Three versions of a value: `edited` and `live` both come from `base`. */
 interface Versions<T = unknown> {

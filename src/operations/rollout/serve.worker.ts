@@ -32,7 +32,7 @@ export async function listRevisions(
       created,
       template: toYaml(template),
       images: (template.spec?.containers ?? []).flatMap(({ image }) => image ?? []),
-      changes: templateChanges(all[i + 1]?.template ?? template, template),
+      changes: describeChanges(templateChanges(all[i + 1]?.template ?? template, template), set.kind),
       pods: pods.filter((pod) => revisionOf(pod) === label).map((pod) => pod.name),
     }),
   );

@@ -3,7 +3,7 @@ import { visible } from '../../base/visible.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { changeText, objectLabel, objectsText } from '../model/changeText.ts';
 import type { Effect, Risk } from '../model/consequences.ts';
-import type { FieldChange } from '../model/explainChange.ts';
+import type { FieldChange } from '../model/diff.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import type { Plan } from '../../operations/protocol.ts';
 

@@ -1,14 +1,9 @@
 import type { ErrorData } from '../../base/errors.ts';
 import type { FieldCause } from '../../kube/api/types.ts';
-import type { FieldChange } from './explainChange.ts';
+import type { FieldChange } from './diff.ts';
 
 export type ApplyOutcome =
-  | {
-      readonly type: 'created' | 'configured' | 'unchanged';
-      readonly warnings: readonly string[];
-      /** The changes to the object, if the outcome is `configured`. */
-      readonly changes?: readonly FieldChange[];
-    }
+  | { readonly type: 'created' | 'configured' | 'unchanged'; readonly warnings: readonly string[] }
   | { readonly type: 'conflict'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
   | { readonly type: 'failed'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
   /** The document can't be validated, because it needs an object that doesn't exist yet, such as its namespace. */

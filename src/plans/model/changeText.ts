@@ -1,11 +1,47 @@
 import * as l10n from '@vscode/l10n';
 import { listText } from '../../base/listText.ts';
 import { compareNames, parsePodName } from '../../domain/names.ts';
-import type { FieldChange } from './explainChange.ts';
+import type { FieldChange } from './diff.ts';
 import type { ObjectRef } from './refs.ts';
 
 const MAX_CHANGES = 4;
 const MAX_NAMES = 8;
+
+/** A change, as users may see it. An empty value means that the field isn't set. */
+export interface FieldChange {
+  readonly path: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly isReordered?: true;
+}
+
+/** Variables, headers and annotations can hold a credential under any name. */
+const FREE_TEXT = /\]\.value$|\.annotations\./;
+const MAX_VALUE_LENGTH = 60;
+
+/** Omits long values and possible credentials, because plans also go to language models and pipelines. */
+export function describeChanges(changes: readonly Change[], kind: string): readonly FieldChange[] {
+  return changes.map((change) => {
+    const keys = change.path.map((key) => (typeof key === 'string' ? `.${key}` : `[${key.name}]`));
+    const path = keys.join('').slice(1);
+    if (change.type === 'order') return { path, isReordered: true };
+    const [from, to] = [scalarText(change.before), scalarText(change.after)];
+    if (from === undefined || to === undefined || kind === 'Secret' || FREE_TEXT.test(path)) return { path };
+    return hasCredential(path, from) || hasCredential(path, to) ? { path } : { path, from, to };
+  });
+}
+
+function hasCredential(path: string, value: string): boolean {
+  return [value, `${path}=${value}`].some((text) => maskCredentials(text) !== text);
+}
+
+/** Formats a short scalar value. Returns undefined for objects, lists and long strings. */
+function scalarText(value: unknown): string | undefined {
+  if (value === undefined || value === null) return '';
+  if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean') return undefined;
+  const text = String(value);
+  return text.length > MAX_VALUE_LENGTH ? undefined : text;
+}
 
 /** The order in which fields are listed. Policies that can delete data come first. */
 const FIELD_ORDER = [/(?:Policy\.when\w+|ReclaimPolicy)$/, /\.(?:replicas|image|partition|storage)$/, /^/];
@@ -22,13 +58,14 @@ export function changeText(changes: readonly FieldChange[], most = MAX_CHANGES):
   ].join('; ');
 }
 
-function fieldText({ path, from, to }: FieldChange): string {
+function fieldText({ path, from, to, isReordered }: FieldChange): string {
   const name = path
     .replace(/^spec\.template\.(spec|metadata)\./, '')
     .replace(/^(spec|metadata)\./, '')
     .replace(/^(?:updateStrategy\.rollingUpdate|persistentVolumeClaimRetentionPolicy)\./, '')
     .replace(/^(?:containers|ephemeralContainers)\[([^\]]+)\]\./, '$1: ')
     .replace(/\.spec\.resources\.requests\.storage$/, '');
+  if (isReordered) return l10n.t('{0} reordered', name);
   if (from === undefined || to === undefined) return name;
   if (from === '') return l10n.t('{0} {1} added', name, to);
   return to === '' ? l10n.t('{0} removed', name) : l10n.t('{0} {1} → {2}', name, from, to);

@@ -1,4 +1,4 @@
-import type { FieldChange } from './explainChange.ts';
+import type { Change } from './diff.ts';
 import type { ObjectRef } from './refs.ts';
 
 /** Something that will have happened to an object when the controllers have reacted. A created object has no `uid`. */
@@ -15,7 +15,7 @@ export interface Effect extends ObjectRef {
   /** The node of a DaemonSet's pod. */
   readonly node?: string;
   /** The changed fields. For a pod, those of its template. */
-  readonly changes?: readonly FieldChange[];
+  readonly changes?: readonly Change[];
   /** For a deleted pod, why its successor won't start. For a created pod, why it won't start itself. For data, what delays its loss. */
   readonly obstacle?: Obstacle;
 }

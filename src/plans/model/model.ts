@@ -8,7 +8,7 @@ import { volumeTermsOf, type VolumeTerms } from '../../state/needs/volumeNodes.t
 import { networkFault } from '../../state/objects/network.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import type { DeletionCause } from './consequences.ts';
-import type { FieldChange } from './explainChange.ts';
+import type { Change } from './diff.ts';
 import type { Blockage, Inquiry, Verdict } from './inquiries.ts';
 import {
   controllerOf,
@@ -63,9 +63,9 @@ export interface Fate {
   /** True if something of this happened only after `recover`. */
   isDelayed?: true;
   cause?: DeletionCause | undefined;
-  changes?: readonly FieldChange[];
+  changes?: readonly Change[];
   /** Those of the changes that the server adds to a step. */
-  mutations?: readonly FieldChange[];
+  mutations?: readonly Change[];
   /** The resources of a quota that the object has exceeded when it was created or changed. */
   exceeded?: readonly string[];
   /** For a new pod: identifies its ordinal or node, and its revision. */
@@ -140,6 +140,16 @@ export class Model {
     return this.items.get(uid);
   }
 
+  /** Returns an object as it was read, or undefined if it is new. */
+  original<T extends Pick<Item, 'uid'>>(item: T): T | undefined {
+    return this.state.items.get(item.uid) as T | undefined;
+  }
+
+  /** The objects that existed at the start, and that have been deleted since. */
+  get deleted(): readonly Item[] {
+    return [...this.fates].flatMap(([item, fate]) => (fate.isDeleted && !fate.isCreated ? item : []));
+  }
+
   named(type: Omit<Type, 'resource'>, namespace: string | undefined, name: string): Item | undefined {
     return this.#byName.get(nameKey({ ...type, namespace, name }));
   }
@@ -212,11 +222,11 @@ export class Model {
     return item;
   }
 
-  update(item: Item, raw: RawObject, changes: readonly FieldChange[]): void {
+  update(item: Item, raw: RawObject, changes = diff(item.raw, raw)): void {
     item.raw = raw;
-    if (changes.some(({ path }) => path.startsWith('metadata.ownerReferences')))
+    if (affects(changes, 'metadata', 'ownerReferences'))
       this.setOwners(item, metadataItem(item, raw).owners);
-    if (changes.some(({ path }) => path === 'metadata.finalizers')) {
+    if (affects(changes, 'metadata', 'finalizers')) {
       item.finalizers = metadataItem(item, raw).finalizers;
       this.follow(item);
     }

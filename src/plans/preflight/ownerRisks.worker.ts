@@ -77,7 +77,7 @@ function newClaims({ rollouts, effects }: Prediction) {
 function newOwners(step: Step) {
   if (step.type === 'editSet') return (step.result as RawObject).metadata?.ownerReferences ?? [];
   if (step.type !== 'apply') return (step.mutation as RawObject | undefined)?.metadata?.ownerReferences ?? [];
-  const isChanged = step.changes.some(({ path }) => path.startsWith('metadata.ownerReferences'));
+  const isChanged = affects(step.changes, 'metadata', 'ownerReferences');
   const isSet =
     isChanged || step.object.uid === undefined || written(step.manifest).metadata?.ownerReferences?.length;
   return isSet ? (step.after.metadata?.ownerReferences ?? []) : [];
@@ -90,7 +90,7 @@ async function staleClaimRef(snapshot: Snapshot, step: Step): Promise<readonly R
     (step.after as Json<V1PersistentVolume>).spec ?? {};
   const { namespace, name = '', uid } = claimRef;
   const isNew =
-    step.object.uid === undefined || step.changes.some(({ path }) => path.startsWith('spec.claimRef'));
+    step.object.uid === undefined || affects(step.changes, 'spec', 'claimRef');
   if (!uid || !isNew || persistentVolumeReclaimPolicy === 'Retain') return [];
   const isFound = await exists(snapshot, { ...types.Claim, name, uid }, namespace ?? 'default');
   if (isFound) return [];

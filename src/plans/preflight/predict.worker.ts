@@ -38,12 +38,8 @@ export async function predict(
   }
 }
 
-function deletedItems({ fates }: Model): readonly Item[] {
-  return [...fates].flatMap(([item, fate]) => (fate.isDeleted && !fate.isCreated ? item : []));
-}
-
 async function loadAffected(snapshot: Snapshot, { model, rollouts }: Outcome): Promise<void> {
-  const deleted = deletedItems(model);
+  const { deleted } = model;
   const namespaces = new Set(deleted.flatMap((item) => namespaceOf(item) ?? []));
   const pods = [...deleted.filter(isPod), ...rollouts.flatMap(({ initialPods }) => initialPods)];
   const hasDaemonSet = rollouts.some(({ set }) => set.kind === 'DaemonSet' && !set.isTerminating);
@@ -53,7 +49,7 @@ async function loadAffected(snapshot: Snapshot, { model, rollouts }: Outcome): P
   // A node's new labels or taints can exclude its network plugin.
   const changesNode = [...model.fates].some(
     ([item, { changes = [] }]) =>
-      hasType(item, types.Node) && changes.some(({ path }) => path !== 'spec.unschedulable'),
+      hasType(item, types.Node) && changes.some(({ path }) => path.at(-1) !== 'unschedulable'),
   );
   await Promise.all([
     changesNode && snapshot.loadNetworkPlugins(),
@@ -81,7 +77,7 @@ const OWNED_BY_PODS = [types.Secret, types.ConfigMap, types.Service, types.Volum
 async function loadDependents(snapshot: Snapshot, model: Model, steps: readonly Step[]): Promise<void> {
   // The dependents of a cluster-scoped object can be anywhere. Volumes aren't worth a search of the whole cluster.
   const scopes = new Set(
-    deletedItems(model).flatMap((item) => {
+    model.deleted.flatMap((item) => {
       if (hasType(item, types.Namespace)) return [item.name, undefined];
       return hasType(item, types.Volume) ? [] : [item.namespace];
     }),

@@ -174,12 +174,8 @@ async function checkReference(
     .filter((step) => step.type === 'apply')
     .find((step) => nameKey(step.object) === nameKey(object));
   if (applied) {
-    const { data, binaryData, stringData } = written(applied.manifest) as Record<string, object>;
-    if (key === undefined || key in { ...data, ...binaryData, ...stringData }) return {};
-    const isRemoved = applied.changes.some(
-      ({ path }) => path === `data.${key}` || path === `binaryData.${key}`,
-    );
-    if (isRemoved || applied.object.uid === undefined) return keyMissing;
+    const { data, binaryData, stringData } = applied.after as Record<string, object>;
+    return key === undefined || key in { ...data, ...binaryData, ...stringData } ? {} : keyMissing;
   }
   await snapshot.loadMetadata(type, namespace);
   const gap = snapshot.unchecked.find((one) => one.resource === type.resource && one.namespace === namespace);

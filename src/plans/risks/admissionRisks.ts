@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { changeText, namesText } from '../model/changeText.ts';
 import type { Risk } from '../model/consequences.ts';
-import type { FieldChange } from '../model/explainChange.ts';
+import type { FieldChange } from '../model/diff.ts';
 import { nameKey } from '../model/item.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';

@@ -166,7 +166,7 @@ export function* lostEndpoints({ model, surroundings }: Prediction): Iterable<Ri
 export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
   const priorityOf = ({ spec }: PodItem): number => spec.priority ?? 0;
   const needsRoom = ({ action, changes = [] }: Effect): boolean =>
-    action === 'create' || changes.some(({ path }) => /\.(?:resources|priorityClassName)\b/.test(path));
+    action === 'create' || changes.some(({ path }) => path.includes('resources') || path.includes('priorityClassName'));
   if (!effects.some((effect) => hasType(effect, types.Pod) && needsRoom(effect))) return;
   const pods = [...model.items.values()].filter(isPod);
   const priority = pods

@@ -1,7 +1,7 @@
 import { sharedHostPort } from '../../state/needs/hostPorts.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import { explainChange } from '../model/explainChange.ts';
+import { explainChange } from '../model/diff.ts';
 import { isSet, revisionOf, scaled, type PodItem, isAvailable } from '../model/item.ts';
 import type { Rollout } from './rollout.ts';
 
@@ -131,5 +131,5 @@ export function isPlacementChange({ model, set, template }: Rollout): boolean {
   if (set.kind !== 'DaemonSet' || !before || !isSet(before)) return false;
   const from = placementSpec(before.raw.spec?.template?.spec);
   const to = placementSpec(template.spec);
-  return explainChange({ spec: from }, { spec: to }).length > 0;
+  return diff(from, to).length > 0;
 }

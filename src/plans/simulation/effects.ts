@@ -3,7 +3,7 @@ import { memo } from '../../base/memo.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { causeOf } from '../../state/causes/cause.ts';
 import type { Availability, Effect } from '../model/consequences.ts';
-import type { FieldChange } from '../model/explainChange.ts';
+import type { Change } from '../model/diff.ts';
 import {
   groupOf,
   hasType,
@@ -57,7 +57,7 @@ function differences({ model, rollouts }: Outcome): readonly Effect[] {
   const successors = new Set(
     fates.flatMap(([item, { isDeleted }]) => (isDeleted && successorOf(item)) || []),
   );
-  const known = new Map<string, readonly FieldChange[]>();
+  const known = new Map<string, readonly Change[]>();
   return fates.flatMap(([item, fate]): readonly Effect[] => {
     const base = { ...refOf(item), losesData: false, ...nodeOf(item), ...delayOf(fate) };
     if (fate.isCreated)
@@ -112,13 +112,14 @@ function revisionChanges(
   rollout: Rollout | undefined,
   pod: Item,
   successor: Item,
-  known: Map<string, readonly FieldChange[]>,
-): readonly FieldChange[] {
+  known: Map<string, readonly Change[]>,
+): readonly Change[] {
   const [from, to] = [revisionOf(pod), revisionOf(successor)];
   if (!rollout || from === to) return [];
   return memo(known, `${rollout.set.uid} ${from} ${to}`, () => {
     const [old, next] = [rollout.templateOf(from), rollout.templateOf(to)];
-    return old && next ? templateChanges(old, next) : [{ path: 'spec.template' }];
+    if (old && next) return templateChanges(old, next);
+    return [{ type: 'value', path: ['spec', 'template'], before: old ?? {}, after: next ?? {} }];
   });
 }
 

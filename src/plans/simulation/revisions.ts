@@ -1,6 +1,6 @@
 import type { V1ControllerRevision, V1PodTemplateSpec } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
-import { explainChange, type FieldChange } from '../model/explainChange.ts';
+import { explainChange, type Change } from '../model/diff.ts';
 import { controllerOf, hasType, revisionOf, selects, types, type Item, type SetItem } from '../model/item.ts';
 
 export type Template = Json<V1PodTemplateSpec>;
@@ -42,6 +42,6 @@ export function revisionsOf(set: SetItem, items: Iterable<Item>): readonly Revis
     .sort((a, b) => b.number - a.number);
 }
 
-export function templateChanges(from: Template, to: Template): readonly FieldChange[] {
-  return explainChange({ spec: { template: from } }, { spec: { template: to } });
+export function templateChanges(from: Template, to: Template): readonly Change[] {
+  return diff(from, to, ['spec', 'template']);
 }

@@ -1,7 +1,7 @@
 import { memo } from '../../base/memo.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { controllerOf, isSet, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
-import { explainChange } from '../model/explainChange.ts';
+import { diff } from '../model/diff.ts';
 import { merged } from '../model/mergePatch.ts';
 import { isUnchecked, Model, type ClusterState } from '../model/model.ts';
 import type { Simulation } from '../steps/stepHandler.ts';
@@ -48,7 +48,7 @@ function mutate(model: Model, { object, mutation }: Step): void {
   const item = mutation && model.named(object, object.namespace, object.name);
   if (!item) return;
   const raw = merged(item.raw, mutation) as RawObject;
-  const mutations = explainChange(item.raw, raw);
+  const mutations = diff(item.raw, raw);
   model.update(item, raw, mutations);
   model.note(item, { mutations });
 }

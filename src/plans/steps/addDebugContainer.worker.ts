@@ -28,8 +28,8 @@ export const addDebugContainerHandler: StepHandler<AddDebugContainerStep> = {
   simulate({ object, container }, { model }) {
     const pod = model.find(object);
     if (!pod) return;
-    const path = `spec.ephemeralContainers[${container.name}].image`;
-    model.update(pod, pod.raw, [{ path, from: '', to: container.image }]);
+    const path = ['spec', 'ephemeralContainers', { name: container.name ?? '' }, 'image'];
+    model.update(pod, pod.raw, [{ type: 'value', path, before: undefined, after: container.image }]);
   },
   dryRun: (step, api, signal) => addDebugContainer(api, step, signal),
   run: (step, { client, signal }) => addDebugContainer(client, step, signal),

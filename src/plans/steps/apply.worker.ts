@@ -8,7 +8,7 @@ import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import type { ApplyOutcome } from '../model/applyOutcome.ts';
 import { objectLabel } from '../model/changeText.ts';
-import type { FieldChange } from '../model/explainChange.ts';
+import type { Change } from '../model/diff.ts';
 import { controllerOf, hasType, isPod, selects, types, type Item, type PodItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { permissionOn } from './helpers/permissions.ts';
@@ -24,8 +24,8 @@ export interface ApplyStep extends BaseStep {
   readonly force: boolean;
   /** Whether an earlier step creates or changes the definition of its kind. */
   readonly isKindNew: boolean;
-  readonly changes: readonly FieldChange[];
-  /** The result of a dry run, without the values of a Secret. */
+  readonly changes: readonly Change[];
+  /** The result of a dry run. */
   readonly after: RawObject;
 }
 
@@ -80,10 +80,10 @@ async function applyDocument(
 }
 
 /** Only approximates the rollout of a Deployment, to find the claims that disappear with its pods. It may remove other pods than these. */
-function updatePodsOf(model: Model, deployment: Item, changes: readonly FieldChange[]): void {
+function updatePodsOf(model: Model, deployment: Item, changes: readonly Change[]): void {
   const { selector, template, replicas = 1 } = (deployment.raw as Json<V1Deployment>).spec ?? {};
-  const hasNewTemplate = changes.some(({ path }) => path.startsWith('spec.template.'));
-  if (!hasNewTemplate && !changes.some(({ path }) => path === 'spec.replicas')) return;
+  const hasNewTemplate = affects(changes, 'spec', 'template');
+  if (!hasNewTemplate && !affects(changes, 'spec', 'replicas')) return;
   const isOwn = (pod: PodItem): boolean =>
     pod.namespace === deployment.namespace &&
     controllerOf(pod)?.kind === 'ReplicaSet' &&

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { RawObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
-import { explainChange } from '../model/explainChange.ts';
+import { explainChange } from '../model/diff.ts';
 import { merged } from '../model/mergePatch.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
@@ -41,7 +41,5 @@ export const patchHandler: StepHandler<PatchStep> = {
 
 export function simulatePatch(model: Model, object: StepObject, patch: object): void {
   const item = model.find(object);
-  if (!item) return;
-  const raw = merged(item.raw, patch) as RawObject;
-  model.update(item, raw, explainChange(item.raw, raw));
+  if (item) model.update(item, merged(item.raw, patch) as RawObject);
 }

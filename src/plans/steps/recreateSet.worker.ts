@@ -9,7 +9,7 @@ import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.t
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { objectLabel } from '../model/changeText.ts';
-import { explainChange } from '../model/explainChange.ts';
+import { diff } from '../model/diff.ts';
 import { isPod, type AnySet, type SetItem } from '../model/item.ts';
 import { merged } from '../model/mergePatch.ts';
 import { missingError } from '../model/missingError.ts';
@@ -372,5 +372,5 @@ function simulateRecreation({ object, saved }: RecreateSetStep, { model }: Simul
       model.follow(pod);
     }
   }
-  model.update(item, definition, explainChange({ spec: item.raw['spec'] }, { spec: definition.spec }));
+  model.update(item, definition, diff({ spec: item.raw['spec'] }, { spec: definition.spec }));
 }

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { FieldChange } from '../../model/explainChange.ts';
+import type { FieldChange } from '../../model/diff.ts';
 import { isClaim, isPod, isSet, types } from '../../model/item.ts';
 import type { Item } from '../../model/item.ts';
 import { deletedBy, type SimulatedChange, type Threat } from '../surroundings.ts';

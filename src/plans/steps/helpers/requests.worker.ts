@@ -7,7 +7,7 @@ import { getObject, METADATA } from '../../../kube/api/typedClients.ts';
 import type { RawObject } from '../../../kube/api/types.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { SetRef } from '../../../state/objects/refs.ts';
-import { explainChange } from '../../model/explainChange.ts';
+import { diff } from '../../model/diff.ts';
 import { types, type AnySet } from '../../model/item.ts';
 import { contentOf, difference, merged } from '../../model/mergePatch.ts';
 import { missingError } from '../../model/missingError.ts';
@@ -111,7 +111,7 @@ export function tryPatch(
 
 /** Returns the merge patch from the expected object to the one that the server has returned, or undefined if they are the same. */
 export function mutationOf(expected: RawObject, actual: RawObject): object | undefined {
-  if (explainChange(expected, actual).length === 0) return undefined;
+  if (diff(expected, actual).length === 0) return undefined;
   return difference(contentOf(expected), contentOf(actual)) as object;
 }
 

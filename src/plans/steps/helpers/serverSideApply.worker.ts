@@ -9,7 +9,7 @@ import type { Client } from '../../../kube/client.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { ApplyOutcome } from '../../model/applyOutcome.ts';
 import { applyOrder } from '../../model/deleteOrder.ts';
-import { explainChange } from '../../model/explainChange.ts';
+import { explainChange } from '../../model/diff.ts';
 import {
   CLIENT_SIDE_MANAGER,
   equivalentPatch,
@@ -237,8 +237,8 @@ async function tryWithMigration(
 
 function resultOf(before: RawObject | undefined, after: RawObject, warnings: readonly string[]): Attempt {
   if (!before) return { outcome: { type: 'created', warnings }, after };
-  if (sameContent(before, after)) return { outcome: { type: 'unchanged', warnings }, before, after };
-  return { outcome: { type: 'configured', warnings, changes: explainChange(before, after) }, before, after };
+  const type = isSameJson(contentOf(before), contentOf(after)) ? 'unchanged' : 'configured';
+  return { outcome: { type, warnings }, before, after };
 }
 
 function isConflict(error: UserError): boolean {
@@ -255,18 +255,6 @@ export function failedOutcome(error: UserError): ApplyOutcome & { readonly type:
     return { type: 'failed', error: { ...data, code: 'invalid', message }, causes };
   }
   return { type: 'failed', error: data, causes };
-}
-
-/**
- * Returns whether two objects are the same except for server-managed fields. Comparing resource versions wouldn't help, because a
- * dry run never changes them.
- */
-function sameContent(a: RawObject, b: RawObject): boolean {
-  const strip = ({ status: _status, metadata, ...rest }: RawObject): object => {
-    const { managedFields: _fields, resourceVersion: _version, generation: _gen, ...meta } = metadata ?? {};
-    return { ...rest, metadata: meta };
-  };
-  return isSameJson(strip(a), strip(b));
 }
 
 function conflict(causes: readonly FieldCause[]): ApplyOutcome {

@@ -1,4 +1,4 @@
-import type { FieldChange } from '../../../../src/plans/model/explainChange.ts';
+import type { FieldChange } from '../../../../src/plans/model/diff.ts';
 import type { Live } from './observer.ts';
 
 /** Returns the scalar values by their paths, such as `spec.containers[main].image`. */

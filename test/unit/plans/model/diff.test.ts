@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainChange } from '../../../../src/plans/model/explainChange.ts';
+import { fc } from '../../../support/fastCheck.ts';
+import { diff } from '../../../../src/plans/model/diff.ts';
 
 test('omits the values that can be credentials, and keeps the others', () => {
   const pod = (n: number) => ({
@@ -19,7 +20,7 @@ test('omits the values that can be credentials, and keeps the others', () => {
       ],
     },
   });
-  const changes = explainChange(pod(1), pod(2));
+  const changes = describeChanges(diff(pod(1), pod(2)), 'Pod');
   assert.equal(changes.length, 7);
   assert.deepEqual(
     changes.filter(({ from, to }) => from ?? to),
@@ -37,7 +38,29 @@ test('ignores the order of keys, even in lists whose items have no names', () =>
   });
   const before = pod({ key: 'a', effect: 'NoSchedule' }, { protocol: 'TCP', containerPort: 80 });
   const same = pod({ effect: 'NoSchedule', key: 'a' }, { containerPort: 80, protocol: 'TCP' });
-  assert.deepEqual(explainChange(before, same), []);
+  assert.deepEqual(diff(before, same), []);
   const other = pod({ effect: 'NoExecute', key: 'a' }, { containerPort: 80, protocol: 'TCP' });
-  assert.deepEqual(explainChange(before, other), [{ path: 'spec.tolerations' }]);
+  assert.partialDeepStrictEqual(diff(before, other), [{ path: ['spec', 'tolerations'] }]);
+});
+
+test('reports swapped items, but no new order for an added one', () => {
+  const env = (...names: string[]) => ({ env: names.map((name) => ({ name })) });
+  assert.equal(changeText(describeChanges(diff(env('A', 'B'), env('B', 'A')), 'Pod')), 'env reordered');
+  assert.deepEqual(diff(env('A', 'B'), env('A', 'C', 'B')), [
+    { type: 'value', path: ['env', { name: 'C' }], before: undefined, after: { name: 'C' } },
+  ]);
+});
+
+test('is empty exactly if the objects are equal', () => {
+  // With so few values, many pairs are equal, or differ only in their order.
+  const item = fc.record({ name: fc.constantFrom('A', 'B'), value: fc.constantFrom(0, '0') });
+  const value = fc.oneof(fc.array(item, { maxLength: 3 }), item, fc.constantFrom('', false, {}));
+  fc.assert(
+    fc.property(fc.array(value, { minLength: 20, maxLength: 20 }), (values) => {
+      for (const a of values) {
+        for (const b of values)
+          assert.equal(diff({ spec: a }, { spec: b }).length === 0, JSON.stringify(a) === JSON.stringify(b));
+      }
+    }),
+  );
 });

@@ -243,7 +243,6 @@ async function openPlan({ differences, settings }: ConfirmDeps, asked: Asked): P
     operation.type === 'resume' ? toYaml(definitionOf(operation.saved).spec).trimEnd().split('\n') : [];
   const text = planText(plan, [
     ['kubectl', kubectlLines(settings, asked)],
-    [vscode.l10n.t('Note'), kubectlNotes(plan)],
     [vscode.l10n.t('Saved definition'), definition],
   ]);
   const title = dialogTitle(messageOf(asked), plan);
@@ -264,15 +263,6 @@ function kubectlLines(settings: Settings, { plan, cluster }: Asked): readonly st
     if (!(error instanceof UserError)) throw error;
     return [error.message, error.remedy ?? []].flat();
   }
-}
-
-function kubectlNotes({ kubectl, steps }: Plan): readonly string[] {
-  if (kubectl.length === 0 || !steps.some(({ type }) => type === 'releaseFields')) return [];
-  return [
-    vscode.l10n.t(
-      'After these commands, the next server-side apply, such as helm upgrade, may need --force-conflicts.',
-    ),
-  ];
 }
 
 /** Makes the user type a name, as protected contexts require. @throws UserError (`cancelled`) */

@@ -4,7 +4,6 @@ import { isSameJson } from '../../base/json.ts';
 import { resourceOf } from '../../kube/api/discovery.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
-import { managerOf } from '../../state/objects/managers.ts';
 import { applyOrder } from '../../plans/model/deleteOrder.ts';
 import { namesText, objectLabel } from '../../plans/model/changeText.ts';
 import type { Risk } from '../../plans/model/consequences.ts';
@@ -119,17 +118,7 @@ async function stepsOf(
   return [
     ...(recreation ? [{ ...recreation, group }] : []),
     { type: 'apply', object, group, manifest, force: conflict !== undefined, changes, after, isKindNew },
-    ...(isAppliedByManager(before)
-      ? [{ type: 'releaseFields', object: named, group, includesApplied: true } as const]
-      : []),
   ];
-}
-
-function isAppliedByManager({ kind = '', metadata }: RawObject = {}): boolean {
-  const isApplied = metadata?.managedFields?.some(
-    ({ manager, operation }) => operation === 'Apply' && manager !== FIELD_MANAGER,
-  );
-  return isApplied === true && managerOf(kind, metadata) !== undefined;
 }
 
 export function lintRisk(message: string): Risk {
@@ -141,20 +130,24 @@ function conflictRisks({ object, conflict }: Planned): readonly Risk[] {
     conflict?.causes ?? [],
     ({ message }) => /"([^"]*)"/.exec(message)?.[1] ?? message,
   );
-  return [...byManager].map(([manager, causes]) => ({
-    code: 'conflict',
-    level: 'data',
-    headline: l10n.t('Fields of another tool will be overwritten.'),
-    message: l10n.t(
-      'Takes over fields of {0} from {1}: {2}.',
-      objectLabel(object),
-      manager,
-      namesText(
-        causes.map(({ field }) => field),
-        Infinity,
-      ),
-    ),
-  }));
+  return [...byManager].map(([manager, causes]): Risk => {
+    const label = objectLabel(object);
+    const fields = namesText(
+      causes.map(({ field }) => field),
+      Infinity,
+    );
+    // For the server, our patches and our applies come from two managers.
+    if (manager === FIELD_MANAGER) {
+      const message = l10n.t('Overwrites changes that were made to {0} with Kube Sets: {1}.', label, fields);
+      return { code: 'overwrites-change', level: 'availability', message };
+    }
+    return {
+      code: 'conflict',
+      level: 'data',
+      headline: l10n.t('Fields of another tool will be overwritten.'),
+      message: l10n.t('Takes over fields of {0} from {1}: {2}.', label, manager, fields),
+    };
+  });
 }
 
 /** Returns a command that applies the same files, if there is one. */

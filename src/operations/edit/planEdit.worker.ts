@@ -17,7 +17,7 @@ import { Model, volumeOf } from '../../plans/model/model.ts';
 import type { OperationOf } from '../operation.ts';
 import type { StepObject } from '../../plans/model/refs.ts';
 import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
-import { combined, isAllowed, refused, releaseAfterPatch, type Draft } from '../../plans/draft.worker.ts';
+import { combined, isAllowed, refused, type Draft } from '../../plans/draft.worker.ts';
 import { isRejection, permissionsOf } from '../../plans/preflight/trySteps.worker.ts';
 import { Rollout } from '../../plans/simulation/rollout.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
@@ -108,7 +108,6 @@ async function planChange(snapshot: Snapshot, set: Set, wanted: AnySet): Promise
   }
   if (isPatched) {
     drafts.push({ steps: [{ type: 'editSet', object, group, patch, before, result }] });
-    drafts.push(await releaseAfterPatch(snapshot, set, { object, handsOver: true }));
     after = merged(after, result) as AnySet;
   }
   return combined([...drafts, await planUnblocking(snapshot, set, after, object)]);

@@ -1,11 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { managerOf } from '../../state/objects/managers.ts';
 import { parseOrdinal } from '../../domain/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import type { DeletePodStep } from '../../plans/steps/deletePod.worker.ts';
-import { LAST_APPLIED } from '../../plans/steps/helpers/clientSideFields.worker.ts';
 import { namesText } from '../../plans/model/changeText.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
 import type { OperationOf } from '../operation.ts';
 import { combined, patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
 import { membersOf, replacements } from '../pods/planPods.worker.ts';
@@ -19,7 +16,6 @@ import {
   isAvailable,
 } from '../../plans/model/item.ts';
 import { isUnchecked, Model } from '../../plans/model/model.ts';
-import type { Template } from '../../plans/simulation/revisions.ts';
 import { Rollout } from '../../plans/simulation/rollout.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
@@ -49,10 +45,7 @@ async function restart(snapshot: Snapshot, set: Set): Promise<Draft> {
   };
   const patch = { spec: { template: { metadata: { annotations } } } };
   const kubectl = ['rollout', 'restart', kubectlPath(set)];
-  return combined([
-    await patchSet(snapshot, set, { patch, kubectl }),
-    { steps: unblocking(snapshot, set, undefined) },
-  ]);
+  return combined([patchSet(set, { patch, kubectl }), { steps: unblocking(snapshot, set, undefined) }]);
 }
 
 export function unlistedRevisions({ name }: Item): string {
@@ -86,41 +79,7 @@ export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'r
     return refused('no-revision', l10n.t('{0} already has this revision.', set.name));
   const patch = { spec: { template: { ...revision.template, $patch: 'replace' } } };
   const kubectl = ['rollout', 'undo', kubectlPath(set), `--to-revision=${revision.number}`];
-  const draft = await patchSet(snapshot, set, { patch, kubectl }, { handsOver: true });
-  return combined([
-    draft,
-    { steps: unblocking(snapshot, set, revision.label), risks: leftBehind(set, revision.template) },
-  ]);
-}
-
-/** A client-side apply removes only what its previous manifest had (kubernetes/kubernetes#94698). */
-function leftBehind({ kind, raw: { metadata, spec } }: Set, restored: Template): readonly Risk[] {
-  const isHelm =
-    managerOf(kind, metadata)?.type === 'helm' &&
-    metadata?.managedFields?.some(({ manager, operation }) => manager === 'helm' && operation === 'Update') &&
-    !metadata.managedFields.some(({ manager, operation }) => manager === 'helm' && operation === 'Apply');
-  if (!isHelm && !metadata?.annotations?.[LAST_APPLIED]) return [];
-  const current = listItems(spec?.template);
-  const added = listItems(restored).filter((path) => !current.includes(path));
-  const outermost = added.filter((path) => !added.some((parent) => path.startsWith(`${parent}.`)));
-  if (outermost.length === 0) return [];
-  const message = l10n.t(
-    "The next {0} won't remove what this rollback restores: {1}.",
-    isHelm ? 'helm upgrade' : 'kubectl apply',
-    namesText(outermost),
-  );
-  return [{ code: 'left-behind', level: 'other', message }];
-}
-
-/** Returns the paths of the containers, environment variables and volumes of a template. */
-function listItems({ spec = {} }: Template = {}): readonly string[] {
-  const containers = (['initContainers', 'containers'] as const).flatMap((list) =>
-    (spec[list] ?? []).flatMap(({ name, env = [] }) => [
-      `${list}[${name}]`,
-      ...env.map((variable) => `${list}[${name}].env[${variable.name}]`),
-    ]),
-  );
-  return [...containers, ...(spec.volumes ?? []).map(({ name }) => `volumes[${name}]`)];
+  return combined([patchSet(set, { patch, kubectl }), { steps: unblocking(snapshot, set, revision.label) }]);
 }
 
 /**
@@ -174,7 +133,7 @@ export async function planHold(snapshot: Snapshot, operation: OperationOf<'hold'
   const held = namesText(pods.flatMap(({ pod, offset }) => (offset < to ? pod.name : [])));
   const message = l10n.t("These pods aren't updated until you choose Continue Rollout: {0}.", held);
   return combined([
-    await setPartition(snapshot, set, to),
+    setPartition(set, to),
     { steps: [], risks: [{ code: 'not-updated', level: 'other', message }] },
   ]);
 }
@@ -183,18 +142,14 @@ export async function planContinue(snapshot: Snapshot, operation: OperationOf<'c
   const set = await snapshot.set(operation.set);
   const { partition, replicas } = trimStatefulSet(set.raw);
   if (partition === 0) return refused('not-held', l10n.t("The rollout of {0} isn't on hold.", set.name));
-  return setPartition(
-    snapshot,
-    set,
-    operation.pods === 'all' ? 0 : Math.max(0, Math.min(partition, replicas) - 1),
-  );
+  return setPartition(set, operation.pods === 'all' ? 0 : Math.max(0, Math.min(partition, replicas) - 1));
 }
 
 /** A partition of N leaves the first N pods unchanged. */
-async function setPartition(snapshot: Snapshot, set: Set, partition: number): Promise<Draft> {
+function setPartition(set: Set, partition: number): Draft {
   const { updateStrategy } = trimStatefulSet(set.raw);
   if (updateStrategy === 'RollingUpdate')
-    return patchSet(snapshot, set, { patch: { spec: { updateStrategy: { rollingUpdate: { partition } } } } });
+    return patchSet(set, { patch: { spec: { updateStrategy: { rollingUpdate: { partition } } } } });
   return refused(
     'not-rolling',
     l10n.t("{0} doesn't use rolling updates: its update strategy is {1}.", set.name, updateStrategy),

@@ -9,5 +9,5 @@ export async function planScale(
   const set = await snapshot.set(wanted);
   if ((set.raw.spec?.replicas ?? 1) === replicas) return { steps: [] };
   const kubectl = ['scale', `statefulset/${set.name}`, `--replicas=${replicas}`];
-  return patchSet(snapshot, set, { patch: { spec: { replicas } }, subresource: 'scale', kubectl });
+  return patchSet(set, { patch: { spec: { replicas } }, subresource: 'scale', kubectl });
 }

@@ -10,7 +10,7 @@ import type { Risk } from '../../plans/model/consequences.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import type { OperationOf } from '../operation.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../../plans/model/savedSet.ts';
-import { combined, patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
+import { patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
 import { isRejection } from '../../plans/preflight/trySteps.worker.ts';
 import {
   isClaim,
@@ -189,7 +189,7 @@ export async function planDiscard(snapshot: Snapshot, saved: SavedSet): Promise<
     return { steps: [], risks: [{ code: 'only-copy', level: 'data', message } satisfies Risk] };
   }
   const spec = live.uid === saved.set.uid ? ownPolicyChange(live, saved) : undefined;
-  return combined(spec ? [await patchSet(snapshot, live, { patch: { spec } })] : []);
+  return spec ? patchSet(live, { patch: { spec } }) : { steps: [] };
 }
 
 async function liveSet(snapshot: Snapshot, { set: { namespace, name } }: SavedSet): Promise<Set | undefined> {

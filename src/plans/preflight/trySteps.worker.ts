@@ -40,7 +40,6 @@ async function tryStep(snapshot: Snapshot, step: Step, isAdmissionRemoved: boole
     // The object has just changed. The step notices that itself, because it names its object by UID and generation.
     if (hasCode(error, 'conflict', 'not-found')) return { steps: [step] };
     if (!isRejection(error)) throw error;
-    if (handler.riskIfSkipped) return { steps: [], risks: [handler.riskIfSkipped(step)] };
     if (isAdmissionRemoved || error.message.includes('does not support dry run')) {
       const message = l10n.t("Couldn't check whether admission accepts all steps.");
       return { steps: [step], risks: [{ code: 'unchecked', level: 'other', message }] };

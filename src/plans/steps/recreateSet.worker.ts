@@ -28,7 +28,6 @@ import {
   tryPatch,
   untilObserved,
 } from './helpers/requests.worker.ts';
-import { isOwnPatch, releaseFields } from './releaseFields.worker.ts';
 import { RETAIN, retainClaims, retainsAll, simulateRetention, tryRetention } from './retainClaims.worker.ts';
 import type { BaseStep, SavedSetStore, Simulation, StepHandler } from './stepHandler.ts';
 
@@ -215,7 +214,6 @@ async function restorePolicy(client: Client, object: StepObject, saved: SavedSet
   if (!retainsAll(live) || retainsAll(before)) return;
   const spec = { persistentVolumeClaimRetentionPolicy: before.spec?.persistentVolumeClaimRetentionPolicy };
   await patchSame(client, object, () => ({ spec }));
-  await releaseFields(client, { object: { ...object, generation: undefined } });
 }
 
 /** Takes the next step toward the new set. Returns true when it is complete. */
@@ -245,7 +243,7 @@ async function createNew(client: Client, object: StepObject, saved: SavedSet): P
     await patchSame(client, created, () => ({ spec: { template, updateStrategy } }));
   }
   // Without its old fields, another tool's next apply could fail with conflicts, or reset the fields that its manifest omits.
-  const managedFields = metadata.managedFields?.filter((entry) => !isOwnPatch(entry));
+  const { managedFields } = metadata;
   await patchSame(client, created, () => ({ metadata: { annotations: { [MARKER]: null }, managedFields } }));
   return true;
 }

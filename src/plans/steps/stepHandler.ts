@@ -1,7 +1,6 @@
 import type { Api } from '../../kube/api/api.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
-import type { Risk } from '../model/consequences.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import type { SavedSet } from '../model/savedSet.ts';
@@ -46,8 +45,6 @@ export interface StepHandler<S extends BaseStep> {
    * @throws UserError if the server rejects a write
    */
   dryRun?(step: S, api: Api, signal: AbortSignal | undefined): Promise<object | void>;
-  /** Makes the step optional. If its dry run fails, the plan has this risk instead of the step. */
-  riskIfSkipped?(step: S): Risk;
   /** Waits until the step may begin. The check for lost data follows it. */
   waitForTurn?(step: S, runner: StepRunner, report: (message: string) => void): Promise<void>;
   /** Makes the change in the cluster. `report` shows what it waits for. @throws UserError if it fails */

@@ -11,7 +11,6 @@ import { evictPodHandler } from './evictPod.worker.ts';
 import { growClaimHandler } from './growClaim.worker.ts';
 import { patchHandler } from './patch.worker.ts';
 import { recreateSetHandler } from './recreateSet.worker.ts';
-import { releaseFieldsHandler } from './releaseFields.worker.ts';
 import { replacePodHandler } from './replacePod.worker.ts';
 import { retainClaimsHandler } from './retainClaims.worker.ts';
 import type { StepHandler } from './stepHandler.ts';
@@ -31,7 +30,6 @@ const handlers = [
   growClaimHandler,
   patchHandler,
   recreateSetHandler,
-  releaseFieldsHandler,
   replacePodHandler,
   retainClaimsHandler,
 ];

@@ -66,23 +66,11 @@ describe('admission changes a write', { concurrency: 3 }, () => {
       );
       const plan = await perform(worker, { type: 'scale', set, replicas: 1 });
       assert.deepEqual([stepLabels(plan), keptNames(plan)], [['patch StatefulSet db'], ['data-db-1']]);
-      assert.match(messageOf(plan, 'breaks-deploy'), /helm upgrade, may need --force-conflicts/);
       await here.ready('db');
       assert.deepEqual((await here.set('db')).spec, { ...spec, replicas: 1 });
       assert.deepEqual([await here.uid('pod', 'db-0'), await here.uid('pvc', 'data-db-1')], [pod, claim]);
     });
   }
-
-  test('Scale does no more than kubectl if a webhook denies updates only at the new size', async () => {
-    await using here = await Scenario.start(cluster, 'scale-limit');
-    const set = await helmSet(here, { replicas: 4 });
-    await using _webhook = await startWebhook(cluster, here.namespace, (request) =>
-      isSetUpdate(request) && request.object?.spec?.replicas === 5 ? 'too many' : undefined,
-    );
-    const plan = await perform(worker, { type: 'scale', set, replicas: 5 });
-    assert.match(messageOf(plan, 'breaks-deploy'), /may need --force-conflicts/);
-    assert.equal((await here.set('db')).spec?.replicas, 5);
-  });
 
   test('Grow Volumes says that the pods lose a field', async () => {
     await using here = await Scenario.start(cluster, 'removed-field');

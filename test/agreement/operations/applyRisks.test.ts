@@ -286,23 +286,30 @@ describe('Apply', { concurrency: 4 }, () => {
     assert.deepEqual([risk?.code, risk?.level], ['unchecked', 'data']);
   });
 
-  test('Roll Back warns that the next client-side apply keeps what it restores', async () => {
-    const rollBack = { type: 'rollBack', set: { kind: 'StatefulSet', namespace, name: 'undo' } } as const;
-    const next = here.manifest('undo', containers('main', 'new'));
-    for (const manifest of [here.manifest('undo', containers('main', 'old')), next]) {
-      await kubectlApply(manifest);
-      await here.ready('undo');
-    }
-    const { risks } = await performWith(client, rollBack);
-    assert.match(
-      risks.find(({ code }) => code === 'left-behind')?.message ?? '',
-      /kubectl apply.*: containers\[old\]\./,
+  test("Apply names the earlier changes that it overwrites, and doesn't blame another tool", async () => {
+    const manifest = here.manifest('own', { whenScaled: 'Delete' });
+    await apply(manifest);
+    await performWith(client, { type: 'scale', set: await here.ready('own'), replicas: 2 });
+    await here.ready('own');
+    const [diff] = await diffAll(client, [written(manifest)], { defaultNamespace: namespace });
+    assert.doesNotMatch(JSON.stringify(diff), /other tool/i);
+    const codes = codesOf(await apply(manifest));
+    assert.ok(codes.includes('overwrites-change') && codes.includes('data-loss'));
+    assert.ok(!codes.includes('conflict'));
+    await here.gone('pvc', 'data-own-1');
+  });
+
+  test('a re-created set keeps the owner of its replicas, so that a deployment cannot delete new claims', async () => {
+    const deploy = (spec: object) =>
+      cluster.must(['apply', '--server-side', '-f', '-'], {
+        input: JSON.stringify(here.manifest('owned', { whenScaled: 'Delete', spec })),
+      });
+    await deploy({});
+    await performWith(client, { type: 'scale', set: await here.ready('owned'), replicas: 2 });
+    await here.ready('owned');
+    await apply(
+      here.manifest('owned', { whenScaled: 'Delete', spec: { serviceName: 'other', replicas: undefined } }),
     );
-    await kubectlApply(next);
-    assert.deepEqual(await containersOf('undo'), ['main', 'new', 'old']);
-    await here.ready('undo');
-    await kubectl('set', 'image', 'sts/undo', 'main=db:2');
-    await here.ready('undo');
-    assert.ok(!codesOf(await planWith(client, rollBack)).includes('left-behind'));
+    await assert.rejects(deploy({ serviceName: 'other' }), /conflict with "kube-sets".*\.spec\.replicas/);
   });
 });

@@ -194,7 +194,7 @@ describe('a live edit', { concurrency: 3 }, () => {
     assert.equal((await world.open()).text.match(/name: files/g)?.length, 2);
   });
 
-  test("warns about the set's manager, whose next apply has no conflict", async (t) => {
+  test("warns about the set's manager, whose next apply has a conflict", async (t) => {
     const parts = { spec: { replicas: 0 } };
     const world = await editWorld(t, cluster, parts);
     const input = JSON.stringify(setNamedDb(world.namespace, parts));
@@ -207,8 +207,7 @@ describe('a live edit', { concurrency: 3 }, () => {
       (await world.open()).replacing([/( *)image: db:1/, '$1image: db:2\n$1workingDir: /a']),
     );
     assert.ok(riskCodes(plan).includes('managed'));
-    await deploy();
-    assert.doesNotMatch((await world.open()).text, /db:2|workingDir/);
+    await assert.rejects(deploy(), /conflict with "kube-sets"/);
   });
 
   test('is denied in a read-only context', async (t) => {

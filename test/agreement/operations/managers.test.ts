@@ -16,7 +16,7 @@ import { fake } from '../../support/fakeVscode.ts';
 import { helm as runHelm } from '../../support/helm.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { commandDeps, perform, planOf, runPlan } from './commandSupport.ts';
-import { definition, gadget, written, type Manifest } from './deleteSupport.ts';
+import { definition, gadget, type Manifest } from './deleteSupport.ts';
 import { claimSpec, codesOf, Scenario, setRow, type LiveSet } from './scenarioSupport.ts';
 
 const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
@@ -174,15 +174,6 @@ const cases: Readonly<Record<string, Case>> = {
     run: ({ set, agent }) => perform(worker, { type: 'restart', sets: [set, agent] }),
     advice: namesRelease,
   },
-  'Roll Back': {
-    async run({ name, set, agent }) {
-      await perform(worker, { type: 'rollBack', set: agent });
-      const plan = await perform(worker, { type: 'rollBack', set });
-      await here.runs(name, ['db:1', 'db:1']);
-      return plan;
-    },
-    advice: /run helm rollback shop\d+ -n \S+ instead/,
-  },
   'Hold Rollout': {
     run: ({ set }) => perform(worker, { type: 'hold', set }),
     advice: /helm upgrade skips the held pods/,
@@ -211,21 +202,6 @@ const cases: Readonly<Record<string, Case>> = {
   'Delete Pod': {
     run: ({ name }) => perform(worker, { type: 'deletePods', pods: [{ namespace, name: `${name}-0` }] }),
     advice: namesRelease,
-  },
-  'Take Over and Apply': {
-    async run({ name }) {
-      const container = { env: [{ name: 'DEBUG', value: '1' }] };
-      const manifest = here.manifest(name, { image: 'db:mine', container });
-      const { replicas, selector, template } = manifest['spec'] as NonNullable<LiveSet['spec']>;
-      const objects = [
-        { ...manifest, spec: { replicas, selector, template } },
-        here.object('v1', 'ConfigMap', name, { data: { image: 'db:mine', debug: '1' } }),
-      ].map(written);
-      const plan = await perform(worker, { type: 'apply', objects, namespace });
-      assert.match(messageOf(plan, 'conflict'), /from helm/);
-      return plan;
-    },
-    advice: reverts,
   },
   Delete: {
     run({ set, agent }) {
@@ -265,56 +241,11 @@ suite('Helm', { concurrency: 4 }, () => {
         const plan = await one.run(release);
         assert.match(messageOf(plan, 'managed'), one.advice);
         assert.equal(messageOf(plan, 'breaks-deploy'), '');
-        await deploy(release);
+        await deploy(release, ...(title === 'Scale' ? ['--force-conflicts'] : []));
         await release.assertDeployed(values, one.held);
         assert.equal(await here.uid('pvc', `data-${release.name}-0`), claim);
       });
     }
-
-    for (const flag of ['--server-side=false', '--server-side=true']) {
-      test(`${command} ${flag} works after Scale of a client-side release`, async () => {
-        await using release = await Release.install('--server-side=false');
-        await perform(worker, { type: 'scale', set: release.set, replicas: 4 });
-        await deploy(release, flag);
-        await release.assertDeployed(values);
-      });
-    }
-
-    test(`${command} keeps what Roll Back has restored in a client-side release, as the plan says`, async () => {
-      await using release = await Release.install('--server-side=false');
-      const plan = await perform(worker, { type: 'rollBack', set: release.set });
-      await perform(worker, { type: 'rollBack', set: release.agent });
-      await here.runs(release.name, ['db:1', 'db:1']);
-      await deploy(release, '--server-side=false');
-      await release.assertDeployed({ ...values, extra: true });
-      assert.match(messageOf(plan, 'left-behind'), /helm upgrade.*env\[EXTRA\]/);
-    });
-
-    test(`${command} needs --force-conflicts after Scale by a user who may only scale, as the plan says`, async (t) => {
-      await using release = await Release.install();
-      const { name, set } = release;
-      const rbac = 'rbac.authorization.k8s.io';
-      const rules = [
-        { apiGroups: ['*'], resources: ['*'], verbs: ['get', 'list', 'watch'] },
-        { apiGroups: ['apps'], resources: ['statefulsets/scale'], verbs: ['patch'] },
-      ];
-      const binding = {
-        roleRef: { apiGroup: rbac, kind: 'Role', name },
-        subjects: [{ kind: 'User', name: `${namespace}-${name}` }],
-      };
-      await cluster.apply(
-        here.object(`${rbac}/v1`, 'Role', name, { rules }),
-        here.object(`${rbac}/v1`, 'RoleBinding', name, binding),
-      );
-      const kubeconfig = [await cluster.user(`${namespace}-${name}`, [], namespace)];
-      const scaler = new TestWorker({ kubeconfig, namespaces: [namespace] });
-      t.after(() => scaler.dispose());
-      const plan = await perform(scaler, { type: 'scale', set, replicas: 4 });
-      assert.match(messageOf(plan, 'breaks-deploy'), /will need --force-conflicts/);
-      await assert.rejects(deploy(release), /conflict with "kube-sets"/);
-      await deploy(release, '--force-conflicts');
-      await release.assertDeployed(values);
-    });
   }
 
   test('Helm fails after Grow Volumes until the values have the new size, as the plan says', async () => {

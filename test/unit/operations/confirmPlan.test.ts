@@ -142,19 +142,17 @@ test("doesn't ask if the plan has no steps", async () => {
   assert.deepEqual([runs, fake.texts('dialog')], [[], []]);
 });
 
-test('the plan has the context, the server and the kubectl commands, and says what they leave out', async () => {
+test('the plan has the context, the server and the kubectl commands', async () => {
   const kubectl = ['db-0', 'db-1'].map((name) => ['-n', 'shop', 'delete', `pod/${name}`]);
-  const steps = [{ type: 'releaseFields', object: pod }] as const;
-  const { result, opened } = confirm(['Show Plan'], { plan: () => planWith({ steps, kubectl }) });
+  const { result, opened } = confirm(['Show Plan'], { plan: () => planWith({ kubectl }) });
   await assert.rejects(result, canceled);
   const [header = '', ...sections] = opened.join().split('\n\n');
   assert.match(header, /^Context ctx \(https:\/\/test\), namespace shop$/m);
-  assert.deepEqual(sections.at(-2)?.split('\n'), [
+  assert.deepEqual(sections.at(-1)?.split('\n'), [
     'kubectl',
     '  kubectl --context ctx -n shop delete pod/db-0 &&',
     '  kubectl --context ctx -n shop delete pod/db-1',
   ]);
-  assert.match(sections.at(-1) ?? '', /may need --force-conflicts/);
 });
 
 test("opens the plan even if the user's shell can't run its commands", async (t) => {

@@ -272,8 +272,8 @@ function sameContent(a: RawObject, b: RawObject): boolean {
 function conflict(causes: readonly FieldCause[]): ApplyOutcome {
   const message =
     causes.length === 1
-      ? l10n.t('Another tool manages a field that this manifest sets.')
-      : l10n.t('Other tools manage {0} fields that this manifest sets.', causes.length);
+      ? l10n.t('This manifest changes a field that was set in another way.')
+      : l10n.t('This manifest changes {0} fields that were set in another way.', causes.length);
   const remedy = l10n.t('Remove these fields from the manifest, or take them over when you apply it.');
   return { type: 'conflict', error: { code: 'conflict', reason: 'Conflict', message, remedy }, causes };
 }

@@ -1,11 +1,11 @@
 import { clientOf } from '../../test/agreement/support.ts';
 import { untilReady } from '../../test/agreement/controllers.ts';
 import type { Operation } from '../../src/operations/operation.ts';
-import { makePlan } from '../../src/plans/plan.worker.ts';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
 import { workload } from '../cluster/workload.ts';
 import { duration, percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
+import { makePlan } from '../../src/operations/planners.worker.ts';
 
 const KINDS = 300;
 const REPLICAS = 5;

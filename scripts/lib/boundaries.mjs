@@ -56,7 +56,7 @@ export const layers = {
   'plans/model': [],
   'plans/steps': ['plans/model'],
   'plans/simulation': ['plans/model', 'plans/steps'],
-  'plans/risks': ['plans/model', 'plans/steps', 'plans/simulation'],
+  'plans/risks': ['plans/model', 'plans/steps', 'plans/simulation', 'plans/dialog'],
 };
 
 /** All other modules may import these, and `domain` may import `base`. */

@@ -1,12 +1,12 @@
 import { hasCode } from '../base/errors.ts';
 import type { Operation } from '../operations/operation.ts';
 import { namedOperation } from '../operations/namedOperation.ts';
-import { makePlan } from '../plans/plan.worker.ts';
 import { losesData, planText, refusalOf } from '../plans/dialog/planText.ts';
-import type { Plan } from '../operations/protocol.ts';
 import { types } from '../plans/model/item.ts';
 import { connect } from './connect.ts';
 import { UsageError, type Options } from './options.ts';
+import { makePlan } from '../operations/planners.worker.ts';
+import type { Plan } from '../plans/plan.ts';
 
 /** The names that kubectl accepts for the kinds that can be planned. */
 const kinds = [

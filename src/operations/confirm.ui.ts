@@ -10,7 +10,6 @@ import { toYaml } from '../manifests/yaml/scalars.ts';
 import { clusterRef, type ClusterRef } from '../state/objects/refs.ts';
 import type { DiffDocuments } from './apply/diffDocuments.ui.ts';
 import { objectLabel } from '../plans/model/changeText.ts';
-import type { Risk } from '../plans/model/consequences.ts';
 import type { Operation } from './operation.ts';
 import { definitionOf } from '../plans/model/savedSet.ts';
 import {
@@ -24,7 +23,9 @@ import {
 import { kubectlText } from './kubectl/kubectl.ui.ts';
 import { losesData, planText, refusalOf } from '../plans/dialog/planText.ts';
 import { planProgress, planRequests } from './protocol.ts';
-import type { Failure, Plan, PlannedCluster, Progress, RunResult } from './protocol.ts';
+import type { PlannedCluster } from './protocol.ts';
+import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
+import type { Failure, Plan, Progress, RunResult } from '../plans/plan.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
@@ -44,6 +45,8 @@ export interface Question {
   readonly name?: string | undefined;
   /** A line below the summary. It must say something about this case, not about the command. */
   readonly detail?: string | undefined;
+  /** The changed fields that the question already names. */
+  readonly knownPaths?: readonly string[];
   /** Returns what the user must decide before the dialog, if anything. */
   decision?(plan: Plan): Decision | undefined;
   /** Opens a comparison, which *Show Plan* puts beside the plan. */
@@ -166,11 +169,11 @@ function retainDecision({ question, plan }: Asked): Decision | undefined {
 }
 
 function messageOf({ question, plan, cluster }: Asked): string {
-  return question.message(placeOf(plan, cluster));
+  return question.message(placeOf(plan, cluster.label));
 }
 
 /** Offers to open the resource of an operator, and throws. */
-function refuse({ code, message, objects: [set] = [] }: Risk, cluster: ClusterRef): never {
+function refuse({ code, message, objects: [set] = [] }: DescribedRisk, cluster: ClusterRef): never {
   if (code !== 'managed' || !set)
     throw new UserError({ code: code === 'forbidden' ? code : 'invalid', reason: code, message });
   const open = vscode.l10n.t('Show Managing Resource');
@@ -187,7 +190,7 @@ async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
   const message = dialogTitle(messageOf(asked), plan);
   const detail = [
     ...(note === undefined ? [] : [note]),
-    ...dialogText(plan, question.operation, question.detail),
+    ...dialogText(plan, { note: question.detail, knownPaths: question.knownPaths }),
   ];
   const showPlan = vscode.l10n.t('Show Plan');
   // Enter chooses the first button.

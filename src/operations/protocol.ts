@@ -1,70 +1,20 @@
 import type { V1StatefulSet } from '@kubernetes/client-node';
-import type { ErrorData } from '../base/errors.ts';
-import type { Json, Permission } from '../kube/api/types.ts';
+import type { Json } from '../kube/api/types.ts';
 import { notification, request } from '../rpc/messages.ts';
 import type { ClusterRef, SetRef } from '../state/objects/refs.ts';
-import type { ApplyOutcome } from '../plans/model/applyOutcome.ts';
-import type { Availability, Effect, Risk } from '../plans/model/consequences.ts';
 import type { Operation } from './operation.ts';
-import type { ObjectRef } from '../plans/model/refs.ts';
-import type { KubectlCommand } from '../plans/steps/helpers/kubectl.ts';
-import type { Recovery } from '../plans/steps/stepHandler.ts';
-import type { Step } from '../plans/steps/table.worker.ts';
-
-/** A step with what the extension host needs to know about it, because only the worker has the handlers of steps. */
-export type PlannedStep = Step & { readonly text: string; readonly isSlow: boolean };
-
-export interface Plan {
-  readonly steps: readonly PlannedStep[];
-  readonly effects: readonly Effect[];
-  /** Sorted by level. */
-  readonly risks: readonly Risk[];
-  /** The claims of deleted pods that stay, and the objects that a deletion skips to keep data. Omits what somebody else may delete. */
-  readonly kept: readonly ObjectRef[];
-  readonly availability: readonly Availability[];
-  readonly permissions: readonly Permission[];
-  /** Empty if kubectl can't do the same safely. */
-  readonly kubectl: readonly KubectlCommand[];
-  /** For manifests, the server's verdict on each object. */
-  readonly outcomes?: readonly ApplyOutcome[] | undefined;
-  /** For debugging and repairs, the name of the container that the plan adds or reuses. */
-  readonly debugContainer?: string | undefined;
-  /** For a repair, the first lines of its terminal. */
-  readonly greeting?: readonly string[] | undefined;
-  /** Equal for two plans with the same effects and risks. */
-  readonly fingerprint: string;
-}
-
-export interface Progress {
-  readonly id: string;
-  /** The number of finished steps. */
-  readonly done: number;
-  readonly message: string;
-  readonly recovery?: Recovery | undefined;
-}
+import type { Confirmed, Plan, Progress, RunResult } from '../plans/plan.ts';
 
 export interface PlanRequest {
   readonly target: ClusterRef;
   readonly operation: Operation;
 }
 
-/** The parts of a plan by which the worker recognizes what the user has confirmed. */
-export type Confirmed = Pick<Plan, 'fingerprint' | 'availability'>;
-
 export interface RunRequest extends PlanRequest {
   readonly confirmed: Confirmed;
   /** Identifies the notifications of this run. */
   readonly id: string;
 }
-
-export interface Failure {
-  readonly object: ObjectRef;
-  readonly error: ErrorData;
-}
-
-/** `changed` is the current plan if it differs from the confirmed one. Nothing was done then. */
-export type RunResult =
-  { readonly changed: Plan } | { readonly done: number; readonly failures: readonly Failure[] };
 
 /** The cluster that a plan was made for. */
 export interface PlannedCluster extends ClusterRef {

@@ -11,11 +11,13 @@ import { findSet, type Session } from '../state/session/session.ts';
 import { replacePod, type ForwardList } from '../plans/steps/replacePod.worker.ts';
 import { isClaim } from '../plans/model/item.ts';
 import { savedSetChanged } from './volumes/protocol.ts';
-import { isConfirmed, makePlan } from '../plans/plan.worker.ts';
+import { isConfirmed, withoutContents } from '../plans/plan.worker.ts';
 import { refusalOf } from '../plans/dialog/planText.ts';
-import { planProgress, planRequests, type PlanRequest, type RunRequest, type RunResult } from './protocol.ts';
+import { planProgress, planRequests, type PlanRequest, type RunRequest } from './protocol.ts';
 import { readSet } from '../plans/steps/helpers/requests.worker.ts';
 import { runPlan, type Runner } from '../plans/run.worker.ts';
+import type { RunResult } from '../plans/plan.ts';
+import { makePlan } from './planners.worker.ts';
 
 /** Serves the plans of all operations. The steps never come from the other thread: the worker runs only what it has just planned. */
 export function servePlans(services: ViewServices, forwards: ForwardList): void {
@@ -42,12 +44,10 @@ export function servePlans(services: ViewServices, forwards: ForwardList): void 
       server: client.server,
       isProtected: isProtected(session),
     };
-    return {
-      cluster,
-      plan: await sessions.keepAliveDuring(session, () =>
-        makePlan(client, request.operation, signal, sessions.settings.readSecrets),
-      ),
-    };
+    const plan = await sessions.keepAliveDuring(session, () =>
+      makePlan(client, request.operation, signal, sessions.settings.readSecrets),
+    );
+    return { cluster, plan: withoutContents(plan) };
   });
   router.on(planRequests.run, async (request, signal) => {
     const session = await open(request);
@@ -68,7 +68,7 @@ async function run(
   const { client, store } = session;
   const { readSecrets } = sessions.settings;
   const plan = await makePlan(client, operation, signal, readSecrets);
-  if (!isConfirmed(plan, confirmed) || refusalOf(plan)) return { changed: plan };
+  if (!isConfirmed(plan, confirmed) || refusalOf(plan)) return { changed: withoutContents(plan) };
   if (operation.type === 'delete') store.keepClaims(plan.kept.filter(isClaim).map(({ uid = '' }) => uid));
   // Replacing pods needs the watches of their namespace, even if the window shows another context.
   const watched = new Set(
@@ -104,7 +104,7 @@ async function run(
       replacePod(session, forwards, { ...clusterRef(store), namespace, name, uid }, signal),
   };
   try {
-    return await runPlan(runner, operation, plan);
+    return await runPlan(runner, plan);
   } finally {
     for (const keepAlive of keepAlives) keepAlive.dispose();
   }

@@ -3,13 +3,13 @@ import { abortable } from '../base/waiting.ts';
 import { accessReview } from '../kube/api/typedClients.ts';
 import type { Permission } from '../kube/api/types.ts';
 import type { ApplyOutcome } from './model/applyOutcome.ts';
-import type { Risk } from './model/consequences.ts';
 import { stepObject, type Item, type SetItem } from './model/item.ts';
 import type { ObjectRef } from './model/refs.ts';
 import type { Snapshot } from './preflight/snapshot.worker.ts';
 import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import type { PatchStep } from './steps/patch.worker.ts';
 import type { Step } from './steps/table.worker.ts';
+import type { Risk, RiskCode } from './dialog/riskTypes.ts';
 
 /** The part of a plan that is specific to an operation. Everything else follows from the steps. */
 export interface Draft {
@@ -19,8 +19,12 @@ export interface Draft {
   readonly outcomes?: readonly ApplyOutcome[];
   readonly debugContainer?: string;
   readonly greeting?: readonly string[];
-  /** The command that does what the `apply` steps do. */
-  readonly applyCommand?: KubectlCommand | undefined;
+  /** The one command that does what all `apply` or `evictPod` steps do. */
+  readonly command?: KubectlCommand | undefined;
+  /** A risk that would only repeat what the user has asked for. */
+  readonly intendedRisk?: RiskCode;
+  /** The rollout goes on while the dialog is open, so only a new risk to data needs a new confirmation. */
+  readonly stopsRollout?: true;
 }
 
 /** Returns the draft of an operation that isn't possible in the current state. */

@@ -4,16 +4,15 @@ import { sentence } from '../base/text.ts';
 import { objectLabel, objectsText } from './model/changeText.ts';
 import type { Effect } from './model/consequences.ts';
 import { isClaim, nameKey } from './model/item.ts';
-import type { Operation } from '../operations/operation.ts';
 import type { StepObject } from './model/refs.ts';
 import type { Prediction } from './risks/prediction.ts';
-import { risksOf } from './risks/risks.ts';
+import { claimsInUse } from './risks/risks.ts';
 import { Snapshot } from './preflight/snapshot.worker.ts';
 import { FATAL } from './steps/helpers/serverSideApply.worker.ts';
 import type { StepRunner } from './steps/stepHandler.ts';
 import { handlerOf } from './steps/table.worker.ts';
-import { assess } from './plan.worker.ts';
-import type { Failure, Plan, Progress, RunResult } from '../operations/protocol.ts';
+import { assess, type RunnablePlan } from './plan.worker.ts';
+import type { Failure, Plan, Progress, RunResult } from './plan.ts';
 
 /** What running a plan needs from the rest of the worker. */
 export interface Runner extends StepRunner {
@@ -28,7 +27,7 @@ const FRESH_MS = 1_000;
  * Runs the steps of a confirmed plan in order. After a failure, it continues with the steps of other groups, unless the connection is lost.
  * @throws UserError (`cancelled`)
  */
-export async function runPlan(runner: Runner, operation: Operation, plan: Plan): Promise<RunResult> {
+export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<RunResult> {
   const { client, signal } = runner;
   const { clock } = client;
   const failures: Failure[] = [];
@@ -44,7 +43,7 @@ export async function runPlan(runner: Runner, operation: Operation, plan: Plan):
       if (!canDeleteData || (!isDirect && clock.now() - predicted < FRESH_MS)) return;
       // The other steps are checked when their turn comes.
       const rest = plan.steps.slice(at, isDirect ? at + 1 : undefined);
-      const prediction = await assess(new Snapshot(client, signal, runner.readSecrets), operation, rest, {
+      const prediction = await assess(new Snapshot(client, signal, runner.readSecrets), rest, {
         skipsDependents: isDirect,
       });
       assertNoMoreLoss(prediction, plan);
@@ -70,7 +69,7 @@ export async function runPlan(runner: Runner, operation: Operation, plan: Plan):
 
 /** @throws UserError (`conflict`) if a pod's successor has an obstacle that the confirmed plan didn't name */
 function assertComesBack({ name, uid }: StepObject, prediction: Prediction, confirmed: Plan): void {
-  const obstacleIn = ({ effects }: Pick<Plan, 'effects'>) =>
+  const obstacleIn = ({ effects }: Plan | Prediction) =>
     effects.find((effect) => effect.uid === uid)?.obstacle;
   const obstacle = obstacleIn(prediction);
   if (!obstacle || obstacleIn(confirmed)) return;
@@ -86,8 +85,8 @@ function assertNoMoreLoss(prediction: Prediction, confirmed: Plan): void {
   const remedy = l10n.t('Run the command again to see what it will do now.');
   // The garbage collector may not have reached everything that earlier steps have deleted.
   const leaving = new Set(confirmed.effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
-  const inUse = risksOf(prediction, []).find(
-    ({ code, objects: [user] = [] }) => code === 'claim-in-use' && !leaving.has(user?.uid ?? ''),
+  const inUse = [...claimsInUse(prediction)].find(
+    ({ objects: [user] = [] }) => !leaving.has(user?.uid ?? ''),
   );
   if (inUse) throw new UserError({ code: 'conflict', message: inUse.message });
   // An ephemeral claim gets a new UID with each pod.

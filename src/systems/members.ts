@@ -219,3 +219,19 @@ function isProbablyExporter(container: unknown): boolean {
   const [name = ''] = image.slice(image.lastIndexOf('/') + 1).split(/[:@]/);
   return name.includes('exporter');
 }
+
+/** The commands that add a registered member, move its data away, and remove it. */
+export type MemberCommands = Partial<Record<'add' | 'move' | 'remove', string | undefined>>;
+
+export function memberCommands(server: Server): MemberCommands {
+  const { system } = server.facts;
+  if (system === 'cassandra') return { move: 'nodetool decommission' };
+  if (system === 'mongodb') return { add: 'rs.add()', remove: 'rs.remove()' };
+  if (system !== 'kafka') return { add: 'redis-cli --cluster add-node', move: 'redis-cli --cluster reshard' };
+  const isBroker = firstValue(server.env, kafkaVariables('process.roles')) !== 'controller';
+  return {
+    add: 'kafka-metadata-quorum add-controller',
+    move: isBroker ? 'kafka-reassign-partitions' : undefined,
+    remove: isVoter(server) ? 'kafka-metadata-quorum remove-controller' : undefined,
+  };
+}

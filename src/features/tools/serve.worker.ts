@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import { DisposableStore } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
 import { namedOperation } from '../../operations/namedOperation.ts';
-import { makePlan } from '../../plans/plan.worker.ts';
 import { losesData, refusalOf, summaryOf } from '../../plans/dialog/planText.ts';
 import { setResources } from '../../state/objects/refs.ts';
 import { Session } from '../../state/session/session.ts';
@@ -11,6 +10,7 @@ import { VolumeUsage } from '../../views/polls/volumeUsage.worker.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { listedSets, workloadStatuses } from '../../views/status.worker.ts';
 import { toolRequests } from './protocol.ts';
+import { makePlan } from '../../operations/planners.worker.ts';
 
 /** Serves the tools for language models. A model isn't the user, so nothing here may allow a sign-in. */
 export function serveTools(services: ViewServices): void {

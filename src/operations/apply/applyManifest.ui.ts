@@ -8,11 +8,11 @@ import { stateRequests, type Where } from '../../state/protocol.ts';
 import type { NamedSet } from '../../plans/model/refs.ts';
 import type { Question } from '../confirm.ui.ts';
 import { losesData, refusalOf } from '../../plans/dialog/planText.ts';
-import type { Plan } from '../protocol.ts';
 import { restart } from '../rollout/restart.ui.ts';
 import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
 import { showDiff, showFindings, type DiffDeps } from './diffManifest.ui.ts';
 import { namespacesBeside, openManifests, type OpenManifest } from './manifestDocument.ui.ts';
+import type { Plan } from '../../plans/plan.ts';
 
 interface Deps extends DiffDeps, RecreateDeps {
   readonly views: { openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> };

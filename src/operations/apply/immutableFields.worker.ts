@@ -5,12 +5,12 @@ import { parseOrdinal } from '../../domain/names.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
 import type { AnySet, Item, SetItem } from '../../plans/model/item.ts';
 import { definitionOf, type REPLACEABLE } from '../../plans/model/savedSet.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { bytes } from '../../plans/steps/growClaim.worker.ts';
 import type { RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
 // What Apply Manifest and Edit Workload share when they change the immutable fields of a StatefulSet.
 

@@ -6,13 +6,12 @@ import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { applyOrder } from '../../plans/model/deleteOrder.ts';
 import { namesText, objectLabel } from '../../plans/model/changeText.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import type { OperationOf } from '../operation.ts';
 import type { StepObject } from '../../plans/model/refs.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../../plans/model/savedSet.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
-import { explainChange } from '../../plans/model/diff.ts';
+import { diff } from '../../plans/model/diff.ts';
 import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
 import { FIELD_MANAGER } from '../../plans/steps/helpers/requests.worker.ts';
 import { hasType, nameKey, stepObject, types, type AnySet } from '../../plans/model/item.ts';
@@ -29,6 +28,7 @@ import {
   hasClientSideFields,
 } from '../../plans/steps/helpers/clientSideFields.worker.ts';
 import { Provided, written } from '../../plans/steps/helpers/provided.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
 interface Planned extends Trial {
@@ -77,7 +77,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     ...problems.map(lintRisk),
     ...all.flatMap(({ recreation, before }) => (recreation ? recreationRisk(recreation, before) : [])),
   ];
-  return { steps, outcomes, risks, applyCommand: applyCommand(operation, steps, all) };
+  return { steps, outcomes, risks, command: applyCommand(operation, steps, all) };
 }
 
 /** Controllers would act on each version, while the dry runs show only how each differs from the cluster. */

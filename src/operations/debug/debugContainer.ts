@@ -9,7 +9,7 @@ import type {
 import * as l10n from '@vscode/l10n';
 import type { Json } from '../../kube/api/types.ts';
 import { namesText } from '../../plans/model/changeText.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
 type Mount = Json<V1VolumeMount>;
 type Status = Json<V1ContainerStatus> | undefined;

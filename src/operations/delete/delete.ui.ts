@@ -11,7 +11,7 @@ import { objectsText } from '../../plans/model/changeText.ts';
 import type { OperationOf } from '../operation.ts';
 import { confirmPlan, targetOf, type ConfirmDeps, type Decision, type Question } from '../confirm.ui.ts';
 import { losesData } from '../../plans/dialog/planText.ts';
-import type { Plan } from '../protocol.ts';
+import type { Plan } from '../../plans/plan.ts';
 
 /** *Delete Manifest Objects in Order* deletes dependent objects first and waits until each is gone. */
 export async function deleteManifest(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {

@@ -6,7 +6,6 @@ import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
 import { written } from '../../plans/steps/helpers/provided.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/claimTemplates.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
 import { missingError } from '../../plans/model/missingError.ts';
 import type { OperationOf } from '../operation.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
@@ -20,6 +19,7 @@ import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { deleteOrder } from '../../plans/model/deleteOrder.ts';
 import { retainedOwners, type RetainClaimsStep } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
 /** Plans to delete objects in the order of their dependencies, and the claims that their StatefulSets have created at any ordinal. */
 export async function planDelete(snapshot: Snapshot, operation: OperationOf<'delete'>): Promise<Draft> {

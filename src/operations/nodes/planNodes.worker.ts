@@ -1,16 +1,14 @@
 import type { V1StatefulSet } from '@kubernetes/client-node';
-import * as l10n from '@vscode/l10n';
 import { ifForbidden } from '../../base/errors.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import { METADATA_LIST } from '../../kube/api/list.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import { objectsText } from '../../plans/model/changeText.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
 import type { OperationOf } from '../operation.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
 import { controllerOf, metadataItem, stepObject, types, type Item } from '../../plans/model/item.ts';
 import { inParallel, type Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
 export async function planCordon(
   snapshot: Snapshot,
@@ -58,30 +56,13 @@ export async function planDrain(snapshot: Snapshot, { node }: OperationOf<'drain
   const pods = objects.filter((pod) => !['DaemonSet', 'Node'].includes(controllerOf(pod)?.kind ?? ''));
   const problems = new Map<Item, string | undefined>();
   await inParallel(pods, async (pod) => problems.set(pod, await evictionProblem(snapshot, pod)));
-  const risks = [...Map.groupBy(pods, (pod) => problems.get(pod))].flatMap(
-    ([problem, all]): readonly Risk[] => {
-      if (problem === undefined) return [];
-      const names = objectsText(all, undefined, true);
-      return problem === UNCHECKED
-        ? [
-            {
-              code: 'unchecked',
-              level: 'other',
-              message: l10n.t("Couldn't check whether {0} can be evicted: no permission.", names),
-            },
-          ]
-        : [
-            {
-              code: 'eviction-blocked',
-              level: 'availability',
-              message: l10n.t("{0} can't be evicted now: {1}", names, problem),
-            },
-          ];
-    },
-  );
-  if (pods.length === 0)
-    risks.push({ code: 'no-pods', level: 'other', message: l10n.t('No pods would be evicted.') });
-  return { steps: pods.map((pod) => ({ type: 'evictPod', object: stepObject(pod) })), risks };
+  const risks: Risk[] = pods.length === 0 ? [{ code: 'no-pods' }] : [];
+  for (const [problem, objects] of Map.groupBy(pods, (pod) => problems.get(pod))) {
+    if (problem === UNCHECKED) risks.push({ code: 'unchecked', type: 'eviction', objects });
+    else if (problem !== undefined) risks.push({ code: 'eviction-blocked', objects, problem });
+  }
+  const command = ['drain', node, '--ignore-daemonsets', '--dry-run=server'];
+  return { steps: pods.map((pod) => ({ type: 'evictPod', object: stepObject(pod) })), risks, command };
 }
 
 const UNCHECKED = '';

@@ -7,7 +7,6 @@ import { repairSince } from '../../state/objects/repair.ts';
 import { time, trimStatefulSet } from '../../state/objects/trim.ts';
 import { ephemeralName, whyNoContainerStarts } from '../debug/planDebug.worker.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
 import {
   controllerOf,
   isSet,
@@ -28,6 +27,7 @@ import type { BeginRepairStep } from '../../plans/steps/beginRepair.worker.ts';
 import { isReadyForRepair, realContainers } from '../../plans/steps/helpers/podContainers.ts';
 import { readSame } from '../../plans/steps/helpers/requests.worker.ts';
 import { repairContainerFor, repairGreeting } from './repairContainer.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
 type Pod = Json<V1Pod>;
 

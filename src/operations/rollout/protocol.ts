@@ -2,7 +2,7 @@ import { request } from '../../rpc/messages.ts';
 import type { RolloutBlocker } from '../../state/members/rollout.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { OrdinalRow } from '../../views/rows/rows.ts';
-import type { FieldChange } from '../../plans/model/diff.ts';
+import type { FieldChange } from '../../plans/model/changeText.ts';
 
 /** A stored version of a set's pod template. */
 export interface RevisionSummary {

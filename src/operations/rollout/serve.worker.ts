@@ -13,6 +13,7 @@ import { revisionsOf, templateChanges } from '../../plans/simulation/revisions.t
 import { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { unlistedRevisions } from './planRollout.worker.ts';
 import { rolloutRequests, type RevisionSummary } from './protocol.ts';
+import { describeChanges } from '../../plans/model/changeText.ts';
 
 /** Lists a set's revisions, newest first. The newest revision is the current one. @throws UserError if they can't be listed */
 export async function listRevisions(

@@ -10,7 +10,6 @@ import { trimStatefulSet } from '../../state/objects/trim.ts';
 import { membershipOf } from '../../systems/members.ts';
 import { bytes } from '../../plans/steps/growClaim.worker.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
 import type { OperationOf } from '../operation.ts';
 import { combined, isAllowed, refused, type Draft } from '../../plans/draft.worker.ts';
 import { membersOf } from '../pods/planPods.worker.ts';
@@ -19,6 +18,7 @@ import { Model, reclaimPolicyOf, volumeOf } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { permissionOn } from '../../plans/steps/helpers/permissions.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
 type Template = Json<V1PersistentVolumeClaim>;
 

@@ -6,7 +6,6 @@ import { dryRun } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { compareNames } from '../../domain/names.ts';
 import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import type { OperationOf } from '../operation.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../../plans/model/savedSet.ts';
@@ -28,6 +27,7 @@ import { bytes, hasGrown, resize } from '../../plans/steps/growClaim.worker.ts';
 import { isHalfDone, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
 import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
 type Set = SetItem & Item;
 type Claim = Json<V1PersistentVolumeClaim>;

@@ -5,8 +5,9 @@ import { notify, showDialog } from '../../host/notify.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { definitionOf, type SavedSet } from '../../plans/model/savedSet.ts';
 import { confirmPlan, type ConfirmDeps, type Question } from '../confirm.ui.ts';
-import { planRequests, type Plan } from '../protocol.ts';
+import { planRequests } from '../protocol.ts';
 import type { SavedSets } from './savedSets.ui.ts';
+import type { Plan } from '../../plans/plan.ts';
 
 export interface RecreateDeps extends ConfirmDeps {
   readonly savedSets: SavedSets;

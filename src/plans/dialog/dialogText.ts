@@ -1,17 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import { sentence } from '../../base/text.ts';
 import { visible } from '../../base/visible.ts';
-import type { Risk } from '../model/consequences.ts';
-import type { Operation } from '../../operations/operation.ts';
 import { effectLines, readinessLines } from './planText.ts';
-import type { Plan, PlannedCluster } from '../../operations/protocol.ts';
+import type { Plan } from '../plan.ts';
+import type { DescribedRisk } from './riskTypes.ts';
 
 // A native dialog doesn't scroll, so these limits apply to every plan. Lengths are in characters.
 const ROUTINE_LINES = 3;
 const MAX_LINES = 8;
 /** The lines that risks leave for the effects. */
 const MIN_EFFECT_LINES = 2;
-const MAX_LINE_LENGTH = 240;
+const MAX_QUESTION_LENGTH = 240;
+const MAX_LINE_LENGTH = 400;
+/** The room for the text before a list, and the count after it. */
+const LIST_MARGIN = 55;
 const MAX_TEXT_LENGTH = 1400;
 const MAX_HEADLINE_LENGTH = 140;
 const MAX_PLACE_NAME_LENGTH = 50;
@@ -19,8 +21,7 @@ const MAX_NAMES = 3;
 
 /** Returns the worst consequence of a dangerous plan, or undefined for any other. Every risk to data is dangerous. */
 export function headlineOf(plan: Plan): string | undefined {
-  const [worst] = plan.risks.filter(isDangerous).sort((a, b) => rankOf(a) - rankOf(b));
-  if (worst?.code === 'claims-at-risk') return worst.headline ?? l10n.t('Volume claims may be deleted.');
+  const [worst] = plan.risks.filter(isDangerous).sort((a, b) => a.rank - b.rank);
   if (worst) return worst.headline ?? l10n.t('Data is at risk.');
   return endedPodsText(plan);
 }
@@ -39,14 +40,7 @@ function endedPodsText({ effects, risks }: Plan): string | undefined {
   return isNamed ? l10n.t("{0} won't come back.", first.name) : l10n.t("The pods won't come back.");
 }
 
-/** The worst consequence has the lowest rank. Claims at risk have no headline if their volumes are retained. */
-function rankOf({ code, level, headline }: Risk): number {
-  if (code === 'conflict' || (code === 'claims-at-risk' && headline === undefined)) return 3;
-  if (level === 'data') return 0;
-  return code === 'majority' ? 1 : 2;
-}
-
-function isDangerous({ headline, level }: Risk): boolean {
+function isDangerous({ headline, level }: DescribedRisk): boolean {
   return headline !== undefined || level === 'data';
 }
 
@@ -57,7 +51,7 @@ export function namespaceOf({ steps }: Plan): string | undefined {
 }
 
 /** Returns where a plan makes its changes, such as `prod (namespace shop)`. */
-export function placeOf(plan: Plan, { label }: PlannedCluster): string {
+export function placeOf(plan: Plan, label: string): string {
   const cluster = shortened(label, MAX_PLACE_NAME_LENGTH);
   const namespace = namespaceOf(plan);
   if (namespace === undefined) return cluster;
@@ -66,7 +60,7 @@ export function placeOf(plan: Plan, { label }: PlannedCluster): string {
 
 /** Returns the title of a dialog: the question, and the worst consequence if the plan is dangerous. */
 export function dialogTitle(question: string, plan: Plan): string {
-  const start = shortened(question, MAX_LINE_LENGTH);
+  const start = shortened(question, MAX_QUESTION_LENGTH);
   const headline = headlineOf(plan);
   return headline === undefined ? start : `${sentence(start)} ${shortened(headline, MAX_HEADLINE_LENGTH)}`;
 }
@@ -76,20 +70,22 @@ export function dialogTitle(question: string, plan: Plan): string {
  * most one other, there are at most three lines. What stays as it is only fills free lines. If anything else is left out or shortened, the
  * last line says so.
  */
-export function dialogText(plan: Plan, { type }: Operation, note?: string): readonly (readonly string[])[] {
+export function dialogText(
+  plan: Plan,
+  { note, knownPaths }: { note?: string | undefined; knownPaths?: readonly string[] | undefined } = {},
+): readonly (readonly string[])[] {
   const serious = seriousRisks(plan).flatMap(({ message }) => withoutHeadline(message, plan) || []);
   const others = plan.risks.filter((risk) => risk.level === 'other' && !isDangerous(risk));
   const remarks = [...others.map(({ message }) => message), ...(note === undefined ? [] : [note])];
-  // The title of Scale has the new number.
-  const knownPaths = type === 'scale' ? ['spec.replicas'] : [];
-  const { deleted, changed, added, kept } = effectLines(plan, { maxNames: MAX_NAMES, knownPaths });
-  // The first change usually explains why pods are re-created.
-  const effects = [...deleted, ...changed.slice(0, 1), ...added, ...changed.slice(1)];
 
   const shownSerious = serious.slice(0, MAX_LINES - MIN_EFFECT_LINES);
   const shownRemarks = remarks.slice(0, MAX_LINES - MIN_EFFECT_LINES - shownSerious.length);
   const lineCount = serious.length > 0 ? MAX_LINES : ROUTINE_LINES;
   const freeLines = lineCount - shownSerious.length - shownRemarks.length;
+  const maxLength = lineLength(lineCount - freeLines + Math.max(freeLines, MIN_EFFECT_LINES)) - LIST_MARGIN;
+  const { deleted, changed, added, kept } = effectLines(plan, { maxNames: MAX_NAMES, maxLength, knownPaths });
+  // The first change usually explains why pods are re-created.
+  const effects = [...deleted, ...changed.slice(0, 1), ...added, ...changed.slice(1)];
   const room = Math.max(freeLines, Math.min(MIN_EFFECT_LINES, effects.length));
   const shownEffects = [...effects, ...kept, ...readinessLines(plan)].slice(0, room);
 
@@ -108,7 +104,7 @@ function withoutHeadline(message: string, plan: Plan): string {
 }
 
 /** Returns the risks to data and availability, the dangerous ones first. */
-function seriousRisks({ risks }: Plan): readonly Risk[] {
+function seriousRisks({ risks }: Plan): readonly DescribedRisk[] {
   const others = risks.filter((risk) => risk.level === 'availability' && !isDangerous(risk));
   return [...risks.filter(isDangerous), ...others];
 }
@@ -140,10 +136,11 @@ function lineLength(lineCount: number): number {
   return Math.min(MAX_LINE_LENGTH, Math.floor(MAX_TEXT_LENGTH / lineCount));
 }
 
-/** Cuts out the middle, because texts end with a count, a remedy or the cluster. */
+/** Cuts out the middle, because texts end with a count, a remedy or the cluster. Keeps words whole if it can. */
 function shortened(text: string, length: number): string {
   const line = visible(text);
   if (line.length <= length) return line;
-  const endLength = Math.floor(length / 2);
-  return `${line.slice(0, length - endLength - 1)}…${line.slice(-endLength)}`;
+  const half = Math.floor((length - 1) / 2);
+  const [start, end] = [line.slice(0, half), line.slice(-half)];
+  return `${start.slice(0, start.lastIndexOf(' ') + 1) || start}…${end.slice(Math.max(0, end.indexOf(' ')))}`;
 }

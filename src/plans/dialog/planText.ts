@@ -1,23 +1,20 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../base/visible.ts';
 import type { Permission } from '../../kube/api/types.ts';
-import { changeText, objectLabel, objectsText } from '../model/changeText.ts';
-import type { Effect, Risk } from '../model/consequences.ts';
-import type { FieldChange } from '../model/diff.ts';
+import { changeText, objectLabel, objectsText, type FieldChange, namesText } from '../model/changeText.ts';
 import type { ObjectRef } from '../model/refs.ts';
-import type { Plan } from '../../operations/protocol.ts';
+import { nameKey } from '../model/item.ts';
+import type { DescribedEffect, Plan } from '../plan.ts';
+import type { DescribedRisk } from './riskTypes.ts';
 
 /** Kinds that controllers derive from other objects. */
 const DERIVED = ['ControllerRevision', 'EndpointSlice', 'Endpoints', 'Lease', 'CiliumEndpoint', 'ReplicaSet'];
 
-/** The maximum number of kinds that a summary lists for one action. */
-const MAX_KINDS = 12;
-
-export function isDerived({ kind, cause }: Effect): boolean {
+export function isDerived({ kind, cause }: DescribedEffect): boolean {
   return cause !== undefined && DERIVED.includes(kind);
 }
 
-export function emptiedNamespaces(effects: readonly Effect[]): ReadonlySet<string> {
+export function emptiedNamespaces(effects: readonly DescribedEffect[]): ReadonlySet<string> {
   return new Set(
     effects.flatMap(({ kind, action, name }) => (kind === 'Namespace' && action === 'delete' ? name : [])),
   );
@@ -27,13 +24,13 @@ export function losesData({ risks }: Pick<Plan, 'risks'>): boolean {
   return risks.some(({ code }) => code === 'data-loss');
 }
 
-export function refusalOf({ risks }: Pick<Plan, 'risks'>): Risk | undefined {
+export function refusalOf({ risks }: Pick<Plan, 'risks'>): DescribedRisk | undefined {
   return risks.find(({ level }) => level === 'refusal');
 }
 
 /** Returns a plan in paragraphs, for a language model: data first, then availability, then the effects and the other risks. */
 export function summaryOf(plan: Plan): readonly (readonly string[])[] {
-  const risks = (level: Risk['level']): readonly string[] =>
+  const risks = (level: DescribedRisk['level']): readonly string[] =>
     plan.risks.filter((risk) => risk.level === level).map(({ message }) => message);
   const { changed, deleted, added, kept } = effectLines(plan);
   return [
@@ -46,7 +43,7 @@ export function summaryOf(plan: Plan): readonly (readonly string[])[] {
 
 /** Says how many pods stay ready, unless a risk does. */
 export function readinessLines(plan: Plan): readonly string[] {
-  const saysCount = plan.risks.some(({ code }) => code === 'no-ready-pod' || code === 'majority');
+  const saysCount = plan.risks.some(({ code }) => ['no-ready-pod', 'majority', 'half-ready'].includes(code));
   return saysCount ? [] : availabilityLines(plan);
 }
 
@@ -61,29 +58,40 @@ function availabilityLines({ availability }: Plan): readonly string[] {
 interface SummaryOptions {
   /** The maximum number of names or ranges for each kind. */
   readonly maxNames?: number;
+  /** The number of characters after which a list only counts the other objects. */
+  readonly maxLength?: number;
   /** The changed fields that need no mention. */
   readonly knownPaths?: readonly string[];
 }
 
 /** Summarizes the effects, with one line for each action and each distinct change. `added` has the re-created and the new objects. */
 export function effectLines(
-  { effects, kept, steps }: Plan,
-  { maxNames, knownPaths = [] }: SummaryOptions = {},
+  { effects, kept, steps, risks }: Plan,
+  { maxNames, maxLength = 2_000, knownPaths = [] }: SummaryOptions = {},
 ): Readonly<Record<'changed' | 'deleted' | 'added' | 'kept', readonly string[]>> {
   const named = new Set(steps.map(({ object }) => object.uid));
   const emptied = emptiedNamespaces(effects);
   // The risks have already named the lost claims and their volumes.
-  const isLost = ({ kind, cause, losesData }: Effect): boolean =>
+  const isLost = ({ kind, cause, losesData }: DescribedEffect): boolean =>
     cause === 'reclaim' || (losesData && kind === 'PersistentVolumeClaim');
   const shown = effects.filter(
     (one) => !isDerived(one) && !isLost(one) && (named.has(one.uid) || !emptied.has(one.namespace ?? '')),
   );
-  const isChange = ({ action, kind }: Effect): boolean =>
+  const isChange = ({ action, kind }: DescribedEffect): boolean =>
     action === 'update' || (action === 'recreate' && kind !== 'Pod');
   const isMixed = new Set([...shown, ...kept].flatMap(({ namespace }) => namespace ?? [])).size > 1;
-  const textOf = (objects: readonly ObjectRef[]): string => kindsText(objects, emptied, isMixed, maxNames);
-  const lineOf = (action: Effect['action'], format: (objects: string) => string): readonly string[] => {
-    const objects = shown.filter((one) => one.action === action);
+  const textOf = (objects: readonly ObjectRef[]): string =>
+    kindsText(objects, emptied, isMixed, { maxNames, maxLength });
+  // Admission may reject what controllers create, so the summary doesn't promise it unless that was checked.
+  const isAdmitted = !risks.some((risk) => 'includesAdmission' in risk && risk.includesAdmission);
+  const written = new Set(steps.map(({ object }) => nameKey(object)));
+  const isCertain = (effect: DescribedEffect): boolean =>
+    isAdmitted || effect.action !== 'create' || written.has(nameKey(effect));
+  const lineOf = (
+    action: DescribedEffect['action'],
+    format: (objects: string) => string,
+  ): readonly string[] => {
+    const objects = shown.filter((effect) => effect.action === action && isCertain(effect));
     return objects.length > 0 ? [format(textOf(objects))] : [];
   };
   const isNews = ({ path }: FieldChange): boolean =>
@@ -99,7 +107,11 @@ export function effectLines(
     }),
     deleted: lineOf('delete', (objects) => l10n.t('Will be deleted: {0}', objects)),
     added: [
-      ...lineOf('recreate', (objects) => l10n.t('Will be re-created: {0}', objects)),
+      ...lineOf('recreate', (objects) =>
+        isAdmitted
+          ? l10n.t('Will be re-created: {0}', objects)
+          : l10n.t('Will be deleted for re-creation: {0}', objects),
+      ),
       ...lineOf('create', (objects) => l10n.t('Will be created: {0}', objects)),
     ],
     kept: kept.length > 0 ? [l10n.t('Will be kept: {0}', textOf(kept))] : [],
@@ -108,37 +120,35 @@ export function effectLines(
 
 /** For example `StatefulSet db · Pod db-0, db-1`. */
 function kindsText(
-  objects: readonly (ObjectRef & Pick<Effect, 'node'>)[],
+  objects: readonly (ObjectRef & Pick<DescribedEffect, 'node'>)[],
   emptied: ReadonlySet<string>,
   isMixed: boolean,
-  maxNames: number | undefined,
+  { maxNames, maxLength = Infinity }: SummaryOptions,
 ): string {
-  const parts = [...Map.groupBy(objects, ({ kind, node }) => (node === undefined ? kind : ''))].map(
-    ([kind, all]) => {
-      if (kind === '') {
-        const nodes = objectsText(
-          all.map((pod) => ({ ...pod, namespace: undefined, name: pod.node ?? '' })),
-          3,
-        );
-        return all.length === 1
-          ? l10n.t('the pod on {0}', nodes)
-          : l10n.t('{0} pods on {1}', all.length, nodes);
-      }
-      const names = objectsText(all, maxNames, isMixed);
-      return kind === 'Namespace' && emptied.has(all[0]?.name ?? '')
-        ? l10n.t('Namespace {0} with all contents', names)
-        : `${kind} ${names}`;
-    },
-  );
+  const textOf = (kind: string, all: typeof objects): string => {
+    if (kind === '') {
+      const nodes = namesText(
+        all.map(({ node = '' }) => node),
+        3,
+      );
+      return all.length === 1
+        ? l10n.t('the pod on {0}', nodes)
+        : l10n.t('{0} pods on {1}', all.length, nodes);
+    }
+    const names = objectsText(all, maxNames, isMixed);
+    return kind === 'Namespace' && emptied.has(all[0]?.name ?? '')
+      ? l10n.t('Namespace {0} with all contents', names)
+      : `${kind} ${names}`;
+  };
   // Namespaces must never be hidden.
-  const sorted = parts.toSorted(
-    (a, b) => Number(b.startsWith('Namespace')) - Number(a.startsWith('Namespace')),
+  const groups = [...Map.groupBy(objects, ({ kind, node }) => (node === undefined ? kind : ''))].sort(
+    ([a], [b]) => Number(b === 'Namespace') - Number(a === 'Namespace'),
   );
-  const hidden = sorted.length - MAX_KINDS;
-  return [
-    ...sorted.slice(0, MAX_KINDS),
-    ...(hidden > 1 ? [l10n.t('{0} more kinds', hidden)] : sorted.slice(MAX_KINDS)),
-  ].join(' · ');
+  const parts = groups.map(([kind, all]) => textOf(kind, all));
+  while (parts.length > 1 && parts.join(' · ').length > maxLength) parts.pop();
+  const hidden = groups.slice(parts.length).flatMap(([, all]) => all).length;
+  if (hidden > 0) parts.push(hidden === 1 ? l10n.t('1 more object') : l10n.t('{0} more objects', hidden));
+  return parts.join(' · ');
 }
 
 /** Returns the complete plan as plain text. */
@@ -165,7 +175,7 @@ export function planText(
     .join('\n');
 }
 
-function effectText(effect: Effect): readonly string[] {
+function effectText(effect: DescribedEffect): readonly string[] {
   const { action, losesData, isDelayed, revision, node, changes = [] } = effect;
   const verbs = {
     create: l10n.t('Create'),

@@ -1,6 +1,5 @@
 import type { ErrorData } from '../../base/errors.ts';
 import type { FieldCause } from '../../kube/api/types.ts';
-import type { FieldChange } from './diff.ts';
 
 export type ApplyOutcome =
   | { readonly type: 'created' | 'configured' | 'unchanged'; readonly warnings: readonly string[] }

@@ -35,20 +35,6 @@ export type DeletionCause =
   | 'terminating' // it is already being deleted
   | 'reclaim'; // the reclaim policy of a volume
 
-/** In the order of the dialog. A plan with a `refusal` can't run. A `detail` is shown only in the complete plan. */
-export const riskLevels = ['refusal', 'data', 'availability', 'other', 'detail'] as const;
-
-export interface Risk {
-  /** A stable code. docs/plans.md lists them. */
-  readonly code: string;
-  readonly level: (typeof riskLevels)[number];
-  readonly message: string;
-  /** The consequence as a short sentence, for the title of the dialog. Only dangerous risks have one, and Enter never confirms them. */
-  readonly headline?: string;
-  /** The objects that a remedy applies to. */
-  readonly objects?: readonly ObjectRef[];
-}
-
 /** The number of ready pods of a set: `now`, and the `fewest` at any time during the change. */
 export interface Availability {
   readonly set: ObjectRef;

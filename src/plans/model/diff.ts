@@ -1,6 +1,4 @@
-import { isSameJson } from '../../base/json.ts';
-import { maskCredentials } from '../../base/mask.ts';
-import type { RawObject } from '../../kube/api/types.ts';
+import { isSameJson, isMap } from '../../base/json.ts';
 
 /** The keys of maps, and the names of list items, that lead to a field. */
 export type Path = readonly (string | { readonly name: string })[];

@@ -22,6 +22,8 @@ export interface Verdict {
   /** What the object needs of a full quota, if the server has named that instead of returning the object. */
   readonly requested?: Usage;
   readonly isUnchecked?: true;
+  /** True if the server has answered with an error other than a missing permission, or not at all. */
+  readonly hasFailed?: boolean;
   /** The permission that the check would have needed, such as `create pods`. */
   readonly missingPermission?: string | undefined;
 }

@@ -8,7 +8,7 @@ import { volumeTermsOf, type VolumeTerms } from '../../state/needs/volumeNodes.t
 import { networkFault } from '../../state/objects/network.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import type { DeletionCause } from './consequences.ts';
-import type { Change } from './diff.ts';
+import { type Change, affects, diff } from './diff.ts';
 import type { Blockage, Inquiry, Verdict } from './inquiries.ts';
 import {
   controllerOf,
@@ -224,8 +224,7 @@ export class Model {
 
   update(item: Item, raw: RawObject, changes = diff(item.raw, raw)): void {
     item.raw = raw;
-    if (affects(changes, 'metadata', 'ownerReferences'))
-      this.setOwners(item, metadataItem(item, raw).owners);
+    if (affects(changes, 'metadata', 'ownerReferences')) this.setOwners(item, metadataItem(item, raw).owners);
     if (affects(changes, 'metadata', 'finalizers')) {
       item.finalizers = metadataItem(item, raw).finalizers;
       this.follow(item);

@@ -6,12 +6,13 @@ import { getObject, METADATA } from '../../kube/api/typedClients.ts';
 import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
 import { namesText, objectLabel } from '../model/changeText.ts';
 import { isTemplateClaim } from '../model/claimTemplates.ts';
-import type { Risk } from '../model/consequences.ts';
 import { hasType, isClaim, types } from '../model/item.ts';
 import type { Prediction } from '../risks/prediction.ts';
 import type { Snapshot } from './snapshot.worker.ts';
 import { written } from '../steps/helpers/provided.ts';
 import type { Step } from '../steps/table.worker.ts';
+import type { Risk } from '../dialog/riskTypes.ts';
+import { affects } from '../model/diff.ts';
 
 /** Finds the objects that the garbage collector deletes after they are written, because none of their owners exists. */
 export async function ownerRisks(snapshot: Snapshot, prediction: Prediction): Promise<readonly Risk[]> {
@@ -38,14 +39,7 @@ export async function ownerRisks(snapshot: Snapshot, prediction: Prediction): Pr
     const names = [objectLabel(object), namesText(owners.map(objectLabel))];
     risks.push(
       found.includes(undefined)
-        ? {
-            code: 'unchecked',
-            level: 'data',
-            message: l10n.t(
-              "Can't read the owners of {0}: {1}. If none exists with the UID in metadata.ownerReferences, the garbage collector deletes it.",
-              ...names,
-            ),
-          }
+        ? { code: 'unchecked', type: 'owners', dependent: objectLabel(object), objects: owners }
         : {
             code: 'owner-missing',
             level: 'refusal',
@@ -89,18 +83,11 @@ async function staleClaimRef(snapshot: Snapshot, step: Step): Promise<readonly R
   const { claimRef = {}, persistentVolumeReclaimPolicy } =
     (step.after as Json<V1PersistentVolume>).spec ?? {};
   const { namespace, name = '', uid } = claimRef;
-  const isNew =
-    step.object.uid === undefined || affects(step.changes, 'spec', 'claimRef');
+  const isNew = step.object.uid === undefined || affects(step.changes, 'spec', 'claimRef');
   if (!uid || !isNew || persistentVolumeReclaimPolicy === 'Retain') return [];
   const isFound = await exists(snapshot, { ...types.Claim, name, uid }, namespace ?? 'default');
   if (isFound) return [];
-  if (isFound === undefined) {
-    const message = l10n.t(
-      "Can't read the claim of PersistentVolume {0}. Unless it has the UID in spec.claimRef, the volume is deleted with its data.",
-      step.object.name,
-    );
-    return [{ code: 'unchecked', level: 'data', message }];
-  }
+  if (isFound === undefined) return [{ code: 'unchecked', type: 'claimRef', objects: [step.object] }];
   const message = l10n.t(
     'PersistentVolume {0} would be deleted with its data, because no claim with the UID in spec.claimRef was found. Remove the UID from the manifest.',
     step.object.name,

@@ -3,12 +3,12 @@ import { hasCode, UserError } from '../../base/errors.ts';
 import { sentence } from '../../base/text.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import type { Risk } from '../model/consequences.ts';
 import { groupOf } from '../model/item.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
 import { handlerOf, type Step } from '../steps/table.worker.ts';
 import { combined, isAllowed, type Draft } from '../draft.worker.ts';
 import { permissionText } from '../dialog/planText.ts';
+import type { Risk } from '../dialog/riskTypes.ts';
 
 /**
  * Checks the permissions of the steps, and sends each of their writes as a dry run. Returns the steps with what the server would add to
@@ -26,8 +26,7 @@ export async function trySteps(snapshot: Snapshot, steps: readonly Step[]): Prom
   await inParallel([...steps.entries()], async ([at, step]) => {
     drafts[at] = await tryStep(snapshot, step, removal >= 0 && at > removal);
   });
-  const draft = combined(drafts);
-  return { ...draft, risks: [...new Map(draft.risks?.map((risk) => [risk.message, risk])).values()] };
+  return combined(drafts);
 }
 
 /** With `isAdmissionRemoved`, an earlier step deletes a webhook or policy, which may be the one that rejects this step. */
@@ -40,10 +39,8 @@ async function tryStep(snapshot: Snapshot, step: Step, isAdmissionRemoved: boole
     // The object has just changed. The step notices that itself, because it names its object by UID and generation.
     if (hasCode(error, 'conflict', 'not-found')) return { steps: [step] };
     if (!isRejection(error)) throw error;
-    if (isAdmissionRemoved || error.message.includes('does not support dry run')) {
-      const message = l10n.t("Couldn't check whether admission accepts all steps.");
-      return { steps: [step], risks: [{ code: 'unchecked', level: 'other', message }] };
-    }
+    if (isAdmissionRemoved || error.message.includes('does not support dry run'))
+      return { steps: [step], risks: [{ code: 'unchecked', type: 'admission' }] };
     const message = l10n.t(
       'Can\'t make this change, because "{0}" would fail: {1}',
       handler.text(step),

@@ -13,7 +13,6 @@ import { groupOf, hasType, nameKey, types, type Type } from '../model/item.ts';
 import { isUnchecked } from '../model/model.ts';
 import { parseUsage } from '../model/quotaUsage.ts';
 import type { StepObject } from '../model/refs.ts';
-import { written } from '../steps/helpers/provided.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Snapshot } from './snapshot.worker.ts';
 
@@ -47,7 +46,8 @@ export async function verdictOn(
   } catch (error) {
     const isUnanswered = error instanceof ApiError ? error.status !== 401 : hasCode(error, 'timeout');
     if (!isUnanswered) throw error;
-    return { ...UNCHECKED, missingPermission: missingPermission(error) };
+    const permission = missingPermission(error);
+    return { ...UNCHECKED, missingPermission: permission, hasFailed: permission === undefined };
   }
 }
 

@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { changeText, namesText } from '../model/changeText.ts';
-import type { Risk } from '../model/consequences.ts';
-import type { FieldChange } from '../model/diff.ts';
+import { namesText, describeChanges } from '../model/changeText.ts';
+import { type Change, affects } from '../model/diff.ts';
 import { nameKey } from '../model/item.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { Risk } from '../dialog/riskTypes.ts';
+import { type BlockedPod, blockedPods } from '../simulation/blockedPods.ts';
 
 /** Refuses steps that fit a quota one by one, but not together. */
 export function* exceededQuotas({
@@ -28,20 +29,27 @@ export function* mutationRisks({ model }: Outcome): Iterable<Risk> {
   for (const [{ kind, name }, { mutations = [] }] of model.fates) {
     const changes = mutations.filter((change) => !isDefault(change));
     if (changes.length === 0) continue;
-    const message = l10n.t('Admission also changes {0} {1}: {2}.', kind, name, changeText(changes));
-    const changesSpec = changes.some(({ path }) => path.startsWith('spec.'));
-    yield changesSpec
-      ? {
-          code: 'mutation',
-          level: 'availability',
-          message,
-          headline: l10n.t('Admission changes more than you asked for.'),
-        }
-      : { code: 'mutation', level: 'other', message };
+    const isInSpec = affects(changes, 'spec');
+    yield { code: 'mutation', kind, name, changes: describeChanges(changes, kind), isInSpec };
   }
 }
 
 /** The server completes `rollingUpdate` when a step adds a partition to it. */
-function isDefault({ path, from }: FieldChange): boolean {
-  return from === '' && path.startsWith('spec.updateStrategy.');
+function isDefault(change: Change): boolean {
+  return change.type === 'value' && change.before === undefined && change.path[1] === 'updateStrategy';
+}
+
+/** Finds the pods that won't come back or won't start, and why. */
+export function* obstacleRisks({ rollouts }: Outcome): Iterable<Risk> {
+  const isWaiting = ({ reason }: BlockedPod): number => Number(reason.type === 'waitsForOrdinal');
+  for (const rollout of rollouts) {
+    const daemonSet = rollout.set.kind === 'DaemonSet' ? rollout.set.name : undefined;
+    // A pod that only waits for another one isn't the cause, so it comes last.
+    const blocked = [...blockedPods(rollout).values()].sort((a, b) => isWaiting(a) - isWaiting(b));
+    const groups = Map.groupBy(blocked, ({ reason, isLost }) => JSON.stringify([reason, isLost]));
+    for (const pods of groups.values()) {
+      const positions = pods.map(({ name, node }) => node ?? name);
+      yield { code: 'obstacle', ...(pods[0] as BlockedPod), daemonSet, positions };
+    }
+  }
 }

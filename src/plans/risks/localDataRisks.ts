@@ -8,12 +8,12 @@ import { placementSpec } from '../../state/objects/trim.ts';
 import { imageFacts } from '../../systems/images.ts';
 import { firstValue, serverOf } from '../../systems/server.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
-import type { Risk } from '../model/consequences.ts';
 import { controllerOf, isPod, revisionOf, type PodItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Rollout } from '../simulation/rollout.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import { deletedBy } from './surroundings.ts';
+import type { Risk } from '../dialog/riskTypes.ts';
 
 // What a pod has, but doesn't pass on to its successor: files outside claims, and resources from a resize.
 

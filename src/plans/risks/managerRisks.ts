@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
 import { claimTemplatesOf } from '../model/claimTemplates.ts';
-import type { Risk } from '../model/consequences.ts';
 import type { Operation } from '../../operations/operation.ts';
 import { isSet, refOf, type Item, type SetItem } from '../model/item.ts';
 import type { Fate, Model } from '../model/model.ts';
 import type { Prediction } from './prediction.ts';
 import type { ManagerState, SimulatedChange } from './surroundings.ts';
+import type { Risk } from '../dialog/riskTypes.ts';
 
 /** What a change does to a managed object. `pods` means that only pods are replaced. */
 type Change = 'delete' | 'immutable' | 'replicas' | 'partition' | 'rollBack' | 'fields' | 'pods';

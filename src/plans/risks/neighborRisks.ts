@@ -1,16 +1,15 @@
 import type { V1CronJob, V1PodSpec, V1Service } from '@kubernetes/client-node';
-import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { referencesOf } from '../../state/needs/references.ts';
-import { namesText, objectsText } from '../model/changeText.ts';
-import type { Effect, Risk } from '../model/consequences.ts';
+import type { Effect } from '../model/consequences.ts';
 import { groupOf, hasType, isPod, isSet, selects, types } from '../model/item.ts';
 import type { AnySet, Item, PodItem, Type } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Prediction } from './prediction.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import { deletedBy } from './surroundings.ts';
+import type { Risk } from '../dialog/riskTypes.ts';
 
 // What a change breaks in objects that it doesn't touch.
 
@@ -73,18 +72,8 @@ export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
   );
   for (const object of objects) {
     const users = workloads.filter((one) => one.namespace === object.namespace && refersTo(one, object));
-    if (users.length === 0) continue;
-    const names = namesText(users.map(({ kind, name }) => `${kind} ${name}`));
-    const message =
-      object.kind === 'Service'
-        ? l10n.t('Without Service {0}, the pods of {1} lose their DNS names.', object.name, names)
-        : l10n.t(
-            '{0} {1} is still used by {2}. Without it, new pods may not start.',
-            object.kind,
-            object.name,
-            names,
-          );
-    yield { code: 'object-in-use', level: 'availability', message };
+    if (users.length > 0)
+      yield { code: 'object-in-use', kind: object.kind, name: object.name, objects: users };
   }
 }
 
@@ -151,14 +140,7 @@ export function* lostEndpoints({ model, surroundings }: Prediction): Iterable<Ri
       pods.some(staysSelected) || created.filter(isNear).some((one) => matches(after, templateLabelsOf(one)));
     // A new selector that finds other pods is meant to do so.
     if (hasOthers && !isSameJson(before, after)) continue;
-    const message = hasOthers
-      ? l10n.t('Service {0} will no longer select {1}.', service.name, objectsText(dropped))
-      : l10n.t(
-          'Service {0} will have no endpoints: it will no longer select {1}.',
-          service.name,
-          objectsText(dropped),
-        );
-    yield { code: 'no-endpoints', level: 'availability', message };
+    yield { code: 'no-endpoints', service: service.name, objects: dropped, hasOthers };
   }
 }
 
@@ -166,23 +148,17 @@ export function* lostEndpoints({ model, surroundings }: Prediction): Iterable<Ri
 export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
   const priorityOf = ({ spec }: PodItem): number => spec.priority ?? 0;
   const needsRoom = ({ action, changes = [] }: Effect): boolean =>
-    action === 'create' || changes.some(({ path }) => path.includes('resources') || path.includes('priorityClassName'));
+    action === 'create' ||
+    changes.some(({ path }) => path.includes('resources') || path.includes('priorityClassName'));
   if (!effects.some((effect) => hasType(effect, types.Pod) && needsRoom(effect))) return;
   const pods = [...model.items.values()].filter(isPod);
   const priority = pods
     .filter((pod) => model.fates.get(pod)?.isCreated && pod.spec.preemptionPolicy !== 'Never')
     .reduce((highest, pod) => Math.max(highest, priorityOf(pod)), 0);
   if (priority === 0) return;
-  const message = l10n.t('If no node has room, the new pods evict pods with a lower priority.');
   const claims = pods
     .filter((pod) => pod.isScheduled && !pod.hasEnded && priorityOf(pod) < priority)
     .flatMap((pod) => model.claimsOf(pod))
     .filter(({ isTerminating }) => isTerminating);
-  const loss = l10n.t(
-    'These volume claims are being deleted, and would go with them: {0}.',
-    objectsText(claims),
-  );
-  yield claims.length === 0
-    ? { code: 'preemption', level: 'detail', message }
-    : { code: 'preemption', level: 'data', message: `${message} ${loss}` };
+  yield { code: 'preemption', objects: claims };
 }

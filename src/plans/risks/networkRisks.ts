@@ -1,14 +1,12 @@
-import * as l10n from '@vscode/l10n';
 import { compareNames } from '../../domain/names.ts';
 import { placementOn } from '../../state/needs/placement.ts';
 import { isNetworkPlugin } from '../../state/objects/network.ts';
 import { placementSpec, trimNode } from '../../state/objects/trim.ts';
-import { namesText } from '../model/changeText.ts';
-import type { Risk } from '../model/consequences.ts';
 import { controllerOf, isPod, isSet, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
 import { isUnchecked, type Model } from '../model/model.ts';
 import { isPlacementChange } from '../simulation/daemonSetController.ts';
 import type { Prediction } from './prediction.ts';
+import type { Risk } from '../dialog/riskTypes.ts';
 
 /**
  * Says what happens to the network of nodes that lose the pod of their network plugin, for good or for a while.
@@ -28,13 +26,11 @@ export function* networkRisks({ model, rollouts }: Prediction): Iterable<Risk> {
     const lost = [...new Set([...vacated, ...newlyExcluded(model, set)])].sort(compareNames);
     const isDeleted = !set.isTerminating && (model.find(set)?.isTerminating ?? true);
     const isMoved = rollouts.some((rollout) => rollout.set.uid === set.uid && isPlacementChange(rollout));
-    if (lost.length > 0) yield lossRisk(set, namesText(lost, 3));
-    else if (
+    const hasUnknownNodes =
       (isDeleted && isUnchecked(model.state, types.Pod, set.namespace)) ||
-      (isMoved && !model.state.hasAllNodes)
-    )
-      yield lossRisk(set, l10n.t('the nodes of {0}', set.name));
-    else if (deleted.some((pod) => model.wasServing(pod))) yield pauseRisk(set);
+      (isMoved && !model.state.hasAllNodes);
+    if (lost.length > 0 || hasUnknownNodes) yield { code: 'network-plugin', set: set.name, nodes: lost };
+    else if (deleted.some((pod) => model.wasServing(pod))) yield { code: 'network-pause', set: set.name };
   }
 }
 
@@ -47,21 +43,4 @@ function newlyExcluded(model: Model, set: SetItem & Item): readonly string[] {
     const item = model.named(types.Node, undefined, name);
     return placementOn(after, item && model.fates.has(item) ? trimNode(item.raw) : node).keep ? [] : name;
   });
-}
-
-function lossRisk({ name }: Item, nodes: string): Risk {
-  const headline = l10n.t('Pods on {0} may lose their network.', nodes);
-  const details = l10n.t(
-    "Without network plugin {0}, new pods there may not start, and its routes and network policies aren't updated.",
-    name,
-  );
-  return { code: 'network-plugin', level: 'availability', headline, message: `${headline} ${details}` };
-}
-
-function pauseRisk({ name }: Item): Risk {
-  const message = l10n.t(
-    'While network plugin {0} is down on a node, new pods there may have to wait. Running pods usually keep their network.',
-    name,
-  );
-  return { code: 'network-pause', level: 'other', message };
 }

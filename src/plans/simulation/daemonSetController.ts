@@ -1,7 +1,7 @@
 import { sharedHostPort } from '../../state/needs/hostPorts.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import { explainChange } from '../model/diff.ts';
+import { diff } from '../model/diff.ts';
 import { isSet, revisionOf, scaled, type PodItem, isAvailable } from '../model/item.ts';
 import type { Rollout } from './rollout.ts';
 

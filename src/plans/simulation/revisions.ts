@@ -1,6 +1,6 @@
 import type { V1ControllerRevision, V1PodTemplateSpec } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
-import { explainChange, type Change } from '../model/diff.ts';
+import { type Change, diff } from '../model/diff.ts';
 import { controllerOf, hasType, revisionOf, selects, types, type Item, type SetItem } from '../model/item.ts';
 
 export type Template = Json<V1PodTemplateSpec>;

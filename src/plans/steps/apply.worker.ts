@@ -8,7 +8,7 @@ import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import type { ApplyOutcome } from '../model/applyOutcome.ts';
 import { objectLabel } from '../model/changeText.ts';
-import type { Change } from '../model/diff.ts';
+import { type Change, affects } from '../model/diff.ts';
 import { controllerOf, hasType, isPod, selects, types, type Item, type PodItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { permissionOn } from './helpers/permissions.ts';

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { RawObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
-import { explainChange } from '../model/diff.ts';
 import { merged } from '../model/mergePatch.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';

@@ -4,7 +4,6 @@ import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { refusalOf } from '../../../src/plans/dialog/planText.ts';
-import type { Plan } from '../../../src/operations/protocol.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { startWebhook, type AdmissionRequest } from '../../support/admission.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
@@ -12,6 +11,7 @@ import { TestWorker } from '../../support/worker.ts';
 import { effectsOn, keptNames, lostNames, perform, planOf, runPlan, stepLabels } from './commandSupport.ts';
 import { deleting, written } from './deleteSupport.ts';
 import { Scenario, type SetOptions } from './scenarioSupport.ts';
+import type { Plan } from '../../../src/plans/plan.ts';
 
 // Real webhooks and quotas change or reject the writes of a plan. Each test compares the plan with what then happens.
 

@@ -5,13 +5,13 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import type { RawObject } from '../../../src/kube/api/types.ts';
 import { diffAll, diffText } from '../../../src/operations/apply/diff.worker.ts';
 import type { SavedSet } from '../../../src/plans/model/savedSet.ts';
-import type { Plan } from '../../../src/operations/protocol.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { clientOf } from '../support.ts';
 import { applying, performWith, planWith, verdicts } from './clientSupport.ts';
 import { effectsOn } from './commandSupport.ts';
 import { written, type Manifest } from './deleteSupport.ts';
 import { claimSpec, codesOf, noClaims, Scenario, type SetOptions } from './scenarioSupport.ts';
+import type { Plan } from '../../../src/plans/plan.ts';
 
 // Manifests whose result depends on more than their text. Each test checks the plan, and then what the server and the controllers do.
 

@@ -4,7 +4,6 @@ import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { losesData, refusalOf } from '../../../src/plans/dialog/planText.ts';
-import type { Plan } from '../../../src/operations/protocol.ts';
 import { startWebhook } from '../../support/admission.ts';
 import { claimsIn, expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -12,6 +11,7 @@ import { keptNames, perform, planOf } from './commandSupport.ts';
 import { definition, deleting, written, type Manifest } from './deleteSupport.ts';
 import { createMarked, fakeController, riskOf, withMetadata } from './othersSupport.ts';
 import { codesOf, Scenario } from './scenarioSupport.ts';
+import type { Plan } from '../../../src/plans/plan.ts';
 
 // Others delete claims, or do nothing because they are paused or gone. The autoscaler is real. The operators and Flux are fakes that
 // follow the documentation of the real ones.

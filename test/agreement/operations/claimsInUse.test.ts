@@ -5,12 +5,12 @@ import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf } from '../support.ts';
 import { claim, RecordedWorker, deleting, statefulSet, untilBound, type Manifest } from './deleteSupport.ts';
 import { refusalOf } from '../../../src/plans/dialog/planText.ts';
-import type { Plan } from '../../../src/operations/protocol.ts';
 import { performWith, planWith } from './clientSupport.ts';
 import { changedPlan, perform, planOf } from './commandSupport.ts';
 import { untilRolesApply } from '../../../dev/cluster/roles.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
+import type { Plan } from '../../../src/plans/plan.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());

@@ -3,11 +3,11 @@ import { UserError } from '../../../src/base/errors.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
 import type { Client } from '../../../src/kube/client.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { makePlan } from '../../../src/plans/plan.worker.ts';
 import { refusalOf } from '../../../src/plans/dialog/planText.ts';
-import type { Plan } from '../../../src/operations/protocol.ts';
 import { runPlan, type Runner } from '../../../src/plans/run.worker.ts';
 import { untilPlannable } from '../controllers.ts';
+import { makePlan } from '../../../src/operations/planners.worker.ts';
+import type { Plan } from '../../../src/plans/plan.ts';
 
 // Runs plans without a worker thread, so that tests can intercept their requests.
 

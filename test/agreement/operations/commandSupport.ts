@@ -5,12 +5,12 @@ import { UserError } from '../../../src/base/errors.ts';
 import type { applyManifest } from '../../../src/operations/apply/applyManifest.ui.ts';
 import { refusalOf } from '../../../src/plans/dialog/planText.ts';
 import { planRequests } from '../../../src/operations/protocol.ts';
-import type { Plan, RunResult } from '../../../src/operations/protocol.ts';
 import { savedSetChanged } from '../../../src/operations/volumes/protocol.ts';
 import { SavedSets } from '../../../src/operations/volumes/savedSets.ui.ts';
 import { clusterRef, type ClusterRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { untilPlannable } from '../controllers.ts';
+import type { Plan, RunResult } from '../../../src/plans/plan.ts';
 
 /** Apply Manifest uses the dependencies of all other operations. */
 type Deps = Parameters<typeof applyManifest>[0];

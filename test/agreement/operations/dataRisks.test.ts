@@ -10,7 +10,6 @@ import { delays } from '../../../dev/cluster/kwok.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { diffAll } from '../../../src/operations/apply/diff.worker.ts';
 import type { SavedSet } from '../../../src/plans/model/savedSet.ts';
-import { makePlan } from '../../../src/plans/plan.worker.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { claimsIn, expandableClass, type Claim } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
@@ -32,6 +31,7 @@ import {
   withImage,
   type Pod,
 } from './scenarioSupport.ts';
+import { makePlan } from '../../../src/operations/planners.worker.ts';
 
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { deleteManifest, deleteRows } = await import('../../../src/operations/delete/delete.ui.ts');

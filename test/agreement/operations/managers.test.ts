@@ -10,7 +10,6 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import type { NamedSet } from '../../../src/plans/model/refs.ts';
 import { refusalOf } from '../../../src/plans/dialog/planText.ts';
-import type { Plan } from '../../../src/operations/protocol.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { helm as runHelm } from '../../support/helm.ts';
@@ -18,6 +17,7 @@ import { TestWorker } from '../../support/worker.ts';
 import { commandDeps, perform, planOf, runPlan } from './commandSupport.ts';
 import { definition, gadget, type Manifest } from './deleteSupport.ts';
 import { claimSpec, codesOf, Scenario, setRow, type LiveSet } from './scenarioSupport.ts';
+import type { Plan } from '../../../src/plans/plan.ts';
 
 const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
 

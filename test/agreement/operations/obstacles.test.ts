@@ -5,13 +5,13 @@ import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { nodeObject } from '../../../dev/cluster/nodes.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import type { Plan } from '../../../src/operations/protocol.ts';
 import { startWebhook } from '../../support/admission.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { changedPlan, effectsOn, lostNames, perform, planOf, riskCodes } from './commandSupport.ts';
 import { RecordedWorker, written } from './deleteSupport.ts';
 import { claimSpec, isReady, ordered, Scenario, type Pod } from './scenarioSupport.ts';
+import type { Plan } from '../../../src/plans/plan.ts';
 
 // Each set is healthy before its obstacle is added. The tests compare what the plan says about new pods with what then happens.
 

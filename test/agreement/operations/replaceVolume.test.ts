@@ -12,7 +12,6 @@ import { shellRequests } from '../../../src/features/shell/protocol.ts';
 import type { Json } from '../../../src/kube/api/types.ts';
 import type { OperationOf } from '../../../src/operations/operation.ts';
 import { losesData, refusalOf, summaryOf } from '../../../src/plans/dialog/planText.ts';
-import type { Plan } from '../../../src/operations/protocol.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
@@ -36,6 +35,7 @@ import {
   type Pod,
   type SetOptions,
 } from './scenarioSupport.ts';
+import type { Plan } from '../../../src/plans/plan.ts';
 
 const { replaceVolume } = await import('../../../src/operations/volumes/replaceVolume.ui.ts');
 

@@ -5,12 +5,12 @@ import type { Listed } from '../../../dev/cluster/objects.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
 import { hasCode } from '../../../src/base/errors.ts';
-import type { Plan } from '../../../src/operations/protocol.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { fake, Uri, window } from '../../support/fakeVscode.ts';
 import { isReady, untilReady, type LiveSet, type Pod } from '../controllers.ts';
 import { targetOf } from '../support.ts';
 import type { Manifest } from './deleteSupport.ts';
+import type { Plan } from '../../../src/plans/plan.ts';
 
 export { isReady, type LiveSet, type Pod };
 

@@ -4,8 +4,8 @@ import { rowOf } from '../../../src/host/selection.ts';
 import type { Effect } from '../../../src/plans/model/consequences.ts';
 import { commands, env, fake } from '../../support/fakeVscode.ts';
 import type { Question } from '../../../src/operations/confirm.ui.ts';
-import type { Failure, Plan } from '../../../src/operations/protocol.ts';
 import { fakePlanner, planWith, podObject, risk } from './support.ts';
+import type { Failure, Plan } from '../../../src/plans/plan.ts';
 
 const { confirmPlan } = await import('../../../src/operations/confirm.ui.ts');
 

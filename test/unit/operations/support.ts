@@ -1,11 +1,13 @@
 import type { Settings } from '../../../src/host/settings.ts';
-import type { Risk } from '../../../src/plans/model/consequences.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import type { StepObject } from '../../../src/plans/model/refs.ts';
 import { plannedStep } from '../../../src/plans/plan.worker.ts';
 import { planRequests } from '../../../src/operations/protocol.ts';
-import type { Plan, PlanRequest, RunRequest, RunResult } from '../../../src/operations/protocol.ts';
+import type { PlanRequest, RunRequest } from '../../../src/operations/protocol.ts';
 import type { Step } from '../../../src/plans/steps/table.worker.ts';
+import type { RiskLevel } from '../../../src/plans/dialog/riskType.ts';
+import type { DescribedRisk } from '../../../src/plans/dialog/riskTypes.ts';
+import type { Plan, RunResult } from '../../../src/plans/plan.ts';
 
 export const podObject = (name: string): StepObject => ({
   apiVersion: 'v1',
@@ -16,7 +18,9 @@ export const podObject = (name: string): StepObject => ({
   uid: name,
 });
 
-export const risk = (level: Risk['level'], code: string, message = code): Risk => ({ level, code, message });
+/** Returns a fake risk, for tests of its place in a dialog. */
+export const risk = (level: RiskLevel, code: string, message = code) =>
+  ({ level, code, message, rank: 0 }) as DescribedRisk;
 
 /** Returns a plan that deletes pod db-0, unless `fields` has other steps. */
 export function planWith({

@@ -1,5 +1,4 @@
 import type { Operation } from '../../../src/operations/operation.ts';
-import type { Plan } from '../../../src/operations/protocol.ts';
 import { availabilityOf, effectsOf } from '../../../src/plans/simulation/effects.ts';
 import { itemOf, stepObject, types, type Item } from '../../../src/plans/model/item.ts';
 import type { ClusterState } from '../../../src/plans/model/model.ts';
@@ -8,6 +7,9 @@ import { risksOf } from '../../../src/plans/risks/risks.ts';
 import { simulate } from '../../../src/plans/simulation/simulate.worker.ts';
 import type { Step } from '../../../src/plans/steps/table.worker.ts';
 import { planWith } from '../operations/support.ts';
+import { describeRisks } from '../../../src/plans/dialog/riskTypes.ts';
+import type { Plan } from '../../../src/plans/plan.ts';
+import { describeEffects } from '../../../src/plans/plan.worker.ts';
 
 /** Returns an object in namespace `shop`, whose UID is its name. */
 export function item(type: keyof typeof types, name: string, metadata: object = {}, rest: object = {}): Item {
@@ -110,8 +112,8 @@ export function predicted(
   const simulated = { model, rollouts, operation, steps };
   const surroundings = { managers: new Map(), pruners: [], neighbors: [] };
   const threats = threatsOf(simulated, surroundings);
-  const risks = risksOf({ ...simulated, effects, availability, claimUsers: [], surroundings, threats }, []);
-  return planWith({ steps, effects, availability, risks });
+  const risks = risksOf({ ...simulated, effects, availability, claimUsers: [], surroundings, threats });
+  return planWith({ steps, effects: describeEffects(effects), availability, risks: describeRisks(risks) });
 }
 
 export const codesOf = ({ risks }: Plan): readonly string[] => risks.map(({ code }) => code);

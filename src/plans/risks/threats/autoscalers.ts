@@ -1,12 +1,12 @@
 import type { V1HorizontalPodAutoscaler } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Json } from '../../../kube/api/types.ts';
-import type { FieldChange } from '../../model/diff.ts';
 import { isSet, types } from '../../model/item.ts';
 import type { AnySet, Item, SetItem } from '../../model/item.ts';
 import { isUnchecked, type Model } from '../../model/model.ts';
 import type { SimulatedChange, Threat } from '../surroundings.ts';
 import { claimsGivenUp, hasUnknownClaims, policyOf, replicasOf } from './claims.ts';
+import type { FieldChange } from '../../model/changeText.ts';
 
 // Threats from autoscalers.
 

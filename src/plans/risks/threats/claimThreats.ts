@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import { objectsText } from '../../model/changeText.ts';
-import type { Risk } from '../../model/consequences.ts';
 import { hasType, isClaim, refOf, types } from '../../model/item.ts';
 import type { Item } from '../../model/item.ts';
 import { reclaimPolicyOf, volumeOf, type Model } from '../../model/model.ts';
@@ -13,6 +12,7 @@ import { expiringJobs, oldRevisions, stalledScaleDowns } from './controllers.ts'
 import { prunings } from './gitOps.ts';
 import { reaction } from './managers.ts';
 import { cleanups, finalizedRecreations, shrinkingResources } from './operators.ts';
+import type { Risk } from '../../dialog/riskTypes.ts';
 
 // Which claims can somebody else delete as a result of a change? Nobody can ask an operator, so every doubt counts as a threat.
 

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { FieldChange } from '../../model/diff.ts';
 import { groupOf, hasType, isSet, types } from '../../model/item.ts';
 import type { Item } from '../../model/item.ts';
 import { isUnchecked, type Model } from '../../model/model.ts';
 import type { Threat } from '../surroundings.ts';
 import { claimsOf, existing, policyOf, templateClaims, withDependents } from './claims.ts';
 import { claimsOfResource, isGitOps, mayHaveOperator, toolOf } from './customResources.ts';
+import type { FieldChange } from '../../model/changeText.ts';
 
 // Threats from changed or deleted resources of Flux and Argo CD.
 

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { FieldChange } from '../../model/diff.ts';
 import { isClaim, isPod, isSet, types } from '../../model/item.ts';
 import type { Item } from '../../model/item.ts';
 import { deletedBy, type SimulatedChange, type Threat } from '../surroundings.ts';
 import { claimsOf, hasUnknownClaims, mayUseClaims } from './claims.ts';
 import { claimsOfResource, isGitOps, isHarmless, mayHaveOperator } from './customResources.ts';
+import type { FieldChange } from '../../model/changeText.ts';
 
 // Threats from operators and finalizers.
 

@@ -9,7 +9,6 @@ import type { Client } from '../../../kube/client.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { ApplyOutcome } from '../../model/applyOutcome.ts';
 import { applyOrder } from '../../model/deleteOrder.ts';
-import { explainChange } from '../../model/diff.ts';
 import {
   CLIENT_SIDE_MANAGER,
   equivalentPatch,
@@ -18,6 +17,7 @@ import {
 } from './clientSideFields.worker.ts';
 import { Provided, written } from './provided.ts';
 import { FIELD_MANAGER, retryOnConflict } from './requests.worker.ts';
+import { contentOf } from '../../model/mergePatch.ts';
 
 const TYPED = /^failed to create typed patch object \([^)]*\): /;
 const CONVERT = /^failed to convert new object .*?: (?:error decoding from json: )?(?=[^:]*$)/;

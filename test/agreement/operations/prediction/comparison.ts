@@ -1,11 +1,11 @@
 import type { Effect } from '../../../../src/plans/model/consequences.ts';
-import type { Plan } from '../../../../src/operations/protocol.ts';
 import { isReady, type Live, type View } from './observer.ts';
 import { creationObstacles, startObstacles } from './realObstacles.ts';
 import type { Scenario } from './scenarios.ts';
 import { unlistedChanges } from './specChanges.ts';
 import { hasExactlyItsOrdinals } from './unfinishedWork.ts';
 import type { World } from './world.ts';
+import type { Plan } from '../../../../src/plans/plan.ts';
 
 // Compares a plan with what has happened. Each function returns the differences.
 

@@ -4,12 +4,7 @@ import { CancellationTokenSource } from 'vscode-jsonrpc';
 import { exclusiveCluster } from '../../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../../src/operations/operation.ts';
-import {
-  planProgress,
-  planRequests,
-  type Plan,
-  type RunResult,
-} from '../../../../src/operations/protocol.ts';
+import { planProgress, planRequests } from '../../../../src/operations/protocol.ts';
 import { savedSetChanged } from '../../../../src/operations/volumes/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { expandableClass } from '../../../support/fakeResizer.ts';
@@ -22,6 +17,7 @@ import { isRejectedByServer } from './rejections.ts';
 import { sampleScenarios, type Scenario } from './scenarios.ts';
 import { Webhook } from './webhook.ts';
 import { addPool, poolNodes, World } from './world.ts';
+import type { Plan, RunResult } from '../../../../src/plans/plan.ts';
 
 // Builds random worlds, runs a random operation in each, and compares what the real controllers then do with the plan. If the plan says that
 // effects wait for something that is broken, the test repairs it and compares again. Obstacles, such as quotas, are never repaired.

@@ -1,5 +1,5 @@
-import type { FieldChange } from '../../../../src/plans/model/diff.ts';
 import type { Live } from './observer.ts';
+import type { FieldChange } from '../../../../src/plans/model/changeText.ts';
 
 /** Returns the scalar values by their paths, such as `spec.containers[main].image`. */
 function leavesOf(value: unknown, path: string): readonly (readonly [string, string])[] {

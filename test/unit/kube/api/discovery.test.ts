@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
-import { makePlan } from '../../../../src/plans/plan.worker.ts';
 import { objectPath } from '../../../../src/kube/api/discovery.ts';
 import { clientFor, FakeApiServer } from '../support.ts';
+import { makePlan } from '../../../../src/operations/planners.worker.ts';
 
 const configMap = { apiVersion: 'v1', kind: 'ConfigMap', text: '' };
 

@@ -6,8 +6,8 @@ import { fake, Uri } from '../../../support/fakeVscode.ts';
 import { applyRequests } from '../../../../src/operations/apply/protocol.ts';
 import { renderRequests } from '../../../../src/render/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
-import type { Plan } from '../../../../src/operations/protocol.ts';
 import { fakePlanner, planWith, risk } from '../support.ts';
+import type { Plan } from '../../../../src/plans/plan.ts';
 
 const { applyManifest } = await import('../../../../src/operations/apply/applyManifest.ui.ts');
 const { openManifests } = await import('../../../../src/operations/apply/manifestDocument.ui.ts');

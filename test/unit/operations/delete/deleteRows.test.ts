@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fake } from '../../../support/fakeVscode.ts';
-import type { Plan } from '../../../../src/operations/protocol.ts';
 import { fakePlanner, planWith, podObject, risk } from '../support.ts';
+import type { Plan } from '../../../../src/plans/plan.ts';
 
 const { deleteRows } = await import('../../../../src/operations/delete/delete.ui.ts');
 

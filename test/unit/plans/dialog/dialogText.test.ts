@@ -1,16 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Effect } from '../../../../src/plans/model/consequences.ts';
-import type { Operation } from '../../../../src/operations/operation.ts';
 import { dialogText, dialogTitle, fittingLines, placeOf } from '../../../../src/plans/dialog/dialogText.ts';
 import { summaryOf } from '../../../../src/plans/dialog/planText.ts';
 import { planWith, podObject, risk } from '../../operations/support.ts';
+import { describeRisks } from '../../../../src/plans/dialog/riskTypes.ts';
+import type { DescribedEffect } from '../../../../src/plans/plan.ts';
 
 const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', namespace: 'shop', name: 'db' } as const;
-const scale: Operation = { type: 'scale', set, replicas: 1 };
-const apply: Operation = { type: 'apply', objects: [], namespace: 'shop' };
-const deletion = (name: string): Effect => ({ ...podObject(name), action: 'delete', losesData: false });
-const change = (name: string, path: string): Effect => ({
+const scale = { knownPaths: ['spec.replicas'] };
+const deletion = (name: string): DescribedEffect => ({
+  ...podObject(name),
+  action: 'delete',
+  losesData: false,
+});
+const change = (name: string, path: string): DescribedEffect => ({
   ...set,
   name,
   action: 'update',
@@ -44,7 +47,7 @@ test("doesn't repeat the headline below the title", () => {
 
 test('says if effects are left out, but never leaves out a deletion', () => {
   const changes = ['a', 'b', 'c'].map((name) => change(name, `spec.${name}`));
-  assert.deepEqual(dialogText(planWith({ effects: [...changes, deletion('db-1')] }), apply).flat(), [
+  assert.deepEqual(dialogText(planWith({ effects: [...changes, deletion('db-1')] })).flat(), [
     'Will be deleted: Pod db-1',
     'StatefulSet a: a 2 → 1',
     'StatefulSet b: b 2 → 1. Show Plan has more.',
@@ -53,7 +56,7 @@ test('says if effects are left out, but never leaves out a deletion', () => {
 
 test('names the namespaces in the effects if there are several', () => {
   const effects = [deletion('db-1'), { ...change('db', 'spec.replicas'), namespace: 'blog' }];
-  assert.deepEqual(dialogText(planWith({ effects }), apply).flat(), [
+  assert.deepEqual(dialogText(planWith({ effects })).flat(), [
     'Will be deleted: Pod shop/db-1',
     'StatefulSet blog/db: replicas 2 → 1',
   ]);
@@ -71,11 +74,11 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
       ...many.map((text) => risk('other', 'warning', text)),
     ],
   });
-  const place = placeOf(plan, { context: '', label: `${long}-prod`, server: '', isProtected: false });
+  const place = placeOf(plan, `${long}-prod`);
   const title = dialogTitle(`Delete pod ${long} in ${place}?`, plan);
   assert.match(title, /^Delete pod .*-prod \(namespace .*\)\? .* will lose its quorum\.$/);
   assert.ok(title.length < 400, title);
-  const lines = dialogText(plan, apply, long).flat();
+  const lines = dialogText(plan, { note: long }).flat();
   assert.equal(lines[0], 'No majority.');
   assert.match(lines.at(-1) ?? '', /^Will be deleted: .* Show Plan has more\.$/);
   for (const shown of [lines, fittingLines(many)]) {
@@ -97,9 +100,32 @@ test('a lost quorum is worse than a blocked pod, a conflict, or claims whose vol
 });
 
 test('a pod without a successor is dangerous, unless its controller no longer needs it', () => {
-  const titleWith = (cause: Effect['cause']) =>
+  const titleWith = (cause: DescribedEffect['cause']) =>
     dialogTitle('Go on?', planWith({ effects: [{ ...deletion('db-1'), cause }] }));
   assert.equal(titleWith(undefined), "Go on? db-1 won't come back.");
   assert.equal(titleWith('owner'), "Go on? The pods won't come back.");
   assert.equal(titleWith('controller'), 'Go on?');
+});
+
+test('cuts a list between its items, and counts the rest', () => {
+  const effects = Array.from({ length: 30 }, (_, i) => ({
+    ...deletion('mongodb-storage'),
+    kind: `Kind${i}`,
+  }));
+  const items = dialogText(planWith({ effects }))[0]?.[0]?.split(' · ') ?? [];
+  assert.equal(items.pop(), `${30 - items.length} more objects`);
+  for (const item of items) assert.match(item, /Kind\d+ mongodb-storage$/);
+});
+
+test("leaves what a role can't check to Show Plan, and promises nothing about it", () => {
+  const linesWith = (permission: string, hasFailed = false) => {
+    const includesAdmission = permission === 'create pods';
+    const risks = describeRisks([
+      { code: 'unchecked', type: 'new-pods', permissions: [permission], hasFailed, includesAdmission },
+    ]);
+    return dialogText(planWith({ risks, effects: [{ ...deletion('db-0'), action: 'recreate' }] })).flat();
+  };
+  assert.deepEqual(linesWith('list nodes'), ['Will be re-created: Pod db-0']);
+  assert.deepEqual(linesWith('create pods'), ['Will be deleted for re-creation: Pod db-0']);
+  assert.match(linesWith('list nodes', true).join(), /Couldn't check/);
 });

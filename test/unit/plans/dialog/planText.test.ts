@@ -25,7 +25,7 @@ test('counts 31 claims with long names in the dialog, and lists all in the compl
       item('Claim', name, { ownerReferences }, { spec: { volumeName: 'pv' } }),
     );
     const plan = predicted([...statefulSet({ pods: 0 }), ...claims], remove);
-    const line = dialogText(plan, { type: 'deletePods', pods: [] })[0]?.[0] ?? '';
+    const line = dialogText(plan)[0]?.[0] ?? '';
     assert.match(line, /^Data loss: 31 volume claims /);
     assert.match(line, / and 23 more\.$/);
     const text = planText(plan);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fc } from '../../../support/fastCheck.ts';
 import { diff } from '../../../../src/plans/model/diff.ts';
+import { changeText, describeChanges } from '../../../../src/plans/model/changeText.ts';
 
 test('omits the values that can be credentials, and keeps the others', () => {
   const pod = (n: number) => ({

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Effect } from '../../../../src/plans/model/consequences.ts';
-import type { Plan } from '../../../../src/operations/protocol.ts';
 import { types } from '../../../../src/plans/model/item.ts';
 import { trimNode } from '../../../../src/state/objects/trim.ts';
 import {
@@ -15,6 +14,7 @@ import {
   templateWith,
   patch,
 } from '../support.ts';
+import type { Plan } from '../../../../src/plans/plan.ts';
 
 // These are the cases that a test cluster can't provide. Agreement tests compare the others with real controllers.
 

@@ -1,0 +1,64 @@
+import { Client } from '../kube/client.ts';
+import type { Draft } from '../plans/draft.worker.ts';
+import { type RunnablePlan, completePlan } from '../plans/plan.worker.ts';
+import { Snapshot } from '../plans/preflight/snapshot.worker.ts';
+import { planApply } from './apply/planApply.worker.ts';
+import { planBrowse } from './browse/planBrowse.worker.ts';
+import { planDebug } from './debug/planDebug.worker.ts';
+import { planDelete } from './delete/planDelete.worker.ts';
+import { planEdit } from './edit/planEdit.worker.ts';
+import { planCordon, planDrain } from './nodes/planNodes.worker.ts';
+import type { Operation, OperationOf } from './operation.ts';
+import { planDeletePods, planDrill } from './pods/planPods.worker.ts';
+import { planFinishRepair, planRepair } from './repair/planRepair.worker.ts';
+import {
+  planContinue,
+  planHold,
+  planRestart,
+  planRollBack,
+  planUnblock,
+} from './rollout/planRollout.worker.ts';
+import { planScale } from './scale/planScale.worker.ts';
+import { planReplaceVolume } from './volumes/planReplace.worker.ts';
+import { planDiscard, planGrow, planResume } from './volumes/planVolumes.worker.ts';
+
+type Planner<T extends Operation['type']> = (snapshot: Snapshot, operation: OperationOf<T>) => Promise<Draft>;
+
+const planners: { readonly [T in Operation['type']]: Planner<T> } = {
+  scale: planScale,
+  edit: planEdit,
+  restart: planRestart,
+  rollBack: planRollBack,
+  hold: planHold,
+  continue: planContinue,
+  unblock: planUnblock,
+  deletePods: planDeletePods,
+  drill: planDrill,
+  debug: planDebug,
+  repair: planRepair,
+  finishRepair: planFinishRepair,
+  browse: planBrowse,
+  grow: planGrow,
+  replaceVolume: planReplaceVolume,
+  resume: (snapshot, { saved }) => planResume(snapshot, saved),
+  discard: (snapshot, { saved }) => planDiscard(snapshot, saved),
+  apply: planApply,
+  delete: planDelete,
+  cordon: planCordon,
+  drain: planDrain,
+};
+
+/**
+ * Predicts what an operation will do, from the objects as they are now. Changes nothing.
+ * @throws UserError if the server can't be reached, or an object of the operation can't be read or no longer exists
+ */
+export async function makePlan(
+  client: Client,
+  operation: Operation,
+  signal?: AbortSignal,
+  readSecrets?: boolean,
+): Promise<RunnablePlan> {
+  const snapshot = new Snapshot(client, signal, readSecrets);
+  const planner = planners[operation.type] as Planner<Operation['type']>;
+  return completePlan(snapshot, await planner(snapshot, operation), operation);
+}

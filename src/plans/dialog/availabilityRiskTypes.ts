@@ -1,0 +1,280 @@
+import * as l10n from '@vscode/l10n';
+import { sentence } from '../../base/text.ts';
+import { causeOf } from '../../state/causes/cause.ts';
+import { type MemberCommands, listMismatchText } from '../../systems/members.ts';
+import { type FieldChange, changeText, namesText, objectsText } from '../model/changeText.ts';
+import type { Blockage } from '../model/inquiries.ts';
+import { type Names, type Objects, defineRisk, sentences } from './riskType.ts';
+
+/** Pods with the same obstacle. `positions` has their names, or for a DaemonSet their nodes. */
+interface BlockedPods extends Blockage {
+  readonly daemonSet: string | undefined;
+  readonly positions: Names;
+  readonly isLost: boolean;
+}
+
+interface Quorum {
+  readonly set: string;
+  readonly ready: number;
+  readonly members: number;
+  /** The other sets with ready voters of the same system, which may belong to the same quorum. */
+  readonly peers: Names;
+}
+
+export const availabilityRiskTypes = {
+  'no-ready-pod': defineRisk<{ kind: string; set: string; isTemporary: boolean }>({
+    meaning: 'No pod of a remaining workload stays ready',
+    level: 'availability',
+    headline: ({ set }) => l10n.t('No pod of {0} will be ready.', set),
+    message: ({ kind, set, isTemporary }) =>
+      isTemporary
+        ? l10n.t('{0} {1} will have no ready pod until a new one has started.', kind, set)
+        : l10n.t('{0} {1} will have no ready pod.', kind, set),
+  }),
+  majority: defineRisk<Quorum>({
+    meaning: 'Half or fewer of the members of a quorum system, such as ZooKeeper or etcd, stay ready',
+    level: 'availability',
+    rank: () => 1,
+    headline: ({ set, peers }) =>
+      peers.length > 0 ? l10n.t('{0} may lose its quorum.', set) : l10n.t('{0} will lose its quorum.', set),
+    message: (quorum) =>
+      quorum.peers.length > 0
+        ? sharedQuorumText(quorum)
+        : l10n.t(
+            'StatefulSet {0} will lose its quorum: {1} of {2} ready pods is not a majority.',
+            quorum.set,
+            quorum.ready,
+            quorum.members,
+          ),
+  }),
+  'half-ready': defineRisk<Quorum>({
+    meaning: 'Half of the members stay ready, and another workload, such as an arbiter, may break the tie',
+    level: 'availability',
+    message: sharedQuorumText,
+  }),
+  'separate-servers': defineRisk<{ set: string; title: string; replicas: number; isCertain: boolean }>({
+    meaning: 'More replicas are separate servers with their own data, such as two PostgreSQL primaries',
+    level: 'availability',
+    message: ({ set, title, replicas, isCertain }) =>
+      isCertain
+        ? l10n.t(
+            "{0}: The pods will be {1} separate {2} servers that don't share their data. A Service can send clients to any of them.",
+            set,
+            replicas,
+            title,
+          )
+        : l10n.t(
+            "{0}: Unless a script or file sets up replication, the pods will be {1} separate {2} servers that don't share their data.",
+            set,
+            replicas,
+            title,
+          ),
+  }),
+  members: defineRisk<
+    { set: string; replicas: number; list?: { variable: string; count: number } } & MemberCommands
+  >({
+    meaning: "The [system's members](systems.md#scaling) don't follow the number of replicas",
+    level: 'availability',
+    message: ({ set, replicas, list, add, move, remove }) =>
+      sentences(
+        `${set}:`,
+        list && listMismatchText(list, replicas),
+        add && l10n.t('New pods don\'t become members until you add them with "{0}".', add),
+        move && l10n.t('Removed pods keep their share of the data. First move it with "{0}".', move),
+        remove && l10n.t('Removed pods count as failed members. First remove them with "{0}".', remove),
+      ),
+  }),
+  budget: defineRisk<{ budget: string; needed: number; ready: number; isDrain: boolean }>({
+    meaning: 'A PodDisruptionBudget will be violated, or delays a drain',
+    level: 'availability',
+    confirms: ['budget'],
+    message: ({ budget, needed, ready, isDrain }) =>
+      isDrain
+        ? l10n.t(
+            'PodDisruptionBudget {0} delays or blocks the drain. Ready pods: {1} required, {2} on other nodes.',
+            budget,
+            needed,
+            ready,
+          )
+        : l10n.t(
+            'PodDisruptionBudget {0} will be violated. Ready pods: {1} required, {2} left.',
+            budget,
+            needed,
+            ready,
+          ),
+  }),
+  primary: defineRisk<Objects>({
+    meaning: 'The [primary](plans.md#roles) will be deleted or re-created, while its workload stays',
+    level: 'availability',
+    message: ({ objects }) =>
+      l10n.t('The primary is affected: {0}. Writes can fail until there is a new one.', objectsText(objects)),
+  }),
+  revision: defineRisk<Objects & { changes: readonly FieldChange[] }>({
+    meaning: 'Pods get a template that was waiting for them, such as a held update',
+    level: 'availability',
+    confirms: [],
+    message: ({ objects, changes }) =>
+      l10n.t('{0} will be updated to another revision: {1}.', objectsText(objects), changeText(changes)),
+  }),
+  obstacle: defineRisk<BlockedPods>({
+    meaning: "A pod won't come back, or a [new pod](plans.md#new-pods) won't start",
+    level: 'availability',
+    confirms: ['isLost'],
+    headline: (pods) => (pods.isLost ? obstacleText(pods) : undefined),
+    message: (pods) =>
+      sentences(
+        obstacleText(pods),
+        pods.peer && l10n.t('{0} already fails this way.', pods.peer),
+        pods.reason.type !== 'waitsForOrdinal' && causeOf(pods.reason).remedy,
+      ),
+  }),
+  excluded: defineRisk<{ set: string; nodes: Names }>({
+    meaning: 'A node loses its pod of a DaemonSet, and is excluded from getting a new one',
+    level: 'availability',
+    confirms: ['set'],
+    headline: ({ set, nodes }) => l10n.t("{0} won't come back on {1}.", set, namesText(nodes, 3)),
+    message: ({ set, nodes }) =>
+      l10n.t(
+        "{0} won't come back on {1}. Taints, or its node selector or affinity, exclude it there.",
+        set,
+        namesText(nodes, 3),
+      ),
+  }),
+  mutation: defineRisk<{ kind: string; name: string; changes: readonly FieldChange[]; isInSpec: boolean }>({
+    meaning: 'Admission changes more than the steps do. The effects include it',
+    level: ({ isInSpec }) => (isInSpec ? 'availability' : 'other'),
+    confirms: ['isInSpec'],
+    headline: ({ isInSpec }) => (isInSpec ? l10n.t('Admission changes more than you asked for.') : undefined),
+    message: ({ kind, name, changes }) =>
+      l10n.t('Admission also changes {0} {1}: {2}.', kind, name, changeText(changes)),
+  }),
+  'claim-template': defineRisk<Objects & { set: string }>({
+    meaning: 'The rollout stops, because running pods lack a claim',
+    level: 'availability',
+    message: ({ set, objects }) =>
+      l10n.t(
+        "Running pods can't get a new volume, so {0} makes no progress until you delete these pods, the lowest ordinal first: {1}.",
+        set,
+        objectsText(objects),
+      ),
+  }),
+  'host-port': defineRisk<{ set: string; port: number }>({
+    meaning: "New pods can't start, because the old ones have their port",
+    level: 'availability',
+    message: ({ set, port }) =>
+      l10n.t(
+        "The new pods of {0} can't start, because the old ones use host port {1}. Set maxSurge to 0 and maxUnavailable to 1.",
+        set,
+        port,
+      ),
+  }),
+  'name-taken': defineRisk<Objects & { set: string }>({
+    meaning: "Pods can't be created, because others have their names",
+    level: 'availability',
+    headline: ({ set }) => l10n.t("{0} can't create some of its pods.", set),
+    message: ({ set, objects }) =>
+      l10n.t(
+        "{0} makes no progress, because these pods have its names but don't belong to it: {1}. Restore their labels or delete them.",
+        set,
+        objectsText(objects),
+      ),
+  }),
+  'network-plugin': defineRisk<{ set: string; nodes: Names }>({
+    meaning: 'A node loses the pod of its network plugin, such as Cilium, and gets no working successor',
+    level: 'availability',
+    headline: ({ set, nodes }) => networkText(set, nodes),
+    message: ({ set, nodes }) =>
+      sentences(
+        networkText(set, nodes),
+        l10n.t(
+          "Without network plugin {0}, new pods there may not start, and its routes and network policies aren't updated.",
+          set,
+        ),
+      ),
+  }),
+  'object-in-use': defineRisk<Objects & { kind: string; name: string }>({
+    meaning: 'A remaining workload uses a deleted ServiceAccount, ConfigMap, Secret or governing Service',
+    level: 'availability',
+    message({ kind, name, objects }) {
+      const users = namesText(objects.map((user) => `${user.kind} ${user.name}`));
+      return kind === 'Service'
+        ? l10n.t('Without Service {0}, the pods of {1} lose their DNS names.', name, users)
+        : l10n.t('{0} {1} is still used by {2}. Without it, new pods may not start.', kind, name, users);
+    },
+  }),
+  'no-endpoints': defineRisk<Objects & { service: string; hasOthers: boolean }>({
+    meaning: 'A Service stops selecting pods, because their labels or its selector change',
+    level: 'availability',
+    message: ({ service, objects, hasOthers }) =>
+      hasOthers
+        ? l10n.t('Service {0} will no longer select {1}.', service, objectsText(objects))
+        : l10n.t(
+            'Service {0} will have no endpoints: it will no longer select {1}.',
+            service,
+            objectsText(objects),
+          ),
+  }),
+  'waits-for-node': defineRisk<{ nodes: Names; delaysSuccessor: boolean }>({
+    meaning: 'The remaining effects are _delayed_ until a node is ready',
+    level: 'availability',
+    confirms: ['delaysSuccessor'],
+    headline: ({ delaysSuccessor }) =>
+      delaysSuccessor ? l10n.t("A pod won't come back while a node isn't ready.") : undefined,
+    message: ({ nodes }) =>
+      l10n.t("The change can't finish while these nodes aren't ready: {0}.", namesText(nodes)),
+  }),
+  'waits-for-pod': defineRisk<{ pods: Names }>({
+    meaning: 'The remaining effects are _delayed_ until a pod is ready',
+    level: 'availability',
+    confirms: [],
+    message: ({ pods }) =>
+      l10n.t("The change can't finish while these pods aren't ready: {0}.", namesText(pods)),
+  }),
+  finalizer: defineRisk<Objects & { finalizer: string }>({
+    meaning: 'The remaining effects are _delayed_ until a finalizer is removed',
+    level: 'availability',
+    message: ({ finalizer, objects }) =>
+      l10n.t(
+        'Finalizer {0} keeps {1} Terminating, even after a forced deletion, until its controller has cleaned up. That may delete more than is listed here.',
+        finalizer,
+        objectsText(objects),
+      ),
+  }),
+};
+
+function sharedQuorumText({ set, ready, members, peers }: Quorum): string {
+  return sentences(
+    ready === 1
+      ? l10n.t('1 of {0} pods stays ready in {1}.', members, set)
+      : l10n.t('{0} of {1} pods stay ready in {2}.', ready, members, set),
+    l10n.t('A majority needs members elsewhere, perhaps in {0}.', namesText(peers, 3)),
+  );
+}
+
+function networkText(set: string, nodes: Names): string {
+  return l10n.t(
+    'Pods on {0} may lose their network.',
+    namesText(nodes, 3) || l10n.t('the nodes of {0}', set),
+  );
+}
+
+function obstacleText({ daemonSet, positions, reason, peer, lacksNode, isLost }: BlockedPods): string {
+  const names = namesText(positions, 3);
+  const subject = daemonSet === undefined ? names : l10n.t('{0} on {1}', daemonSet, names);
+  if (reason.type === 'waitsForOrdinal')
+    return l10n.t("{0} won't come back until {1} is ready.", subject, reason.pod);
+  const cause = sentence(causeOf(reason).summary);
+  if (peer !== undefined) {
+    return isLost
+      ? l10n.t("{0} probably won't come back: {1}", subject, cause)
+      : l10n.t("{0} probably won't start: {1}", subject, cause);
+  }
+  if (lacksNode) {
+    return isLost
+      ? l10n.t("{0} won't come back on the current nodes: {1}", subject, cause)
+      : l10n.t("{0} won't start on the current nodes: {1}", subject, cause);
+  }
+  return isLost
+    ? l10n.t("{0} won't come back: {1}", subject, cause)
+    : l10n.t("{0} won't start: {1}", subject, cause);
+}

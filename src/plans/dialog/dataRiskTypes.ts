@@ -1,0 +1,153 @@
+import * as l10n from '@vscode/l10n';
+import { namesText, objectsText } from '../model/changeText.ts';
+import { type Names, type Objects, defineRisk, sentences } from './riskType.ts';
+
+interface Loss extends Objects {
+  /** With `contents` and `scale-down`, the objects take data with them that couldn't be read. */
+  readonly type: 'claims' | 'terminating' | 'ephemeral' | 'objects' | 'contents' | 'scale-down';
+  readonly isReclaimPolicyUnknown?: boolean;
+}
+
+export const dataRiskTypes = {
+  'data-loss': defineRisk<Loss>({
+    meaning: 'Volume claims, volumes or other objects with data will be deleted',
+    level: 'data',
+    headline: ({ type }) => (type === 'contents' ? undefined : l10n.t('Data will be lost.')),
+    message: (loss) =>
+      sentences(
+        lossText(loss),
+        loss.isReclaimPolicyUnknown && l10n.t('Only a volume with the reclaim policy Retain would stay.'),
+      ),
+  }),
+  'volume-released': defineRisk<Objects & { volumes: Names }>({
+    meaning: 'A claim will be deleted, but its data stays in a released PersistentVolume',
+    level: 'data',
+    headline: () => l10n.t("New pods won't get the old data."),
+    message: ({ objects, volumes }) =>
+      l10n.t(
+        "Volume claims will be deleted: {0}. Their data stays in released PersistentVolumes (reclaim policy Retain), which new pods won't use: {1}.",
+        objectsText(objects),
+        namesText(volumes, 3),
+      ),
+  }),
+  'volume-gone': defineRisk<Objects>({
+    meaning: 'A Lost claim will be deleted',
+    level: 'data',
+    headline: () => l10n.t('Volume claims will be deleted.'),
+    message: ({ objects }) =>
+      l10n.t(
+        'Volume claims will be deleted: {0}. Their PersistentVolumes are already gone, so no disk is deleted.',
+        objectsText(objects),
+      ),
+  }),
+  retention: defineRisk<{ name: string; policy: 'whenScaled' | 'whenDeleted' | 'Delete' | 'Recycle' }>({
+    meaning: 'A retention or reclaim policy changes to `Delete` or `Recycle`',
+    level: 'data',
+    headline: () => l10n.t('Data will no longer be retained.'),
+    message({ name, policy }) {
+      if (policy === 'whenScaled')
+        return l10n.t(
+          'StatefulSet {0} gets whenScaled: Delete. Scaling it down will then delete volume claims and their data.',
+          name,
+        );
+      if (policy === 'whenDeleted')
+        return l10n.t(
+          'StatefulSet {0} gets whenDeleted: Delete. Deleting it will then delete its volume claims and their data.',
+          name,
+        );
+      return l10n.t(
+        'PersistentVolume {0} gets the reclaim policy {1}. Its data will then be deleted as soon as its claim is gone.',
+        name,
+        policy,
+      );
+    },
+  }),
+  'claim-terminating': defineRisk<Objects & { claim: string }>({
+    meaning: 'A claim is being deleted, and other pods still keep it',
+    level: 'data',
+    headline: () => l10n.t('A volume claim is being deleted.'),
+    message: ({ claim, objects }) =>
+      l10n.t(
+        "Volume claim {0} stays Terminating while these pods use it: {1}. New pods can't use it, and it disappears with the last of these pods.",
+        claim,
+        objectsText(objects),
+      ),
+  }),
+  forced: defineRisk<{ reusesNames: boolean }>({
+    meaning: 'The containers of a force-deleted pod may still be running',
+    level: 'data',
+    headline: () => l10n.t('Old containers may keep running and damage data.'),
+    message: ({ reusesNames }) =>
+      reusesNames
+        ? l10n.t(
+            'If the old containers are still running, two pods with the same name may write to one volume and damage its data.',
+          )
+        : l10n.t('The old containers may keep running alongside the new ones.'),
+  }),
+  'node-ready': defineRisk<{ node: string }>({
+    meaning: 'The node of a force-deleted pod is ready',
+    level: 'data',
+    message: ({ node }) => l10n.t('Node {0} is ready, so its pods can be deleted normally.', node),
+  }),
+  'node-not-ready': defineRisk<{ node: string }>({
+    meaning: "The node of a force-deleted pod isn't ready",
+    level: 'data',
+    message: ({ node }) =>
+      l10n.t('Node {0} is not ready. Make sure that it is shut down, not just disconnected.', node),
+  }),
+  'node-gone': defineRisk<{ node: string }>({
+    meaning: 'The node of a force-deleted pod no longer exists',
+    level: 'data',
+    message: ({ node }) =>
+      l10n.t('Node {0} no longer exists. Make sure that its machine is shut down.', node),
+  }),
+  'node-unknown': defineRisk<{ node: string }>({
+    meaning: "The node of a force-deleted pod couldn't be read",
+    level: 'data',
+    message: ({ node }) => l10n.t("Couldn't read node {0}. Make sure that it is shut down.", node),
+  }),
+  'ends-repair': defineRisk<Objects>({
+    meaning: 'A pod that is stopped for [repair](repair.md) is replaced',
+    level: 'data',
+    headline: () => l10n.t('This ends a repair.'),
+    message: ({ objects }) =>
+      l10n.t(
+        'Stopped for repair: {0}. A new pod can start on half-repaired data. Use Finish Repair first.',
+        objectsText(objects),
+      ),
+  }),
+};
+
+function lossText({ type, objects }: Loss): string {
+  const [count, names, kind = ''] = [objects.length, objectsText(objects), objects[0]?.kind];
+  const isOne = count === 1;
+  switch (type) {
+    case 'contents':
+      return l10n.t("Data loss is possible: couldn't check what is deleted along with {0} {1}.", kind, names);
+    case 'scale-down':
+      return l10n.t('Data loss: {0} deletes the claims of the pods that it removes.', names);
+    case 'terminating':
+      return isOne
+        ? l10n.t(
+            'Data loss: volume claim {0} is being deleted, and its data goes with its pod. A new pod starts with an empty volume.',
+            names,
+          )
+        : l10n.t(
+            'Data loss: {0} volume claims are being deleted, and their data goes with their pods: {1}. New pods start with empty volumes.',
+            count,
+            names,
+          );
+    case 'ephemeral':
+      return isOne
+        ? l10n.t('Data loss: ephemeral volume {0} is deleted with its pod.', names)
+        : l10n.t('Data loss: {0} ephemeral volumes are deleted with their pods: {1}.', count, names);
+    case 'claims':
+      return isOne
+        ? l10n.t('Data loss: volume claim {0} will be deleted with its data.', names)
+        : l10n.t('Data loss: {0} volume claims will be deleted with their data: {1}.', count, names);
+    default:
+      return isOne
+        ? l10n.t('Data loss: {0} {1} will be deleted.', kind, names)
+        : l10n.t('Data loss: {0} objects of the kind {1} will be deleted: {2}.', count, kind, names);
+  }
+}

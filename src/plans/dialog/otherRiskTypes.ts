@@ -1,0 +1,128 @@
+import * as l10n from '@vscode/l10n';
+import { namesText, objectLabel, objectsText } from '../model/changeText.ts';
+import { type Names, type Objects, type RiskLevel, defineRisk, sentences } from './riskType.ts';
+
+/** Something that a plan couldn't check. */
+type Unknown =
+  /** `endangers` is what depends on these kinds in this plan. */
+  | { type: 'kinds'; resources: Names; isForbidden: boolean; endangers: RiskLevel }
+  /** Unless the server `hasFailed`, the reason is the user's role or the change, such as a new namespace. */
+  | { type: 'new-pods'; permissions: Names; hasFailed: boolean; includesAdmission: boolean }
+  | { type: 'admission' }
+  | ({ type: 'replicas' | 'claimRef' | 'eviction' } & Objects)
+  | ({ type: 'owners'; dependent: string } & Objects);
+
+export const otherRiskTypes = {
+  autoscaler: defineRisk<{ name: string; isKeda: boolean }>({
+    meaning: 'An autoscaler may revert the number of replicas',
+    level: 'other',
+    message: ({ name, isKeda }) =>
+      isKeda
+        ? l10n.t(
+            'KEDA may revert this change with HorizontalPodAutoscaler {0}. Change or pause its ScaledObject instead.',
+            name,
+          )
+        : l10n.t(
+            'HorizontalPodAutoscaler {0} may revert this change. Change its minReplicas or maxReplicas instead.',
+            name,
+          ),
+  }),
+  'network-pause': defineRisk<{ set: string }>({
+    meaning: 'A ready pod of a network plugin is replaced',
+    level: 'other',
+    message: ({ set }) =>
+      l10n.t(
+        'While network plugin {0} is down on a node, new pods there may have to wait. Running pods usually keep their network.',
+        set,
+      ),
+  }),
+  'in-progress': defineRisk<{ set: string }>({
+    meaning: 'A rollout is in progress, and the effects include the rest of it',
+    level: 'other',
+    message: ({ set }) => l10n.t('A rollout of {0} is in progress. The plan includes the rest of it.', set),
+  }),
+  'not-updated': defineRisk<Objects & { set: string; partition?: number | undefined }>({
+    meaning: 'A partition or the strategy `OnDelete` leaves pods as they are',
+    level: 'other',
+    confirms: ['set'],
+    message: ({ set, partition, objects }) =>
+      partition === undefined
+        ? l10n.t('The update strategy of {0} is OnDelete: each pod is updated only after you delete it.', set)
+        : l10n.t("{0} won't be updated: the partition is {1}.", objectsText(objects), partition),
+  }),
+  'stale-environment': defineRisk<Objects & { kind: string; name: string }>({
+    meaning: 'Pods keep the old values of a ConfigMap or Secret until they restart',
+    level: 'other',
+    message: ({ objects, kind, name }) =>
+      l10n.t(
+        'The pods of {0} keep the old values of {1} {2} until you restart them.',
+        objectsText(objects),
+        kind,
+        name,
+      ),
+  }),
+  preemption: defineRisk<Objects>({
+    meaning: 'New pods may evict pods with a lower priority. Only in the dialog if a claim would go, too',
+    level: ({ objects }) => (objects.length > 0 ? 'data' : 'detail'),
+    message: ({ objects }) =>
+      sentences(
+        l10n.t('If no node has room, the new pods evict pods with a lower priority.'),
+        objects.length > 0 &&
+          l10n.t('These volume claims are being deleted, and would go with them: {0}.', objectsText(objects)),
+      ),
+  }),
+  warning: defineRisk<{ warning: string }>({
+    meaning: 'The server has sent a warning',
+    level: 'other',
+    confirms: [],
+    message: ({ warning }) => l10n.t('Warning from the server: {0}', warning),
+  }),
+  unchecked: defineRisk<Unknown>({
+    meaning: "Something [couldn't be checked](plans.md#the-dialog), usually for lack of permission",
+    level(unknown) {
+      if (unknown.type === 'kinds') return unknown.endangers;
+      if (unknown.type === 'new-pods') return unknown.hasFailed ? 'other' : 'detail';
+      return unknown.type === 'admission' || unknown.type === 'eviction' ? 'other' : 'data';
+    },
+    message: uncheckedText,
+  }),
+};
+
+function uncheckedText(unknown: Unknown): string {
+  const names = 'objects' in unknown ? namesText(unknown.objects.map(objectLabel)) : '';
+  switch (unknown.type) {
+    case 'kinds': {
+      const kinds = namesText(unknown.resources, unknown.endangers === 'detail' ? Infinity : 3);
+      return sentences(
+        unknown.isForbidden
+          ? l10n.t("Couldn't check {0}: no permission.", kinds)
+          : l10n.t("Couldn't check all {0}.", kinds),
+        unknown.endangers === 'data' && l10n.t('The change may delete data.'),
+      );
+    }
+    case 'new-pods':
+      return unknown.permissions.length === 0
+        ? l10n.t("Couldn't check whether new pods can start.")
+        : l10n.t(
+            "Couldn't check whether new pods can start: no permission to {0}.",
+            namesText(unknown.permissions),
+          );
+    case 'admission':
+      return l10n.t("Couldn't check whether admission accepts all steps.");
+    case 'replicas':
+      return l10n.t('{0} has too many replicas to predict what happens to its pods.', names);
+    case 'eviction':
+      return l10n.t("Couldn't check whether {0} can be evicted: no permission.", names);
+    case 'claimRef':
+      return l10n.t(
+        "Can't read the claim of {0}. Unless it has the UID in spec.claimRef, the volume is deleted with its data.",
+        names,
+      );
+    case 'owners':
+      return l10n.t(
+        "Can't read the owners of {0}: {1}. If none exists with the UID in metadata.ownerReferences, the garbage collector deletes it.",
+        unknown.dependent,
+        names,
+      );
+  }
+}

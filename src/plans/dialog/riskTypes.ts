@@ -1,0 +1,69 @@
+import { nameKey, refOf } from '../model/item.ts';
+import { availabilityRiskTypes } from './availabilityRiskTypes.ts';
+import { dataRiskTypes } from './dataRiskTypes.ts';
+import { otherRiskTypes } from './otherRiskTypes.ts';
+import { type Objects, type RiskLevel, type RiskType, riskLevels } from './riskType.ts';
+import { stepRiskTypes } from './stepRiskTypes.ts';
+
+/** All kinds of risk, by their stable code. `node scripts/risksPage.ts` writes them to docs/risks.md. */
+export const riskTypes = { ...dataRiskTypes, ...availabilityRiskTypes, ...otherRiskTypes, ...stepRiskTypes };
+
+export type RiskCode = keyof typeof riskTypes;
+
+/** A code with its values. Only the table has texts. */
+export type RiskOf<Code extends RiskCode> = Code extends unknown
+  ? { readonly code: Code } & Parameters<(typeof riskTypes)[Code]['message']>[0]
+  : never;
+
+/** Why a plan can't run. Like any error, it brings its own message. */
+export interface Refusal extends Partial<Objects> {
+  readonly code: string;
+  readonly level: RiskLevel;
+  readonly headline?: string;
+  readonly message: string;
+}
+
+export type Risk = RiskOf<RiskCode> | Refusal;
+
+export type DescribedRisk = Risk &
+  Partial<Objects> & {
+    readonly level: RiskLevel;
+    readonly rank: number;
+    readonly headline?: string | undefined;
+    readonly message: string;
+  };
+
+function typeOf(code: RiskCode): RiskType<Record<string, unknown>> {
+  return riskTypes[code] as RiskType<object>;
+}
+
+export function levelOf(risk: Risk): RiskLevel {
+  const { level } = 'message' in risk ? risk : typeOf(risk.code);
+  return typeof level === 'string' ? level : level({ ...risk });
+}
+
+/** Adds the levels and texts. Returns each risk once, the most serious first. */
+export function describeRisks(risks: readonly Risk[]): readonly DescribedRisk[] {
+  const byMessage = new Map(risks.map(describeRisk).map((risk) => [risk.message, risk]));
+  return [...byMessage.values()].sort((a, b) => riskLevels.indexOf(a.level) - riskLevels.indexOf(b.level));
+}
+
+export function describeRisk(risk: Risk): DescribedRisk {
+  const values = { ...risk, ...('objects' in risk && risk.objects && { objects: risk.objects.map(refOf) }) };
+  if ('message' in values) return { ...values, rank: 0 };
+  const type = typeOf(values.code);
+  const level = levelOf(risk);
+  const rank = type.rank?.(values) ?? (level === 'data' ? 0 : 2);
+  return { ...values, level, rank, headline: type.headline?.(values), message: type.message(values) };
+}
+
+/** Returns what the user confirms of a risk. It has no text, and ignores the order of lists. */
+export function confirmedValues(risk: Risk): readonly unknown[] {
+  if ('message' in risk) return [risk.code];
+  const values: Record<string, unknown> = {
+    ...risk,
+    ...('objects' in risk && { objects: risk.objects.map(nameKey) }),
+  };
+  const confirmed = (typeOf(risk.code).confirms ?? Object.keys(values)).map((key) => values[key]);
+  return [risk.code, ...confirmed.map((value): unknown => (Array.isArray(value) ? value.toSorted() : value))];
+}

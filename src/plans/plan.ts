@@ -1,0 +1,60 @@
+import type { ErrorData } from '../base/errors.ts';
+import type { Permission } from '../kube/api/types.ts';
+import type { DescribedRisk } from './dialog/riskTypes.ts';
+import type { ApplyOutcome } from './model/applyOutcome.ts';
+import type { FieldChange } from './model/changeText.ts';
+import type { Availability, Effect } from './model/consequences.ts';
+import type { ObjectRef } from './model/refs.ts';
+import type { KubectlCommand } from './steps/helpers/kubectl.ts';
+import type { Recovery } from './steps/stepHandler.ts';
+import type { Step } from './steps/table.worker.ts';
+
+/** What users see of a step. */
+export interface PlannedStep extends Pick<Step, 'type' | 'object'> {
+  readonly text: string;
+  readonly isSlow: boolean;
+}
+
+export type DescribedEffect = Omit<Effect, 'changes'> & { readonly changes?: readonly FieldChange[] };
+
+/** A plan as it leaves the worker: with texts, and without the contents of objects. */
+export interface Plan {
+  readonly steps: readonly PlannedStep[];
+  readonly effects: readonly DescribedEffect[];
+  /** Sorted by level. */
+  readonly risks: readonly DescribedRisk[];
+  /** The claims of deleted pods that stay, and the objects that a deletion skips to keep data. Omits what somebody else may delete. */
+  readonly kept: readonly ObjectRef[];
+  readonly availability: readonly Availability[];
+  readonly permissions: readonly Permission[];
+  /** Empty if kubectl can't do the same safely. */
+  readonly kubectl: readonly KubectlCommand[];
+  /** For manifests, the server's verdict on each object. */
+  readonly outcomes?: readonly ApplyOutcome[] | undefined;
+  /** For debugging and repairs, the name of the container that the plan adds or reuses. */
+  readonly debugContainer?: string | undefined;
+  /** For a repair, the first lines of its terminal. */
+  readonly greeting?: readonly string[] | undefined;
+  /** Equal for two plans with the same effects and risks. */
+  readonly fingerprint: string;
+}
+
+export interface Progress {
+  readonly id: string;
+  /** The number of finished steps. */
+  readonly done: number;
+  readonly message: string;
+  readonly recovery?: Recovery | undefined;
+}
+
+/** The parts of a plan by which the worker recognizes what the user has confirmed. */
+export type Confirmed = Pick<Plan, 'fingerprint' | 'availability'>;
+
+export interface Failure {
+  readonly object: ObjectRef;
+  readonly error: ErrorData;
+}
+
+/** `changed` is the current plan if it differs from the confirmed one. Nothing was done then. */
+export type RunResult =
+  { readonly changed: Plan } | { readonly done: number; readonly failures: readonly Failure[] };

@@ -1,0 +1,68 @@
+import type { RiskLevel } from '../dialog/riskType.ts';
+import type { Risk } from '../dialog/riskTypes.ts';
+import { isClaim, isPod, types } from '../model/item.ts';
+import { type ClusterState, type Unchecked, isUnchecked, volumeOf } from '../model/model.ts';
+import { isPlacementChange } from '../simulation/daemonSetController.ts';
+import type { Outcome } from '../simulation/simulate.worker.ts';
+import { MAX_REPLICAS } from '../simulation/statefulSetController.ts';
+
+/** Finds out whether it is unknown if the new pods can start. */
+export function* uncheckedPods({ model, rollouts }: Outcome): Iterable<Risk> {
+  const { state } = model;
+  for (const { set } of rollouts) {
+    if ((set.raw.spec?.replicas ?? 0) > MAX_REPLICAS)
+      yield { code: 'unchecked', type: 'replicas', objects: [set] };
+  }
+  const unanswered = [...model.inquiries]
+    .map(([key, { type }]) => ({ type, ...state.verdicts.get(key) }))
+    .filter((verdict) => verdict.isUnchecked);
+  const missing = new Set(unanswered.flatMap(({ missingPermission }) => missingPermission ?? []));
+  const newPods = [...model.fates].flatMap(([item, { member }]) => (member && isPod(item) ? item : []));
+  const hasVolumes = newPods.some((pod) => model.claimsOf(pod).some(volumeOf));
+  if (hasVolumes && isUnchecked(state, types.Volume)) missing.add(`get ${types.Volume.resource}`);
+  if (missing.size === 0 && unanswered.length === 0) return;
+  yield {
+    code: 'unchecked',
+    type: 'new-pods',
+    permissions: [...missing],
+    hasFailed: unanswered.some(({ hasFailed }) => hasFailed),
+    includesAdmission: unanswered.some(({ type }) => type === 'admission'),
+  };
+}
+
+/** Groups the kinds that couldn't be read by what depends on them. */
+export function* uncheckedKinds(outcome: Outcome): Iterable<Risk> {
+  const groups = Map.groupBy(
+    outcome.model.state.unchecked,
+    (kind) => endangeredBy(kind, outcome) || 'detail',
+  );
+  for (const [endangers, kinds] of groups) {
+    const resources = [...new Set(kinds.map(({ resource }) => resource))];
+    const isForbidden = kinds.every((kind) => kind.isForbidden);
+    yield { code: 'unchecked', type: 'kinds', resources, isForbidden, endangers };
+  }
+}
+
+/** A role lacks the same permissions in every plan. That is news only if it can hide a loss. */
+function endangeredBy(
+  { resource, namespace, isForbidden }: Unchecked,
+  { model, rollouts }: Outcome,
+): RiskLevel | false {
+  const { deleted } = model;
+  if (resource === types.Volume.resource) return false;
+  if (resource === types.Node.resource) return rollouts.some(isPlacementChange) && 'availability';
+  if (namespace !== undefined) {
+    if (resource === types.Pod.resource) return 'data';
+    if (resource === types.Claim.resource)
+      return deleted.some((item) => !isPod(item) || item.claims.length > 0) && 'data';
+    if (resource === types.Budget.resource)
+      return !isForbidden && model.timeline.some(({ change }) => change < 0) && 'availability';
+  }
+  if (isForbidden && !hasUnreadClaimOwner(model.state)) return false;
+  // Other kinds rarely depend on pods.
+  return deleted.some((item) => !isPod(item) && !isClaim(item)) && 'other';
+}
+
+function hasUnreadClaimOwner({ items }: ClusterState): boolean {
+  return [...items.values()].filter(isClaim).some(({ owners }) => owners.some(({ uid }) => !items.has(uid)));
+}

@@ -27,9 +27,10 @@ test('rejects imports that cross a boundary', async () => {
     ['features/logs/a.ts', "import { b } from '../tree/b.ts';", /^A feature may not/],
     ['features/map/a.ts', "import type { B } from '../page/b.ts';", /^A feature may not/],
     ['features/page/a.ts', "import { b } from '../yaml/b.ts';", /^A feature may not/],
-    ['operations/model/a.ts', "import type { B } from '../steps/b.ts';", /^This layer of operations/],
-    ['operations/steps/helpers/a.ts', "import { b } from '../../scale/b.ts';", /^This layer of operations/],
-    ['operations/prediction/a.ts', "import type { B } from '../plan/b.ts';", /^This layer of operations/],
+    ['plans/a.ts', "import type { B } from '../operations/b.ts';", /^plans may not import operations/],
+    ['plans/model/a.ts', "import type { B } from '../steps/b.ts';", /^This layer of plans/],
+    ['plans/steps/helpers/a.ts', "import { b } from '../../risks/b.ts';", /^This layer of plans/],
+    ['plans/simulation/a.ts', "import type { B } from '../preflight/b.ts';", /^This layer of plans/],
     ['host/a.ts', "import { b } from '../kube/b.ts';", /^ui code may import only types from worker/],
     [
       'operations/a.worker.ts',
@@ -48,8 +49,8 @@ test('allows imports within the boundaries', async () => {
     ['features/page/a.ts', "import { b } from '../map/b.ts';"],
     ['host/a.ts', "import type { B } from '../kube/b.ts';"],
     ['kube/a.ts', "import { b } from '../base/b.ts';"],
-    ['operations/prediction/a.ts', "import { b } from '../steps/b.ts';"],
-    ['operations/plan/a.ts', "import { b } from '../prediction/b.ts';"],
+    ['plans/simulation/a.ts', "import { b } from '../steps/b.ts';"],
+    ['operations/scale/a.ts', "import { b } from '../../plans/b.ts';"],
   ] as const)
     assert.equal(await messages(file, code), '', `${file}: ${code}`);
 });

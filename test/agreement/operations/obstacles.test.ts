@@ -333,12 +333,11 @@ test("says in one line what it can't check, and lets the user go on", async (t) 
   });
   t.after(() => limited.dispose());
   const plan = await perform(limited, deletePod(here, 'db-1'));
-  const [line, ...more] = plan.risks.filter(({ level }) => level !== 'detail');
-  assert.match(
-    line?.message ?? '',
-    /^Couldn't check whether new pods can start: no permission to create pods/,
-  );
-  assert.deepEqual([more, podEffects(plan)], [[], ['recreate db-1']]);
+  assert.partialDeepStrictEqual(plan.risks, [
+    { code: 'unchecked', type: 'new-pods', permissions: ['create pods'] },
+  ]);
+  const shown = plan.risks.filter(({ level }) => level !== 'detail');
+  assert.deepEqual([shown, podEffects(plan)], [[], ['recreate db-1']]);
 });
 
 test('asks again if a claim is deleted while the confirmed plan is checked', async () => {

@@ -144,13 +144,12 @@ function retainDecision({ question, plan }: Asked): Decision | undefined {
   // Replace Volume already retains the volumes that it can.
   const isSideEffect =
     !isMeant && operation.type !== 'replaceVolume' && plan.effects.some(({ cause }) => cause === 'reclaim');
-  // Without a headline, the volumes are already retained.
   const isAtRisk = plan.risks.some(
-    ({ code, headline }) => code === 'claims-at-risk' && headline !== undefined,
+    ({ areVolumesRetained, objects = [] }) => areVolumesRetained === false && objects.length > 0,
   );
   if (action === undefined || operation.retainVolumes || !(isSideEffect || isAtRisk)) return undefined;
   return {
-    placeHolder: vscode.l10n.t('This change can delete volumes. Select what happens to their data'),
+    placeHolder: vscode.l10n.t('Select what happens to the data if a volume claim is deleted'),
     choices: [
       {
         label: vscode.l10n.t('Retain Volumes First'),

@@ -21,6 +21,8 @@ export interface Plan {
   readonly risks: readonly Risk[];
   /** The claims of deleted pods that stay, and the objects that a deletion skips to keep data. Omits what somebody else may delete. */
   readonly kept: readonly ObjectRef[];
+  /** The objects that the steps leave out on purpose. Others may delete those that aren't in `kept`. */
+  readonly skipped?: readonly ObjectRef[] | undefined;
   readonly availability: readonly Availability[];
   readonly permissions: readonly Permission[];
   /** Empty if kubectl can't do the same safely. */

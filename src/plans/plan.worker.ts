@@ -13,9 +13,8 @@ import { planCordon, planDrain } from '../operations/nodes/planNodes.worker.ts';
 import { planDeletePods, planDrill } from '../operations/pods/planPods.worker.ts';
 import { availabilityOf, effectsOf, keptClaims } from './simulation/effects.ts';
 import { hasType, isClaim, nameKey, refOf, stepObject, types } from './model/item.ts';
-import { threatenedUids, threatenedVolumes, threatsOf } from './risks/threats/claimThreats.ts';
-import { readSurroundings } from './preflight/surroundings.worker.ts';
-import { reclaimPolicyOf } from './model/model.ts';
+import { certainlyKept, findExternalDeletions, volumesAtRisk } from './risks/external/externalDeletions.ts';
+import { readRelatedObjects } from './preflight/relatedObjects.worker.ts';
 import { predict } from './preflight/predict.worker.ts';
 import type { Prediction } from './risks/prediction.ts';
 import { risksOf } from './risks/risks.ts';
@@ -66,10 +65,9 @@ export async function makePlan(
     ...stepRisks,
     ...[...snapshot.warnings].map(warningRisk),
   ]);
-  const threatened = threatenedUids(prediction);
   const deleted = new Set(effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
-  const kept = [...(draft.kept ?? []), ...keptClaims(prediction)]
-    .filter(({ uid = '' }) => !threatened.has(uid) && !deleted.has(uid))
+  const kept = certainlyKept(prediction, [...(draft.kept ?? []), ...keptClaims(prediction)])
+    .filter(({ uid = '' }) => !deleted.has(uid))
     .map(refOf);
   return {
     steps: steps.map(plannedStep),
@@ -80,6 +78,7 @@ export async function makePlan(
     debugContainer: draft.debugContainer,
     greeting: draft.greeting,
     kept: [...new Map(kept.map((object) => [object.uid, object])).values()],
+    skipped: draft.kept?.map(refOf),
     permissions: permissionsOf(steps),
     kubectl: commandsOf(operation, steps, draft),
     fingerprint: fingerprintOf(prediction, risks),
@@ -148,7 +147,7 @@ export async function assess(
   let outcome = await predict(snapshot, steps, options);
   const changeOf = ({ model, rollouts }: Outcome) => ({ model, rollouts, operation, steps });
   // A custom resource can take seconds to read, so this comes before the last look at pods and claims.
-  const surroundings = await readSurroundings(snapshot, changeOf(outcome));
+  const related = await readRelatedObjects(snapshot, changeOf(outcome));
   if (!options?.skipsDependents && operation.type !== 'drain') {
     await snapshot.reloadPodsAndClaims();
     outcome = await predict(snapshot, steps, options);
@@ -172,8 +171,8 @@ export async function assess(
     effects,
     availability: availabilityOf(outcome),
     claimUsers,
-    surroundings,
-    threats: threatsOf(change, surroundings),
+    related,
+    externalDeletions: findExternalDeletions(change, related.operators),
   };
 }
 
@@ -183,15 +182,12 @@ async function retainSteps(
   operation: Operation,
   steps: readonly Step[],
 ): Promise<readonly Step[]> {
-  const { model, effects, threats } = await assess(snapshot, operation, steps);
-  const reclaimed = effects.flatMap(
+  const prediction = await assess(snapshot, operation, steps);
+  const reclaimed = prediction.effects.flatMap(
     ({ cause, uid = '' }) => (cause === 'reclaim' && snapshot.items.get(uid)) || [],
   );
-  const threatened = threatenedVolumes(model, threats).filter(
-    (volume) => reclaimPolicyOf(volume) !== 'Retain',
-  );
   const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };
-  return [...reclaimed, ...threatened].map((volume) => ({
+  return [...reclaimed, ...volumesAtRisk(prediction)].map((volume) => ({
     type: 'patch',
     object: stepObject(volume),
     patch,

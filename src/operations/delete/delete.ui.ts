@@ -97,16 +97,21 @@ async function deleteObjects(
   });
 }
 
+function mayOthersDelete({ risks }: Plan): boolean {
+  return risks.some(({ code }) => code === 'claims-at-risk' || code === 'unknown-controller');
+}
+
 /** Returns the label of the deletion that skips data. It promises to keep the claims only if the plan does. */
 function keepingLabel(plan: Plan): string {
-  const isAtRisk = losesData(plan) || plan.risks.some(({ code }) => code === 'claims-at-risk');
+  const isAtRisk = losesData(plan) || mayOthersDelete(plan);
   return plan.kept.length > 0 && !isAtRisk ? vscode.l10n.t('Delete, Keep Claims') : vscode.l10n.t('Delete');
 }
 
 /** Offers the deletions that differ from `plan`, which is the one that skips data. */
 function kindOfDeletion(plan: Plan, all: Question, keepPods: Question | undefined): Decision | undefined {
   const atRisk = plan.risks.flatMap(({ code, objects = [] }) => (code === 'claims-at-risk' ? objects : []));
-  const skipped = [...new Map([...plan.kept, ...atRisk].map((object) => [object.uid, object])).values()];
+  const remaining = [...plan.kept, ...(plan.skipped ?? []), ...atRisk];
+  const skipped = [...new Map(remaining.map((object) => [object.uid, object])).values()];
   const hasData = skipped.length > 0;
   const data = objectsText(skipped, 3);
   const others: Decision['choices'][number][] = [];
@@ -124,7 +129,7 @@ function kindOfDeletion(plan: Plan, all: Question, keepPods: Question | undefine
   }
   if (others.length === 0) return undefined;
   let detail = vscode.l10n.t('Also deletes the pods');
-  if (atRisk.length > 0) detail = vscode.l10n.t('Skips {0}, but others may delete data', data);
+  if (hasData && mayOthersDelete(plan)) detail = vscode.l10n.t('Skips {0}, but others may delete data', data);
   else if (hasData) detail = vscode.l10n.t("Doesn't delete {0}", data);
   return {
     placeHolder: vscode.l10n.t('Select what to delete'),

@@ -20,7 +20,6 @@ const MAX_NAMES = 3;
 /** Returns the worst consequence of a dangerous plan, or undefined for any other. Every risk to data is dangerous. */
 export function headlineOf(plan: Plan): string | undefined {
   const [worst] = plan.risks.filter(isDangerous).sort((a, b) => rankOf(a) - rankOf(b));
-  if (worst?.code === 'claims-at-risk') return worst.headline ?? l10n.t('Volume claims may be deleted.');
   if (worst) return worst.headline ?? l10n.t('Data is at risk.');
   return endedPodsText(plan);
 }
@@ -39,9 +38,9 @@ function endedPodsText({ effects, risks }: Plan): string | undefined {
   return isNamed ? l10n.t("{0} won't come back.", first.name) : l10n.t("The pods won't come back.");
 }
 
-/** The worst consequence has the lowest rank. Claims at risk have no headline if their volumes are retained. */
-function rankOf({ code, level, headline }: Risk): number {
-  if (code === 'conflict' || (code === 'claims-at-risk' && headline === undefined)) return 3;
+/** The worst consequence has the lowest rank. */
+function rankOf({ code, level, areVolumesRetained }: Risk): number {
+  if (code === 'conflict' || code === 'unknown-controller' || areVolumesRetained) return 3;
   if (level === 'data') return 0;
   return code === 'majority' ? 1 : 2;
 }

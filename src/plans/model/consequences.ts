@@ -47,6 +47,8 @@ export interface Risk {
   readonly headline?: string;
   /** The objects that a remedy applies to. */
   readonly objects?: readonly ObjectRef[];
+  /** For `claims-at-risk` and `unknown-controller`: true if the data outlives the claims in `objects`. */
+  readonly areVolumesRetained?: boolean;
 }
 
 /** The number of ready pods of a set: `now`, and the `fewest` at any time during the change. */

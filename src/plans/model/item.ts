@@ -5,7 +5,7 @@ import type { Reason } from '../../state/causes/reason.ts';
 import { containerFailure } from '../../state/members/podState.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../../state/needs/claims.ts';
 import { matchesLabels } from '../../state/needs/placement.ts';
-import { deployerOf, type Deployer } from '../../state/objects/managers.ts';
+import { trackingResources, type TrackingResource } from '../../state/objects/managers.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { targetNode, trimPod } from '../../state/objects/trim.ts';
@@ -28,7 +28,7 @@ export interface Item<Raw = RawObject> extends ObjectRef {
   readonly labels: Readonly<Record<string, string | undefined>>;
   /** The finalizers that Kubernetes doesn't remove itself. */
   finalizers: readonly string[];
-  readonly deployer?: Deployer | undefined;
+  readonly trackedBy?: readonly TrackingResource[];
   owners: readonly OwnerRef[];
   isTerminating: boolean;
   /** The whole object. Empty for pods, and if only the metadata was read. */
@@ -147,7 +147,7 @@ export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = 
     uid,
     labels,
     finalizers: finalizers.filter((finalizer) => !BUILT_IN_FINALIZER.test(finalizer)),
-    deployer: deployerOf(kind, metadata),
+    trackedBy: trackingResources(kind, metadata),
     owners: account ? [...owners, { uid: account, kind: 'ServiceAccount', controller: false }] : owners,
     isTerminating: Boolean(metadata.deletionTimestamp),
     raw: {},

@@ -13,7 +13,7 @@ import { controllerOf, isPod, revisionOf, type PodItem } from '../model/item.ts'
 import type { Model } from '../model/model.ts';
 import type { Rollout } from '../simulation/rollout.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
-import { deletedBy } from './surroundings.ts';
+import { deletedBy } from './relatedObjects.ts';
 
 // What a pod has, but doesn't pass on to its successor: files outside claims, and resources from a resize.
 

@@ -1,207 +1,136 @@
 import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
-import { claimTemplatesOf } from '../model/claimTemplates.ts';
 import type { Risk } from '../model/consequences.ts';
-import type { Operation } from '../../operations/operation.ts';
-import { isSet, refOf, type Item, type SetItem } from '../model/item.ts';
-import type { Fate, Model } from '../model/model.ts';
+import { isSet, refOf, type AnySet, type Item } from '../model/item.ts';
+import type { Model } from '../model/model.ts';
+import type { Step } from '../steps/table.worker.ts';
 import type { Prediction } from './prediction.ts';
-import type { ManagerState, SimulatedChange } from './surroundings.ts';
+import type { OperatorState, SimulatedChange } from './relatedObjects.ts';
 
-/** What a change does to a managed object. `pods` means that only pods are replaced. */
-type Change = 'delete' | 'immutable' | 'replicas' | 'partition' | 'rollBack' | 'fields' | 'pods';
-
-export interface ManagedChange {
-  readonly operation: Operation;
+interface ManagedChange {
   readonly item: Item;
-  readonly manager: Manager;
-  readonly change: Change;
+  readonly before: AnySet;
+  /** `kubectl` stands for its server-side apply, which conflicts with a change just as Helm's does. */
+  readonly manager: Manager | { readonly type: 'kubectl' };
+  readonly action: 'delete' | 'recreate' | 'update';
+  /** False for a manifest or an edit, which may have fields that an operator leaves alone, and for Resume. */
+  readonly fightsOperator: boolean;
 }
 
-/** Returns the affected objects that have a manager, unless the change deletes the operator's resource, too. */
-export function managedChanges({
-  operation,
-  steps,
-  model,
-  rollouts,
-}: SimulatedChange): readonly ManagedChange[] {
-  const targets = new Set(steps.map(({ object }) => object.uid));
-  const changed = [...model.fates].flatMap(([item, { isCreated }]) =>
-    !isCreated && targets.has(item.uid) ? item : [],
+/** Returns the managed objects that the steps change. Replacing pods leaves a manager nothing to undo. */
+export function* managedChanges({ steps, model }: SimulatedChange): Iterable<ManagedChange> {
+  const writes = Map.groupBy(
+    steps.filter((step) => !isRestart(step)),
+    ({ object }) => object.uid,
   );
-  return [...new Set([...rollouts.map(({ set }) => set), ...changed])].flatMap((item) => {
-    const manager = managerOf(item.kind, item.raw.metadata);
-    const fate = model.fates.get(item) ?? {};
-    if (!manager || fate.isCreated || (fate.isDeleted && !targets.has(item.uid))) return [];
-    if (manager.type === 'operator' && (!isSet(item) || isDeleted(model, manager))) return [];
-    return { operation, item, manager, change: changeOf(operation, fate) };
-  });
-}
-
-/** Returns whether a running operator would undo the change. */
-export function fightsOperator({ operation, manager, change }: ManagedChange): boolean {
-  return (
-    manager.type === 'operator' && change !== 'pods' && change !== 'fields' && operation.type !== 'resume'
-  );
-}
-
-/** Says what the managers of the affected objects will do to a change, and how to make it last. Refuses to fight a running operator. */
-export function* managerRisks(prediction: Prediction): Iterable<Risk> {
-  const { model, surroundings } = prediction;
-  const said = new Set<string>();
-  for (const managed of managedChanges(prediction)) {
-    const { item, manager, change } = managed;
-    const state = surroundings.managers.get(item.uid);
-    const text = (state && stateText(managed, state)) ?? consequence(managed);
-    const sentences = [
-      l10n.t('Managed by {0}.', managerText(manager)),
-      text,
-      state?.type !== 'gone' && deletionWarning(model, managed),
-    ];
-    const message = sentences.filter(Boolean).join(' ');
-    if (said.has(message)) continue;
-    said.add(message);
-    yield { ...classify(managed, state), message, objects: [refOf(item)] };
-    if (change === 'replicas' && isSet(item) && state?.type !== 'gone')
-      yield* revertedGrowth(item, model.fates.get(item) ?? {});
+  const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
+  for (const [item, { isDeleted, successor, changes = [] }] of model.fates) {
+    const stepTypes = writes.get(item.uid)?.map(({ type }) => type);
+    const before = model.state.items.get(item.uid)?.raw;
+    if (!stepTypes || !before || !(isDeleted || successor || changes.length > 0)) continue;
+    const mayConflict = isSet(item) && !isDeleted && !steps.some(({ type }) => type === 'apply');
+    const manager = managerOf(item.kind, item.raw.metadata) ?? (mayConflict && serverSideKubectl(before));
+    if (!manager || (manager.type === 'operator' && (!isSet(item) || isAlsoDeleted(model, manager))))
+      continue;
+    const write = successor ? 'recreate' : 'update';
+    const action = isDeleted ? 'delete' : write;
+    const fightsOperator = !isResumed && (action !== 'update' || stepTypes.includes('patch'));
+    yield { item, before, manager, action, fightsOperator };
   }
 }
 
-/** Users are told to delete a set through its manager, which doesn't detach the claims first. */
-function deletionWarning({ state }: Model, { item, change }: ManagedChange): string | undefined {
-  const before = state.items.get(item.uid);
-  if (change !== 'delete' || !before || !isSet(before) || claimTemplatesOf(before).length === 0)
-    return undefined;
-  if (before.raw.spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted !== 'Delete') return undefined;
-  return l10n.t('If its manager deletes it, its claims are deleted, too (whenDeleted: Delete).');
+/** A restart patches only the metadata of the pod template. */
+function isRestart(step: Step): boolean {
+  const template = step.type === 'patch' ? (step.patch as AnySet).spec?.template : undefined;
+  return template !== undefined && template.spec === undefined;
 }
 
-function* revertedGrowth({ name, raw }: SetItem, { changes = [] }: Fate): Iterable<Risk> {
-  const grows = changes.some(({ path, from, to }) => path === 'spec.replicas' && Number(to) > Number(from));
-  const { persistentVolumeClaimRetentionPolicy: policy, volumeClaimTemplates = [] } = raw.spec ?? {};
-  if (!grows || policy?.whenScaled !== 'Delete' || volumeClaimTemplates.length === 0) return;
+function serverSideKubectl({ metadata }: AnySet): ManagedChange['manager'] | undefined {
+  const isApplied = metadata?.managedFields?.some(
+    ({ manager, operation }) => manager === 'kubectl' && operation === 'Apply',
+  );
+  return isApplied ? { type: 'kubectl' } : undefined;
+}
+
+function isAlsoDeleted({ fates }: Model, { kind, name }: Manager): boolean {
+  return [...fates].some(([item, { isDeleted }]) => isDeleted && item.kind === kind && item.name === name);
+}
+
+export function deletesClaims({ spec = {} }: AnySet, when: 'whenScaled' | 'whenDeleted'): boolean {
+  const { persistentVolumeClaimRetentionPolicy: policy, volumeClaimTemplates = [] } = spec;
+  return policy?.[when] === 'Delete' && volumeClaimTemplates.length > 0;
+}
+
+export function managerName(manager: ManagedChange['manager']): string {
+  return manager.type === 'kubectl' ? 'kubectl apply --server-side' : managerText(manager);
+}
+
+/** Says who manages the changed objects, and refuses to fight a running operator. */
+export function* managerRisks(prediction: Prediction): Iterable<Risk> {
+  const reported = new Set<string>();
+  for (const { item, before, manager, action, fightsOperator } of managedChanges(prediction)) {
+    const state = prediction.related.operators.get(item.uid);
+    const after: AnySet = item.raw;
+    const growth = (after.spec?.replicas ?? 1) - (before.spec?.replicas ?? 1);
+    if (growth > 0 && deletesClaims(after, 'whenScaled') && state?.type !== 'gone')
+      yield revertedGrowthText(item.name);
+    const isRefused = manager.type === 'operator' && fightsOperator && !state;
+    const key = JSON.stringify([manager, action, state, isRefused]);
+    if (reported.has(key)) continue;
+    reported.add(key);
+    const objects = [refOf(item)];
+    if (isRefused) {
+      const values = { action, isScaled: growth !== 0, takesClaims: deletesClaims(before, 'whenDeleted') };
+      yield { code: 'managed', level: 'refusal', message: refusalText(manager, values), objects };
+    } else yield { code: 'managed', level: 'other', message: managedText(manager, action, state), objects };
+  }
+}
+
+function revertedGrowthText(set: string): Risk {
   const message = l10n.t(
     "When the manager of {0} reverts this change, the new pods' claims are deleted (whenScaled: Delete).",
-    name,
+    set,
   );
-  yield { code: 'retention', level: 'data', message };
+  return { code: 'retention', level: 'data', message };
 }
 
-function isDeleted({ fates }: Model, { kind, name }: Manager): boolean {
-  return [...fates].some(
-    ([item, fate]: [Item, Fate]) => fate.isDeleted && item.kind === kind && item.name === name,
-  );
-}
-
-function changeOf({ type }: Operation, { isDeleted, successor, changes = [] }: Fate): Change {
-  if (isDeleted) return 'delete';
-  if (successor) return 'immutable';
-  if (type === 'scale') return 'replicas';
-  if (type === 'hold' || type === 'continue') return 'partition';
-  if (type === 'rollBack') return 'rollBack';
-  return type === 'restart' || changes.length === 0 ? 'pods' : 'fields';
-}
-
-function classify(managed: ManagedChange, state: ManagerState | undefined): Omit<Risk, 'message'> {
-  if (fightsOperator(managed) && !state) return { code: 'managed', level: 'refusal' };
-  if (state?.type === 'replaces') return { code: 'managed', level: 'availability' };
-  const breaks = managed.change === 'immutable' && managed.manager.type !== 'operator';
-  return { code: breaks ? 'breaks-deploy' : 'managed', level: 'other' };
-}
-
-/** Returns undefined if the usual text applies. */
-function stateText({ manager, item }: ManagedChange, state: ManagerState): string | undefined {
-  switch (state.type) {
-    case 'gone':
-      return l10n.t('That resource no longer exists.');
-    case 'terminating':
-      return l10n.t('That resource is being deleted.');
-    case 'paused':
-      return manager.type === 'operator'
-        ? l10n.t('Its operator is paused ({0}), and may revert this change when it resumes.', state.mark)
-        : l10n.t('It is suspended, and may revert this change when it resumes.');
-    case 'replaces':
-      return l10n.t(
-        'Because of {0}, it may delete {1} with all pods and create it again. Stop it from syncing first, until its source has the same change.',
-        state.mark,
-        item.name,
-      );
-    case 'unknown':
-      return manager.type === 'operator'
-        ? l10n.t("Couldn't read that resource. Unless its operator is paused, it reverts this change.")
-        : undefined;
-  }
-}
-
-function consequence({ operation, manager, change, item: { raw } }: ManagedChange): string {
-  if (manager.type === 'operator') return operatorText(manager, change);
-  if (change === 'pods') return operation.type === 'restart' ? restartText(raw) : '';
-  const namespace = raw.metadata?.annotations?.['meta.helm.sh/release-namespace'] ?? raw.metadata?.namespace;
-  if (manager.type === 'helm') return helmText(`${manager.name} -n ${namespace}`, change);
-  if (change === 'immutable')
-    return l10n.t('It fails to update the StatefulSet until you make the same change in its source.');
-  if (change === 'partition')
-    return l10n.t(
-      'If its source sets a partition, it restores that. Otherwise, its updates skip the held pods.',
+function refusalText(
+  manager: Manager,
+  values: Pick<ManagedChange, 'action'> & { readonly isScaled: boolean; readonly takesClaims: boolean },
+): string {
+  const { kind, replicasField } = manager;
+  const sentences = [l10n.t('Managed by {0}.', managerText(manager))];
+  if (values.action === 'delete') {
+    sentences.push(l10n.t('Its operator would create it again. Delete the {0} instead.', kind));
+    if (values.takesClaims) sentences.push(l10n.t('That also deletes the claims (whenDeleted: Delete).'));
+  } else if (values.isScaled && replicasField !== undefined)
+    sentences.push(
+      l10n.t('Its operator would revert this change. Set {0} of the {1} instead.', replicasField, kind),
     );
-  if (change === 'replicas' && manager.kind !== 'Flux HelmRelease')
-    return l10n.t('If its source sets replicas, it reverts this change. Make the change in Git instead.');
-  if (manager.type === 'argocd')
+  else sentences.push(l10n.t('Its operator would revert this change. Change the {0} instead.', kind));
+  return sentences.join(' ');
+}
+
+function managedText(
+  manager: ManagedChange['manager'],
+  action: ManagedChange['action'],
+  state?: OperatorState,
+): string {
+  const name = managerName(manager);
+  if (state?.type === 'gone') return l10n.t('Managed by {0}, which no longer exists.', name);
+  if (state?.type === 'terminating') return l10n.t('Managed by {0}, which is being deleted.', name);
+  if (state?.type === 'paused')
     return l10n.t(
-      'The next sync reverts this change, with selfHeal at once. Make the change in Git instead.',
+      'Managed by {0}. Its operator is paused ({1}), and may undo this change later.',
+      name,
+      state.mark,
     );
-  return manager.kind === 'Flux HelmRelease'
-    ? l10n.t(
-        'The next upgrade reverts this change, with drift detection at once. Change the HelmRelease instead.',
-      )
-    : l10n.t(
-        'The next reconciliation reverts this change. Make the change in Git instead, or suspend the Kustomization.',
-      );
-}
-
-/** A manager leaves the annotation of a restart alone, unless its source has that annotation, too. */
-function restartText({ metadata }: Item['raw']): string {
-  const isInSource = (metadata?.managedFields ?? []).some(
-    ({ operation, fieldsV1 }) =>
-      operation === 'Apply' && JSON.stringify(fieldsV1).includes('"f:kubectl.kubernetes.io/restartedAt"'),
-  );
-  return isInSource
-    ? l10n.t('Its source sets restartedAt, so the pods restart again when it restores that annotation.')
-    : '';
-}
-
-function operatorText({ kind, replicasField }: Manager, change: Change): string {
-  if (change === 'pods') return l10n.t('Its operator may replace pods at the same time.');
-  if (change === 'delete') return l10n.t('Its operator would create it again. Delete the {0} instead.', kind);
-  return change === 'replicas' && replicasField !== undefined
-    ? l10n.t('Its operator would revert this change. Set {0} of the {1} instead.', replicasField, kind)
-    : l10n.t('Its operator would revert this change. Change the {0} instead.', kind);
-}
-
-/** `release` is the arguments that name the release. */
-function helmText(release: string, change: Change): string {
-  switch (change) {
-    case 'delete':
-      return l10n.t(
-        'The next helm upgrade creates it again. To remove the release, run helm uninstall {0}.',
-        release,
-      );
-    case 'immutable':
-      return l10n.t(
-        'helm upgrade fails until the values have the same change, and so does helm rollback to an earlier revision.',
-      );
-    case 'partition':
-      return l10n.t(
-        'If the chart sets a partition, helm upgrade restores it. Otherwise, helm upgrade skips the held pods.',
-      );
-    case 'rollBack':
-      return l10n.t(
-        'The next helm upgrade reverts this change. To roll back ConfigMaps and Secrets, too, run helm rollback {0} instead.',
-        release,
-      );
-    default:
-      return l10n.t(
-        'The next helm upgrade reverts this change. To keep it, change the values of the release.',
-      );
-  }
+  if (manager.type === 'operator') return l10n.t('Managed by {0}. Its operator may undo this change.', name);
+  if (action === 'delete') return l10n.t('Managed by {0}. Its next deployment may undo this deletion.', name);
+  if (action === 'recreate')
+    return l10n.t(
+      'Managed by {0}. Its next deployment may fail or undo this change, unless its source has it, too.',
+      name,
+    );
+  return l10n.t('Managed by {0}. Its next deployment may undo this change or need --force-conflicts.', name);
 }

@@ -10,7 +10,7 @@ import type { AnySet, Item, PodItem, Type } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Prediction } from './prediction.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
-import { deletedBy } from './surroundings.ts';
+import { deletedBy } from './relatedObjects.ts';
 
 // What a change breaks in objects that it doesn't touch.
 
@@ -64,11 +64,11 @@ function refersTo(workload: Item, { kind, name }: Item): boolean {
 
 /** Finds the deleted objects that a remaining workload refers to. */
 export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
-  const { model, surroundings } = prediction;
+  const { model, related } = prediction;
   const objects = deletedReferences(prediction);
   if (objects.length === 0) return;
   const gone = new Set(deletedBy(prediction).map(({ uid }) => uid));
-  const workloads = [...[...model.items.values()].filter(isSet), ...surroundings.neighbors].filter(
+  const workloads = [...[...model.items.values()].filter(isSet), ...related.neighbors].filter(
     ({ uid, isTerminating }) => !isTerminating && !gone.has(uid),
   );
   for (const object of objects) {
@@ -127,13 +127,13 @@ function matches(selector: Labels, labels: Labels): boolean {
 }
 
 /** Finds the Services that stop selecting pods, because the labels of the pods or their own selector change. */
-export function* lostEndpoints({ model, surroundings }: Prediction): Iterable<Risk> {
+export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
   const isService = (item: Item): boolean => hasType(item, types.Service);
   const relabeled = relabeledWorkloads(model);
   const changed = [...model.fates].flatMap(([item, { changes, isDeleted }]) =>
     isService(item) && changes && !isDeleted ? item : [],
   );
-  const unchanged = surroundings.neighbors.filter(
+  const unchanged = related.neighbors.filter(
     (item) => isService(item) && !changed.some(({ uid }) => uid === item.uid),
   );
   const created = [...model.fates].flatMap(([item, { isCreated }]) =>

@@ -28,7 +28,7 @@ import {
   type PodItem,
   type SetItem,
 } from '../model/item.ts';
-import { claimsAtRisk, prunedSets } from './threats/claimThreats.ts';
+import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import { networkRisks } from './networkRisks.ts';
@@ -53,7 +53,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   containerFiles,
   hostPaths,
   forcedDeletion,
-  prunedSets,
+  unknownControllers,
   networkRisks,
   obstacleRisks,
   readiness,

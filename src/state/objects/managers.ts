@@ -86,26 +86,29 @@ export function managerOf(kind: string, metadata: Metadata = {}): Manager | unde
   );
 }
 
-/** A resource of Flux or Argo CD. */
-export interface Deployer extends Manager {
-  /** False if the object is exempt from being deleted with this resource. */
-  readonly prunes: boolean;
+/** A resource of Flux, Argo CD or an operator. Without `namespace`, it can be in any. */
+export interface TrackingResource {
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace?: string | undefined;
 }
 
-/** Returns the resource of Flux or Argo CD that has deployed an object. */
-export function deployerOf(kind: string, metadata: Metadata): Deployer | undefined {
-  const manager = fluxOf(metadata) ?? argoOf(kind, metadata);
-  return manager && { ...manager, prunes: !isExemptFromPruning(manager, metadata) };
-}
-
-function isExemptFromPruning(manager: Manager, { labels, annotations }: Metadata): boolean {
-  if (manager.kind === 'Flux Kustomization') {
-    const key = 'kustomize.toolkit.fluxcd.io/prune';
-    return [labels?.[key], annotations?.[key]].includes('disabled');
-  }
-  if (annotations?.['helm.sh/resource-policy'] === 'keep') return true;
-  const options = annotations?.['argocd.argoproj.io/sync-options'] ?? '';
-  return manager.type === 'argocd' && options.includes('Delete=false');
+/** Returns the resources that an object's tracking labels and annotations name. */
+export function trackingResources(kind: string, metadata: Metadata): readonly TrackingResource[] {
+  const { labels = {}, namespace } = metadata;
+  const flux = (group: string) => ({
+    name: labels[`${group}/name`],
+    namespace: labels[`${group}/namespace`],
+  });
+  const labeled = labeledResource(metadata);
+  const candidates: readonly Json<TrackingResource>[] = [
+    { kind: 'Kustomization', ...flux('kustomize.toolkit.fluxcd.io') },
+    { kind: 'HelmRelease', ...flux('helm.toolkit.fluxcd.io') },
+    // An Application outside Argo CD's own namespace is tracked as `<namespace>_<name>`.
+    { kind: 'Application', name: argoOf(kind, metadata)?.name.split('_').at(-1) },
+    { kind: labeled?.kind, name: labeled?.name, namespace },
+  ];
+  return candidates.filter((resource): resource is TrackingResource => resource.name !== undefined);
 }
 
 type Resource = Json<Pick<V1OwnerReference, 'apiVersion' | 'kind' | 'name'>>;

@@ -225,7 +225,7 @@ describe('indirect loss of data', { concurrency: 4 }, () => {
     const set = await createMarked(here, 'db', { finalizers: ['example.com/cleanup'] });
     const plan = await planOf(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
     await cluster.patch('sts', 'db', here.namespace, { metadata: { finalizers: null } });
-    assert.match(riskOf(plan, 'claims-at-risk').message, /example\.com\/cleanup.*data-db-0/);
+    assert.match(riskOf(plan, 'unknown-controller').message, /example\.com\/cleanup.*data-db-0/);
   });
 
   test("a claim template names an owner that doesn't exist", async () => {

@@ -165,14 +165,14 @@ interface Case {
   readonly held?: readonly string[];
 }
 
-const reverts = /The next helm upgrade reverts this change/;
-const namesRelease = /^Managed by Helm release shop\d+\.$/;
+const reverts = /^Managed by Helm release shop\d+\. Its next deployment may undo this change or need/;
+const noLine = /^$/;
 
 const cases: Readonly<Record<string, Case>> = {
   Scale: { run: ({ set }) => perform(worker, { type: 'scale', set, replicas: 0 }), advice: reverts },
   Restart: {
     run: ({ set, agent }) => perform(worker, { type: 'restart', sets: [set, agent] }),
-    advice: namesRelease,
+    advice: noLine,
   },
   'Roll Back': {
     async run({ name, set, agent }) {
@@ -181,11 +181,11 @@ const cases: Readonly<Record<string, Case>> = {
       await here.runs(name, ['db:1', 'db:1']);
       return plan;
     },
-    advice: /run helm rollback shop\d+ -n \S+ instead/,
+    advice: reverts,
   },
   'Hold Rollout': {
     run: ({ set }) => perform(worker, { type: 'hold', set }),
-    advice: /helm upgrade skips the held pods/,
+    advice: reverts,
     held: ['db:2', 'db:2'],
   },
   'Continue Rollout': {
@@ -206,11 +206,11 @@ const cases: Readonly<Record<string, Case>> = {
       await here.change(release.name, {});
       return perform(worker, { type: 'unblock', set: release.set });
     },
-    advice: namesRelease,
+    advice: noLine,
   },
   'Delete Pod': {
     run: ({ name }) => perform(worker, { type: 'deletePods', pods: [{ namespace, name: `${name}-0` }] }),
-    advice: namesRelease,
+    advice: noLine,
   },
   'Take Over and Apply': {
     async run({ name }) {
@@ -238,7 +238,7 @@ const cases: Readonly<Record<string, Case>> = {
       }));
       return perform(worker, { type: 'delete', objects, namespace, keep: 'data' });
     },
-    advice: /The next helm upgrade creates it again/,
+    advice: /may undo this deletion/,
   },
 };
 
@@ -322,10 +322,7 @@ suite('Helm', { concurrency: 4 }, () => {
     {
       await using _resizer = fakeResizer(cluster, namespace);
       const plan = await perform(worker, { type: 'grow', set: release.set, template: 'data', size: '2Mi' });
-      assert.match(
-        messageOf(plan, 'breaks-deploy'),
-        /helm upgrade fails until the values have the same change/,
-      );
+      assert.match(messageOf(plan, 'managed'), /Its next deployment may fail/);
     }
     for (const { deploy } of deployments)
       await assert.rejects(deploy(release), /updates to statefulset spec|immutable/);
@@ -423,11 +420,10 @@ test('a set that an operator owns', async (t) => {
     ['Delete Pod', { type: 'deletePods', pods: [{ namespace, name: 'main-0' }] }],
   ];
   for (const [title, operation] of allowed) {
-    await t.test(`${title} works, and names the manager`, async () => {
+    await t.test(`${title} works without a warning`, async () => {
       const uid = await here.uid('pod', 'main-0');
       const plan = await perform(worker, operation);
-      assert.deepEqual(codesOf(plan), ['managed']);
-      assert.match(messageOf(plan, 'managed'), /^Managed by Gadget main\./);
+      assert.deepEqual(codesOf(plan), []);
       await here.gone('pod', 'main-0', uid);
       await here.runs('main', ['db:2', 'db:2']);
     });

@@ -61,7 +61,7 @@ test('warns about an operator', async () => {
   await createMarked(here, 'owned', { ownerReferences: [{ ...owner, controller: true }] });
   const plan = await planFor('owned-0');
   assert.equal(refusalOf(plan), undefined);
-  assert.match(riskOf(plan, 'managed').message, /Database shop.*may replace pods/);
+  assert.match(riskOf(plan, 'repair').message, /an operator could restart it/);
 });
 
 test('warns about a cordoned node', async (t) => {

@@ -3,7 +3,7 @@ import type { Plan } from '../../../src/operations/protocol.ts';
 import { availabilityOf, effectsOf } from '../../../src/plans/simulation/effects.ts';
 import { itemOf, stepObject, types, type Item } from '../../../src/plans/model/item.ts';
 import type { ClusterState } from '../../../src/plans/model/model.ts';
-import { threatsOf } from '../../../src/plans/risks/threats/claimThreats.ts';
+import { findExternalDeletions } from '../../../src/plans/risks/external/externalDeletions.ts';
 import { risksOf } from '../../../src/plans/risks/risks.ts';
 import { simulate } from '../../../src/plans/simulation/simulate.worker.ts';
 import type { Step } from '../../../src/plans/steps/table.worker.ts';
@@ -108,10 +108,10 @@ export function predicted(
   const { model, rollouts } = outcome;
   const [effects, availability] = [effectsOf(outcome), availabilityOf(outcome)];
   const simulated = { model, rollouts, operation, steps };
-  const surroundings = { managers: new Map(), pruners: [], neighbors: [] };
-  const threats = threatsOf(simulated, surroundings);
-  const risks = risksOf({ ...simulated, effects, availability, claimUsers: [], surroundings, threats }, []);
-  return planWith({ steps, effects, availability, risks });
+  const related = { operators: new Map(), neighbors: [] };
+  const externalDeletions = findExternalDeletions(simulated, related.operators);
+  const prediction = { ...simulated, effects, availability, claimUsers: [], related, externalDeletions };
+  return planWith({ steps, effects, availability, risks: risksOf(prediction, []) });
 }
 
 export const codesOf = ({ risks }: Plan): readonly string[] => risks.map(({ code }) => code);

@@ -37,10 +37,16 @@ test('asks for the kind of deletion before the dialog, and keeps claims by defau
 });
 
 test("doesn't promise to keep claims that others may delete", async () => {
-  const risks = [{ ...risk('data', 'claims-at-risk'), headline: 'Volume data may be lost.' }];
-  assert.deepEqual(await run({ kept, risks }, 'Delete', 'Retain Volumes First', 'Retain and Delete'), [
-    'data',
-  ]);
+  for (const code of ['claims-at-risk', 'unknown-controller']) {
+    const risks = [{ ...risk('data', code), objects: kept, areVolumesRetained: false }];
+    for (const plan of [
+      { kept, risks },
+      { skipped: kept, risks },
+    ]) {
+      assert.deepEqual(await run(plan, 'Delete', 'Retain Volumes First', 'Retain and Delete'), ['data']);
+      assert.deepEqual(fake.buttons, [['Show Plan', 'Retain and Delete']]);
+    }
+  }
 });
 
 test('offers a choice only if there is one', async () => {

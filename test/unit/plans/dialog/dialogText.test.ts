@@ -88,7 +88,7 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
 
 test('a lost quorum is worse than a blocked pod, a conflict, or claims whose volumes are retained', () => {
   const risks = [
-    risk('data', 'claims-at-risk'),
+    { ...risk('data', 'claims-at-risk'), areVolumesRetained: true },
     { ...risk('data', 'conflict'), headline: 'Overwrites fields.' },
     { ...risk('availability', 'obstacle'), headline: 'Blocked.' },
     { ...risk('availability', 'majority'), headline: 'No quorum.' },

@@ -33,39 +33,21 @@ test('names no manager for a set that has none', () => {
   assert.equal(managed({}, scale(5)), '');
 });
 
-test('says that Argo CD and Flux revert a change', () => {
-  const argo = { annotations: { 'argocd.argoproj.io/tracking-id': 'store:apps/StatefulSet:shop/db' } };
-  assert.match(
-    managed(argo, scale(5)),
-    /^other: Managed by Argo CD application store\..*sets replicas, it reverts.*Git/,
-  );
-  assert.equal(managed(argo, restart), 'other: Managed by Argo CD application store.');
-  const flux = (group: string): object => ({ labels: { [`${group}.toolkit.fluxcd.io/name`]: 'store' } });
-  assert.match(managed(flux('kustomize'), scale(5)), /^other: .*Flux Kustomization store.*reverts.*Git/);
-  assert.match(managed(flux('helm'), scale(5)), /^other: .*reverts.*Change the HelmRelease/);
-});
-
-test('says that a manager restarts the pods again if its source has the annotation of a restart', () => {
-  const annotations = { 'f:annotations': { 'f:kubectl.kubernetes.io/restartedAt': {} } };
-  const fieldsV1 = { 'f:spec': { 'f:template': { 'f:metadata': annotations } } };
-  const setBy = (operation: string): object => ({
-    labels: { 'kustomize.toolkit.fluxcd.io/name': 'store' },
-    managedFields: [{ operation, fieldsV1 }],
+for (const [name, metadata] of Object.entries({
+  'Helm release store': { annotations: { 'meta.helm.sh/release-name': 'store' } },
+  'Argo CD application store': {
+    annotations: { 'argocd.argoproj.io/tracking-id': 'store:apps/StatefulSet:shop/db' },
+  },
+  'Flux Kustomization store': { labels: { 'kustomize.toolkit.fluxcd.io/name': 'store' } },
+  'kubectl apply --server-side': { managedFields: [{ manager: 'kubectl', operation: 'Apply' }] },
+})) {
+  test(`names ${name} in one line, unless only pods are replaced`, () => {
+    const line = `other: Managed by ${name}. Its next deployment may undo this change or need --force-conflicts.`;
+    for (const change of [scale(5), hold, rollBack]) assert.equal(managed(metadata, change), line);
+    assert.deepEqual(codesOf(predicted(statefulSet({ metadata }), scale(2))), ['managed']);
+    assert.deepEqual(codesOf(predicted(statefulSet({ metadata }), restart)), []);
   });
-  assert.match(managed(setBy('Apply'), restart), /the pods restart again/);
-  assert.equal(managed(setBy('Update'), restart), 'other: Managed by Flux Kustomization store.');
-});
-
-test('names the Helm command that makes a change last', () => {
-  const helm = { annotations: { 'meta.helm.sh/release-name': 'store' } };
-  assert.match(
-    managed(helm, scale(5)),
-    /^other: Managed by Helm release store\..*helm upgrade reverts.*values/,
-  );
-  assert.match(managed(helm, rollBack), /^other: .*helm rollback store/);
-  assert.match(managed(helm, remove), /^other: .*helm uninstall store/);
-  assert.match(managed(helm, hold), /^other: .*skips the held pods/);
-});
+}
 
 test('refuses changes that an operator would revert, but allows a restart', () => {
   const prometheus = ownedBy('monitoring.coreos.com/v1', 'Prometheus');
@@ -73,7 +55,7 @@ test('refuses changes that an operator would revert, but allows a restart', () =
   const unknown = ownedBy('example.com/v1', 'Database');
   for (const change of [scale(5), hold, rollBack, remove])
     assert.match(managed(unknown, change), /^refusal: Managed by Database main\..* the Database instead\.$/);
-  assert.match(managed(unknown, restart), /^other: /);
+  assert.equal(managed(unknown, restart), '');
 });
 
 test('says that an autoscaler or KEDA may revert scaling', () => {

@@ -18,7 +18,7 @@ import { codesOf, Scenario } from './scenarioSupport.ts';
 
 const cluster = await sharedCluster();
 const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
-const GROUP = 'threats.example.com';
+const GROUP = 'external.example.com';
 const FLUX = 'kustomize.toolkit.fluxcd.io';
 
 function definitionOf(group: string, kind: string): Manifest {
@@ -42,9 +42,9 @@ after(async () => {
   await cluster.stop();
 });
 
-function atRisk(plan: Plan): readonly string[] {
-  const { level, objects = [] } = riskOf(plan, 'claims-at-risk');
-  assert.equal(level, 'data');
+function atRisk(plan: Plan, code = 'claims-at-risk'): readonly string[] {
+  const { level, areVolumesRetained, objects = [] } = riskOf(plan, code);
+  assert.deepEqual([level, areVolumesRetained], ['data', false]);
   return objects.map(({ name }) => name).sort();
 }
 
@@ -56,7 +56,7 @@ async function volumesOf({ namespace }: Scenario, claims: readonly string[]): Pr
 }
 
 /** Runs an operation, and asserts that exactly the claims at risk then lose their volumes. */
-async function assertLoses(here: Scenario, operation: Operation, claims: readonly string[]): Promise<Plan> {
+async function assertLoses(here: Scenario, operation: Operation, claims: readonly string[]): Promise<void> {
   const volumes = await volumesOf(here, claims);
   const others = (await claimsIn(cluster, here.namespace)).filter(
     ({ metadata }) => !claims.includes(metadata.name),
@@ -67,7 +67,6 @@ async function assertLoses(here: Scenario, operation: Operation, claims: readonl
   assert.equal(riskOf(plan, 'claims-at-risk').headline, 'Volume data may be lost.');
   for (const volume of volumes) await here.gone('pv', volume);
   for (const { metadata } of others) assert.equal(await here.uid('pvc', metadata.name), metadata.uid);
-  return plan;
 }
 
 /** Creates the Database `main` and its StatefulSet `store`. */
@@ -134,7 +133,7 @@ const kustomization = (here: Scenario, spec: object) =>
 
 suite('claims that others delete', { concurrency: 5 }, () => {
   test('an autoscaler reverts scaling up, and the retained claims go with the pods', async (t) => {
-    await using here = await Scenario.start(cluster, 'threat-hpa');
+    await using here = await Scenario.start(cluster, 'external-hpa');
     const set = await here.create('db', { replicas: 4 });
     await here.change('db', { replicas: 2 });
     await here.ready('db');
@@ -156,7 +155,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
   });
 
   test("KEDA's ScaledObject is an autoscaler, which can also be paused at any size", async () => {
-    await using here = await Scenario.start(cluster, 'threat-keda');
+    await using here = await Scenario.start(cluster, 'external-keda');
     await here.create('store', { replicas: 2, whenScaled: 'Delete' });
     const scaleTargetRef = { kind: 'StatefulSet', name: 'store' };
     const scaledObject = (spec: object) =>
@@ -170,37 +169,48 @@ suite('claims that others delete', { concurrency: 5 }, () => {
   });
 
   test('a changed Kustomization may prune or scale the sets in another namespace', async () => {
-    await using system = await Scenario.start(cluster, 'threat-flux');
-    await using here = await Scenario.start(cluster, 'threat-redeployed');
+    await using system = await Scenario.start(cluster, 'external-flux');
+    await using here = await Scenario.start(cluster, 'external-redeployed');
     const labels = fluxLabels(system);
     const annotations = { [`${FLUX}/prune`]: 'disabled' };
     await createMarked(here, 'pruned', { labels }, { whenDeleted: 'Delete' });
     await createMarked(here, 'scaled', { labels, annotations }, { whenScaled: 'Delete' });
-    await createMarked(here, 'retaining', { labels });
+    await here.create('unrelated');
     await cluster.apply(kustomization(system, { prune: true }));
     const changing = (spec: object) => planApplying(system, kustomization(system, { prune: true, ...spec }));
     assert.deepEqual(atRisk(await changing({ path: 'other' })), ['data-pruned-0', 'data-scaled-0']);
-    for (const spec of [{ interval: '1h' }, { path: 'other', suspend: true }, { prune: false }])
-      assert.ok(!codesOf(await changing(spec)).includes('claims-at-risk'));
+    assert.deepEqual(codesOf(await changing({})), []);
   });
 
   test('a changed source puts the claims of its Kustomization at risk', async () => {
-    await using here = await Scenario.start(cluster, 'threat-source');
-    await createMarked(here, 'db', { labels: fluxLabels(here) }, { whenDeleted: 'Delete' });
-    const source = (name: string, prefix: string) =>
-      here.object('source.toolkit.fluxcd.io/v1', 'Bucket', name, { spec: { prefix } });
+    await using system = await Scenario.start(cluster, 'external-flux');
+    await using here = await Scenario.start(cluster, 'external-source');
+    await createMarked(here, 'db', { labels: fluxLabels(system) }, { whenDeleted: 'Delete' });
+    const source = (prefix: string) =>
+      system.object('source.toolkit.fluxcd.io/v1', 'Bucket', 'used', { spec: { prefix } });
     const sourceRef = { kind: 'Bucket', name: 'used' };
-    await cluster.apply(
-      source('used', 'a'),
-      source('unused', 'a'),
-      kustomization(here, { prune: true, sourceRef }),
-    );
-    assert.deepEqual(atRisk(await planApplying(here, source('used', 'b'))), ['data-db-0']);
-    assert.ok(!codesOf(await planApplying(here, source('unused', 'b'))).includes('claims-at-risk'));
+    await cluster.apply(source('a'), kustomization(system, { prune: true, sourceRef }));
+    assert.deepEqual(atRisk(await planApplying(system, source('b')), 'unknown-controller'), ['data-db-0']);
+  });
+
+  test('promises no claim beside an unknown controller, and can retain their volumes', async () => {
+    await using here = await Scenario.start(cluster, 'external-unknown');
+    await here.create('db');
+    const resource = here.object(`${GROUP}/v1`, 'Database', 'main', { spec: { size: 1 } });
+    assert.deepEqual(codesOf(await planApplying(here, resource)), []);
+    await cluster.apply(resource);
+    assert.deepEqual(codesOf(await planApplying(here, resource)), []);
+    const operation = deleting(here.namespace, [resource, here.manifest('db')], 'data');
+    const plan = await planOf(worker, operation);
+    assert.deepEqual([codesOf(plan), keptNames(plan)], [['unknown-controller'], []]);
+    assert.deepEqual(atRisk(plan, 'unknown-controller'), ['data-db-0']);
+    assert.deepEqual(plan.skipped?.[0]?.name, 'data-db-0');
+    const retaining = await planOf(worker, { ...operation, retainVolumes: true });
+    assert.equal(riskOf(retaining, 'unknown-controller').areVolumesRetained, true);
   });
 
   test('an operator deletes the claims in a finalizer', async () => {
-    await using here = await Scenario.start(cluster, 'threat-finalizer');
+    await using here = await Scenario.start(cluster, 'external-finalizer');
     const { resource } = await operated(here, { finalizers });
     await here.create('unrelated');
     await using _operator = fakeFinalizer(here, 'databases', () => deleteStore(here));
@@ -208,7 +218,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
   });
 
   test('Retain Volumes First saves the data from a finalizer', async (t) => {
-    await using here = await Scenario.start(cluster, 'threat-retain');
+    await using here = await Scenario.start(cluster, 'external-retain');
     const { resource } = await operated(here, { finalizers });
     const volumes = await volumesOf(here, STORE);
     t.after(() => Promise.all(volumes.map((volume) => cluster.delete('pv', volume))));
@@ -217,9 +227,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
       ...deleting(here.namespace, [resource], 'data'),
       retainVolumes: true,
     });
-    const { message, headline } = riskOf(plan, 'claims-at-risk');
-    assert.match(message, /Their data stays in released PersistentVolumes/);
-    assert.deepEqual([headline, keptNames(plan)], [undefined, []]);
+    assert.deepEqual([riskOf(plan, 'claims-at-risk').areVolumesRetained, keptNames(plan)], [true, []]);
     for (const name of volumes) {
       await eventually('the volume is released and retained', async () => {
         const volume = JSON.stringify(await here.get('pv', name));
@@ -229,7 +237,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
   });
 
   test("Zalando's operator deletes a set and claims that have no owner", async () => {
-    await using here = await Scenario.start(cluster, 'threat-zalando');
+    await using here = await Scenario.start(cluster, 'external-zalando');
     const resource = here.object('acid.zalan.do/v1', 'postgresql', 'main');
     await cluster.apply(resource);
     const labels = { application: 'spilo', 'cluster-name': 'main' };
@@ -244,86 +252,48 @@ suite('claims that others delete', { concurrency: 5 }, () => {
   });
 
   test('fewer members in the resource of an operator put its claims at risk', async () => {
-    await using here = await Scenario.start(cluster, 'threat-shrink');
+    await using here = await Scenario.start(cluster, 'external-shrink');
     const { resource } = await operated(here, {}, { nodeSets: [{ name: 'data', count: 2 }] });
     const resizing = (count: number) =>
       planApplying(here, { ...resource, spec: { nodeSets: [{ name: 'data', count }] } });
-    assert.ok(!codesOf(await resizing(3)).includes('claims-at-risk'));
+    assert.deepEqual(codesOf(await resizing(2)), []);
     assert.deepEqual(atRisk(await resizing(1)), STORE);
   });
 
-  for (const [title, annotations, force] of [
-    ['annotation', { [`${FLUX}/force`]: 'enabled' }, false],
-    ['Kustomization', {}, true],
-  ] as const) {
-    test(`Flux deletes a grown set, because its ${title} forces that`, async () => {
-      await using here = await Scenario.start(cluster, 'threat-force');
-      await cluster.apply(kustomization(here, { force }));
-      const set = await createMarked(
-        here,
-        'db',
-        { labels: fluxLabels(here), annotations },
-        { whenDeleted: 'Delete' },
-      );
-      const [volume = ''] = await volumesOf(here, ['data-db-0']);
-      {
-        await using _resizer = fakeResizer(cluster, here.namespace);
-        const plan = await perform(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
-        assert.deepEqual(atRisk(plan), ['data-db-0']);
-        assert.match(
-          riskOf(plan, 'managed').message,
-          /may delete db with all pods.* Stop it from syncing first/,
-        );
-      }
-      await eventually('the new set owns the claim', async () =>
-        JSON.stringify(await here.get('pvc', 'data-db-0')).includes(await here.uid('sts', 'db')),
-      );
-      // This is a fake reconciliation.
-      await assert.rejects(cluster.apply(here.manifest('db', { whenDeleted: 'Delete' })), { status: 422 });
-      await cluster.delete('sts', 'db', here.namespace);
-      await here.gone('pv', volume);
-    });
-  }
-
-  test('Flux without force only fails to update a grown set', async () => {
-    await using here = await Scenario.start(cluster, 'threat-unforced');
-    await cluster.apply(kustomization(here, {}));
+  test('Flux deletes a grown set that it fails to update', async () => {
+    await using here = await Scenario.start(cluster, 'external-force');
+    await cluster.apply(kustomization(here, { force: true }));
     const set = await createMarked(here, 'db', { labels: fluxLabels(here) }, { whenDeleted: 'Delete' });
-    const plan = await planOf(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
-    assert.deepEqual(codesOf(plan), ['breaks-deploy']);
-    const deletion = await planOf(worker, deleting(here.namespace, [here.manifest('db')], 'data'));
-    assert.match(riskOf(deletion, 'managed').message, /in Git instead.* its claims are deleted, too/);
-  });
-
-  test('a suspended Kustomization neither reverts nor prunes', async () => {
-    await using here = await Scenario.start(cluster, 'threat-suspended');
-    const resource = kustomization(here, { prune: true, suspend: true });
-    const finalized = withMetadata(resource, { finalizers: ['finalizers.fluxcd.io'] });
-    await cluster.apply(finalized);
-    const set = await createMarked(here, 'db', { labels: fluxLabels(here) }, { whenDeleted: 'Delete' });
-    const scaling = await planOf(worker, { type: 'scale', set, replicas: 2 });
-    assert.match(riskOf(scaling, 'managed').message, /It is suspended/);
-    const deletion = await planOf(worker, deleting(here.namespace, [finalized], 'data'));
-    assert.ok(!codesOf(deletion).includes('claims-at-risk'));
+    const [volume = ''] = await volumesOf(here, ['data-db-0']);
+    {
+      await using _resizer = fakeResizer(cluster, here.namespace);
+      const plan = await perform(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
+      assert.deepEqual(atRisk(plan), ['data-db-0']);
+    }
+    await eventually('the new set owns the claim', async () =>
+      JSON.stringify(await here.get('pvc', 'data-db-0')).includes(await here.uid('sts', 'db')),
+    );
+    // This is a fake reconciliation.
+    await assert.rejects(cluster.apply(here.manifest('db', { whenDeleted: 'Delete' })), { status: 422 });
+    await cluster.delete('sts', 'db', here.namespace);
+    await here.gone('pv', volume);
   });
 
   test('a deleted Kustomization prunes a set in another namespace', async () => {
-    await using system = await Scenario.start(cluster, 'threat-flux');
-    await using here = await Scenario.start(cluster, 'threat-pruned');
+    await using system = await Scenario.start(cluster, 'external-flux');
+    await using here = await Scenario.start(cluster, 'external-pruned');
     const labels = fluxLabels(system);
     await createMarked(here, 'db', { labels }, { whenDeleted: 'Delete' });
-    await createMarked(here, 'retaining', { labels });
-    const resource = (prune: boolean) =>
-      withMetadata(kustomization(system, { prune }), { finalizers: ['finalizers.fluxcd.io'] });
-    const operation = deleting(system.namespace, [resource(true)], 'data');
-    await cluster.apply(resource(false));
-    assert.ok(!codesOf(await planOf(worker, operation)).includes('claims-at-risk'));
-    await cluster.apply(resource(true));
+    await here.create('unrelated');
+    const resource = withMetadata(kustomization(system, { prune: true }), {
+      finalizers: ['finalizers.fluxcd.io'],
+    });
+    const operation = deleting(system.namespace, [resource], 'data');
+    await cluster.apply(resource);
     await using _flux = fakeFinalizer(system, 'kustomizations', () =>
       cluster.delete('sts', '', here.namespace),
     );
-    const plan = await assertLoses(here, operation, ['data-db-0']);
-    assert.match(riskOf(plan, 'pruned').message, /db, retaining/);
+    await assertLoses(here, operation, ['data-db-0']);
   });
 });
 

@@ -1,0 +1,60 @@
+import { ifForbidden } from '../../base/errors.ts';
+import { listAll } from '../../kube/api/list.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import type { RawObject } from '../../kube/api/types.ts';
+import { itemOf, type Item, type Type } from '../model/item.ts';
+import { volumeOf } from '../model/model.ts';
+import { podsLeavingHostPaths } from '../risks/localDataRisks.ts';
+import { managedChanges } from '../risks/managerRisks.ts';
+import { claimsIn, findExternalDeletions } from '../risks/external/externalDeletions.ts';
+import { changedResources, isGitOps } from '../risks/external/ownership.ts';
+import { neighborsToRead } from '../risks/neighborRisks.ts';
+import { deletedBy } from '../risks/relatedObjects.ts';
+import type { OperatorState, RelatedObjects, SimulatedChange } from '../risks/relatedObjects.ts';
+import { readOperatorState } from './operatorState.worker.ts';
+import { inParallel, type Snapshot } from './snapshot.worker.ts';
+
+/**
+ * Sends no request for a routine change of a set without an operator. Notes what the user may not read in
+ * `snapshot.unchecked`.
+ * @throws UserError if the server can't be reached
+ */
+export async function readRelatedObjects(
+  snapshot: Snapshot,
+  change: SimulatedChange,
+): Promise<RelatedObjects> {
+  const changed = changedResources(change);
+  const [operators, neighbors] = await Promise.all([
+    readOperators(snapshot, change),
+    Promise.all(neighborsToRead(change).map(({ type, namespace }) => list(snapshot, type, namespace))),
+    podsLeavingHostPaths(change).length > 0 && snapshot.loadNodes(),
+    inParallel(changed, ({ namespace = '' }) => snapshot.loadOwnersOfClaims(namespace)),
+    [...changed, ...deletedBy(change)].some(isGitOps) && snapshot.loadDependents(undefined),
+  ]);
+  const findClaims = (): readonly Item[] => claimsIn(findExternalDeletions(change, operators));
+  // Of the objects in other namespaces, only the metadata has been read so far.
+  await inParallel(findClaims(), ({ namespace = '' }) => snapshot.loadNamespace(namespace));
+  await snapshot.loadVolumes(findClaims().flatMap((claim) => volumeOf(claim) || []));
+  return { operators, neighbors: neighbors.flat() };
+}
+
+async function readOperators(
+  snapshot: Snapshot,
+  change: SimulatedChange,
+): Promise<RelatedObjects['operators']> {
+  const operators = new Map<string, OperatorState>();
+  await inParallel([...managedChanges(change)], async ({ item, manager }) => {
+    const state = manager.type === 'operator' && (await readOperatorState(snapshot, item, manager));
+    if (state) operators.set(item.uid, state);
+  });
+  return operators;
+}
+
+async function list(snapshot: Snapshot, type: Type, namespace: string): Promise<readonly Item[]> {
+  const { client, signal } = snapshot;
+  const path = apiPath(type.apiVersion, type.resource, { namespace });
+  const trim = (raw: unknown): Item => itemOf(type, raw as RawObject);
+  const page = await listAll({ client, path, signal, trim }).catch(ifForbidden(undefined));
+  if (!page) snapshot.unchecked.push({ resource: type.resource, namespace, isForbidden: true });
+  return page?.objects ?? [];
+}

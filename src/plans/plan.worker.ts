@@ -6,6 +6,8 @@ import { hasType, isClaim, nameKey, refOf, stepObject, types } from './model/ite
 import { threatenedUids, threatenedVolumes, threatsOf } from './risks/threats/claimThreats.ts';
 import { readSurroundings } from './preflight/surroundings.worker.ts';
 import { reclaimPolicyOf, Model } from './model/model.ts';
+import { certainlyKept, findExternalDeletions, volumesAtRisk } from './risks/external/externalDeletions.ts';
+import { readRelatedObjects } from './preflight/relatedObjects.worker.ts';
 import { predict } from './preflight/predict.worker.ts';
 import type { Prediction } from './risks/prediction.ts';
 import { risksOf } from './risks/risks.ts';
@@ -51,10 +53,9 @@ export async function completePlan(
     ...stepRisks,
     ...[...snapshot.warnings].map((text): Risk => ({ code: 'warning', warning: maskCredentials(text) })),
   ];
-  const threatened = threatenedUids(prediction);
   const deleted = new Set(effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
-  const kept = [...(draft.kept ?? []), ...keptClaims(prediction)]
-    .filter(({ uid = '' }) => !threatened.has(uid) && !deleted.has(uid))
+  const kept = certainlyKept(prediction, [...(draft.kept ?? []), ...keptClaims(prediction)])
+    .filter(({ uid = '' }) => !deleted.has(uid))
     .map(refOf);
   return {
     steps: steps.map(plannedStep),
@@ -65,6 +66,7 @@ export async function completePlan(
     debugContainer: draft.debugContainer,
     greeting: draft.greeting,
     kept: [...new Map(kept.map((object) => [object.uid, object])).values()],
+    skipped: draft.kept?.map(refOf),
     permissions: permissionsOf(steps),
     kubectl: commandsOf(steps, draft),
     fingerprint: fingerprintOf(prediction.model, effects, risks, draft),
@@ -100,7 +102,7 @@ export async function assess(
   let outcome = await predict(snapshot, steps, options);
   const changeOf = ({ model, rollouts }: Outcome) => ({ model, rollouts, steps });
   // A custom resource can take seconds to read, so this comes before the last look at pods and claims.
-  const surroundings = await readSurroundings(snapshot, changeOf(outcome));
+  const related = await readRelatedObjects(snapshot, changeOf(outcome));
   if (!options?.skipsDependents && outcome.model.drained.size === 0) {
     await snapshot.reloadPodsAndClaims();
     outcome = await predict(snapshot, steps, options);
@@ -123,22 +125,19 @@ export async function assess(
     effects,
     availability: availabilityOf(outcome),
     claimUsers,
-    surroundings,
-    threats: threatsOf(change, surroundings),
+    related,
+    externalDeletions: findExternalDeletions(change, related.operators),
   };
 }
 
 /** Returns the steps that retain the volumes which Kubernetes will delete after these steps, and those which others may delete. */
 async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<readonly Step[]> {
-  const { model, effects, threats } = await assess(snapshot, steps);
-  const reclaimed = effects.flatMap(
+  const prediction = await assess(snapshot, steps);
+  const reclaimed = prediction.effects.flatMap(
     ({ cause, uid = '' }) => (cause === 'reclaim' && snapshot.items.get(uid)) || [],
   );
-  const threatened = threatenedVolumes(model, threats).filter(
-    (volume) => reclaimPolicyOf(volume) !== 'Retain',
-  );
   const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };
-  return [...reclaimed, ...threatened].map((volume) => ({
+  return [...reclaimed, ...volumesAtRisk(prediction)].map((volume) => ({
     type: 'patch',
     object: stepObject(volume),
     patch,

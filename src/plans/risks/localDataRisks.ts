@@ -14,6 +14,7 @@ import type { Rollout } from '../simulation/rollout.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import { deletedBy } from './surroundings.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
+import { deletedBy } from './relatedObjects.ts';
 
 // What a pod has, but doesn't pass on to its successor: files outside claims, and resources from a resize.
 

@@ -54,7 +54,7 @@ export async function diffManifest(deps: DiffDeps, ...args: readonly unknown[]):
     void notify(
       'warning',
       vscode.l10n.t(
-        'The comparison includes fields that other tools manage: {0}',
+        'The comparison includes fields that were set in another way: {0}',
         conflicts.map((line) => line.trim()).join('; '),
       ),
     );

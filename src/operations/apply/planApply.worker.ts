@@ -163,10 +163,9 @@ function applyCommand(
   );
   // With `-n`, kubectl rejects objects in other namespaces.
   if (!files || (others && unnamed)) return undefined;
-  // After a re-creation with kubectl, kubectl manages all fields. It takes over those of a client-side apply only afterward.
+  // kubectl takes over the fields of a client-side apply only afterward.
   const force =
-    trials.some(({ before }) => hasClientSideFields(before)) ||
-    steps.some((step) => step.type === 'recreateSet' || (step.type === 'apply' && step.force));
+    trials.some(({ before }) => hasClientSideFields(before)) || applied.some((step) => step.force);
   const options = [
     '--server-side',
     `--field-manager=${FIELD_MANAGER}`,

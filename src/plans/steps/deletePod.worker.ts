@@ -29,7 +29,7 @@ export const deletePodHandler: StepHandler<DeletePodStep> = {
   },
   permissions: ({ object }) => [permissionOn(object, 'delete')],
   kubectl: ({ object, force }) => [
-    ['delete', kubectlPath(object), ...(force ? ['--force', '--grace-period=0'] : [])],
+    ['delete', kubectlPath(object), ...(force ? ['--force', '--grace-period=0'] : []), '--wait=false'],
   ],
   canDeleteData: () => false,
   simulate({ object, force }, { model }) {

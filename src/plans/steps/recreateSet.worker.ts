@@ -17,6 +17,7 @@ import type { StepObject } from '../model/refs.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import { sendDeletion } from './delete.worker.ts';
 import { bytes } from './growClaim.worker.ts';
+import { CLIENT_SIDE_MANAGER } from './helpers/clientSideFields.worker.ts';
 import { kubectlPath, specPatch, type KubectlCommand } from './helpers/kubectl.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import {
@@ -338,7 +339,11 @@ function recreationCommands({
     path,
     `--for=jsonpath={${field}}=${value}`,
   ];
-  const changes = specPatch(Object.fromEntries(REPLACEABLE.map((field) => [field, spec[field] ?? null])));
+  const changes = specPatch(Object.fromEntries(REPLACEABLE.map((field) => [field, spec[field] ?? null])), {
+    uid: null,
+    resourceVersion: null,
+  });
+  const print = ['--dry-run=client', '--show-managed-fields', '-o', 'yaml'];
   const retain = [
     ['patch', path, '-p', specPatch({ persistentVolumeClaimRetentionPolicy: RETAIN })],
     waitFor('.status.observedGeneration', generation + 1),
@@ -346,9 +351,11 @@ function recreationCommands({
   return [
     [...waitFor('.metadata.uid', uid), '--timeout=0'],
     [...waitFor('.metadata.generation', generation), '--timeout=0'],
-    ['patch', path, '--type=merge', '-p', changes, '--dry-run=client', '-o', 'yaml', { to: file }],
+    ['patch', path, '--type=merge', '-p', changes, ...print, { to: file }],
     ...(spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' ? retain : []),
     ['replace', '--force', '--cascade=orphan', '-f', file],
+    // `replace` takes over all fields, and rewrites the last applied configuration. This restores both.
+    ['patch', path, '--type=merge', '--patch-file', file, `--field-manager=${CLIENT_SIDE_MANAGER}`],
   ];
 }
 

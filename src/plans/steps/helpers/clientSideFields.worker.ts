@@ -1,4 +1,4 @@
-import { isSameJson, isMap } from '../../../base/json.ts';
+import { isMap } from '../../../base/json.ts';
 import type { RawObject } from '../../../kube/api/types.ts';
 import { contentOf, difference, merged } from '../../model/mergePatch.ts';
 
@@ -17,8 +17,8 @@ interface Fields {
 
 type Entry = NonNullable<NonNullable<RawObject['metadata']>['managedFields']>[number];
 
-/** The annotation stays, because a later client-side apply needs it to remove fields. */
-const KEPT: Fields = { 'f:metadata': { 'f:annotations': { [`f:${LAST_APPLIED}`]: {} } } };
+/** Like kubectl, the apply removes the annotation. Dry runs keep it, because that alone isn't a change. */
+const ANNOTATION: Fields = { 'f:metadata': { 'f:annotations': { [`f:${LAST_APPLIED}`]: {} } } };
 
 const entriesOf = (object: RawObject): readonly Entry[] => object.metadata?.managedFields ?? [];
 const fieldsOf = (entry: Entry | undefined): Fields => (entry?.fieldsV1 ?? {}) as Fields;
@@ -29,8 +29,10 @@ const isClientSide = ({ manager, operation }: Entry): boolean =>
 export function hasClientSideFields(object: RawObject = {}): boolean {
   const entries = entriesOf(object).filter(({ subresource }) => subresource !== 'status');
   return (
-    entries.some((entry) => isClientSide(entry) && !isSameJson(fieldsOf(entry), KEPT)) &&
-    entries.every(({ apiVersion }) => apiVersion === object.apiVersion)
+    entries.some(
+      (entry) =>
+        isClientSide(entry) && fieldsOf(entry)['f:metadata']?.['f:annotations']?.[`f:${LAST_APPLIED}`],
+    ) && entries.every(({ apiVersion }) => apiVersion === object.apiVersion)
   );
 }
 
@@ -38,7 +40,7 @@ export function hasClientSideFields(object: RawObject = {}): boolean {
 function leftovers(applied: RawObject): Fields {
   const entries = entriesOf(applied);
   const others = entries.filter((entry) => !isClientSide(entry)).map(fieldsOf);
-  return unshared(fieldsOf(entries.find(isClientSide)), [...others, KEPT]);
+  return unshared(fieldsOf(entries.find(isClientSide)), [...others, ANNOTATION]);
 }
 
 /** A list item is removed even if another manager has changed a field in it. */
@@ -62,10 +64,8 @@ export function migratedEntries(live: RawObject, applied: RawObject, manager: st
   const entries = entriesOf(live);
   const ours = entries.find(isOurs) ?? { ...entriesOf(applied).find(isOurs), fieldsV1: {} };
   return [
-    merged(ours, { fieldsV1: leftovers(applied) }),
-    ...entries
-      .filter((entry) => !isOurs(entry))
-      .map((entry) => (isClientSide(entry) ? { ...entry, fieldsV1: KEPT } : entry)),
+    merged(ours, { fieldsV1: merged(leftovers(applied), ANNOTATION) }),
+    ...entries.filter((entry) => !isOurs(entry) && !isClientSide(entry)),
   ];
 }
 

@@ -10,8 +10,10 @@ export function kubectlPath(object: StepObject): string {
   return `${group === '' || group === 'apps' ? object.kind.toLowerCase() : `${object.resource}.${group}`}/${object.name}`;
 }
 
-/** Formats a patch for `spec`. Avoids double quotes if possible, because cmd.exe and Windows PowerShell don't preserve them. */
-export function specPatch(spec: object): string {
-  const json = JSON.stringify(spec);
-  return /['\\]|[^ -~]/.test(json) ? `{"spec":${json}}` : `spec: ${json.replaceAll('"', "'")}`;
+/** Formats a patch. Avoids double quotes if possible, because cmd.exe and Windows PowerShell don't preserve them. */
+export function specPatch(spec: object, metadata?: object): string {
+  const json = JSON.stringify({ metadata, spec });
+  if (/['\\]|[^ -~]/.test(json)) return json;
+  // kubectl reads a patch as YAML unless it starts with a brace.
+  return (metadata ? `--- ${json}` : `spec: ${JSON.stringify(spec)}`).replaceAll('"', "'");
 }

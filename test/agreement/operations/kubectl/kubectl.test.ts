@@ -1,0 +1,206 @@
+import assert from 'node:assert/strict';
+import { after, suite, test } from 'node:test';
+import { sharedCluster } from '../../../../dev/cluster/cluster.ts';
+import type { Plan } from '../../../../src/operations/protocol.ts';
+import type { KubectlCommand } from '../../../../src/plans/steps/helpers/kubectl.ts';
+import { expandableClass, fakeResizer } from '../../../support/fakeResizer.ts';
+import { rounds } from '../../../support/seed.ts';
+import { isReady, type Pod } from '../../controllers.ts';
+import { clientOf } from '../../support.ts';
+import { performWith, planWith } from '../clientSupport.ts';
+import { cases, type Case } from './cases.ts';
+import { deployers, healths, Twin, type Setup, type State, type Values } from './twin.ts';
+
+// Runs an operation in one namespace and its kubectl commands in another, and then deploys to both again.
+
+const cluster = await sharedCluster();
+await cluster.apply(expandableClass);
+const client = await clientOf(cluster.kubeconfig);
+after(async () => {
+  client.dispose();
+  await cluster.stop();
+});
+
+/** Describes a state without what must differ between twins: namespaces, UIDs, times and managers' names. */
+function comparable(
+  { namespace, set: { kind } }: Twin,
+  { set, pods, claims }: State,
+  before: State,
+): unknown {
+  const old = [before.set ?? [], before.pods, before.claims].flat().map(({ metadata }) => metadata.uid);
+  const identity = ({ metadata }: Pick<Pod, 'metadata'>) => ({
+    name: kind === 'StatefulSet' ? metadata.name : undefined,
+    isNew: !old.includes(metadata.uid),
+    owners: metadata.ownerReferences?.map(({ name }) => name),
+  });
+  const description = {
+    set: set && {
+      ...identity(set),
+      labels: set.metadata.labels,
+      // kubectl takes over a client-side apply with two writes of the template.
+      annotations: { ...set.metadata.annotations, 'deprecated.daemonset.template.generation': undefined },
+      spec: set.spec,
+      ownership: set.metadata.managedFields
+        ?.filter(({ subresource }) => subresource !== 'status')
+        .map(({ operation, subresource, fieldsV1 }) => [
+          operation,
+          subresource,
+          ...pathsOf(fieldsV1 as object),
+        ])
+        .sort(),
+    },
+    pods: pods.map((pod) => ({
+      ...identity(pod),
+      isReady: isReady(pod),
+      annotations: pod.metadata.annotations,
+      subdomain: pod.spec?.subdomain,
+      containers: pod.spec?.containers?.map(({ image, env }) => ({ image, env })),
+    })),
+    claims: claims.map((claim) => ({ ...identity(claim), spec: { ...claim.spec, volumeName: undefined } })),
+  };
+  return JSON.parse(
+    JSON.stringify(description)
+      .replaceAll(namespace, 'twin')
+      .replaceAll(/(restartedAt":")[^"]+/g, '$1'),
+  );
+}
+
+function pathsOf(fields: object, parent = ''): readonly string[] {
+  const entries = Object.entries(fields) as [string, object][];
+  return entries.length === 0
+    ? [parent]
+    : entries.flatMap(([key, inner]) => pathsOf(inner, `${parent}/${key}`));
+}
+
+/** Deploys the next version, and returns the fields whose conflicts have prevented that. */
+async function conflictsOf(twin: Twin, values: Values | undefined): Promise<readonly string[]> {
+  try {
+    await twin.deploy(4, values);
+    return [];
+  } catch (error) {
+    const fields =
+      /Apply failed with \d+ conflict/.test(String(error)) && String(error).match(/ \.spec\.[\w.[\]="]+\w/g);
+    if (!fields) throw error;
+    return [...new Set(fields.map((field) => field.trim()))].sort();
+  }
+}
+
+function writesOf(commands: readonly KubectlCommand[]): readonly string[] {
+  return commands
+    .filter((command) => !command.includes('wait') && !command.includes('--dry-run=client'))
+    .map((command) =>
+      command
+        .slice(2)
+        .filter((arg) => typeof arg === 'string')
+        .join(' '),
+    )
+    .map((line) => line.replace(/ -.*/, '').replace(/\w+set\/db/, 'set'));
+}
+
+/** Returns the pods that the title of the dialog names. */
+function namedPods(plan: Plan): readonly string[] {
+  return plan.steps.flatMap((step, i) =>
+    i > 0 && plan.steps[0]?.type !== 'deletePod' && step.type === 'deletePod' ? step.object.name : [],
+  );
+}
+
+/** Runs the commands of the operation's plan. Only what the title names may go beyond the plain command. */
+async function runCommands(twin: Twin, state: State, example: Case): Promise<void> {
+  const plan = await planWith(client, await example.operation(twin, state));
+  const deletions = namedPods(plan).map((name) => ['delete', `pod/${name}`, '--wait=false']);
+  const commands = example.command
+    ? [example.command(twin, state), ...deletions].map((args) => ['-n', twin.namespace, ...args])
+    : plan.kubectl;
+  const writes = writesOf(commands);
+  const plain = writes.length - deletions.length;
+  assert.match(writes.slice(0, plain).join(', '), example.writes);
+  assert.deepEqual(
+    writes.slice(plain),
+    namedPods(plan).map((name) => `delete pod/${name}`),
+  );
+  for (const command of commands) await twin.run(command);
+}
+
+async function compare(example: Case, setup: Setup): Promise<void> {
+  await using ours = await Twin.start(cluster, setup);
+  await using theirs = await Twin.start(cluster, setup);
+  const both = <T>(action: (twin: Twin) => Promise<T>) => Promise.all([action(ours), action(theirs)]);
+  let states = await both((twin) => twin.prepare(example.preparation, example.needsHistory));
+  const assertSame = async (stage: string): Promise<void> => {
+    const before = states;
+    states = await both((twin) => twin.settled());
+    assert.deepEqual(
+      { [stage]: comparable(ours, states[0], before[0]) },
+      { [stage]: comparable(theirs, states[1], before[1]) },
+    );
+  };
+
+  const [initial] = states;
+  const operation = await example.operation(ours, initial);
+  {
+    const resizer = ({ namespace }: Twin) =>
+      operation.type === 'grow' ? fakeResizer(cluster, namespace) : undefined;
+    await using _ours = resizer(ours);
+    await using _theirs = resizer(theirs);
+    const plan = await performWith(client, operation);
+    const changesTemplate = ['apply', 'edit', 'restart', 'rollBack'].includes(operation.type);
+    const isBlocked = changesTemplate && setup.kind === 'StatefulSet' && setup.health === 'crashing';
+    assert.deepEqual(namedPods(plan), isBlocked ? ['db-1'] : []);
+    await runCommands(theirs, states[1], example);
+  }
+  await assertSame('after the operation');
+  // The controller of a DaemonSet replaces unready pods by itself.
+  if (
+    setup.kind === 'StatefulSet' &&
+    setup.health === 'unready' &&
+    !['unblock', 'deletePods', 'delete'].includes(operation.type)
+  ) {
+    const uids = ({ pods }: State) => pods.map(({ metadata }) => metadata.uid);
+    assert.deepEqual(uids(states[0]), uids(initial), 'A running pod was deleted');
+  }
+
+  const [conflicts, expected] = await both((twin) => conflictsOf(twin, example.nextValues));
+  assert.deepEqual(conflicts, expected);
+  if (operation.type === 'scale')
+    assert.equal(conflicts.includes('.spec.replicas'), setup.deployer.isServerSide);
+  await assertSame('after the next deployment');
+  if (conflicts.length === 0) return;
+  await both((twin) => twin.deploy(4, example.nextValues, '--force-conflicts'));
+  await assertSame('after a forced deployment');
+}
+
+/** The short form has each type of operation, each state of health and each way to deploy. */
+const SHORT = [
+  'Scale up with whenScaled: Delete, healthy StatefulSet, helm server-side',
+  'Restart, unready StatefulSet, kubectl server-side',
+  'Roll Back, crashing StatefulSet, helm server-side',
+  'Roll Back, healthy DaemonSet, helm client-side',
+  'Hold Rollout, crashing StatefulSet, kubectl server-side',
+  'Continue Rollout, healthy StatefulSet, kubectl client-side',
+  'Unblock Rollout, unready StatefulSet, kubectl server-side',
+  'Delete Pod, crashing DaemonSet, kubectl server-side',
+  'Delete Workload, healthy StatefulSet, kubectl server-side',
+  'Apply, crashing StatefulSet, kubectl client-side',
+  'Edit, unready StatefulSet, kubectl server-side',
+  'Grow Volumes, healthy StatefulSet, kubectl client-side',
+  'Apply with re-creation, healthy StatefulSet, helm server-side',
+];
+
+const matrix = Object.entries(cases).flatMap(([name, example]) => {
+  const kinds = ['StatefulSet', ...(example.hasDaemonSet ? (['DaemonSet'] as const) : [])] as const;
+  const possible = healths.filter((health) => name !== 'Unblock Rollout' || health !== 'healthy');
+  return kinds.flatMap((kind) =>
+    possible.flatMap((health) =>
+      deployers.map((deployer) => ({
+        title: `${name}, ${health} ${kind}, ${deployer.tool} ${deployer.isServerSide ? 'server' : 'client'}-side`,
+        run: () => compare(example, { kind, health, deployer, values: example.values }),
+      })),
+    ),
+  );
+});
+
+suite('an operation does the same as kubectl', { concurrency: 5 }, () => {
+  const short = SHORT.map((wanted) => matrix.find(({ title }) => title === wanted) ?? assert.fail(wanted));
+  const ordered = [...new Set([...short, ...matrix])];
+  for (const { title, run } of ordered.slice(0, rounds(short.length, matrix.length))) test(title, run);
+});

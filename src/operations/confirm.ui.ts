@@ -11,6 +11,7 @@ import { clusterRef, type ClusterRef } from '../state/objects/refs.ts';
 import type { DiffDocuments } from './apply/diffDocuments.ui.ts';
 import { objectLabel } from '../plans/model/changeText.ts';
 import type { Risk } from '../plans/model/consequences.ts';
+import { actionWith, questionWith, type Extra } from './extras.ts';
 import type { Operation } from './operation.ts';
 import { definitionOf } from '../plans/model/savedSet.ts';
 import {
@@ -38,8 +39,10 @@ export interface Question {
   readonly operation: Operation;
   /** Returns the question for a place such as `prod (namespace shop)`. */
   readonly message: (place: string) => string;
-  /** The label of the button that runs the plan. The dialog extends it if data is lost. A preview has none. */
+  /** The label of the button that runs the plan. The dialog adds extras and lost data. A preview has none. */
   readonly action: string | ((plan: Plan) => string) | undefined;
+  /** Returns the extra that `action` already names. */
+  extraInAction?(plan: Plan): Extra['type'] | undefined;
   /** The text that the user must type in a protected context. Defaults to the context. */
   readonly name?: string | undefined;
   /** A line below the summary. It must say something about this case, not about the command. */
@@ -169,6 +172,10 @@ function messageOf({ question, plan, cluster }: Asked): string {
   return question.message(placeOf(plan, cluster));
 }
 
+function titleOf(asked: Asked): string {
+  return dialogTitle(questionWith(asked.plan.extras, messageOf(asked)), asked.plan);
+}
+
 /** Offers to open the resource of an operator, and throws. */
 function refuse({ code, message, objects: [set] = [] }: Risk, cluster: ClusterRef): never {
   if (code !== 'managed' || !set)
@@ -184,7 +191,7 @@ function refuse({ code, message, objects: [set] = [] }: Risk, cluster: ClusterRe
 /** Shows the dialog until the user has confirmed the plan. @throws UserError (`cancelled`) */
 async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
   const { question, plan, cluster, note } = asked;
-  const message = dialogTitle(messageOf(asked), plan);
+  const message = titleOf(asked);
   const detail = [
     ...(note === undefined ? [] : [note]),
     ...dialogText(plan, question.operation, question.detail),
@@ -222,11 +229,12 @@ async function wantsBack(message: string): Promise<boolean> {
   }
 }
 
-function actionOf({ question: { action, operation }, plan }: Asked): readonly string[] {
+function actionOf({ question, plan }: Asked): readonly string[] {
+  const { action } = question;
   if (action === undefined) return [];
-  const label = typeof action === 'string' ? action : action(plan);
-  if (losesData(plan)) return [vscode.l10n.t('{0} and Lose Data', label)];
-  return [operation.retainVolumes ? vscode.l10n.t('Retain and {0}', label) : label];
+  const extras = plan.extras.filter(({ type }) => type !== question.extraInAction?.(plan));
+  const label = actionWith(extras, typeof action === 'string' ? action : action(plan));
+  return [losesData(plan) ? vscode.l10n.t('{0} and Lose Data', label) : label];
 }
 
 function location({ plan, cluster: { context, server } }: Asked): string {
@@ -245,7 +253,7 @@ async function openPlan({ differences, settings }: ConfirmDeps, asked: Asked): P
     ['kubectl', kubectlLines(settings, asked)],
     [vscode.l10n.t('Saved definition'), definition],
   ]);
-  const title = dialogTitle(messageOf(asked), plan);
+  const title = titleOf(asked);
   const hint = vscode.l10n.t('Nothing has changed yet. Close this editor to return to the dialog.');
   const header = [title, location(asked), question.detail ?? [], hint].flat().map(visible).join('\n');
   await question.showDiff?.();

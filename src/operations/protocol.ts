@@ -5,6 +5,7 @@ import { notification, request } from '../rpc/messages.ts';
 import type { ClusterRef, SetRef } from '../state/objects/refs.ts';
 import type { ApplyOutcome } from '../plans/model/applyOutcome.ts';
 import type { Availability, Effect, Risk } from '../plans/model/consequences.ts';
+import type { Extra } from './extras.ts';
 import type { Operation } from './operation.ts';
 import type { ObjectRef } from '../plans/model/refs.ts';
 import type { KubectlCommand } from '../plans/steps/helpers/kubectl.ts';
@@ -16,6 +17,7 @@ export type PlannedStep = Step & { readonly text: string; readonly isSlow: boole
 
 export interface Plan {
   readonly steps: readonly PlannedStep[];
+  readonly extras: readonly Extra[];
   readonly effects: readonly Effect[];
   /** Sorted by level. */
   readonly risks: readonly Risk[];
@@ -31,7 +33,7 @@ export interface Plan {
   readonly debugContainer?: string | undefined;
   /** For a repair, the first lines of its terminal. */
   readonly greeting?: readonly string[] | undefined;
-  /** Equal for two plans with the same effects and risks. */
+  /** Equal for two plans with the same extras, effects and risks. */
   readonly fingerprint: string;
 }
 

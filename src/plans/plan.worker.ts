@@ -8,6 +8,7 @@ import { planDebug } from '../operations/debug/planDebug.worker.ts';
 import { planDelete } from '../operations/delete/planDelete.worker.ts';
 import { planEdit } from '../operations/edit/planEdit.worker.ts';
 import type { Availability, Effect, Risk } from './model/consequences.ts';
+import { extrasOf } from '../operations/extras.ts';
 import type { Operation } from '../operations/operation.ts';
 import { planCordon, planDrain } from '../operations/nodes/planNodes.worker.ts';
 import { planDeletePods, planDrill } from '../operations/pods/planPods.worker.ts';
@@ -71,8 +72,10 @@ export async function makePlan(
   const kept = [...(draft.kept ?? []), ...keptClaims(prediction)]
     .filter(({ uid = '' }) => !threatened.has(uid) && !deleted.has(uid))
     .map(refOf);
+  const extras = extrasOf(operation, steps);
   return {
     steps: steps.map(plannedStep),
+    extras,
     effects,
     risks,
     availability,
@@ -82,7 +85,7 @@ export async function makePlan(
     kept: [...new Map(kept.map((object) => [object.uid, object])).values()],
     permissions: permissionsOf(steps),
     kubectl: commandsOf(operation, steps, draft),
-    fingerprint: fingerprintOf(prediction, risks),
+    fingerprint: fingerprintOf(prediction, risks) + JSON.stringify(extras),
   };
 }
 
@@ -213,7 +216,8 @@ function commandsOf(
 ): readonly KubectlCommand[] {
   if (operation.type === 'drain')
     return [['drain', operation.node, '--ignore-daemonsets', '--dry-run=server']];
-  const all = [...steps.map(stepCommands), operation.type === 'apply' ? applyCommand && [applyCommand] : []];
+  const last = steps.findLast(({ type }) => type === 'apply');
+  const all = steps.map((step) => (step === last ? applyCommand && [applyCommand] : stepCommands(step)));
   return all.includes(undefined) ? [] : all.flatMap((commands) => commands ?? []);
 }
 

@@ -7,7 +7,7 @@ import { isSetKind, shortName, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests, type Where } from '../../state/protocol.ts';
 import type { NamedSet } from '../../plans/model/refs.ts';
 import type { Question } from '../confirm.ui.ts';
-import { losesData, refusalOf } from '../../plans/dialog/planText.ts';
+import { refusalOf } from '../../plans/dialog/planText.ts';
 import type { Plan } from '../protocol.ts';
 import { restart } from '../rollout/restart.ui.ts';
 import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
@@ -61,37 +61,36 @@ function question(
   where: Where,
   manifests: readonly OpenManifest[],
   problems: readonly string[],
-  detail?: string,
+  addedNamespaces?: readonly string[],
 ): Question {
   const objects = manifests.flatMap((manifest) => manifest.objects);
   return {
     target: where,
-    operation: { type: 'apply', objects, namespace: where.namespace, problems, files: filesOf(manifests) },
+    operation: {
+      type: 'apply',
+      objects,
+      namespace: where.namespace,
+      addedNamespaces,
+      problems,
+      files: filesOf(manifests),
+    },
     message: (place) =>
       objects.length === 1
         ? vscode.l10n.t('Apply 1 object to {0}?', place)
         : vscode.l10n.t('Apply {0} objects to {1}?', objects.length, place),
-    action: (plan) =>
-      plan.risks.some(({ code }) => code === 'conflict') && !losesData(plan)
-        ? vscode.l10n.t('Take Over and Apply')
-        : vscode.l10n.t('Apply'),
-    detail,
+    action: vscode.l10n.t('Apply'),
     canRetry: true,
     showDiff: () => showDiff(deps, where, objects),
     beforeRun: () => assertUnedited(manifests),
     async onPlan(plan) {
-      const missing = detail === undefined ? (refusalOf(plan)?.objects ?? []) : [];
+      const missing = addedNamespaces === undefined ? (refusalOf(plan)?.objects ?? []) : [];
       const added = await namespacesBeside(
         manifests,
         missing.map(({ name }) => name),
       );
       if (added.length === 0) return void showFindings(deps, manifests, plan.outcomes ?? []);
-      const names = added.flatMap((manifest) => manifest.objects.map(({ name }) => name)).join(', ');
-      const note = vscode.l10n.t(
-        "Namespace {0} doesn't exist. Its manifest in the same folder is applied, too.",
-        names,
-      );
-      return question(deps, where, [...manifests, ...added], problems, note);
+      const names = added.flatMap((manifest) => manifest.objects.map(({ name }) => name));
+      return question(deps, where, [...manifests, ...added], problems, names);
     },
   };
 }

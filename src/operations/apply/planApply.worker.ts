@@ -2,28 +2,30 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
 import { resourceOf } from '../../kube/api/discovery.ts';
-import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
-import { claimTemplateNames } from '../../state/needs/claims.ts';
+import type { ManifestObject } from '../../kube/api/types.ts';
 import { applyOrder } from '../../plans/model/deleteOrder.ts';
 import { namesText, objectLabel } from '../../plans/model/changeText.ts';
 import type { Risk } from '../../plans/model/consequences.ts';
-import { merged } from '../../plans/model/mergePatch.ts';
 import type { OperationOf } from '../operation.ts';
 import type { StepObject } from '../../plans/model/refs.ts';
-import { definitionOf, REPLACEABLE, type SavedSet } from '../../plans/model/savedSet.ts';
+import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
 import { explainChange } from '../../plans/model/explainChange.ts';
 import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
 import { FIELD_MANAGER } from '../../plans/steps/helpers/requests.worker.ts';
 import { hasType, nameKey, stepObject, types, type AnySet } from '../../plans/model/item.ts';
-import type { Template } from '../../plans/simulation/revisions.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
-import { recreation } from '../volumes/planVolumes.worker.ts';
-import { tryCreation, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
+import {
+  immutablePart,
+  planRecreation,
+  recreationRisk,
+  standInVolumes,
+} from '../volumes/planRecreation.worker.ts';
+import type { RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
 import { tryAll, type Trial } from '../../plans/steps/helpers/serverSideApply.worker.ts';
+import { withUnblocking } from '../rollout/unblocking.worker.ts';
 import { failureOf } from './applyOutcomes.ts';
-import { assertNoScaleDownBetween, recreationRisk, replaceableFields } from './immutableFields.worker.ts';
 import {
   CLIENT_SIDE_MANAGER,
   hasClientSideFields,
@@ -77,7 +79,12 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     ...problems.map(lintRisk),
     ...all.flatMap(({ recreation, before }) => (recreation ? recreationRisk(recreation, before) : [])),
   ];
-  return { steps, outcomes, risks, applyCommand: applyCommand(operation, steps, all) };
+  return withUnblocking(snapshot, {
+    steps,
+    outcomes,
+    risks,
+    applyCommand: applyCommand(operation, steps, all),
+  });
 }
 
 /** Controllers would act on each version, while the dry runs show only how each differs from the cluster. */
@@ -206,41 +213,17 @@ async function withRecreation(
       remedy: l10n.t('Restore spec.selector in the manifest, or create a StatefulSet with another name.'),
     });
   }
-  const [from, to] = [replaceableFields(old), replaceableFields(next)];
-  const fields = REPLACEABLE.filter(
-    (field) =>
-      (next[field] !== undefined || isOnlyOurs(set.raw, field)) && !isSameJson(from[field], to[field]),
+  const fields = REPLACEABLE.filter((field) => next[field] !== undefined || isOnlyOurs(set.raw, field));
+  const standIns = standInVolumes(old, next);
+  const text = JSON.stringify(
+    standIns.addTo({ ...manifest, spec: { ...next, ...immutablePart(old, fields) } }),
   );
-  if (fields.length === 0) return undefined;
-  const valuesIn = (spec: object): object =>
-    Object.fromEntries(fields.map((field) => [field, (spec as RawObject)[field]]));
-  const [oldNames, names] = [claimTemplateNames(old), claimTemplateNames({ ...old, ...valuesIn(next) })];
-  const rest = await tryMutable(
-    snapshot,
-    { ...object, namespace: object.namespace ?? defaultNamespace },
-    { ...manifest, spec: { ...next, ...valuesIn(old) } },
-    // A copy of an existing volume can't clash with it.
-    names
-      .filter((name) => !oldNames.includes(name))
-      .map(
-        (name) =>
-          old.template?.spec?.volumes?.find((volume) => volume.name === name) ?? {
-            name,
-            persistentVolumeClaim: { claimName: name },
-          },
-      ),
-  );
+  const [rest] = (await tryAll(client, [{ ...object, text }], { defaultNamespace, signal })) as [Trial];
   if (!rest.after || !('warnings' in rest.outcome)) return { ...rest, object };
-  const removed = oldNames.filter((name) => !names.includes(name));
-  const podFields = podFieldsAtCreation(recreation(snapshot, set, {}).saved, rest.after, removed);
-  const stepWith = (values: object): RecreateSetStep =>
-    recreation(snapshot, set, { ...values, ...podFields });
-  const first = stepWith(valuesIn(next));
-  // Use the server's version, with its defaults.
-  const changed = valuesIn((await tryCreation(client, first.object, first.saved, signal)).spec ?? {});
-  const step = stepWith(changed);
-  const after = { ...rest.after, spec: { ...(rest.after['spec'] as object), ...changed } };
-  assertNoScaleDownBetween(snapshot, set, after.spec);
+  const mutable = standIns.removeFrom(rest.after);
+  const step = await planRecreation(snapshot, set, { ...mutable.spec, ...immutablePart(next, fields) });
+  if (!step) return undefined;
+  const after = { ...mutable, spec: { ...mutable.spec, ...immutablePart(definitionOf(step.saved).spec) } };
   const changes = explainChange({ ...rest.before, spec: definitionOf(step.saved).spec }, after);
   return {
     ...rest,
@@ -250,57 +233,6 @@ async function withRecreation(
     recreation: step,
     outcome: rest.outcome.type === 'configured' ? { ...rest.outcome, changes } : rest.outcome,
   };
-}
-
-/**
- * Returns the fields that a new set must start with, if an old pod template mounts one of the `removed` claim templates.
- * @throws UserError if the new set has a partition, because it can't keep the old template for the pods below it
- */
-function podFieldsAtCreation(old: SavedSet, { spec = {} }: AnySet, removed: readonly string[]): object {
-  if (![definitionOf(old).spec?.template, old.heldTemplate].some((one) => needsClaims(one, removed)))
-    return {};
-  const { template, updateStrategy } = spec;
-  if (!updateStrategy?.rollingUpdate?.partition) return { template, updateStrategy };
-  throw new UserError({
-    code: 'invalid',
-    message: l10n.t(
-      "The partition of StatefulSet {0} can't hold pods that mount a removed claim template.",
-      old.set.name,
-    ),
-    remedy: l10n.t('Set the partition to 0, or keep the claim template.'),
-  });
-}
-
-/** Tries a manifest that has the old immutable fields. `standIns` are volumes for its new claim templates, which the result omits. */
-async function tryMutable(
-  { client, signal }: Snapshot,
-  object: ManifestObject & { readonly namespace: string },
-  manifest: AnySet,
-  standIns: readonly { readonly name?: string }[],
-): Promise<Trial> {
-  const volumesOf = ({ spec }: AnySet) => spec?.template?.spec?.volumes ?? [];
-  const added = standIns.filter(({ name }) => !volumesOf(manifest).some((one) => one.name === name));
-  const withVolumes = (set: AnySet, volumes: readonly object[]): RawObject =>
-    added.length === 0
-      ? set
-      : (merged(set, {
-          spec: { template: { spec: { volumes: volumes.length > 0 ? volumes : null } } },
-        }) as RawObject);
-  const text = JSON.stringify(withVolumes(manifest, [...volumesOf(manifest), ...added]));
-  const [trial] = (await tryAll(client, [{ ...object, text }], {
-    defaultNamespace: object.namespace,
-    signal,
-  })) as [Trial];
-  if (!trial.after) return trial;
-  const kept = volumesOf(trial.after).filter(({ name }) => !added.some((one) => one.name === name));
-  return { ...trial, after: withVolumes(trial.after, kept) };
-}
-
-/** Returns whether a pod template is invalid without these claim templates. */
-function needsClaims({ spec = {} }: Template = {}, names: readonly string[]): boolean {
-  return [...(spec.initContainers ?? []), ...(spec.containers ?? [])]
-    .flatMap(({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices])
-    .some(({ name = '' }) => names.includes(name) && !spec.volumes?.some((volume) => volume.name === name));
 }
 
 /** Server-side apply removes an omitted field only if no other manager owns it. */

@@ -85,6 +85,7 @@ async function deleteObjects(
   );
   const keepData: Question = {
     ...question('data', (place) => vscode.l10n.t('Delete {0} in {1}?', what, place), keepingLabel),
+    extraInAction: (plan) => (keepsClaims(plan) ? 'detachClaims' : undefined),
     // If only data is left, there is nothing to choose.
     onPlan: (plan) => (plan.steps.length === 0 && plan.kept.length > 0 ? all : undefined),
     decision: (plan) => kindOfDeletion(plan, all, pods === 'ask' ? keepPods : undefined),
@@ -99,8 +100,12 @@ async function deleteObjects(
 
 /** Returns the label of the deletion that skips data. It promises to keep the claims only if the plan does. */
 function keepingLabel(plan: Plan): string {
+  return keepsClaims(plan) ? vscode.l10n.t('Delete, Keep Claims') : vscode.l10n.t('Delete');
+}
+
+function keepsClaims(plan: Plan): boolean {
   const isAtRisk = losesData(plan) || plan.risks.some(({ code }) => code === 'claims-at-risk');
-  return plan.kept.length > 0 && !isAtRisk ? vscode.l10n.t('Delete, Keep Claims') : vscode.l10n.t('Delete');
+  return plan.kept.length > 0 && !isAtRisk;
 }
 
 /** Offers the deletions that differ from `plan`, which is the one that skips data. */

@@ -1,24 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { parseOrdinal } from '../../domain/names.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import type { DeletePodStep } from '../../plans/steps/deletePod.worker.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import type { OperationOf } from '../operation.ts';
 import { combined, patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
 import { membersOf, replacements } from '../pods/planPods.worker.ts';
-import {
-  revisionOf,
-  stepObject,
-  types,
-  type Item,
-  type PodItem,
-  type SetItem,
-  isAvailable,
-} from '../../plans/model/item.ts';
+import { revisionOf, stepObject, types, type Item, type SetItem } from '../../plans/model/item.ts';
 import { isUnchecked, Model } from '../../plans/model/model.ts';
 import { Rollout } from '../../plans/simulation/rollout.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
+import { byOffset, isStuck, recoveryHint, replaceBroken, withUnblocking } from './unblocking.worker.ts';
 
 type Set = SetItem & Item;
 
@@ -27,25 +18,27 @@ export function rolloutOf(snapshot: Snapshot, set: Set): Rollout {
 }
 
 export async function planRestart(snapshot: Snapshot, { sets }: OperationOf<'restart'>): Promise<Draft> {
-  return combined(
-    await Promise.all(sets.map(async (wanted) => restart(snapshot, await snapshot.set(wanted)))),
-  );
+  const drafts = await Promise.all(sets.map(async (wanted) => restart(snapshot, await snapshot.set(wanted))));
+  return withUnblocking(snapshot, combined(drafts));
 }
 
 async function restart(snapshot: Snapshot, set: Set): Promise<Draft> {
   if (set.raw.spec?.updateStrategy?.type === 'OnDelete') {
     const members = await membersOf(snapshot, set);
     if (members.length === 0) return refused('no-pods', l10n.t('{0} currently has no pod.', set.name));
-    // Unlike an update by the controller, nothing would replace a pod that is skipped because it has just become ready.
-    const unready = deletions(set, members.filter(isStuck)).map((step) => ({ ...step, after: undefined }));
-    return { steps: [...unready, ...replacements(set, members.filter(isAvailable))] };
+    const first = await replaceBroken(snapshot, members, [], { group: set.uid });
+    const deleted = new Set(first.map(({ object }) => object.uid));
+    // The others are replaced only while all pods are ready.
+    const others = members.filter((pod) => !pod.isTerminating && !pod.hasEnded && !deleted.has(pod.uid));
+    const steps = [...first, ...replacements(set, others)];
+    return combined([{ steps }, recoveryHint(snapshot, others, l10n.t('Delete Pod'))]);
   }
   const annotations = {
     'kubectl.kubernetes.io/restartedAt': new Date(snapshot.client.clock.date()).toISOString(),
   };
   const patch = { spec: { template: { metadata: { annotations } } } };
   const kubectl = ['rollout', 'restart', kubectlPath(set)];
-  return combined([patchSet(set, { patch, kubectl }), { steps: unblocking(snapshot, set, undefined) }]);
+  return patchSet(set, { patch, kubectl });
 }
 
 export function unlistedRevisions({ name }: Item): string {
@@ -79,26 +72,7 @@ export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'r
     return refused('no-revision', l10n.t('{0} already has this revision.', set.name));
   const patch = { spec: { template: { ...revision.template, $patch: 'replace' } } };
   const kubectl = ['rollout', 'undo', kubectlPath(set), `--to-revision=${revision.number}`];
-  return combined([patchSet(set, { patch, kubectl }), { steps: unblocking(snapshot, set, revision.label) }]);
-}
-
-/**
- * Returns the steps that delete the pods which would block the update to a revision. With OrderedReady, the controller waits for them to
- * become ready instead of replacing them (kubernetes/kubernetes#67250).
- */
-export function unblocking(
-  snapshot: Snapshot,
-  set: Set,
-  revision: string | undefined,
-): readonly DeletePodStep[] {
-  const { podManagementPolicy, updateStrategy, partition } = trimStatefulSet(set.raw);
-  if (set.kind !== 'StatefulSet' || podManagementPolicy === 'Parallel' || updateStrategy !== 'RollingUpdate')
-    return [];
-  const pods = byOffset(snapshot, set).flatMap(({ pod, offset }) => (offset >= partition ? pod : []));
-  return deletions(
-    set,
-    pods.filter((pod) => isStuck(pod) && revisionOf(pod) !== revision),
-  );
+  return withUnblocking(snapshot, patchSet(set, { patch, kubectl }));
 }
 
 /** Deletes the pods that aren't ready, and that the controller would create from another revision. */
@@ -110,7 +84,14 @@ export async function planUnblock(snapshot: Snapshot, operation: OperationOf<'un
     isStuck(pod) && revisionOf(pod) !== (offset < partition ? current : update) ? pod : [],
   );
   return pods.length > 0
-    ? { steps: deletions(set, pods) }
+    ? {
+        steps: pods.map((pod) => ({
+          type: 'deletePod',
+          object: stepObject(pod),
+          after: stepObject(set),
+          group: set.uid,
+        })),
+      }
     : refused('not-blocked', l10n.t('No outdated pod blocks the rollout of {0}.', set.name));
 }
 
@@ -154,31 +135,4 @@ function setPartition(set: Set, partition: number): Draft {
     'not-rolling',
     l10n.t("{0} doesn't use rolling updates: its update strategy is {1}.", set.name, updateStrategy),
   );
-}
-
-/** Returns the pods of a StatefulSet that are in its range, with their offsets from the first ordinal, in order. */
-function byOffset(
-  snapshot: Snapshot,
-  set: Set,
-): readonly { readonly pod: PodItem; readonly offset: number }[] {
-  const { start, replicas } = trimStatefulSet(set.raw);
-  return snapshot
-    .podsOf(set)
-    .map((pod) => ({ pod, offset: (parseOrdinal(set.name, pod.name) ?? -1) - start }))
-    .filter(({ offset }) => offset >= 0 && offset < replicas)
-    .sort((a, b) => a.offset - b.offset);
-}
-
-/** Returns whether a pod isn't ready, and its controller doesn't replace it for that reason. */
-function isStuck({ isReady, isTerminating, hasEnded }: PodItem): boolean {
-  return !isReady && !isTerminating && !hasEnded;
-}
-
-function deletions(set: Set, pods: readonly PodItem[]): readonly DeletePodStep[] {
-  return pods.map((pod) => ({
-    type: 'deletePod',
-    object: stepObject(pod),
-    after: stepObject(set),
-    group: set.uid,
-  }));
 }

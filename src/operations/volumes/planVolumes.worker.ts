@@ -23,11 +23,11 @@ import {
 } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
-import { rolloutOf } from '../rollout/planRollout.worker.ts';
 import { bytes, hasGrown, resize } from '../../plans/steps/growClaim.worker.ts';
-import { isHalfDone, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
+import { isHalfDone } from '../../plans/steps/recreateSet.worker.ts';
 import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
+import { recreation } from './planRecreation.worker.ts';
 
 type Set = SetItem & Item;
 type Claim = Json<V1PersistentVolumeClaim>;
@@ -96,38 +96,6 @@ async function tryResize({ client, signal }: Snapshot, claim: Item, size: string
   }
 }
 
-/**
- * Returns the step that re-creates a StatefulSet with new values for some fields of its spec.
- * @throws UserError if a partition holds a rollout whose old revision can't be read
- */
-export function recreation(snapshot: Snapshot, set: Set, fields: object): RecreateSetStep {
-  const { client } = snapshot;
-  const { kind, namespace = '', name, uid, raw } = set;
-  const rollout = rolloutOf(snapshot, set);
-  const spec = { ...raw.spec, ...fields };
-  const isHeld = Boolean(spec.updateStrategy?.rollingUpdate?.partition) && rollout.current !== rollout.update;
-  const heldTemplate = isHeld ? rollout.templateOf(rollout.current) : undefined;
-  if (isHeld && !heldTemplate) {
-    throw new UserError({
-      code: 'invalid',
-      message: l10n.t(
-        "Re-creating {0} would end the hold on its rollout, because revision {1} can't be read.",
-        name,
-        rollout.current,
-      ),
-      remedy: l10n.t('Continue the rollout or roll back first.'),
-    });
-  }
-  const saved = {
-    set: { kind, context: client.target.context.name, namespace, name, uid },
-    manifest: JSON.stringify({ ...raw, spec }),
-    heldTemplate,
-    ...('template' in fields ? { hasNewTemplate: true } : {}),
-    savedAt: client.clock.date(),
-  };
-  return { type: 'recreateSet', object: stepObject(set), saved };
-}
-
 /** Plans the rest of an interrupted re-creation. It has no steps if the set exists again. */
 export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<Draft> {
   const { namespace, name, uid } = saved.set;
@@ -163,7 +131,6 @@ export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<D
     // Keep what others have changed since.
     const fields = {
       ...Object.fromEntries(REPLACEABLE.map((field) => [field, spec[field]])),
-      ...(saved.hasNewTemplate ? { template: spec.template, updateStrategy: spec.updateStrategy } : {}),
       ...ownPolicyChange(live, saved),
     };
     return { steps: [{ ...recreation(snapshot, live, fields), isResumed: true }] };
@@ -201,8 +168,7 @@ async function liveSet(snapshot: Snapshot, { set: { namespace, name } }: SavedSe
 /** Returns the earlier retention policy if the only change since is the one to `Retain` with which a re-creation begins. */
 function ownPolicyChange({ raw }: Set, saved: SavedSet): object | undefined {
   const definition = definitionOf(saved);
-  const replaced = [...REPLACEABLE, ...(saved.hasNewTemplate ? ['template', 'updateStrategy'] : [])];
-  const ignored = [...replaced, 'persistentVolumeClaimRetentionPolicy'].map(
+  const ignored = [...REPLACEABLE, 'persistentVolumeClaimRetentionPolicy'].map(
     (field) => [field, undefined] as const,
   );
   const rest = ({ spec }: AnySet): object => ({ ...spec, ...Object.fromEntries(ignored) });

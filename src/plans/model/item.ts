@@ -56,6 +56,8 @@ export interface PodItem extends Item {
   readonly readySince: number;
   /** Why the pod can't be scheduled, or its containers can't run. */
   readonly failures: readonly Reason[];
+  /** The pod with its status, if it isn't ready or has restarted. */
+  readonly unsettled: Json<V1Pod> | undefined;
 }
 
 /** A StatefulSet or a DaemonSet. The fields of the other kind are missing. */
@@ -164,6 +166,7 @@ export function itemOf(itemType: Type, raw: RawObject): Item {
 function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
   const { nodeName, terminationGracePeriodSeconds: seconds } = spec;
   const ready = status.conditions?.find(({ type }) => type === 'Ready');
+  const hasRestarted = status.containerStatuses?.some(({ restartCount }) => restartCount);
   return {
     ...item,
     spec,
@@ -179,6 +182,7 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     isReady: status.phase === 'Running' && ready?.status === 'True',
     readySince: new Date(ready?.lastTransitionTime ?? 0).getTime(),
     failures: ready?.status === 'True' ? [] : failuresOf({ metadata, spec, status }),
+    unsettled: ready?.status !== 'True' || hasRestarted ? { metadata, spec, status } : undefined,
   };
 }
 

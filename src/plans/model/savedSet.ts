@@ -10,8 +10,6 @@ export interface SavedSet {
   readonly manifest: string;
   /** If a partition holds a rollout: the template of the pods below the partition. */
   readonly heldTemplate?: Json<V1PodTemplateSpec> | undefined;
-  /** True if the new set starts with a new pod template and update strategy, because the old template mounts a removed claim template. */
-  readonly hasNewTemplate?: boolean;
   /** When the old set was read (ms since 1970). */
   readonly savedAt?: number;
 }

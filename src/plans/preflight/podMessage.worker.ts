@@ -28,6 +28,7 @@ const container: Message = {
     { 1: ['name', 'string'], 2: ['readOnly', 'boolean'], 3: ['mountPath', 'string'] },
     'repeated',
   ],
+  11: ['readinessProbe', {}],
   24: ['restartPolicy', 'string'],
 };
 
@@ -52,6 +53,7 @@ export const POD: Message = {
       3: ['namespace', 'string'],
       5: ['uid', 'string'],
       7: ['generation', 'number'],
+      8: ['creationTimestamp', 'time'],
       9: ['deletionTimestamp', 'time'],
       10: ['deletionGracePeriodSeconds', 'number'],
       11: ['labels', 'strings'],

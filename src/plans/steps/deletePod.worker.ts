@@ -1,10 +1,13 @@
+import type { V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { hasCode, UserError } from '../../base/errors.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { readPod, typedClients } from '../../kube/api/typedClients.ts';
+import type { Json } from '../../kube/api/types.ts';
 import { isTrue } from '../../state/objects/podStatus.ts';
 import { trimPod } from '../../state/objects/trim.ts';
 import { objectLabel } from '../model/changeText.ts';
+import { isFailing } from '../model/failingPod.ts';
 import type { PodItem } from '../model/item.ts';
 import type { Named, StepObject } from '../model/refs.ts';
 import { kubectlPath } from './helpers/kubectl.ts';
@@ -18,6 +21,8 @@ export interface DeletePodStep extends BaseStep {
   readonly force?: boolean;
   /** Waits for the controller of this set, and keeps the pod if it has become ready. */
   readonly after?: StepObject;
+  /** Keeps the pod unless it still keeps crashing or can't start. Without `after`, the step then fails. */
+  readonly onlyIfFailing?: true;
 }
 
 export const deletePodHandler: StepHandler<DeletePodStep> = {
@@ -42,23 +47,28 @@ export const deletePodHandler: StepHandler<DeletePodStep> = {
   async run(step, { client, signal }) {
     // Otherwise, the controller could re-create the pod from the old template.
     if (step.after) await untilObserved(client, step.after, signal);
-    await deletePod(client, step, signal);
+    const isStillStuck = (pod: Json<V1Pod>): boolean => {
+      if (!step.onlyIfFailing) return !isTrue(trimPod(pod), 'Ready');
+      if (isFailing(pod, client.clock.date())) return true;
+      if (step.after) return false;
+      // No rollout would replace the pod later.
+      const message = l10n.t('Stopped, because {0} may be recovering now.', step.object.name);
+      throw new UserError({ code: 'invalid', message });
+    };
+    await deletePod(client, step, signal, step.after || step.onlyIfFailing ? isStillStuck : undefined);
   },
 };
 
 /**
- * Deletes exactly this pod, never its successor of the same name. Resolves when the server has marked the pod for deletion. With `after`, it
- * skips a pod that is ready or no longer exists.
+ * Deletes exactly this pod, never its successor of the same name. Resolves when the server has marked the pod for deletion. With
+ * `condition`, it skips a pod that doesn't meet it or no longer exists.
  * @throws UserError `conflict` if the pod was replaced, `not-found` if it is gone
  */
 export async function deletePod(
   client: Api,
-  {
-    object,
-    force,
-    after,
-  }: { readonly object: Named; readonly force?: boolean | undefined; readonly after?: unknown },
+  { object, force }: { readonly object: Named; readonly force?: boolean | undefined },
   signal?: AbortSignal,
+  condition?: (pod: Json<V1Pod>) => boolean,
 ): Promise<void> {
   const { namespace = '', name, uid } = object;
   const { core } = await typedClients(client, { signal });
@@ -66,16 +76,15 @@ export async function deletePod(
     const body = { preconditions: { uid, resourceVersion }, gracePeriodSeconds: force ? 0 : undefined };
     return core.deleteNamespacedPod({ namespace, name, body });
   };
-  const sendIfUnready = async (): Promise<void> => {
+  const sendIfMet = async (): Promise<void> => {
     const live = await readPod(client, { namespace, name }, signal);
-    if (live && live.metadata?.uid === uid && !isTrue(trimPod(live), 'Ready'))
-      await send(live.metadata?.resourceVersion);
+    if (live && live.metadata?.uid === uid && condition?.(live)) await send(live.metadata?.resourceVersion);
   };
   try {
-    await (after ? retryOnConflict(sendIfUnready) : send());
+    await (condition ? retryOnConflict(sendIfMet) : send());
   } catch (error) {
     if (!hasCode(error, 'conflict', 'not-found')) throw error;
-    if (after && error.code === 'not-found') return;
+    if (condition && error.code === 'not-found') return;
     const message =
       error.code === 'conflict'
         ? l10n.t("Pod {0} was already re-created. The new pod wasn't deleted.", name)

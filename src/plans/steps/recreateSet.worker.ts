@@ -328,7 +328,7 @@ function recreationCommands({
   saved,
   isResumed,
 }: RecreateSetStep): readonly KubectlCommand[] | undefined {
-  if (isResumed || saved.heldTemplate || saved.hasNewTemplate) return undefined;
+  if (isResumed || saved.heldTemplate) return undefined;
   const path = kubectlPath(object);
   const { uid = '', generation = 0 } = object;
   const { spec = {} } = definitionOf(saved);

@@ -13,7 +13,7 @@ export interface StateFacts {
 }
 
 /** The waiting reasons that containers report during a normal start. */
-const NORMAL_WAITS = new Set(['ContainerCreating', 'PodInitializing']);
+export const NORMAL_WAITS = new Set(['ContainerCreating', 'PodInitializing']);
 
 /** The kubelet may report a pod as Ready for this long (ms) after one of its containers exited. */
 const STATUS_DELAY = 10_000;

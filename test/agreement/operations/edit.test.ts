@@ -17,6 +17,7 @@ import {
   stepLabels,
 } from './commandSupport.ts';
 import { claimTemplate, editWorld, setNamedDb, type Parts } from './editSupport.ts';
+import { crash } from './scenarioSupport.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -125,6 +126,7 @@ describe('a live edit', { concurrency: 3 }, () => {
       'db-0 runs',
       async () => (await cluster.get<Pod>('pod', 'db-0', world.namespace))?.status?.phase === 'Running',
     );
+    await crash(cluster, world.namespace, 'db-0');
     const edit = await world.open();
     assert.deepEqual(stepLabels(await planOf(world.worker, edit.replacing(['replicas: 2', 'replicas: 3']))), [
       'editSet StatefulSet db',
@@ -187,11 +189,26 @@ describe('a live edit', { concurrency: 3 }, () => {
     assert.deepEqual(stepLabels(await planOf(world.worker, operation)), ['recreateSet StatefulSet db']);
   });
 
-  test('renames a claim template together with its mount', async (t) => {
+  test("adds a claim template with its mount, but doesn't remove or rename one, and neither does Apply", async (t) => {
+    const world = await editWorld(t, cluster, { spec: { replicas: 0 } });
+    const { namespace, worker } = world;
     const container = { volumeMounts: [{ name: 'data', mountPath: '/d' }] };
-    const world = await editWorld(t, cluster, { spec: { ...claimTemplate(), replicas: 0 }, container });
-    await perform(world.worker, (await world.open()).replacing([/name: data/g, 'name: files']));
-    assert.equal((await world.open()).text.match(/name: files/g)?.length, 2);
+    const mounted = JSON.stringify(
+      setNamedDb(namespace, { spec: { ...claimTemplate(), replicas: 0 }, container }),
+    );
+    await perform(worker, (await world.open()).saving(mounted));
+    const edit = await world.open();
+    assert.equal(edit.text.match(/name: data/g)?.length, 2);
+    const podSpec = { volumes: [{ name: 'data', emptyDir: {} }] };
+    const removed = setNamedDb(namespace, { spec: { volumeClaimTemplates: [] }, container, podSpec });
+    for (const text of [JSON.stringify(removed), mounted.replaceAll('"data"', '"files"')]) {
+      const objects = [{ ...removed, name: 'db', namespace, text }];
+      for (const operation of [edit.saving(text), { type: 'apply', objects, namespace } as const])
+        await assert.rejects(
+          planOf(worker, operation),
+          /"data" can't be removed or renamed.*without their data/,
+        );
+    }
   });
 
   test("warns about the set's manager, whose next apply has a conflict", async (t) => {

@@ -21,6 +21,7 @@ import { type Blocked, rolloutRequests } from '../../../src/operations/rollout/p
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { planProgress } from '../../../src/operations/protocol.ts';
 import { untilObserved } from '../controllers.ts';
+import { crash } from './scenarioSupport.ts';
 
 const { unblockRollout } = await import('../../../src/operations/rollout/unblockRollout.ui.ts');
 
@@ -176,7 +177,7 @@ describe('rolling updates', { concurrency: 4 }, () => {
     });
   }
 
-  test("an old pod that isn't ready blocks a rollout until a restart or rollback replaces it", async () => {
+  test('an old pod that keeps crashing blocks a rollout until a restart or rollback replaces it', async () => {
     await using it = await world('old');
     await it.apply({ broken: true });
     await eventually('the first pod has a row', async () => (await it.row())?.unready?.member === 'db-0');
@@ -185,6 +186,7 @@ describe('rolling updates', { concurrency: 4 }, () => {
     await isBlocked(it, 'outdated', 'db-0');
 
     const set = (await it.row())?.set ?? assert.fail();
+    await crash(shared, set.namespace, 'db-0');
     assert.ok(
       stepLabels(await perform(it.worker, { type: 'restart', sets: [set] })).includes('deletePod Pod db-0'),
     );
@@ -192,6 +194,7 @@ describe('rolling updates', { concurrency: 4 }, () => {
 
     await it.apply({ version: '3', broken: true });
     await isBlocked(it, 'template', 'db-2');
+    await crash(shared, set.namespace, 'db-2');
     assert.deepEqual(effectsOn('Pod', await perform(it.worker, { type: 'rollBack', set })), [
       'recreate db-2',
     ]);
@@ -226,7 +229,7 @@ describe('rolling updates', { concurrency: 4 }, () => {
     await isBlocked(it, 'outdated', 'db-2');
   });
 
-  test('with the update strategy OnDelete, a restart repairs an unready pod, even after the window leaves the context', async () => {
+  test('with the update strategy OnDelete, a restart repairs a crashing pod, even after the window leaves the context', async () => {
     await using it = await world('on-delete');
     await it.apply({ onDelete: true });
     await isReady(it, 'db-0:1 db-1:1 db-2:1');
@@ -235,6 +238,7 @@ describe('rolling updates', { concurrency: 4 }, () => {
     await eventually('the controller has seen the template', async () => (await it.row())?.updated === 0);
     await shared.delete('pod', 'db-1', set.namespace);
     await eventually('db-1 is broken', () => it.isStuck('template', 'db-1'));
+    await crash(shared, set.namespace, 'db-1');
     await it.apply({ onDelete: true, version: '3' });
     const { client, settings } = it.worker;
     const left = new Promise<void>((resolve) => client.on(planProgress, () => resolve())).then(async () => {

@@ -160,6 +160,18 @@ export class Scenario implements AsyncDisposable {
   }
 }
 
+/** Plays the kubelet, which is a fake: it reports a crash loop of a simulated pod that isn't ready. */
+export async function crash(
+  cluster: Cluster,
+  namespace: string,
+  pod: string,
+  state: object = { waiting: { reason: 'CrashLoopBackOff' } },
+): Promise<void> {
+  const container = { name: 'main', image: 'db', imageID: '', ready: false, restartCount: 3, state };
+  const containerStatuses = [{ ...container, lastState: { terminated: { exitCode: 1 } } }];
+  await cluster.patch('pod', `${pod}/status`, namespace, { status: { containerStatuses } });
+}
+
 /** Returns the part of a set's spec that gives its pods another image. */
 export function withImage(image: string, labels: object = {}): object {
   return { template: { metadata: { labels }, spec: { containers: [{ name: 'main', image }] } } };

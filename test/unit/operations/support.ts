@@ -31,6 +31,7 @@ export function planWith({
     availability: [],
     permissions: [],
     kubectl: [],
+    extras: [],
     fingerprint: 'first',
     ...fields,
   };

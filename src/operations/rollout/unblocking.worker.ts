@@ -1,0 +1,176 @@
+import * as l10n from '@vscode/l10n';
+import { isSameJson } from '../../base/json.ts';
+import { parseOrdinal } from '../../domain/names.ts';
+import { combined, type Draft } from '../../plans/draft.worker.ts';
+import { namesText } from '../../plans/model/changeText.ts';
+import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
+import { isFailing } from '../../plans/model/failingPod.ts';
+import {
+  hasType,
+  isClaim,
+  isPod,
+  nameKey,
+  refOf,
+  revisionOf,
+  stepObject,
+  types,
+} from '../../plans/model/item.ts';
+import type { AnySet, Item, PodItem, SetItem } from '../../plans/model/item.ts';
+import { merged } from '../../plans/model/mergePatch.ts';
+import { Model, volumeOf } from '../../plans/model/model.ts';
+import { predict } from '../../plans/preflight/predict.worker.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import { trySteps } from '../../plans/preflight/trySteps.worker.ts';
+import type { Rollout } from '../../plans/simulation/rollout.ts';
+import type { Step } from '../../plans/steps/table.worker.ts';
+import { repairSince } from '../../state/objects/repair.ts';
+import { trimStatefulSet } from '../../state/objects/trim.ts';
+
+/**
+ * Adds the steps that delete what would keep a change of StatefulSets from taking effect: outdated pods that
+ * keep crashing or can't start, and claims that wait for a volume of the old storage class.
+ */
+export async function withUnblocking(snapshot: Snapshot, draft: Draft): Promise<Draft> {
+  const changes = draft.steps.filter(({ object }) => hasType(object, types.StatefulSet));
+  const sets = changes.flatMap(({ object }) => snapshot.items.get(object.uid ?? '') ?? []);
+  await Promise.all(sets.map(({ namespace = '' }) => snapshot.loadNamespace(namespace)));
+  if (!sets.some((set) => snapshot.podsOf(set).some((pod) => isStuck(pod) || isBroken(snapshot, pod))))
+    return draft;
+  const { steps } = await trySteps(snapshot, draft.steps);
+  const drafts = [draft];
+  for (const rollout of (await predict(snapshot, steps)).rollouts) {
+    const change = changes.findLast(({ object }) => nameKey(object) === nameKey(rollout.set));
+    if (change) drafts.push(await unblock(snapshot, rollout, steps, change));
+  }
+  return { ...draft, ...combined(drafts) };
+}
+
+async function unblock(
+  snapshot: Snapshot,
+  rollout: Rollout,
+  earlier: readonly Step[],
+  { object: after, group }: Step,
+): Promise<Draft> {
+  const { set } = rollout;
+  const model = new Model(snapshot);
+  const own = new Set(snapshot.podsOf(set).map(({ uid }) => uid));
+  const claims = claimsOfOldClass(snapshot, set).filter((claim) =>
+    model.usersOf(claim).every(({ uid, isScheduled }) => own.has(uid) && !isScheduled),
+  );
+  const users = new Map(claims.flatMap((claim) => model.usersOf(claim)).map((pod) => [pod.uid, pod]));
+  const steps = [
+    ...claims.map((claim): Step => ({
+      type: 'deleteClaim',
+      object: stepObject(claim),
+      set: refOf(set),
+      group,
+    })),
+    ...[...users.values()].map((pod): Step => ({ type: 'deletePod', object: stepObject(pod), after, group })),
+  ];
+  const outdated = awaitedPods(snapshot, rollout).filter(({ uid }) => !users.has(uid));
+  steps.push(...(await replaceBroken(snapshot, outdated, [...earlier, ...steps], { after, group })));
+  if ((await trySteps(snapshot, steps)).risks?.some(({ level }) => level === 'refusal')) {
+    const names = namesText(steps.map((step) => step.object.name));
+    const message = l10n.t("You aren't allowed to delete what blocks the change: {0}.", names);
+    return { steps: [], risks: [{ code: 'not-unblocked', level: 'other', message }] };
+  }
+  const note = l10n.t('The deleted claims have no volume, and so no data.');
+  const risks = claims.length > 0 ? [{ code: 'unbound-claims', level: 'other', message: note } as const] : [];
+  return combined([{ steps, risks }, recoveryHint(snapshot, outdated, l10n.t('Unblock Rollout'))]);
+}
+
+/**
+ * Returns the pods that a change makes outdated, if the controller waits for them to be ready before it
+ * replaces them (kubernetes/kubernetes#67250).
+ */
+function awaitedPods(snapshot: Snapshot, { set, initial, update }: Rollout): readonly PodItem[] {
+  const { podManagementPolicy, updateStrategy, partition } = trimStatefulSet(set.raw);
+  if (update === initial || podManagementPolicy === 'Parallel' || updateStrategy !== 'RollingUpdate')
+    return [];
+  return byOffset(snapshot, set).flatMap(({ pod, offset }) =>
+    offset >= partition && revisionOf(pod) !== update ? pod : [],
+  );
+}
+
+/** Returns the steps that delete the broken pods whose successors get the latest revision, and can start. */
+export async function replaceBroken(
+  snapshot: Snapshot,
+  pods: readonly PodItem[],
+  earlier: readonly Step[],
+  options: Pick<Step & { type: 'deletePod' }, 'after' | 'group'>,
+): Promise<readonly Step[]> {
+  const broken = pods.filter((pod) => isBroken(snapshot, pod));
+  if (broken.length === 0) return [];
+  const deletion = (pod: PodItem): Step => ({
+    type: 'deletePod',
+    object: stepObject(pod),
+    onlyIfFailing: true,
+    ...options,
+  });
+  const { model, rollouts } = await predict(snapshot, [...earlier, ...broken.map(deletion)]);
+  const successors = Map.groupBy(model.fates, ([item, { member }]) => isPod(item) && member);
+  const helps = (pod: PodItem): boolean =>
+    rollouts.some((rollout) => {
+      if (!pod.owners.some(({ uid }) => uid === rollout.set.uid)) return false;
+      const [next, fate] = successors.get(rollout.memberOf(pod))?.[0] ?? [];
+      return (
+        next &&
+        revisionOf(next) === rollout.update &&
+        !fate?.isDelayed &&
+        !model.blockages.has(next as PodItem)
+      );
+    });
+  return broken.filter(helps).map(deletion);
+}
+
+/** Names the command that replaces the pods which run, but aren't ready. */
+export function recoveryHint(snapshot: Snapshot, pods: readonly PodItem[], command: string): Draft {
+  const mayRecover = (pod: PodItem): boolean =>
+    isStuck(pod) && !isBroken(snapshot, pod) && repairSince(pod.labels) === undefined;
+  const message = l10n.t("A pod that isn't ready may be recovering. To replace it anyway, use {0}.", command);
+  return {
+    steps: [],
+    risks: pods.some(mayRecover) ? [{ code: 'may-recover', level: 'other', message }] : [],
+  };
+}
+
+function isBroken({ date }: Snapshot, { isTerminating, hasEnded, unsettled }: PodItem): boolean {
+  return !isTerminating && !hasEnded && unsettled !== undefined && isFailing(unsettled, date);
+}
+
+/** Returns the pods of a StatefulSet that are in its range, with their offsets from the first ordinal, in order. */
+export function byOffset(
+  snapshot: Snapshot,
+  set: SetItem & Item,
+): readonly { readonly pod: PodItem; readonly offset: number }[] {
+  const { start, replicas } = trimStatefulSet(set.raw);
+  return snapshot
+    .podsOf(set)
+    .map((pod) => ({ pod, offset: (parseOrdinal(set.name, pod.name) ?? -1) - start }))
+    .filter(({ offset }) => offset >= 0 && offset < replicas)
+    .sort((a, b) => a.offset - b.offset);
+}
+
+/** Returns whether a pod isn't ready, and its controller doesn't replace it for that reason. */
+export function isStuck({ isReady, isTerminating, hasEnded }: PodItem): boolean {
+  return !isReady && !isTerminating && !hasEnded;
+}
+
+/** Returns the unbound claims whose template gets another class, except those prepared for a restore. */
+function claimsOfOldClass(snapshot: Snapshot, set: SetItem): readonly Item[] {
+  const before: AnySet | undefined = snapshot.items.get(set.uid)?.raw;
+  const unbound = [...snapshot.items.values()].filter(
+    (item) => isClaim(item) && item.namespace === set.namespace && !volumeOf(item),
+  );
+  // Admission adds the default class to a claim.
+  const withoutClass = (spec: unknown): unknown => merged(spec, { storageClassName: null });
+  return (set.raw.spec?.volumeClaimTemplates ?? []).flatMap(({ metadata: { name = '' } = {}, spec }) => {
+    const old = before?.spec?.volumeClaimTemplates?.find(({ metadata }) => metadata?.name === name)?.spec;
+    if (!old || old.storageClassName === spec?.storageClassName) return [];
+    return unbound.filter(
+      (claim) =>
+        isTemplateClaim(claim.name, set, [name]) &&
+        isSameJson(withoutClass(claim.raw['spec']), withoutClass(old)),
+    );
+  });
+}

@@ -1,0 +1,177 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
+import { parseOrdinal } from '../../domain/names.ts';
+import { isInRange } from '../../state/members/ordinalMembers.ts';
+import { claimTemplateNames } from '../../state/needs/claims.ts';
+import { trimStatefulSet } from '../../state/objects/trim.ts';
+import type { Risk } from '../../plans/model/consequences.ts';
+import { stepObject, type AnySet, type Item, type SetItem } from '../../plans/model/item.ts';
+import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
+import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import { bytes } from '../../plans/steps/growClaim.worker.ts';
+import { merged } from '../../plans/model/mergePatch.ts';
+import { tryCreation, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
+import { rolloutOf } from '../rollout/planRollout.worker.ts';
+
+type Spec = NonNullable<AnySet['spec']>;
+
+/**
+ * Returns the step that gives a StatefulSet the immutable fields of `wanted`, or undefined if it has them.
+ * The other fields need a later step.
+ * @throws UserError if the new set is invalid, or can't take over safely
+ */
+export async function planRecreation(
+  snapshot: Snapshot,
+  set: SetItem & Item,
+  wanted: Spec,
+): Promise<RecreateSetStep | undefined> {
+  const { object, saved } = recreation(snapshot, set, immutablePart(wanted));
+  // The server validates the user's text, and adds its defaults.
+  const { spec = {} } = await tryCreation(snapshot.client, object, saved, snapshot.signal);
+  if (isSameJson(replaceableFields(set.raw.spec ?? {}), replaceableFields(spec))) return undefined;
+  assertNoScaleDownBetween(snapshot, set, wanted);
+  return recreation(snapshot, set, immutablePart(spec));
+}
+
+export function immutablePart(spec: Spec = {}, fields: readonly (keyof Spec)[] = REPLACEABLE): Spec {
+  return Object.fromEntries(fields.map((field) => [field, spec[field]]));
+}
+
+/**
+ * Returns the step that re-creates a StatefulSet with new values for some fields of its spec.
+ * @throws UserError if a claim template is removed, or the old revision of a held rollout can't be read
+ */
+export function recreation(snapshot: Snapshot, set: SetItem & Item, fields: object): RecreateSetStep {
+  const { client } = snapshot;
+  const { kind, namespace = '', name, uid, raw } = set;
+  const rollout = rolloutOf(snapshot, set);
+  const spec = { ...raw.spec, ...fields };
+  assertTemplatesKept(set, spec);
+  const isHeld = Boolean(spec.updateStrategy?.rollingUpdate?.partition) && rollout.current !== rollout.update;
+  const heldTemplate = isHeld ? rollout.templateOf(rollout.current) : undefined;
+  if (isHeld && !heldTemplate) {
+    throw new UserError({
+      code: 'invalid',
+      message: l10n.t(
+        "Re-creating {0} would end the hold on its rollout, because revision {1} can't be read.",
+        name,
+        rollout.current,
+      ),
+      remedy: l10n.t('Continue the rollout or roll back first.'),
+    });
+  }
+  const saved = {
+    set: { kind, context: client.target.context.name, namespace, name, uid },
+    manifest: JSON.stringify({ ...raw, spec }),
+    heldTemplate,
+    savedAt: client.clock.date(),
+  };
+  return { type: 'recreateSet', object: stepObject(set), saved };
+}
+
+function assertTemplatesKept({ name, raw }: SetItem, { volumeClaimTemplates }: Spec): void {
+  // The server hasn't validated the new templates yet.
+  const names = [volumeClaimTemplates].flat().map((template) => template?.metadata?.name);
+  const removed = claimTemplateNames(raw.spec ?? {}).find((template) => !names.includes(template));
+  if (removed === undefined) return;
+  throw new UserError({
+    code: 'invalid',
+    message: l10n.t(
+      'Claim template "{0}" can\'t be removed or renamed: the pods of {1} would restart without their data.',
+      removed,
+      name,
+    ),
+    remedy: l10n.t('Keep the template, or create another StatefulSet and copy the data.'),
+  });
+}
+
+/**
+ * A dry run on the old set would reject the mounts of new claim templates. Returns functions that add a volume
+ * for each to the request, and remove them from the response.
+ */
+export function standInVolumes(old: Spec = {}, wanted: Spec = {}) {
+  const volumesOf = (spec: Spec = {}) => spec.template?.spec?.volumes ?? [];
+  const volumeIn = (spec: Spec, name: string) => volumesOf(spec).find((volume) => volume.name === name);
+  const names = claimTemplateNames(wanted).filter(
+    (name) => !claimTemplateNames(old).includes(name) && !volumeIn(wanted, name),
+  );
+  // A copy of an existing volume can't clash with it.
+  const added = names.map(
+    (name) => volumeIn(old, name) ?? { name, persistentVolumeClaim: { claimName: name } },
+  );
+  const withVolumes = (set: AnySet, volumes: readonly object[]): AnySet => {
+    const spec = { volumes: volumes.length > 0 ? volumes : null };
+    return names.length === 0 ? set : (merged(set, { spec: { template: { spec } } }) as AnySet);
+  };
+  return {
+    addTo: (request: AnySet) => withVolumes(request, [...volumesOf(wanted), ...added]),
+    removeFrom: (response: AnySet) =>
+      withVolumes(
+        response,
+        volumesOf(response.spec).filter(({ name = '' }) => !names.includes(name)),
+      ),
+  };
+}
+
+/** Says that a set is re-created, and what that means for its claims. */
+export function recreationRisk({ object, saved }: RecreateSetStep, { spec: old = {} }: AnySet = {}): Risk {
+  const { spec = {} } = definitionOf(saved);
+  const sentences = [
+    l10n.t(
+      'StatefulSet {0} is re-created and adopts its pods, because immutable fields change.',
+      object.name,
+    ),
+  ];
+  if (!isSameJson(claimTemplateNames(old), claimTemplateNames(spec)))
+    sentences.push(l10n.t('No data is copied to the claims of a new template.'));
+  else if (
+    !isSameJson(replaceableFields(old).volumeClaimTemplates, replaceableFields(spec).volumeClaimTemplates)
+  )
+    sentences.push(
+      l10n.t('Bound claims keep their size and storage class. To change the size, use Grow Volumes.'),
+    );
+  return { code: 'immutable', level: 'other', message: sentences.join(' ') };
+}
+
+/**
+ * A re-created set gets its other changes in a second step. With `Parallel`, it would finish a blocked scale-down before that.
+ * @throws UserError if it could then delete pods or claims that `wanted` keeps
+ */
+function assertNoScaleDownBetween(snapshot: Snapshot, set: SetItem & Item, wanted: Spec): void {
+  const { spec: old = {} } = set.raw;
+  if (wanted.podManagementPolicy !== 'Parallel' || old.podManagementPolicy === 'Parallel') return;
+  const range = trimStatefulSet(set.raw);
+  if (snapshot.podsOf(set).every(({ name }) => isInRange(range, parseOrdinal(set.name, name) ?? -1))) return;
+  const fields = ['replicas', 'ordinals', 'persistentVolumeClaimRetentionPolicy'] as const;
+  const changed = fields.find((field) => !isSameJson(old[field], wanted[field]));
+  if (changed === undefined) return;
+  throw new UserError({
+    code: 'invalid',
+    message: l10n.t(
+      '{0} is scaling down, and Parallel would finish that before {1} changes.',
+      set.name,
+      changed,
+    ),
+    remedy: l10n.t('Change {0} first, and podManagementPolicy afterward.', changed),
+  });
+}
+
+/** Returns the replaceable fields, with the server's defaults filled in. */
+function replaceableFields(spec: Spec): Record<(typeof REPLACEABLE)[number], unknown> {
+  return {
+    serviceName: spec.serviceName ?? '',
+    podManagementPolicy: spec.podManagementPolicy ?? 'OrderedReady',
+    volumeClaimTemplates: (spec.volumeClaimTemplates ?? []).map(({ metadata = {}, spec: claim = {} }) => {
+      const resources = [claim.resources?.requests, claim.resources?.limits].map((amounts) =>
+        bytes(amounts?.storage),
+      );
+      return [
+        metadata.name,
+        metadata.labels ?? {},
+        metadata.annotations ?? {},
+        { volumeMode: 'Filesystem', ...claim, resources },
+      ];
+    }),
+  };
+}

@@ -60,7 +60,7 @@ async function walk({ window, cluster, t }: Journey): Promise<void> {
     await window.page.keyboard.press('Control+S');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone(`${name}-plan`);
-    await window.dialog('Apply');
+    await window.dialog(/^Apply/);
     await untilReady(cluster, namespace, name);
   };
   const probe = (...command: string[]) => ({ exec: { command }, periodSeconds: 1 });

@@ -44,7 +44,7 @@ journey(namespace, 'the title alone shows which dialogs are dangerous', {}, asyn
   await check('roll-back', /\?$/, 'Roll Back');
   await start('Grow Volumes', 'cart');
   await window.type('2Mi');
-  await check('grow-volumes', /\?$/, 'Grow');
+  await check('grow-volumes', /\?$/, 'Grow and Re-create cart');
 
   await start('Delete Workload', 'cart', 'Delete, Keep Claims');
   await check('delete', /\? The pods won't come back\.$/, 'Show Plan');

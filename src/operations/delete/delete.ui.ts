@@ -8,6 +8,7 @@ import { shortName, type ClusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
+import type { ObjectRef } from '../../plans/model/refs.ts';
 import type { OperationOf } from '../operation.ts';
 import { confirmPlan, targetOf, type ConfirmDeps, type Decision, type Question } from '../confirm.ui.ts';
 import { losesData } from '../../plans/dialog/planText.ts';
@@ -73,10 +74,16 @@ async function deleteObjects(
     message,
     action,
   });
+  const isSelected = ({ kind, name }: ObjectRef): boolean =>
+    wanted.objects.some((object) => object.kind === kind && object.name === name);
   const all = question(
     'nothing',
     (place) => vscode.l10n.t('Delete {0} with all data in {1}?', what, place),
-    vscode.l10n.t('Delete'),
+    // If the volumes are retained, "Lose Data" doesn't stand for the claims.
+    (plan) =>
+      !losesData(plan) && plan.steps.some(({ object }) => !isSelected(object))
+        ? vscode.l10n.t('Delete with Claims')
+        : vscode.l10n.t('Delete'),
   );
   const keepPods = question(
     'pods',

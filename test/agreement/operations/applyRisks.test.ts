@@ -150,7 +150,6 @@ describe('Apply', { concurrency: 4 }, () => {
 
   for (const [name, first, claims] of [
     ['add', mounting(['data']), ['data', 'wal']],
-    ['rename', mounting(['data']), ['wal']],
     ['persist', withEmptyDir(), ['data']],
   ] as const) {
     test(`Apply gives a StatefulSet a new claim template with its mount: ${name}`, async () => {
@@ -184,43 +183,13 @@ describe('Apply', { concurrency: 4 }, () => {
     ['scratch', apply],
     ['scratch-client', kubectlApply],
   ] as const) {
-    test(`Apply replaces a claim template with an emptyDir, and keeps the claims: ${name}`, async () => {
+    test(`Apply refuses to replace a claim template with an emptyDir: ${name}`, async () => {
       await create(here.manifest(name, { ...mounting(['data']), whenDeleted: 'Delete' }));
       await here.ready(name);
-      const claim = await here.uid('pvc', `data-${name}-0`);
-      const next = here.manifest(name, {
-        ...withEmptyDir({ volumeClaimTemplates: undefined }),
-        image: 'db:2',
-      });
-      const done = await performWith(client, {
-        type: 'apply',
-        objects: [written(next)],
-        namespace,
-        files: ['-f', 'a.yaml'],
-      });
-      assert.deepEqual(effectsOn('Pod', done), [`recreate ${name}-0`, `recreate ${name}-1`]);
-      assert.deepEqual(effectsOn('PersistentVolumeClaim', done), []);
-      assert.deepEqual(done.kubectl, [], 'kubectl would create the set with the old pod template');
-      await here.runs(name, ['db:2', 'db:2']);
-      assert.equal(await here.uid('pvc', `data-${name}-0`), claim);
-      assert.deepEqual(verdicts(await plan(next)), ['unchanged']);
+      const next = here.manifest(name, withEmptyDir({ volumeClaimTemplates: undefined }));
+      await assert.rejects(plan(next), /"data" can't be removed or renamed/);
     });
   }
-
-  test('Resume completes the removal of a mounted claim template', async () => {
-    await apply(here.manifest('resumed', mounting(['data'])));
-    await here.ready('resumed');
-    const stored: SavedSet[] = [];
-    const save = (saved: SavedSet) => Promise.reject(new Error(`Stopped after ${stored.push(saved)} set`));
-    const next = here.manifest('resumed', { ...withEmptyDir(), image: 'db:2' });
-    await assert.rejects(
-      performWith(client, operation([next]), { savedSets: { save, forget: save } }),
-      /Stopped/,
-    );
-    const done = await performWith(client, { type: 'resume', saved: stored[0] ?? assert.fail() });
-    assert.deepEqual(effectsOn('Pod', done), ['recreate resumed-0', 'recreate resumed-1']);
-    await here.runs('resumed', ['db:2', 'db:2']);
-  });
 
   test('Resume restores the retention policy, however often it is interrupted', async () => {
     const policy = (whenDeleted: string) => ({ persistentVolumeClaimRetentionPolicy: { whenDeleted } });
@@ -241,14 +210,12 @@ describe('Apply', { concurrency: 4 }, () => {
     assert.equal(live?.spec.persistentVolumeClaimRetentionPolicy.whenDeleted, 'Delete');
   });
 
-  test('Apply keeps a rollout on hold when claim templates change, or is refused', async () => {
+  test('Apply keeps a rollout on hold when it adds a claim template', async () => {
     const held = { updateStrategy: { rollingUpdate: { partition: 1 } } };
     await apply(here.manifest('held', mounting(['data'], held)));
     await here.ready('held');
-    await assert.rejects(plan(here.manifest('held', withEmptyDir({ ...noClaims, ...held }))), /partition/);
     await apply(here.manifest('held', { ...mounting(['data'], held), image: 'db:2' }));
     await here.runs('held', ['db:1', 'db:2']);
-    await assert.rejects(plan(here.manifest('held', mounting(['wal'], held))), /partition/);
     await apply(here.manifest('held', { ...mounting(['data', 'wal'], held), image: 'db:3' }));
     await here.ready('held');
     await replacePods('held');

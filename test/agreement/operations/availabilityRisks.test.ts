@@ -15,6 +15,7 @@ import {
   answering,
   assertDangerous,
   codesOf,
+  crash,
   file,
   isReady,
   noClaims,
@@ -154,7 +155,9 @@ test('a held rollout still holds after Grow Volumes', async () => {
   await here.ready('held');
   const old = await uidsOf('held');
   await using _resizer = fakeResizer(cluster, namespace);
-  const [{ text }] = await answering(['2Mi', 'Grow'], () => growVolumes(deps, setRow(set)));
+  const [{ text }] = await answering(['2Mi', 'Grow and Re-create held'], () =>
+    growVolumes(deps, setRow(set)),
+  );
   assert.match(text, /^Will be re-created: StatefulSet held$/m);
   assert.match(fake.texts('information').join(), /^Grew the volumes of held to 2Mi\./);
   const grown = await here.ready('held');
@@ -177,7 +180,10 @@ test('Roll Back names only the pod that it re-creates', async () => {
     const pod = (await here.pods('stuck'))[4];
     return pod?.metadata.uid !== old[4] && pod?.status?.phase === 'Running';
   });
-  const [{ text }] = await answering(['Revision 1', 'Roll Back'], () => rollBack(deps, setRow(set)));
+  await crash(cluster, namespace, 'stuck-4');
+  const [{ text }] = await answering(['Revision 1', 'Roll Back and Replace stuck-4'], () =>
+    rollBack(deps, setRow(set)),
+  );
   assert.match(text, /^Will be re-created: Pod stuck-4$/m);
   await here.runs('stuck', Array<string>(5).fill('db:1'));
   assert.deepEqual((await uidsOf('stuck')).slice(0, 4), old.slice(0, 4));
@@ -199,7 +205,7 @@ test('Force Delete names the finalizer that keeps a pod', async (t) => {
 /** Runs Grow Volumes. The volume grows only after `meanwhile`, which runs while the command waits. */
 async function growSlowly(name: string, meanwhile: () => Promise<unknown>): Promise<void> {
   const set = await here.create(name);
-  const growing = answering(['2Mi', 'Grow'], () => growVolumes(deps, setRow(set)));
+  const growing = answering(['2Mi', `Grow and Re-create ${name}`], () => growVolumes(deps, setRow(set)));
   growing.catch(() => undefined);
   await eventually('the claim has the new size', async () =>
     JSON.stringify(await here.get('pvc', `data-${name}-0`)).includes('"2Mi"'),
@@ -280,8 +286,8 @@ test('Apply offers the manifest of a missing namespace from the same folder', as
   );
   const others = [simple('Namespace', missing.namespace), missing.object('v1', 'ConfigMap', 'unrelated')];
   fake.files = { ...fake.files, '/app/base.yaml': others.map((one) => JSON.stringify(one)).join('\n---\n') };
-  const [{ text }] = await answering(['Apply'], () => applyManifest(deps, manifest));
-  assert.match(text, /doesn't exist. Its manifest in the same folder is applied, too/);
+  const [{ text }] = await answering(['Apply and Create Namespace'], () => applyManifest(deps, manifest));
+  assert.match(text, /^Apply 2 objects .*, and create namespace \S+\?/);
   await missing.ready('db');
   assert.equal(await missing.get('configmap', 'unrelated'), undefined);
 });

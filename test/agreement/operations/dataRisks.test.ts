@@ -260,7 +260,7 @@ test('Discard warns about the only copy of a missing set, and opens it', async (
 test('Discard restores the retention policy that the re-creation has changed', async () => {
   const saved = await interruptedGrowth(await here.create('undone', { whenDeleted: 'Delete' }));
   await here.change('undone', retainAll);
-  const [dialog] = await answering(['Discard…', 'Discard'], () => finish(saved));
+  const [dialog] = await answering(['Discard…', 'Discard and Restore Policy'], () => finish(saved));
   assert.match(dialog.text, /gets whenDeleted: Delete/);
   assert.equal((await here.set('undone')).spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted, 'Delete');
 });

@@ -249,7 +249,7 @@ test('Grow Volumes rejects a smaller size, and explains how to finish after a ca
   await assert.rejects(grow('1M'), { code: 'cancelled' });
   assert.match(fake.texts('input').join(), /at least 1Mi/);
   await grow('1024Ki');
-  await assert.rejects(grow('2Mi', 'Grow'), { code: 'cancelled' });
+  await assert.rejects(grow('2Mi', `Grow and Re-create ${set.name}`), { code: 'cancelled' });
   assert.match(fake.texts('information').join(), /run Grow Volumes again and enter 2Mi/);
 });
 
@@ -307,9 +307,12 @@ test("doesn't offer to re-create a set with values that are invalid in a new set
 test("doesn't revert a retention policy that was changed during the confirmation", async () => {
   await create('kept');
   const deps = interfering('patch', 'sts/kept', '-p', RETAIN);
-  await assert.rejects(apply(definition('kept', { serviceName: 'other' }), ['Apply'], deps), {
-    code: 'cancelled',
-  });
+  await assert.rejects(
+    apply(definition('kept', { serviceName: 'other' }), ['Apply and Re-create kept'], deps),
+    {
+      code: 'cancelled',
+    },
+  );
   assert.match(fake.texts('dialog')[1] ?? '', /gets whenDeleted: Delete/);
   assert.equal(await read('kept', POLICY), 'Retain');
 });

@@ -233,14 +233,14 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
 
     // The worker crashes while it waits for the volume.
     const waiting = new Promise<void>((resolve) => worker.client.on(planProgress, () => resolve()));
-    const first = run(growVolumes, '2Gi', "Don't Retain Volumes", 'Grow');
+    const first = run(growVolumes, '2Gi', "Don't Retain Volumes", 'Grow and Re-create pg');
     await Promise.race([first, waiting]);
     await Promise.all([crash(), assert.rejects(first, { reason: 'WorkerStopped' })]);
     await outage();
     await successor('');
 
     await using _resizer = fakeResizer(cluster, namespace);
-    const growing = run(growVolumes, '2Gi', "Don't Retain Volumes", 'Grow');
+    const growing = run(growVolumes, '2Gi', "Don't Retain Volumes", 'Grow and Re-create pg');
     await Promise.race([
       growing,
       eventually(

@@ -179,9 +179,9 @@ function withDialogs(): void {
     assert.deepEqual(effectsOn('Pod', plan), ['recreate zone-1']);
     assert.deepEqual(effectsOn('PersistentVolume', plan), [`update ${volumeFor('data-zone-1')}`]);
     const isUnchanged = async () => assert.deepEqual(await planOf(worker, replacing(set)), plan);
-    const [{ text, buttons }] = await answering([isUnchanged, 'Replace'], command(set));
+    const [{ text, buttons }] = await answering([isUnchanged, 'Retain and Replace'], command(set));
     assert.match(text, /data-zone-1 starts empty\. zone-1 must get its data back from its peers/);
-    assert.deepEqual(buttons, ['Show Plan', 'Replace']);
+    assert.deepEqual(buttons, ['Show Plan', 'Retain and Replace']);
     await assertReplaced(set, before, ['zone-1'], ['data-zone-1']);
   });
 
@@ -201,7 +201,7 @@ function withDialogs(): void {
     await until<Claim>('pvc', 'logs-many-1', ({ status }) => status?.phase === 'Bound');
     const before = await uidsOf(set);
     const [first] = await answering(['Replace Only data-many-1'], command(set));
-    const [second] = await answering(['Include These Volumes', 'Replace'], command(set));
+    const [second] = await answering(['Include These Volumes', 'Retain and Replace'], command(set));
     assert.match(first.text, /many-1 still can't start .* more volumes there: wal-many-1\./);
     assert.match(second.text, /Will be kept: PersistentVolumeClaim logs-many-1/);
     await assertReplaced(set, before, ['many-1'], lost);
@@ -215,7 +215,7 @@ function withDialogs(): void {
       await assertReplaced(set, before, ['twice-1'], ['data-twice-1']);
     };
     await assert.rejects(
-      answering([colleague, 'Replace'], command(set)),
+      answering([colleague, 'Retain and Replace'], command(set)),
       /data-twice-1 was replaced in the meantime/,
     );
   });

@@ -9,7 +9,8 @@ import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { listRevisions } from '../../../src/operations/rollout/serve.worker.ts';
 import { performWith, planWith, runSteps } from './clientSupport.ts';
 import { effectsOn, keptNames, riskCodes } from './commandSupport.ts';
-import { deletePod } from '../../../src/plans/steps/deletePod.worker.ts';
+import { types } from '../../../src/plans/model/item.ts';
+import { plannedStep } from '../../../src/plans/plan.worker.ts';
 import { untilReady } from '../controllers.ts';
 
 const cluster = await sharedCluster();
@@ -76,7 +77,12 @@ describe('operations on a StatefulSet', { concurrency: 4 }, () => {
     const pod = async (): Promise<string> =>
       cluster.must(['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.uid}']);
     const uid = await pod();
-    await deletePod(client, { object: { namespace: namespace.name, name: 'db-0', uid }, after: set });
+    const object = { ...types.Pod, namespace: namespace.name, name: 'db-0', uid };
+    const steps = [{ type: 'deletePod', object, after: { ...set, ...types.StatefulSet } } as const].map(
+      plannedStep,
+    );
+    const operation = { type: 'unblock', set } as const;
+    await runSteps(client, operation, { ...(await planWith(client, operation)), steps, risks: [] });
     assert.equal(await pod(), uid);
     const deleted = ['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.deletionTimestamp}'];
     assert.equal(await cluster.must(deleted), '');

@@ -64,7 +64,10 @@ export function fakePlanner({
     const { target, operation } = params as PlanRequest;
     planned.push(operation);
     return {
-      plan: plan(operation),
+      plan: {
+        ...plan(operation),
+        ...(operation.retainVolumes && { extras: [{ type: 'retainVolumes', names: ['pv'] }] }),
+      },
       cluster: { ...target, label: target.context, server: 'https://test', isProtected },
     };
   };

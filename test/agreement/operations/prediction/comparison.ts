@@ -1,3 +1,5 @@
+import type { V1PodSpec } from '@kubernetes/client-node';
+import type { Json } from '../../../../src/kube/api/types.ts';
 import type { Effect } from '../../../../src/plans/model/consequences.ts';
 import type { Plan } from '../../../../src/operations/protocol.ts';
 import { isReady, type Live, type View } from './observer.ts';
@@ -96,6 +98,7 @@ export class Comparison {
     return [
       ...this.#unlistedObjects(),
       ...this.#unlistedChanges(),
+      ...this.#hiddenData(),
       ...this.#dueEffects(moment).flatMap((effect) => this.#falseObstacle(effect, moment)),
       ...this.#counts({ includesDelayed: true }).flatMap(({ what, actual, predicted }) =>
         actual > predicted ? `${actual} ${what}, not ${predicted}` : [],
@@ -184,6 +187,24 @@ export class Comparison {
       return unlistedChanges(old, now, listed).map(
         (text) => `changed, but not listed: ${label(old)} ${text}`,
       );
+    });
+  }
+
+  /** Compares the risk `data-unmounted` with the mounts of the new pods, and of the template. */
+  #hiddenData(): readonly string[] {
+    const seesData = (spec: Json<V1PodSpec> | undefined) =>
+      spec?.containers?.[0]?.volumeMounts?.some(
+        ({ mountPath, subPath }) => mountPath === '/data' && !subPath,
+      );
+    if (this.#plan.risks.some(({ code }) => code === 'data-unmounted')) {
+      const { template, ordinals } = this.#world.set?.spec ?? {};
+      const isSame = seesData(template?.spec) && (ordinals?.start ?? 0) === this.#world.scenario.set.start;
+      return isSame ? ['the plan warns of unmounted data, but the mount is the same'] : [];
+    }
+    return this.#added('Pod').flatMap((pod) => {
+      const claim = this.#view.named('PersistentVolumeClaim', `data-${pod.metadata.name}`);
+      const isHidden = claim && this.#before.has(claim.metadata.uid) && !seesData(pod.spec);
+      return isHidden ? `no longer sees its data, without a warning: ${label(pod)}` : [];
     });
   }
 

@@ -65,6 +65,8 @@ function dryRuns({ api }: Cluster, world: World, operation: Operation): readonly
       return remove([...claims, ...pods]);
     case 'apply':
       return operation.objects.some(({ text }) => text.includes('"other"')) ? recreate() : patch(sets);
+    case 'edit':
+      return JSON.stringify(operation.edited).includes('"other"') ? recreate() : patch(sets);
     case 'grow': {
       // Dry runs don't add up, so one claim asks for the growth of all.
       const growing = claims.filter(

@@ -43,6 +43,8 @@ const historyArbitrary = fc.record({
     ),
   ),
   unready: sometimes(35, fc.array(index, { minLength: 1, maxLength: 2 })),
+  /** How many of the pods that aren't ready keep crashing. */
+  crashing: fc.nat(2),
   failedNode: sometimes(12, index),
   finalizer: sometimes(12, index),
   wasScaledDown: chance(25),
@@ -72,12 +74,16 @@ const changeArbitrary = fc.oneof(
     }),
   },
   {
-    weight: 3,
+    weight: 8,
     arbitrary: fc.record({
       type: fc.constant('apply'),
+      /** Makes the same change with Edit Workload. */
+      isEdit: chance(50),
+      reversed: sometimes(45, fc.constantFrom('env', 'initContainers', 'tolerations')),
+      mount: sometimes(40, fc.constantFrom('moved', 'subPath', 'removed', 'added')),
       replicas: sometimes(50, fc.nat(4)),
       start: sometimes(10, fc.constant(1)),
-      hasNewImage: chance(50),
+      hasNewImage: chance(35),
       policy: sometimes(40, policy),
       isImmutable: chance(20),
     }),

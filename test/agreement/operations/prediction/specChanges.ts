@@ -5,10 +5,27 @@ import type { Live } from './observer.ts';
 function leavesOf(value: unknown, path: string): readonly (readonly [string, string])[] {
   if (value === undefined || value === null) return [];
   if (typeof value !== 'object') return [[path, JSON.stringify(value).replaceAll('"', '')]];
-  if (!Array.isArray(value))
-    return Object.entries(value).flatMap(([key, child]) => leavesOf(child, `${path}.${key}`));
+  return [...childrenOf(value)].flatMap(([key, child]) => leavesOf(child, path + key));
+}
+
+/** Returns the paths of the lists in which the remaining named items have another order. */
+function reorderedLists(before: unknown, after: unknown, path: string): readonly string[] {
+  const [old, next] = [childrenOf(before), childrenOf(after)];
+  const kept = [...old.keys()].filter((key) => next.has(key));
+  const isReordered =
+    Array.isArray(before) && kept.join() !== [...next.keys()].filter((key) => old.has(key)).join();
+  const inner = kept.flatMap((key) => reorderedLists(old.get(key), next.get(key), path + key));
+  return isReordered ? [path, ...inner] : inner;
+}
+
+/** Returns the children of a value by their parts of a path, such as `.image` or `[main]`. */
+function childrenOf(value: unknown): ReadonlyMap<string, unknown> {
+  if (typeof value !== 'object' || value === null) return new Map();
+  if (!Array.isArray(value)) return new Map(Object.entries(value).map(([key, child]) => [`.${key}`, child]));
   const items = value as readonly { name?: string; metadata?: { name?: string } }[];
-  return items.flatMap((item, at) => leavesOf(item, `${path}[${item.name ?? item.metadata?.name ?? at}]`));
+  const names = items.map((item) => item.name ?? item.metadata?.name);
+  const isUnique = new Set(names).size === names.length;
+  return new Map(items.map((item, at) => [`[${(isUnique && names[at]) || at}]`, item]));
 }
 
 /** Finds the differences between two specs that `listed` lacks, or for which it has another value. */
@@ -19,13 +36,18 @@ export function unlistedChanges(
 ): readonly string[] {
   const oldValues = new Map(leavesOf(before.spec, 'spec'));
   const newValues = new Map(leavesOf(after.spec, 'spec'));
-  return [...new Set([...oldValues.keys(), ...newValues.keys()])].flatMap((path) => {
+  const changeAt = (path: string) =>
+    listed.findLast(
+      (change) =>
+        change.path === path || path.startsWith(`${change.path}.`) || path.startsWith(`${change.path}[`),
+    );
+  const reordered = reorderedLists(before.spec, after.spec, 'spec').filter((path) => !changeAt(path));
+  const changed = [...new Set([...oldValues.keys(), ...newValues.keys()])].flatMap((path) => {
     const from = oldValues.get(path) ?? '';
     const to = newValues.get(path) ?? '';
-    const change = listed.findLast(
-      (one) => one.path === path || path.startsWith(`${one.path}.`) || path.startsWith(`${one.path}[`),
-    );
+    const change = changeAt(path);
     const isListed = change ? change.path !== path || (change.to ?? to) === to : from === to;
     return isListed ? [] : `${path}: "${from}" → "${to}"`;
   });
+  return [...changed, ...reordered.map((path) => `${path}: order`)];
 }

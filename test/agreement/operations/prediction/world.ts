@@ -4,7 +4,10 @@ import { delays, notReadyLabel, unreadyLabel } from '../../../../dev/cluster/kwo
 import { nodeObject } from '../../../../dev/cluster/nodes.ts';
 import { eventually } from '../../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../../src/operations/operation.ts';
+import type { RawObject } from '../../../../src/kube/api/types.ts';
+import { merged } from '../../../../src/plans/model/mergePatch.ts';
 import type { NamedSet } from '../../../../src/plans/model/refs.ts';
+import { crash } from '../scenarioSupport.ts';
 import { isReady, View, type Live, type Observer } from './observer.ts';
 import { Obstacles, PATIENCE } from './obstacles.ts';
 import type { Scenario } from './scenarios.ts';
@@ -36,6 +39,15 @@ const claimSpec = {
   accessModes: ['ReadWriteOnce'],
   storageClassName: 'expandable',
   resources: { requests: { storage: '1Mi' } },
+};
+type Change = Scenario['changes'][number] & { type: 'apply' };
+
+const dataMount = { name: 'data', mountPath: '/data' };
+const changedMounts = {
+  moved: [{ ...dataMount, mountPath: '/other' }],
+  subPath: [{ ...dataMount, subPath: 'db' }],
+  removed: [],
+  added: [dataMount, { ...dataMount, mountPath: '/other' }],
 };
 const at = <T>(all: readonly T[], index: number): T | undefined => all[index % all.length];
 
@@ -267,6 +279,7 @@ export class World implements AsyncDisposable {
       case 'deletePods':
         return { ...change, pods: [...new Set(change.pods.flatMap(pod))] };
       case 'apply':
+        if (change.isEdit) return this.#editing(set, change);
         return { type: 'apply', namespace, objects: [this.#written(this.#changedManifest(change))] };
       case 'delete':
         return { type: 'delete', namespace, keep: change.keep, objects: this.#toDelete(change) };
@@ -279,6 +292,12 @@ export class World implements AsyncDisposable {
       default:
         return this.#isStateful ? { ...change, set } : undefined;
     }
+  }
+
+  #editing(set: NamedSet, change: Change): Operation {
+    const base = this.set as RawObject;
+    const { spec } = this.#changedManifest(change);
+    return { type: 'edit', set, base, edited: merged(base, { spec }) as RawObject };
   }
 
   #replacing(set: NamedSet, pod: string): Operation | undefined {
@@ -305,7 +324,7 @@ export class World implements AsyncDisposable {
     this.#observer.views.delete(this.namespace);
   }
 
-  #manifest() {
+  #manifest(change?: Change) {
     const { kind, replicas, start, podManagementPolicy, whenDeleted, whenScaled, ...set } = this.scenario.set;
     const rollingUpdate =
       set.surges && !this.#isStateful
@@ -340,7 +359,7 @@ export class World implements AsyncDisposable {
         selector: { matchLabels: { app: 'db' } },
         template: {
           metadata: this.#podMetadata('db'),
-          spec: { ...this.#podSpec(), terminationGracePeriodSeconds: set.gracePeriod, volumes },
+          spec: { ...this.#podSpec(change), terminationGracePeriodSeconds: set.gracePeriod, volumes },
         },
       },
     };
@@ -350,24 +369,34 @@ export class World implements AsyncDisposable {
     return { labels: { app }, annotations: { [delays.terminate]: '1h' } };
   }
 
-  #podSpec(): object {
+  #podSpec({ reversed, mount }: Partial<Change> = {}): object {
+    const lists = {
+      env: ['A', 'B'].map((name) => ({ name, value: '1' })),
+      initContainers: ['a', 'b'].map((name) => ({
+        name,
+        image: 'init:1',
+        ...this.obstacles.containerFields,
+      })),
+      tolerations: [POOL, 'unused'].map((key) => ({ key, operator: 'Exists' })),
+    };
+    if (reversed) lists[reversed].reverse();
+    const { env, ...podLists } = lists;
+    const mounts = mount ? changedMounts[mount] : [dataMount];
+    const volumeMounts = this.#isStateful && this.scenario.set.hasTemplate ? mounts : [];
     return {
+      ...podLists,
       serviceAccountName: 'pods',
       nodeSelector: { [POOL]: this.#pool },
-      tolerations: [{ key: POOL, operator: 'Exists' }],
-      containers: [{ name: 'main', image: `db:${this.#images}`, ...this.obstacles.containerFields }],
+      containers: [
+        { name: 'main', image: `db:${this.#images}`, env, volumeMounts, ...this.obstacles.containerFields },
+      ],
     };
   }
 
-  #changedManifest({
-    replicas,
-    start,
-    hasNewImage,
-    policy,
-    isImmutable,
-  }: Scenario['changes'][number] & { type: 'apply' }) {
+  #changedManifest(change: Change) {
+    const { replicas, start, hasNewImage, policy, isImmutable } = change;
     if (hasNewImage) this.#images++;
-    const manifest = this.#manifest();
+    const manifest = this.#manifest(change);
     if (!this.#isStateful) return manifest;
     const spec = {
       ...manifest.spec,
@@ -462,8 +491,10 @@ export class World implements AsyncDisposable {
 
   /** A failed node has no working kubelet: its pods aren't ready, and can't terminate. */
   async #breakPods(): Promise<void> {
-    const { unready = [], failedNode, finalizer } = this.scenario.history;
+    const { unready = [], crashing, failedNode, finalizer } = this.scenario.history;
     for (const index of unready) await this.#makeUnready(at(this.pods, index));
+    for (const { metadata } of unready.slice(0, crashing).flatMap((index) => at(this.pods, index) ?? []))
+      await crash(this.#cluster, this.namespace, metadata.name);
     if (finalizer !== undefined) await this.#patchPod(at(this.pods, finalizer), { finalizers: [FINALIZER] });
     const node = failedNode === undefined ? undefined : at(this.pods, failedNode)?.spec?.nodeName;
     const hasForeignPod = this.view

@@ -108,7 +108,10 @@ test("explains why a file can't be applied, without a dialog", async () => {
 
 test("takes over another tool's fields only after showing them and asking", async () => {
   fake.files = { '/a.yaml': configMap('a') };
-  const { runs, deps: all } = deps({ risks: [risk('data', 'conflict', 'Takes over data.color from helm.')] });
+  const { runs, deps: all } = deps({
+    risks: [risk('data', 'conflict', 'Takes over data.color from helm.')],
+    extras: [{ type: 'takeOverFields', names: ['a'] }],
+  });
   fake.reset('Apply');
   await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'cancelled' });
   assert.match(fake.texts('dialog').join(), /data\.color from helm/);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, suite, test } from 'node:test';
 import { sharedCluster } from '../../../../dev/cluster/cluster.ts';
+import { actionWith, questionWith } from '../../../../src/operations/extras.ts';
 import type { Plan } from '../../../../src/operations/protocol.ts';
 import type { KubectlCommand } from '../../../../src/plans/steps/helpers/kubectl.ts';
 import { expandableClass, fakeResizer } from '../../../support/fakeResizer.ts';
@@ -97,11 +98,12 @@ function writesOf(commands: readonly KubectlCommand[]): readonly string[] {
     .map((line) => line.replace(/ -.*/, '').replace(/\w+set\/db/, 'set'));
 }
 
-/** Returns the pods that the title of the dialog names. */
-function namedPods(plan: Plan): readonly string[] {
-  return plan.steps.flatMap((step, i) =>
-    i > 0 && plan.steps[0]?.type !== 'deletePod' && step.type === 'deletePod' ? step.object.name : [],
-  );
+/** Returns the pods that the title and the button of the dialog name. */
+function namedPods({ extras }: Plan): readonly string[] {
+  const [inTitle, inButton] = [questionWith(extras, 'Change?'), actionWith(extras, 'Change')].map((text) => [
+    ...(text.match(/db-\w+/g) ?? []),
+  ]);
+  return inTitle?.filter((name) => inButton?.includes(name)) ?? [];
 }
 
 /** Runs the commands of the operation's plan. Only what the title names may go beyond the plain command. */
@@ -118,6 +120,7 @@ async function runCommands(twin: Twin, state: State, example: Case): Promise<voi
     writes.slice(plain),
     namedPods(plan).map((name) => `delete pod/${name}`),
   );
+  assert.equal(/re-create/i.test(questionWith(plan.extras, 'Change?')), writes.includes('replace'));
   for (const command of commands) await twin.run(command);
 }
 

@@ -1,6 +1,16 @@
 import { maskCredentials } from '../base/mask.ts';
 import { workloadsUsing } from '../state/session/claimUsers.ts';
 import type { Availability, Effect } from './model/consequences.ts';
+import { planApply } from '../operations/apply/planApply.worker.ts';
+import { planBrowse } from '../operations/browse/planBrowse.worker.ts';
+import { planDebug } from '../operations/debug/planDebug.worker.ts';
+import { planDelete } from '../operations/delete/planDelete.worker.ts';
+import { planEdit } from '../operations/edit/planEdit.worker.ts';
+import type { Availability, Effect, Risk } from './model/consequences.ts';
+import { extrasOf } from '../operations/extras.ts';
+import type { Operation } from '../operations/operation.ts';
+import { planCordon, planDrain } from '../operations/nodes/planNodes.worker.ts';
+import { planDeletePods, planDrill } from '../operations/pods/planPods.worker.ts';
 import { availabilityOf, effectsOf, keptClaims } from './simulation/effects.ts';
 import { hasType, isClaim, nameKey, refOf, stepObject, types } from './model/item.ts';
 import { threatenedUids, threatenedVolumes, threatsOf } from './risks/threats/claimThreats.ts';
@@ -57,8 +67,10 @@ export async function completePlan(
   const kept = certainlyKept(prediction, [...(draft.kept ?? []), ...keptClaims(prediction)])
     .filter(({ uid = '' }) => !deleted.has(uid))
     .map(refOf);
+  const extras = extrasOf(operation, steps);
   return {
     steps: steps.map(plannedStep),
+    extras,
     effects,
     risks: describeRisks(risks),
     availability,

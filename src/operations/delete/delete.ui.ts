@@ -8,6 +8,7 @@ import { shortName, type ClusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
+import type { ObjectRef } from '../../plans/model/refs.ts';
 import type { OperationOf } from '../operation.ts';
 import { confirmPlan, targetOf, type ConfirmDeps, type Decision, type Question } from '../confirm.ui.ts';
 import { losesData } from '../../plans/dialog/planText.ts';
@@ -73,10 +74,16 @@ async function deleteObjects(
     message,
     action,
   });
+  const isSelected = ({ kind, name }: ObjectRef): boolean =>
+    wanted.objects.some((object) => object.kind === kind && object.name === name);
   const all = question(
     'nothing',
     (place) => vscode.l10n.t('Delete {0} with all data in {1}?', what, place),
-    vscode.l10n.t('Delete'),
+    // If the volumes are retained, "Lose Data" doesn't stand for the claims.
+    (plan) =>
+      !losesData(plan) && plan.steps.some(({ object }) => !isSelected(object))
+        ? vscode.l10n.t('Delete with Claims')
+        : vscode.l10n.t('Delete'),
   );
   const keepPods = question(
     'pods',
@@ -85,6 +92,7 @@ async function deleteObjects(
   );
   const keepData: Question = {
     ...question('data', (place) => vscode.l10n.t('Delete {0} in {1}?', what, place), keepingLabel),
+    extraInAction: (plan) => (keepsClaims(plan) ? 'detachClaims' : undefined),
     // If only data is left, there is nothing to choose.
     onPlan: (plan) => (plan.steps.length === 0 && plan.kept.length > 0 ? all : undefined),
     decision: (plan) => kindOfDeletion(plan, all, pods === 'ask' ? keepPods : undefined),
@@ -103,8 +111,12 @@ function mayOthersDelete({ risks }: Plan): boolean {
 
 /** Returns the label of the deletion that skips data. It promises to keep the claims only if the plan does. */
 function keepingLabel(plan: Plan): string {
+  return keepsClaims(plan) ? vscode.l10n.t('Delete, Keep Claims') : vscode.l10n.t('Delete');
+}
+
+function keepsClaims(plan: Plan): boolean {
   const isAtRisk = losesData(plan) || mayOthersDelete(plan);
-  return plan.kept.length > 0 && !isAtRisk ? vscode.l10n.t('Delete, Keep Claims') : vscode.l10n.t('Delete');
+  return plan.kept.length > 0 && !isAtRisk;
 }
 
 /** Offers the deletions that differ from `plan`, which is the one that skips data. */

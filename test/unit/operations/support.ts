@@ -35,6 +35,7 @@ export function planWith({
     availability: [],
     permissions: [],
     kubectl: [],
+    extras: [],
     fingerprint: 'first',
     ...fields,
   };
@@ -67,7 +68,10 @@ export function fakePlanner({
     const { target, operation } = params as PlanRequest;
     planned.push(operation);
     return {
-      plan: plan(operation),
+      plan: {
+        ...plan(operation),
+        ...(operation.retainVolumes && { extras: [{ type: 'retainVolumes', names: ['pv'] }] }),
+      },
       cluster: { ...target, label: target.context, server: 'https://test', isProtected },
     };
   };

@@ -56,11 +56,16 @@ async function walk({ window, cluster, t }: Journey): Promise<void> {
     await window.milestone(`${name}-editor`);
     await window.command('notifications.clearAll');
   };
-  const save = async (name: string): Promise<void> => {
+  const save = async (name: string, { isRunning = false } = {}): Promise<void> => {
     await window.page.keyboard.press('Control+S');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone(`${name}-plan`);
-    await window.dialog(/^Apply/);
+    await window.dialog(isRunning ? 'Apply' : `Apply and Replace ${name}-0`);
+    if (isRunning) {
+      await window.until(name, /rollout blocked/i);
+      await window.menu(name, 'Unblock Rollout');
+      await window.dialog('Delete');
+    }
     await untilReady(cluster, namespace, name);
   };
   const probe = (...command: string[]) => ({ exec: { command }, periodSeconds: 1 });
@@ -104,7 +109,7 @@ async function walk({ window, cluster, t }: Journey): Promise<void> {
   await untilReady(cluster, namespace, 'typo');
 
   await propose('slow', /timed out/, /timeoutSeconds: 5/);
-  await save('slow');
+  await save('slow', { isRunning: true });
 
   await cluster.must(['taint', 'nodes', '--all', 'dedicated=db:NoSchedule']);
   await cluster.create(namespace, set('tainted'));

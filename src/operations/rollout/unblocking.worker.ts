@@ -49,9 +49,11 @@ async function unblock(
   snapshot: Snapshot,
   rollout: Rollout,
   earlier: readonly Step[],
-  { object: after, group }: Step,
+  { type, object, group }: Step,
 ): Promise<Draft> {
   const { set } = rollout;
+  // The UID of a new set is unknown.
+  const after = type === 'recreateSet' ? { ...object, uid: undefined } : object;
   const model = new Model(snapshot);
   const own = new Set(snapshot.podsOf(set).map(({ uid }) => uid));
   const claims = claimsOfOldClass(snapshot, set).filter((claim) =>

@@ -195,7 +195,7 @@ test('shows the consequences of taking over fields, and asks again if they chang
   await assert.rejects(
     apply(
       definition('scaled'),
-      ["Don't Retain Volumes", 'Apply and Lose Data', "Don't Retain Volumes"],
+      ["Don't Retain Volumes", 'Take Over and Apply and Lose Data', "Don't Retain Volumes"],
       deps,
     ),
     {
@@ -212,7 +212,7 @@ test('re-creates a set for a removed field, but only if the manifest has no othe
   await assert.rejects(apply(`${text}\n---\n${definition('bad', { replicas: -1 })}`, ['Apply']), /bad/);
   await assert.rejects(apply(text, ['Show Plan']), { code: 'cancelled' });
   assert.equal(await read('removed', '.metadata.uid'), set.uid);
-  await apply(text, ['Apply']);
+  await apply(text, ['Apply and Re-create removed']);
   assert.match(fake.texts('dialog').join(), /podManagementPolicy Parallel → OrderedReady.*Helm/s);
   assert.equal(await read('removed', '.spec.podManagementPolicy'), 'OrderedReady');
 });

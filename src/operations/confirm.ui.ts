@@ -10,8 +10,6 @@ import { toYaml } from '../manifests/yaml/scalars.ts';
 import { clusterRef, type ClusterRef } from '../state/objects/refs.ts';
 import type { DiffDocuments } from './apply/diffDocuments.ui.ts';
 import { objectLabel } from '../plans/model/changeText.ts';
-import type { Risk } from '../plans/model/consequences.ts';
-import { actionWith, questionWith, type Extra } from './extras.ts';
 import type { Operation } from './operation.ts';
 import { definitionOf } from '../plans/model/savedSet.ts';
 import {
@@ -28,6 +26,7 @@ import { planProgress, planRequests } from './protocol.ts';
 import type { PlannedCluster } from './protocol.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import type { Failure, Plan, Progress, RunResult } from '../plans/plan.ts';
+import { type Extra, actionWith, questionWith } from '../plans/dialog/extrasText.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
@@ -152,7 +151,7 @@ function retainDecision({ question, plan }: Asked): Decision | undefined {
   const isSideEffect =
     !isMeant && operation.type !== 'replaceVolume' && plan.effects.some(({ cause }) => cause === 'reclaim');
   const isAtRisk = plan.risks.some(
-    ({ areVolumesRetained, objects = [] }) => areVolumesRetained === false && objects.length > 0,
+    (risk) => 'areVolumesRetained' in risk && !risk.areVolumesRetained && risk.objects.length > 0,
   );
   if (action === undefined || operation.retainVolumes || !(isSideEffect || isAtRisk)) return undefined;
   return {

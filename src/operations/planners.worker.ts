@@ -21,6 +21,7 @@ import {
 import { planScale } from './scale/planScale.worker.ts';
 import { planReplaceVolume } from './volumes/planReplace.worker.ts';
 import { planDiscard, planGrow, planResume } from './volumes/planVolumes.worker.ts';
+import { extrasOf } from './extras.ts';
 
 type Planner<T extends Operation['type']> = (snapshot: Snapshot, operation: OperationOf<T>) => Promise<Draft>;
 
@@ -60,5 +61,7 @@ export async function makePlan(
 ): Promise<RunnablePlan> {
   const snapshot = new Snapshot(client, signal, readSecrets);
   const planner = planners[operation.type] as Planner<Operation['type']>;
-  return completePlan(snapshot, await planner(snapshot, operation), operation);
+  const plan = await completePlan(snapshot, await planner(snapshot, operation), operation);
+  const extras = extrasOf(operation, plan.steps);
+  return { ...plan, extras, fingerprint: plan.fingerprint + JSON.stringify(extras) };
 }

@@ -9,7 +9,7 @@ import type { Snapshot } from './preflight/snapshot.worker.ts';
 import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import type { PatchStep } from './steps/patch.worker.ts';
 import type { Step } from './steps/table.worker.ts';
-import type { Risk, RiskCode } from './dialog/riskTypes.ts';
+import type { Risk, RiskCode, RefusalCode } from './dialog/riskTypes.ts';
 
 /** The part of a plan that is specific to an operation. Everything else follows from the steps. */
 export interface Draft {
@@ -28,7 +28,7 @@ export interface Draft {
 }
 
 /** Returns the draft of an operation that isn't possible in the current state. */
-export function refused(code: string, message: string): Draft {
+export function refused(code: RefusalCode, message: string): Draft {
   return { steps: [], risks: [{ code, level: 'refusal', message }] };
 }
 

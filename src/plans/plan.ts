@@ -8,6 +8,7 @@ import type { ObjectRef } from './model/refs.ts';
 import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import type { Recovery } from './steps/stepHandler.ts';
 import type { Step } from './steps/table.worker.ts';
+import type { Extra } from './dialog/extrasText.ts';
 
 /** What users see of a step. */
 export interface PlannedStep extends Pick<Step, 'type' | 'object'> {
@@ -20,6 +21,7 @@ export type DescribedEffect = Omit<Effect, 'changes'> & { readonly changes?: rea
 /** A plan as it leaves the worker: with texts, and without the contents of objects. */
 export interface Plan {
   readonly steps: readonly PlannedStep[];
+  readonly extras: readonly Extra[];
   readonly effects: readonly DescribedEffect[];
   /** Sorted by level. */
   readonly risks: readonly DescribedRisk[];
@@ -37,7 +39,7 @@ export interface Plan {
   readonly debugContainer?: string | undefined;
   /** For a repair, the first lines of its terminal. */
   readonly greeting?: readonly string[] | undefined;
-  /** Equal for two plans with the same effects and risks. */
+  /** Equal for two plans with the same extras, effects and risks. */
   readonly fingerprint: string;
 }
 

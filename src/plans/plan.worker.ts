@@ -1,21 +1,9 @@
 import { maskCredentials } from '../base/mask.ts';
 import { workloadsUsing } from '../state/session/claimUsers.ts';
 import type { Availability, Effect } from './model/consequences.ts';
-import { planApply } from '../operations/apply/planApply.worker.ts';
-import { planBrowse } from '../operations/browse/planBrowse.worker.ts';
-import { planDebug } from '../operations/debug/planDebug.worker.ts';
-import { planDelete } from '../operations/delete/planDelete.worker.ts';
-import { planEdit } from '../operations/edit/planEdit.worker.ts';
-import type { Availability, Effect, Risk } from './model/consequences.ts';
-import { extrasOf } from '../operations/extras.ts';
-import type { Operation } from '../operations/operation.ts';
-import { planCordon, planDrain } from '../operations/nodes/planNodes.worker.ts';
-import { planDeletePods, planDrill } from '../operations/pods/planPods.worker.ts';
 import { availabilityOf, effectsOf, keptClaims } from './simulation/effects.ts';
 import { hasType, isClaim, nameKey, refOf, stepObject, types } from './model/item.ts';
-import { threatenedUids, threatenedVolumes, threatsOf } from './risks/threats/claimThreats.ts';
-import { readSurroundings } from './preflight/surroundings.worker.ts';
-import { reclaimPolicyOf, Model } from './model/model.ts';
+import { Model } from './model/model.ts';
 import { certainlyKept, findExternalDeletions, volumesAtRisk } from './risks/external/externalDeletions.ts';
 import { readRelatedObjects } from './preflight/relatedObjects.worker.ts';
 import { predict } from './preflight/predict.worker.ts';
@@ -48,7 +36,7 @@ export async function completePlan(
   snapshot: Snapshot,
   draft: Draft,
   { retainVolumes }: { readonly retainVolumes?: boolean },
-): Promise<RunnablePlan> {
+): Promise<Omit<RunnablePlan, 'extras'>> {
   const tried = await trySteps(snapshot, draft.steps);
   const retaining = retainVolumes ? await retainSteps(snapshot, tried.steps) : [];
   const { steps, risks: stepRisks = [] } = combined([await trySteps(snapshot, retaining), tried]);
@@ -67,10 +55,8 @@ export async function completePlan(
   const kept = certainlyKept(prediction, [...(draft.kept ?? []), ...keptClaims(prediction)])
     .filter(({ uid = '' }) => !deleted.has(uid))
     .map(refOf);
-  const extras = extrasOf(operation, steps);
   return {
     steps: steps.map(plannedStep),
-    extras,
     effects,
     risks: describeRisks(risks),
     availability,

@@ -2,11 +2,10 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
 import { resourceOf } from '../../kube/api/discovery.ts';
-import type { ManifestObject } from '../../kube/api/types.ts';
+import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import { applyOrder } from '../../plans/model/deleteOrder.ts';
-import { namesText, objectLabel } from '../../plans/model/changeText.ts';
+import { objectLabel } from '../../plans/model/changeText.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
 import type { OperationOf } from '../operation.ts';
 import type { StepObject } from '../../plans/model/refs.ts';
 import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
@@ -81,7 +80,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     ...problems.map(lintRisk),
     ...all.flatMap(({ recreation, before }) => (recreation ? recreationRisk(recreation, before) : [])),
   ];
-return withUnblocking(snapshot, { steps, outcomes, risks, command: applyCommand(operation, steps, all) });
+  return withUnblocking(snapshot, { steps, outcomes, risks, command: applyCommand(operation, steps, all) });
 }
 
 /** Controllers would act on each version, while the dry runs show only how each differs from the cluster. */
@@ -125,8 +124,8 @@ async function stepsOf(
   ];
 }
 
-export function lintRisk(message: string): Risk {
-  return { code: 'lint', level: 'availability', message };
+export function lintRisk(finding: string): Risk {
+  return { code: 'lint', finding };
 }
 
 function conflictRisks({ object, conflict }: Planned): readonly Risk[] {
@@ -135,22 +134,11 @@ function conflictRisks({ object, conflict }: Planned): readonly Risk[] {
     ({ message }) => /"([^"]*)"/.exec(message)?.[1] ?? message,
   );
   return [...byManager].map(([manager, causes]): Risk => {
-    const label = objectLabel(object);
-    const fields = namesText(
-      causes.map(({ field }) => field),
-      Infinity,
-    );
+    const values = { object: objectLabel(object), fields: causes.map(({ field }) => field) };
     // For the server, our patches and our applies come from two managers.
-    if (manager === FIELD_MANAGER) {
-      const message = l10n.t('Overwrites changes that were made to {0} with Kube Sets: {1}.', label, fields);
-      return { code: 'overwrites-change', level: 'availability', message };
-    }
-    return {
-      code: 'conflict',
-      level: 'data',
-      headline: l10n.t('Fields of another tool will be overwritten.'),
-      message: l10n.t('Takes over fields of {0} from {1}: {2}.', label, manager, fields),
-    };
+    return manager === FIELD_MANAGER
+      ? { code: 'overwrites-change', ...values }
+      : { code: 'conflict', manager, ...values };
   });
 }
 

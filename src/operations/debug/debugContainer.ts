@@ -52,9 +52,6 @@ export function debugContainerFor(
   const processes = processesOf(name, status, now);
   const mounts = mountsOf(volumeMounts);
   const security = securityOf(pod, target, status);
-  const permanent = l10n.t(
-    "A debug container can't be removed. It keeps running until the pod is re-created.",
-  );
   return {
     container: {
       image,
@@ -65,9 +62,9 @@ export function debugContainerFor(
       securityContext: security.value,
     },
     risks: [
-      { code: 'permanent', level: 'other', message: permanent },
+      { code: 'permanent' },
       ...[processes, mounts, security].flatMap(({ notes }): readonly Risk[] =>
-        notes.length > 0 ? [{ code: 'debug-access', level: 'other', message: notes.join(' ') }] : [],
+        notes.length > 0 ? [{ code: 'debug-access', notes }] : [],
       ),
     ],
   };

@@ -1,10 +1,8 @@
-import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
 import { written } from '../../plans/steps/helpers/provided.ts';
-import { namesText } from '../../plans/model/changeText.ts';
 import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/claimTemplates.ts';
 import { missingError } from '../../plans/model/missingError.ts';
 import type { OperationOf } from '../operation.ts';
@@ -37,13 +35,10 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
         ...retention(snapshot, set).map((step) => ({ ...step, keepsPods: true as const })),
         { ...deletion(set), orphan: true },
       ]);
-    const message = l10n.t(
-      "The pods keep running, but won't be re-created. A new workload with the same selector adopts them.",
-    );
     return {
       steps,
       kept: [...found.flatMap((set) => snapshot.podsOf(set)), ...claims],
-      risks: [{ code: 'orphaned', level: 'other', message }],
+      risks: [{ code: 'orphaned' }],
     };
   }
   const objects = deleteOrder([...new Set([...claims.toReversed(), ...found])]);
@@ -174,11 +169,10 @@ async function findObjects(
           })) as SetItem,
       );
   }
-  const message = l10n.t("Skipped objects whose kind doesn't exist in the cluster: {0}", namesText(unknown));
   return {
     found: [...found],
     sets,
-    risks: unknown.length > 0 ? [{ code: 'unknown-kind', level: 'other', message }] : [],
+    risks: unknown.length > 0 ? [{ code: 'unknown-kind', names: unknown }] : [],
   };
 }
 

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { namesText } from '../../plans/model/changeText.ts';
 import type { OperationOf } from '../operation.ts';
 import { combined, patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
 import { membersOf, replacements } from '../pods/planPods.worker.ts';
@@ -31,7 +30,7 @@ async function restart(snapshot: Snapshot, set: Set): Promise<Draft> {
     // The others are replaced only while all pods are ready.
     const others = members.filter((pod) => !pod.isTerminating && !pod.hasEnded && !deleted.has(pod.uid));
     const steps = [...first, ...replacements(set, others)];
-    return combined([{ steps }, recoveryHint(snapshot, others, l10n.t('Delete Pod'))]);
+    return combined([{ steps }, recoveryHint(snapshot, others, 'deletePod')]);
   }
   const annotations = {
     'kubectl.kubernetes.io/restartedAt': new Date(snapshot.client.clock.date()).toISOString(),
@@ -72,7 +71,7 @@ export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'r
     return refused('no-revision', l10n.t('{0} already has this revision.', set.name));
   const patch = { spec: { template: { ...revision.template, $patch: 'replace' } } };
   const kubectl = ['rollout', 'undo', kubectlPath(set), `--to-revision=${revision.number}`];
-  return withUnblocking(snapshot, patchSet(set, { patch, kubectl }));
+  return withUnblocking(snapshot, { ...patchSet(set, { patch, kubectl }), intendedRisk: 'revision' });
 }
 
 /** Deletes the pods that aren't ready, and that the controller would create from another revision. */
@@ -111,12 +110,9 @@ export async function planHold(snapshot: Snapshot, operation: OperationOf<'hold'
         : l10n.t('{0} currently has no pod.', set.name),
     );
   }
-  const held = namesText(pods.flatMap(({ pod, offset }) => (offset < to ? pod.name : [])));
-  const message = l10n.t("These pods aren't updated until you choose Continue Rollout: {0}.", held);
-  return combined([
-    setPartition(set, to),
-    { steps: [], risks: [{ code: 'not-updated', level: 'other', message }] },
-  ]);
+  const objects = pods.filter(({ offset }) => offset < to).map(({ pod }) => pod);
+  const { steps, risks = [] } = setPartition(set, to);
+  return { steps, risks: [...risks, { code: 'held', objects }], stopsRollout: true };
 }
 
 export async function planContinue(snapshot: Snapshot, operation: OperationOf<'continue'>): Promise<Draft> {

@@ -1,8 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import { parseOrdinal } from '../../domain/names.ts';
 import { combined, type Draft } from '../../plans/draft.worker.ts';
-import { namesText } from '../../plans/model/changeText.ts';
 import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
 import { isFailing } from '../../plans/model/failingPod.ts';
 import {
@@ -25,6 +23,7 @@ import type { Rollout } from '../../plans/simulation/rollout.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
+import { type Risk, isRefusal } from '../../plans/dialog/riskTypes.ts';
 
 /**
  * Adds the steps that delete what would keep a change of StatefulSets from taking effect: outdated pods that
@@ -71,14 +70,10 @@ async function unblock(
   ];
   const outdated = awaitedPods(snapshot, rollout).filter(({ uid }) => !users.has(uid));
   steps.push(...(await replaceBroken(snapshot, outdated, [...earlier, ...steps], { after, group })));
-  if ((await trySteps(snapshot, steps)).risks?.some(({ level }) => level === 'refusal')) {
-    const names = namesText(steps.map((step) => step.object.name));
-    const message = l10n.t("You aren't allowed to delete what blocks the change: {0}.", names);
-    return { steps: [], risks: [{ code: 'not-unblocked', level: 'other', message }] };
-  }
-  const note = l10n.t('The deleted claims have no volume, and so no data.');
-  const risks = claims.length > 0 ? [{ code: 'unbound-claims', level: 'other', message: note } as const] : [];
-  return combined([{ steps, risks }, recoveryHint(snapshot, outdated, l10n.t('Unblock Rollout'))]);
+  if ((await trySteps(snapshot, steps)).risks?.some(isRefusal))
+    return { steps: [], risks: [{ code: 'not-unblocked', objects: steps.map(({ object }) => object) }] };
+  const risks: Risk[] = claims.length > 0 ? [{ code: 'unbound-claims' }] : [];
+  return combined([{ steps, risks }, recoveryHint(snapshot, outdated, 'unblock')]);
 }
 
 /**
@@ -126,14 +121,14 @@ export async function replaceBroken(
 }
 
 /** Names the command that replaces the pods which run, but aren't ready. */
-export function recoveryHint(snapshot: Snapshot, pods: readonly PodItem[], command: string): Draft {
+export function recoveryHint(
+  snapshot: Snapshot,
+  pods: readonly PodItem[],
+  remedy: 'unblock' | 'deletePod',
+): Draft {
   const mayRecover = (pod: PodItem): boolean =>
     isStuck(pod) && !isBroken(snapshot, pod) && repairSince(pod.labels) === undefined;
-  const message = l10n.t("A pod that isn't ready may be recovering. To replace it anyway, use {0}.", command);
-  return {
-    steps: [],
-    risks: pods.some(mayRecover) ? [{ code: 'may-recover', level: 'other', message }] : [],
-  };
+  return { steps: [], risks: pods.some(mayRecover) ? [{ code: 'may-recover', remedy }] : [] };
 }
 
 function isBroken({ date }: Snapshot, { isTerminating, hasEnded, unsettled }: PodItem): boolean {

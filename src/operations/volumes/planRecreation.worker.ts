@@ -5,7 +5,6 @@ import { parseOrdinal } from '../../domain/names.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import type { Risk } from '../../plans/model/consequences.ts';
 import { stepObject, type AnySet, type Item, type SetItem } from '../../plans/model/item.ts';
 import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
@@ -13,6 +12,7 @@ import { bytes } from '../../plans/steps/growClaim.worker.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import { tryCreation, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
 type Spec = NonNullable<AnySet['spec']>;
 
@@ -117,21 +117,9 @@ export function standInVolumes(old: Spec = {}, wanted: Spec = {}) {
 /** Says that a set is re-created, and what that means for its claims. */
 export function recreationRisk({ object, saved }: RecreateSetStep, { spec: old = {} }: AnySet = {}): Risk {
   const { spec = {} } = definitionOf(saved);
-  const sentences = [
-    l10n.t(
-      'StatefulSet {0} is re-created and adopts its pods, because immutable fields change.',
-      object.name,
-    ),
-  ];
-  if (!isSameJson(claimTemplateNames(old), claimTemplateNames(spec)))
-    sentences.push(l10n.t('No data is copied to the claims of a new template.'));
-  else if (
-    !isSameJson(replaceableFields(old).volumeClaimTemplates, replaceableFields(spec).volumeClaimTemplates)
-  )
-    sentences.push(
-      l10n.t('Bound claims keep their size and storage class. To change the size, use Grow Volumes.'),
-    );
-  return { code: 'immutable', level: 'other', message: sentences.join(' ') };
+  const [from, to] = [old, spec].map((version) => replaceableFields(version).volumeClaimTemplates);
+  const addsTemplate = claimTemplateNames(spec).length > claimTemplateNames(old).length;
+  return { code: 'immutable', set: object.name, addsTemplate, changesTemplate: !isSameJson(from, to) };
 }
 
 /**

@@ -60,7 +60,11 @@ export async function planReplaceVolume(
     ...(pod ? [{ type: 'deletePod', object: stepObject(pod), force } as const] : []),
   ];
   const mayBeLost = force || !pod?.isScheduled;
-  const risks = [...dataRisks(member, newClaims), ...(mayBeLost ? claimsInSamePlace(member, claims) : [])];
+  const risks = [
+    ...newClaims.flat(),
+    ...dataRisks(member),
+    ...(mayBeLost ? claimsInSamePlace(member, claims) : []),
+  ];
   return combined([{ steps: [], risks }, ...before, { steps }]);
 }
 
@@ -151,40 +155,22 @@ async function keepVolume(snapshot: Snapshot, claim: Item, volume: Item | undefi
   if (Object.keys(spec).length === 0) return { steps: [] };
   if (isReserved || (await isAllowed(snapshot, permissionOn(object, 'patch'))))
     return { steps: [{ type: 'patch', object, patch: { spec } }] };
-  const message = l10n.t(
-    "Can't keep PersistentVolume {0}: no permission to set its reclaim policy to Retain.",
-    volume.name,
-  );
-  return { steps: [], risks: [{ code: 'not-retained', level: 'data', message }] };
-}
-
-/** What a new claim contains. */
-interface NewClaim {
-  readonly needsVolume: boolean;
-  readonly message: string;
-  /** Says how it differs from the old claim, if it does. */
-  readonly differences: readonly string[];
+  return { steps: [], risks: [{ code: 'not-retained', volume: volume.name }] };
 }
 
 /** Finds out what the controller makes of the claim template today. */
-async function checkNewClaim(snapshot: Snapshot, member: Member, claim: Item): Promise<NewClaim> {
+async function checkNewClaim(snapshot: Snapshot, member: Member, claim: Item): Promise<readonly Risk[]> {
   const { spec = {} } = member.templates.get(claim.name) ?? {};
   const { spec: old = {} } = claim.raw as Template;
   const oldClass = old.storageClassName ?? '';
   const newClass = spec.storageClassName ?? (await defaultClass(snapshot)) ?? oldClass;
   const [oldSize = '', newSize = ''] = [old, spec].map(({ resources }) => resources?.requests?.['storage']);
-  const differences = [
-    bytes(newSize) < bytes(oldSize) &&
-      l10n.t(
-        'The new claim {0} has only {1} instead of {2}, as its template says. To keep the size, run Grow Volumes.',
-        claim.name,
-        newSize,
-        oldSize,
-      ),
-    newClass !== oldClass &&
-      l10n.t('The new claim {0} has storage class "{1}" instead of "{2}".', claim.name, newClass, oldClass),
-  ].filter((text) => text !== false);
-  return { ...(await checkNewVolume(snapshot, member, claim, newClass)), differences };
+  const risks = [await checkNewVolume(snapshot, member, claim, newClass)];
+  const difference = { code: 'claim-differs', claim: claim.name } as const;
+  if (bytes(newSize) < bytes(oldSize))
+    risks.push({ ...difference, field: 'size', from: oldSize, to: newSize });
+  if (newClass !== oldClass) risks.push({ ...difference, field: 'class', from: oldClass, to: newClass });
+  return risks;
 }
 
 /**
@@ -212,88 +198,28 @@ async function checkNewVolume(
   member: Member,
   claim: Item,
   name: string,
-): Promise<Omit<NewClaim, 'differences'>> {
+): Promise<Risk> {
   const { spec = {} } = member.templates.get(claim.name) ?? {};
   const { storage } = await typedClients(client, { signal });
   const found = name && (await ifExists(storage.readStorageClass({ name })).catch(ifForbidden(null)));
   const isStatic = found !== null && (!found || found.provisioner === 'kubernetes.io/no-provisioner');
   // Provisioners reject claims that have a selector.
-  if (isStatic || spec.selector) {
-    const message = l10n.t(
-      '{0} stays Pending until a matching PersistentVolume is available, because nothing provisions one for claim {1}. The claim binds to any such volume, which may hold old data.',
-      member.name,
-      claim.name,
-    );
-    return { needsVolume: true, message };
-  }
+  if (isStatic || spec.selector) return { code: 'no-provisioner', pod: member.name, claim: claim.name };
   const source = spec.dataSourceRef ?? spec.dataSource;
-  const message = source
-    ? l10n.t('The new claim {0} starts with the data of {1}.', claim.name, `${source.kind} ${source.name}`)
-    : found
-      ? l10n.t('The new claim {0} starts empty.', claim.name)
-      : l10n.t(
-          "Couldn't check whether the new claim {0} gets an empty volume: no permission to read storage class {1}.",
-          claim.name,
-          name,
-        );
-  return { needsVolume: false, message };
+  return { code: 'new-claim', claim: claim.name, source, unreadClass: found ? undefined : name };
 }
 
-function* dataRisks(
-  { model, set, name, pod, hasReadyPeer }: Member,
-  newClaims: readonly NewClaim[],
-): Iterable<Risk> {
-  // This comes first, because it means that the change alone doesn't end the outage.
-  for (const { needsVolume, message } of newClaims)
-    if (needsVolume) yield { code: 'no-provisioner', level: 'data', message };
+function* dataRisks({ model, set, name, pod, hasReadyPeer }: Member): Iterable<Risk> {
+  const names = { pod: name, set: set.name };
   const isAlone = !hasReadyPeer && set.raw.spec?.replicas === 1;
-  const recovery = isAlone
-    ? l10n.t(
-        '{0} is the only pod of {1}, and starts without the data of its old volume. Restore a backup.',
-        name,
-        set.name,
-      )
-    : recoveryText(set, name);
-  const contents = newClaims.flatMap(({ needsVolume, message }) => (needsVolume ? [] : message));
-  yield { code: 'empty-volume', level: 'data', message: [...contents, recovery].join(' ') };
-  for (const message of newClaims.flatMap(({ differences }) => differences))
-    yield { code: 'claim-differs', level: 'data', message };
-  if (!hasReadyPeer && !isAlone) {
-    const message = l10n.t(
-      'No other pod of {0} is ready, so you may have to restore a backup. Pods that start later may copy the incomplete state of {1}.',
-      set.name,
-      name,
-    );
-    yield { code: 'no-peer', level: 'data', message };
-  }
-  if (isServing(model, pod))
-    yield {
-      code: 'volume-works',
-      level: 'data',
-      message: l10n.t("{0} is ready, so its volume isn't lost.", name),
-    };
-}
-
-/** Says where the data of one of several pods can come from. */
-function recoveryText(set: SetItem, pod: string): string {
   const membership = membershipOf(set.raw);
-  if (membership?.type !== 'separate')
-    return l10n.t(
-      "{0} must get its data back from its peers. Kubernetes doesn't copy data between pods.",
-      pod,
-    );
-  const { title } = membership.server.facts;
-  return membership.isCertain
-    ? l10n.t(
-        '{0} is a separate {1} server, so no other pod has its data. Only a backup can restore it.',
-        pod,
-        title,
-      )
-    : l10n.t(
-        'Unless a script or file sets up replication, {0} is a separate {1} server, and only a backup can restore its data.',
-        pod,
-        title,
-      );
+  const separate = membership?.type === 'separate' && {
+    title: membership.server.facts.title,
+    isCertain: membership.isCertain,
+  };
+  yield { code: 'empty-volume', ...names, isAlone, ...separate };
+  if (!hasReadyPeer && !isAlone) yield { code: 'no-peer', ...names };
+  if (isServing(model, pod)) yield { code: 'volume-works', pod: name };
 }
 
 /** Finds the member's other claims that are lost with the same node or zone. */
@@ -307,11 +233,5 @@ function* claimsInSamePlace(
   const others = [...templates.keys()]
     .flatMap((one) => model.named(types.Claim, set.namespace, one) ?? [])
     .filter((other) => isInSamePlace(other) && !claims.some(({ uid }) => uid === other.uid));
-  if (others.length === 0) return;
-  const message = l10n.t(
-    "{0} still can't start without the node or zone of the old volume, because it has more volumes there: {1}.",
-    name,
-    objectsText(others),
-  );
-  yield { code: 'same-place', level: 'availability', message, objects: others.map(refOf) };
+  if (others.length > 0) yield { code: 'same-place', pod: name, objects: others };
 }

@@ -26,7 +26,6 @@ import { bytes, hasGrown, resize } from '../../plans/steps/growClaim.worker.ts';
 import { isHalfDone } from '../../plans/steps/recreateSet.worker.ts';
 import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
-import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import { recreation } from './planRecreation.worker.ts';
 
 type Set = SetItem & Item;
@@ -102,26 +101,10 @@ export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<D
   const live = await liveSet(snapshot, saved);
   const definition = definitionOf(saved);
   if (!live) {
-    const date =
-      saved.savedAt === undefined
-        ? '?'
-        : new Date(saved.savedAt).toISOString().slice(0, 16).replace('T', ' ');
-    const message = l10n.t(
-      '{0} will be created from the definition saved on {1} UTC, even if someone has changed or deleted it on purpose since then. Show Plan has the definition.',
-      name,
-      date,
-    );
     const object = { ...types.StatefulSet, namespace, name };
     return {
       steps: [{ type: 'recreateSet', object, saved, isResumed: true }],
-      risks: [
-        {
-          code: 'saved-definition',
-          level: 'data',
-          message,
-          headline: l10n.t('Its definition may be outdated.'),
-        },
-      ],
+      risks: [{ code: 'saved-definition', set: name, savedAt: saved.savedAt }],
     };
   }
   if (live.isTerminating)
@@ -148,13 +131,8 @@ export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<D
 /** Plans to undo what an interrupted re-creation has changed. Its risk says if the saved definition is still needed. */
 export async function planDiscard(snapshot: Snapshot, saved: SavedSet): Promise<Draft> {
   const live = await liveSet(snapshot, saved);
-  if (!live || live.isTerminating || (saved.heldTemplate && isHalfDone(live.raw, saved))) {
-    const message = l10n.t(
-      'The saved definition is the only complete copy of StatefulSet {0}.',
-      saved.set.name,
-    );
-    return { steps: [], risks: [{ code: 'only-copy', level: 'data', message } satisfies Risk] };
-  }
+  if (!live || live.isTerminating || (saved.heldTemplate && isHalfDone(live.raw, saved)))
+    return { steps: [], risks: [{ code: 'only-copy', set: saved.set.name }] };
   const spec = live.uid === saved.set.uid ? ownPolicyChange(live, saved) : undefined;
   return spec ? patchSet(live, { patch: { spec } }) : { steps: [] };
 }

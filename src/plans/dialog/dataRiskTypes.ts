@@ -8,6 +8,11 @@ interface Loss extends Objects {
   readonly isReclaimPolicyUnknown?: boolean;
 }
 
+interface Retention {
+  readonly name: string;
+  readonly policy: 'whenScaled' | 'whenDeleted' | 'revertedGrowth' | 'Delete' | 'Recycle';
+}
+
 export const dataRiskTypes = {
   'data-loss': defineRisk<Loss>({
     meaning: 'Volume claims, volumes or other objects with data will be deleted',
@@ -40,11 +45,17 @@ export const dataRiskTypes = {
         objectsText(objects),
       ),
   }),
-  retention: defineRisk<{ name: string; policy: 'whenScaled' | 'whenDeleted' | 'Delete' | 'Recycle' }>({
-    meaning: 'A retention or reclaim policy changes to `Delete` or `Recycle`',
+  retention: defineRisk<Retention>({
+    meaning: 'A retention or reclaim policy will delete data later',
     level: 'data',
-    headline: () => l10n.t('Data will no longer be retained.'),
+    headline: ({ policy }) =>
+      policy === 'revertedGrowth' ? undefined : l10n.t('Data will no longer be retained.'),
     message({ name, policy }) {
+      if (policy === 'revertedGrowth')
+        return l10n.t(
+          "If the manager of {0} reverts this change, the new pods' claims are deleted (whenScaled: Delete).",
+          name,
+        );
       if (policy === 'whenScaled')
         return l10n.t(
           'StatefulSet {0} gets whenScaled: Delete. Scaling it down will then delete volume claims and their data.',

@@ -4,9 +4,16 @@ import { dataRiskTypes } from './dataRiskTypes.ts';
 import { otherRiskTypes } from './otherRiskTypes.ts';
 import { type Objects, type RiskLevel, type RiskType, riskLevels } from './riskType.ts';
 import { stepRiskTypes } from './stepRiskTypes.ts';
+import { managerRiskTypes } from './managerRiskTypes.ts';
 
 /** All kinds of risk, by their stable code. `node scripts/risksPage.ts` writes them to docs/risks.md. */
-export const riskTypes = { ...dataRiskTypes, ...availabilityRiskTypes, ...otherRiskTypes, ...stepRiskTypes };
+export const riskTypes = {
+  ...dataRiskTypes,
+  ...availabilityRiskTypes,
+  ...managerRiskTypes,
+  ...otherRiskTypes,
+  ...stepRiskTypes,
+};
 
 export type RiskCode = keyof typeof riskTypes;
 
@@ -15,11 +22,24 @@ export type RiskOf<Code extends RiskCode> = Code extends unknown
   ? { readonly code: Code } & Parameters<(typeof riskTypes)[Code]['message']>[0]
   : never;
 
+export type RefusalCode =
+  | 'forbidden'
+  | 'rejected'
+  | 'managed'
+  | 'claim-in-use'
+  | 'owner-missing'
+  | 'duplicate'
+  | 'edit-conflict'
+  | 'smaller'
+  | 'terminating'
+  | 'unknown-user'
+  | `no-${'browsing' | 'debugging' | 'member' | 'peer' | 'pods' | 'repair' | 'revision' | 'template'}`
+  | `not-${'blocked' | 'held' | 'ready' | 'rolling'}`;
+
 /** Why a plan can't run. Like any error, it brings its own message. */
 export interface Refusal extends Partial<Objects> {
-  readonly code: string;
-  readonly level: RiskLevel;
-  readonly headline?: string;
+  readonly code: RefusalCode;
+  readonly level: 'refusal';
   readonly message: string;
 }
 
@@ -33,12 +53,16 @@ export type DescribedRisk = Risk &
     readonly message: string;
   };
 
+export function isRefusal(risk: Risk): risk is Refusal {
+  return 'level' in risk;
+}
+
 function typeOf(code: RiskCode): RiskType<Record<string, unknown>> {
   return riskTypes[code] as RiskType<object>;
 }
 
 export function levelOf(risk: Risk): RiskLevel {
-  const { level } = 'message' in risk ? risk : typeOf(risk.code);
+  const { level } = isRefusal(risk) ? risk : typeOf(risk.code);
   return typeof level === 'string' ? level : level({ ...risk });
 }
 
@@ -50,7 +74,7 @@ export function describeRisks(risks: readonly Risk[]): readonly DescribedRisk[] 
 
 export function describeRisk(risk: Risk): DescribedRisk {
   const values = { ...risk, ...('objects' in risk && risk.objects && { objects: risk.objects.map(refOf) }) };
-  if ('message' in values) return { ...values, rank: 0 };
+  if (isRefusal(values)) return { ...values, rank: 0 };
   const type = typeOf(values.code);
   const level = levelOf(risk);
   const rank = type.rank?.(values) ?? (level === 'data' ? 0 : 2);
@@ -59,7 +83,7 @@ export function describeRisk(risk: Risk): DescribedRisk {
 
 /** Returns what the user confirms of a risk. It has no text, and ignores the order of lists. */
 export function confirmedValues(risk: Risk): readonly unknown[] {
-  if ('message' in risk) return [risk.code];
+  if (isRefusal(risk)) return [risk.code];
   const values: Record<string, unknown> = {
     ...risk,
     ...('objects' in risk && { objects: risk.objects.map(nameKey) }),

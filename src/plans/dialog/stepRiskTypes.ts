@@ -1,6 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import { objectsText } from '../model/changeText.ts';
-import { type Objects, defineRisk } from './riskType.ts';
+import { objectsText, namesText } from '../model/changeText.ts';
+import { type Objects, defineRisk, type Names, sentences } from './riskType.ts';
+import type { ObjectRef } from '../model/refs.ts';
+
+interface EmptyVolume {
+  readonly pod: string;
+  readonly set: string;
+  readonly isAlone: boolean;
+  /** The name of the system, if each pod is a separate server. */
+  readonly title?: string;
+  readonly isCertain?: boolean;
+}
 
 /** The risks that planners add to their own steps. */
 export const stepRiskTypes = {
@@ -14,5 +24,203 @@ export const stepRiskTypes = {
     meaning: 'A drain would evict nothing',
     level: 'other',
     message: () => l10n.t('No pods would be evicted.'),
+  }),
+  lint: defineRisk<{ finding: string }>({
+    meaning: "A manifest can't work",
+    level: 'availability',
+    message: ({ finding }) => finding,
+  }),
+  conflict: defineRisk<{ object: string; manager: string; fields: Names }>({
+    meaning: 'A manifest takes over the fields of another tool',
+    level: 'data',
+    rank: () => 3,
+    headline: () => l10n.t('Fields of another tool will be overwritten.'),
+    message: ({ object, manager, fields }) =>
+      l10n.t('Takes over fields of {0} from {1}: {2}.', object, manager, namesText(fields, Infinity)),
+  }),
+  'overwrites-change': defineRisk<{ object: string; fields: Names }>({
+    meaning: 'A manifest undoes an earlier operation, such as Scale',
+    level: 'availability',
+    message: ({ object, fields }) =>
+      l10n.t('Overwrites changes that were made to {0} with Kube Sets: {1}.', object, namesText(fields)),
+  }),
+  immutable: defineRisk<{ set: string; addsTemplate: boolean; changesTemplate: boolean }>({
+    meaning: 'A StatefulSet is re-created',
+    level: 'other',
+    message: ({ set, addsTemplate, changesTemplate }) =>
+      sentences(
+        l10n.t('StatefulSet {0} is re-created and adopts its pods, because immutable fields change.', set),
+        addsTemplate
+          ? l10n.t('No data is copied to the claims of a new template.')
+          : changesTemplate &&
+              l10n.t('Bound claims keep their size and storage class. To change the size, use Grow Volumes.'),
+      ),
+  }),
+  'saved-definition': defineRisk<{ set: string; savedAt: number | undefined }>({
+    meaning: '_Resume_ uses an earlier definition of a StatefulSet',
+    level: 'data',
+    headline: () => l10n.t('Its definition may be outdated.'),
+    message: ({ set, savedAt }) =>
+      l10n.t(
+        '{0} will be created from the definition saved on {1} UTC, even if someone has changed or deleted it on purpose since then. Show Plan has the definition.',
+        set,
+        savedAt === undefined ? '?' : new Date(savedAt).toISOString().slice(0, 16).replace('T', ' '),
+      ),
+  }),
+  'only-copy': defineRisk<{ set: string }>({
+    meaning: '_Discard_ drops the only definition of a StatefulSet',
+    level: 'data',
+    message: ({ set }) => l10n.t('The saved definition is the only complete copy of StatefulSet {0}.', set),
+  }),
+  held: defineRisk<Objects>({
+    meaning: '_Hold Rollout_ leaves pods as they are',
+    level: 'other',
+    message: ({ objects }) =>
+      l10n.t("These pods aren't updated until you choose Continue Rollout: {0}.", objectsText(objects)),
+  }),
+  'not-unblocked': defineRisk<Objects>({
+    meaning: "Failing pods block a rollout, and can't be deleted",
+    level: 'other',
+    message: ({ objects }) =>
+      l10n.t("You aren't allowed to delete what blocks the change: {0}.", objectsText(objects)),
+  }),
+  'unbound-claims': defineRisk({
+    meaning: 'Claims that wait for the old storage class are deleted',
+    level: 'other',
+    message: () => l10n.t('The deleted claims have no volume, and so no data.'),
+  }),
+  'may-recover': defineRisk<{ remedy: 'unblock' | 'deletePod' }>({
+    meaning: "A pod that runs but isn't ready blocks the rollout, and stays",
+    level: 'other',
+    message: ({ remedy }) =>
+      l10n.t(
+        "A pod that isn't ready may be recovering. To replace it anyway, use {0}.",
+        remedy === 'unblock' ? l10n.t('Unblock Rollout') : l10n.t('Delete Pod'),
+      ),
+  }),
+  orphaned: defineRisk({
+    meaning: 'Pods lose their workload',
+    level: 'other',
+    message: () =>
+      l10n.t(
+        "The pods keep running, but won't be re-created. A new workload with the same selector adopts them.",
+      ),
+  }),
+  'unknown-kind': defineRisk<{ names: Names }>({
+    meaning: "The cluster doesn't know the kind of an object",
+    level: 'other',
+    message: ({ names }) =>
+      l10n.t("Skipped objects whose kind doesn't exist in the cluster: {0}", namesText(names)),
+  }),
+  permanent: defineRisk({
+    meaning: "A [debug container](commands.md#debug-containers) can't be removed",
+    level: 'other',
+    message: () =>
+      l10n.t("A debug container can't be removed. It keeps running until the pod is re-created."),
+  }),
+  'debug-access': defineRisk<{ notes: readonly string[] }>({
+    meaning: 'What a debug container can access',
+    level: 'other',
+    message: ({ notes }) => sentences(...notes),
+  }),
+  'not-retained': defineRisk<{ volume: string }>({
+    meaning: "_Replace Volume_ can't keep the old volume",
+    level: 'data',
+    message: ({ volume }) =>
+      l10n.t("Can't keep PersistentVolume {0}: no permission to set its reclaim policy to Retain.", volume),
+  }),
+  'no-provisioner': defineRisk<{ pod: string; claim: string }>({
+    meaning: 'After _Replace Volume_, the pod waits for a PersistentVolume',
+    level: 'data',
+    message: ({ pod, claim }) =>
+      l10n.t(
+        '{0} stays Pending until a matching PersistentVolume is available, because nothing provisions one for claim {1}. The claim binds to any such volume, which may hold old data.',
+        pod,
+        claim,
+      ),
+  }),
+  'new-claim': defineRisk<{ claim: string; source?: Partial<ObjectRef>; unreadClass?: string }>({
+    meaning: 'What the new claim of _Replace Volume_ contains',
+    level: 'data',
+    message: ({ claim, source, unreadClass }) => {
+      if (source)
+        return l10n.t(
+          'The new claim {0} starts with the data of {1}.',
+          claim,
+          `${source.kind} ${source.name}`,
+        );
+      if (unreadClass === undefined) return l10n.t('The new claim {0} starts empty.', claim);
+      return l10n.t(
+        "Couldn't check whether the new claim {0} gets an empty volume: no permission to read storage class {1}.",
+        claim,
+        unreadClass,
+      );
+    },
+  }),
+  'claim-differs': defineRisk<{ claim: string; field: 'size' | 'class'; from: string; to: string }>({
+    meaning: 'The new claim of _Replace Volume_ is smaller, or has another storage class',
+    level: 'data',
+    message: ({ claim, field, from, to }) =>
+      field === 'size'
+        ? l10n.t(
+            'The new claim {0} has only {1} instead of {2}, as its template says. To keep the size, run Grow Volumes.',
+            claim,
+            to,
+            from,
+          )
+        : l10n.t('The new claim {0} has storage class "{1}" instead of "{2}".', claim, to, from),
+  }),
+  'empty-volume': defineRisk<EmptyVolume>({
+    meaning: 'After _Replace Volume_, a pod needs its data from peers or a backup',
+    level: 'data',
+    message: ({ pod, set, isAlone, title, isCertain }) => {
+      if (isAlone)
+        return l10n.t(
+          '{0} is the only pod of {1}, and starts without the data of its old volume. Restore a backup.',
+          pod,
+          set,
+        );
+      if (title === undefined)
+        return l10n.t(
+          "{0} must get its data back from its peers. Kubernetes doesn't copy data between pods.",
+          pod,
+        );
+      return isCertain
+        ? l10n.t(
+            '{0} is a separate {1} server, so no other pod has its data. Only a backup can restore it.',
+            pod,
+            title,
+          )
+        : l10n.t(
+            'Unless a script or file sets up replication, {0} is a separate {1} server, and only a backup can restore its data.',
+            pod,
+            title,
+          );
+    },
+  }),
+  'no-peer': defineRisk<{ pod: string; set: string }>({
+    meaning: '_Replace Volume_ finds no other ready pod',
+    level: 'data',
+    message: ({ pod, set }) =>
+      l10n.t(
+        'No other pod of {0} is ready, so you may have to restore a backup. Pods that start later may copy the incomplete state of {1}.',
+        set,
+        pod,
+      ),
+  }),
+  'volume-works': defineRisk<{ pod: string }>({
+    meaning: 'The pod of _Replace Volume_ is ready',
+    level: 'data',
+    message: ({ pod }) => l10n.t("{0} is ready, so its volume isn't lost.", pod),
+  }),
+  'same-place': defineRisk<Objects & { pod: string }>({
+    meaning: 'After _Replace Volume_, another volume of the pod is still in the lost place',
+    level: 'availability',
+    message: ({ pod, objects }) =>
+      l10n.t(
+        "{0} still can't start without the node or zone of the old volume, because it has more volumes there: {1}.",
+        pod,
+        objectsText(objects),
+      ),
   }),
 };

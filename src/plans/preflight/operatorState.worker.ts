@@ -6,8 +6,8 @@ import type { Json, RawObject } from '../../kube/api/types.ts';
 import type { Manager } from '../../state/objects/managers.ts';
 import { groupOf, type Item } from '../model/item.ts';
 import type { ObjectRef } from '../model/refs.ts';
-import type { OperatorState } from '../risks/relatedObjects.ts';
 import type { Snapshot } from './snapshot.worker.ts';
+import type { OperatorState } from '../dialog/managerRiskTypes.ts';
 
 // The fields and marks in this file are from each project's source, as of August 2026.
 

@@ -10,9 +10,10 @@ import { claimsIn, findExternalDeletions } from '../risks/external/externalDelet
 import { changedResources, isGitOps } from '../risks/external/ownership.ts';
 import { neighborsToRead } from '../risks/neighborRisks.ts';
 import { deletedBy } from '../risks/relatedObjects.ts';
-import type { OperatorState, RelatedObjects, SimulatedChange } from '../risks/relatedObjects.ts';
+import type { RelatedObjects, SimulatedChange } from '../risks/relatedObjects.ts';
 import { readOperatorState } from './operatorState.worker.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
+import type { OperatorState } from '../dialog/managerRiskTypes.ts';
 
 /**
  * Sends no request for a routine change of a set without an operator. Notes what the user may not read in

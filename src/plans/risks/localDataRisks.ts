@@ -12,7 +12,6 @@ import { controllerOf, isPod, revisionOf, type PodItem } from '../model/item.ts'
 import type { Model } from '../model/model.ts';
 import type { Rollout } from '../simulation/rollout.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
-import { deletedBy } from './surroundings.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { deletedBy } from './relatedObjects.ts';
 

@@ -1,24 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
-import { claimTemplatesOf } from '../model/claimTemplates.ts';
-import type { Operation } from '../../operations/operation.ts';
-import { isSet, refOf, type Item, type SetItem } from '../model/item.ts';
-import type { Fate, Model } from '../model/model.ts';
-import type { Prediction } from './prediction.ts';
-import type { ManagerState, SimulatedChange } from './surroundings.ts';
-import type { Risk } from '../dialog/riskTypes.ts';
-import type { Risk } from '../model/consequences.ts';
-import { isSet, refOf, type AnySet, type Item } from '../model/item.ts';
+import { isSet, type Item } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
+import type { Prediction } from './prediction.ts';
+import type { Risk } from '../dialog/riskTypes.ts';
+import type { AnySet } from '../model/item.ts';
 import type { Step } from '../steps/table.worker.ts';
-import type { OperatorState, SimulatedChange } from './relatedObjects.ts';
+import type { SimulatedChange } from './relatedObjects.ts';
+import type { Managed } from '../dialog/managerRiskTypes.ts';
 
-interface ManagedChange {
+interface ManagedChange extends Managed {
   readonly item: Item;
   readonly before: AnySet;
-  /** `kubectl` stands for its server-side apply, which conflicts with a change just as Helm's does. */
-  readonly manager: Manager | { readonly type: 'kubectl' };
-  readonly action: 'delete' | 'recreate' | 'update';
   /** False for a manifest or an edit, which may have fields that an operator leaves alone, and for Resume. */
   readonly fightsOperator: boolean;
 }
@@ -67,37 +60,19 @@ export function deletesClaims({ spec = {} }: AnySet, when: 'whenScaled' | 'whenD
   return policy?.[when] === 'Delete' && volumeClaimTemplates.length > 0;
 }
 
-export function managerName(manager: ManagedChange['manager']): string {
-  return manager.type === 'kubectl' ? 'kubectl apply --server-side' : managerText(manager);
-}
-
 /** Says who manages the changed objects, and refuses to fight a running operator. */
 export function* managerRisks(prediction: Prediction): Iterable<Risk> {
-  const reported = new Set<string>();
   for (const { item, before, manager, action, fightsOperator } of managedChanges(prediction)) {
     const state = prediction.related.operators.get(item.uid);
     const after: AnySet = item.raw;
     const growth = (after.spec?.replicas ?? 1) - (before.spec?.replicas ?? 1);
     if (growth > 0 && deletesClaims(after, 'whenScaled') && state?.type !== 'gone')
-      yield revertedGrowthText(item.name);
-    const isRefused = manager.type === 'operator' && fightsOperator && !state;
-    const key = JSON.stringify([manager, action, state, isRefused]);
-    if (reported.has(key)) continue;
-    reported.add(key);
-    const objects = [refOf(item)];
-    if (isRefused) {
+      yield { code: 'retention', name: item.name, policy: 'revertedGrowth' };
+    if (manager.type === 'operator' && fightsOperator && !state) {
       const values = { action, isScaled: growth !== 0, takesClaims: deletesClaims(before, 'whenDeleted') };
-      yield { code: 'managed', level: 'refusal', message: refusalText(manager, values), objects };
-    } else yield { code: 'managed', level: 'other', message: managedText(manager, action, state), objects };
+      yield { code: 'managed', level: 'refusal', message: refusalText(manager, values), objects: [item] };
+    } else yield { code: 'managed', manager, action, state };
   }
-}
-
-function revertedGrowthText(set: string): Risk {
-  const message = l10n.t(
-    "When the manager of {0} reverts this change, the new pods' claims are deleted (whenScaled: Delete).",
-    set,
-  );
-  return { code: 'retention', level: 'data', message };
 }
 
 function refusalText(
@@ -115,28 +90,4 @@ function refusalText(
     );
   else sentences.push(l10n.t('Its operator would revert this change. Change the {0} instead.', kind));
   return sentences.join(' ');
-}
-
-function managedText(
-  manager: ManagedChange['manager'],
-  action: ManagedChange['action'],
-  state?: OperatorState,
-): string {
-  const name = managerName(manager);
-  if (state?.type === 'gone') return l10n.t('Managed by {0}, which no longer exists.', name);
-  if (state?.type === 'terminating') return l10n.t('Managed by {0}, which is being deleted.', name);
-  if (state?.type === 'paused')
-    return l10n.t(
-      'Managed by {0}. Its operator is paused ({1}), and may undo this change later.',
-      name,
-      state.mark,
-    );
-  if (manager.type === 'operator') return l10n.t('Managed by {0}. Its operator may undo this change.', name);
-  if (action === 'delete') return l10n.t('Managed by {0}. Its next deployment may undo this deletion.', name);
-  if (action === 'recreate')
-    return l10n.t(
-      'Managed by {0}. Its next deployment may fail or undo this change, unless its source has it, too.',
-      name,
-    );
-  return l10n.t('Managed by {0}. Its next deployment may undo this change or need --force-conflicts.', name);
 }

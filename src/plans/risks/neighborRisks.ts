@@ -8,7 +8,6 @@ import type { AnySet, Item, PodItem, Type } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Prediction } from './prediction.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
-import { deletedBy } from './surroundings.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { deletedBy } from './relatedObjects.ts';
 

@@ -1,23 +1,10 @@
 import type { Item } from '../model/item.ts';
-import type { Operation } from '../../operations/operation.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { KnownRule, OperatorState } from '../dialog/managerRiskTypes.ts';
 
 export interface SimulatedChange extends Outcome {
   readonly steps: readonly Step[];
-}
-
-/** The state of a resource whose operator may not react. `mark` is a field, label or annotation. */
-export type OperatorState =
-  { readonly type: 'gone' | 'terminating' | 'unknown' } | { readonly type: 'paused'; readonly mark: string };
-
-/** The rule "ownership", or a case of the rule "policy". */
-export interface KnownRule {
-  readonly rule: 'ownership' | 'whenDeleted' | 'whenScaled' | 'uncheckedAutoscaler' | 'scaleDown';
-  /** The resource or manager that can act, such as `Database shop`. */
-  readonly actor?: string;
-  /** The name of the set that has the policy. */
-  readonly set?: string;
 }
 
 interface UnknownController {
@@ -45,7 +32,5 @@ export interface RelatedObjects {
 
 /** Returns the objects that exist now, and whose deletion the change starts. */
 export function deletedBy({ model }: Outcome): readonly Item[] {
-  return [...model.fates].flatMap(([item, { isDeleted, isCreated, cause }]) =>
-    isDeleted && !isCreated && cause !== 'terminating' ? item : [],
-  );
+  return model.deleted.filter((item) => model.fates.get(item)?.cause !== 'terminating');
 }

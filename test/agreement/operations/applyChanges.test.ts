@@ -109,7 +109,7 @@ describe('Apply', { concurrency: 4 }, () => {
     const operation = applying(ns.name, database(ns.name, { serviceName: 'other' }));
     const stale = await planWith(client, operation);
     await cluster.must(['-n', ns.name, 'scale', 'statefulset/db', '--replicas=3']);
-    await assert.rejects(runSteps(client, operation, stale), { code: 'conflict' });
+    await assert.rejects(runSteps(client, stale), { code: 'conflict' });
     const now = ['-n', ns.name, 'get', 'statefulset/db', '-o', 'jsonpath={.metadata.uid} {.spec.replicas}'];
     assert.equal(await cluster.must(now), `${stale.steps[0]?.object.uid} 3`);
   });

@@ -8,11 +8,12 @@ import { runPlan, type Runner } from '../../../src/plans/run.worker.ts';
 import { untilPlannable } from '../controllers.ts';
 import { makePlan } from '../../../src/operations/planners.worker.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
+import type { RunnablePlan } from '../../../src/plans/plan.worker.ts';
 
 // Runs plans without a worker thread, so that tests can intercept their requests.
 
 /** Plans an operation after the controllers have seen all changes. */
-export async function planWith(client: Client, operation: Operation): Promise<Plan> {
+export async function planWith(client: Client, operation: Operation): Promise<RunnablePlan> {
   await untilPlannable(operation);
   return makePlan(client, operation);
 }
@@ -20,8 +21,7 @@ export async function planWith(client: Client, operation: Operation): Promise<Pl
 /** Runs the steps of a plan without planning again. Throws the first failure. */
 export async function runSteps(
   client: Client,
-  operation: Operation,
-  plan: Plan,
+  plan: RunnablePlan,
   more: Partial<Runner> = {},
 ): Promise<void> {
   assert.equal(refusalOf(plan), undefined);
@@ -34,7 +34,7 @@ export async function runSteps(
     replacePod: () => assert.fail('needs a worker'),
     ...more,
   };
-  const result = await runPlan(runner, operation, plan);
+  const result = await runPlan(runner, plan);
   const [failure] = 'failures' in result ? result.failures : [];
   if (failure) throw new UserError(failure.error);
 }
@@ -46,7 +46,7 @@ export async function performWith(
   more?: Partial<Runner>,
 ): Promise<Plan> {
   const plan = await planWith(client, operation);
-  await runSteps(client, operation, plan, more);
+  await runSteps(client, plan, more);
   return plan;
 }
 

@@ -222,7 +222,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
     assert.ok(riskCodes(await planWith(client, operation)).includes('finalizer'));
     const messages = new Set<string>();
     const controller = new AbortController();
-    const run = runSteps(client, operation, plan, {
+    const run = runSteps(client, plan, {
       report: ({ message }) => void messages.add(message),
       signal: controller.signal,
     });
@@ -240,7 +240,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
     await patch('null');
     await eventually('the set is deleted', async () => !(await cluster.get('statefulset', 'db', ns.name)));
     await deploy(ns.name, '');
-    await assert.rejects(runSteps(client, operation, plan), { code: 'conflict' });
+    await assert.rejects(runSteps(client, plan), { code: 'conflict' });
     assert.ok(await cluster.get('statefulset', 'db', ns.name));
   });
 

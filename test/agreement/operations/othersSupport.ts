@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Manifest } from './deleteSupport.ts';
 import type { Scenario, SetOptions } from './scenarioSupport.ts';
-import type { Risk } from '../../../src/plans/dialog/riskTypes.ts';
+import type { DescribedRisk } from '../../../src/plans/dialog/riskTypes.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
 
-export function riskOf({ risks }: Plan, code: string): Risk {
+export function riskOf({ risks }: Plan, code: string): DescribedRisk {
   return risks.find((risk) => risk.code === code) ?? assert.fail(`No ${code} in ${JSON.stringify(risks)}`);
 }
 

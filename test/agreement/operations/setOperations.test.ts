@@ -52,7 +52,7 @@ describe('operations on a StatefulSet', { concurrency: 4 }, () => {
     const plan = await performWith(client, { type: 'scale', set, replicas: 1 });
     assert.deepEqual(effectsOn('Pod', plan), ['delete db-1', 'delete db-2']);
     assert.deepEqual(keptNames(plan), ['data-db-1', 'data-db-2']);
-    await assert.rejects(runSteps(client, toZero, stale), { code: 'conflict' });
+    await assert.rejects(runSteps(client, stale), { code: 'conflict' });
     assert.equal((await live(namespace.name)).spec.replicas, 1);
   });
 
@@ -82,7 +82,7 @@ describe('operations on a StatefulSet', { concurrency: 4 }, () => {
       plannedStep,
     );
     const operation = { type: 'unblock', set } as const;
-    await runSteps(client, operation, { ...(await planWith(client, operation)), steps, risks: [] });
+    await runSteps(client, { ...(await planWith(client, operation)), steps, risks: [] });
     assert.equal(await pod(), uid);
     const deleted = ['-n', namespace.name, 'get', 'pod/db-0', '-o', 'jsonpath={.metadata.deletionTimestamp}'];
     assert.equal(await cluster.must(deleted), '');

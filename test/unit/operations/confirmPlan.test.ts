@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rowOf } from '../../../src/host/selection.ts';
-import type { Effect } from '../../../src/plans/model/consequences.ts';
 import { commands, env, fake } from '../../support/fakeVscode.ts';
 import type { Question } from '../../../src/operations/confirm.ui.ts';
 import { fakePlanner, planWith, podObject, risk } from './support.ts';
-import type { Failure, Plan } from '../../../src/plans/plan.ts';
+import type { Failure, Plan, DescribedEffect } from '../../../src/plans/plan.ts';
 
 const { confirmPlan } = await import('../../../src/operations/confirm.ui.ts');
 
@@ -72,7 +71,7 @@ test('shows data first, then availability, then the rest', async () => {
     risk('availability', 'budget', 'Budget.'),
     ...losing.risks,
   ];
-  const effects: Effect[] = [{ ...pod, action: 'recreate', losesData: false }];
+  const effects: DescribedEffect[] = [{ ...pod, action: 'recreate', losesData: false }];
   await buttonsFor(planWith({ risks, effects }), { ...question, detail: 'Note.' });
   assert.deepEqual(fake.texts('dialog')[0]?.split(/\n+/), [
     'Delete pod db-0 in ctx (namespace shop)? Data is at risk.',
@@ -193,7 +192,7 @@ test('asks for a decision once, and plans again only for an alternative', async 
 
 test('offers to retain volumes that would be deleted as a side effect', async () => {
   const volume = { apiVersion: 'v1', kind: 'PersistentVolume', name: 'pv' };
-  const effects: Effect[] = [{ ...volume, action: 'delete', cause: 'reclaim', losesData: true }];
+  const effects: DescribedEffect[] = [{ ...volume, action: 'delete', cause: 'reclaim', losesData: true }];
   const { result, runs } = confirm(['Retain Volumes First', 'Retain and Delete'], {
     plan: ({ retainVolumes }) => (retainVolumes ? planWith() : { ...losing, effects }),
   });
@@ -205,7 +204,7 @@ test('offers to retain volumes that would be deleted as a side effect', async ()
 });
 
 test('offers to retain volumes if only the changed plan deletes them', async () => {
-  const effects: Effect[] = [
+  const effects: DescribedEffect[] = [
     { ...pod, kind: 'PersistentVolume', action: 'delete', cause: 'reclaim', losesData: true },
   ];
   const { result, runs } = confirm(['Delete', 'Retain Volumes First', 'Retain and Delete'], {

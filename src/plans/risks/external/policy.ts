@@ -5,9 +5,10 @@ import { claimTemplatesOf, isTemplateClaim } from '../../model/claimTemplates.ts
 import { isAvailable, isPod, isSet, types } from '../../model/item.ts';
 import type { AnySet, Item, PodItem, SetItem } from '../../model/item.ts';
 import { isUnchecked, type Model } from '../../model/model.ts';
-import { deletesClaims, managedChanges, managerName } from '../managerRisks.ts';
+import { deletesClaims, managedChanges } from '../managerRisks.ts';
 import type { ExternalDeletion, RelatedObjects, SimulatedChange } from '../relatedObjects.ts';
 import { claimsUsedBy } from './ownership.ts';
+import { managerName } from '../../dialog/managerRiskTypes.ts';
 
 // The rule "policy": a set deletes its claims, and somebody else can still scale or delete it.
 

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, suite, test } from 'node:test';
 import { sharedCluster } from '../../../../dev/cluster/cluster.ts';
-import { actionWith, questionWith } from '../../../../src/operations/extras.ts';
-import type { Plan } from '../../../../src/operations/protocol.ts';
 import type { KubectlCommand } from '../../../../src/plans/steps/helpers/kubectl.ts';
 import { expandableClass, fakeResizer } from '../../../support/fakeResizer.ts';
 import { rounds } from '../../../support/seed.ts';
@@ -11,6 +9,8 @@ import { clientOf } from '../../support.ts';
 import { performWith, planWith } from '../clientSupport.ts';
 import { cases, type Case } from './cases.ts';
 import { deployers, healths, Twin, type Setup, type State, type Values } from './twin.ts';
+import { actionWith, questionWith } from '../../../../src/plans/dialog/extrasText.ts';
+import type { Plan } from '../../../../src/plans/plan.ts';
 
 // Runs an operation in one namespace and its kubectl commands in another, and then deploys to both again.
 

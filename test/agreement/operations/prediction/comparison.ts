@@ -1,13 +1,12 @@
 import type { V1PodSpec } from '@kubernetes/client-node';
 import type { Json } from '../../../../src/kube/api/types.ts';
-import type { Effect } from '../../../../src/plans/model/consequences.ts';
 import { isReady, type Live, type View } from './observer.ts';
 import { creationObstacles, startObstacles } from './realObstacles.ts';
 import type { Scenario } from './scenarios.ts';
 import { unlistedChanges } from './specChanges.ts';
 import { hasExactlyItsOrdinals } from './unfinishedWork.ts';
 import type { World } from './world.ts';
-import type { Plan } from '../../../../src/plans/plan.ts';
+import type { Plan, DescribedEffect } from '../../../../src/plans/plan.ts';
 
 // Compares a plan with what has happened. Each function returns the differences.
 
@@ -22,7 +21,7 @@ function nodeOf({ spec }: Live): string | undefined {
 }
 
 /** A pod that waits for one with a lasting obstacle never gets a revision. */
-function returnsAfterRepair({ obstacle, revision }: Effect): boolean {
+function returnsAfterRepair({ obstacle, revision }: DescribedEffect): boolean {
   return obstacle?.code === 'waiting' && revision !== undefined;
 }
 
@@ -39,7 +38,7 @@ export function hasLastingObstacle({ effects, risks }: Plan): boolean {
  */
 function chanceIn({ steps, effects, risks }: Plan, { set, obstacles }: Scenario): Chance {
   if (!risks.some(({ code }) => code === 'obstacle')) return 'nothing';
-  const isByController = ({ kind, uid }: Effect): boolean =>
+  const isByController = ({ kind, uid }: DescribedEffect): boolean =>
     kind === 'Pod' && uid !== undefined && !steps.some(({ object }) => object.uid === uid);
   if (set.kind === 'DaemonSet' && effects.some(isByController)) return 'deletions and creations';
   const hasBatches = set.kind === 'DaemonSet' || set.podManagementPolicy === 'Parallel';
@@ -209,7 +208,7 @@ export class Comparison {
   }
 
   /** Reports a pod that has started despite its obstacle, or that has another one. */
-  #falseObstacle(effect: Effect, moment: Moment): readonly string[] {
+  #falseObstacle(effect: DescribedEffect, moment: Moment): readonly string[] {
     const { obstacle, name } = effect;
     if (!obstacle || this.#promisesStart(effect, moment)) return [];
     const [pod] = this.#newObjects(effect);
@@ -225,7 +224,7 @@ export class Comparison {
     return [`the obstacle of ${name} is ${[...new Set(codes)].join(' or ')}, not ${obstacle.code}`];
   }
 
-  #dueEffects({ includesDelayed }: Moment): readonly Effect[] {
+  #dueEffects({ includesDelayed }: Moment): readonly DescribedEffect[] {
     // Repairs don't remove the obstacles that hold back a loss of data.
     return this.#plan.effects.filter(
       ({ kind, isDelayed, obstacle }) => !isDelayed || (includesDelayed && (kind === 'Pod' || !obstacle)),
@@ -233,7 +232,7 @@ export class Comparison {
   }
 
   /** Returns whether the plan says that an effect has led to a new object by now, and to a ready one if it is a pod. */
-  #promisesStart(effect: Effect, { includesDelayed }: Moment): boolean {
+  #promisesStart(effect: DescribedEffect, { includesDelayed }: Moment): boolean {
     if (effect.obstacle) return includesDelayed && returnsAfterRepair(effect);
     return effect.action === 'create' || effect.action === 'recreate';
   }
@@ -246,7 +245,7 @@ export class Comparison {
       ({ kind, metadata: { name } }) => !this.#isDeletionRandom({ kind, name }),
     );
     // The pods of a DaemonSet are identified by their nodes. A node without a pod has failed, and gets one when it is repaired.
-    const effectOn = (object: Live): Effect | undefined =>
+    const effectOn = (object: Live): DescribedEffect | undefined =>
       effects.find(
         ({ uid, node, action }) =>
           (uid === object.metadata.uid || (node !== undefined && node === nodeOf(object))) &&
@@ -288,7 +287,7 @@ export class Comparison {
   }
 
   /** The data of a claim is lost if its volume is deleted. */
-  #dataLoss(object: Live, effectOn: (object: Live) => Effect | undefined): readonly string[] {
+  #dataLoss(object: Live, effectOn: (object: Live) => DescribedEffect | undefined): readonly string[] {
     if (object.kind !== 'PersistentVolumeClaim' || this.#view.objects.has(object.metadata.uid)) return [];
     const volume = this.#view.named('PersistentVolume', object.spec?.volumeName ?? '');
     const isLost = volume?.spec?.persistentVolumeReclaimPolicy !== 'Retain';
@@ -299,7 +298,7 @@ export class Comparison {
       : [`data ${isLost ? 'lost' : 'kept'}, but the plan says otherwise: ${label(object)}`];
   }
 
-  #hasHappened(effect: Effect, moment: Moment): boolean {
+  #hasHappened(effect: DescribedEffect, moment: Moment): boolean {
     const { action, uid = '', isDelayed } = effect;
     if (action === 'update' || this.#isDeletionRandom(effect)) return true;
     const old = this.#view.objects.get(uid);
@@ -313,7 +312,7 @@ export class Comparison {
     return added.some((object) => object.kind !== 'Pod' || isReady(object));
   }
 
-  #newObjects({ kind, name, node }: Effect): readonly Live[] {
+  #newObjects({ kind, name, node }: DescribedEffect): readonly Live[] {
     const added = this.#added(kind);
     if (node !== undefined) return added.filter((pod) => nodeOf(pod) === node);
     // The claims of a DaemonSet's new pods have random names, too.
@@ -321,7 +320,7 @@ export class Comparison {
     return added.filter(({ metadata }) => pattern.test(metadata.name));
   }
 
-  #hasRevision(object: Live, { revision }: Effect): boolean {
+  #hasRevision(object: Live, { revision }: DescribedEffect): boolean {
     if (revision === undefined) return true;
     const known = [...this.#before.values()]
       .filter(({ kind }) => kind === 'ControllerRevision')

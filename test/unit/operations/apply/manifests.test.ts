@@ -20,7 +20,7 @@ const namesOf = (operation: Operation): string =>
   'objects' in operation ? operation.objects.map(({ name }) => name).join() : '';
 
 /** A fake worker whose plans create all objects, unless `more` replaces their fields. */
-function deps(more: Partial<Plan> = {}) {
+function deps(more: Partial<Omit<Plan, 'steps'>> & { steps?: readonly Step[] } = {}) {
   const found: [string, number][] = [];
   const revealed: unknown[] = [];
   const planner = fakePlanner({

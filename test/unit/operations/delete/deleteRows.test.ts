@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { fake } from '../../../support/fakeVscode.ts';
 import { fakePlanner, planWith, podObject, risk } from '../support.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
+import type { Step } from '../../../../src/plans/steps/table.worker.ts';
 
 const { deleteRows } = await import('../../../../src/operations/delete/delete.ui.ts');
 
@@ -11,7 +12,10 @@ const kept = [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace: 'sho
 const effects = [{ ...podObject('db-0'), action: 'delete', losesData: false }] as const;
 
 /** Deletes a set, and returns the `keep` of each run. `keeping` is the plan that keeps data. */
-async function run(keeping: Partial<Plan>, ...answers: readonly string[]): Promise<readonly unknown[]> {
+async function run(
+  keeping: Partial<Omit<Plan, 'steps'>> & { steps?: readonly Step[] },
+  ...answers: readonly string[]
+): Promise<readonly unknown[]> {
   const { deps, runs } = fakePlanner({
     plan: (operation) =>
       planWith(

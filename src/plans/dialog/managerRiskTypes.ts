@@ -1,0 +1,115 @@
+import * as l10n from '@vscode/l10n';
+import { type Manager, managerText } from '../../state/objects/managers.ts';
+import { namesText, objectsText } from '../model/changeText.ts';
+import type { ObjectRef } from '../model/refs.ts';
+import { type Names, defineRisk, sentences } from './riskType.ts';
+
+/** The state of a resource whose operator may not react. `mark` is a field, label or annotation. */
+export type OperatorState =
+  { readonly type: 'gone' | 'terminating' | 'unknown' } | { readonly type: 'paused'; readonly mark: string };
+
+/** The rule "ownership", or a case of the rule "policy". */
+export interface KnownRule {
+  readonly rule: 'ownership' | 'whenDeleted' | 'whenScaled' | 'uncheckedAutoscaler' | 'scaleDown';
+  /** The resource or manager that can act, such as `Database shop`. */
+  readonly actor?: string;
+  /** The name of the set that has the policy. */
+  readonly set?: string;
+}
+
+export interface ClaimValues {
+  readonly objects: readonly ObjectRef[];
+  readonly areVolumesRetained: boolean;
+  /** False if some claims or volumes are unknown, so that they can't be retained. */
+  readonly areVolumesKnown: boolean;
+}
+
+export interface Managed {
+  /** `kubectl` stands for its server-side apply, which conflicts with a change just as Helm's does. */
+  readonly manager: Manager | { readonly type: 'kubectl' };
+  readonly action: 'delete' | 'recreate' | 'update';
+}
+
+export const managerRiskTypes = {
+  'claims-at-risk': defineRisk<ClaimValues & KnownRule>({
+    meaning: '[Somebody else](plans.md#claims-at-risk) may delete volume claims because of the change',
+    level: 'data',
+    rank: ({ areVolumesRetained }) => (areVolumesRetained ? 3 : 0),
+    headline: ({ areVolumesRetained }) =>
+      areVolumesRetained ? l10n.t('Volume claims may be deleted.') : l10n.t('Volume data may be lost.'),
+    message: (risk) =>
+      sentences(
+        ruleText(risk),
+        risk.objects.length > 0 &&
+          l10n.t('These volume claims may be deleted: {0}.', objectsText(risk.objects)),
+        volumesText(risk),
+      ),
+  }),
+  'unknown-controller': defineRisk<ClaimValues & { actors: Names; isDangerous: boolean }>({
+    meaning: 'The controller of a custom resource or finalizer reacts in an unknown way',
+    level: ({ isDangerous }) => (isDangerous ? 'data' : 'other'),
+    rank: () => 3,
+    headline: ({ actors, isDangerous }) => (isDangerous ? unknownText(actors) : undefined),
+    message: (risk) =>
+      risk.objects.length === 0
+        ? unknownText(risk.actors)
+        : sentences(
+            unknownText(risk.actors),
+            l10n.t('The effect on these volume claims is unknown: {0}.', objectsText(risk.objects)),
+            volumesText(risk),
+          ),
+  }),
+  managed: defineRisk<Managed & { state: OperatorState | undefined }>({
+    meaning: 'A [manager](plans.md#managers) may undo the change, or fail because of it',
+    level: 'other',
+    message: ({ manager, action, state }) => managedText(manager, action, state),
+  }),
+};
+
+function ruleText({ rule, actor = '', set = '' }: KnownRule): string {
+  return {
+    ownership: l10n.t('The controller of {0} may delete the objects that belong to it.', actor),
+    whenDeleted: l10n.t('{0} may delete and re-create {1}, which has whenDeleted: Delete.', actor, set),
+    whenScaled: l10n.t('{0} may scale {1} down, which has whenScaled: Delete.', actor, set),
+    uncheckedAutoscaler: l10n.t(
+      "Couldn't check whether an autoscaler scales {0} down, which has whenScaled: Delete.",
+      set,
+    ),
+    scaleDown: l10n.t('{0} has whenScaled: Delete and a stalled scale-down, which may now continue.', set),
+  }[rule];
+}
+
+function unknownText(actors: Names): string {
+  return actors.length === 1
+    ? l10n.t("Kube Sets can't predict what the controller of {0} does.", namesText(actors))
+    : l10n.t("Kube Sets can't predict what the controllers of {0} do.", namesText(actors, 2));
+}
+
+function volumesText({ areVolumesRetained, areVolumesKnown }: ClaimValues): string | undefined {
+  if (areVolumesRetained) return l10n.t('Their data stays in PersistentVolumes (reclaim policy Retain).');
+  return areVolumesKnown ? undefined : l10n.t("Can't check or retain all volumes.");
+}
+
+export function managerName(manager: Managed['manager']): string {
+  return manager.type === 'kubectl' ? 'kubectl apply --server-side' : managerText(manager);
+}
+
+function managedText(manager: Managed['manager'], action: Managed['action'], state?: OperatorState): string {
+  const name = managerName(manager);
+  if (state?.type === 'gone') return l10n.t('Managed by {0}, which no longer exists.', name);
+  if (state?.type === 'terminating') return l10n.t('Managed by {0}, which is being deleted.', name);
+  if (state?.type === 'paused')
+    return l10n.t(
+      'Managed by {0}. Its operator is paused ({1}), and may undo this change later.',
+      name,
+      state.mark,
+    );
+  if (manager.type === 'operator') return l10n.t('Managed by {0}. Its operator may undo this change.', name);
+  if (action === 'delete') return l10n.t('Managed by {0}. Its next deployment may undo this deletion.', name);
+  if (action === 'recreate')
+    return l10n.t(
+      'Managed by {0}. Its next deployment may fail or undo this change, unless its source has it, too.',
+      name,
+    );
+  return l10n.t('Managed by {0}. Its next deployment may undo this change or need --force-conflicts.', name);
+}

@@ -90,13 +90,19 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
 });
 
 test('a lost quorum is worse than a blocked pod, a conflict, or claims whose volumes are retained', () => {
-  const risks = [
-    { ...risk('data', 'claims-at-risk'), areVolumesRetained: true },
-    { ...risk('data', 'conflict'), headline: 'Overwrites fields.' },
-    { ...risk('availability', 'obstacle'), headline: 'Blocked.' },
-    { ...risk('availability', 'majority'), headline: 'No quorum.' },
-  ];
-  assert.equal(dialogTitle('Restart?', planWith({ risks })), 'Restart? No quorum.');
+  const risks = describeRisks([
+    {
+      code: 'claims-at-risk',
+      rule: 'ownership',
+      objects: [],
+      areVolumesRetained: true,
+      areVolumesKnown: true,
+    },
+    { code: 'conflict', object: 'db', manager: 'helm', fields: [] },
+    { code: 'excluded', set: 'agent', nodes: ['n1'] },
+    { code: 'majority', set: 'db', ready: 1, members: 3, peers: [] },
+  ]);
+  assert.equal(dialogTitle('Restart?', planWith({ risks })), 'Restart? db will lose its quorum.');
 });
 
 test('a pod without a successor is dangerous, unless its controller no longer needs it', () => {

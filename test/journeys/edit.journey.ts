@@ -7,8 +7,14 @@ import { journey } from './journey.ts';
 import { daemonSet, statefulSet } from './sets.ts';
 
 const namespace = 'edit';
+const overlay = toYaml({ namespace, resources: ['../base'] });
 const options = {
-  files: { 'agent.yaml': toYaml(daemonSet('agent')) },
+  files: {
+    'base/agent.yaml': toYaml(daemonSet('agent')),
+    'base/kustomization.yaml': 'resources: [agent.yaml]',
+    'dev/kustomization.yaml': overlay,
+    'prod/kustomization.yaml': overlay,
+  },
   settings: {
     'files.autoSave': 'afterDelay',
     'files.autoSaveDelay': 50,
@@ -94,7 +100,7 @@ journey(
 
     await window.menu('agent', 'Edit Workload');
     await shows(/^apiVersion/);
-    await window.toast(/This is the source of agent/, 'Edit Live Workload Instead');
+    await window.toast(/source of agent.*the kustomization that you use for/, 'Edit Live Workload Instead');
     await shows(/^# The live DaemonSet/);
   },
 );

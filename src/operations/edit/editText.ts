@@ -50,13 +50,16 @@ export function needsLiveEdit({ type }: SetSource, { fix, manager }: EditableSet
   return REPLACEABLE.some((field) => field === fix?.path[1]) && (manager !== undefined || type === 'chart');
 }
 
-function deploymentText({ type, inputs, hasNamespace }: SetSource, { manager, set }: EditableSet): string {
+/** Never names a folder: overlays can render the same set, and still have different Secrets. */
+function deploymentText({ type, hasNamespace }: SetSource, target: EditableSet): string {
+  const { manager, set, contextLabel } = target;
   if (manager?.type === 'helm') return l10n.t('Save, then run helm upgrade for release {0}.', manager.name);
   if (manager) return l10n.t('Save, commit and push, so that {0} gets the change.', managerText(manager));
   if (type === 'chart') return l10n.t('Save, then deploy the chart again.');
+  if (type === 'kustomization')
+    return l10n.t('Save, then apply the kustomization that you use for {0}.', contextLabel);
   if (!hasNamespace) return l10n.t('Save, then apply it to namespace {0}.', set.namespace);
-  if (type === 'manifest') return l10n.t('Save, then run Apply Manifest.');
-  return l10n.t('Save, then run Apply Manifest on the folder {0}.', inputs[0]?.split(/[/\\]/).at(-1) ?? '');
+  return l10n.t('Save, then run Apply Manifest.');
 }
 
 export function differencesText({ differences }: SetSource): string {

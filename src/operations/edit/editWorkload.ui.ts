@@ -13,10 +13,8 @@ import { parse } from '../../manifests/yaml/parse.ts';
 import { proposeIn, type ProposedEdit } from '../../manifests/yaml/proposal.ts';
 import type { SetSource } from '../../render/source/setSource.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
-import { stateRequests } from '../../state/protocol.ts';
 import { pageCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow } from '../../views/rows/rows.ts';
-import { targetOf } from '../confirm.ui.ts';
 import { newEdit } from './applyEdit.ui.ts';
 import { differencesText, fixText, needsLiveEdit, sourceText } from './editText.ts';
 import { hasChanges, tabsOf, uriOf, type LiveEdits } from './liveEdits.ui.ts';
@@ -56,7 +54,7 @@ async function open(deps: Deps, set: SetRef, problem?: Problem): Promise<void> {
   const document = await vscode.workspace.openTextDocument(vscode.Uri.parse(source.uri));
   const isProposed = await show(document, source.text, source);
   const editLive = async () => openLive(deps, await read());
-  offerNextSteps(deps, { document, source, isProposed }, target, editLive).catch((error: unknown) =>
+  offerLiveEdit({ document, source, isProposed }, target, editLive).catch((error: unknown) =>
     showError(error, deps.log),
   );
 }
@@ -67,9 +65,7 @@ interface OpenSource {
   readonly isProposed: boolean;
 }
 
-/** Offers the live workload as the second choice, and to apply a source that no other tool deploys. */
-async function offerNextSteps(
-  { worker }: Deps,
+async function offerLiveEdit(
   { document, source, isProposed }: OpenSource,
   target: EditableSet,
   editLive: () => Promise<void>,
@@ -77,27 +73,11 @@ async function offerNextSteps(
   const { version } = document;
   const needsBoth = needsLiveEdit(source, target);
   const live = needsBoth ? vscode.l10n.t('Edit Live Workload') : vscode.l10n.t('Edit Live Workload Instead');
-  const apply = vscode.l10n.t('Save and Apply…');
-  // Apply Manifest would send a set without a namespace to that of the context.
-  const canApply = isProposed && !target.manager && source.type !== 'chart' && source.hasNamespace;
-  const actions = target.denial === undefined ? [...(canApply ? [apply] : []), live] : [];
+  const actions = target.denial === undefined ? [live] : [];
   const answer = await notify('information', sourceText(source, target, isProposed), ...actions);
-  if (answer === apply) await saveAndApply(worker, document, source, target.set);
   if (answer !== live) return;
   if (isProposed && !needsBoth) await undoIfLast(document, version);
   await editLive();
-}
-
-/** @throws UserError if the window has moved to another cluster, which Apply Manifest would use */
-async function saveAndApply(
-  worker: WorkerClient,
-  document: vscode.TextDocument,
-  { inputs: [path = ''] }: SetSource,
-  set: SetRef,
-): Promise<void> {
-  targetOf([set, await worker.request(stateRequests.where)]);
-  if (await document.save())
-    await vscode.commands.executeCommand('kubesets.applyManifest', vscode.Uri.file(path));
 }
 
 async function undoIfLast(document: vscode.TextDocument, version: number): Promise<void> {
@@ -142,7 +122,6 @@ async function chooseSource(
   const choices = sources.map((source) => ({
     label: vscode.workspace.asRelativePath(vscode.Uri.parse(source.uri)),
     description: differencesText(source),
-    detail: source.inputs.map((path) => vscode.workspace.asRelativePath(path)).join(' + '),
     source,
   }));
   const live = { label: vscode.l10n.t('Live workload'), description: contextLabel, source: undefined };

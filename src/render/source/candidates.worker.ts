@@ -14,7 +14,9 @@ import type { Repository } from '../repository.worker.ts';
 import type { SetSource, SourceSearch } from './setSource.ts';
 
 /** Files that may produce a set, judging by names. Only their output can tell. */
-export interface Candidate extends Pick<SetSource, 'type' | 'inputs'> {
+export interface Candidate extends Pick<SetSource, 'type'> {
+  /** The paths of a manifest, a kustomization's folder, or a chart's folder and values files. */
+  readonly inputs: readonly string[];
   render(renderer: Renderer): Promise<BuildOutput | ChartOutput | Gap>;
   /** The object to open if nothing can be rendered, provided that it has exactly the name of the set or its manager. */
   readonly named?: Located | undefined;

@@ -32,8 +32,9 @@ interface Match {
 }
 
 /**
- * Finds the files in the workspace from which a live set comes, the most similar one first. If some render exactly what the cluster has,
- * leaves out those that don't. Changes no file, and downloads nothing.
+ * Finds the files in the workspace from which a live set may come, the most similar one first. An exact match
+ * doesn't rule out the others, because the true source can have changes that aren't deployed yet.
+ * Changes no file, and downloads nothing.
  * @throws UserError if a file can't be read, or `cancelled`
  */
 export async function findSources(
@@ -82,10 +83,9 @@ class SourceFinder {
       const isUnknown = !output || output.gaps.length > 0 || candidate.named?.object.kind === 'HelmRelease';
       if (isUnknown && found.length === 0) this.unconfirmed.push(...this.#byName(candidate));
     }
-    const exact = matches.filter(({ differences }) => differences === 0);
-    const best = exact.length > 0 ? exact : matches.sort((a, b) => a.differences - b.differences);
+    matches.sort((a, b) => a.differences - b.differences);
     const sources: SetSource[] = [];
-    for (const match of best) sources.push(...(await this.#sourceOf(match)));
+    for (const match of matches) sources.push(...(await this.#sourceOf(match)));
     return sources;
   }
 
@@ -114,13 +114,13 @@ class SourceFinder {
     }
   }
 
-  #byName({ type, inputs, named }: Candidate): readonly SetSource[] {
+  #byName({ type, named }: Candidate): readonly SetSource[] {
     if (!named) return [];
     const { file, object } = named;
     const { text } = file.manifest;
     const { live, proposal } = this.#search;
     const path = object.kind === live.kind ? (proposal?.path ?? []) : ['spec', 'values'];
-    return [{ type, inputs, uri: file.uri, text, ...proposeIn(text, object.node, { path }) }];
+    return [{ type, uri: file.uri, text, ...proposeIn(text, object.node, { path }) }];
   }
 
   #matchesIn(output: BuildOutput | ChartOutput, candidate: Candidate): readonly Match[] {
@@ -184,7 +184,6 @@ class SourceFinder {
       {
         ...edit,
         type,
-        inputs,
         differences: match.differences,
         hasOtherValue,
         isInBase,

@@ -24,8 +24,6 @@ export type SourceEdit = SourceFile & ProposedEdit;
 
 /** Where a set, or the field of a proposal, comes from. */
 export interface SetSource extends SourceEdit {
-  /** The paths of what was rendered: a manifest, a kustomization's folder, or a chart's folder and values files. */
-  readonly inputs: readonly string[];
   readonly type: 'manifest' | 'kustomization' | 'chart';
   /** The number of rendered values that differ from the cluster. Absent if the source couldn't be rendered. */
   readonly differences?: number | undefined;

@@ -147,16 +147,17 @@ test('finds the values key of a field, even if the chart prints nothing for it y
   assert.equal(await found(root, live, toleration), 'db/templates/statefulset.yaml at spec');
 });
 
-test('chooses the values file that matches the cluster, and asks if none does', async (t) => {
+test('offers each values file that fits, starting with the one that matches the cluster', async (t) => {
   const chart = { ...chartFiles, 'values-dev.yaml': 'replicas: 2\n', 'values-prod.yaml': 'replicas: 3\n' };
   const { root, live } = await installed(t, chart, '-f', 'db/values-prod.yaml');
-  assert.equal(await found(root, live, memory()), 'db/values-prod.yaml: resources: limits: memory: 2Gi');
-  assert.equal(
+  assert.match(await found(root, live, memory()), /^db\/values-prod.yaml: resources: limits: memory: 2Gi \|/);
+  assert.match(
     await found(root, live, memory('backup')),
-    'db/values-prod.yaml: backup: resources: limits: memory: 2Gi',
+    /^db\/values-prod.yaml: backup: resources: limits: memory: 2Gi \|/,
   );
-  const scaled = merged(live, { spec: { replicas: 9 } }) as RawObject;
-  assert.equal((await found(root, scaled)).split(' | ').length, 3);
+  // After a manual scale-down, production looks like dev.
+  const scaled = merged(live, { spec: { replicas: 2 } }) as RawObject;
+  assert.match(await found(root, scaled), /^db\/values-dev.yaml .* db\/values-prod.yaml/);
 });
 
 test('changes a value that the template spells out', async (t) => {
@@ -219,9 +220,7 @@ test("doesn't take a bare overlay for the source of a set that has more fields",
     }),
   });
   const live = inNamespace('shop', await setFrom(root, 'kubectl', 'kustomize', 'prod'));
-  assert.equal(await found(root, live, memory()), 'prod/patch.yaml: memory: 2Gi');
-  const drifted = merged(live, { spec: { minReadySeconds: 5 } }) as RawObject;
-  assert.match(await found(root, drifted, memory()), /^prod\/patch.yaml: .* \| base\/db.yaml/);
+  assert.match(await found(root, live, memory()), /^prod\/patch.yaml: .* \| base\/db.yaml/);
 });
 
 test("overrides a chart's value in the environment's file, and ignores the files of other charts", async (t) => {
@@ -233,10 +232,13 @@ test("overrides a chart's value in the environment's file, and ignores the files
   const prod = await installed(t, chart, '-f', 'envs/prod/db.yaml');
   assert.equal(
     await found(prod.root, prod.live, image('other:1.37')),
-    'envs/prod/db.yaml: image: repository: other',
+    'envs/prod/db.yaml: image: repository: other | db/values.yaml: repository: other',
   );
   const bare = await installed(t, chart);
-  assert.equal(await found(bare.root, bare.live), 'db/values.yaml at replicas');
+  assert.equal(
+    await found(bare.root, bare.live),
+    'db/values.yaml at replicas | envs/prod/db.yaml at replicas',
+  );
 });
 
 test('changes nothing behind an alias', async (t) => {

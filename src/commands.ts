@@ -309,10 +309,6 @@ export const commands = {
     load: async () => (await import('./operations/edit/applyEdit.ui.ts')).reloadEdit,
     palette: false,
   },
-  discardEdit: {
-    load: async () => (await import('./operations/edit/applyEdit.ui.ts')).discardEdit,
-    palette: false,
-  },
   unblockRollout: {
     load: async () => (await import('./operations/rollout/unblockRollout.ui.ts')).unblockRollout,
     rows: isBlocked,

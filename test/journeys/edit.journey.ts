@@ -57,6 +57,19 @@ journey(
     await window.menu('db', 'Edit Workload');
     await shows(/^# The live StatefulSet/);
 
+    // An abandoned edit is gone, even if it was saved.
+    await replaceText(window, 'replicas: 0', 'replicas: 7');
+    await autoSaved();
+    const uri = await window.bridge.run(({ window: { activeTextEditor } }) =>
+      activeTextEditor!.document.uri.toString(),
+    );
+    await window.closeEditors();
+    await assert.rejects(
+      window.bridge.run(({ workspace, Uri }, closed) => workspace.fs.stat(Uri.parse(closed)), uri),
+    );
+    await window.menu('db', 'Edit Workload');
+    await shows(/replicas: 0/);
+
     // The linter and completion work, and Auto Save shows no plan.
     await replaceText(window, 'replicas: 0', 'replica: 1');
     await findings(/Unknown field "replica"/);
@@ -75,10 +88,10 @@ journey(
     assert.equal(await window.page.locator('.monaco-dialog-box').count(), 0);
     await window.milestone('editor');
 
-    // The text survives a canceled plan and a closed editor.
+    // The text survives a canceled plan and a move to another group.
     await save();
     assert.match((await window.dialog('Cancel')).detail, /busybox:mine/);
-    await window.closeEditors();
+    await window.command('workbench.action.moveEditorToNextGroup');
     await window.menu('db', 'Edit Workload');
     await shows(/busybox:mine/);
 
@@ -102,5 +115,23 @@ journey(
     await shows(/^apiVersion/);
     await window.toast(/source of agent.*the kustomization that you use for/, 'Edit Live Workload Instead');
     await shows(/^# The live DaemonSet/);
+
+    // Saving while closing the editor still applies the edit.
+    await window.bridge.run(({ workspace }) =>
+      workspace.getConfiguration().update('files.autoSave', 'off', true),
+    );
+    await replaceText(window, 'busybox:1.37', 'busybox:closed');
+    await window.page.locator('.tab.active.dirty .tab-actions a').click();
+    await window.page
+      .locator('.monaco-dialog-box')
+      .getByRole('button', { name: 'Save', exact: true })
+      .click();
+    await window.page.locator('.monaco-dialog-box', { hasText: 'busybox:closed' }).waitFor();
+    await window.dialog('Apply');
+    await window.page.getByText('is a protected context').first().waitFor();
+    await window.type('agent');
+    await untilPasses(async () =>
+      assert.match(JSON.stringify(await cluster.get('daemonset', 'agent', namespace)), /busybox:closed/),
+    );
   },
 );

@@ -109,12 +109,6 @@ async function walk({ window, cluster, t }: Journey): Promise<void> {
   await cluster.must(['taint', 'nodes', '--all', 'dedicated=db:NoSchedule']);
   await cluster.create(namespace, set('tainted'));
   await propose('tainted', /dedicated/, /key: dedicated/);
-  // A change that wasn't applied survives a reload.
-  await window.page.keyboard.press('Control+S');
-  await window.dialog('Cancel');
-  await window.reload();
-  await untilPasses(async () => assert.match(await window.editorText(), /key: dedicated/));
-  await window.focusEditor();
   await save('tainted');
 }
 

@@ -60,9 +60,13 @@ journey(
     // The forwards of a set share a row. They come back after a reload, even if no view is visible.
     await window.menu('web', 'Port Forward All');
     const all = await rowTo(`web:${port}`);
+    await window.menu('web', 'Edit Workload');
+    await untilPasses(async () => assert.match(await window.editorText(), /^# The live/));
     await window.openView('Explorer');
     await window.reload();
     await answers(all);
+    // A live edit doesn't come back.
+    await untilPasses(async () => assert.deepEqual(await window.tabs(), []));
     assert.equal(await window.view('Sets').isVisible(), false);
     await window.openView('Kube Sets');
     await window.unfold(view);

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { cancelled, hasCode, UserError } from '../../base/errors.ts';
 import { visibleLine } from '../../base/visible.ts';
-import { notify, showDialog, showStatus } from '../../host/notify.ts';
+import { notify, showStatus } from '../../host/notify.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
@@ -55,8 +55,8 @@ export async function applyEdit(deps: Deps, uri?: unknown): Promise<void> {
   if (plan.steps.length === 0) return;
   // The user can type while the plan runs.
   const current = liveEdits.get(document.uri);
-  if (current?.text === text && !document.isDirty) await liveEdits.remove(current);
-  else if (current) await liveEdits.put({ ...current, base: text });
+  if (current?.text === text && !document.isDirty) await vscode.window.tabGroups.close(tabsOf(current));
+  else if (current) liveEdits.put({ ...current, base: text });
 }
 
 async function question(
@@ -109,7 +109,7 @@ function onlyObject({ documents }: Manifest): RawObject {
 function offerReload(error: unknown, edit: LiveEdit): never {
   const isConflict =
     hasCode(error, 'conflict') || (hasCode(error, 'invalid') && error.reason === 'edit-conflict');
-  if (!isConflict) throw error;
+  if (!isConflict || tabsOf(edit).length === 0) throw error;
   const message = `${error.message} ${vscode.l10n.t('Your text is kept.')}`;
   void notify('warning', message, vscode.l10n.t('Reload from Cluster')).then(
     (answer) => answer && vscode.commands.executeCommand('kubesets.reloadEdit', uriOf(edit)),
@@ -135,21 +135,12 @@ export async function reloadEdit({ worker, liveEdits }: Deps, uri?: unknown): Pr
   });
   const isChanged = manifest.text !== edit.base || edit.replaces !== undefined;
   const next = { ...newEdit(current, result), replaces: isChanged ? edit.id : undefined };
-  await liveEdits.put(next);
+  liveEdits.put(next);
   const title = vscode.l10n.t('{0}: Your Old Text ↔ Reloaded', edit.set.name);
   if (isChanged)
     await vscode.commands.executeCommand('vscode.diff', document.uri, uriOf(next), title, { preview: false });
   else await vscode.window.showTextDocument(uriOf(next), { preview: false });
   await vscode.window.tabGroups.close(tabsOf(edit));
-}
-
-export async function discardEdit({ liveEdits }: Deps, uri?: unknown): Promise<void> {
-  const { edit, document } = await openEdit(liveEdits, uri);
-  const message = vscode.l10n.t('Discard your changes to {0}?', edit.set.name);
-  if (!(await showDialog({ message, detail: [], actions: [vscode.l10n.t('Discard')] }))) return;
-  // VS Code would ask again before it closes an unsaved document.
-  await liveEdits.saveQuietly(document);
-  await liveEdits.remove(edit);
 }
 
 async function openEdit(

@@ -132,7 +132,7 @@ async function chooseSource(
   return source;
 }
 
-/** Continues with changes that weren't applied, if there are any. */
+/** Continues in an open editor that has changes, if there is one. */
 async function openLive({ liveEdits }: Deps, target: EditableSet): Promise<void> {
   const { set, fix, denial } = target;
   const earlier = liveEdits.of(set);
@@ -144,7 +144,7 @@ async function openLive({ liveEdits }: Deps, target: EditableSet): Promise<void>
   const edit = unfinished ?? newEdit(target);
   if (!unfinished) {
     await vscode.window.tabGroups.close(earlier.flatMap(tabsOf));
-    await liveEdits.put(edit);
+    liveEdits.put(edit);
   }
   const document = await vscode.workspace.openTextDocument(uriOf(edit));
   const text = document.getText();

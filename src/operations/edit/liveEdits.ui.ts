@@ -20,20 +20,24 @@ export interface LiveEdit {
   readonly replaces?: string | undefined;
 }
 
-const KEY_PREFIX = 'liveEdit.';
-
 /**
- * The file system of live edits. Writing only stores the text, so it survives a canceled plan, a closed editor and a crash. A save by the
- * user then runs *Apply Changes*, but Auto Save doesn't.
+ * The file system of live edits. A set can contain passwords, so the text is kept only in memory, and only
+ * while an editor shows it. A save by the user runs *Apply Changes*, but Auto Save doesn't.
  */
 export class LiveEdits implements vscode.FileSystemProvider, Disposable {
-  readonly #memento: vscode.Memento;
+  readonly #edits = new Map<string, LiveEdit>();
   readonly #store = new DisposableStore();
   readonly onDidChangeFile = this.#store.add(new vscode.EventEmitter<vscode.FileChangeEvent[]>()).event;
   readonly #quiet = new WeakSet<vscode.TextDocument>();
 
   constructor(globalState: vscode.Memento) {
-    this.#memento = globalState;
+    // Earlier versions stored edits.
+    for (const key of globalState.keys())
+      if (key.startsWith('liveEdit.')) void globalState.update(key, undefined);
+    // VS Code restores the editors of the previous window. Only unsaved ones still have their text.
+    void vscode.window.tabGroups.close(allTabs().filter((tab) => editIdsIn(tab).length > 0 && !tab.isDirty));
+    // A user who saves while closing the editor still gets the plan.
+    const applying = new Set<string>();
     const savedByUser = new WeakSet<vscode.TextDocument>();
     const subscriptions = [
       vscode.workspace.registerFileSystemProvider(editScheme, this, { isCaseSensitive: true }),
@@ -41,13 +45,16 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
         const isManual = reason === vscode.TextDocumentSaveReason.Manual && !this.#quiet.has(document);
         if (isManual && document.uri.scheme === editScheme) savedByUser.add(document);
       }),
-      vscode.workspace.onDidSaveTextDocument((document) => {
-        if (savedByUser.delete(document))
-          void vscode.commands.executeCommand('kubesets.applyEdit', document.uri);
+      vscode.workspace.onDidSaveTextDocument(async (document) => {
+        if (!savedByUser.delete(document)) return;
+        const id = document.uri.query;
+        applying.add(id);
+        await vscode.commands.executeCommand('kubesets.applyEdit', document.uri);
+        applying.delete(id);
+        this.#forgetIfClosed(id);
       }),
       vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
-        for (const edit of closed.flatMap((tab) => this.get(uriIn(tab)) ?? []))
-          if (!hasChanges(edit) && tabsOf(edit).length === 0) void this.remove(edit);
+        for (const id of closed.flatMap(editIdsIn)) if (!applying.has(id)) this.#forgetIfClosed(id);
       }),
       vscode.languages.registerCodeLensProvider(
         { scheme: editScheme },
@@ -58,21 +65,20 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   }
 
   get(uri: vscode.Uri | undefined): LiveEdit | undefined {
-    return uri?.scheme === editScheme ? this.#memento.get(KEY_PREFIX + uri.query) : undefined;
+    return uri?.scheme === editScheme ? this.#edits.get(uri.query) : undefined;
   }
 
-  /** Returns the edits of a set and of its predecessors with the same name, the newest first. */
+  /** Returns the open edits of a set and of its predecessors with the same name, the newest first. */
   of({ context, clusterId, kind, namespace, name }: SetRef): readonly LiveEdit[] {
-    return this.#memento
-      .keys()
-      .flatMap((key) => (key.startsWith(KEY_PREFIX) && this.#memento.get<LiveEdit>(key)) || [])
+    return [...this.#edits.values()]
+      .filter((edit) => tabsOf(edit).length > 0)
       .filter(({ set }) => set.context === context && set.clusterId === clusterId)
       .filter(({ set }) => set.kind === kind && set.namespace === namespace && set.name === name)
       .sort((a, b) => b.savedAt - a.savedAt);
   }
 
-  async put(edit: LiveEdit): Promise<void> {
-    await this.#memento.update(KEY_PREFIX + edit.id, edit);
+  put(edit: LiveEdit): void {
+    this.#edits.set(edit.id, edit);
   }
 
   /** Stores the text of a document without showing its plan. */
@@ -86,15 +92,12 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
     }
   }
 
-  /** Closes the editors of an edit and of those that it replaces, and forgets their text. Keeps it if the user keeps an editor open. */
-  async remove(edit: LiveEdit): Promise<void> {
-    if (!(await vscode.window.tabGroups.close(tabsOf(edit)))) return;
-    await this.#memento.update(KEY_PREFIX + edit.id, undefined);
+  #forgetIfClosed(id: string): void {
+    if (allTabs().flatMap(editIdsIn).includes(id)) return;
+    this.#edits.delete(id);
     // VS Code keeps a closed document and its findings for minutes.
-    const document = vscode.workspace.textDocuments.find(({ uri }) => uri.query === edit.id);
-    if (document) await vscode.languages.setTextDocumentLanguage(document, 'plaintext');
-    const replaced = edit.replaces && this.#memento.get<LiveEdit>(KEY_PREFIX + edit.replaces);
-    if (replaced) await this.remove(replaced);
+    const document = vscode.workspace.textDocuments.find(({ uri }) => uri.query === id);
+    if (document) void vscode.languages.setTextDocumentLanguage(document, 'plaintext');
   }
 
   #lenses(document: vscode.TextDocument): vscode.CodeLens[] {
@@ -108,11 +111,7 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
       });
     const reload = lens('kubesets.reloadEdit', vscode.l10n.t('Reload from Cluster'));
     if (document.getText() === edit.base && edit.replaces === undefined) return [reload];
-    return [
-      lens('kubesets.applyEdit', vscode.l10n.t('Apply Changes to {0}…', edit.contextLabel)),
-      lens('kubesets.discardEdit', vscode.l10n.t('Discard Changes')),
-      reload,
-    ];
+    return [lens('kubesets.applyEdit', vscode.l10n.t('Apply Changes to {0}…', edit.contextLabel)), reload];
   }
 
   #existing(uri: vscode.Uri): LiveEdit {
@@ -130,8 +129,8 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
     return new TextEncoder().encode(this.#existing(uri).text);
   }
 
-  writeFile(uri: vscode.Uri, content: Uint8Array): Promise<void> {
-    return this.put({ ...this.#existing(uri), text: decodeText(content), savedAt: Date.now() });
+  writeFile(uri: vscode.Uri, content: Uint8Array): void {
+    this.put({ ...this.#existing(uri), text: decodeText(content), savedAt: Date.now() });
   }
 
   readonly watch = () => vscode.Disposable.from();
@@ -158,14 +157,21 @@ export function hasChanges(edit: LiveEdit): boolean {
 }
 
 export function tabsOf({ id }: LiveEdit): readonly vscode.Tab[] {
-  return vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs).filter((tab) => uriIn(tab)?.query === id);
+  return allTabs().filter((tab) => editIdsIn(tab).at(-1) === id);
 }
 
-function uriIn({ input }: vscode.Tab): vscode.Uri | undefined {
-  if (input instanceof vscode.TabInputTextDiff) return input.modified;
-  return input instanceof vscode.TabInputText ? input.uri : undefined;
+function allTabs(): readonly vscode.Tab[] {
+  return vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs);
 }
 
-function unsupported(uri: vscode.Uri): never {
-  throw vscode.FileSystemError.NoPermissions(uri);
+/** Returns the edits that a tab shows, from left to right. */
+function editIdsIn({ input }: vscode.Tab): readonly string[] {
+  const sides = input instanceof vscode.TabInputTextDiff ? [input.original, input.modified] : [];
+  const uris = input instanceof vscode.TabInputText ? [input.uri] : sides;
+  return uris.filter(({ scheme }) => scheme === editScheme).map(({ query }) => query);
+}
+
+/** VS Code also gets here if it saves an editor of the previous window. */
+function unsupported(): never {
+  throw vscode.FileSystemError.Unavailable(vscode.l10n.t('Run Edit Workload again.'));
 }

@@ -146,6 +146,9 @@ export const commands = {
     rows: (row) => isStoppable(row) && row.type !== 'names',
     palette: false,
   },
+  resumeForwards: {
+    load: async () => (await import('./features/forward/restoreForwards.ui.ts')).resumeForwards,
+  },
   stopForward: {
     load: async () => (await import('./features/forward/stopForward.ui.ts')).stopForward,
     rows: isStoppable,

@@ -8,6 +8,7 @@ import { registerEditor } from './features/editor/register.ui.ts';
 import type { FilesView } from './features/files/filesView.ui.ts';
 import { UnclosedVolumes } from './features/files/unclosedVolumes.ui.ts';
 import { ForwardClient, restoredText } from './features/forward/forwardClient.ts';
+import { showForwardStatus } from './features/forward/forwardStatus.ui.ts';
 import { offerMongoDB } from './features/forward/mongoDBExtension.ui.ts';
 import { rememberForwards } from './features/forward/rememberForwards.ui.ts';
 import { registerInstallGuides } from './features/scaffold/installGuide.ui.ts';
@@ -77,6 +78,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<void> 
   register(offerMongoDB());
   register(registerTools({ worker, lint: editor.lintText }));
   register(rememberForwards({ worker, forwards, views, workspaceState, log }));
+  register(showForwardStatus({ worker, forwards, log }));
 
   const unclosedVolumes = new UnclosedVolumes(workspaceState);
   const loadFiles = async () => {

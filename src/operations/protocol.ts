@@ -83,4 +83,14 @@ export const planRequests = {
   readSet: request<{ set: SetRef }, Json<V1StatefulSet>>('set/read'),
 };
 
+export interface Deletion {
+  readonly cluster: ClusterRef;
+  readonly objects: readonly ObjectRef[];
+  /** False after a failure or cancellation. Some of the objects may still exist then. */
+  readonly isComplete: boolean;
+}
+
+/** Follows the deletion of workloads or manifests, but not *Delete Pod* or a re-creation. */
+export const deletionEnded = notification<Deletion>('plan/deletionEnded');
+
 export const planProgress = notification<Progress>('plan/progress');

@@ -13,7 +13,14 @@ import { isClaim } from '../plans/model/item.ts';
 import { savedSetChanged } from './volumes/protocol.ts';
 import { isConfirmed, makePlan } from '../plans/plan.worker.ts';
 import { refusalOf } from '../plans/dialog/planText.ts';
-import { planProgress, planRequests, type PlanRequest, type RunRequest, type RunResult } from './protocol.ts';
+import {
+  deletionEnded,
+  planProgress,
+  planRequests,
+  type PlanRequest,
+  type RunRequest,
+  type RunResult,
+} from './protocol.ts';
 import { readSet } from '../plans/steps/helpers/requests.worker.ts';
 import { runPlan, type Runner } from '../plans/run.worker.ts';
 
@@ -103,9 +110,16 @@ async function run(
     replacePod: ({ namespace = '', name, uid = '' }) =>
       replacePod(session, forwards, { ...clusterRef(store), namespace, name, uid }, signal),
   };
+  let isComplete = false;
   try {
-    return await runPlan(runner, operation, plan);
+    const result = await runPlan(runner, operation, plan);
+    isComplete = 'done' in result && result.done === plan.steps.length;
+    return result;
   } finally {
+    if (operation.type === 'delete') {
+      const objects = plan.effects.filter(({ action }) => action === 'delete');
+      router.notify(deletionEnded, { cluster: clusterRef(store), objects, isComplete });
+    }
     for (const keepAlive of keepAlives) keepAlive.dispose();
   }
 }

@@ -6,7 +6,6 @@ import { test } from 'node:test';
 import { startCluster } from '../../dev/cluster/cluster.ts';
 import { busybox } from '../../dev/cluster/realNode/images/busybox/image.ts';
 import { workload } from '../../dev/cluster/workload.ts';
-import { untilPasses } from '../../dev/lib/waiting.ts';
 import { untilReady } from '../agreement/controllers.ts';
 import { skip } from '../agreement/realNodeSupport.ts';
 import { helm, inFolder } from '../support/helm.ts';

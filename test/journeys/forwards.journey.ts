@@ -12,7 +12,7 @@ const view = 'Port Forwards';
 journey(
   namespace,
   'manages port forwards in their view, and reaches pods by name from a terminal',
-  {},
+  { settings: { 'kubesets.protectedContexts': [] } },
   async ({ window, cluster, t }) => {
     // The server listens on the pods' port, so a forward must use another local port.
     const server = createServer((request, response) => response.end(`${request.headers.host} answers\n`));
@@ -91,6 +91,25 @@ journey(
     await window.milestone('terminal');
     await window.inline(names, 'Stop Port Forward', view);
     await window.row(names, view).waitFor({ state: 'detached' });
+
+    // In a protected context, they wait for a click.
+    const status = (text: string) => window.page.locator('.statusbar-item', { hasText: text });
+    await status('2 port forwards').waitFor();
+    await window.bridge.run(({ workspace }) =>
+      workspace.getConfiguration().update('kubesets.protectedContexts', ['*'], true),
+    );
+    await window.reload();
+    await window.until('web', /2\/2 ready/);
+    await window.idle();
+    assert.equal(await ask(parseInt(all), 'ping'), undefined);
+    await status('1 port forward paused').click();
+    await window.choose(`${namespace}/web`);
+    await window.milestone('paused');
+    await window.page.getByRole('button', { name: 'OK', exact: true }).click();
+    await answers(all);
+    await status('2 port forwards').waitFor();
+    await window.inline(all, 'Stop Port Forward', view);
+    await status('port forward').waitFor({ state: 'detached' });
     await window.noToasts();
   },
 );

@@ -198,7 +198,7 @@ journey(
       await window.row(name).waitFor({ state: 'detached', timeout: 90_000 });
     }
     await mongo.close();
-    await window.palette('Stop All Port Forwards');
+    // Deleting the workload has stopped its port forward.
     await window.view('Port Forwards').getByText('No port forwards').waitFor();
     assert.ok(await refused(port), 'the port is closed');
     await cluster.removeNode('worker-9');

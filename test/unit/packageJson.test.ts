@@ -135,7 +135,7 @@ describe('package.json', () => {
 
   test('has a welcome view for each problem', () => {
     const named = contributes.viewsWelcome.flatMap(({ view, when }) => {
-      if (when === undefined) return [];
+      if (when === undefined || when.endsWith('kubesets.hasPausedForwards')) return [];
       const problem = /^kubesets\.problem == (\w+)$/.exec(when)?.[1];
       assert.ok(problem && (problems as readonly string[]).includes(problem), `${view}: ${when}`);
       return view === viewIds.sets ? [problem] : [];

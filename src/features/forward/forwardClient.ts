@@ -5,10 +5,12 @@ import type { Log } from '../../base/log.ts';
 import { sentence } from '../../base/text.ts';
 import { visible } from '../../base/visible.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
+import { deletionEnded, type Deletion } from '../../operations/protocol.ts';
 import { rowsChanged } from '../../views/protocol.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
 import { nameRequests, type ConnectByName, type StartedByName } from './byName/protocol.ts';
 import { forwardRequests, type StartForward } from './protocol.ts';
+import { workloadOf } from './workload.ts';
 
 export interface Restored {
   readonly forwards: number;
@@ -41,6 +43,11 @@ export class ForwardClient {
     worker.keep({
       isUsed: () => this.isUsed,
       restore: () => this.#restoreAll(),
+    });
+    worker.on(deletionEnded, (deletion) => {
+      this.#stopDeleted(deletion).catch((error: unknown) =>
+        log('error', `Can't stop the port forwards of a deleted workload: ${String(error)}`),
+      );
     });
     // Keep track of a set's ports as pods are added and removed.
     worker.on(rowsChanged, ({ changes }) => {
@@ -98,6 +105,20 @@ export class ForwardClient {
     await this.#worker.request(forwardRequests.stopForward, { id });
   }
 
+  async #stopDeleted({ cluster, objects, isComplete }: Deletion): Promise<void> {
+    for (const [id, forward] of this.wanted) {
+      const { kind, namespace, name } = workloadOf(forward);
+      const isAffected =
+        forward.identity.clusterId === cluster.clusterId &&
+        objects.some(
+          (object) => object.kind === kind && object.namespace === namespace && object.name === name,
+        );
+      if (!isAffected) continue;
+      if (isComplete || !(await this.#worker.request(forwardRequests.hasWorkload, forward)))
+        await this.stop(id);
+    }
+  }
+
   /** Prevents a restarting worker or the next window from starting anything again. */
   forget(): void {
     this.#forwards.clear();
@@ -115,6 +136,7 @@ export class ForwardClient {
 
   #remember({ identity }: StartForward, row: ForwardRow | ForwardSetRow): void {
     const ports = row.type === 'forwardSet' ? { memberPorts: row.memberPorts } : {};
+    this.#postponed.delete(row.id);
     this.#forwards.set(row.id, { identity, localPort: row.localPort, ...ports });
     this.#changed.fire();
   }

@@ -2,13 +2,14 @@ import * as l10n from '@vscode/l10n';
 import { DisposableStore, toDisposable, type Disposable } from '../../base/disposable.ts';
 import { hasCode, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
-import { accessReview } from '../../kube/api/typedClients.ts';
+import { apiPath } from '../../kube/api/paths.ts';
+import { accessReview, getObject, METADATA } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { memberLabel, podsAt } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
 import type { Pod } from '../../state/objects/objects.ts';
-import { clusterRef, type ClusterRef } from '../../state/objects/refs.ts';
+import { clusterRef, setKinds, type ClusterRef } from '../../state/objects/refs.ts';
 import type { NamesRow } from '../../views/rows/rows.ts';
 import { clusterChanged, type Sessions } from '../../state/session/sessions.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -19,6 +20,7 @@ import { inspectServer } from './servers.worker.ts';
 import type { SetForwards } from './setForwards.worker.ts';
 import { podConnector } from './tunnel/podConnector.worker.ts';
 import type { ForwardIdentity, Occupant, PodConnector, MemberWatch } from './types.ts';
+import { workloadOf } from './workload.ts';
 import { Emitter, type Event } from '../../base/emitter.ts';
 
 /**
@@ -71,6 +73,21 @@ export function connectorOf(sessions: Sessions, target: ClusterRef): PodConnecto
 function ended({ context }: ForwardIdentity): Occupant {
   const why = [clusterChanged(context).message, l10n.t('Start the forward again.')].join(' ');
   return { type: 'absent', why, forGood: true };
+}
+
+export async function hasWorkload(
+  sessions: Sessions,
+  forward: StartForward,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const session = await sessions.openForCluster(forward.identity);
+  const { kind, ...named } = workloadOf(forward);
+  const path =
+    kind === 'Pod' ? apiPath('v1', 'pods', named) : apiPath('apps/v1', setKinds[kind].resource, named);
+  const live = await sessions.keepAliveDuring(session, () =>
+    getObject(session.client, path, signal, METADATA),
+  );
+  return live !== undefined && !live.metadata?.deletionTimestamp;
 }
 
 /** Starts a forward and returns its ID. If the request doesn't specify a server and user, uses those of the context. */

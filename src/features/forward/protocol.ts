@@ -44,6 +44,10 @@ export const forwardRequests = {
    * so show it only to the user who requested it.
    */
   connectionString: request<{ id: string; address: string }, CopiedString>('forward/connectionString'),
+  /** Returns whether a forward's workload exists, and isn't being deleted. */
+  hasWorkload: request<StartForward, boolean>('forward/hasWorkload'),
+  /** Returns the window's context, unless it is protected. Runs no credential plugin. */
+  unprotectedContext: request<void, string | null>('forward/unprotectedContext'),
   /** Returns the contexts whose user has a credential plugin. Runs no plugin. */
   contextsWithPlugin: request<void, readonly string[]>('forward/contextsWithPlugin'),
   advertisedPorts: request<SetRef, AdvertisedPorts | null>('forward/advertisedPorts'),

@@ -7,7 +7,6 @@ import type { RestoreDeps } from './restoreForwards.ui.ts';
 interface Deps extends RestoreDeps {
   /** VS Code stores this outside the workspace folders, so a repository can't change it. */
   readonly workspaceState: vscode.Memento;
-  readonly log: vscode.LogOutputChannel;
 }
 
 const KEY = 'forwards';
@@ -20,7 +19,6 @@ export function rememberForwards(deps: Deps): Disposable {
   const save = (): void => {
     const wanted = [...forwards.wanted];
     if (JSON.stringify(wanted) !== JSON.stringify(saved())) void workspaceState.update(KEY, wanted);
-    void vscode.commands.executeCommand('setContext', 'kubesets.hasForwards', forwards.isUsed);
   };
   const restore = (): void => {
     if (forwards.postponed.size === 0) return;

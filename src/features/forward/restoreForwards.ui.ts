@@ -1,37 +1,73 @@
 import * as vscode from 'vscode';
-import { viewIds } from '../../host/contributions.ts';
+import { UserError } from '../../base/errors.ts';
 import { notify } from '../../host/notify.ts';
+import { pickMany, type Choice } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
+import { memberLabel } from '../../state/members/member.ts';
 import { conflictText } from '../../views/text/forwardText.ts';
 import type { Views } from '../tree/views.ui.ts';
 import { lostForwardsText, type ForwardClient } from './forwardClient.ts';
-import { forwardRequests, type StartForward } from './protocol.ts';
+import { forwardRequests } from './protocol.ts';
 
 export interface RestoreDeps {
   readonly worker: WorkerClient;
   readonly forwards: ForwardClient;
   readonly views: Pick<Views, 'whenVisible'>;
+  readonly log: vscode.LogOutputChannel;
 }
 
 /**
- * Starts the postponed port forwards. A credential plugin can open a login page, which nobody expects from opening a window. So the
- * forwards that need one wait until their view is visible.
+ * Starts the postponed port forwards of the window's context, unless it is protected, if their workloads
+ * exist. The others wait for *Resume Port Forwards*.
  */
 export async function restoreForwards(deps: RestoreDeps): Promise<void> {
-  const { worker, forwards } = deps;
-  const withPlugin = await worker.request(forwardRequests.contextsWithPlugin);
-  const silent = [...forwards.postponed].filter(([, { identity }]) => !withPlugin.includes(identity.context));
-  await restore(deps, new Map(silent));
-  if (forwards.postponed.size === 0) return;
-  await untilResumed(deps);
-  await restore(deps, new Map(forwards.postponed));
+  const { worker, forwards, views, log } = deps;
+  const stayPaused = (error: unknown): undefined => {
+    if (!(error instanceof UserError)) throw error;
+    log.info(`A port forward stays paused: ${error.message}`);
+  };
+  const currentContext = () => worker.request(forwardRequests.unprotectedContext).catch(stayPaused);
+  const context = await currentContext();
+  if (!context) return;
+  // A credential plugin can open a login page, which nobody expects from opening a window.
+  if ((await worker.request(forwardRequests.contextsWithPlugin)).includes(context)) {
+    await views.whenVisible('forwards');
+    if ((await currentContext()) !== context) return;
+  }
+  const own = [...forwards.postponed].filter(([, { identity }]) => identity.context === context);
+  const existing = await Promise.all(
+    own.map(async ([id, forward]) =>
+      (await worker.request(forwardRequests.hasWorkload, forward).catch(stayPaused)) ? [id] : [],
+    ),
+  );
+  // The server or a sign-in can take long.
+  if ((await currentContext()) === context) await restore(deps, existing.flat());
 }
 
-/** Restores forwards, and warns of each one that clients no longer find on its port. */
-async function restore(
-  { worker, forwards }: RestoreDeps,
-  wanted: ReadonlyMap<string, StartForward>,
-): Promise<void> {
+/** *Resume Port Forwards* asks which forwards of the previous window to start. */
+export async function resumeForwards(deps: RestoreDeps): Promise<void> {
+  const chosen = await pickMany(pausedChoices(deps.forwards), {
+    title: vscode.l10n.t('Resume Port Forwards'),
+    placeHolder: vscode.l10n.t('Select the port forwards to resume'),
+  });
+  await restore(
+    deps,
+    chosen.map(({ id }) => id),
+  );
+}
+
+export function pausedChoices({ postponed }: ForwardClient): readonly (Choice & { readonly id: string })[] {
+  return [...postponed].map(([id, { localPort, identity }]) => {
+    const { context, namespace, member, remotePort } = identity;
+    const target = member.type === 'set' ? member.set : memberLabel(member);
+    const description = vscode.l10n.t('Paused · context {0}', context);
+    return { id, label: `${localPort} → ${namespace}/${target}:${remotePort}`, description };
+  });
+}
+
+/** Restores forwards that are still paused, and warns of each one that clients no longer find on its port. */
+async function restore({ worker, forwards }: RestoreDeps, ids: readonly string[]): Promise<void> {
+  const wanted = new Map([...forwards.postponed].filter(([id]) => ids.includes(id)));
   const earlier = new Set(forwards.started.keys());
   const { lost } = await forwards.restore(wanted);
   if (lost.length > 0) void notify('warning', lostForwardsText(lost));
@@ -44,20 +80,4 @@ async function restore(
     vscode.l10n.t('{0}. The port forward to {1} now uses {2}.', conflictText(row), row.member, row.localPort),
   );
   if (texts.length > 0) void notify('warning', texts.join(' '));
-}
-
-/** Offers the Port Forwards view in the status bar, and resolves when the view is visible. */
-async function untilResumed({ forwards, views }: RestoreDeps): Promise<void> {
-  const item = vscode.window.createStatusBarItem('kubesets.resumeForwards', vscode.StatusBarAlignment.Left);
-  item.name = vscode.l10n.t('Resume Port Forwards');
-  item.text = `$(arrow-swap) ${item.name}`;
-  item.tooltip = vscode.l10n.t('Your port forwards are paused, because you may have to sign in.');
-  item.command = `${viewIds.forwards}.focus`;
-  item.show();
-  const subscription = forwards.onDidChange(() => {
-    if (forwards.postponed.size === 0) item.hide();
-  });
-  await views.whenVisible('forwards');
-  subscription.dispose();
-  item.dispose();
 }

@@ -2,7 +2,7 @@ import type { RowChange } from '../../views/protocol.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { serveNames, type NameProxies } from './byName/nameProxies.worker.ts';
 import { connectionString } from './connectionStrings.worker.ts';
-import { makeForwards, startForward } from './forwardsHost.worker.ts';
+import { hasWorkload, makeForwards, startForward } from './forwardsHost.worker.ts';
 import { forwardRequests } from './protocol.ts';
 import type { Forwards } from './registry.worker.ts';
 import { advertisedPorts } from './servers.worker.ts';
@@ -10,6 +10,7 @@ import { SetForwards } from './setForwards.worker.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer, type Clock } from '../../base/timers.ts';
+import { matchesContext } from '../../state/objects/contexts.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
 
@@ -44,6 +45,11 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
     advertisedPorts(await sessions.openForCluster(set), set, signal),
   );
   router.on(forwardRequests.forwards, () => forwardRows.all());
+  router.on(forwardRequests.hasWorkload, (forward, signal) => hasWorkload(sessions, forward, signal));
+  router.on(forwardRequests.unprotectedContext, async () => {
+    const { context } = (await sessions.openCurrentWithoutSignIn()).target;
+    return matchesContext(sessions.settings.protectedContexts ?? [], context) ? null : context.name;
+  });
   router.on(forwardRequests.contextsWithPlugin, () => sessions.contextsWithPlugin());
   return { forwards, forwardRows };
 }

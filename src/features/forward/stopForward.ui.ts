@@ -8,6 +8,7 @@ import { present } from '../../views/text/present.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
 import type { ForwardClient } from './forwardClient.ts';
 import { forwardRequests } from './protocol.ts';
+import { pausedChoices } from './restoreForwards.ui.ts';
 
 interface Deps {
   readonly worker: WorkerClient;
@@ -18,7 +19,8 @@ type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 
 export async function stopForward({ worker, forwards }: Deps, ...args: readonly unknown[]): Promise<void> {
   const selected = forwardsOf(args);
-  await stopAll(forwards, selected.length > 0 ? selected : [await pickForward(worker)]);
+  if (selected.length > 0) await stopAll(forwards, selected);
+  else await forwards.stop(await pickForwardId({ worker, forwards }));
 }
 
 export async function stopAllForwards({ worker, forwards }: Deps): Promise<void> {
@@ -59,15 +61,16 @@ function stopAll(forwards: ForwardClient, rows: readonly TopRow[]): Promise<void
   );
 }
 
-async function pickForward(worker: WorkerClient): Promise<TopRow> {
-  const forwards = worker.running ? await worker.request(forwardRequests.forwards) : [];
-  if (forwards.length === 0) {
+async function pickForwardId({ worker, forwards }: Deps): Promise<string> {
+  const rows = worker.running ? await worker.request(forwardRequests.forwards) : [];
+  const started = rows.map((row) => {
+    const { label, description } = present(row);
+    return { label, description, id: row.id };
+  });
+  const items = [...started, ...pausedChoices(forwards)];
+  if (items.length === 0) {
     void notify('information', vscode.l10n.t('No port forwards.'));
     throw cancelled();
   }
-  const items = forwards.map((forward) => {
-    const { label, description } = present(forward);
-    return { label, description, forward };
-  });
-  return (await pick(items, { placeHolder: vscode.l10n.t('Select a port forward') })).forward;
+  return (await pick(items, { placeHolder: vscode.l10n.t('Select a port forward') })).id;
 }

@@ -23,6 +23,7 @@ import { TestWorker } from '../../support/worker.ts';
 import { type StartForward, forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { untilObserved, untilReady } from '../controllers.ts';
+import { perform } from '../operations/commandSupport.ts';
 
 const { portForward } = await import('../../../src/features/forward/portForward.ui.ts');
 
@@ -164,6 +165,53 @@ describe('Port Forward All', { concurrency: false }, () => {
     t.after(() => other.close());
     await worker.forwards.restore(new Map(saved.reverse()));
     await reaches('other', 'staging-1', 'prod-0', 'prod-1', 'staging-0', 'staging-2');
+  });
+
+  test('stops the forwards of a deleted workload, but not after Delete Pod or a re-creation', async () => {
+    await using other = await testNamespace(cluster, 'forward-delete');
+    const namespace = other.name;
+    const own = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
+    using _ = { [Symbol.dispose]: () => own.dispose() };
+    const where = await own.client.request(stateRequests.where);
+    for (const set of ['db', 'web']) {
+      await cluster.create(namespace, statefulSet(set, 1, { ports }));
+      await untilReady(cluster, namespace, set);
+      for (const member of [
+        { type: 'set', setKind: 'StatefulSet', set },
+        { type: 'ordinal', set, ordinal: 0 },
+        { type: 'pod', name: `${set}-0` },
+      ] as const)
+        await own.forwards.start({
+          identity: { ...where, namespace, member, remotePort: 8080 },
+          localPort: 0,
+        });
+    }
+    const remain = (expected: string) =>
+      eventually(`the forwards are [${expected}]`, async () => {
+        const rows = await own.client.request(forwardRequests.forwards);
+        return rows.map((row) => row.type !== 'names' && row.member).join() === expected;
+      });
+    const db = { apiVersion: 'apps/v1', kind: 'StatefulSet', namespace, name: 'db', text: '' };
+
+    await perform(own, { type: 'deletePods', pods: [{ namespace, name: 'db-0' }] });
+    await untilReady(cluster, namespace, 'db');
+    const text = JSON.stringify(statefulSet('db', 1, { ports })).replace(
+      '"serviceName":"db"',
+      '"serviceName":"new"',
+    );
+    const { steps } = await perform(own, { type: 'apply', objects: [{ ...db, text }], namespace });
+    assert.ok(steps.some(({ type }) => type === 'recreateSet'));
+    assert.equal(own.forwards.wanted.size, 6);
+
+    await untilReady(cluster, namespace, 'db');
+    await perform(own, { type: 'delete', objects: [db], namespace, keep: 'data' });
+    await remain('web,web-0,web-0');
+    const objects = [
+      { apiVersion: 'v1', kind: 'Namespace', namespace: undefined, name: namespace, text: '' },
+    ];
+    await perform(own, { type: 'delete', objects, namespace, keep: 'nothing' });
+    await remain('');
+    assert.equal(own.forwards.wanted.size, 0);
   });
 
   test('tells forwards of two namespaces apart, and offers the port of one whose workload is gone', async () => {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { beforeEach, test, type TestContext } from 'node:test';
+import { after, beforeEach, test, type TestContext } from 'node:test';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import { forwardRequests, type StartForward } from '../../../../src/features/forward/protocol.ts';
 import { forwardId } from '../../../../src/features/forward/registry.worker.ts';
@@ -12,12 +12,13 @@ import { clusterRef } from '../../../../src/state/objects/refs.ts';
 import { fake, window, workspace } from '../../../support/fakeVscode.ts';
 import { TestWorker } from '../../../support/worker.ts';
 import { folder, plugin, posix, prints } from '../../kube/auth/plugins.ts';
+import { FakeApiServer } from '../../kube/support.ts';
 import { until } from '../../waiting.ts';
 
-// The server is unreachable in these tests, as on a laptop that starts without its VPN.
-
+const { restoreForwards, resumeForwards } =
+  await import('../../../../src/features/forward/restoreForwards.ui.ts');
 const { rememberForwards } = await import('../../../../src/features/forward/rememberForwards.ui.ts');
-const { stopAllForwards } = await import('../../../../src/features/forward/stopForward.ui.ts');
+const { stopAllForwards, stopForward } = await import('../../../../src/features/forward/stopForward.ui.ts');
 
 const kubeconfig = join(folder, 'config');
 let saved: readonly (readonly [string, StartForward])[] = [];
@@ -26,21 +27,38 @@ const workspaceState = {
   update: (_key: string, value: typeof saved) => (saved = value),
 };
 
-beforeEach(() => fake.reset());
+let podStatus = 200;
+const api = new FakeApiServer();
+api.handle = (request, response, { pathname, searchParams }) => {
+  if (searchParams.has('watch')) return response.flushHeaders();
+  if (pathname.endsWith('/db-0')) response.statusCode = podStatus;
+  response.end(
+    request.method === 'POST'
+      ? '{"status":{"allowed":true}}'
+      : '{"metadata":{"resourceVersion":"1"},"items":[]}',
+  );
+};
+const running = await api.start();
+after(() => running[Symbol.asyncDispose]());
 
-function writeKubeconfig(user: object, server = 'https://127.0.0.1:1'): Promise<void> {
+beforeEach(() => {
+  fake.reset();
+  podStatus = 200;
+});
+
+function writeKubeconfig(user: object, server = running.url): Promise<void> {
   const config = {
     'current-context': 'c',
     clusters: [{ name: 'c', cluster: { server } }],
     users: [{ name: 'u', user }],
-    contexts: [{ name: 'c', context: { cluster: 'c', user: 'u' } }],
+    contexts: ['c', 'other'].map((name) => ({ name, context: { cluster: 'c', user: 'u' } })),
   };
   return writeFile(kubeconfig, JSON.stringify(config));
 }
 
 /** Saves a forward to `db-0`, as an earlier window of this user would have. */
-async function saveForward(user: object, localPort = 0): Promise<void> {
-  await writeKubeconfig(user);
+async function saveForward(user: object, localPort = 0, server?: string): Promise<void> {
+  await writeKubeconfig(user, server);
   const worker = new TestWorker({ kubeconfig: [kubeconfig] });
   const where = await worker.client.request(stateRequests.where).finally(() => worker.dispose());
   const member = { type: 'pod', name: 'db-0' } as const;
@@ -48,17 +66,29 @@ async function saveForward(user: object, localPort = 0): Promise<void> {
   saved = [[forwardId(identity, localPort), { identity, localPort }]];
 }
 
-function openWindow(t: TestContext) {
-  const { client: worker, forwards } = new TestWorker({ kubeconfig: [kubeconfig] });
+function openWindow(t: TestContext, settings = {}) {
+  const { client: worker, forwards } = new TestWorker({ kubeconfig: [kubeconfig], ...settings });
   const visible = Promise.withResolvers<void>();
-  const views = { whenVisible: () => visible.promise };
-  const remembering = rememberForwards({ worker, forwards, views, workspaceState, log: console } as never);
+  const waiting = Promise.withResolvers<void>();
+  const whenVisible = () => {
+    waiting.resolve();
+    return visible.promise;
+  };
+  const log = { ...console, info: () => undefined };
+  const deps = { worker, forwards, views: { whenVisible }, workspaceState, log } as never;
+  const remembering = rememberForwards(deps);
   const close = (): void => {
     worker.dispose();
     remembering.dispose();
   };
   t.after(close);
-  return { worker, forwards, close, showView: visible.resolve };
+  return { worker, forwards, deps, close, waitsForView: waiting.promise, showView: visible.resolve };
+}
+
+async function resumeAll(t: TestContext, deps: never): Promise<void> {
+  const { mock } = t.mock.method(window, 'showQuickPick', (items: unknown) => Promise.resolve(items));
+  await resumeForwards(deps);
+  mock.restore();
 }
 
 const untilRestored = () => until('the forward has a port', () => Boolean(saved[0]?.[1].localPort));
@@ -68,7 +98,7 @@ async function nextWarning(): Promise<string> {
   return fake.texts('warning').join();
 }
 
-test('restores a port forward while offline, and neither it nor the worker after it was stopped', async (t) => {
+test('restores a port forward, and neither it nor the worker after it was stopped', async (t) => {
   await saveForward({ token: 'a' });
   const first = openWindow(t);
   await untilRestored();
@@ -83,6 +113,31 @@ test('restores a port forward while offline, and neither it nor the worker after
   assert.equal(second.worker.running, false);
 });
 
+test('pauses the port forwards of other and protected contexts, and of missing workloads', async (t) => {
+  for (const [settings, status] of [
+    [{ context: 'other' }, 200],
+    [{ protectedContexts: ['c'] }, 200],
+    [{}, 404],
+    [{}, 403],
+  ] as const) {
+    podStatus = status;
+    await saveForward({ token: 'a' });
+    const { worker, deps, close } = openWindow(t, settings);
+    await restoreForwards(deps);
+    assert.deepEqual([await worker.request(forwardRequests.forwards), saved.length], [[], 1]);
+    await resumeAll(t, deps);
+    assert.equal((await worker.request(forwardRequests.forwards)).length, 1);
+    close();
+  }
+});
+
+test('stops a paused port forward', async (t) => {
+  await saveForward({ token: 'a' });
+  fake.reset('0 → shop/db-0:5432');
+  await stopForward(openWindow(t, { context: 'other' }).deps);
+  assert.deepEqual(saved, []);
+});
+
 test('restores no port forward on another server or as another user', async (t) => {
   for (const [token, server] of [
     ['b', undefined],
@@ -91,7 +146,8 @@ test('restores no port forward on another server or as another user', async (t) 
     fake.reset();
     await saveForward({ token: 'a' });
     await writeKubeconfig({ token }, server);
-    const { worker } = openWindow(t);
+    const { worker, deps } = openWindow(t);
+    await resumeAll(t, deps);
     assert.match(await nextWarning(), /^Can't restore .* another server or user/);
     assert.deepEqual([await worker.request(forwardRequests.forwards), saved], [[], []]);
   }
@@ -126,27 +182,21 @@ test(
     const exec = await plugin(prints({ token: 'a' }));
     const { apiVersion, command, interactiveMode } = exec;
     const user = { exec: { apiVersion, command, interactiveMode } };
-    let isOffered = false;
-    const hide = () => (isOffered = false);
-    t.mock.method(window, 'createStatusBarItem', () => ({
-      show: () => (isOffered = true),
-      hide,
-      dispose: hide,
-    }));
+    // Credentials are sent only over TLS.
+    const server = 'https://127.0.0.1:1';
 
-    await saveForward(user);
+    await saveForward(user, 0, server);
     const declining = openWindow(t);
-    await until('the offer', () => isOffered);
+    await declining.waitsForView;
     assert.equal(saved.length, 1);
     await stopAllForwards(declining);
-    assert.deepEqual([saved.length, isOffered, await exec.runs()], [0, false, 0]);
+    assert.deepEqual([saved.length, await exec.runs()], [0, 0]);
 
-    await saveForward(user);
+    await saveForward(user, 0, server);
     const accepting = openWindow(t);
-    await until('the offer', () => isOffered);
+    await accepting.waitsForView;
     accepting.showView();
-    await untilRestored();
-    assert.deepEqual([isOffered, await exec.runs()], [false, 1]);
+    await until('the plugin has run', async () => (await exec.runs()) === 1);
     await accepting.worker.whenIdle();
   },
 );

@@ -1,0 +1,54 @@
+import * as vscode from 'vscode';
+import { DisposableStore, type Disposable } from '../../base/disposable.ts';
+import { withoutIcons } from '../../base/visible.ts';
+import { viewIds, type CommandId } from '../../host/contributions.ts';
+import { rowsChanged } from '../../views/protocol.ts';
+import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
+import { forwardRequests } from './protocol.ts';
+import type { RestoreDeps } from './restoreForwards.ui.ts';
+
+/** Shows in the status bar how many port forwards are open, and how many wait to be resumed. */
+export function showForwardStatus({ worker, forwards, log }: Omit<RestoreDeps, 'views'>): Disposable {
+  const store = new DisposableStore();
+  const create = (id: string) =>
+    store.add(vscode.window.createStatusBarItem(id, vscode.StatusBarAlignment.Left));
+  const open = create('kubesets.openForwards');
+  open.name = vscode.l10n.t('Port Forwards');
+  open.command = `${viewIds.forwards}.focus`;
+  const paused = create('kubesets.resumeForwards');
+  paused.name = paused.tooltip = vscode.l10n.t('Resume Port Forwards');
+  paused.command = 'kubesets.resumeForwards' satisfies CommandId;
+
+  const updateOpen = async (): Promise<void> => {
+    const rows = (await worker.request(forwardRequests.forwards))
+      .flatMap<ForwardRow | NamesRow>((row) => (row.type === 'forwardSet' ? row.forwards : row))
+      .filter(({ state }) => state.type !== 'closed');
+    if (rows.length === 0) return open.hide();
+    open.text = `$(arrow-swap) ${countText(rows.length)}`;
+    open.tooltip = [...Map.groupBy(rows, ({ context }) => context)]
+      .map(([context, { length }]) => vscode.l10n.t('{0} to {1}', countText(length), withoutIcons(context)))
+      .join('\n');
+    open.show();
+  };
+  const updatePaused = (): void => {
+    const { size } = forwards.postponed;
+    void vscode.commands.executeCommand('setContext', 'kubesets.hasForwards', forwards.isUsed || size > 0);
+    void vscode.commands.executeCommand('setContext', 'kubesets.hasPausedForwards', size > 0);
+    if (size === 0) return paused.hide();
+    paused.text = `$(debug-pause) ${vscode.l10n.t('{0} paused', countText(size))}`;
+    paused.show();
+  };
+  store.add(
+    worker.on(rowsChanged, ({ view }) => {
+      if (view === 'forwards') updateOpen().catch((error: unknown) => log.error(String(error)));
+    }),
+  );
+  store.add(worker.onDidDie(() => open.hide()));
+  store.add(forwards.onDidChange(updatePaused));
+  updatePaused();
+  return store;
+}
+
+function countText(count: number): string {
+  return count === 1 ? vscode.l10n.t('1 port forward') : vscode.l10n.t('{0} port forwards', count);
+}

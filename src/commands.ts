@@ -146,6 +146,9 @@ export const commands = {
     rows: (row) => isStoppable(row) && row.type !== 'names',
     palette: false,
   },
+  resumeForwards: {
+    load: async () => (await import('./features/forward/restoreForwards.ui.ts')).resumeForwards,
+  },
   stopForward: {
     load: async () => (await import('./features/forward/stopForward.ui.ts')).stopForward,
     rows: isStoppable,
@@ -307,10 +310,6 @@ export const commands = {
   },
   reloadEdit: {
     load: async () => (await import('./operations/edit/applyEdit.ui.ts')).reloadEdit,
-    palette: false,
-  },
-  discardEdit: {
-    load: async () => (await import('./operations/edit/applyEdit.ui.ts')).discardEdit,
     palette: false,
   },
   unblockRollout: {

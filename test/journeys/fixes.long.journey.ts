@@ -6,7 +6,6 @@ import { test } from 'node:test';
 import { startCluster } from '../../dev/cluster/cluster.ts';
 import { busybox } from '../../dev/cluster/realNode/images/busybox/image.ts';
 import { workload } from '../../dev/cluster/workload.ts';
-import { untilPasses } from '../../dev/lib/waiting.ts';
 import { untilReady } from '../agreement/controllers.ts';
 import { skip } from '../agreement/realNodeSupport.ts';
 import { helm, inFolder } from '../support/helm.ts';
@@ -114,12 +113,6 @@ async function walk({ window, cluster, t }: Journey): Promise<void> {
   await cluster.must(['taint', 'nodes', '--all', 'dedicated=db:NoSchedule']);
   await cluster.create(namespace, set('tainted'));
   await propose('tainted', /dedicated/, /key: dedicated/);
-  // A change that wasn't applied survives a reload.
-  await window.page.keyboard.press('Control+S');
-  await window.dialog('Cancel');
-  await window.reload();
-  await untilPasses(async () => assert.match(await window.editorText(), /key: dedicated/));
-  await window.focusEditor();
   await save('tainted');
 }
 

@@ -77,7 +77,7 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
     const plan = await planOf(worker, operations.edit);
     assert.ok(stepLabels(plan).includes('deletePod Pod db-0'));
     await crash(cluster, namespace, 'db-0', runningFor(60_000));
-    await runSteps(client, operations.edit, plan);
+    await runSteps(client, plan);
     assert.equal(await scenario.uid('pod', 'db-0'), uid);
   });
 

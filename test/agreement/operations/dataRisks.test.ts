@@ -16,6 +16,7 @@ import { fake } from '../../support/fakeVscode.ts';
 import { startWebhook } from '../../support/admission.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { clientOf } from '../support.ts';
+import { planWith } from './clientSupport.ts';
 import { commandDeps, planOf, shownCommands, shownPlan } from './commandSupport.ts';
 import { definition, gadget, simple, written } from './deleteSupport.ts';
 import {
@@ -186,7 +187,9 @@ test("doesn't delete a retained claim that comes back into use while the dialog 
 
 /** Stores a set as Grow Volumes does before it deletes the set. */
 async function interruptedGrowth(set: SetRef): Promise<SavedSet> {
-  const { steps } = await planOf(worker, { type: 'grow', set, template: 'data', size: '2Mi' });
+  const client = await clientOf(cluster.kubeconfig);
+const { steps } = await planWith(client, { type: 'grow', set, template: 'data', size: '2Mi' });
+client.dispose();
   const { saved } = steps.find((step) => step.type === 'recreateSet') ?? assert.fail();
   await deps.savedSets.update({ saved, isDone: false });
   return saved;

@@ -198,12 +198,12 @@ describe('debug containers', { concurrency: 4 }, () => {
 
   test("doesn't add a container to the successor of the planned pod", async () => {
     const old = await create('replaced');
-    const plan = await planOf(worker, debug(old));
+    const client = await clientOf(cluster.kubeconfig);
+const plan = await makePlan(client, debug(old));
     await cluster.must(['-n', old.namespace, 'delete', 'pod', old.name]);
     const successor = await create('replaced');
-    const client = await clientOf(cluster.kubeconfig);
     try {
-      await assert.rejects(runSteps(client, debug(old), plan), /Pod replaced was replaced/);
+      await assert.rejects(runSteps(client, plan), /Pod replaced was replaced/);
     } finally {
       client.dispose();
     }

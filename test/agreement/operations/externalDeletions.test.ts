@@ -43,9 +43,9 @@ after(async () => {
 });
 
 function atRisk(plan: Plan, code = 'claims-at-risk'): readonly string[] {
-  const { level, areVolumesRetained, objects = [] } = riskOf(plan, code);
-  assert.deepEqual([level, areVolumesRetained], ['data', false]);
-  return objects.map(({ name }) => name).sort();
+const risk = riskOf(plan, code);
+assert.partialDeepStrictEqual(risk, { level: 'data', areVolumesRetained: false });
+return (risk.objects ?? []).map(({ name }) => name).sort();
 }
 
 async function volumesOf({ namespace }: Scenario, claims: readonly string[]): Promise<readonly string[]> {
@@ -206,7 +206,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     assert.deepEqual(atRisk(plan, 'unknown-controller'), ['data-db-0']);
     assert.deepEqual(plan.skipped?.[0]?.name, 'data-db-0');
     const retaining = await planOf(worker, { ...operation, retainVolumes: true });
-    assert.equal(riskOf(retaining, 'unknown-controller').areVolumesRetained, true);
+    assert.partialDeepStrictEqual(riskOf(retaining, 'unknown-controller'), { areVolumesRetained: true });
   });
 
   test('an operator deletes the claims in a finalizer', async () => {
@@ -227,7 +227,8 @@ suite('claims that others delete', { concurrency: 5 }, () => {
       ...deleting(here.namespace, [resource], 'data'),
       retainVolumes: true,
     });
-    assert.deepEqual([riskOf(plan, 'claims-at-risk').areVolumesRetained, keptNames(plan)], [true, []]);
+    assert.partialDeepStrictEqual(riskOf(plan, 'claims-at-risk'), { areVolumesRetained: true });
+assert.deepEqual(keptNames(plan), []);
     for (const name of volumes) {
       await eventually('the volume is released and retained', async () => {
         const volume = JSON.stringify(await here.get('pv', name));

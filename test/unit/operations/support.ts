@@ -26,7 +26,7 @@ export const risk = (level: RiskLevel, code: string, message = code) =>
 export function planWith({
   steps = [{ type: 'deletePod', object: podObject('db-0') }],
   ...fields
-}: Partial<Omit<Plan, 'steps'>> & { readonly steps?: readonly Step[] } = {}): Plan {
+}: Partial<Omit<Plan, 'steps'>> & { readonly steps?: readonly Step[] } = {}): RunnablePlan {
   return {
     steps: steps.map(plannedStep),
     effects: [],

@@ -95,7 +95,7 @@ test('revisions show unknown fields, and rolling back keeps them', async () => {
   const operation = { type: 'rollBack', set, revision: 'db-1' } as const;
   const { steps } = await planRollBack(new Snapshot(client), operation);
   const runner: Partial<Runner> = { client, signal: new AbortController().signal, report: () => undefined };
-  await runPlan(runner as Runner, operation, planWith({ steps }));
+  await runPlan(runner as Runner, planWith({ steps }));
   assert.deepEqual(served.templates, [{ ...oldTemplate, $patch: 'replace' }]);
 });
 

@@ -16,7 +16,7 @@ function custom(group: string, kind: string, name: string, metadata: object = {}
 function claimsOfRisk(code: string) {
   return (...args: Parameters<typeof predicted>): readonly string[] => {
     const risks = predicted(...args).risks.filter((risk) => risk.code === code);
-    for (const risk of risks) assert.deepEqual([risk.level, risk.areVolumesRetained], ['data', false]);
+    for (const risk of risks) assert.partialDeepStrictEqual(risk, { level: 'data', areVolumesRetained: false });
     return risks.flatMap(({ objects = [] }) => objects.map(({ name }) => name));
   };
 }

@@ -44,11 +44,13 @@ export const defaults = {
   ProjectedVolumeSource: { defaultMode: '0644' },
   ServiceAccountTokenProjection: { expirationSeconds: 3600 },
   ObjectFieldSelector: { apiVersion: 'v1' },
+  PersistentVolumeClaim: { apiVersion: 'v1', kind: 'PersistentVolumeClaim' },
   PersistentVolumeClaimSpec: { volumeMode: 'Filesystem' },
   PersistentVolumeSpec: { volumeMode: 'Filesystem', persistentVolumeReclaimPolicy: 'Retain' },
   ServiceSpec: { type: 'ClusterIP', sessionAffinity: 'None', internalTrafficPolicy: 'Cluster' },
   ServicePort: { protocol: 'TCP' },
   StorageClass: { reclaimPolicy: 'Delete', volumeBindingMode: 'Immediate' },
+  PriorityClass: { preemptionPolicy: 'PreemptLowerPriority', value: 0 },
   Secret: { type: 'Opaque' },
   JobSpec: { backoffLimit: 6, completionMode: 'NonIndexed' },
   CronJobSpec: {
@@ -63,6 +65,12 @@ export const defaults = {
 } as const satisfies Defaults;
 
 type Defaults = ByField<string | number | boolean>;
+
+/** Like {@link defaultOf}, but a file mode is a number, as in JSON. */
+export function storedDefault(type: string, field: string): Defaults[string][string] | undefined {
+  const value = defaultOf(type, field);
+  return field === 'defaultMode' && typeof value === 'string' ? parseInt(value, 8) : value;
+}
 
 export const defaultOf = (type: string, field: string): Defaults[string][string] | undefined =>
   (defaults as Defaults)[type]?.[field];

@@ -1,29 +1,8 @@
 import { parseQuantity } from '../../domain/quantity.ts';
 import { toJs, type JsonValue, type MapNode, type Path, type YamlNode } from '../yaml/nodes.ts';
+import { storedDefault } from './defaults.ts';
 import { fieldsOf, type Field } from './fields.ts';
 import { jsonNumber } from './formats/quantity.ts';
-
-// The API server's defaults for immutable fields (pkg/apis/*/v1/defaults.go).
-const defaults: Readonly<Record<string, JsonValue>> = {
-  'StatefulSetSpec.podManagementPolicy': 'OrderedReady',
-  'PersistentVolumeClaim.apiVersion': 'v1',
-  'PersistentVolumeClaim.kind': 'PersistentVolumeClaim',
-  'PersistentVolumeClaimSpec.volumeMode': 'Filesystem',
-  'PersistentVolumeSpec.volumeMode': 'Filesystem',
-  'JobSpec.completionMode': 'NonIndexed',
-  'StorageClass.reclaimPolicy': 'Delete',
-  'StorageClass.volumeBindingMode': 'Immediate',
-  'PriorityClass.preemptionPolicy': 'PreemptLowerPriority',
-  'PriorityClass.value': 0,
-  'Secret.type': 'Opaque',
-  'ContainerPort.protocol': 'TCP',
-  'Container.terminationMessagePath': '/dev/termination-log',
-  'Container.terminationMessagePolicy': 'File',
-  'PodSpec.dnsPolicy': 'ClusterFirst',
-  'PodSpec.schedulerName': 'default-scheduler',
-  'PodSpec.terminationGracePeriodSeconds': 30,
-  'PodSpec.enableServiceLinks': true,
-};
 
 export interface YamlDifference {
   /** The path of the difference, relative to the compared maps. */
@@ -90,7 +69,7 @@ function partsOf(field: Field, before: YamlNode, after: YamlNode): 'fields' | re
 function valueOf(type: string, key: string, field: Field | undefined, node: YamlNode | undefined): string {
   const text = textOf(field, node);
   if (text !== '') return text;
-  const value = defaults[`${type}.${key}`];
+  const value = storedDefault(type, key);
   return value === undefined ? '' : JSON.stringify(value);
 }
 

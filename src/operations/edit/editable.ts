@@ -1,5 +1,6 @@
 import { isMap, isSameJson } from '../../base/json.ts';
 import type { RawObject } from '../../kube/api/types.ts';
+import { defaults, storedDefault } from '../../manifests/schema/defaults.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 
 /** Removes the fields that the server or kubectl maintains. */
@@ -20,13 +21,16 @@ const WITHOUT_SERVER_FIELDS = {
   },
 };
 
-const container = {
-  terminationMessagePath: '/dev/termination-log',
-  terminationMessagePolicy: 'File',
-  resources: {},
-};
-const probe = { successThreshold: 1 };
-const files = { defaultMode: 0o644 };
+function select<Type extends keyof typeof defaults>(
+  type: Type,
+  ...fields: (keyof (typeof defaults)[Type] & string)[]
+) {
+  return Object.fromEntries(fields.map((field) => [field, storedDefault(type, field)]));
+}
+
+const container = { ...defaults.Container, resources: {} };
+const probe = select('Probe', 'successThreshold');
+const files = select('ConfigMapVolumeSource', 'defaultMode');
 
 /**
  * The defaults that nobody wants to read, by the key of the map or list that has them. The server must restore each of them if a request
@@ -36,27 +40,25 @@ const HIDDEN_DEFAULTS = new Map<string, Readonly<Record<string, unknown>>>(
   Object.entries({
     metadata: { annotations: {}, creationTimestamp: null },
     spec: {
-      revisionHistoryLimit: 10,
-      restartPolicy: 'Always',
-      dnsPolicy: 'ClusterFirst',
-      schedulerName: 'default-scheduler',
+      ...select('StatefulSetSpec', 'revisionHistoryLimit'),
+      ...select('PodSpec', 'restartPolicy', 'dnsPolicy', 'schedulerName'),
+      ...defaults.PersistentVolumeClaimSpec,
       securityContext: {},
-      volumeMode: 'Filesystem',
     },
     containers: container,
     initContainers: container,
-    ports: { protocol: 'TCP' },
+    ports: defaults.ContainerPort,
     livenessProbe: probe,
     readinessProbe: probe,
     startupProbe: probe,
-    httpGet: { scheme: 'HTTP' },
-    fieldRef: { apiVersion: 'v1' },
+    httpGet: select('HTTPGetAction', 'scheme'),
+    fieldRef: defaults.ObjectFieldSelector,
     configMap: files,
     secret: files,
     projected: files,
     downwardAPI: files,
     hostPath: { type: '' },
-    volumeClaimTemplates: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', status: { phase: 'Pending' } },
+    volumeClaimTemplates: { ...defaults.PersistentVolumeClaim, status: { phase: 'Pending' } },
   }),
 );
 
@@ -68,11 +70,11 @@ export function editable({ apiVersion, kind, ...rest }: RawObject): RawObject {
 function withoutDefaults(value: unknown, parentKey: string): unknown {
   if (Array.isArray(value)) return value.map((item) => withoutDefaults(item, parentKey));
   if (!isMap(value)) return value;
-  const defaults: Readonly<Record<string, unknown>> = {
+  const hidden: Readonly<Record<string, unknown>> = {
     ...HIDDEN_DEFAULTS.get(parentKey),
     // The server copies the name to this deprecated field.
     ...(parentKey === 'spec' && { serviceAccount: value['serviceAccountName'] }),
   };
-  const shown = Object.entries(value).filter(([key, field]) => !isSameJson(field, defaults[key]));
+  const shown = Object.entries(value).filter(([key, field]) => !isSameJson(field, hidden[key]));
   return Object.fromEntries(shown.map(([key, field]) => [key, withoutDefaults(field, key)]));
 }

@@ -1,39 +1,32 @@
 import { parseQuantity } from '../../domain/quantity.ts';
+import { defaults } from '../../manifests/schema/defaults.ts';
 
-/** The fields of a set's spec that the server fills in (pkg/apis/…/v1/defaults.go), and the annotation of a restart. */
+/** The fields that the server fills in, and the annotation of a restart. */
 const ADDED_IN_CLUSTER = new Set([
-  'replicas',
-  'podManagementPolicy',
+  ...[
+    defaults.StatefulSetSpec,
+    defaults.StatefulSetUpdateStrategy,
+    defaults.StatefulSetPersistentVolumeClaimRetentionPolicy,
+    defaults.PersistentVolumeClaim,
+    defaults.PersistentVolumeClaimSpec,
+    defaults.PodSpec,
+    defaults.Container,
+    defaults.ContainerPort,
+    defaults.ConfigMapVolumeSource,
+    defaults.Probe,
+    defaults.HTTPGetAction,
+  ]
+    .flatMap((fields) => Object.entries<unknown>(fields))
+    // The server doesn't store these defaults in a template.
+    .flatMap(([field, value]) => (value === 0 || field === 'enableServiceLinks' ? [] : field)),
+  ...Object.keys(defaults.RollingUpdateDaemonSet),
+  // These are maps, or depend on other fields.
   'updateStrategy',
   'rollingUpdate',
-  'maxSurge',
-  'maxUnavailable',
-  'type',
-  'revisionHistoryLimit',
-  'whenDeleted',
-  'whenScaled',
-  'apiVersion',
-  'kind',
   'status',
-  'volumeMode',
-  'restartPolicy',
-  'dnsPolicy',
-  'schedulerName',
   'serviceAccount',
-  'terminationGracePeriodSeconds',
-
   'imagePullPolicy',
-  'terminationMessagePath',
-  'terminationMessagePolicy',
-  'protocol',
-  'defaultMode',
   'divisor',
-  'timeoutSeconds',
-  'periodSeconds',
-  'successThreshold',
-  'failureThreshold',
-  'scheme',
-  'path',
   'kubectl.kubernetes.io/restartedAt',
 ]);
 

@@ -20,7 +20,7 @@ export interface ImageFacts {
   readonly peers: boolean;
   /** How the members start. With `one-by-one`, they join one at a time. With `all-at-once`, none is ready until the others are up. */
   readonly order: 'one-by-one' | 'all-at-once' | undefined;
-  /** The data directories, the main one first. Empty if they are set by arguments. */
+  /** The directories that need a volume, the main one first. Empty if they are set by arguments. */
   readonly dataPaths: readonly string[];
   /** The ports that the system listens on, starting with the client port. */
   readonly ports: readonly number[];
@@ -46,6 +46,12 @@ interface Row extends Partial<Omit<ImageFacts, 'ended' | 'initEnv' | 'dataPaths'
   /** The last part of the names of other images with this system. Their users, paths and start scripts can differ. */
   readonly aliases?: string;
   readonly data?: string;
+  /** The default data directory, if it isn't the first of `data`. */
+  readonly directory?: string;
+  readonly dataSettings?: string;
+  /** The data directory of Bitnami's image, followed by the variables that only this image reads. */
+  readonly bitnami?: string;
+  readonly programs?: string;
   readonly ports: string;
   readonly env?: string;
   /**
@@ -81,6 +87,9 @@ const rows: readonly Row[] = [
       password: ['MONGO_INITDB_ROOT_PASSWORD', 'MONGODB_INITDB_ROOT_PASSWORD', 'MONGODB_ROOT_PASSWORD'],
     },
     data: '/data/db',
+    dataSettings: '--dbpath',
+    bitnami: '/bitnami/mongodb/data/db MONGODB_DATA_DIR',
+    programs: 'mongod',
     ports: '27017',
     uid: 999,
     gid: 999,
@@ -97,6 +106,9 @@ const rows: readonly Row[] = [
     images: `${library}mysql`,
     login: mysqlLogin('MYSQL'),
     data: '/var/lib/mysql',
+    dataSettings: '--datadir',
+    bitnami: '/bitnami/mysql/data MYSQL_DATA_DIR',
+    programs: 'mysqld mysqld_safe',
     ports: '3306 33060',
     uid: 999,
     gid: 999,
@@ -111,6 +123,9 @@ const rows: readonly Row[] = [
     images: `${library}mariadb`,
     login: mysqlLogin('MARIADB', 'MYSQL'),
     data: '/var/lib/mysql',
+    dataSettings: '--datadir',
+    bitnami: '/bitnami/mariadb/data MARIADB_DATA_DIR',
+    programs: 'mariadbd mysqld mysqld_safe',
     ports: '3306',
     uid: 999,
     gid: 999,
@@ -129,6 +144,9 @@ const rows: readonly Row[] = [
       database: ['POSTGRES_DB', 'POSTGRES_DATABASE', 'POSTGRESQL_DATABASE'],
     },
     data: '/var/lib/postgresql/data',
+    dataSettings: 'data_directory -D PGDATA',
+    bitnami: '/bitnami/postgresql/data POSTGRESQL_DATA_DIR',
+    programs: 'postgres',
     ports: '5432',
     uid: 999,
     gid: 999,
@@ -144,6 +162,8 @@ const rows: readonly Row[] = [
     images: `${library}cassandra`,
     login: { password: ['CASSANDRA_PASSWORD'] },
     data: '/var/lib/cassandra',
+    bitnami: '/bitnami/cassandra/data',
+    programs: 'cassandra',
     ports: '9042 7000 7001 7199',
     uid: 999,
     gid: 999,
@@ -160,6 +180,9 @@ const rows: readonly Row[] = [
     images: `${library}zookeeper`,
     login: { password: ['ZOO_CLIENT_PASSWORD'] },
     data: '/data /datalog',
+    dataSettings: 'ZOO_DATA_DIR',
+    bitnami: '/bitnami/zookeeper/data',
+    programs: 'zkServer.sh',
     ports: '2181 2888 3888 8080',
     uid: 1000,
     gid: 1000,
@@ -190,6 +213,10 @@ const rows: readonly Row[] = [
     aliases: 'kafka-native',
     login: { password: ['KAFKA_CLIENT_PASSWORDS'] },
     data: '/var/lib/kafka/data',
+    directory: '/tmp/kafka-logs',
+    dataSettings: 'log.dirs KAFKA_LOG_DIRS KAFKA_LOG_DIR',
+    bitnami: '/bitnami/kafka/data KAFKA_CFG_LOG_DIRS',
+    programs: 'kafka-server-start.sh',
     ports: '9092 9093',
     uid: 1000,
     gid: 1000,
@@ -204,6 +231,8 @@ const rows: readonly Row[] = [
     title: 'Kafka',
     images: 'docker.io/confluentinc/cp-kafka',
     data: '/var/lib/kafka/data',
+    dataSettings: 'log.dirs KAFKA_LOG_DIRS KAFKA_LOG_DIR',
+    programs: 'kafka-server-start',
     ports: '9092 9093',
     uid: 1000,
     gid: 1000,
@@ -219,6 +248,9 @@ const rows: readonly Row[] = [
     aliases: 'redis-cluster',
     login: { password: ['REDIS_PASSWORD'] },
     data: '/data',
+    dataSettings: '--dir',
+    bitnami: '/bitnami/redis/data REDIS_DATA_DIR',
+    programs: 'redis-server',
     ports: '6379 16379',
     uid: 999,
     gid: 999,
@@ -232,6 +264,9 @@ const rows: readonly Row[] = [
     images: 'docker.io/valkey/valkey',
     login: { password: ['VALKEY_PASSWORD', 'REDIS_PASSWORD'] },
     data: '/data',
+    dataSettings: '--dir',
+    bitnami: '/bitnami/valkey/data VALKEY_DATA_DIR',
+    programs: 'valkey-server redis-server',
     ports: '6379 16379',
     uid: 999,
     gid: 999,
@@ -243,6 +278,9 @@ const rows: readonly Row[] = [
     images: `docker.elastic.co/elasticsearch/elasticsearch ${library}elasticsearch docker.io/elastic/elasticsearch`,
     login: { password: ['ELASTIC_PASSWORD', 'ELASTICSEARCH_PASSWORD'] },
     data: '/usr/share/elasticsearch/data',
+    dataSettings: '-Epath.data path.data',
+    bitnami: '/bitnami/elasticsearch/data',
+    programs: 'elasticsearch eswrapper',
     ports: '9200 9300',
     uid: 1000,
     gid: 1000,
@@ -258,6 +296,10 @@ const rows: readonly Row[] = [
     title: 'RabbitMQ',
     images: `${library}rabbitmq`,
     data: '/var/lib/rabbitmq',
+    directory: '/var/lib/rabbitmq/mnesia',
+    dataSettings: 'RABBITMQ_MNESIA_DIR RABBITMQ_MNESIA_BASE',
+    bitnami: '/bitnami/rabbitmq/mnesia',
+    programs: 'rabbitmq-server',
     ports: '5672 15672 4369 25672',
     uid: 999,
     gid: 999,
@@ -272,6 +314,9 @@ const rows: readonly Row[] = [
     system: 'etcd',
     title: 'etcd',
     images: 'quay.io/coreos/etcd gcr.io/etcd-development/etcd registry.k8s.io/etcd',
+    dataSettings: '--data-dir ETCD_DATA_DIR',
+    bitnami: '/bitnami/etcd/data',
+    programs: 'etcd',
     ports: '2379 2380',
     quorum: true,
     peers: true,
@@ -283,6 +328,8 @@ const rows: readonly Row[] = [
     title: 'Consul',
     images: 'docker.io/hashicorp/consul',
     data: '/consul/data',
+    dataSettings: '-data-dir',
+    programs: 'consul agent',
     ports: '8500 8300',
     quorum: true,
     peers: true,
@@ -308,6 +355,8 @@ const rows: readonly Row[] = [
     title: 'CockroachDB',
     images: 'docker.io/cockroachdb/cockroach',
     data: '/cockroach/cockroach-data',
+    dataSettings: '--store',
+    programs: 'cockroach',
     ports: '26257 8080',
     peers: true,
     order: 'all-at-once',
@@ -317,6 +366,9 @@ const rows: readonly Row[] = [
     title: 'OpenSearch',
     images: 'docker.io/opensearchproject/opensearch',
     data: '/usr/share/opensearch/data',
+    dataSettings: '-Epath.data path.data',
+    bitnami: '/bitnami/opensearch/data',
+    programs: 'opensearch',
     ports: '9200 9300',
     uid: 1000,
     gid: 1000,
@@ -329,6 +381,8 @@ const rows: readonly Row[] = [
     title: 'ClickHouse',
     images: 'docker.io/clickhouse/clickhouse-server',
     data: '/var/lib/clickhouse',
+    bitnami: '/bitnami/clickhouse/data',
+    programs: 'clickhouse-server',
     ports: '8123 9000',
     uid: 101,
     gid: 101,
@@ -371,11 +425,58 @@ export type SystemFacts = Pick<ImageFacts, 'system' | 'title' | 'quorum' | 'port
 
 /** Like {@link imageFacts}, but also recognizes copies and rebuilds by their name, such as `bitnami/zookeeper`. */
 export function systemFacts(image: string): SystemFacts | undefined {
-  const name = baseName(imageOf(image).repository);
-  const row = rows.find(({ images, aliases }) =>
-    [...words(images).map(baseName), ...words(aliases)].includes(name),
-  );
+  const row = rowByName(image);
   return row && factsOf(row, image);
+}
+
+const byName = new Map(
+  rows.flatMap((row) =>
+    [...words(row.images).map(baseName), ...words(row.aliases)].map((name) => [name, row] as const),
+  ),
+);
+
+const rowByName = (image: string): Row | undefined => byName.get(baseName(imageOf(image).repository));
+
+/** How an image chooses its data directory. */
+export interface DataLayout {
+  readonly directory: string | undefined;
+  /** False for copies and rebuilds, which may have another default than `directory`. */
+  readonly isExact: boolean;
+  /** The flags and variables that move the directory, in the order of precedence. */
+  readonly settings: readonly string[];
+  /** The file names of the server's programs. */
+  readonly programs: readonly string[];
+  /** A VOLUME of the image that is known to hide a mount above it. */
+  readonly imageVolume?: string | undefined;
+}
+
+export function dataLayout(
+  image: string,
+  isBitnami: boolean,
+  mountPaths: readonly string[],
+): DataLayout | undefined {
+  const row = rowByName(image);
+  if (!row) return undefined;
+  const isExact = imageFacts(image) !== undefined;
+  const [bitnami, ...variables] = isExact ? [] : words(row.bitnami);
+  const layout = {
+    isExact,
+    settings: [...words(row.dataSettings), ...variables],
+    programs: words(row.programs),
+  };
+  if (isBitnami && !isExact) return { ...layout, directory: bitnami, isExact: true };
+  if (row.system !== 'postgres') return { ...layout, directory: row.directory ?? words(row.data)[0] };
+  const major = postgresMajor(image, mountPaths.includes(row.data ?? ''));
+  // Since version 18, each one has its own directory.
+  if (major >= 18) return { ...layout, directory: `/var/lib/postgresql/${major}/docker` };
+  return { ...layout, directory: row.data, imageVolume: isExact ? row.data : undefined };
+}
+
+/** Extensions have tags such as `0.8.0-pg17`. For a digest or an unknown tag, the mount shows the layout. */
+function postgresMajor(image: string, hasOldMount: boolean): number {
+  const { tag = 'latest', digest } = imageOf(image);
+  const isLatest = digest === undefined && ['latest', 'alpine'].includes(tag);
+  return Number(/\bpg(\d+)/.exec(tag)?.[1] ?? versionOf(image)?.[0] ?? (hasOldMount && !isLatest ? 17 : 18));
 }
 
 /** The image that a scaffold uses. */

@@ -31,7 +31,7 @@ export function itemsOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
-const textOf = (value: unknown): string | undefined =>
+export const textOf = (value: unknown): string | undefined =>
   typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
 
 /**
@@ -39,19 +39,25 @@ const textOf = (value: unknown): string | undefined =>
  * they would have in that pod.
  */
 export function serverOf(container: unknown, pod?: PodIdentity): Server | undefined {
-  const fields = fieldsOf(container);
-  const image = textOf(fields['image']) ?? '';
+  const image = textOf(fieldsOf(container)['image']) ?? '';
   const facts = systemFacts(image);
   if (!facts) return undefined;
+  const words = wordsOf(container);
+  return { facts, image, env: variablesOf(container, pod), words, commandLine: words.join(' ') };
+}
+
+export function wordsOf(container: unknown): Server['words'] {
+  const { command, args } = fieldsOf(container);
+  return [...itemsOf(command), ...itemsOf(args)].flatMap((word) => textOf(word) ?? []);
+}
+
+export function variablesOf(container: unknown, pod?: PodIdentity): Server['env'] {
   const env = new Map<string, string | undefined>();
-  for (const { name, value, valueFrom } of itemsOf(fields['env']).map(fieldsOf)) {
+  for (const { name, value, valueFrom } of itemsOf(fieldsOf(container)['env']).map(fieldsOf)) {
     const path = textOf(fieldsOf(fieldsOf(valueFrom)['fieldRef'])['fieldPath']);
     env.set(textOf(name) ?? '', valueFrom ? pod && podField(pod, path) : expand(textOf(value) ?? '', env));
   }
-  const words = [...itemsOf(fields['command']), ...itemsOf(fields['args'])].flatMap(
-    (word) => textOf(word) ?? [],
-  );
-  return { facts, image, env, words, commandLine: words.join(' ') };
+  return env;
 }
 
 function podField({ name, namespace, ordinal }: PodIdentity, path: string | undefined): string | undefined {

@@ -11,7 +11,11 @@ journey(namespace, 'the title alone shows which dialogs are dangerous', {}, asyn
   const here = new Scenario(cluster, namespace, 'kube-sets');
   await cluster.apply(expandableClass);
   await here.create('cart', { replicas: 3, image: 'cart:1' });
-  await here.create('zookeeper', { replicas: 3, image: 'zookeeper:3.9' });
+  await here.create('zookeeper', {
+    replicas: 3,
+    image: 'zookeeper:3.9',
+    container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+  });
   await here.change('cart', withImage('cart:2'));
   await here.runs('cart', ['cart:2', 'cart:2', 'cart:2']);
   await untilReady(cluster, namespace, 'cart');

@@ -40,7 +40,7 @@ export const ruleInputs: Readonly<Record<string, Inputs>> = {
     'PersistentVolumeClaim:spec.accessModes',
   ],
   'claim-unused': [...ofWorkloads(['volumes.persistentVolumeClaim']), 'StatefulSet:metadata.name'],
-  'data-not-kept': [...mounts, 'containers.command', 'containers.args'],
+  'data-not-kept': [...mounts, ...settings, ...volumeNames],
   'elasticsearch-mmap': variables,
   'env-not-of-image': ['args'],
   'env-reference-undefined': variables,

@@ -18,16 +18,29 @@ const owner: Message = {
 
 const resources: Message = { 1: ['limits', 'quantities'], 2: ['requests', 'quantities'] };
 
+const valueFrom: Message = { 1: ['fieldRef', { 2: ['fieldPath', 'string'] }] };
+
 const container: Message = {
   1: ['name', 'string'],
   2: ['image', 'string'],
-  7: ['env', { 1: ['name', 'string'], 2: ['value', 'string'] }, 'repeated'],
+  3: ['command', 'string', 'repeated'],
+  4: ['args', 'string', 'repeated'],
+  5: ['workingDir', 'string'],
+  7: ['env', { 1: ['name', 'string'], 2: ['value', 'string'], 3: ['valueFrom', valueFrom] }, 'repeated'],
   8: ['resources', resources],
   9: [
     'volumeMounts',
-    { 1: ['name', 'string'], 2: ['readOnly', 'boolean'], 3: ['mountPath', 'string'] },
+    {
+      1: ['name', 'string'],
+      2: ['readOnly', 'boolean'],
+      3: ['mountPath', 'string'],
+      4: ['subPath', 'string'],
+      6: ['subPathExpr', 'string'],
+    },
     'repeated',
   ],
+  19: ['envFrom', {}, 'repeated'],
+  21: ['volumeDevices', { 1: ['name', 'string'], 2: ['devicePath', 'string'] }, 'repeated'],
   24: ['restartPolicy', 'string'],
 };
 
@@ -39,7 +52,12 @@ const volume: Message = {
       ...CLAIM_SOURCES,
       1: ['hostPath', { 1: ['path', 'string'], 2: ['type', 'string'] }],
       2: ['emptyDir', {}],
-      7: ['nfs', {}],
+      6: ['secret', {}],
+      7: ['nfs', { 1: ['server', 'string'], 2: ['path', 'string'] }],
+      16: ['downwardAPI', {}],
+      19: ['configMap', {}],
+      26: ['projected', {}],
+      30: ['image', {}],
     },
   ],
 };

@@ -30,6 +30,7 @@ import {
 } from '../model/item.ts';
 import { claimsAtRisk, prunedSets } from './threats/claimThreats.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
+import { shiftedOrdinals, unmountedVolumes } from './unmountRisks.ts';
 import { lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import { networkRisks } from './networkRisks.ts';
 import type { Prediction } from './prediction.ts';
@@ -49,6 +50,8 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   retention,
   terminatingClaims,
   endedRepairs,
+  unmountedVolumes,
+  shiftedOrdinals,
   emptyDirs,
   containerFiles,
   hostPaths,

@@ -120,7 +120,7 @@ test('Delete Pod and Failover Drill warn about a lost quorum, but not for Redis 
       replicas: 2,
       image: 'redis:8',
       spec: noClaims,
-      container: { args: ['--replicaof', 'primary', '6379'] },
+      container: { args: ['--replicaof', 'primary', '6379', '--save', ''] },
     }),
   ]);
   const [drill] = await answering(['Each pod in turn'], () => failoverDrill(deps, setRow(pair)));

@@ -281,6 +281,35 @@ describe('data outside claims', { concurrency: 4 }, () => {
     });
   }
 
+  test('a new subPath waits for the deletion of a pod', async () => {
+    await using here = await Scenario.start(cluster, 'sub-path');
+    const mounting = (subPath: string) => ({
+      spec: { updateStrategy: { type: 'OnDelete' } },
+      container: { volumeMounts: [{ name: 'data', mountPath: '/data', subPath }] },
+    });
+    await perform(worker, applying(here, here.manifest('db', mounting('old'))));
+    await here.ready('db');
+    const plan = await perform(worker, applying(here, here.manifest('db', mounting('new'))));
+    assert.match(riskOf(plan, 'data-unmounted').message, /db-0 will no longer see the data in data-db-0/);
+    assert.ok(riskCodes(await planOf(worker, deletingFirstPod(here))).includes('data-unmounted'));
+  });
+
+  test('a listed pod has the arguments and mounts that locate its data', async () => {
+    await using here = await Scenario.start(cluster, 'listed');
+    const deployment = (tag: number, subPath: string) => {
+      const main = { name: 'main', image: `mongo:${tag}`, args: ['--dbpath=/db'] };
+      const podSpec = {
+        volumes: [{ name: 'data', nfs: { server: 'files', path: '/db' } }],
+        containers: [{ ...main, volumeMounts: [{ name: 'data', mountPath: '/db', subPath }] }],
+      };
+      return applying(here, workload('Deployment', 'mongo', { namespace: here.namespace, podSpec }));
+    };
+    await perform(worker, deployment(7, 'old'));
+    await here.runs('mongo', ['mongo:7']);
+    assert.deepEqual(riskCodes(await planOf(worker, deployment(8, 'old'))), []);
+    assert.deepEqual(riskCodes(await planOf(worker, deployment(7, 'new'))), ['data-unmounted']);
+  });
+
   test('a pod no longer belongs to its StatefulSet', async () => {
     await using here = await Scenario.start(cluster, 'relabeled');
     await here.create('db', { spec: noClaims, pod: { volumes }, container: { volumeMounts } });

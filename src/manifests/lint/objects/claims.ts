@@ -1,4 +1,4 @@
-import { at, mapAt, scalarAt, seqAt, stringAt, type MapNode } from '../../yaml/nodes.ts';
+import { mapAt, scalarAt, seqAt, stringAt, type MapNode } from '../../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../../yaml/objects.ts';
 import { imageFacts, type ImageFacts } from '../../../systems/images.ts';
 
@@ -21,13 +21,6 @@ export function* writableMounts({
     if (typeof name?.value !== 'string' || scalarAt(node, 'readOnly')?.value === true) continue;
     yield { name: name.value, node };
   }
-}
-
-/** Returns whether the volume's data is lost with the pod. */
-export function isFleeting(volume: MapNode): boolean {
-  return ['emptyDir', 'configMap', 'secret', 'projected', 'downwardAPI', 'image'].some(
-    (source) => at(volume, source) !== undefined,
-  );
 }
 
 export function accessModesOf(claim: MapNode | undefined): readonly string[] {

@@ -155,7 +155,7 @@ export function claimMounts({
 }
 
 /** Removes trailing slashes from a path, except from `/`. */
-export function folderPath(path: string): string {
+function folderPath(path: string): string {
   return trimEnd(path, '/') || path.slice(0, 1);
 }
 

@@ -20,9 +20,9 @@ describe('a claim that is mounted at the wrong path', () => {
     const container = '        image: mongo:8.0\n';
     for (const more of [
       'command: [mongod, --dbpath, /var/lib/mongodb]',
-      'args: [--quiet]',
+      'args: [--config, /etc/mongod.conf]',
       'env: [{name: WHERE, value: /var/lib/mongodb/a}]',
-      'envFrom: [{configMapRef: {name: settings}}]',
+      'command: [/scripts/start.sh]',
     ]) {
       const text = at('/var/lib/mongodb').replace(container, `${container}        ${more}\n`);
       assert.notEqual(text, at('/var/lib/mongodb'));

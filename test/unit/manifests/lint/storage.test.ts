@@ -41,7 +41,7 @@ test('data-not-kept: accepts any persistent volume', () => {
   assert.deepEqual(one(mongo({ mountPath: '/elsewhere' })), ['warning@mongo:8.0.29']);
   assert.deepEqual(one(mongo({ mountPath: '/elsewhere', container: 'args: [--dbpath=/elsewhere]' })), []);
   assert.deepEqual(one(mongo({ mountPath: '/data' })), []);
-  assert.deepEqual(one(mongo({ container: 'args: [--dbpath=/tmp]' })), []);
+  assert.deepEqual(one(mongo({ container: 'args: [--dbpath=/tmp]' })), ['warning@mongo:8.0.29']);
   const volume = (source: string): string =>
     mongo({
       pod: `volumes:\n- name: v\n  ${source}`,

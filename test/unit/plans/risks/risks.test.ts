@@ -166,7 +166,8 @@ test('a volume is local if no other node can reach it, whatever its label is cal
 });
 
 test('warns about emptyDir volumes only if a StatefulSet has no other storage', () => {
-  const template = { spec: { containers: [], volumes: [{ name: 'data', emptyDir: {} }] } };
+  const containers = [{ name: 'main', volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
+  const template = { spec: { containers, volumes: [{ name: 'data', emptyDir: {} }] } };
   const [set] = statefulSet({ pods: 2, spec: { template, volumeClaimTemplates: [] } });
   const pods = ['db-0', 'db-1'].map((name) => pod(set, name, { nodeName: 'n1' }));
   assert.deepEqual(codesOf(predicted([set, ...pods], restart)), ['empty-dir']);

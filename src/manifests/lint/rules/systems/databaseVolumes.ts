@@ -1,19 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { flagsIn } from '../../../../systems/flags.ts';
-import { trimEnd } from '../../../../base/text.ts';
+import { storageOf, type DataLocation } from '../../../../systems/dataLocation.ts';
+import { contains, isPersistent } from '../../../../systems/mounts.ts';
 import { insertKey, putIn, setScalar, type EditStep, inSteps } from '../../../yaml/edits.ts';
-import {
-  at,
-  type JsonValue,
-  mapAt,
-  type MapNode,
-  scalarAt,
-  type ScalarNode,
-  seqAt,
-} from '../../../yaml/nodes.ts';
-import { setOf, type SetView } from '../../../yaml/objects.ts';
+import { at, type JsonValue, mapAt, scalarAt, seqAt, toJs } from '../../../yaml/nodes.ts';
+import { setOf, type ContainerView, type SetView } from '../../../yaml/objects.ts';
 import { beforeContainers, appendTo, freeVolumeName } from '../../programs/agents.ts';
-import { type Database, databasesOf, isFleeting, writableMounts } from '../../objects/claims.ts';
+import { databasesOf, writableMounts } from '../../objects/claims.ts';
 import { changeTo } from '../../fixes.ts';
 import { imageFacts, type ImageFacts, versionOf } from '../../../../systems/images.ts';
 import {
@@ -24,16 +16,9 @@ import {
   type RuleContext,
   type Severity,
 } from '../../rule.ts';
-import {
-  commandLine,
-  addVariable,
-  claimMounts,
-  folderPath,
-  known,
-  type SystemContainer,
-  literal,
-} from '../../programs/startScript.ts';
+import { addVariable, claimMounts, known, type SystemContainer } from '../../programs/startScript.ts';
 import { sameAs } from '../../objects/variables.ts';
+import { wrongPostgresMount } from './databases.ts';
 
 export const databaseVersionChanged: Rule = {
   code: 'database-version-changed',
@@ -93,9 +78,8 @@ export const dataAtVolumeRoot: Rule = {
   kinds: ['StatefulSet'],
   *check(context) {
     for (const one of known(context, 'postgres', 'mysql', 'kafka')) {
-      const path = dataPathOf(one);
-      const mount =
-        path === undefined ? undefined : claimMounts(one).find((candidate) => candidate.path === path);
+      const path = locateData(one.set).get(one.container)?.path;
+      const mount = claimMounts(one).find((candidate) => candidate.path === path);
       if (!mount || mount.subPath) continue;
       yield problemAt(
         scalarAt(mount.node, 'mountPath') ?? mount.node,
@@ -109,20 +93,23 @@ export const dataAtVolumeRoot: Rule = {
   },
 };
 
-/** Returns the data directory. Returns undefined if the image creates a subdirectory for its data. */
-function dataPathOf({ container, facts }: SystemContainer): string | undefined {
-  const [image] = facts.dataPaths;
-  if (facts.system === 'mysql') return image;
-  if (facts.system === 'kafka') {
-    const set = container.env.some(({ name }) => name === 'KAFKA_LOG_DIRS' || name === 'KAFKA_LOG_DIR');
-    const apache = (container.image ?? '').includes('apache/kafka');
-    // Without this variable, the Apache Kafka image stores its data in /tmp.
-    return set ? literal(container, 'KAFKA_LOG_DIRS') : apache ? undefined : image;
-  }
-  if ((versionOf(container.image ?? '')?.[0] ?? 18) >= 18) return undefined;
-  if (!container.env.some(({ name }) => name === 'PGDATA')) return image;
-  const path = literal(container, 'PGDATA');
-  return path === undefined ? undefined : folderPath(path);
+function locateData({
+  podSpec,
+  claimTemplates,
+  containers,
+  object,
+}: SetView): Map<ContainerView, DataLocation> {
+  const templates = claimTemplates.flatMap(({ name }) => name ?? []);
+  const storage = storageOf(podSpec && toJs(podSpec), templates, {
+    name: `${object.name}-0`,
+    namespace: 'default',
+  });
+  return new Map(
+    containers.flatMap((container) => {
+      const data = storage.find(({ name }) => name === (container.name ?? ''))?.data;
+      return data ? [[container, data]] : [];
+    }),
+  );
 }
 
 function* subdirectoryFixes(
@@ -227,76 +214,52 @@ export const dataNotKept: Rule = {
   *check(context) {
     const { set } = context;
     if (!set) return;
-    for (const database of databasesOf(set)) {
-      const { container, facts } = database;
-      const [folder] = facts.dataPaths;
-      if (folder === undefined || mayStoreElsewhere(commandLine(container))) continue;
-      const astray = mountedAstray(set, database);
-      if (!astray && keepsSomething(set, database)) continue;
-      const node = at(container.node, 'image') ?? container.node;
-      yield problemAt(
-        node,
-        l10n.t("{0} data is lost with the pod: {1} isn't on a persistent volume.", facts.title, folder),
-        {
-          ...(caches.has(facts.system) ? { severity: 'info' } : {}),
-          fixes: () =>
-            astray
-              ? [{ ...changeTo(astray, folder), title: l10n.t('Mount the claim at {0}', folder) }]
-              : [kept(context, set, database, folder)].filter((fix) => fix.edits.length > 0),
-        },
-      );
+    for (const [container, data] of locateData(set)) {
+      // `postgres-data-path` has the better fix.
+      if (isPersistent(data) || (imageFacts(container.image) && wrongPostgresMount({ set, container })))
+        continue;
+      const { facts, path, isCertain } = data;
+      const folder = imageFacts(container.image)?.dataPaths.find((usual) => contains(usual, path));
+      const message = isCertain
+        ? l10n.t(
+            "{0} data is lost with the pod: {1} isn't on a persistent volume.",
+            facts.title,
+            folder ?? path,
+          )
+        : l10n.t(
+            "{0} data may be lost with the pod: {1} isn't on a persistent volume.",
+            facts.title,
+            folder ?? path,
+          );
+      yield problemAt(at(container.node, 'image') ?? container.node, message, {
+        ...(caches.has(facts.system) ? { severity: 'info' } : {}),
+        // If a volume is already mounted there, users have to decide what to keep.
+        fixes: () =>
+          folder === undefined || data.mount
+            ? []
+            : [mountClaim(context, set, container, folder)].filter(({ edits }) => edits.length > 0),
+      });
     }
   },
 };
 
 const caches = new Set(['redis', 'valkey', 'memcached', 'nats', 'rabbitmq', 'vault', 'consul']);
 
-/** Flags that move the data or turn off persistence. */
-const storageFlag = /^--?(?:dbpath|data-?dir|data-path|dir|save|D|E?path\.data|(?:config|dev)(?:[-.].+)?)$/;
-
-function mayStoreElsewhere(line: string): boolean {
-  return flagsIn(line).some((flag) => storageFlag.test(flag)) || /\.(?:conf|ya?ml)(?![\w.-])/.test(line);
-}
-
-/**
- * Returns the mount path of a claim that is mounted outside the data directory. Skips containers that have other mounts or may be
- * configured to store their data elsewhere.
- */
-function mountedAstray({ claimTemplates }: SetView, { container, facts }: Database): ScalarNode | undefined {
-  const { node, mounts } = container;
-  const [mount] = mounts;
-  if (!mount || mounts.length > 1 || mount.device || at(node, 'command') || at(node, 'args'))
-    return undefined;
-  if (at(node, 'envFrom') || !claimTemplates.some(({ name }) => name === mount.name?.value)) return undefined;
-  const path = scalarAt(mount.node, 'mountPath');
-  const text = trimEnd(path?.text ?? '', '/');
-  const isMentioned = container.env.some(({ value }) => value?.text.includes(text));
-  if (!path || !text.startsWith('/') || isMentioned) return undefined;
-  const touches = facts.dataPaths.some((one) => covers(mount.node, one) || text.startsWith(`${one}/`));
-  return touches ? undefined : path;
-}
-
-/** Returns whether the container mounts a persistent volume at any path. A configuration file may have moved the data there. */
-function keepsSomething({ volumes, claimTemplates }: SetView, { container }: Database): boolean {
-  const fleeting = new Set(volumes.filter(({ node }) => isFleeting(node)).map(({ name }) => name));
-  const known = new Set([...volumes, ...claimTemplates].map(({ name }) => name));
-  const claimed = new Set(claimTemplates.map(({ name }) => name));
-  return container.mounts.some(({ name }) => {
-    const volume = name?.value;
-    if (typeof volume !== 'string' || !known.has(volume)) return true; // reported by `mount-without-volume`
-    return claimed.has(volume) || !fleeting.has(volume);
-  });
-}
-
-function kept({ object, file }: RuleContext, set: SetView, { container }: Database, folder: string): Fix {
+/** Moves a container's only mount to `folder` if it is a claim, or else adds a claim template. */
+function mountClaim(
+  { object, file }: RuleContext,
+  set: SetView,
+  container: ContainerView,
+  folder: string,
+): Fix {
+  const [claim] = container.mounts.length === 1 ? claimMounts({ set, container }) : [];
+  const astray = scalarAt(claim?.node, 'mountPath');
+  if (astray) return { ...changeTo(astray, folder), title: l10n.t('Mount the claim at {0}', folder) };
   const name = freeVolumeName('data', set);
   const template: JsonValue = {
     metadata: { name },
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } },
   };
-  const used = container.mounts.some(
-    ({ node }) => at(node, 'mountPath')?.type === 'scalar' && covers(node, folder),
-  );
   const steps: EditStep[] = [
     (text, root) => {
       const now = sameAs(root, container.node);
@@ -309,13 +272,6 @@ function kept({ object, file }: RuleContext, set: SetView, { container }: Databa
   ];
   return {
     title: l10n.t('Add claim template "{0}" at {1} (new workloads only)', name, folder),
-    // If a volume is already mounted there, users have to decide what to keep.
-    edits: used ? [] : inSteps(file.manifest.text, object, steps),
+    edits: inSteps(file.manifest.text, object, steps),
   };
-}
-
-function covers(mount: MapNode, folder: string): boolean {
-  const path = at(mount, 'mountPath');
-  const text = path?.type === 'scalar' ? trimEnd(path.text, '/') : '';
-  return folder === text || folder.startsWith(`${text}/`);
 }

@@ -129,11 +129,9 @@ export const postgresDataPath: Rule = {
     const { text } = context.file.manifest;
     for (const one of known(context, 'postgres')) {
       const { container, set } = one;
-      if (!startScriptRuns(container, /^postgres$/) || variable(container, 'PGDATA')) continue;
       const major = majorOf(container.image ?? '');
-      if (major === undefined) continue;
-      const wrong = wrongMount(one, major);
-      if (!wrong) continue;
+      const wrong = wrongPostgresMount(one);
+      if (major === undefined || !wrong) continue;
       const fixes = (): readonly Fix[] => {
         if (major >= 18) {
           return [{ title: l10n.t('Change to "{0}"', root), edits: setScalar(wrong, root), preferred: true }];
@@ -162,8 +160,11 @@ function majorOf(image: string): number | undefined {
   return /(?:^|\/)postgres(?::latest|:alpine)?$/.test(image) ? 18 : undefined;
 }
 
-function wrongMount(one: SystemContainer, major: number) {
-  const mounts = claimMounts(one);
+export function wrongPostgresMount({ set, container }: Pick<SystemContainer, 'set' | 'container'>) {
+  const major = majorOf(container.image ?? '');
+  if (major === undefined || !startScriptRuns(container, /^postgres$/) || variable(container, 'PGDATA'))
+    return undefined;
+  const mounts = claimMounts({ set, container });
   const expected = major >= 18 ? root : old;
   if (mounts.some(({ path }) => path === expected)) return undefined;
   const wrong = mounts.find(({ path }) => path === (major >= 18 ? old : root));

@@ -1,0 +1,128 @@
+import * as l10n from '@vscode/l10n';
+import { claimName } from '../../domain/names.ts';
+import type { ContainerStorage } from '../../systems/dataLocation.ts';
+import { unmountedData } from '../../systems/unmountedData.ts';
+import { namesText } from '../model/changeText.ts';
+import { claimTemplatesOf } from '../model/claimTemplates.ts';
+import type { Risk } from '../model/consequences.ts';
+import { isPod, revisionOf, types, type PodItem, type SetItem } from '../model/item.ts';
+import { isUnchecked, type Model } from '../model/model.ts';
+import type { Rollout } from '../simulation/rollout.ts';
+import type { Outcome } from '../simulation/simulate.worker.ts';
+import { MAX_REPLICAS } from '../simulation/statefulSetController.ts';
+import { currentStorage, leavingPods, storageIn } from './localDataRisks.ts';
+
+// Changes that delete no data, but after which a pod no longer sees it.
+
+interface Replacement {
+  readonly pod: Pick<PodItem, 'name' | 'namespace'>;
+  readonly before: readonly ContainerStorage[];
+  readonly after: readonly ContainerStorage[];
+}
+
+export function* unmountedVolumes(outcome: Outcome): Iterable<Risk> {
+  const { model, rollouts } = outcome;
+  const ofSets = new Set(rollouts.flatMap(({ initialPods }) => initialPods));
+  const others = [...model.fates].flatMap(([pod, { successor }]) =>
+    isPod(pod) && !ofSets.has(pod) && successor && isPod(successor)
+      ? { pod, before: currentStorage(pod), after: currentStorage(successor) }
+      : [],
+  );
+  for (const group of [...rollouts.map((rollout) => [...replacements(outcome, rollout)]), others]) {
+    const found = group
+      .flatMap(({ pod, before, after }) => unmountedData(before, after).map((data) => ({ pod, ...data })))
+      .filter(({ pod, mount }) => mount.storage !== 'claim' || existed(model, pod.namespace, mount.source));
+    if (found.length === 0) continue;
+    yield unmountedRisk({
+      pods: [...new Set(found.map(({ pod }) => pod.name))],
+      volumes: [
+        ...new Set(
+          found.map(({ mount }) => (mount.storage === 'other' ? mount.volume : (mount.source ?? ''))),
+        ),
+      ],
+      isCertain: found.every(({ isCertain }) => isCertain),
+    });
+  }
+}
+
+/** A changed template counts for all pods, even if OnDelete, a partition or zero replicas defer it. */
+function* replacements(outcome: Outcome, rollout: Rollout): Iterable<Replacement> {
+  const { set, model, template, initialPods } = rollout;
+  if (set.isTerminating) return;
+  const old = model.state.items.get(set.uid) as SetItem | undefined;
+  const templates = claimTemplatesOf(set);
+  const isChanged =
+    !old || rollout.update !== rollout.initial || templates.join() !== claimTemplatesOf(old).join();
+  const nextSpecs = new Map(leavingPods(outcome, rollout).map(({ pod, nextSpec }) => [pod, nextSpec]));
+  const wanted = new Set(ordinalsOf(set).map((ordinal) => rollout.podAt(ordinal).name));
+  for (const pod of initialPods) {
+    if (set.kind === 'StatefulSet' && !wanted.delete(pod.name)) continue;
+    if (!isChanged && !model.fates.get(pod)?.isDeleted) continue;
+    const spec = rollout.templateOf(revisionOf(pod))?.spec;
+    const nextSpec = (!isChanged && nextSpecs.get(pod)) || template.spec;
+    yield { pod, before: currentStorage(pod, spec), after: storageIn(pod, nextSpec, templates) };
+  }
+  if (old && isChanged) yield* missingPods(old, set, wanted);
+}
+
+function* missingPods(old: SetItem, set: SetItem, names: Iterable<string>): Iterable<Replacement> {
+  for (const name of names) {
+    const pod = { name, namespace: set.namespace };
+    const before = storageIn(pod, old.raw.spec?.template?.spec, claimTemplatesOf(old));
+    yield { pod, before, after: storageIn(pod, set.raw.spec?.template?.spec, claimTemplatesOf(set)) };
+  }
+}
+
+/** Finds the claims that are left behind when `ordinals.start` gives the pods other names. */
+export function* shiftedOrdinals({ model, rollouts }: Outcome): Iterable<Risk> {
+  for (const { set } of rollouts) {
+    const old = (model.state.items.get(set.uid) ?? set) as SetItem;
+    const [before, after] = [ordinalsOf(old), ordinalsOf(set)];
+    if (before[0] === after[0]) continue;
+    const volumes = before
+      .filter((ordinal) => !after.includes(ordinal))
+      .flatMap((ordinal) => claimTemplatesOf(old).map((template) => claimName(template, set.name, ordinal)))
+      .filter((claim) => existed(model, set.namespace, claim));
+    if (volumes.length > 0) yield unmountedRisk({ pods: [], volumes, isCertain: true });
+  }
+}
+
+/** A StatefulSet without replicas still has the data of its first pod. */
+function ordinalsOf({ kind, raw }: SetItem): readonly number[] {
+  const { replicas = 1, ordinals: { start = 0 } = {} } = raw.spec ?? {};
+  const length = kind === 'StatefulSet' ? Math.min(replicas || 1, MAX_REPLICAS) : 0;
+  return Array.from({ length }, (_, offset) => start + offset);
+}
+
+/** Returns whether a claim is older than the change, and outlives it. */
+function existed(model: Model, namespace: string | undefined, name = ''): boolean {
+  const claim = model.named(types.Claim, namespace, name);
+  return isUnchecked(model.state, types.Claim, namespace) || model.state.items.has(claim?.uid ?? '');
+}
+
+interface Unmounted {
+  /** Empty if the ordinals change. */
+  readonly pods: readonly string[];
+  readonly volumes: readonly string[];
+  readonly isCertain: boolean;
+}
+
+function unmountedRisk({ pods, volumes, isCertain }: Unmounted): Risk {
+  const [who, where] = [namesText(pods), namesText(volumes)];
+  let message = isCertain
+    ? l10n.t(
+        'Once re-created, {0} will no longer see the data in {1}: a mount or the data directory changes.',
+        who,
+        where,
+      )
+    : l10n.t(
+        'Once re-created, {0} may no longer see the data in {1}: a mount or the data directory changes.',
+        who,
+        where,
+      );
+  if (pods.length === 0) message = l10n.t('With the new ordinals, no pod will see the data in {0}.', where);
+  const headline = isCertain
+    ? l10n.t('Pods will no longer see their data.')
+    : l10n.t('Pods may no longer see their data.');
+  return { code: 'data-unmounted', level: 'data', message, headline };
+}

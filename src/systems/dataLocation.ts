@@ -1,0 +1,248 @@
+import { argumentsOf } from './flags.ts';
+import { dataLayout, imageFacts, type DataLayout, type SystemFacts } from './images.ts';
+import { cleanPath, contains, isPersistent, mountAt, mountsOf, type Mount, type Storage } from './mounts.ts';
+import {
+  fieldsOf,
+  isBitnami,
+  itemsOf,
+  serverOf,
+  textOf,
+  variablesOf,
+  wordsOf,
+  type PodIdentity,
+  type Server,
+} from './server.ts';
+
+// The one answer to "where is the data?". The linter and the plans only choose the words.
+
+/** Where a well-known system keeps its data. */
+export interface DataLocation {
+  readonly facts: SystemFacts;
+  /** The data directory according to the image, the variables and the arguments. */
+  readonly path: string;
+  /** The mount with the data. Unless `isCertain`, it can be one that the directory was probably moved to. */
+  readonly mount: Mount | undefined;
+  readonly storage: Storage;
+  /** A setting for the directory that isn't an absolute path, such as a variable from a ConfigMap. */
+  readonly unresolved?: string | undefined;
+  /** False if a script or a configuration file may move it. */
+  readonly isCertain: boolean;
+}
+
+/** A variable, or a word of the command line together with the word before it. */
+interface Setting {
+  readonly name: string;
+  readonly value: string;
+}
+
+export interface ContainerStorage {
+  readonly name: string;
+  readonly image: string;
+  readonly mounts: readonly Mount[];
+  /** The settings whose values are absolute paths. */
+  readonly paths: readonly Setting[];
+  /** True for a role without data, such as an arbiter. */
+  readonly isStateless: boolean;
+  /** Undefined for unknown images, and for containers that don't run their image's server. */
+  readonly data: DataLocation | undefined;
+}
+
+/**
+ * Describes the containers and native sidecars of a pod spec, which is given as JSON. The claims of
+ * `claimTemplates` replace the volumes of the same name.
+ */
+export function storageOf(
+  podSpec: unknown,
+  claimTemplates: readonly string[],
+  pod: PodIdentity,
+): readonly ContainerStorage[] {
+  const { containers, initContainers, volumes } = fieldsOf(podSpec);
+  const claims = claimTemplates.map((name) => ({
+    name,
+    persistentVolumeClaim: { claimName: `${name}-${pod.name}` },
+  }));
+  const sidecars = itemsOf(initContainers).filter((init) => fieldsOf(init)['restartPolicy'] === 'Always');
+  const all = [...itemsOf(containers), ...sidecars].map((container) =>
+    describe(container, [...claims, ...itemsOf(volumes)], pod),
+  );
+  // A sidecar can have the server's image and variables without its volume.
+  const isSidecar = ({ facts, isCertain, mount }: DataLocation): boolean =>
+    !isCertain &&
+    all.some(({ data }) => data?.facts.system === facts.system && durability(data.mount) > durability(mount));
+  return all.map((container) =>
+    container.data && isSidecar(container.data) ? { ...container, data: undefined } : container,
+  );
+}
+
+const durability = (mount: Mount | undefined): number => (mount ? 1 + Number(isPersistent(mount)) : 0);
+
+const mostDurable = (mounts: readonly (Mount | undefined)[]): Mount | undefined =>
+  mounts.toSorted((a, b) => durability(b) - durability(a))[0];
+
+/** Returns the mounts with a pod's data. Without a known data directory, the most durable kind counts. */
+export function dataMounts(containers: readonly ContainerStorage[]): readonly Mount[] {
+  const known = containers.flatMap(({ data }) => data?.mount ?? []);
+  const others = containers.flatMap(({ mounts, isStateless }) => (isStateless ? [] : mounts));
+  if (known.length > 0) return known;
+  const claims = others.filter(({ storage, path }) => storage === 'claim' && !/\/logs?(?:\/|$)/.test(path));
+  if (claims.length > 0) return claims;
+  const candidates = others.filter(({ mayHoldData, storage }) => mayHoldData && storage !== 'claim');
+  return candidates.some(isPersistent) ? candidates.filter(isPersistent) : candidates;
+}
+
+function describe(container: unknown, volumes: readonly unknown[], pod: PodIdentity): ContainerStorage {
+  const fields = fieldsOf(container);
+  const name = textOf(fields['name']) ?? '';
+  const env = variablesOf(container, pod);
+  const mounts = mountsOf(container, volumes, env);
+  const settings = settingsOf(wordsOf(container), env);
+  const paths = settings.flatMap(({ name, value }) =>
+    value.startsWith('/') ? value.split(',').map((path) => ({ name, value: cleanPath(path) })) : [],
+  );
+  const server = serverOf(container, pod);
+  const isStateless = server !== undefined && hasStatelessRole(server, `${pod.name} ${name}`);
+  const data = server && !isStateless ? locate({ server, fields, mounts, settings }) : undefined;
+  return { name, image: textOf(fields['image']) ?? '', mounts, paths, isStateless, data };
+}
+
+/** Returns the variables, and then the arguments, which override them. */
+function settingsOf(words: readonly string[], env: Server['env']): readonly Setting[] {
+  const tokens = argumentsOf(words, env)
+    .replace(
+      /\$(?:\((\w+)\)|\{(\w+)\}|(\w+))/g,
+      (all, ...names: (string | undefined)[]) => env.get(names.find(Boolean) ?? '') ?? all,
+    )
+    .split(/[\s"'=;\\]+/);
+  return [
+    // A value from another object is unknown, but not empty.
+    ...[...env].map(([name, value = `$(${name})`]) => ({ name, value })),
+    ...tokens.map((value, i) => ({ name: tokens[i - 1] ?? '', value })),
+  ].filter(({ value }) => value !== '');
+}
+
+/** Returns the file names of the words that can be programs, unlike the last word of `psql -U postgres`. */
+function programsOf({ commandLine }: Server): readonly string[] {
+  const words = commandLine.split(/[\s"';&|]+/);
+  const takesValue = (word = ''): boolean => /^--?\w[\w-]*$/.test(word) && !/^-[celux]+$/.test(word);
+  return words
+    .filter((word, i) => !takesValue(words[i - 1]) && !/[=:]/.test(word))
+    .map((word) => word.slice(word.lastIndexOf('/') + 1));
+}
+
+/** Only the `names` of its pod and container show that a member with the official image is an arbiter. */
+function hasStatelessRole(server: Server, names: string): boolean {
+  const { facts, words, env } = server;
+  const line = argumentsOf(words, env);
+  switch (facts.system) {
+    case 'mongodb':
+      return /\barbiter\b/.test(`${names} ${env.get('MONGODB_REPLICA_SET_MODE')}`);
+    case 'redis':
+    case 'valkey': {
+      const isSentinel = programsOf(server).some((program) => /-sentinel$|sentinel\.sh$/.test(program));
+      const savesNothing =
+        /--save(?![ ="']{1,3}[\d$])/.test(line) && !/--appendonly[ ="']{1,3}yes|\.conf\b/.test(line);
+      return isSentinel || /--sentinel(?![\w-])/.test(line) || savesNothing;
+    }
+    case 'elasticsearch':
+    case 'opensearch':
+      return !/data|master|manager|\$/.test(
+        env.get('node.roles') ?? env.get('ELASTICSEARCH_NODE_ROLES') ?? 'data',
+      );
+    default:
+      return facts.system === 'consul' && words.includes('-dev');
+  }
+}
+
+interface ServerContainer {
+  readonly server: Server;
+  readonly fields: ReturnType<typeof fieldsOf>;
+  readonly mounts: readonly Mount[];
+  readonly settings: readonly Setting[];
+}
+
+function locate(container: ServerContainer): DataLocation | undefined {
+  const { server, mounts } = container;
+  const layout = dataLayout(
+    server.image,
+    isBitnami(server),
+    mounts.map(({ path }) => path),
+  );
+  const directory = layout && directoryOf(container, layout);
+  if (!directory) return undefined;
+  const { path, isSet, unresolved } = directory;
+  const visible = mounts.filter((mount) => !isHidden(mount, path, layout));
+  const candidates = visible.filter(({ mayHoldData }) => mayHoldData);
+  const own = mountAt(visible, path);
+  const nearest = mostDurable([own, ...candidates.filter((mount) => contains(path, mount.path))]);
+  // For another image or program, only a volume at the directory suggests that it is used.
+  const isServer = (layout.isExact || isSet) && startOf(container, layout) !== 'other';
+  if (!isServer && !nearest && !hasUsualMount(container)) return undefined;
+  const isCertain = isServer && directory.isCertain && nearest === own;
+  const mount = nearest ?? (isCertain || isSet ? undefined : mostDurable(candidates));
+  return { facts: server.facts, path, mount, storage: mount?.storage ?? 'container', unresolved, isCertain };
+}
+
+/** A volume at the old path of PostgreSQL shows that a copy of the image follows the official one. */
+function hasUsualMount({ server, mounts }: ServerContainer): boolean {
+  return server.facts.system === 'postgres' && mounts.some(({ path }) => path === '/var/lib/postgresql/data');
+}
+
+/** The runtime mounts a temporary directory at the image's VOLUME, which hides a volume above it. */
+function isHidden(mount: Mount, path: string, { imageVolume }: DataLayout): boolean {
+  if (imageVolume === undefined || !contains(imageVolume, path)) return false;
+  return isPersistent(mount) && mount.path !== imageVolume && contains(mount.path, imageVolume);
+}
+
+/** Returns whether a container starts the server directly or with a script, or runs something else. */
+function startOf(
+  { server, fields }: ServerContainer,
+  { programs }: DataLayout,
+): 'direct' | 'script' | 'other' {
+  const named = programsOf(server);
+  const [first = '-'] = server.words;
+  const hasOnlyArguments = itemsOf(fields['command']).length === 0 && /^-|\.conf$/.test(first);
+  if (hasOnlyArguments || programs.includes(named[0] ?? '')) return 'direct';
+  const startsServer = (name: string): boolean =>
+    programs.includes(name) || /entrypoint|^(?:start|run|setup|launch)\b/.test(name);
+  return named.some(startsServer) ? 'script' : 'other';
+}
+
+function directoryOf(
+  container: ServerContainer,
+  layout: DataLayout,
+): (Pick<DataLocation, 'path' | 'unresolved' | 'isCertain'> & { isSet: boolean }) | undefined {
+  const { server, settings, fields } = container;
+  const setting = layout.settings
+    .map((name) => settings.findLast((other) => other.name === name))
+    .find(Boolean);
+  const isDirect = startOf(container, layout) === 'direct';
+  if (setting?.value.startsWith('/')) {
+    const isCertain = isDirect && (setting.name.startsWith('-') || !hasConfigFile(container));
+    return { path: cleanPath(setting.value.split(',')[0]), isSet: true, isCertain };
+  }
+  const usesWorkingDir = ['redis', 'valkey'].includes(imageFacts(server.image)?.system ?? '');
+  const path = (usesWorkingDir && textOf(fields['workingDir'])) || layout.directory;
+  if (path === undefined) return undefined;
+  const isCertain = isDirect && !setting && !hasConfigFile(container) && !mayBeSet(container, layout);
+  return { path: cleanPath(path), isSet: false, unresolved: setting?.value, isCertain };
+}
+
+function hasConfigFile({ server: { words, env, image }, mounts }: ServerContainer): boolean {
+  const file = /\.(?:conf|cnf|cfg|properties|ya?ml)(?![\w.-])/;
+  const flag = /(?<!\S)(?:-f|--?config|--defaults|config_file)\b/;
+  const line = argumentsOf(words, env);
+  if (file.test(line) || flag.test(line)) return true;
+  // These images read only the file that an argument names.
+  if (['mongodb', 'postgres', 'redis', 'valkey'].includes(imageFacts(image)?.system ?? '')) return false;
+  return mounts.some(({ path }) => file.test(path) || /\/(?:etc|conf|config)\b/.test(path));
+}
+
+/** Returns whether `envFrom` or a setting that isn't in the table of images may move the directory. */
+function mayBeSet({ fields, mounts, settings }: ServerContainer, layout: DataLayout): boolean {
+  if (itemsOf(fields['envFrom']).length > 0 && layout.settings.some((name) => !name.startsWith('-')))
+    return true;
+  return settings.some(({ value }) => {
+    const mount = value.startsWith('/') ? mountAt(mounts, value) : undefined;
+    return mount?.mayHoldData && isPersistent(mount);
+  });
+}

@@ -1,0 +1,246 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { find } from '../manifests/lint/support.ts';
+import { item, patch, pod, predicted, restart, statefulSet } from '../plans/support.ts';
+
+/** Each mount is `volume:path` or `volume:path:subPath`. The volume `data` is a claim template. */
+function container(image: string, mounts = '', more: object = {}): object {
+  const volumeMounts = mounts
+    .split(' ')
+    .filter(Boolean)
+    .map((mount) => {
+      const [name, mountPath, subPath] = mount.split(':');
+      return { name, mountPath, ...(subPath && { subPath }) };
+    });
+  return { name: 'main', image, volumeMounts, ...more };
+}
+
+const app = (mounts: string, more?: object): object => container('app:1', mounts, more);
+const env = (name: string, value: string): object => ({ env: [{ name, value }] });
+const args = (...words: string[]): object => ({ args: words });
+const script = (text: string): object => ({ command: ['sh', '-c', text] });
+
+const volumes = [
+  { name: 'empty', emptyDir: {} },
+  { name: 'files', configMap: { name: 'files' } },
+  ...['a', 'b', 'missing'].map((name) => ({ name, persistentVolumeClaim: { claimName: name } })),
+  { name: 'alias', persistentVolumeClaim: { claimName: 'a' } },
+  ...['srv', 'mnt', 'run'].map((name) => ({ name, hostPath: { path: `/${name}` } })),
+];
+
+const templateOf = (containers: object): object => ({ spec: { containers: [containers].flat(), volumes } });
+
+function world(containers: object, spec: object = {}) {
+  const items = statefulSet({ spec: { template: templateOf(containers), ...spec } });
+  return [...items, item('Claim', 'a'), item('Claim', 'b')] as const;
+}
+
+/** Returns the codes of the data risks. An uncertain one ends in a question mark. */
+function dataRisks(...change: Parameters<typeof predicted>): string {
+  return predicted(...change)
+    .risks.filter(({ level, code }) => level === 'data' && code !== 'host-path')
+    .map(({ code, headline = '' }) => (headline.includes(' may ') ? `${code}?` : code))
+    .join();
+}
+
+const PG = '/var/lib/postgresql';
+const mongo = container('mongo:8', 'data:/data/db');
+
+describe('the linter and the plan of a restart agree', () => {
+  const cases: Record<string, Record<string, object>> = {
+    'container-files': {
+      'a claim at the wrong path': container('mongo:8', 'data:/mongo'),
+      'arguments that move nothing': container('mongo:8', 'data:/mongo', {
+        command: ['mongod', '--replSet=a'],
+      }),
+      'no volume': container('postgres:17'),
+      'PGDATA outside the claim': container('postgres:17', `data:${PG}/data`, env('PGDATA', '/pg')),
+      'a flag outside the claim': container('mysql:8', 'data:/var/lib/mysql', args('--datadir=/db')),
+      "a claim above the image's volume": container('postgres:17', `data:${PG}`),
+      'Bitnami with the official path': container('bitnami/mongodb:8', 'data:/data/db'),
+      'Kafka without its variable': container('apache/kafka:4.0.0', 'data:/var/lib/kafka/data'),
+    },
+    'container-files?': {
+      'a script and no volume': container('mongo:8', '', script('exec mongod')),
+      'a file and no volume': container('redis:8', 'files:/conf', args('/conf/redis.conf')),
+    },
+    'empty-dir': {
+      'an emptyDir inside the claim': container('mongo:8', 'data:/data empty:/data/db'),
+      'Bitnami without persistence': container('bitnami/postgresql:17', 'empty:/bitnami/postgresql'),
+    },
+    '': {
+      'the usual path': mongo,
+      'PostgreSQL 18': container('postgres:18', `data:${PG}`),
+      'an unknown version': container('postgres@sha256:0', `data:${PG}/data`),
+      'a claim inside the directory': container('cassandra:5', 'data:/var/lib/cassandra/data'),
+      'a flag with a variable': container('mongo:8', 'data:/db', {
+        ...env('D', '/db'),
+        ...args('--dbpath=$(D)'),
+      }),
+      'a script': container('postgres:17', 'data:/db', script('export PGDATA=/db/pg; exec postgres')),
+      'a mounted file': container('mysql:8', 'data:/db files:/etc/mysql/conf.d'),
+      envFrom: container('postgres:17', 'data:/db', { envFrom: [{ configMapRef: { name: 'files' } }] }),
+      "Bitnami's MongoDB": container('bitnami/mongodb:8', 'empty:/tmp data:/bitnami/mongodb'),
+      "Bitnami's Redis": container(
+        'bitnami/redis:8',
+        'empty:/opt/bitnami/redis/etc data:/data',
+        script('/start-master.sh'),
+      ),
+      'an arbiter': container(
+        'bitnami/mongodb:8',
+        'empty:/bitnami/mongodb',
+        env('MONGODB_REPLICA_SET_MODE', 'arbiter'),
+      ),
+      'a sentinel': container('redis:8', 'empty:/data', args('redis-server', '/data/s.conf', '--sentinel')),
+      'a cache': container('redis:8', '', args('--save', '', '--appendonly', 'no')),
+      'a router': container('mongo:8', '', { command: ['mongos'] }),
+      'a client': container('postgres:17', '', script('psql -h postgres -U postgres; sleep 9')),
+      'a sidecar': [mongo, container('mongo:8', 'empty:/work', { name: 'side', ...script('/setup.sh') })],
+    },
+  };
+  for (const [expected, group] of Object.entries(cases)) {
+    for (const [name, containers] of Object.entries(group)) {
+      test(`${name}: ${expected || 'no risk'}`, () => {
+        const items = world(containers);
+        assert.equal(dataRisks(items, restart), expected);
+        const words = find(JSON.stringify(items[0].raw)).flatMap(
+          ({ message }) => /(is|may be) lost with the pod/.exec(message)?.[1] ?? [],
+        );
+        assert.equal(words.join(), expected && (expected.endsWith('?') ? 'may be' : 'is'));
+      });
+    }
+  }
+});
+
+describe('a changed template', () => {
+  const changeTo = (containers: object) => patch('apply', { template: templateOf(containers) });
+  const postgres = container('postgres:17', `data:${PG}/data`);
+  const plain = app('data:/data');
+  const sidecar = container('backup:1', 'data:/source', { name: 'side' });
+  const expanding = (value: string): object =>
+    app('', {
+      ...env('PART', value),
+      volumeMounts: [{ name: 'data', mountPath: '/data', subPathExpr: '$(PART)' }],
+    });
+  const cases: Record<string, Record<string, readonly [object, object]>> = {
+    'data-unmounted': {
+      'removes a mount': [plain, app('')],
+      'moves the mount of a database': [mongo, container('mongo:8', 'data:/mongo')],
+      'changes subPath': [app('data:/data:x'), app('data:/data:y')],
+      'changes the variable of subPathExpr': [expanding('x'), expanding('y')],
+      'changes the claim': [app('a:/data'), app('b:/data')],
+      'changes the hostPath': [app('srv:/data'), app('mnt:/data')],
+      'replaces a claim with an emptyDir': [app('a:/config'), app('empty:/config')],
+      'hides a part of the directory': [
+        postgres,
+        container('postgres:17', `data:${PG}/data a:${PG}/data/pg_wal`),
+      ],
+      'sets PGDATA': [postgres, { ...postgres, ...env('PGDATA', `${PG}/data/pg`) }],
+      'sets a flag': [mongo, { ...mongo, ...args('--dbpath', '/data/db/new') }],
+      'upgrades to PostgreSQL 18': [postgres, container('postgres:18', `data:${PG}`)],
+      'switches to Bitnami': [mongo, container('bitnami/mongodb:8', 'data:/bitnami/mongodb')],
+      'leaves the mount only to a sidecar': [
+        [mongo, sidecar],
+        [container('mongo:8'), sidecar],
+      ],
+    },
+    'data-unmounted?': {
+      'moves a mount': [plain, app('data:/other')],
+      'moves the mount of a renamed container': [plain, app('data:/other', { name: 'new' })],
+      'adds subPath': [plain, app('data:/data:x')],
+      'swaps two mounts': [app('a:/x b:/y'), app('a:/y b:/x')],
+      'hides a part of a mount': [plain, app('data:/data empty:/data/db')],
+      'changes a variable': [app('a:/x', env('DATA_DIR', '/x/1')), app('a:/x', env('DATA_DIR', '/x/2'))],
+      'takes PGDATA from a ConfigMap': [postgres, { ...postgres, env: [{ name: 'PGDATA', valueFrom: {} }] }],
+      'moves a transaction log': [
+        container('zookeeper:3.9', 'a:/data b:/datalog'),
+        container('zookeeper:3.9', 'a:/data b:/datalog', env('ZOO_DATA_LOG_DIR', '/log')),
+      ],
+      'adds a flag': [plain, app('data:/data', args('--storage.path=/other'))],
+      'upgrades a copy of PostgreSQL': [
+        { ...postgres, image: 'example.org/postgres:17' },
+        { ...postgres, image: 'example.org/postgres:18' },
+      ],
+    },
+    'container-files': {
+      "mounts the claim at the image's volume": [container('postgres:17', `data:${PG}`), postgres],
+      'mounts the claim at the right path at last': [container('mongo:8', 'data:/mongo'), mongo],
+    },
+    '': {
+      'reorders lists': [
+        [app('a:/x b:/y'), sidecar],
+        [sidecar, container('app:2', 'b:/y/ a:/x')],
+      ],
+      'renames a volume': [app('a:/data'), app('alias:/data')],
+      'renames a container': [mongo, { ...mongo, name: 'new' }],
+      'adds mounts': [plain, app('data:/data a:/more files:/data/app.ini empty:/data/tmp')],
+      'moves mount and directory': [mongo, container('mongo:8', 'data:/db', args('--dbpath=/db'))],
+      'moves mount and variable': [app('a:/x', env('WHERE', '/x/1')), app('a:/y', env('WHERE', '/y/1'))],
+      'replaces subPath with PGDATA': [
+        container('postgres:17', `data:${PG}/data:pg`),
+        container('postgres:17', 'data:/db', env('PGDATA', '/db/pg')),
+      ],
+      'removes a sidecar': [[plain, sidecar], plain],
+      'removes a socket': [app('data:/data run:/host'), plain],
+      'adds an unrelated path': [plain, app('data:/data', env('JAVA_HOME', '/jdk'))],
+      'uses a mirror': [mongo, { ...mongo, image: 'example.org/mongo:8' }],
+      'pins a digest': [postgres, { ...postgres, image: 'postgres@sha256:0' }],
+      'pins a version': [container('postgres', `data:${PG}`), container('postgres:18', `data:${PG}`)],
+      'corrects the name of a claim': [app('missing:/data'), app('a:/data')],
+    },
+  };
+  for (const [expected, group] of Object.entries(cases)) {
+    for (const [name, [before, after]] of Object.entries(group))
+      test(`${name}: ${expected || 'no risk'}`, () =>
+        assert.equal(dataRisks(world(before), changeTo(after)), expected));
+  }
+
+  test('is a risk even if no pod is replaced yet', () => {
+    for (const updateStrategy of [{ type: 'OnDelete' }, { rollingUpdate: { partition: 3 } }])
+      assert.equal(dataRisks(world(plain, { updateStrategy }), changeTo(app(''))), 'data-unmounted');
+    const [stopped] = world(plain, { replicas: 0 });
+    assert.equal(dataRisks([stopped, item('Claim', 'data-db-0')], changeTo(app(''))), 'data-unmounted');
+  });
+
+  test("is a risk when the rollout continues, even if the old revision can't be read", () => {
+    const partition = (at: number) => ({ updateStrategy: { rollingUpdate: { partition: at } } });
+    const spec = { template: templateOf(app('b:/data')), ...partition(1) };
+    const set = item(
+      'StatefulSet',
+      'db',
+      {},
+      { spec, status: { currentRevision: 'old', updateRevision: 'next' } },
+    );
+    const old = pod(set, 'db-0', { nodeName: 'n1', containers: [app('a:/data')], volumes });
+    assert.equal(dataRisks([set, old, item('Claim', 'a')], patch('apply', partition(0))), 'data-unmounted');
+    assert.equal(dataRisks([set, old, item('Claim', 'a')], patch('hold', partition(2))), '');
+  });
+
+  test('a new claim template hides the volume of the same name', () => {
+    const volumeClaimTemplates = ['data', 'a'].map((name) => ({ metadata: { name } }));
+    assert.equal(
+      dataRisks(world(app('a:/data')), patch('apply', { volumeClaimTemplates })),
+      'data-unmounted',
+    );
+  });
+
+  test('a container that keeps crashing has no files to lose', () => {
+    const [set] = world(container('mongo:8'), {
+      replicas: 1,
+      volumeClaimTemplates: [],
+      podManagementPolicy: 'Parallel',
+    });
+    const running = pod(set, 'db-0', { nodeName: 'n1' });
+    const crashing = {
+      ...running,
+      failures: [{ type: 'container', name: 'main', reason: 'CrashLoopBackOff' }],
+    };
+    assert.equal(dataRisks([set, running], restart), 'container-files');
+    assert.equal(dataRisks([set, crashing], restart), '');
+  });
+
+  test('shifted ordinals are a risk, unlike scaling down', () => {
+    assert.equal(dataRisks(world(plain), patch('apply', { ordinals: { start: 1 } })), 'data-unmounted');
+    assert.equal(dataRisks(world(plain), patch('scale', { replicas: 1 })), '');
+  });
+});

@@ -4,6 +4,7 @@ import { notification, request } from '../rpc/messages.ts';
 import type { ClusterRef, SetRef } from '../state/objects/refs.ts';
 import type { Operation } from './operation.ts';
 import type { Confirmed, Plan, Progress, RunResult } from '../plans/plan.ts';
+import type { ObjectRef } from '../plans/model/refs.ts';
 
 export interface PlanRequest {
   readonly target: ClusterRef;

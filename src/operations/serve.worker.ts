@@ -14,14 +14,7 @@ import { savedSetChanged } from './volumes/protocol.ts';
 import { isConfirmed, withoutContents } from '../plans/plan.worker.ts';
 import { refusalOf } from '../plans/dialog/planText.ts';
 import { planProgress, planRequests, type PlanRequest, type RunRequest } from './protocol.ts';
-import {
-  deletionEnded,
-  planProgress,
-  planRequests,
-  type PlanRequest,
-  type RunRequest,
-  type RunResult,
-} from './protocol.ts';
+import { deletionEnded } from './protocol.ts';
 import { readSet } from '../plans/steps/helpers/requests.worker.ts';
 import { runPlan, type Runner } from '../plans/run.worker.ts';
 import type { RunResult } from '../plans/plan.ts';

@@ -240,6 +240,16 @@ export const availabilityRiskTypes = {
         objectsText(objects),
       ),
   }),
+  'resize-lost': defineRisk<Objects & { changes: readonly FieldChange[] }>({
+    meaning: 'A pod was resized in place, and its successor gets the resources of the template',
+    level: 'availability',
+    message: ({ objects, changes }) =>
+      l10n.t(
+        'The in-place resize of {0} is lost: {1}. To keep it, change the template.',
+        objectsText(objects),
+        changeText(changes),
+      ),
+  }),
 };
 
 function sharedQuorumText({ set, ready, members, peers }: Quorum): string {

@@ -127,6 +127,75 @@ export const dataRiskTypes = {
         objectsText(objects),
       ),
   }),
+  'empty-dir': defineRisk<{ name: string; volumes: Names; hasClaims: boolean }>({
+    meaning: 'A pod loses its data in an `emptyDir`',
+    level: 'data',
+    headline: () => l10n.t('Files in emptyDir volumes will be lost.'),
+    message: ({ name, volumes, hasClaims }) => {
+      const names = namesText(volumes);
+      return hasClaims
+        ? l10n.t('{0} keeps its data in emptyDir volumes, which are lost with each pod: {1}.', name, names)
+        : l10n.t(
+            '{0} has no persistent volume. The files in these emptyDir volumes are lost with each pod: {1}.',
+            name,
+            names,
+          );
+    },
+  }),
+  'container-files': defineRisk<{ name: string; title: string; isCertain: boolean }>({
+    meaning: "The data directory of a known system is, or may be, outside the pod's volumes",
+    level: 'data',
+    headline: ({ isCertain }) =>
+      isCertain
+        ? l10n.t('Files outside volumes will be lost.')
+        : l10n.t('Files outside volumes may be lost.'),
+    message: ({ name, title, isCertain }) =>
+      isCertain
+        ? l10n.t("The {0} data that {1} has now isn't on a volume, so it is lost with the pod.", title, name)
+        : l10n.t(
+            'The {0} data that {1} has now may not be on a volume, so it may be lost with the pod.',
+            title,
+            name,
+          ),
+  }),
+  'host-path': defineRisk<Objects & { paths: Names; nodes: Names; isClosed: boolean }>({
+    meaning: "A StatefulSet's pod may leave its data behind in a `hostPath`",
+    level: 'data',
+    headline: ({ isClosed }) =>
+      isClosed ? l10n.t('Its hostPath data stays behind.') : l10n.t('Its hostPath data may stay behind.'),
+    message: ({ objects, paths, nodes, isClosed }) => {
+      const names = [objectsText(objects), namesText(paths), namesText(nodes)];
+      return isClosed
+        ? l10n.t(
+            "{0} will start on another node, without the files in hostPath {1}. They stay on {2}, where new pods can't start.",
+            ...names,
+          )
+        : l10n.t('{0} may start on another node, without the files in hostPath {1} on {2}.', ...names);
+    },
+  }),
+  'data-unmounted': defineRisk<{ pods: Names; volumes: Names; isCertain: boolean }>({
+    meaning: "A new mount, claim, data directory or first ordinal hides a pod's data from it",
+    level: 'data',
+    headline: ({ isCertain }) =>
+      isCertain
+        ? l10n.t('Pods will no longer see their data.')
+        : l10n.t('Pods may no longer see their data.'),
+    message: ({ pods, volumes, isCertain }) => {
+      const [who, where] = [namesText(pods), namesText(volumes)];
+      if (pods.length === 0) return l10n.t('With the new ordinals, no pod will see the data in {0}.', where);
+      return isCertain
+        ? l10n.t(
+            'Once re-created, {0} will no longer see the data in {1}: a mount or the data directory changes.',
+            who,
+            where,
+          )
+        : l10n.t(
+            'Once re-created, {0} may no longer see the data in {1}: a mount or the data directory changes.',
+            who,
+            where,
+          );
+    },
+  }),
 };
 
 function lossText({ type, objects }: Loss): string {

@@ -13,6 +13,7 @@ import { clientOf } from '../support.ts';
 import { runSteps } from './clientSupport.ts';
 import { perform, planOf } from './commandSupport.ts';
 import type { Pod } from './scenarioSupport.ts';
+import { makePlan } from '../../../src/operations/planners.worker.ts';
 
 // Tests debug containers against the real validation and admission. Simulated nodes never start them: see debugRealNode.test.ts.
 
@@ -199,7 +200,7 @@ describe('debug containers', { concurrency: 4 }, () => {
   test("doesn't add a container to the successor of the planned pod", async () => {
     const old = await create('replaced');
     const client = await clientOf(cluster.kubeconfig);
-const plan = await makePlan(client, debug(old));
+    const plan = await makePlan(client, debug(old));
     await cluster.must(['-n', old.namespace, 'delete', 'pod', old.name]);
     const successor = await create('replaced');
     try {

@@ -1,7 +1,7 @@
 import type { Settings } from '../../../src/host/settings.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import type { StepObject } from '../../../src/plans/model/refs.ts';
-import { plannedStep } from '../../../src/plans/plan.worker.ts';
+import { plannedStep, type RunnablePlan } from '../../../src/plans/plan.worker.ts';
 import { planRequests } from '../../../src/operations/protocol.ts';
 import type { PlanRequest, RunRequest } from '../../../src/operations/protocol.ts';
 import type { Step } from '../../../src/plans/steps/table.worker.ts';

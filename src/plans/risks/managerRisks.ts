@@ -25,16 +25,16 @@ export function* managedChanges({ steps, model }: SimulatedChange): Iterable<Man
   );
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
   for (const [item, { isDeleted, successor, changes = [] }] of model.fates) {
-    const stepTypes = writes.get(item.uid)?.map(({ type }) => type);
+    const ownSteps = writes.get(item.uid);
     const before = model.state.items.get(item.uid)?.raw;
-    if (!stepTypes || !before || !(isDeleted || successor || changes.length > 0)) continue;
+    if (!ownSteps || !before || !(isDeleted || successor || changes.length > 0)) continue;
     const mayConflict = isSet(item) && !isDeleted && !steps.some(({ type }) => type === 'apply');
     const manager = managerOf(item.kind, item.raw.metadata) ?? (mayConflict && serverSideKubectl(before));
     if (!manager || (manager.type === 'operator' && (!isSet(item) || isAlsoDeleted(model, manager))))
       continue;
     const write = successor ? 'recreate' : 'update';
     const action = isDeleted ? 'delete' : write;
-    const fightsOperator = !isResumed && (action !== 'update' || stepTypes.includes('patch'));
+    const fightsOperator = !isResumed && (action !== 'update' || ownSteps.some(steersPods));
     yield { item, before, manager, action, fightsOperator };
   }
 }
@@ -43,6 +43,12 @@ export function* managedChanges({ steps, model }: SimulatedChange): Iterable<Man
 function isRestart(step: Step): boolean {
   const template = step.type === 'patch' ? (step.patch as AnySet).spec?.template : undefined;
   return template !== undefined && template.spec === undefined;
+}
+
+/** Returns whether a step scales a set, rolls it back, or moves its partition. */
+function steersPods(step: Step): boolean {
+  const spec = step.type === 'patch' ? (step.patch as AnySet).spec : undefined;
+  return (spec?.replicas ?? spec?.template ?? spec?.updateStrategy) !== undefined;
 }
 
 function serverSideKubectl({ metadata }: AnySet): ManagedChange['manager'] | undefined {

@@ -56,6 +56,8 @@ test('refuses changes that an operator would revert, but allows a restart', () =
   for (const change of [scale(5), hold, rollBack, remove])
     assert.match(managed(unknown, change), /^refusal: Managed by Database main\..* the Database instead\.$/);
   assert.equal(managed(unknown, restart), '');
+  const discard = patch('discard', { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } });
+  assert.match(managed(unknown, discard), /^other: /);
 });
 
 test('says that an autoscaler or KEDA may revert scaling', () => {

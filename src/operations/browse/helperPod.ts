@@ -1,4 +1,10 @@
-import type { V1Job, V1PodSecurityContext, V1PodTemplateSpec, V1PodSpec } from '@kubernetes/client-node';
+import type {
+  V1Container,
+  V1Job,
+  V1PodSecurityContext,
+  V1PodTemplateSpec,
+  V1PodSpec,
+} from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 
 /** The window keeps the Job's deadline this far ahead. So the Job ends soon after the window, even if its pod has never started. */
@@ -17,6 +23,7 @@ export interface HelperOptions {
   readonly user: number;
   readonly origin: Origin | undefined;
   readonly tolerations: Json<V1PodSpec>['tolerations'];
+  readonly resources: Json<V1Container>['resources'];
   readonly readOnly: boolean;
 }
 
@@ -42,14 +49,8 @@ export function identityOf(origin: Origin | undefined): Json<V1PodSecurityContex
 }
 
 /** Returns a pod that only mounts a claim. It meets the Pod Security level `restricted`, unless the user is root. */
-export function helperPod({
-  claim,
-  image,
-  user,
-  origin,
-  tolerations,
-  readOnly,
-}: HelperOptions): Json<V1PodTemplateSpec> {
+export function helperPod(options: HelperOptions): Json<V1PodTemplateSpec> {
+  const { claim, image, user, origin, tolerations, resources, readOnly } = options;
   const { imagePullSecrets, nodeSelector } = origin?.spec ?? {};
   const identity = identityOf(origin);
   const isRoot = user === 0;
@@ -87,7 +88,7 @@ export function helperPod({
             `trap 'kill -TERM -1; sleep 2; exit' TERM; sleep ${MAX_HOURS * 3600} & wait`,
           ],
           volumeMounts: [{ name: 'volume', mountPath: '/volume', readOnly }],
-          resources: { requests: { cpu: '10m', memory: '32Mi' }, limits: { cpu: '500m', memory: '128Mi' } },
+          resources,
           securityContext: {
             allowPrivilegeEscalation: false,
             readOnlyRootFilesystem: true,

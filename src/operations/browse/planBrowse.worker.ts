@@ -1,9 +1,11 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
+import { ifForbidden } from '../../base/errors.ts';
 import { sentence } from '../../base/text.ts';
 import { claimBase, parseOrdinal } from '../../domain/names.ts';
 import type { Taint } from '../../domain/tolerations.ts';
 import { apiPath } from '../../kube/api/paths.ts';
+import { typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
@@ -13,6 +15,8 @@ import { volumeOf } from '../../plans/model/model.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import { denied, permissionsOf } from '../../plans/preflight/trySteps.worker.ts';
+import { helperResources } from './helperResources.ts';
 import { helperJob, helperPod, identityOf, LEASE_SECONDS, MAX_HOURS, type Origin } from './helperPod.ts';
 
 /** Plans a temporary pod for a claim that no pod uses. */
@@ -20,18 +24,22 @@ export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'bro
   const { job: name, image } = operation;
   const item = await snapshot.existing(types.Claim, operation.claim);
   const { name: claim, namespace = '' } = item;
-  await snapshot.loadNamespace(namespace);
   const pods = [...snapshot.items.values()].filter(isPod);
   const other = pods.find((pod) => pod.claims.includes(claim) && !pod.hasEnded);
   if (other)
     return refused('no-browsing', l10n.t('Pod {0} now uses {1}. Run Browse Files again.', other.name, claim));
+  const object = { apiVersion: 'batch/v1', kind: 'Job', resource: 'jobs', namespace, name };
+  // This comes first, because the next refusal makes the command ask for a user.
+  const missing = await denied(snapshot, permissionsOf([{ type: 'createHelper', object, job: {} }]));
+  if (missing.length > 0) return { steps: [], risks: missing };
   const origin = originOf(snapshot, claim);
   const user = operation.user ?? identityOf(origin).runAsUser;
   if (user === undefined)
     return refused('unknown-user', l10n.t('The owner of the files in {0} is unknown.', claim));
 
   const tolerations = origin ? origin.spec.tolerations : await taintsAround(snapshot, item);
-  const options = { claim, image, user, origin, tolerations, readOnly: false };
+  const resources = await resourcesIn(snapshot, namespace);
+  const options = { claim, image, user, origin, tolerations, resources, readOnly: false };
   const admitted = await admit(snapshot, namespace, name, helperPod(options));
   if (admitted instanceof ApiError)
     return refused('rejected', l10n.t('Temporary pod rejected: {0}', sentence(admitted.message)));
@@ -49,11 +57,17 @@ export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'bro
     notes.push(
       l10n.t('The volume is read-only, because the cluster adds an fsGroup that would change its files.'),
     );
-  const object = { apiVersion: 'batch/v1', kind: 'Job', resource: 'jobs', namespace, name };
   return {
     steps: [{ type: 'createHelper', object, job: helperJob(name, helperPod({ ...options, readOnly })) }],
     risks: [{ code: 'temporary-pod', level: 'other', message: notes.join(' ') }],
   };
+}
+
+async function resourcesIn({ client, signal, items }: Snapshot, namespace: string) {
+  const { core } = await typedClients(client, { signal });
+  const ranges = await core.listNamespacedLimitRange({ namespace }).catch(ifForbidden(undefined));
+  const quotas = [...items.values()].filter((item) => hasType(item, types.Quota)).map(({ raw }) => raw);
+  return helperResources(ranges?.items.flatMap(({ spec }) => spec?.limits ?? []) ?? [], quotas);
 }
 
 function originOf({ items }: Snapshot, claim: string): Origin | undefined {

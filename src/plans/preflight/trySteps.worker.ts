@@ -67,7 +67,10 @@ export function permissionsOf(steps: readonly Step[]): readonly Permission[] {
   return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }
 
-async function denied(snapshot: Snapshot, permissions: readonly Permission[]): Promise<readonly Risk[]> {
+export async function denied(
+  snapshot: Snapshot,
+  permissions: readonly Permission[],
+): Promise<readonly Risk[]> {
   const missing = new Set<Permission>();
   await inParallel(permissions, async (one) => (await isAllowed(snapshot, one)) || missing.add(one));
   const texts = new Set(permissions.filter((one) => missing.has(one)).map(permissionText));

@@ -110,14 +110,47 @@ export async function confirmPlan(deps: ConfirmDeps, first: Question): Promise<P
   }
 }
 
-async function planned(deps: ConfirmDeps, question: Question): Promise<Asked> {
-  const { operation } = question;
-  const target = clusterRef(question.target);
-  const title = vscode.l10n.t('Checking the effects…');
-  const response = await withStatus(title, () =>
-    deps.worker.request(planRequests.plan, { target, operation }),
+/** These refusals don't depend on a number, size or revision, unlike a rejection by admission. */
+const FOR_EVERY_ANSWER = [
+  'forbidden',
+  'managed',
+  'terminating',
+  'not-ready',
+  'no-member',
+  'no-peer',
+  'no-repair',
+  'no-debugging',
+];
+
+/**
+ * Plans sample answers to a question, so that a command that can't work says so before it asks.
+ * @throws UserError like {@link confirmPlan} for the first sample, if none of them can work
+ */
+export async function assertPossible(
+  deps: ConfirmDeps,
+  target: ClusterRef,
+  samples: readonly Operation[],
+): Promise<void> {
+  const results = await Promise.allSettled(samples.map((sample) => requestPlan(deps, target, sample)));
+  const mayWork = (plan: Plan): boolean => {
+    const refusal = refusalOf(plan);
+    return refusal ? !FOR_EVERY_ANSWER.includes(refusal.code) : plan.steps.length > 0;
+  };
+  const [first] = results;
+  if (!first || results.some((result) => result.status === 'fulfilled' && mayWork(result.value.plan))) return;
+  if (first.status === 'rejected') throw first.reason;
+  const refusal = refusalOf(first.value.plan);
+  if (refusal) refuse(refusal, first.value.cluster);
+}
+
+async function requestPlan({ worker }: ConfirmDeps, target: ClusterRef, operation: Operation) {
+  return withStatus(vscode.l10n.t('Checking the effects…'), () =>
+    worker.request(planRequests.plan, { target: clusterRef(target), operation }),
   );
-  return checked(deps, { question, ...response });
+}
+
+async function planned(deps: ConfirmDeps, question: Question): Promise<Asked> {
+  return checked(deps, { question, ...(await requestPlan(deps, question.target, question.operation)) });
 }
 
 /** Lets the command react to a new plan. @throws UserError if the plan is refused */

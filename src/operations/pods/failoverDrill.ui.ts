@@ -5,7 +5,7 @@ import { selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { viewRequests } from '../../views/protocol.ts';
-import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
+import { assertPossible, confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import type { Recovery } from '../../plans/steps/stepHandler.ts';
 
 /** *Run Failover Drill* deletes a set's pods one at a time, and reports how the set recovered. */
@@ -16,6 +16,7 @@ export async function failoverDrill(deps: ConfirmDeps, arg?: unknown): Promise<v
   const choices = members
     .flatMap(({ pod }) => (pod ? { label: pod.ref.name, description: pod.role ?? '', pod: pod.ref } : []))
     .reverse();
+  await assertPossible(deps, set, [{ type: 'drill', set, pod: choices[0]?.pod }]);
   const each = {
     label: vscode.l10n.t('Each pod in turn'),
     description: String(choices.length),

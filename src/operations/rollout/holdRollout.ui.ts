@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { selectedSet } from '../../host/pickers.ts';
 import { pick } from '../../host/quickInput.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
+import { assertPossible, confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import { planRequests } from '../protocol.ts';
 
 /** *Hold Rollout* keeps the remaining pods at their current revision. If no rollout is in progress, it holds all pods. */
@@ -25,6 +25,7 @@ export async function continueRollout(deps: ConfirmDeps, arg?: unknown): Promise
     await deps.worker.request(planRequests.readSet, { set }),
   );
   const held = Math.min(partition, replicas);
+  if (held > 1) await assertPossible(deps, set, [{ type: 'continue', set, pods: 'next' }]);
   const choices = [
     {
       label: vscode.l10n.t('Only {0}', `${set.name}-${start + held - 1}`),

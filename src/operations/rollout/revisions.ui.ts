@@ -8,7 +8,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { DiffDocuments } from '../apply/diffDocuments.ui.ts';
 import { changeText } from '../../plans/model/changeText.ts';
-import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
+import { assertPossible, confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import { type RevisionSummary, rolloutRequests } from './protocol.ts';
 
 /** *Show Revisions*: compares any two versions of a set's pod template. */
@@ -32,6 +32,7 @@ export async function rollBack(deps: ConfirmDeps, arg?: unknown): Promise<void> 
   const { set, revisions } = await read(deps, arg, title);
   const [current, ...earlier] = revisions;
   if (earlier.length === 0) throw noRevisions(set);
+  await assertPossible(deps, set, [{ type: 'rollBack', set }]);
   const placeHolder = vscode.l10n.t('Select a revision to roll back to');
   const revision = await pickRevision(earlier, `${title}: ${set.name}`, placeHolder);
   await confirmPlan(deps, {

@@ -1,13 +1,14 @@
 import * as vscode from 'vscode';
 import { selectedSet } from '../../host/pickers.ts';
 import { askText } from '../../host/quickInput.ts';
-import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
+import { assertPossible, confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import { planRequests } from '../protocol.ts';
 
 export async function scaleSet(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const set = await selectedSet(deps.worker, arg, vscode.l10n.t('Scale'), 'StatefulSet');
   const { spec } = await deps.worker.request(planRequests.readSet, { set });
   const current = spec?.replicas ?? 1;
+  await assertPossible(deps, set, [{ type: 'scale', set, replicas: current + 1 }]);
   const text = await askText({
     title: vscode.l10n.t('Scale {0}', set.name),
     prompt: vscode.l10n.t('Number of pods. Currently: {0}', current),

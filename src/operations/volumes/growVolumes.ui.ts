@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { hasCode, UserError } from '../../base/errors.ts';
-import { parseQuantity } from '../../domain/quantity.ts';
+import { nano, parseQuantity } from '../../domain/quantity.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { notify } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
@@ -10,7 +10,8 @@ import type { ClaimTemplate } from '../../state/objects/objects.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import { isMember } from '../../views/rows/rows.ts';
-import type { ConfirmDeps } from '../confirm.ui.ts';
+import { assertPossible, type ConfirmDeps } from '../confirm.ui.ts';
+import type { Operation } from '../operation.ts';
 import { planRequests } from '../protocol.ts';
 import { confirmRecreation, type RecreateDeps } from './resume.ui.ts';
 
@@ -25,7 +26,16 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
     member?.set ?? (await selectedSet(deps.worker, arg, vscode.l10n.t('Grow Volumes'), 'StatefulSet'));
   const title = vscode.l10n.t('Grow Volumes of {0}', set.name);
   const growth = isManifestSelection(arg) ? arg.growth : undefined;
-  const template = await pickTemplate(deps, set, title, growth?.template);
+  const templates = await readTemplates(deps, set);
+  // Some claims may still be smaller than their template, so the current size is an answer, too.
+  const samples = ({ name, storage }: ClaimTemplate): Operation[] => [
+    { type: 'grow', set, template: name, size: String((parseQuantity(storage) ?? 0n) / nano + 1n) },
+    { type: 'grow', set, template: name, size: storage },
+  ];
+  const template =
+    templates.find(({ name }) => name === growth?.template) ??
+    (await pickTemplate(deps, set, { title, templates, samples }));
+  await assertPossible(deps, set, samples(template));
   const text = await askText({
     title,
     prompt: vscode.l10n.t(
@@ -79,24 +89,29 @@ function sizeProblem(size: string, current: string): string | undefined {
     : undefined;
 }
 
-/** Returns a set's only claim template or the one with this name, or asks for one. */
-export async function pickTemplate(
-  { worker }: ConfirmDeps,
-  set: SetRef,
-  title: string,
-  name?: string,
-): Promise<ClaimTemplate> {
+/** @throws UserError if the set has no claim templates */
+export async function readTemplates({ worker }: ConfirmDeps, set: SetRef): Promise<readonly ClaimTemplate[]> {
   const { claimTemplates } = trimStatefulSet(await worker.request(planRequests.readSet, { set }));
-  const [only, ...more] = claimTemplates;
-  if (!only) {
-    throw new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t('StatefulSet {0} has no volumeClaimTemplates.', set.name),
-    });
-  }
-  const named = more.length === 0 ? only : claimTemplates.find((template) => template.name === name);
-  if (named) return named;
-  const choices = claimTemplates.map((template) => ({
+  if (claimTemplates.length > 0) return claimTemplates;
+  const message = vscode.l10n.t('StatefulSet {0} has no volumeClaimTemplates.', set.name);
+  throw new UserError({ code: 'invalid', message });
+}
+
+interface TemplateQuestion {
+  readonly title: string;
+  readonly templates: readonly ClaimTemplate[];
+  readonly samples: (template: ClaimTemplate) => readonly Operation[];
+}
+
+/** Returns the only claim template, or asks for one if the command can work with any of them. */
+export async function pickTemplate(
+  deps: ConfirmDeps,
+  set: SetRef,
+  { title, templates, samples }: TemplateQuestion,
+): Promise<ClaimTemplate> {
+  if (templates.length === 1 && templates[0]) return templates[0];
+  await assertPossible(deps, set, templates.flatMap(samples));
+  const choices = templates.map((template) => ({
     label: template.name,
     description: template.storage,
     template,

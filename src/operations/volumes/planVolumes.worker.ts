@@ -82,10 +82,14 @@ async function tryResize({ client, signal }: Snapshot, claim: Item, size: string
   try {
     return await resize(dryRun(client), claim, size, signal);
   } catch (error) {
-    const storageClassName = (claim.raw as Claim).spec?.storageClassName;
+    const { spec: { storageClassName } = {}, status } = claim.raw as Claim;
     if (!isRejection(error)) throw error;
+    if (!storageClassName || status?.phase !== 'Bound') {
+      const message = l10n.t("Claim {0} can't grow: {1}", claim.name, error.message);
+      throw new UserError({ code: error.code, message });
+    }
     // The dry run of the step reports any other rejection.
-    if (!storageClassName || !error.message.includes('must support resize')) return size;
+    if (!error.message.includes('must support resize')) return size;
     throw new UserError({
       ...error.toData(),
       message: l10n.t("Storage class {0} doesn't allow claim {1} to grow.", storageClassName, claim.name),

@@ -2,13 +2,14 @@ import * as vscode from 'vscode';
 import { selectedMembers, selectedSet } from '../../host/pickers.ts';
 import { rowOf } from '../../host/selection.ts';
 import { claimName, parseOrdinal, podName } from '../../domain/names.ts';
+import type { ClaimTemplate } from '../../state/objects/objects.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow, type OrdinalRow, type Row } from '../../views/rows/rows.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
 import type { Named } from '../../plans/model/refs.ts';
 import { confirmPlan, type ConfirmDeps, type Question } from '../confirm.ui.ts';
-import { pickTemplate } from './growVolumes.ui.ts';
+import { pickTemplate, readTemplates } from './growVolumes.ui.ts';
 
 interface Member {
   readonly set: SetRef;
@@ -19,10 +20,14 @@ interface Member {
 export async function replaceVolume(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const title = vscode.l10n.t('Replace Volume');
   const row = rowOf(arg);
-  const member = memberOf(row) ?? (await pickMember(deps, title));
-  const { set, ordinal } = member;
-  const name = claimOf(row) ?? claimName((await pickTemplate(deps, set, title)).name, set.name, ordinal);
-  await confirmPlan(deps, question(member, [{ namespace: set.namespace, name }]));
+  const set = memberOf(row)?.set ?? (await selectedSet(deps.worker, arg, title, 'StatefulSet'));
+  const templates = await readTemplates(deps, set);
+  const member = memberOf(row) ?? (await pickMember(deps, set, title));
+  const claimFor = ({ name }: ClaimTemplate) => claimName(name, set.name, member.ordinal);
+  const questionFor = (name: string) => question(member, [{ namespace: set.namespace, name }]);
+  const samples = (template: ClaimTemplate) => [questionFor(claimFor(template)).operation];
+  const claim = claimOf(row) ?? claimFor(await pickTemplate(deps, set, { title, templates, samples }));
+  await confirmPlan(deps, questionFor(claim));
 }
 
 function memberOf(row: Row | undefined): Member | undefined {
@@ -39,8 +44,7 @@ function claimOf(row: Row | undefined): string | undefined {
   return object?.kind === 'PersistentVolumeClaim' ? object.name : undefined;
 }
 
-async function pickMember({ worker }: ConfirmDeps, title: string): Promise<Member> {
-  const set = await selectedSet(worker, undefined, title, 'StatefulSet');
+async function pickMember({ worker }: ConfirmDeps, set: SetRef, title: string): Promise<Member> {
   const [row] = await selectedMembers(worker, [{ row: { type: 'statefulset', set } }], {
     title,
     accepts: ({ type }) => type === 'ordinal',

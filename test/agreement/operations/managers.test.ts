@@ -413,7 +413,7 @@ test('a set that an operator owns', async (t) => {
   }
 
   await t.test('offers to show the managing resource instead of a dialog', async () => {
-    fake.reset('1', 'Show Managing Resource');
+    fake.reset('Show Managing Resource');
     await assert.rejects(scaleSet(commandDeps(worker), setRow(set)), { code: 'cancelled' });
     assert.deepEqual([fake.texts('warning'), fake.texts('dialog'), fake.answers], [[change], [], []]);
   });

@@ -18,5 +18,5 @@ test("Grow Volumes on a claim's row grows the volumes of its set", async () => {
   await assert.rejects(growVolumes({ ...services, savedSets: { unfinished: [] } } as never, { row }), {
     code: 'cancelled',
   });
-  assert.deepEqual(planned, [{ type: 'grow', set, template: 'data', size: '2Mi' }]);
+  assert.deepEqual(planned.at(-1), { type: 'grow', set, template: 'data', size: '2Mi' });
 });

@@ -5,6 +5,7 @@ import { isMember, isSetRow, type Row } from './views/rows/rows.ts';
 const isStatefulSet = (row?: Row) => row?.type === 'statefulset';
 const hasPod = (row: Row) => isMember(row) && row.pod !== undefined;
 const isInRepair = (row: Row) => isMember(row) && row.pod?.isInRepair === true;
+const isRepairable = (row: Row) => isInRepair(row) || (isMember(row) && row.pod?.isUnready === true);
 const wantsPods = (row: Row) =>
   isSetRow(row) && (isStatefulSet(row) ? row.replicas : (row.eligible ?? row.desired)) > 0;
 const isHeld = (row?: Row) => isStatefulSet(row) && row.held;
@@ -224,8 +225,9 @@ export const commands = {
   },
   repairPod: {
     load: async () => (await import('./features/shell/repairPod.ui.ts')).repairPod,
-    rows: (row) => hasPod(row) || row.type === 'container',
-    remedy: (row) => isSetRow(row) || hasPod(row),
+    // Only containers that aren't ready have a row.
+    rows: (row) => isRepairable(row) || row.type === 'container',
+    remedy: (row) => (isSetRow(row) ? row.unready?.state !== 'ready' : isRepairable(row)),
     single: true,
     changes: true,
     // The role `edit` can't add ephemeral containers. The plan says so, which helps more than a missing command.

@@ -98,7 +98,9 @@ function hasPermissions({ needs }: Command, access: Access, subject: Subject | u
 export function contextValueOf(commands: Commands, row: Row, access: Access, cause?: Cause): string {
   const subject = { ...row, namespace: namespaceOf(row) };
   const ofCause = cause?.object?.kind === 'Node' ? { ...subject, namespace: '' } : subject;
-  const remedies = cause ? remediesOf(cause, (name) => isAllowed(commands[name], access, subject)) : [];
+  const canRun = (name: CommandName): boolean =>
+    commands[name].remedy?.(row) === true && isAllowed(commands[name], access, subject);
+  const remedies = cause ? remediesOf(cause, canRun) : [];
   return entriesOf(commands)
     .flatMap(([name, command]) => {
       if (remedies.includes(name) && command.remedy?.(row))

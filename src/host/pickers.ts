@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { cancelled, UserError } from '../base/errors.ts';
+import { UserError } from '../base/errors.ts';
 import type { PodFacts } from '../state/members/podState.ts';
-import { clusterRef, type PodRef, type SetRef, type SetKind } from '../state/objects/refs.ts';
+import { clusterRef, type SetRef, type SetKind } from '../state/objects/refs.ts';
 import { stateRequests } from '../state/protocol.ts';
 import { viewRequests } from '../views/protocol.ts';
 import { present } from '../views/text/present.ts';
@@ -15,7 +15,6 @@ import {
 } from '../views/rows/rows.ts';
 import { isManifestSelection, type ManifestSelection } from './contributions.ts';
 import { withStatus } from './notify.ts';
-import { containerPicker } from './pickContainer.ts';
 import { pick } from './quickInput.ts';
 import { rowOf, rowsOf } from './selection.ts';
 import type { WorkerClient } from './workerClient.ts';
@@ -193,18 +192,4 @@ export async function podOfCause(worker: WorkerClient, row: Row | undefined): Pr
   if (!isSetRow(row)) return row && isMember(row) ? row.pod : undefined;
   const { members } = await worker.request(viewRequests.members, row.set);
   return members.find(({ pod }) => pod?.ref.uid === row.unready?.podUid)?.pod;
-}
-
-/** Returns the clicked container. Otherwise, asks the user to pick one. */
-export async function selectedContainer(
-  worker: WorkerClient,
-  arg: unknown,
-  title: string,
-): Promise<{ readonly pod: PodRef; readonly name: string }> {
-  const row = rowOf(arg);
-  if (row?.type === 'container') return row;
-  const [member] = await selectedPods(worker, [arg], title);
-  const name = member && (await containerPicker()(member.pod.containers));
-  if (!member || name === undefined) throw cancelled();
-  return { pod: member.pod.ref, name };
 }

@@ -148,9 +148,6 @@ async function walk({ window, cluster }: Journey): Promise<void> {
 
   await window.expand('data-db-0');
   await window.menu('base', 'Delete Permanently', 'Files');
-  await window.dialog('Repair Pod');
-  await window.dialog('Stop Pod');
-  await window.until('db', /Stopped for repair/, 120_000);
   await window.dialog('Keep');
 
   await window.command('workbench.action.closeAllEditors');

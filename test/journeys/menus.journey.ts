@@ -57,7 +57,7 @@ journey(
     for (const [label, entries] of Object.entries({
       db: 'Show Details, Show Pod Logs, Port Forward, Edit Workload, Scale, Restart, Roll Back, More Actions, Delete Workload',
       'db-0':
-        'Show Details, Show Pod Logs, Open Shell, Browse Files, Port Forward, Repair Pod, More Actions, Delete Pod, Force Delete Pod',
+        'Show Details, Show Pod Logs, Open Shell, Browse Files, Port Forward, More Actions, Delete Pod, Force Delete Pod',
       'data-db-0': 'Show YAML, Browse Files, Measure Volume Usage, Grow Volumes, Replace Volume',
       agent: 'Show Pod Logs, Open Shell, Open Debug Container, Repair Pod',
     })) {

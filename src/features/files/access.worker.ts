@@ -8,7 +8,7 @@ import { isHelperName } from '../../domain/names.ts';
 import { runProgram, startProgram } from '../../kube/api/exec.ts';
 import { claimOfVolume } from '../../state/needs/claims.ts';
 import { clusterRef } from '../../state/objects/refs.ts';
-import { REPAIR_LABEL } from '../../state/objects/repair.ts';
+import { hasStoppedImage } from '../../state/objects/repair.ts';
 import { volumeLabel } from './fileText.ts';
 import type { Change, PodContainer, Reachability, Volume } from './protocol.ts';
 import type { Access } from './runScript.worker.ts';
@@ -34,7 +34,7 @@ function mountsIn(
   volume: Volume,
   now: number,
 ): readonly Mount[] {
-  const { name = '', uid = '', labels = {}, deletionTimestamp } = metadata;
+  const { name = '', uid = '', deletionTimestamp } = metadata;
   if (!spec || (isHelperName(name) && deletionTimestamp)) return [];
   const pod = { ...clusterRef(volume), namespace: volume.namespace, name, uid };
   const sources = (spec.volumes ?? []).filter((one) =>
@@ -59,7 +59,7 @@ function mountsIn(
       containerId: containerID,
       isWorkload: own.includes(container) && !isHelperName(name),
       isUsable: isRunning && isStable,
-      mayRun: isRunning || !(REPAIR_LABEL in labels),
+      mayRun: isRunning || !hasStoppedImage(container),
     };
     const mounts =
       container.volumeMounts?.filter((mount) => sources.some((one) => one.name === mount.name)) ?? [];
@@ -132,10 +132,7 @@ async function probe(
 function deniedRemedyOf({ pod, container }: Mount): string {
   return isHelperName(pod.name)
     ? l10n.t("If you chose the temporary pod's user, run Close Volume, and browse again as the owner.")
-    : l10n.t(
-        "Container {0} runs as another user. To use the server's, run Open Debug Container or Repair Pod.",
-        container,
-      );
+    : l10n.t("Container {0} runs as another user. To use the server's, run Open Debug Container.", container);
 }
 
 /** Finds a container that shows the files, or else what to add. @throws UserError if the volume can't have files */
@@ -210,7 +207,7 @@ export async function accessToChange(scope: Scope, change: Change): Promise<Acce
     code: 'invalid',
     message: l10n.t('No running container can write to {0}.', volumeLabel(volume)),
     remedy: l10n.t(
-      'Run Browse Files again. If the volume is mounted read-only or with subPath, run Repair Pod.',
+      'Run Browse Files again. If the volume is mounted read-only or with subPath, and the pod is not ready, run Repair Pod.',
     ),
   });
 }

@@ -51,7 +51,7 @@ interface ChangeQuestion {
   readonly losesData?: boolean;
 }
 
-/** Asks before a change, and offers Repair Pod instead if a pod uses the volume. @throws UserError (`cancelled`) */
+/** Asks before a change, and warns if a pod uses the volume. @throws UserError (`cancelled`) */
 async function confirmChange(deps: FilesDeps, volume: Volume, question: ChangeQuestion): Promise<OpenVolume> {
   const { usedBy, contextLabel, isProtected } = await deps.worker.request(fileRequests.use, volume);
   const place = vscode.l10n.t(
@@ -61,29 +61,19 @@ async function confirmChange(deps: FilesDeps, volume: Volume, question: ChangeQu
     volume.namespace,
   );
   const message = question.message(place);
-  const repair = vscode.l10n.t('Repair Pod');
   const detail = [question.detail];
   if (usedBy) {
     detail.push(
       vscode.l10n.t(
-        'Pod {0} uses this volume. Changing the files of a running database can damage it. Repair Pod stops its containers first.',
+        'Pod {0} uses this volume. Changing the files of a running database can damage it.',
         usedBy.pod.name,
       ),
     );
   }
   // Enter chooses the first button, so that never loses data.
-  const keep = question.losesData ? [vscode.l10n.t('Keep')] : [];
-  const answer = await showDialog({
-    message,
-    detail,
-    actions: usedBy ? [repair, question.action] : [...keep, question.action],
-  });
-  if (usedBy && answer === repair) {
-    const row = { type: 'container', pod: usedBy.pod, name: usedBy.container };
-    await vscode.commands.executeCommand('kubesets.repairPod', { row });
-    const isStopped = !(await deps.worker.request(fileRequests.use, volume)).usedBy;
-    if (isStopped) return confirmChange(deps, volume, question);
-  }
+  const keep = question.losesData ? vscode.l10n.t('Keep') : vscode.l10n.t("Don't Change");
+  const actions = question.losesData || usedBy ? [keep, question.action] : [question.action];
+  const answer = await showDialog({ message, detail, actions });
   if (answer !== question.action) throw cancelled();
   if (isProtected) await confirmByName(message, volume.name, { label: contextLabel });
   return { volume, consent: usedBy ? 'always' : 'whileUnused' };

@@ -199,7 +199,7 @@ export function damaged(path: string): UserError {
   return new UserError({
     code: 'conflict',
     message: l10n.t('{0} changed during the transfer, or data was lost. The copy was discarded.', path),
-    remedy: l10n.t('Try again. If a server keeps changing it, run Repair Pod first.'),
+    remedy: l10n.t('Try again. If a server keeps changing it, stop the server first.'),
   });
 }
 

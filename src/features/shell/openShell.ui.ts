@@ -30,14 +30,18 @@ export async function openShell(
   );
 }
 
+interface Repair {
+  readonly greeting: readonly string[] | undefined;
+}
+
 export function showShell(
   worker: WorkerClient,
   pod: PodRef,
   container: string | undefined,
   name = pod.name,
-  greeting: readonly string[] = [],
+  repair?: Repair,
 ): void {
-  const pty = new Shell(worker, pod, container, greeting);
+  const pty = new Shell(worker, pod, container, repair);
   vscode.window.createTerminal({ name, iconPath: new vscode.ThemeIcon('terminal'), pty }).show();
 }
 
@@ -54,7 +58,7 @@ class Shell implements vscode.Pseudoterminal {
   readonly #worker: WorkerClient;
   readonly #pod: PodRef;
   readonly #container: string | undefined;
-  readonly #greeting: readonly string[];
+  readonly #repair: Repair | undefined;
   readonly #id = `shell-${++count}`;
   readonly #write = new vscode.EventEmitter<string>();
   readonly #close = new vscode.EventEmitter<number | void>();
@@ -63,15 +67,15 @@ class Shell implements vscode.Pseudoterminal {
   readonly onDidWrite = this.#write.event;
   readonly onDidClose = this.#close.event;
 
-  constructor(worker: WorkerClient, pod: PodRef, container: string | undefined, greeting: readonly string[]) {
-    this.#greeting = greeting;
+  constructor(worker: WorkerClient, pod: PodRef, container: string | undefined, repair?: Repair) {
+    this.#repair = repair;
     this.#worker = worker;
     this.#pod = pod;
     this.#container = container;
   }
 
   open(size: vscode.TerminalDimensions | undefined): void {
-    for (const line of this.#greeting) this.#write.fire(`${visibleLine(line)}\r\n`);
+    for (const line of this.#repair?.greeting ?? []) this.#write.fire(`${visibleLine(line)}\r\n`);
     this.#subscriptions.push(
       this.#worker.on(shellData, async ({ id, text }) => {
         if (id !== this.#id) return;
@@ -91,6 +95,7 @@ class Shell implements vscode.Pseudoterminal {
         id: this.#id,
         pod: this.#pod,
         container: this.#container,
+        isRepair: this.#repair !== undefined,
         columns: size?.columns ?? 80,
         rows: size?.rows ?? 24,
       }),

@@ -4,7 +4,14 @@ import type { Fullness } from '../../state/objects/usage.ts';
 
 export const shellRequests = {
   openShell: request<
-    { id: string; pod: PodRef; container: string | undefined; columns: number; rows: number },
+    {
+      id: string;
+      pod: PodRef;
+      container: string | undefined;
+      columns: number;
+      rows: number;
+      isRepair?: boolean;
+    },
     void
   >('shell/open'),
   writeShell: request<{ id: string; text: string }, void>('shell/write'),

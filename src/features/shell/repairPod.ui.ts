@@ -1,17 +1,17 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
-import { podOfCause, selectedContainer, selectedMembers } from '../../host/pickers.ts';
+import { podOfCause, selectedMembers } from '../../host/pickers.ts';
 import { rowOf } from '../../host/selection.ts';
-import type { WorkerClient } from '../../host/workerClient.ts';
 import { confirmPlan, type ConfirmDeps } from '../../operations/confirm.ui.ts';
 import { needsRepair } from '../../state/causes/fixes.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
+import { pickTarget } from './openDebugContainer.ui.ts';
 import { showShell } from './openShell.ui.ts';
 
 /** *Repair Pod* stops the containers of a pod, and opens a terminal with the image and volumes of one of them. */
 export async function repairPod(deps: ConfirmDeps, arg?: unknown): Promise<void> {
-  const { pod, name } = await containerToRepair(deps.worker, arg);
+  const { pod, name } = await containerToRepair(deps, arg);
   const { debugContainer, greeting } = await confirmPlan(deps, {
     target: pod,
     operation: { type: 'repair', pod, container: name },
@@ -20,20 +20,25 @@ export async function repairPod(deps: ConfirmDeps, arg?: unknown): Promise<void>
     detail: vscode.l10n.t('A terminal then opens, with the image and volumes of container {0}.', name),
     name: pod.name,
   });
-  showShell(deps.worker, pod, debugContainer, vscode.l10n.t('{0} (repair)', pod.name), greeting);
+  showShell(deps.worker, pod, debugContainer, vscode.l10n.t('{0} (repair)', pod.name), { greeting });
 }
 
 /** Doesn't ask for the container if it is the one whose cause needs the repair. */
 async function containerToRepair(
-  worker: WorkerClient,
+  deps: ConfirmDeps,
   arg: unknown,
 ): Promise<{ readonly pod: PodRef; readonly name: string }> {
   const row = rowOf(arg);
   if (row?.type === 'container') return row;
   const cause = row && rowCause(row);
-  const blamed = cause && needsRepair(cause) && (await podOfCause(worker, row));
+  const blamed = cause && needsRepair(cause) && (await podOfCause(deps.worker, row));
   if (blamed && cause.object) return { pod: blamed.ref, name: cause.object.name };
-  return selectedContainer(worker, arg, vscode.l10n.t('Repair Pod'));
+  const [member] = await selectedMembers(deps.worker, [arg], {
+    title: vscode.l10n.t('Repair Pod'),
+    accepts: ({ pod }) => pod?.isUnready ?? pod?.isInRepair ?? false,
+    none: (set) => vscode.l10n.t("Repair Pod is only for pods that aren't ready, and {0} has none.", set),
+  });
+  return pickTarget(deps, member?.pod, (pod, container) => ({ type: 'repair', pod, container }));
 }
 
 /** *Finish Repair* ends the repair container, and lets the controller re-create the pod. */

@@ -5,6 +5,7 @@ import { untilDebuggerRuns } from './debugContainer.worker.ts';
 import { measureWithDf } from './df.worker.ts';
 import { openShell, type Shell, type ShellListener } from './openShell.worker.ts';
 import { shellData, shellRequests } from './protocol.ts';
+import { watchRepair } from './repairAlarm.worker.ts';
 import type { Disposable } from '../../base/disposable.ts';
 import { Coalescer, type Clock } from '../../base/timers.ts';
 
@@ -16,16 +17,17 @@ export function serveShells(services: ViewServices): void {
   const shells = new Map<string, { readonly stream: Stream; shell?: Shell }>();
   disposables.add({ dispose: () => shells.forEach(({ stream }) => stream.dispose()) });
 
-  router.on(shellRequests.openShell, ({ id, pod, container, ...size }) => {
+  router.on(shellRequests.openShell, ({ id, pod, container, isRepair, ...size }) => {
     shells.get(id)?.stream.dispose();
     const stream = new Stream(services, id);
     shells.set(id, { stream });
     stream.add({ dispose: () => shells.delete(id) });
-    return stream.open(pod, [undefined], async ({ client }) => {
+    return stream.open(pod, [isRepair ? pod.namespace : undefined], async ({ client, store }) => {
       const sender = stream.add(
         new TextSender(clock, INTERVAL, (text) => stream.send(shellData, { id, text })),
       );
       stream.flush = () => sender.flush();
+      if (isRepair) stream.add(watchRepair(store, pod, (text) => sender.write(text)));
       const listener: ShellListener = {
         onText: (text) => sender.write(text),
         onEnd: (ended) => void stream.end('error' in ended ? ended.error.toData() : undefined),

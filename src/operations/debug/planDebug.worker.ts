@@ -1,14 +1,11 @@
 import { createHash } from 'node:crypto';
-import type { V1Pod } from '@kubernetes/client-node';
+import type { V1Container, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { sentence } from '../../base/text.ts';
-import { dryRun } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { OperationOf } from '../operation.ts';
-import { isAllowed, refused, type Draft } from '../../plans/draft.worker.ts';
-import { addDebugContainer, type AddDebugContainerStep } from '../../plans/steps/addDebugContainer.worker.ts';
-import { permissionOn } from '../../plans/steps/helpers/permissions.ts';
+import { refused, type Draft } from '../../plans/draft.worker.ts';
+import { trySteps } from '../../plans/preflight/trySteps.worker.ts';
+import { realContainers } from '../../plans/steps/helpers/podContainers.ts';
 import { readSame } from '../../plans/steps/helpers/requests.worker.ts';
 import { stepObject, types, type PodItem } from '../../plans/model/item.ts';
 import { Model } from '../../plans/model/model.ts';
@@ -19,35 +16,38 @@ type Pod = Json<V1Pod>;
 
 /** Plans to add a debug container. The draft has no steps if the pod already has an equal one that hasn't ended. */
 export async function planDebug(snapshot: Snapshot, operation: OperationOf<'debug'>): Promise<Draft> {
-  const item = (await snapshot.existing(types.Pod, operation.pod)) as PodItem;
+  const found = await findTarget(snapshot, operation);
+  if ('refusal' in found) return refused('no-debugging', found.refusal);
+  const { item, pod, target } = found;
   const object = stepObject(item);
-  const pod = await readSame<Pod>(snapshot.client, object, snapshot.signal);
-  const obstacle = await whyNoContainerStarts(snapshot, item, pod);
-  if (obstacle !== undefined) return refused('no-debugging', obstacle);
-  const { containers = [], initContainers = [] } = pod.spec ?? {};
-  const target = [...containers, ...initContainers].find(({ name }) => name === operation.container);
-  if (!target)
-    return refused('no-debugging', l10n.t('Pod {0} has no container {1}.', item.name, operation.container));
-
   const { container, risks } = debugContainerFor(pod, target, operation.image, snapshot.date);
   const name = ephemeralName(pod, 'debug', container);
   if (pod.spec?.ephemeralContainers?.some((one) => one.name === name))
     return { steps: [], debugContainer: name };
   const step = { type: 'addDebugContainer', object, container: { name, ...container } } as const;
-  const rejection = await rejectionOf(snapshot, step);
-  return rejection === undefined
-    ? { steps: [step], risks, debugContainer: name }
-    : refused('rejected', rejection);
+  const rejection = (await trySteps(snapshot, [step])).risks?.find(({ code }) => code === 'rejected');
+  if (!rejection) return { steps: [step], risks, debugContainer: name };
+  // Pod Security checks the whole pod again, which may be older than the namespace's level.
+  const remedy = rejection.message.includes('violates PodSecurity')
+    ? l10n.t(
+        "The whole pod must meet its namespace's Pod Security level. Check the pod template, and re-create the pod.",
+      )
+    : l10n.t('Check the setting kubesets.debugImage, or ask your cluster administrator.');
+  return refused('rejected', `${rejection.message} ${remedy}`);
 }
 
-/** Returns why an ephemeral container wouldn't start in a pod, or undefined. */
-export async function whyNoContainerStarts(
+/** Reads the container that an ephemeral one is modeled on, or returns why none would start in its pod. */
+export async function findTarget(
   snapshot: Snapshot,
-  item: PodItem,
-  pod: Pod,
-): Promise<string | undefined> {
+  operation: OperationOf<'debug' | 'repair'>,
+): Promise<{ item: PodItem; pod: Pod; target: Json<V1Container> } | { refusal: string }> {
+  const item = (await snapshot.existing(types.Pod, operation.pod)) as PodItem;
+  const pod = await readSame<Pod>(snapshot.client, stepObject(item), snapshot.signal);
+  const target = realContainers(pod).find(({ name }) => name === operation.container);
+  if (!target) return { refusal: l10n.t('Pod {0} has no container {1}.', item.name, operation.container) };
   await snapshot.loadNodes(item.node === undefined ? [] : [item.node]);
-  return unsupported(snapshot, item, pod) ?? notRunning(snapshot, item, pod);
+  const refusal = unsupported(snapshot, item, pod) ?? notRunning(snapshot, item, pod);
+  return refusal === undefined ? { item, pod, target } : { refusal };
 }
 
 function unsupported({ nodes }: Snapshot, { name, node = '' }: PodItem, pod: Pod): string | undefined {
@@ -85,24 +85,5 @@ export function ephemeralName({ status }: Pod, prefix: string, definition: objec
   for (let count = 1; ; count++) {
     const name = `${prefix}-${hash}-${count}`;
     if (!ended.some((one) => one.name === name)) return name;
-  }
-}
-
-/** Asks admission with a dry run. A missing permission is left to the check that all plans have. */
-async function rejectionOf(snapshot: Snapshot, step: AddDebugContainerStep): Promise<string | undefined> {
-  if (!(await isAllowed(snapshot, permissionOn(step.object, 'patch', 'ephemeralcontainers'))))
-    return undefined;
-  try {
-    await addDebugContainer(dryRun(snapshot.client), step, snapshot.signal);
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof ApiError) || (error.code !== 'forbidden' && error.code !== 'invalid')) throw error;
-    // Pod Security checks the whole pod again, which may be older than the namespace's level.
-    const remedy = error.message.includes('violates PodSecurity')
-      ? l10n.t(
-          "The whole pod must meet its namespace's Pod Security level. Check the pod template, and re-create the pod.",
-        )
-      : l10n.t('Check the setting kubesets.debugImage, or ask your cluster administrator.');
-    return l10n.t('Debug container rejected: {0} {1}', sentence(error.message), remedy);
   }
 }

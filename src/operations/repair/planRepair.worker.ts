@@ -3,10 +3,10 @@ import * as l10n from '@vscode/l10n';
 import { parseOrdinal } from '../../domain/names.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
-import { repairSince } from '../../state/objects/repair.ts';
+import { hasOnlyStoppedImages, repairSince } from '../../state/objects/repair.ts';
 import { time, trimStatefulSet } from '../../state/objects/trim.ts';
-import { ephemeralName, whyNoContainerStarts } from '../debug/planDebug.worker.ts';
-import { objectsText } from '../../plans/model/changeText.ts';
+import { ephemeralName, findTarget } from '../debug/planDebug.worker.ts';
+import { namesText, objectsText } from '../../plans/model/changeText.ts';
 import type { Risk } from '../../plans/model/consequences.ts';
 import {
   controllerOf,
@@ -24,9 +24,8 @@ import { refused, type Draft } from '../../plans/draft.worker.ts';
 import { trySteps } from '../../plans/preflight/trySteps.worker.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
-import type { BeginRepairStep } from '../../plans/steps/beginRepair.worker.ts';
-import { isReadyForRepair, realContainers } from '../../plans/steps/helpers/podContainers.ts';
-import { readSame } from '../../plans/steps/helpers/requests.worker.ts';
+import { readyRefusal, type BeginRepairStep } from '../../plans/steps/beginRepair.worker.ts';
+import { isReadyForRepair } from '../../plans/steps/helpers/podContainers.ts';
 import { repairContainerFor, repairGreeting } from './repairContainer.ts';
 
 type Pod = Json<V1Pod>;
@@ -36,14 +35,9 @@ const LONGEST_RETRY = 60_000;
 
 /** Plans to stop a pod for repair. The draft has no steps if its repair container is ready. */
 export async function planRepair(snapshot: Snapshot, operation: OperationOf<'repair'>): Promise<Draft> {
-  const item = (await snapshot.existing(types.Pod, operation.pod)) as PodItem;
-  const object = stepObject(item);
-  const pod = await readSame<Pod>(snapshot.client, object, snapshot.signal);
-  const target = realContainers(pod).find(({ name }) => name === operation.container);
-  if (!target)
-    return refused('no-repair', l10n.t('Pod {0} has no container {1}.', item.name, operation.container));
-  const obstacle = await whyNoContainerStarts(snapshot, item, pod);
-  if (obstacle !== undefined) return refused('no-repair', obstacle);
+  const found = await findTarget(snapshot, operation);
+  if ('refusal' in found) return refused('no-repair', found.refusal);
+  const { item, pod, target } = found;
 
   const container = repairContainerFor(target);
   const name = ephemeralName(pod, 'repair', container);
@@ -52,12 +46,12 @@ export async function planRepair(snapshot: Snapshot, operation: OperationOf<'rep
   const hasBegun = repairSince(item.labels) !== undefined;
   const threat = hasBegun
     ? undefined
-    : (unstoppableInit(pod, snapshot.date) ?? comingReplacement(snapshot, item));
+    : (readyRefusal(pod) ?? unstoppableInit(pod, snapshot.date) ?? comingReplacement(snapshot, item));
   if (threat !== undefined) return refused('no-repair', threat);
 
   const step: BeginRepairStep = {
     type: 'beginRepair',
-    object,
+    object: stepObject(item),
     check: {
       ...container,
       name: ephemeralName(pod, 'check', container),
@@ -66,7 +60,8 @@ export async function planRepair(snapshot: Snapshot, operation: OperationOf<'rep
     container: { ...container, name },
   };
   const refusal = (await trySteps(snapshot, [step])).risks?.find(({ level }) => level === 'refusal');
-  if (!refusal) return { steps: [step], risks: [...repairRisks(snapshot, item)], ...terminal };
+  if (!refusal)
+    return { steps: [step], risks: [...sidecarRisks(pod), ...repairRisks(snapshot, item)], ...terminal };
   const instead = l10n.t(
     'Nothing was stopped. Without Repair Pod, set the command to sleep in the pod template, which affects all pods.',
   );
@@ -90,13 +85,11 @@ export async function planFinishRepair(
 }
 
 /** The kubelet lets an init container finish, whatever its image (`computeInitContainerActions`). One that has just failed will probably end. */
-function unstoppableInit({ spec, status }: Pod, now: number): string | undefined {
-  const isSidecar = (name?: string) =>
-    spec?.initContainers?.some((one) => one.name === name && one.restartPolicy === 'Always');
+function unstoppableInit(pod: Pod, now: number): string | undefined {
   const isRetrying = ({ state, lastState }: Json<V1ContainerStatus>): boolean =>
     Boolean(lastState?.terminated?.exitCode) && now < (time(state?.running?.startedAt) ?? 0) + LONGEST_RETRY;
-  const running = status?.initContainerStatuses?.find(
-    (one) => one.state?.running && !isRetrying(one) && !isSidecar(one.name),
+  const running = pod.status?.initContainerStatuses?.find(
+    (init) => init.state?.running && !isRetrying(init) && !sidecarNames(pod).includes(init.name ?? ''),
   );
   return (
     running &&
@@ -133,6 +126,23 @@ function replacesUnready({ kind, name, raw }: SetItem, pod: Item): boolean {
   if (kind === 'DaemonSet') return true;
   const { podManagementPolicy, partition, start } = trimStatefulSet(raw);
   return podManagementPolicy === 'Parallel' && (parseOrdinal(name, pod.name) ?? 0) - start >= partition;
+}
+
+function sidecarNames({ spec: { initContainers = [] } = {} }: Pod): readonly string[] {
+  return initContainers
+    .filter(({ restartPolicy }) => restartPolicy === 'Always')
+    .map(({ name = '' }) => name);
+}
+
+/** The kubelet stops sidecars last only when it ends the whole pod. */
+function* sidecarRisks(pod: Pod): Iterable<Risk> {
+  const names = sidecarNames(pod);
+  if (names.length === 0 || hasOnlyStoppedImages(pod)) return;
+  const message = l10n.t(
+    "Sidecars may stop first: {0}. A server that needs them can't shut down cleanly.",
+    namesText(names),
+  );
+  yield { code: 'sidecar-order', level: 'availability', message };
 }
 
 function* repairRisks(snapshot: Snapshot, pod: PodItem): Iterable<Risk> {

@@ -4,7 +4,13 @@ import { UserError } from '../../base/errors.ts';
 import { maskCredentials } from '../../base/mask.ts';
 import type { Api } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { imageAnnotation, REPAIR_LABEL, repairSince, STOPPED_IMAGE } from '../../state/objects/repair.ts';
+import {
+  hasOnlyStoppedImages,
+  imageAnnotation,
+  REPAIR_LABEL,
+  repairSince,
+  STOPPED_IMAGE,
+} from '../../state/objects/repair.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { missingError } from '../model/missingError.ts';
 import type { StepObject } from '../model/refs.ts';
@@ -13,7 +19,6 @@ import { endRepairHandler } from './endRepair.worker.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import {
   ephemeralState,
-  hasOnlyStoppedImages,
   isReadyForRepair,
   realContainers,
   runningContainers,
@@ -101,21 +106,34 @@ async function addOnce(
   await addDebugContainer(api, { object, container }, signal);
 }
 
-/** Includes the init containers that have completed, because they run again after a reboot of the node. */
+/** Refuses a ready pod, which would stay in its Services and its disruption budget while it stops. */
+export function readyRefusal({ metadata, status }: Pod): string | undefined {
+  const isReady = status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+  if (!isReady || repairSince(metadata?.labels) !== undefined) return undefined;
+  return l10n.t("Pod {0} is ready. Repair Pod is only for pods that aren't ready.", metadata?.name ?? '');
+}
+
 async function stopContainers(api: Api, object: StepObject, signal: AbortSignal | undefined): Promise<void> {
-  const pod = await readSame<Pod>(api, object, signal);
-  const since = repairSince(pod.metadata?.labels) ?? api.clock.date();
+  const options = { signal, isStrategic: true, readsAll: true };
+  const stopped = await patchSame(api, object, (pod) => stoppingPatch(pod, api.clock.date()), options);
+  if (stopped) assertCannotRestart(stopped);
+}
+
+/** Includes the init containers that have completed, because they run again after a reboot of the node. */
+function stoppingPatch(pod: Pod, now: number): object {
+  const message = readyRefusal(pod);
+  if (message) throw new UserError({ code: 'conflict', message, remedy: l10n.t('Nothing was stopped.') });
+  const since = repairSince(pod.metadata?.labels) ?? now;
   const images = realContainers(pod).map(({ name = '', image }) => [imageAnnotation(name), image] as const);
   const stopped = (containers?: readonly Json<V1Container>[]) =>
     containers?.map(({ name }) => ({ name, image: STOPPED_IMAGE }));
-  const patch = {
+  return {
     metadata: {
       labels: { [REPAIR_LABEL]: String(Math.floor(since / 1000)) },
       annotations: Object.fromEntries(images),
     },
     spec: { containers: stopped(pod.spec?.containers), initContainers: stopped(pod.spec?.initContainers) },
   };
-  assertCannotRestart((await patchSame(api, object, () => patch, { signal, isStrategic: true })) ?? pod);
 }
 
 function assertCannotRestart(pod: Pod): void {

@@ -76,6 +76,7 @@ export function explainPod(
   exclusions: readonly Reason[] = [],
 ): StateFacts {
   const repair = repairReason(pod);
+  if (repair && pod.hasRestoredImage) return { state: 'failing', reasons: [found('repair-undone')] };
   if (repair) return { state: 'notReady', reasons: [...nodeReasons(pod, sources.node), repair] };
   // These taints come and go with the network plugin or the node, and don't make a pod misscheduled.
   const others = exclusions.filter((reason) => !isNetworkTaint(reason) && !isDeparture(reason));

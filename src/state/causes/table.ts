@@ -959,6 +959,12 @@ const lifecycle = {
     summary: (why = '') => l10n.t("Can't stop the pod: {0}", why),
     remedy: () => l10n.t("Check the node's container runtime and network plugin."),
   },
+  'repair-undone': {
+    summary: () => l10n.t('Data at risk: image restored during repair'),
+    remedy: () =>
+      l10n.t('The server can run again. Stop your repair tools, then run Repair Pod again or Finish Repair.'),
+    command: 'finishRepair',
+  },
   'repair-stopping': {
     summary: (time = '') => l10n.t('Stopping for repair since {0}', time),
     remedy: () => l10n.t('Wait until the containers have stopped. Finish Repair starts the pod again.'),

@@ -240,6 +240,7 @@ export function podFacts(
     ports: pod.ports,
     updated,
     ...(role && { role }),
+    ...(readySince(pod) === undefined && { isUnready: true }),
     ...(repairSince(labels) !== undefined && { isInRepair: true }),
     ...(pod.claims.length > 0 && { claims: pod.claims }),
   };
@@ -260,6 +261,8 @@ export interface PodFacts {
   readonly ports: readonly PortFacts[];
   readonly updated: boolean;
   readonly role?: Role;
+  /** Follows the pod's Ready condition, whatever the state of its row. */
+  readonly isUnready?: true;
   readonly isInRepair?: true;
   /** Absent if there are none. */
   readonly claims?: readonly string[];

@@ -188,6 +188,8 @@ export interface Pod {
   /** `nodeName`, or the node that the DaemonSet controller selected for the pod. */
   readonly targetNode?: string;
   readonly hostNetwork?: true;
+  /** Set if the pod is in repair, but one of its containers can start again. */
+  readonly hasRestoredImage?: true;
   /** When the kubelet accepted the pod (ms since 1970). Set only in phase Pending. */
   readonly startedAt?: number;
   /** Set while the pod is being deleted. `graceEnd` is in ms since 1970. */

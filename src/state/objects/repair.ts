@@ -1,3 +1,6 @@
+import type { V1Container, V1Pod } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
+
 // A repair keeps all its state in the pod, so that any window can finish it.
 
 /** Marks a pod that is stopped for repair. The value is the start in seconds since 1970. Unlike annotations, labels are in every list. */
@@ -18,4 +21,14 @@ export function imageAnnotation(container: string): string {
 export function repairSince(labels: Readonly<Record<string, string | undefined>> = {}): number | undefined {
   const value = labels[REPAIR_LABEL];
   return value !== undefined && /^\d{1,11}$/.test(value) ? Number(value) * 1000 : undefined;
+}
+
+/** Returns whether the kubelet can't start any of a pod's own containers. */
+export function hasOnlyStoppedImages({ spec = {} }: Json<V1Pod>): boolean {
+  return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].every(hasStoppedImage);
+}
+
+/** A webhook may put a registry before the name, which stays invalid. */
+export function hasStoppedImage({ image = '' }: Pick<V1Container, 'image'>): boolean {
+  return image.split('/').at(-1)?.split(':')[0] === STOPPED_IMAGE;
 }

@@ -38,7 +38,7 @@ import type {
   ResourceAmounts,
   Meta,
 } from './objects.ts';
-import { REPAIR_LABEL, repairSince, STOPPED_REASON } from './repair.ts';
+import { hasOnlyStoppedImages, REPAIR_LABEL, repairSince, STOPPED_REASON } from './repair.ts';
 
 /** An object that is being built. For pods, optional fields are assigned, because spreading is several times slower. */
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
@@ -410,7 +410,10 @@ export function trimPod(raw: unknown): Pod {
   };
   const ephemeralClaims = ephemeralClaimsOfPod(meta.name, spec);
   if (ephemeralClaims.length > 0) trimmed.ephemeralClaims = ephemeralClaims;
-  if (repairSince(meta.labels) !== undefined) trimmed.containers = trimmed.containers.map(duringRepair);
+  if (repairSince(meta.labels) !== undefined) {
+    trimmed.containers = trimmed.containers.map(duringRepair);
+    if (!hasOnlyStoppedImages(pod)) trimmed.hasRestoredImage = true;
+  }
   if (spec?.hostNetwork) trimmed.hostNetwork = true;
   const startedAt = time(status?.startTime);
   if (startedAt !== undefined && trimmed.phase === 'Pending') trimmed.startedAt = startedAt;

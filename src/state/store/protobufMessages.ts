@@ -60,6 +60,7 @@ const probe: Message = {
 
 const container: Message = {
   1: ['name', 'string'],
+  2: ['image', 'string'],
   6: [
     'ports',
     { 1: ['name', 'string'], 3: ['containerPort', 'number'], 4: ['protocol', 'string'] },

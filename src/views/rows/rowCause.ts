@@ -74,6 +74,7 @@ function setSeverity(row: SetRow): RowSeverity {
   const cause = rowCause(row);
   if (!cause)
     return unready || row.rolling || row.outdated || row.deleting || ready < all ? 'progressing' : 'ok';
+  if (cause.code === 'repair-undone') return 'error';
   if (causeTypes[cause.code].isMild && !unready?.otherProblems) return 'warning';
   const needed = row.type === 'statefulset' ? Math.floor(all / 2) + 1 : 1;
   // A full volume doesn't turn a restart into an outage.

@@ -16,8 +16,9 @@ const isVague = ({ reasons: [first] }: StateFacts): boolean =>
 const SETTLED: ReadonlySet<MemberState> = new Set(['ready', 'waiting', 'excluded', 'loading', 'unknown']);
 
 /**
- * Finds the unready pod to mention in a set's row. Failed nodes come first, then other problems, then pods that are starting or
- * terminating. In a tie, the first pod wins if `isOrdered` is true. Otherwise, the pod in the worst state wins.
+ * Finds the unready pod to mention in a set's row. A restored image during a repair comes first, then failed
+ * nodes, then other problems, then pods that are starting or terminating. In a tie, the first pod wins if
+ * `isOrdered` is true. Otherwise, the pod in the worst state wins.
  */
 export function unready<P extends MemberStatus>(
   all: readonly P[],
@@ -26,7 +27,7 @@ export function unready<P extends MemberStatus>(
   view: StoreView,
 ): { readonly unready?: UnreadyMember } {
   const rank = (member: P): number =>
-    urgencyOf(member) * WORST_FIRST.length +
+    (member.pod?.hasRestoredImage ? -1 : urgencyOf(member)) * WORST_FIRST.length +
     (isOrdered ? 0 : WORST_FIRST.indexOf(member.state) + (isVague(member) ? 0.5 : 0));
   const unsettled = all
     .filter((member) => !SETTLED.has(member.state) || (member.state === 'ready' && isProblem(member)))

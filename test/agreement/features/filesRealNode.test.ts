@@ -70,6 +70,7 @@ describe('the files of volumes on a real node', { skip }, () => {
     const data = { name: 'data', mountPath: '/data' };
     const scratch = { name: 'scratch', mountPath: '/data/nested/my scratch' };
     const volumes = [{ name: 'scratch', emptyDir: { medium: 'Memory', sizeLimit: '1Mi' } }];
+    const neverReady = { readinessGates: [{ conditionType: 'example.com/never' }] };
     const securityContext = {
       runAsNonRoot: true,
       runAsUser: 70,
@@ -79,7 +80,7 @@ describe('the files of volumes on a real node', { skip }, () => {
     await cluster.create(
       space.name,
       restrictedSet('db', { ...IDLE, volumeMounts: [data, scratch] }, { volumes }),
-      restrictedSet('part', { ...IDLE, volumeMounts: [{ ...data, subPath: 'pg' }] }),
+      restrictedSet('part', { ...IDLE, volumeMounts: [{ ...data, subPath: 'pg' }] }, neverReady),
       restrictedSet('old', IDLE, { securityContext }),
       restrictedSet('gone', IDLE),
       distrolessSet('app'),
@@ -105,16 +106,16 @@ describe('the files of volumes on a real node', { skip }, () => {
     await assert.rejects(read(volume, '/name', newWorker({ readOnlyContexts: ['*'] })), /is read-only/);
   });
 
-  test('asks before deleting a file, offers Repair Pod, and needs a name in a protected context', async () => {
+  test('asks before deleting a file, keeps it on Enter, and needs a name in a protected context', async () => {
     const volume = await open('data-db-0');
     await create(volume, '/lock', true);
     const files = () => Promise.resolve({ refresh: () => undefined } as never);
     const deps = { ...commandDeps(newWorker({ protectedContexts: ['*'] })), files };
     const node = { open: { volume, consent: 'always' }, path: '/lock' };
-    for (const answers of [[], ['Repair Pod'], ['Delete', 'wrong']]) {
+    for (const answers of [[], ['Keep'], ['Delete', 'wrong']]) {
       fake.reset(...answers);
       await assert.rejects(deleteFile(deps, node), { code: 'cancelled' });
-      assert.deepEqual(fake.buttons, [['Repair Pod', 'Delete']]);
+      assert.deepEqual(fake.buttons, [['Keep', 'Delete']]);
     }
     assert.equal(await read(volume, '/lock'), 'new');
     fake.reset('Delete', 'data-db-0');

@@ -68,6 +68,9 @@ const podInRepair: Row = (context) => ({
 const container: Row = (context) => ({
   row: { type: 'container', name: 'main', pod: { context, ...known('Pod db-0') } },
 });
+const unreadyContainer: Row = (context) => ({
+  row: { type: 'container', name: 'main', pod: { context, ...known('Pod stuck-0') } },
+});
 const claim: Row = (context) => ({
   row: {
     type: 'claim',
@@ -110,7 +113,7 @@ const commands: Readonly<Record<string, Command>> = {
   'Delete Pod': { command: deletePod, arg: pod, answers: ['Delete'] },
   'Force Delete Pod': { command: forceDeletePod, arg: pod, answers: ['Force Delete', 'Force Delete'] },
   'Open Debug Container': { command: openDebugContainer, arg: container, answers: ['Add'] },
-  'Repair Pod': { command: repairPod, arg: container, answers: ['Stop Pod'] },
+  'Repair Pod': { command: repairPod, arg: unreadyContainer, answers: ['Stop Pod'] },
   'Finish Repair': { command: finishRepair, arg: podInRepair, answers: ['Finish Repair'] },
   Cordon: { command: cordonNode, arg: node, answers: ['Cordon'] },
   Uncordon: { command: uncordonNode, arg: node, answers: ['Uncordon'] },

@@ -40,20 +40,27 @@ const repair = async (name: string): Promise<Operation> => ({
   pod: await podRef(name),
   container: 'main',
 });
-const planFor = async (name: string, client = admin) => planWith(client, await repair(name));
+async function planFor(name: string, client = admin) {
+  await here.failProbe(name);
+  return planWith(client, await repair(name));
+}
 const refusalFor = async (name: string, client = admin) =>
   refusalOf(await planFor(name, client))?.message ?? '';
 const label = (name: string, labels: object) =>
   cluster.patch('pod', name, namespace, { metadata: { labels } });
 
-test('warns about a lost majority and about the primary', async () => {
-  await here.create('etcd', { replicas: 3, image: 'registry.k8s.io/etcd:3.5.21-0', spec: noClaims });
-  await label('etcd-0', { role: 'primary' });
-  assert.deepEqual(codesOf(await planFor('etcd-1')), ['repair']);
-  assert.match(riskOf(await planFor('etcd-0'), 'primary').message, /etcd-0/);
-  await here.failProbe('etcd-2');
-  assert.match(riskOf(await planFor('etcd-1'), 'majority').message, /1 of 3 ready pods/);
-  assert.deepEqual(codesOf(await planFor('etcd-2')), ['repair']);
+test('is refused for a ready pod, unless its repair has begun', async () => {
+  await here.create('ready', { spec: noClaims });
+  const operation = await repair('ready-0');
+  assert.match(refusalOf(await planWith(admin, operation))?.message ?? '', /^Pod ready-0 is ready/);
+  await label('ready-0', { [REPAIR_LABEL]: '1' });
+  assert.equal(refusalOf(await planWith(admin, operation)), undefined);
+});
+
+test('says that a native sidecar may stop first', async () => {
+  const initContainers = [{ name: 'proxy', image: 'proxy:1', restartPolicy: 'Always' }];
+  await here.create('meshed', { spec: noClaims, pod: { initContainers } });
+  assert.match(riskOf(await planFor('meshed-0'), 'sidecar-order').message, /proxy/);
 });
 
 test('warns about an operator', async () => {
@@ -151,6 +158,7 @@ function start(t: TestContext, operation: Operation, client = admin) {
 
 test('Repair Pod names a node that fails while it waits, and is then refused', async (t) => {
   await here.create('begun', onNode);
+  await here.failProbe('begun-0');
   const run = start(t, await repair('begun-0'));
   await run.shows(/^Checking that a shell can start/);
   await failNode(t);

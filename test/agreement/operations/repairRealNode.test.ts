@@ -4,6 +4,8 @@ import { testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { cancelled } from '../../../src/base/errors.ts';
+import { fileRequests } from '../../../src/features/files/protocol.ts';
+import { shellData, shellRequests } from '../../../src/features/shell/protocol.ts';
 import { changes, type ApiRequest } from '../../../src/kube/api/api.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { refusalOf } from '../../../src/plans/dialog/planText.ts';
@@ -12,11 +14,12 @@ import { viewRequests } from '../../../src/views/protocol.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { distrolessSet } from '../../support/distrolessSet.ts';
 import { RESTRICTED, restrictedContainer, restrictedSet } from '../../support/repairSets.ts';
+import { testVolume } from '../../support/testVolume.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { isReady, type Pod } from '../controllers.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 import { clientOf } from '../support.ts';
-import { performWith, planWith } from './clientSupport.ts';
+import { performWith, planWith, runSteps } from './clientSupport.ts';
 import { riskCodes } from './commandSupport.ts';
 
 const patiently: typeof eventually = (what, probe) => eventually(what, probe, 180_000);
@@ -24,7 +27,14 @@ const patiently: typeof eventually = (what, probe) => eventually(what, probe, 18
 /** Logs each of its writes, and keeps writing until it is killed. */
 const writer = (name: string): string =>
   `trap '' TERM; while :; do echo ${name} >> /data/writes; sleep 0.1; done`;
-const server = { command: ['sh', '-c', writer('server')], env: [{ name: 'MODE', value: 'on' }] };
+/** Passes only after a repair. */
+const readinessProbe = { exec: { command: ['grep', '-q', 'repair', '/data/writes'] }, periodSeconds: 1 };
+const server = {
+  command: ['sh', '-c', writer('server')],
+  env: [{ name: 'MODE', value: 'on' }],
+  readinessProbe,
+};
+const isRunning = (pod: Pod): boolean => runningContainers(pod).includes('main');
 const crashing = { command: ['sh', '-c', 'echo server >> /data/writes; grep -q repair /data/writes'] };
 /** Fails at once the first time, and then after writing for 20 seconds. */
 const slowRetry = `grep -q repair /data/writes && exit
@@ -94,7 +104,7 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
     [
       'a sidecar, and no grace period',
       restrictedSet('db', server, { initContainers: [sidecar], terminationGracePeriodSeconds: 0 }),
-      isReady,
+      isRunning,
     ],
     ['a crash loop', restrictedSet('db', crashLoop), hasRestarted],
     [
@@ -132,7 +142,7 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
     };
     const spec = { updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
     // The level `restricted` forbids host paths.
-    const world = await start(t, workload('DaemonSet', 'agent', { podSpec, spec }), isReady, {});
+    const world = await start(t, workload('DaemonSet', 'agent', { podSpec, spec }), isRunning, {});
     const { debugContainer } = await performWith(world.client, world.repair);
     await world.freeze(debugContainer);
     await world.write(debugContainer);
@@ -141,7 +151,7 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
   });
 
   test('continues after an interruption at each write, and shows the repair to a new window', async (t) => {
-    const world = await start(t, restrictedSet('db', server), isReady);
+    const world = await start(t, restrictedSet('db', server), isRunning);
     const { client, namespace, pod, repair } = world;
     const send = client.json.bind(client);
     const interruptAfter = async (operation: Operation, write: RegExp): Promise<void> => {
@@ -153,7 +163,6 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
       await assert.rejects(performWith(client, operation), { code: 'cancelled' });
       mock.restore();
     };
-    assert.ok(riskCodes(await planWith(client, repair)).includes('no-ready-pod'));
     for (const write of [/"check-/, /Stopped-For-Repair/, /"repair-/]) await interruptAfter(repair, write);
     await world.write((await performWith(client, repair)).debugContainer);
     assert.deepEqual((await planWith(client, repair)).steps, []);
@@ -179,11 +188,52 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
     assert.equal(await world.writers(), 'server repair server');
   });
 
+  test("doesn't stop a pod that has become ready since the plan", async (t) => {
+    const world = await start(t, restrictedSet('db', server), isRunning);
+    const plan = await planWith(world.client, world.repair);
+    await world.write('main');
+    await patiently('the pod is ready', async () => (await world.pods()).every(isReady));
+    await assert.rejects(runSteps(world.client, world.repair, plan), /db-0 is ready/);
+    assert.doesNotMatch(JSON.stringify(await world.pods()), /Stopped-For-Repair/);
+  });
+
+  test('raises an alarm if someone restores the image, and can stop the pod again', async (t) => {
+    const { client, namespace, pod, pods, repair, write } = await start(
+      t,
+      restrictedSet('db', server),
+      isRunning,
+    );
+    const image = (await pods())[0]?.spec?.containers?.[0]?.image;
+    const { debugContainer: container } = await performWith(client, repair);
+    await write(container);
+    const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
+    t.after(() => worker.dispose());
+    const volume = await testVolume(worker, namespace, 'data-db-0');
+    let output = '';
+    worker.client.on(shellData, ({ text }) => void (output += text));
+    const shell = { id: 'repair', pod: { ...volume, ...pod }, container, columns: 80, rows: 24 };
+    await worker.client.request(shellRequests.openShell, { ...shell, isRepair: true });
+    await patiently('the prompt', () => output.includes('$'));
+    assert.doesNotMatch(output, /Stop your repair tools/);
+
+    await cluster.must(['set', 'image', '-n', namespace, 'pod/db-0', `main=${image}`]);
+    assert.ok((await worker.client.request(fileRequests.use, volume)).usedBy);
+    await patiently('the alarm in the terminal', () => output.includes('Stop your repair tools'));
+    await patiently('the pod is ready', async () => (await pods()).every(isReady));
+    await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
+    await patiently('the alarm in the rows of the set and the pod', async () => {
+      const rows = (await worker.all('sets')).filter((row) => /Data at risk/.test(present(row).description));
+      return rows.map(({ type }) => type).join() === 'statefulset,ordinal';
+    });
+    await performWith(client, repair);
+    assert.deepEqual((await pods()).map(runningContainers), [[]]);
+  });
+
   test('stops nothing without a shell, or if admission rejects the pod', async (t) => {
     const { client, repair, pods, namespace } = await start(
       t,
-      distrolessSet('app', { securityContext: { runAsUser: 1 } }),
-      isReady,
+      distrolessSet('app', { securityContext: { runAsUser: 1 }, readinessProbe }),
+      isRunning,
       {},
     );
     await assert.rejects(performWith(client, repair), /lacks \/bin\/sh/);

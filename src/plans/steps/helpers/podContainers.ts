@@ -1,6 +1,6 @@
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
 import type { Json } from '../../../kube/api/types.ts';
-import { imageAnnotation, STOPPED_IMAGE } from '../../../state/objects/repair.ts';
+import { hasOnlyStoppedImages, hasStoppedImage, imageAnnotation } from '../../../state/objects/repair.ts';
 
 type Pod = Json<V1Pod>;
 
@@ -11,16 +11,6 @@ export function realContainers({ metadata, spec = {} }: Pod): readonly Json<V1Co
       ? { ...container, image: metadata?.annotations?.[imageAnnotation(container.name ?? '')] ?? '' }
       : container,
   );
-}
-
-/** Returns whether the kubelet can't start any of a pod's own containers. */
-export function hasOnlyStoppedImages({ spec = {} }: Pod): boolean {
-  return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].every(hasStoppedImage);
-}
-
-/** A webhook may put a registry before the name, which stays invalid. */
-function hasStoppedImage({ image = '' }: Json<V1Container>): boolean {
-  return image.split('/').at(-1)?.split(':')[0] === STOPPED_IMAGE;
 }
 
 /** Returns the names of the running containers, without ephemeral ones. */

@@ -69,6 +69,8 @@ interface PatchOptions {
   readonly subresource?: string | undefined;
   /** Adds the items of a list to the existing ones. */
   readonly isStrategic?: boolean;
+  /** Makes {@link patchSame} read the whole object instead of its metadata. */
+  readonly readsAll?: boolean;
 }
 
 /**
@@ -83,7 +85,7 @@ export function patchSame(
   options: PatchOptions = {},
 ): Promise<RawObject | undefined> {
   return retryOnConflict(async () => {
-    const live = await readSame(client, object, options.signal, METADATA);
+    const live = await readSame(client, object, options.signal, options.readsAll ? undefined : METADATA);
     const patch = patchOf(live);
     return patch && sendPatch(client, object, live, patch, options);
   });

@@ -26,6 +26,18 @@ const withClaims = setRow('statefulset', {
   volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }],
 });
 
+test("Repair Pod is offered for a pod that isn't ready, or whose repair has begun", () => {
+  const set = statefulSet();
+  const offered = [{}, { ready: false }, { labels: { 'kubesets/repair-since': '1' } }].map((options) => {
+    const sources = rowSources({ statefulsets: [set], pods: [pod('web-0', set, options)] });
+    return offers('repairPod', childRows(setRow('statefulset').key, sources)[0] ?? assert.fail());
+  });
+  assert.deepEqual(offered, [false, true, true]);
+  const unready = { member: 'web-0', isProblem: true, state: 'ready', reason: found('silent-exit') };
+  const restarting = { ...withClaims, unready } as Row;
+  assert.match(contextValueOf(commands, restarting, {}, rowCause(restarting)), /remedy:showPreviousLog/);
+});
+
 test('a read-only context offers only commands that change nothing', () => {
   const set = statefulSet();
   const sources = rowSources({ statefulsets: [set], pods: [pod('web-0', set)] });
@@ -34,7 +46,7 @@ test('a read-only context offers only commands that change nothing', () => {
   assert.ok(member);
   assert.equal(
     contextValueOf(commands, member, {}),
-    `${reading} openShell repairPod browseFiles deletePod forceDeletePod`,
+    `${reading} openShell browseFiles deletePod forceDeletePod`,
   );
   assert.equal(contextValueOf(commands, member, { readOnly: true }), reading);
   assert.equal(
@@ -186,7 +198,7 @@ const manager = [undefined, { type: 'operator' }];
 const podFields = {
   state: ['ready'],
   set: [{ kind: 'StatefulSet' }],
-  pod: [undefined, { claims: ['data'] }, { claims: ['data'], isInRepair: true }],
+  pod: [undefined, { claims: ['data'], isUnready: true }, { claims: ['data'], isInRepair: true }],
 };
 const mongoDB = { type: 'forward', system: 'mongodb', state: { type: 'listening' } };
 

@@ -12,6 +12,15 @@ interface EmptyVolume {
   readonly isCertain?: boolean;
 }
 
+interface TemporaryPod {
+  readonly image: string;
+  readonly user: number;
+  readonly claim: string;
+  readonly readOnly: boolean;
+  readonly seconds: number;
+  readonly hours: number;
+}
+
 /** The risks that planners add to their own steps. */
 export const stepRiskTypes = {
   'eviction-blocked': defineRisk<Objects & { problem: string }>({
@@ -222,5 +231,54 @@ export const stepRiskTypes = {
         pod,
         objectsText(objects),
       ),
+  }),
+  'temporary-pod': defineRisk<TemporaryPod>({
+    meaning: 'How the pod of [Browse Files](files.md) runs, and when it ends',
+    level: 'other',
+    message: ({ image, user, claim, readOnly, seconds, hours }) =>
+      sentences(
+        l10n.t('Its pod runs {0} as user {1}, and mounts {2}.', image, String(user), claim),
+        l10n.t(
+          'It ends when you close the volume or another pod needs it, {0} seconds after this window disconnects, or after {1} hours.',
+          seconds,
+          hours,
+        ),
+        readOnly &&
+          l10n.t('The volume is read-only, because the cluster adds an fsGroup that would change its files.'),
+      ),
+  }),
+  repair: defineRisk<{ pod: string; node: string; isCordoned: boolean | undefined }>({
+    meaning: 'What can end a [repair](repair.md) early',
+    level: 'availability',
+    message: ({ pod, node, isCordoned }) =>
+      sentences(
+        l10n.t(
+          '{0} stays down until Finish Repair re-creates it. A rollout, a drain or an operator could restart it on half-repaired data.',
+          pod,
+        ),
+        isCordoned && l10n.t('Node {0} is cordoned, so it may be drained soon.', node),
+      ),
+  }),
+  'other-writers': defineRisk<Objects>({
+    meaning: 'Other pods use the claims of a pod that is stopped for repair',
+    level: 'data',
+    headline: () => l10n.t('Other pods may write to its volume.'),
+    message: ({ objects }) =>
+      l10n.t('These pods use the same volume, and keep running: {0}.', objectsText(objects)),
+  }),
+  'sidecar-order': defineRisk<{ names: Names }>({
+    meaning: 'A repair may stop native sidecars before the server',
+    level: 'availability',
+    message: ({ names }) =>
+      l10n.t(
+        "Sidecars may stop first: {0}. A server that needs them can't shut down cleanly.",
+        namesText(names),
+      ),
+  }),
+  'repair-terminal': defineRisk({
+    meaning: '_Finish Repair_ ends the terminal',
+    level: 'availability',
+    message: () =>
+      l10n.t('Programs in its terminal are killed, and files outside persistent volumes are lost.'),
   }),
 };

@@ -7,6 +7,7 @@ import { runSteps } from './clientSupport.ts';
 import { changedPlan, commandDeps, perform, planOf, stepLabels } from './commandSupport.ts';
 import { editWorld, setNamedDb } from './editSupport.ts';
 import { answering, crash, onDelete, Scenario, withImage } from './scenarioSupport.ts';
+import { makePlan } from '../../../src/operations/planners.worker.ts';
 
 const { restart } = await import('../../../src/operations/rollout/restart.ui.ts');
 
@@ -74,7 +75,7 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
       '$&\n$1envFrom: [{secretRef: {name: missing}}]',
     ]);
     assert.deepEqual(await replaced(withoutSecret), []);
-    const plan = await planOf(worker, operations.edit);
+    const plan = await makePlan(client, operations.edit);
     assert.ok(stepLabels(plan).includes('deletePod Pod db-0'));
     await crash(cluster, namespace, 'db-0', runningFor(60_000));
     await runSteps(client, plan);

@@ -3,6 +3,7 @@ import type { V1Container, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Json } from '../../kube/api/types.ts';
 import type { OperationOf } from '../operation.ts';
+import { isRefusal } from '../../plans/dialog/riskTypes.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
 import { trySteps } from '../../plans/preflight/trySteps.worker.ts';
 import { realContainers } from '../../plans/steps/helpers/podContainers.ts';
@@ -25,8 +26,8 @@ export async function planDebug(snapshot: Snapshot, operation: OperationOf<'debu
   if (pod.spec?.ephemeralContainers?.some((one) => one.name === name))
     return { steps: [], debugContainer: name };
   const step = { type: 'addDebugContainer', object, container: { name, ...container } } as const;
-  const rejection = (await trySteps(snapshot, [step])).risks?.find(({ code }) => code === 'rejected');
-  if (!rejection) return { steps: [step], risks, debugContainer: name };
+  const rejection = (await trySteps(snapshot, [step])).risks?.find(isRefusal);
+  if (rejection?.code !== 'rejected') return { steps: [step], risks, debugContainer: name };
   // Pod Security checks the whole pod again, which may be older than the namespace's level.
   const remedy = rejection.message.includes('violates PodSecurity')
     ? l10n.t(

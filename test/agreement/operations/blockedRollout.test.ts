@@ -67,7 +67,7 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
   }
 
   test("keeps a pod whose successor can't start, or that recovers just before its deletion", async (t) => {
-    const { namespace, worker, scenario, edit, operations, replaced } = await blocked(t);
+    const { namespace, scenario, edit, operations, replaced } = await blocked(t);
     const uid = await scenario.uid('pod', 'db-0');
     await crash(cluster, namespace, 'db-0');
     const withoutSecret = edit.replacing([

@@ -193,7 +193,7 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
     const plan = await planWith(world.client, world.repair);
     await world.write('main');
     await patiently('the pod is ready', async () => (await world.pods()).every(isReady));
-    await assert.rejects(runSteps(world.client, world.repair, plan), /db-0 is ready/);
+    await assert.rejects(runSteps(world.client, plan), /db-0 is ready/);
     assert.doesNotMatch(JSON.stringify(await world.pods()), /Stopped-For-Repair/);
   });
 

@@ -147,7 +147,7 @@ test('the plan has the context, the server and the kubectl commands', async () =
   await assert.rejects(result, canceled);
   const [header = '', ...sections] = opened.join().split('\n\n');
   assert.match(header, /^Context ctx \(https:\/\/test\), namespace shop$/m);
-  assert.deepEqual(sections.at(-1)?.split('\n'), [
+  assert.deepEqual(sections.at(-1)?.trimEnd().split('\n'), [
     'kubectl',
     '  kubectl --context ctx -n shop delete pod/db-0 &&',
     '  kubectl --context ctx -n shop delete pod/db-1',

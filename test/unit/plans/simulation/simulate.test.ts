@@ -107,7 +107,7 @@ for (const { kind, resource } of [types.Claim, types.Pod, types.Volume]) {
     const { risks } = predicted([set, ...others.filter((one) => one.kind !== kind)], scale(2), { unchecked });
     assert.deepEqual(
       risks.map(({ level, code }) => `${level} ${code}`),
-      ['data data-loss', 'data unchecked'],
+      ['data data-loss', namespace ? 'data unchecked' : 'detail unchecked'],
     );
     assert.ok(risks[1]?.message.includes(`${resource}: no permission`));
   });

@@ -102,12 +102,13 @@ journey(
     await window.until('web', /2\/2 ready/);
     await window.idle();
     assert.equal(await ask(parseInt(all), 'ping'), undefined);
-    await status('1 port forward paused').click();
-    await window.choose(`${namespace}/web`);
+    await window.view(view).getByRole('button', { name: 'Resume Port Forwards' }).waitFor();
+    await status('2 port forwards paused').click();
+    await window.choose(all.replace('web', `${namespace}/web`));
     await window.milestone('paused');
     await window.page.getByRole('button', { name: 'OK', exact: true }).click();
     await answers(all);
-    await status('2 port forwards').waitFor();
+    await status('paused').waitFor({ state: 'detached' });
     await window.inline(all, 'Stop Port Forward', view);
     await status('port forward').waitFor({ state: 'detached' });
     await window.noToasts();

@@ -159,9 +159,7 @@ export class ForwardClient {
     const all = [...forwards];
     for (const [id, forward] of all) this.#forwards.set(id, forward);
     const lost: Restored['lost'][number][] = [];
-    const reserved = all.flatMap(([, { identity, localPort, memberPorts = {} }]) =>
-      identity.member.type === 'set' ? Object.values(memberPorts) : [localPort],
-    );
+    const reserved = all.flatMap(([, forward]) => localPortsOf(forward));
     const restore = async (some: typeof all, isExact: boolean): Promise<typeof all> => {
       const taken: typeof all = [];
       const start = async ([id, forward]: (typeof all)[number]): Promise<void> => {
@@ -206,6 +204,11 @@ export class ForwardClient {
     if (!this.#forwards.delete(id)) await this.#worker.request(forwardRequests.stopForward, { id: row.id });
     else this.#remember(forward, row);
   }
+}
+
+export function localPortsOf({ localPort, memberPorts = {} }: StartForward): readonly number[] {
+  const ports = Object.values(memberPorts);
+  return ports.length > 0 ? ports : [localPort];
 }
 
 /** Returns the notice that the views show after a crash of the worker. */

@@ -4,6 +4,7 @@ import { withoutIcons } from '../../base/visible.ts';
 import { viewIds, type CommandId } from '../../host/contributions.ts';
 import { rowsChanged } from '../../views/protocol.ts';
 import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
+import { localPortsOf } from './forwardClient.ts';
 import { forwardRequests } from './protocol.ts';
 import type { RestoreDeps } from './restoreForwards.ui.ts';
 
@@ -31,7 +32,7 @@ export function showForwardStatus({ worker, forwards, log }: Omit<RestoreDeps, '
     open.show();
   };
   const updatePaused = (): void => {
-    const { size } = forwards.postponed;
+    const size = [...forwards.postponed.values()].flatMap(localPortsOf).length;
     void vscode.commands.executeCommand('setContext', 'kubesets.hasForwards', forwards.isUsed || size > 0);
     void vscode.commands.executeCommand('setContext', 'kubesets.hasPausedForwards', size > 0);
     if (size === 0) return paused.hide();

@@ -4,9 +4,9 @@ import { notify } from '../../host/notify.ts';
 import { pickMany, type Choice } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { memberLabel } from '../../state/members/member.ts';
-import { conflictText } from '../../views/text/forwardText.ts';
+import { conflictText, portsText } from '../../views/text/forwardText.ts';
 import type { Views } from '../tree/views.ui.ts';
-import { lostForwardsText, type ForwardClient } from './forwardClient.ts';
+import { localPortsOf, lostForwardsText, type ForwardClient } from './forwardClient.ts';
 import { forwardRequests } from './protocol.ts';
 
 export interface RestoreDeps {
@@ -57,11 +57,12 @@ export async function resumeForwards(deps: RestoreDeps): Promise<void> {
 }
 
 export function pausedChoices({ postponed }: ForwardClient): readonly (Choice & { readonly id: string })[] {
-  return [...postponed].map(([id, { localPort, identity }]) => {
-    const { context, namespace, member, remotePort } = identity;
+  return [...postponed].map(([id, forward]) => {
+    const { context, namespace, member, remotePort } = forward.identity;
     const target = member.type === 'set' ? member.set : memberLabel(member);
     const description = vscode.l10n.t('Paused · context {0}', context);
-    return { id, label: `${localPort} → ${namespace}/${target}:${remotePort}`, description };
+    const ports = portsText(localPortsOf(forward));
+    return { id, label: `${ports} → ${namespace}/${target}:${remotePort}`, description };
   });
 }
 

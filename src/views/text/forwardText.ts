@@ -104,7 +104,7 @@ function goneLines(state: ForwardState): readonly string[] {
 }
 
 /** Returns ports as ranges, such as `8080–8082, 8090`. */
-function portsText(ports: readonly number[]): string {
+export function portsText(ports: readonly number[]): string {
   const ranges: [first: number, last: number][] = [];
   for (const port of [...ports].sort((a, b) => a - b)) {
     const range = ranges.at(-1);

@@ -13,7 +13,7 @@ import type { Snapshot } from './snapshot.worker.ts';
 
 type Resource = RawObject & { readonly spec?: Readonly<Record<string, unknown>> };
 
-/** `unknown` means that the user may not read the resource, or that the server doesn't answer for its kind. */
+/** `unknown` means that the user may not read the resource, or that the server doesn't answer. */
 type Reading = Resource | 'gone' | 'unknown';
 
 /** The time limit (ms) for a custom resource, because its conversion webhook may never answer. */

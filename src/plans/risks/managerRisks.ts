@@ -19,15 +19,13 @@ interface ManagedChange {
 
 /** Returns the managed objects that the steps change. Replacing pods leaves a manager nothing to undo. */
 export function* managedChanges({ steps, model }: SimulatedChange): Iterable<ManagedChange> {
-  const writes = Map.groupBy(
-    steps.filter((step) => !isRestart(step)),
-    ({ object }) => object.uid,
-  );
+  const writes = Map.groupBy(steps, ({ object }) => object.uid);
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
   for (const [item, { isDeleted, successor, changes = [] }] of model.fates) {
     const ownSteps = writes.get(item.uid);
     const before = model.state.items.get(item.uid)?.raw;
-    if (!ownSteps || !before || !(isDeleted || successor || changes.length > 0)) continue;
+    if (!ownSteps || !before || ownSteps.some(isRestart)) continue;
+    if (!isDeleted && !successor && changes.length === 0) continue;
     const mayConflict = isSet(item) && !isDeleted && !steps.some(({ type }) => type === 'apply');
     const manager = managerOf(item.kind, item.raw.metadata) ?? (mayConflict && serverSideKubectl(before));
     if (!manager || (manager.type === 'operator' && (!isSet(item) || isAlsoDeleted(model, manager))))

@@ -12,7 +12,7 @@ function custom(group: string, kind: string, name: string, metadata: object = {}
   return itemOf(type, { metadata: { namespace: 'shop', name, uid: `${kind} ${name}`, ...metadata }, spec });
 }
 
-/** Returns a function that lists the claims of a risk. Enter must not confirm it, and Retain must be offered. */
+/** Returns a function that lists the claims of a risk to data whose volumes aren't retained. */
 function claimsOfRisk(code: string) {
   return (...args: Parameters<typeof predicted>): readonly string[] => {
     const risks = predicted(...args).risks.filter((risk) => risk.code === code);

@@ -183,9 +183,7 @@ function retainDecision({ question, plan }: Asked): Decision | undefined {
   // Replace Volume already retains the volumes that it can.
   const isSideEffect =
     !isMeant && operation.type !== 'replaceVolume' && plan.effects.some(({ cause }) => cause === 'reclaim');
-  const isAtRisk = plan.risks.some(
-    (risk) => 'areVolumesRetained' in risk && !risk.areVolumesRetained && risk.objects.length > 0,
-  );
+  const isAtRisk = plan.risks.some((risk) => 'canRetain' in risk && risk.canRetain);
   if (action === undefined || operation.retainVolumes || !(isSideEffect || isAtRisk)) return undefined;
   return {
     placeHolder: vscode.l10n.t('Select what happens to the data if a volume claim is deleted'),
@@ -208,7 +206,7 @@ function messageOf({ question, plan, cluster }: Asked): string {
 }
 
 function titleOf(asked: Asked): string {
-  return dialogTitle(questionWith(asked.plan.extras, messageOf(asked)), asked.plan);
+  return dialogTitle(messageOf(asked), asked.plan);
 }
 
 /** Offers to open the resource of an operator, and throws. */

@@ -81,13 +81,24 @@ const mostDurable = (mounts: readonly (Mount | undefined)[]): Mount | undefined 
 
 /** Returns the mounts with a pod's data. Without a known data directory, the most durable kind counts. */
 export function dataMounts(containers: readonly ContainerStorage[]): readonly Mount[] {
-  const known = containers.flatMap(({ data }) => data?.mount ?? []);
+  const known = containers.flatMap(serverMounts);
   const others = containers.flatMap(({ mounts, isStateless }) => (isStateless ? [] : mounts));
   if (known.length > 0) return known;
   const claims = others.filter(({ storage, path }) => storage === 'claim' && !/\/logs?(?:\/|$)/.test(path));
   if (claims.length > 0) return claims;
   const candidates = others.filter(({ mayHoldData, storage }) => mayHoldData && storage !== 'claim');
   return candidates.some(isPersistent) ? candidates.filter(isPersistent) : candidates;
+}
+
+/** Returns the mount with a server's data, and those with its further directories, such as a transaction log. */
+function serverMounts({ image, data, mounts, paths }: ContainerStorage): readonly Mount[] {
+  if (!data?.mount) return [];
+  const setting = paths.find(({ value }) => value === data.path)?.name;
+  const listed = paths.filter(({ name }) => name === setting).map(({ value }) => value);
+  const directories = [...(imageFacts(image)?.dataPaths.slice(1) ?? []), ...listed];
+  const isUsed = ({ path, mayHoldData }: Mount): boolean =>
+    directories.includes(path) || (mayHoldData && contains(data.path, path));
+  return mounts.filter((mount) => mount === data.mount || isUsed(mount));
 }
 
 function describe(container: unknown, volumes: readonly unknown[], pod: PodIdentity): ContainerStorage {
@@ -175,11 +186,31 @@ function locate(container: ServerContainer): DataLocation | undefined {
   const own = mountAt(visible, path);
   const nearest = mostDurable([own, ...candidates.filter((mount) => contains(path, mount.path))]);
   // For another image or program, only a volume at the directory suggests that it is used.
-  const isServer = (layout.isExact || isSet) && startOf(container, layout) !== 'other';
+  const isServer = mayRunServer(container, layout, isSet);
   if (!isServer && !nearest && !hasUsualMount(container)) return undefined;
   const isCertain = isServer && directory.isCertain && nearest === own;
-  const mount = nearest ?? (isCertain || isSet ? undefined : mostDurable(candidates));
+  const mount = nearest ?? (directory.isProbablyMoved ? mostDurable(candidates) : undefined);
   return { facts: server.facts, path, mount, storage: mount?.storage ?? 'container', unresolved, isCertain };
+}
+
+function mayRunServer(container: ServerContainer, layout: DataLayout, hasDirectory: boolean): boolean {
+  if (startOf(container, layout) !== 'other') return layout.isExact || hasDirectory;
+  return hasDirectory && programsOf(container.server).some((name) => name.endsWith('.sh'));
+}
+
+/** Returns whether a file, a ConfigMap or a setting suggests that a volume at another path has the data. */
+function hasSignsOfMove(container: ServerContainer, layout: DataLayout): boolean {
+  const { server, fields, settings } = container;
+  const isHiddenInScript =
+    startOf(container, layout) !== 'direct' &&
+    !programsOf(server).some((name) => layout.programs.includes(name));
+  const envFrom = itemsOf(fields['envFrom']).filter((source) => !fieldsOf(source)['secretRef']);
+  const others = settings.filter(({ value }) => !value.endsWith('.log'));
+  return (
+    isHiddenInScript ||
+    hasConfigFile(container) ||
+    mayBeSet({ ...container, fields: { envFrom }, settings: others }, layout)
+  );
 }
 
 /** A volume at the old path of PostgreSQL shows that a copy of the image follows the official one. */
@@ -207,10 +238,12 @@ function startOf(
   return named.some(startsServer) ? 'script' : 'other';
 }
 
-function directoryOf(
-  container: ServerContainer,
-  layout: DataLayout,
-): (Pick<DataLocation, 'path' | 'unresolved' | 'isCertain'> & { isSet: boolean }) | undefined {
+interface Directory extends Pick<DataLocation, 'path' | 'unresolved' | 'isCertain'> {
+  readonly isSet: boolean;
+  readonly isProbablyMoved?: boolean;
+}
+
+function directoryOf(container: ServerContainer, layout: DataLayout): Directory | undefined {
   const { server, settings, fields } = container;
   const setting = layout.settings
     .map((name) => settings.findLast((other) => other.name === name))
@@ -223,8 +256,20 @@ function directoryOf(
   const usesWorkingDir = ['redis', 'valkey'].includes(imageFacts(server.image)?.system ?? '');
   const path = (usesWorkingDir && textOf(fields['workingDir'])) || layout.directory;
   if (path === undefined) return undefined;
-  const isCertain = isDirect && !setting && !hasConfigFile(container) && !mayBeSet(container, layout);
-  return { path: cleanPath(path), isSet: false, unresolved: setting?.value, isCertain };
+  const byDefault = { path: cleanPath(path), isSet: false };
+  if (setting)
+    return { ...byDefault, unresolved: withKey(setting, fields), isCertain: false, isProbablyMoved: true };
+  const isCertain = isDirect && !hasConfigFile(container) && !mayBeSet(container, layout);
+  return { ...byDefault, isCertain, isProbablyMoved: hasSignsOfMove(container, layout) };
+}
+
+/** Adds the key that a variable takes its value from. The object's name may only have a new hash. */
+function withKey(setting: Setting, { env }: ServerContainer['fields']): string {
+  const variable = itemsOf(env)
+    .map(fieldsOf)
+    .find(({ name }) => name === setting.name);
+  const { configMapKeyRef, secretKeyRef } = fieldsOf(variable?.['valueFrom']);
+  return [setting.value, textOf(fieldsOf(configMapKeyRef ?? secretKeyRef)['key'])].join();
 }
 
 function hasConfigFile({ server: { words, env, image }, mounts }: ServerContainer): boolean {

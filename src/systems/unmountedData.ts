@@ -1,5 +1,6 @@
 import type { ContainerStorage } from './dataLocation.ts';
-import { imageFacts, imageOf } from './images.ts';
+import { dataLayout, imageFacts, imageOf } from './images.ts';
+import { fieldsOf, itemsOf, textOf } from './server.ts';
 import { addressOf, contains, isPersistent, mountAt, type Mount } from './mounts.ts';
 
 /** A mount whose files still exist, but no longer where the container looks for them. */
@@ -22,7 +23,8 @@ export function unmountedData(before: Containers, after: Containers): readonly U
         const successors = namesake
           ? [namesake]
           : added.filter((next) => hasSameImage(old, next) || reaches(next, mount));
-        if (successors.some((next) => keeps(old, next, mount))) return [];
+        if (successors.some((next) => !mayLookElsewhere(old, next, mount) && keeps(old, next, mount)))
+          return [];
         const isGone = !after.some((next) => reaches(next, mount));
         const isServer = old.data?.mount === mount;
         // A removed sidecar takes nothing from the pod, unless it had a claim to itself.
@@ -61,12 +63,21 @@ function reaches({ mounts }: ContainerStorage, mount: Mount): boolean {
     .some((address) => contains(address, wanted) || contains(wanted, address));
 }
 
+/** Returns whether something that can't be read decides if a server still finds its data. */
+function mayLookElsewhere(old: ContainerStorage, next: ContainerStorage, mount: Mount): boolean {
+  const { data } = old;
+  if (data?.mount !== mount) return false;
+  if (!next.data) return data.isCertain && !hasSameImage(old, next);
+  if (data.unresolved !== next.data.unresolved) return true;
+  const isGuessed = !contains(mount.path, data.path) && !contains(data.path, mount.path);
+  return isGuessed && !next.data.isCertain && next.data.mount?.path !== mount.path;
+}
+
 /** Returns whether the next container finds the data that the old one has in a mount. */
 function keeps(old: ContainerStorage, next: ContainerStorage, mount: Mount): boolean {
   if (!old.data || !next.data) return keepsPaths(old, next, mount);
   const [from, to] = [old.data.path, next.data.path];
   const staysMounted = next.data.mount?.source === mount.source;
-  if (old.data.mount === mount && old.data.unresolved !== next.data.unresolved) return false;
   if (mountAt(old.mounts, from) === mount && isPersistent(old.data)) {
     // A further directory, such as that of a transaction log, can be on the same volume.
     const others = directoriesOf(old).filter((path) => path !== from && mountAt(old.mounts, path) === mount);
@@ -126,4 +137,20 @@ function hasSameFiles(old: ContainerStorage, from: string, next: ContainerStorag
     const address = addressOf(old.mounts, from + rest);
     return address === undefined || address === addressOf(next.mounts, to + rest);
   });
+}
+
+/** Returns the keys of a ConfigMap or Secret from which a container takes its data directory. */
+export function dataDirectoryKeys(container: unknown, kind: string, name: string): readonly unknown[] {
+  const { image, env, envFrom } = fieldsOf(container);
+  const { settings = [] } = dataLayout(textOf(image) ?? '', false, []) ?? {};
+  const source = kind === 'Secret' ? 'secret' : 'configMap';
+  const readsAll = itemsOf(envFrom).some(
+    (entry) => fieldsOf(fieldsOf(entry)[`${source}Ref`])['name'] === name,
+  );
+  const references = itemsOf(env)
+    .map(fieldsOf)
+    .filter((variable) => settings.includes(textOf(variable['name']) ?? ''))
+    .map(({ valueFrom }) => fieldsOf(fieldsOf(valueFrom)[`${source}KeyRef`]))
+    .filter((reference) => reference['name'] === name);
+  return [...(readsAll ? settings : []), ...references.map(({ key }) => key)];
 }

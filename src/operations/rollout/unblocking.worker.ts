@@ -81,8 +81,10 @@ async function unblock(
  * replaces them (kubernetes/kubernetes#67250).
  */
 function awaitedPods(snapshot: Snapshot, { set, initial, update }: Rollout): readonly PodItem[] {
-  const { podManagementPolicy, updateStrategy, partition } = trimStatefulSet(set.raw);
-  if (update === initial || podManagementPolicy === 'Parallel' || updateStrategy !== 'RollingUpdate')
+  const { podManagementPolicy, updateStrategy, partition, maxUnavailable } = trimStatefulSet(set.raw);
+  if (update === initial || updateStrategy !== 'RollingUpdate') return [];
+  // With Parallel, it waits only in the versions in which such pods use up maxUnavailable.
+  if (podManagementPolicy === 'Parallel' && (maxUnavailable === undefined || snapshot.minorVersion >= 37))
     return [];
   return byOffset(snapshot, set).flatMap(({ pod, offset }) =>
     offset >= partition && revisionOf(pod) !== update ? pod : [],

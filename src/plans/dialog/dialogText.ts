@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { sentence } from '../../base/text.ts';
 import { visible } from '../../base/visible.ts';
+import { questionWith } from './extrasText.ts';
 import { effectLines, readinessLines } from './planText.ts';
 import type { Plan } from '../plan.ts';
 import type { DescribedRisk } from './riskTypes.ts';
@@ -58,9 +59,9 @@ export function placeOf(plan: Plan, label: string): string {
   return l10n.t('{0} (namespace {1})', cluster, shortened(namespace, MAX_PLACE_NAME_LENGTH));
 }
 
-/** Returns the title of a dialog: the question, and the worst consequence if the plan is dangerous. */
+/** Returns the title of a dialog: the question, the extras, and the worst consequence if the plan is dangerous. */
 export function dialogTitle(question: string, plan: Plan): string {
-  const start = shortened(question, MAX_QUESTION_LENGTH);
+  const start = questionWith(plan.extras, shortened(question, MAX_QUESTION_LENGTH));
   const headline = headlineOf(plan);
   return headline === undefined ? start : `${sentence(start)} ${shortened(headline, MAX_HEADLINE_LENGTH)}`;
 }

@@ -20,6 +20,7 @@ export interface KnownRule {
 export interface ClaimValues {
   readonly objects: readonly ObjectRef[];
   readonly areVolumesRetained: boolean;
+  readonly canRetain?: boolean;
   /** False if some claims or volumes are unknown, so that they can't be retained. */
   readonly areVolumesKnown: boolean;
 }
@@ -27,7 +28,7 @@ export interface ClaimValues {
 export interface Managed {
   /** `kubectl` stands for its server-side apply, which conflicts with a change just as Helm's does. */
   readonly manager: Manager | { readonly type: 'kubectl' };
-  readonly action: 'delete' | 'recreate' | 'update';
+  readonly action: 'delete' | 'recreate' | 'update' | 'replacePods';
 }
 
 export const managerRiskTypes = {
@@ -61,7 +62,8 @@ export const managerRiskTypes = {
   }),
   managed: defineRisk<Managed & { state: OperatorState | undefined }>({
     meaning: 'A [manager](plans.md#managers) may undo the change, or fail because of it',
-    level: 'other',
+    level: ({ manager, action }) =>
+      action === 'replacePods' && manager.type !== 'operator' ? 'detail' : 'other',
     message: ({ manager, action, state }) => managedText(manager, action, state),
   }),
 };
@@ -96,6 +98,11 @@ export function managerName(manager: Managed['manager']): string {
 
 function managedText(manager: Managed['manager'], action: Managed['action'], state?: OperatorState): string {
   const name = managerName(manager);
+  if (action === 'replacePods')
+    return sentences(
+      l10n.t('Managed by {0}.', name),
+      manager.type === 'operator' && l10n.t('Its operator may replace pods at the same time.'),
+    );
   if (state?.type === 'gone') return l10n.t('Managed by {0}, which no longer exists.', name);
   if (state?.type === 'terminating') return l10n.t('Managed by {0}, which is being deleted.', name);
   if (state?.type === 'paused')

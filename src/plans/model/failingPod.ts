@@ -1,7 +1,13 @@
-import type { V1ContainerStateTerminated, V1ContainerStatus, V1Pod } from '@kubernetes/client-node';
+import type {
+  V1ContainerStateTerminated,
+  V1ContainerStatus,
+  V1Pod,
+  V1PodSpec,
+} from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 import { NORMAL_WAITS } from '../../state/members/podState.ts';
 import { repairSince } from '../../state/objects/repair.ts';
+import { serverOf } from '../../systems/server.ts';
 
 type Status = Json<V1ContainerStatus>;
 
@@ -26,11 +32,18 @@ export function isFailing({ metadata = {}, spec, status = {} }: Json<V1Pod>, now
   const passesProbe = ({ name, ready }: Status) =>
     ready && spec?.containers?.some((container) => container.name === name && container.readinessProbe);
   const others = containers.filter((container) => passesProbe(container) || !keepsFailing(container, now));
-  const isAtWork = ({ name, state, ready }: Status) =>
-    state?.running && (!ready || name === spec?.containers?.[0]?.name);
+  const isAtWork = ({ name, state, ready }: Status) => state?.running && (!ready || mayServe(spec, name));
   if (others.length < containers.length) return !others.some(isAtWork);
   const hasNeverRun = status.phase === 'Pending' && containers.every(({ state }) => state?.waiting);
   return hasNeverRun && now - time(metadata.creationTimestamp) > START_MS;
+}
+
+/** Returns whether a container is the first one, a known server, or one that can write to a claim. */
+function mayServe({ containers = [], volumes = [] }: Json<V1PodSpec> = {}, name?: string): boolean {
+  const container = containers.find((other) => other.name === name);
+  const claims = volumes.filter((volume) => volume.persistentVolumeClaim).map((volume) => volume.name);
+  const writes = container?.volumeMounts?.some((mount) => !mount.readOnly && claims.includes(mount.name));
+  return container === containers[0] || writes === true || serverOf(container) !== undefined;
 }
 
 /** A crash loop begins with the second crash, and passes through all three states. */
@@ -41,7 +54,7 @@ function keepsFailing({ state = {}, lastState, ready, restartCount = 0 }: Status
   if (terminated) return !ready && restartCount > 0 && duration(terminated) < STABLE_MS;
   if (!running || !lastState?.terminated || restartCount < 2) return false;
   const lastRun = duration(lastState.terminated);
-  return lastRun < STABLE_MS && now - time(running.startedAt) < Math.min(lastRun + START_MS, RECOVERY_MS);
+  return lastRun < RECOVERY_MS && now - time(running.startedAt) < Math.min(lastRun + START_MS, RECOVERY_MS);
 }
 
 /** A container that couldn't be started has the start time 0. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
-import { isSet, type Item } from '../model/item.ts';
+import { isSet, type Item, nameKey } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Prediction } from './prediction.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
@@ -76,6 +76,14 @@ export function* managerRisks(prediction: Prediction): Iterable<Risk> {
       const values = { action, isScaled: growth !== 0, takesClaims: deletesClaims(before, 'whenDeleted') };
       yield { code: 'managed', level: 'refusal', message: refusalText(manager, values), objects: [item] };
     } else yield { code: 'managed', manager, action, state };
+  }
+  for (const { set } of prediction.rollouts) {
+    const manager = managerOf(set.kind, set.raw.metadata);
+    const isChanged = prediction.steps.some(
+      (step) => nameKey(step.object) === nameKey(set) && !isRestart(step),
+    );
+    if (manager && !isChanged && !set.isTerminating)
+      yield { code: 'managed', manager, action: 'replacePods', state: undefined };
   }
 }
 

@@ -28,7 +28,7 @@ import {
 } from '../model/item.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
-import { shiftedOrdinals, unmountedVolumes } from './unmountRisks.ts';
+import { shiftedOrdinals, unmountedVolumes, reconfiguredDirectories } from './unmountRisks.ts';
 import { lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import { networkRisks } from './networkRisks.ts';
 import type { Prediction } from './prediction.ts';
@@ -53,6 +53,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   endedRepairs,
   unmountedVolumes,
   shiftedOrdinals,
+  reconfiguredDirectories,
   emptyDirs,
   containerFiles,
   hostPaths,

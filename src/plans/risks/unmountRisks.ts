@@ -1,14 +1,15 @@
 import { claimName } from '../../domain/names.ts';
 import type { ContainerStorage } from '../../systems/dataLocation.ts';
-import { unmountedData } from '../../systems/unmountedData.ts';
+import { unmountedData, dataDirectoryKeys } from '../../systems/unmountedData.ts';
 import { claimTemplatesOf } from '../model/claimTemplates.ts';
-import { isPod, revisionOf, types, type PodItem, type SetItem } from '../model/item.ts';
+import { isPod, revisionOf, types, type PodItem, type SetItem, isSet } from '../model/item.ts';
 import { isUnchecked, type Model } from '../model/model.ts';
 import type { Rollout } from '../simulation/rollout.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import { MAX_REPLICAS } from '../simulation/statefulSetController.ts';
 import { currentStorage, leavingPods, storageIn } from './localDataRisks.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
+import { claimsUsedBy } from './external/ownership.ts';
 
 // Changes that delete no data, but after which a pod no longer sees it.
 
@@ -83,6 +84,24 @@ export function* shiftedOrdinals({ model, rollouts }: Outcome): Iterable<Risk> {
       .flatMap((ordinal) => claimTemplatesOf(old).map((template) => claimName(template, set.name, ordinal)))
       .filter((claim) => existed(model, set.namespace, claim));
     if (volumes.length > 0) yield { code: 'data-unmounted', pods: [], volumes, isCertain: true };
+  }
+}
+
+/** Finds the sets whose data directory changes in a ConfigMap or Secret. */
+export function* reconfiguredDirectories({ model }: Outcome): Iterable<Risk> {
+  for (const [{ kind, namespace, name }, { changes }] of model.fates) {
+    if (!changes || (kind !== 'ConfigMap' && kind !== 'Secret')) continue;
+    for (const set of [...model.state.items.values()].filter(isSet)) {
+      const containers = set.raw.spec?.template?.spec?.containers ?? [];
+      const keys = containers.flatMap((container) => dataDirectoryKeys(container, kind, name));
+      const volumes = claimsUsedBy(model.state, set).map((claim) => claim.name);
+      if (
+        set.namespace === namespace &&
+        volumes.length > 0 &&
+        changes.some(({ path }) => keys.includes(path[1]))
+      )
+        yield { code: 'data-unmounted', pods: [set.name], volumes, isCertain: false };
+    }
   }
 }
 

@@ -50,10 +50,10 @@ export const deletePodHandler: StepHandler<DeletePodStep> = {
     const isStillStuck = (pod: Json<V1Pod>): boolean => {
       if (!step.onlyIfFailing) return !isTrue(trimPod(pod), 'Ready');
       if (isFailing(pod, client.clock.date())) return true;
-      if (step.after) return false;
-      // No rollout would replace the pod later.
-      const message = l10n.t('Stopped, because {0} may be recovering now.', step.object.name);
-      throw new UserError({ code: 'invalid', message });
+      // The rollout replaces a pod that has become ready.
+      if (step.after && isTrue(trimPod(pod), 'Ready')) return false;
+      const message = l10n.t("{0} may be recovering now, so it wasn't replaced.", step.object.name);
+      throw new UserError({ code: 'invalid', message, remedy: l10n.t('Wait for it, or use Delete Pod.') });
     };
     await deletePod(client, step, signal, step.after || step.onlyIfFailing ? isStillStuck : undefined);
   },

@@ -78,7 +78,7 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
     const plan = await makePlan(client, operations.edit);
     assert.ok(stepLabels(plan).includes('deletePod Pod db-0'));
     await crash(cluster, namespace, 'db-0', runningFor(60_000));
-    await runSteps(client, plan);
+    await assert.rejects(runSteps(client, plan), /db-0 may be recovering/);
     assert.equal(await scenario.uid('pod', 'db-0'), uid);
   });
 

@@ -61,6 +61,13 @@ describe('the linter and the plan of a restart agree', () => {
       'Kafka without its variable': container('apache/kafka:4.0.0', 'data:/var/lib/kafka/data'),
     },
     'container-files?': {
+      'a script that only starts the server': container('mongo:8', 'data:/mongo', script('mongod --quiet')),
+      'a claim for the log': container('mongo:8', 'data:/mongo', args('--logpath', '/mongo/m.log')),
+      'variables from a Secret': container('postgres:17', 'data:/pg', { envFrom: [{ secretRef: {} }] }),
+      'PGDATA and a script file': container('postgres:17', 'data:/pg', {
+        ...env('PGDATA', '/db'),
+        command: ['/boot.sh'],
+      }),
       'a script and no volume': container('mongo:8', '', script('exec mongod')),
       'a file and no volume': container('redis:8', 'files:/conf', args('/conf/redis.conf')),
     },
@@ -117,6 +124,10 @@ describe('a changed template', () => {
   const postgres = container('postgres:17', `data:${PG}/data`);
   const plain = app('data:/data');
   const sidecar = container('backup:1', 'data:/source', { name: 'side' });
+  const fromKey = (key: string): object => ({
+    ...postgres,
+    env: [{ name: 'PGDATA', valueFrom: { configMapKeyRef: { name: 'files', key } } }],
+  });
   const expanding = (value: string): object =>
     app('', {
       ...env('PART', value),
@@ -155,6 +166,12 @@ describe('a changed template', () => {
       'moves a transaction log': [
         container('zookeeper:3.9', 'a:/data b:/datalog'),
         container('zookeeper:3.9', 'a:/data b:/datalog', env('ZOO_DATA_LOG_DIR', '/log')),
+      ],
+      'takes PGDATA from another key': [fromKey('x'), fromKey('y')],
+      'switches to an unknown image': [postgres, { ...postgres, image: 'rhel9/postgresql-16' }],
+      'moves a mount that a file may name': [
+        container('mongo:8', 'data:/db', args('--config=/m.conf')),
+        { ...mongo, ...args('--config=/m.conf') },
       ],
       'adds a flag': [plain, app('data:/data', args('--storage.path=/other'))],
       'upgrades a copy of PostgreSQL': [
@@ -237,6 +254,28 @@ describe('a changed template', () => {
     };
     assert.equal(dataRisks([set, running], restart), 'container-files');
     assert.equal(dataRisks([set, crashing], restart), '');
+  });
+
+  test('a second data directory in an emptyDir is lost, too', () => {
+    for (const server of [
+      container('zookeeper:3.9', 'data:/data empty:/datalog'),
+      container('postgres:17', `data:${PG}/data empty:${PG}/data/pg_wal`),
+      container('apache/kafka:4.0.0', 'data:/a empty:/b', env('KAFKA_LOG_DIRS', '/a,/b')),
+    ])
+      assert.equal(dataRisks(world(server), restart), 'empty-dir');
+  });
+
+  test('a ConfigMap can move the data directory', () => {
+    const settings = item('ConfigMap', 'files', {}, { data: {} });
+    const risksOf = (server: object, key: string) =>
+      dataRisks([settings, ...world(server)], () => ({
+        ...restart(settings),
+        step: { type: 'patch', object: settings, patch: { data: { [key]: '/new' } } },
+      }));
+    const withAllKeys = { ...postgres, envFrom: [{ configMapRef: { name: 'files' } }] };
+    assert.equal(risksOf(withAllKeys, 'PGDATA'), 'data-unmounted?');
+    assert.equal(risksOf(fromKey('x'), 'x'), 'data-unmounted?');
+    assert.equal(risksOf(withAllKeys, 'TZ'), '');
   });
 
   test('shifted ordinals are a risk, unlike scaling down', () => {

@@ -61,7 +61,7 @@ function claimValues(model: Model, deletions: readonly ExternalDeletion[]): Clai
   const areVolumesKnown =
     volumes.length === bound.length && !deletions.some(({ isIncomplete }) => isIncomplete);
   const areVolumesRetained = areVolumesKnown && volumes.length > 0 && volumes.every(isRetained);
-  return { objects: claims, areVolumesRetained, areVolumesKnown };
+  return { objects: claims, areVolumesRetained, areVolumesKnown, canRetain: !volumes.every(isRetained) };
 }
 
 function mayReachClaims({ objects, isIncomplete = false }: ExternalDeletion): boolean {

@@ -42,7 +42,7 @@ test('asks for the kind of deletion before the dialog, and keeps claims by defau
 
 test("doesn't promise to keep claims that others may delete", async () => {
   for (const code of ['claims-at-risk', 'unknown-controller']) {
-    const risks = [{ ...risk('data', code), objects: kept, areVolumesRetained: false }];
+    const risks = [{ ...risk('data', code), objects: kept, areVolumesRetained: false, canRetain: true }];
     for (const plan of [
       { kept, risks },
       { skipped: kept, risks },

@@ -28,6 +28,8 @@ const cases: readonly (readonly [string, boolean, Parts])[] = [
   ['is new', false, { main: waiting('ContainerCreating'), metadata: { creationTimestamp: ago(1) } }],
   ['has passed its probe', false, { main: { ...crashed, ...ready, ...running(2) }, readinessProbe: {} }],
   ['has outlived its last run', false, { main: { ...crashed, ...running(20) } }],
+  ['ran for minutes last time', false, { main: { ...crashed, ...running(2), lastState: exit(440) } }],
+  ['crashes beside a running database', false, { main: backOff, sidecar: { ...ready, name: 'db' } }],
   ['has crashed once', false, { main: { ...crashed, ...running(1), restartCount: 1 } }],
   ['has crashed after a day', false, { main: { ...crashed, state: exit(86_400) } }],
   ['runs an init container', false, { main: initializing, init: running(90) }],
@@ -44,7 +46,12 @@ for (const [name, expected, { main, sidecar, init, metadata, readinessProbe }] o
   test(`a pod that ${name} ${expected ? 'is' : "isn't"} failing`, () => {
     const pod = {
       metadata: { creationTimestamp: ago(200), ...metadata },
-      spec: { containers: [{ name: 'main', readinessProbe }] },
+      spec: {
+        containers: [
+          { name: 'main', readinessProbe },
+          { name: 'db', image: 'mongo:8' },
+        ],
+      },
       status: {
         phase: 'Pending',
         containerStatuses: [{ name: 'main', ...main }, ...(sidecar ? [sidecar] : [])],

@@ -45,7 +45,7 @@ for (const [name, metadata] of Object.entries({
     const line = `other: Managed by ${name}. Its next deployment may undo this change or need --force-conflicts.`;
     for (const change of [scale(5), hold, rollBack]) assert.equal(managed(metadata, change), line);
     assert.deepEqual(codesOf(predicted(statefulSet({ metadata }), scale(2))), ['managed']);
-    assert.deepEqual(codesOf(predicted(statefulSet({ metadata }), restart)), []);
+    assert.doesNotMatch(managed(metadata, restart), /^other/);
   });
 }
 
@@ -55,7 +55,7 @@ test('refuses changes that an operator would revert, but allows a restart', () =
   const unknown = ownedBy('example.com/v1', 'Database');
   for (const change of [scale(5), hold, rollBack, remove])
     assert.match(managed(unknown, change), /^refusal: Managed by Database main\..* the Database instead\.$/);
-  assert.equal(managed(unknown, restart), '');
+  assert.match(managed(unknown, restart), /^other: .* may replace pods/);
   const discard = patch('discard', { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } });
   assert.match(managed(unknown, discard), /^other: /);
 });

@@ -26,7 +26,7 @@ import { planProgress, planRequests } from './protocol.ts';
 import type { PlannedCluster } from './protocol.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import type { Failure, Plan, Progress, RunResult } from '../plans/plan.ts';
-import { type Extra, actionWith, questionWith } from '../plans/dialog/extrasText.ts';
+import { type Extra, actionWith } from '../plans/dialog/extrasText.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Message } from '../../../../src/kube/api/protobuf.ts';
+import { REPAIR_LABEL } from '../../../../src/state/objects/repair.ts';
 import { resources } from '../../../../src/state/store/resources.ts';
 import { seeded } from '../../../support/random.ts';
 
@@ -56,6 +57,7 @@ function sample(message: Message, path: string): object {
 
 function valueOf([name, type]: Field, path: string): unknown {
   if (typeof type === 'object') return sample(type, `${path}.${name}`);
+  if (name === 'labels') return { [REPAIR_LABEL]: '1' };
   if (type === 'strings' || type === 'quantities') return { cpu: '1' };
   if (type === 'number' || type === 'time' || type === 'boolean')
     return type !== 'boolean' ? 1 : random() < 0.5;

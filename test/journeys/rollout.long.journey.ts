@@ -95,7 +95,7 @@ journey(
     await setFinalizers('example.com/pause');
     assert.match((await window.dialog('Grow')).detail, /data-db-0, data-db-1/);
     await window.choose("Don't Retain Volumes");
-    assert.match((await window.dialog('Grow')).detail, /The cluster has changed.*example\.com\/pause/s);
+    assert.match((await window.dialog('Grow')).detail, /The cluster has changed.*claims is unknown/s);
     await untilPasses(async () => {
       const deletion = await get('statefulset/db', '{.metadata.deletionTimestamp} {.metadata.finalizers[*]}');
       assert.match(deletion, /Z example\.com\/pause$/);

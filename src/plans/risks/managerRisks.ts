@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
 import type { Risk } from '../model/consequences.ts';
 import { isSet, refOf, type AnySet, type Item } from '../model/item.ts';
-import type { Model } from '../model/model.ts';
+import type { Fate, Model } from '../model/model.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Prediction } from './prediction.ts';
 import type { OperatorState, SimulatedChange } from './relatedObjects.ts';
@@ -21,20 +21,24 @@ interface ManagedChange {
 export function* managedChanges({ steps, model }: SimulatedChange): Iterable<ManagedChange> {
   const writes = Map.groupBy(steps, ({ object }) => object.uid);
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
-  for (const [item, { isDeleted, successor, changes = [] }] of model.fates) {
+  const isApply = steps.some(({ type }) => type === 'apply');
+  for (const [item, fate] of model.fates) {
     const ownSteps = writes.get(item.uid);
     const before = model.state.items.get(item.uid)?.raw;
-    if (!ownSteps || !before || ownSteps.some(isRestart)) continue;
-    if (!isDeleted && !successor && changes.length === 0) continue;
-    const mayConflict = isSet(item) && !isDeleted && !steps.some(({ type }) => type === 'apply');
+    const action = actionOf(fate);
+    if (!ownSteps || !before || !action || ownSteps.some(isRestart)) continue;
+    const mayConflict = isSet(item) && action !== 'delete' && !isApply;
     const manager = managerOf(item.kind, item.raw.metadata) ?? (mayConflict && serverSideKubectl(before));
-    if (!manager || (manager.type === 'operator' && (!isSet(item) || isAlsoDeleted(model, manager))))
-      continue;
-    const write = successor ? 'recreate' : 'update';
-    const action = isDeleted ? 'delete' : write;
+    if (!manager || !isConcerned(model, manager, item)) continue;
     const fightsOperator = !isResumed && (action !== 'update' || ownSteps.some(steersPods));
     yield { item, before, manager, action, fightsOperator };
   }
+}
+
+function actionOf({ isDeleted, successor, changes = [] }: Fate): ManagedChange['action'] | undefined {
+  if (isDeleted) return 'delete';
+  if (successor) return 'recreate';
+  return changes.length > 0 ? 'update' : undefined;
 }
 
 /** A restart patches only the metadata of the pod template. */
@@ -56,8 +60,11 @@ function serverSideKubectl({ metadata }: AnySet): ManagedChange['manager'] | und
   return isApplied ? { type: 'kubectl' } : undefined;
 }
 
-function isAlsoDeleted({ fates }: Model, { kind, name }: Manager): boolean {
-  return [...fates].some(([item, { isDeleted }]) => isDeleted && item.kind === kind && item.name === name);
+/** An owner counts as an operator only for a set, and only if the change doesn't delete it, too. */
+function isConcerned({ fates }: Model, manager: ManagedChange['manager'], item: Item): boolean {
+  if (manager.type !== 'operator') return true;
+  const isOwner = ({ kind, name }: Item): boolean => kind === manager.kind && name === manager.name;
+  return isSet(item) && ![...fates].some(([other, { isDeleted }]) => isDeleted && isOwner(other));
 }
 
 export function deletesClaims({ spec = {} }: AnySet, when: 'whenScaled' | 'whenDeleted'): boolean {

@@ -97,7 +97,7 @@ journey(
     await window.choose("Don't Retain Volumes");
     assert.match(
       (await window.dialog('Grow and Re-create db')).detail,
-      /The cluster has changed.*example\.com\/pause/s,
+      /The cluster has changed.*claims is unknown/s,
     );
     await untilPasses(async () => {
       const deletion = await get('statefulset/db', '{.metadata.deletionTimestamp} {.metadata.finalizers[*]}');

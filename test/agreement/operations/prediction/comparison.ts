@@ -266,10 +266,11 @@ export class Comparison {
           : [],
       ),
     );
-    // These don't need a new confirmation if a colleague has added them: revisions, and the pods in a namespace that is deleted.
+    // These don't need a new confirmation if a colleague has added them: revisions, and the pods and quotas
+    // in a namespace that is deleted.
     const deletesNamespace = effects.some(({ kind, action }) => kind === 'Namespace' && action === 'delete');
     const isImplied = ({ kind }: Live): boolean =>
-      kind === 'ControllerRevision' || (kind === 'Pod' && deletesNamespace);
+      kind === 'ControllerRevision' || (['Pod', 'ResourceQuota'].includes(kind) && deletesNamespace);
     return [
       ...gone.flatMap((object) =>
         effectOn(object) || isImplied(object) ? [] : `deleted, but not listed: ${label(object)}`,

@@ -86,6 +86,6 @@ export function assertNever(value: never): never {
 }
 
 /** Returns the message of an error, followed by its remedy. */
-export function withRemedy({ message, remedy }: UserError): string {
+export function withRemedy({ message, remedy }: ErrorData): string {
   return [message, remedy].filter(Boolean).join(' ');
 }

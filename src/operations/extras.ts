@@ -12,7 +12,7 @@ export function extrasOf(operation: Operation, steps: readonly Step[]): readonly
 /** Returns undefined for a step that the user has asked for. */
 function extraType(operation: Operation, step: Step): Extra['type'] | undefined {
   const unless = (...types: readonly Operation['type'][]) => !types.includes(operation.type) || undefined;
-  const { kind, name } = step.object;
+  const { kind } = step.object;
   switch (step.type) {
     case 'deletePod':
     case 'replacePod':
@@ -27,8 +27,6 @@ function extraType(operation: Operation, step: Step): Extra['type'] | undefined 
       if (kind === 'PersistentVolume') return 'retainVolumes';
       return operation.type === 'discard' ? 'restorePolicy' : undefined;
     case 'apply':
-      if (kind === 'Namespace' && operation.type === 'apply' && operation.addedNamespaces?.includes(name))
-        return 'createNamespaces';
       return step.force ? 'takeOverFields' : undefined;
     default:
       return undefined;

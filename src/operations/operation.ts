@@ -50,8 +50,6 @@ export type Operation = (
       readonly objects: readonly ManifestObject[];
       /** The namespace of objects that don't name one. */
       readonly namespace: string;
-      /** The Namespaces among `objects` that the user hasn't selected. */
-      readonly addedNamespaces?: readonly string[] | undefined;
       /** The linter's reasons why the objects can't work. */
       readonly problems?: readonly string[];
       /** The arguments with which kubectl reads the same objects, if there are any. */

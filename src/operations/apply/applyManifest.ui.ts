@@ -7,11 +7,10 @@ import { isSetKind, shortName, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests, type Where } from '../../state/protocol.ts';
 import type { NamedSet } from '../../plans/model/refs.ts';
 import type { Question } from '../confirm.ui.ts';
-import { refusalOf } from '../../plans/dialog/planText.ts';
 import { restart } from '../rollout/restart.ui.ts';
 import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
 import { showDiff, showFindings, type DiffDeps } from './diffManifest.ui.ts';
-import { namespacesBeside, openManifests, type OpenManifest } from './manifestDocument.ui.ts';
+import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import type { Plan } from '../../plans/plan.ts';
 
 interface Deps extends DiffDeps, RecreateDeps {
@@ -61,19 +60,11 @@ function question(
   where: Where,
   manifests: readonly OpenManifest[],
   problems: readonly string[],
-  addedNamespaces?: readonly string[],
 ): Question {
   const objects = manifests.flatMap((manifest) => manifest.objects);
   return {
     target: where,
-    operation: {
-      type: 'apply',
-      objects,
-      namespace: where.namespace,
-      addedNamespaces,
-      problems,
-      files: filesOf(manifests),
-    },
+    operation: { type: 'apply', objects, namespace: where.namespace, problems, files: filesOf(manifests) },
     message: (place) =>
       objects.length === 1
         ? vscode.l10n.t('Apply 1 object to {0}?', place)
@@ -82,16 +73,7 @@ function question(
     canRetry: true,
     showDiff: () => showDiff(deps, where, objects),
     beforeRun: () => assertUnedited(manifests),
-    async onPlan(plan) {
-      const missing = addedNamespaces === undefined ? (refusalOf(plan)?.objects ?? []) : [];
-      const added = await namespacesBeside(
-        manifests,
-        missing.map(({ name }) => name),
-      );
-      if (added.length === 0) return void showFindings(deps, manifests, plan.outcomes ?? []);
-      const names = added.flatMap((manifest) => manifest.objects.map(({ name }) => name));
-      return question(deps, where, [...manifests, ...added], problems, names);
-    },
+    onPlan: (plan) => void showFindings(deps, manifests, plan.outcomes ?? []),
   };
 }
 

@@ -6,7 +6,6 @@ import { showDialog } from '../../host/notify.ts';
 import { workspacePaths } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
-import { unknownValues } from '../../manifests/schema/unknownValues.ts';
 import { isKustomization } from '../../manifests/yaml/kustomization.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 import { renderRequests } from '../../render/protocol.ts';
@@ -14,7 +13,7 @@ import { assertNoPlaceholders, type Needs } from './placeholders.ts';
 
 /** A manifest, along with its objects in the form that is sent to the API server. */
 export interface OpenManifest {
-  /** The manifest's document. Absent if the objects were built from a kustomization, or are only a part of their file. */
+  /** The manifest's document. Absent if the objects were built from a kustomization. */
   readonly document?: vscode.TextDocument;
   readonly folder?: vscode.Uri;
   readonly manifest: Manifest;
@@ -48,39 +47,6 @@ export async function openManifests(
       wanted.push(uri);
   }
   return (await Promise.all(wanted.map((uri) => named(uri, () => openUri(uri, worker, needs))))).flat();
-}
-
-/** Finds the Namespace objects with these names in the folders of the manifests. Leaves out the other objects of their files. */
-export async function namespacesBeside(
-  manifests: readonly OpenManifest[],
-  names: readonly string[],
-): Promise<readonly OpenManifest[]> {
-  const wanted = new Set(names);
-  const found: OpenManifest[] = [];
-  const saved = manifests.flatMap(({ document }) =>
-    document && document.uri.scheme !== 'untitled' ? document.uri : [],
-  );
-  const folders = new Map(
-    saved.map((uri) => vscode.Uri.joinPath(uri, '..')).map((uri) => [String(uri), uri]),
-  );
-  for (const folder of wanted.size > 0 ? folders.values() : []) {
-    for (const [name, type] of await vscode.workspace.fs.readDirectory(folder)) {
-      if (type !== vscode.FileType.File || !/\.ya?ml$/i.test(name)) continue;
-      const document = await vscode.workspace.openTextDocument(vscode.Uri.joinPath(folder, name));
-      const manifest = parse(document.getText());
-      const isIncomplete = manifest.documents
-        .flatMap(({ objects }) => objects)
-        .some((object) => object.kind === 'Namespace' && unknownValues(object).length > 0);
-      if (manifest.templated || isIncomplete) continue;
-      const all = documentsOf(manifest);
-      const objects = all.filter(
-        (one) => one.apiVersion === 'v1' && one.kind === 'Namespace' && wanted.delete(one.name),
-      );
-      if (objects.length > 0)
-        found.push({ manifest, objects, ...(objects.length === all.length ? { document } : {}) });
-    }
-  }
-  return found;
 }
 
 async function isFolder(uri: vscode.Uri): Promise<boolean> {

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
+import { UserError, withRemedy, type ErrorData } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
 import { resourceOf } from '../../kube/api/discovery.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
@@ -49,16 +49,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   for (const trial of tried) all.push((await withRecreation(snapshot, trial, namespace)) ?? trial);
   const outcomes = all.map(({ outcome }) => outcome);
   const failure = failureOf(objects, outcomes);
-  if (failure) {
-    const missing = all.flatMap(({ object, outcome }) =>
-      outcome.type === 'failed' && outcome.error.reason === 'NotFound'
-        ? { ...types.Namespace, name: object.namespace ?? namespace }
-        : [],
-    );
-    const message = [failure.message, failure.remedy].filter(Boolean).join(' ');
-    const code = failure.code === 'forbidden' ? 'forbidden' : 'rejected';
-    return { steps: [], outcomes, risks: [{ code, level: 'refusal', message, objects: missing }] };
-  }
+  if (failure) return rejected(failure, outcomes);
   if (all.every(({ outcome, recreation }) => outcome.type === 'unchanged' && !recreation))
     return { steps: [], outcomes };
   const provided = new Provided(objects);
@@ -81,6 +72,11 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     ...all.flatMap(({ recreation, before }) => (recreation ? recreationRisk(recreation, before) : [])),
   ];
   return withUnblocking(snapshot, { steps, outcomes, risks, command: applyCommand(operation, steps, all) });
+}
+
+/** Returns the draft for a manifest that the server doesn't accept. */
+export function rejected(error: ErrorData, outcomes: Draft['outcomes']): Draft {
+  return { ...refused(error.code === 'forbidden' ? 'forbidden' : 'rejected', withRemedy(error)), outcomes };
 }
 
 /** Controllers would act on each version, while the dry runs show only how each differs from the cluster. */

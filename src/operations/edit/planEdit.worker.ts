@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
-import { lintRisk } from '../apply/planApply.worker.ts';
+import { lintRisk, rejected } from '../apply/planApply.worker.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import { stepObject, type AnySet, type Item, type SetItem } from '../../plans/model/item.ts';
 import { contentOf, difference, merged } from '../../plans/model/mergePatch.ts';
@@ -56,11 +56,7 @@ export async function planEdit(snapshot: Snapshot, operation: OperationOf<'edit'
   } catch (error) {
     if (!isRejection(error)) throw error;
     const outcome = failedOutcome(error);
-    const message = [outcome.error.message, outcome.error.remedy].filter(Boolean).join(' ');
-    return {
-      ...refused(error.code === 'forbidden' ? 'forbidden' : 'rejected', message),
-      outcomes: [outcome],
-    };
+    return rejected(outcome.error, [outcome]);
   }
 }
 

@@ -19,10 +19,6 @@ const texts = {
     l10n.t('detach the claims of {0}', names),
     l10n.t('Detach Claims and {0}', action),
   ],
-  createNamespaces: (names, action) => [
-    l10n.t('create namespace {0}', names),
-    l10n.t('{0} and Create Namespace', action),
-  ],
   recreateSets: (names, action) => [
     l10n.t('re-create StatefulSet {0}', names),
     l10n.t('{0} and Re-create {1}', action, names),

@@ -10,7 +10,6 @@ import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { commandDeps, perform, planOf } from './commandSupport.ts';
-import { simple } from './deleteSupport.ts';
 import {
   answering,
   assertDangerous,
@@ -277,19 +276,13 @@ for (const [kind, field, source] of [
   });
 }
 
-test('Apply offers the manifest of a missing namespace from the same folder', async () => {
+test('Apply names a missing namespace', async () => {
   await using missing = new Scenario(cluster, `${namespace}-new`, here.context);
   const manifest = file(missing.manifest('db', { spec: noClaims }));
   await assert.rejects(
     answering([], () => applyManifest(deps, manifest)),
     new RegExp(missing.namespace),
   );
-  const others = [simple('Namespace', missing.namespace), missing.object('v1', 'ConfigMap', 'unrelated')];
-  fake.files = { ...fake.files, '/app/base.yaml': others.map((one) => JSON.stringify(one)).join('\n---\n') };
-  const [{ text }] = await answering(['Apply and Create Namespace'], () => applyManifest(deps, manifest));
-  assert.match(text, /^Apply 2 objects .*, and create namespace \S+\?/);
-  await missing.ready('db');
-  assert.equal(await missing.get('configmap', 'unrelated'), undefined);
 });
 
 for (const type of ['restart', 'drill'] as const) {

@@ -3,7 +3,7 @@ import { abortable } from '../base/waiting.ts';
 import { accessReview } from '../kube/api/typedClients.ts';
 import type { Permission } from '../kube/api/types.ts';
 import type { ApplyOutcome } from './model/applyOutcome.ts';
-import { stepObject, type Item, type SetItem } from './model/item.ts';
+import { stepObject, type SetItem } from './model/item.ts';
 import type { ObjectRef } from './model/refs.ts';
 import type { Snapshot } from './preflight/snapshot.worker.ts';
 import type { KubectlCommand } from './steps/helpers/kubectl.ts';
@@ -39,10 +39,7 @@ export async function isAllowed({ client, signal }: Snapshot, permission: Permis
   return (await abortable(review, signal)).allowed;
 }
 
-export function patchSet(
-  set: SetItem & Item,
-  change: Pick<PatchStep, 'patch' | 'subresource' | 'kubectl'>,
-): Draft {
+export function patchSet(set: SetItem, change: Pick<PatchStep, 'patch' | 'subresource' | 'kubectl'>): Draft {
   return { steps: [{ type: 'patch', object: stepObject(set), group: set.uid, ...change }] };
 }
 

@@ -85,7 +85,7 @@ function deletion(item: Item): DeleteStep {
 /** Returns the step that detaches a set's claims, if it owns any or its controller could make it their owner. */
 function retention(
   { items }: ClusterState,
-  set: SetItem & Item,
+  set: SetItem,
   others: readonly Item[] = [],
 ): readonly RetainClaimsStep[] {
   const claims = others.map(({ uid }) => uid);

@@ -2,7 +2,7 @@ import type { V1Container, V1PodSpec } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 import type { FieldStep } from '../../manifests/yaml/proposal.ts';
 import type { Cause } from '../../state/causes/cause.ts';
-import type { Item, PodItem, SetItem } from '../../plans/model/item.ts';
+import type { PodItem, SetItem } from '../../plans/model/item.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 
 export const POD_SPEC = ['spec', 'template', 'spec'] as const;
@@ -10,7 +10,7 @@ export const POD_SPEC = ['spec', 'template', 'spec'] as const;
 /** What a fix is derived from. */
 export interface FixContext {
   readonly snapshot: Snapshot;
-  readonly set: SetItem & Item;
+  readonly set: SetItem;
   /** The spec of the pod template. */
   readonly spec: Json<V1PodSpec>;
   readonly cause: Cause;

@@ -4,7 +4,7 @@ import { allItems, getObject, typedClients } from '../../kube/api/typedClients.t
 import { fixOf, type FixType } from '../../state/causes/fixes.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
-import { itemOf, types, type Item, type PodItem, type SetItem } from '../../plans/model/item.ts';
+import { itemOf, types, type PodItem, type SetItem } from '../../plans/model/item.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { pathOf } from '../../plans/steps/helpers/requests.worker.ts';
 import { defaultClass } from '../volumes/planReplace.worker.ts';
@@ -47,11 +47,7 @@ const proposers: Readonly<Record<FixType, Proposer>> = {
  * Returns the field whose change may remove a cause. It has a value only if the cluster suggests one. Changes nothing.
  * @throws UserError if the server can't be reached
  */
-export async function proposeFix(
-  snapshot: Snapshot,
-  set: SetItem & Item,
-  { cause, podUid }: Problem,
-): Promise<Fix> {
+export async function proposeFix(snapshot: Snapshot, set: SetItem, { cause, podUid }: Problem): Promise<Fix> {
   const type = fixOf(cause);
   const pod = await wholePod(snapshot, podUid);
   const spec = set.raw.spec?.template?.spec ?? {};

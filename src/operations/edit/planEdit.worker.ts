@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import { lintRisk, rejected } from '../apply/planApply.worker.ts';
 import { namesText } from '../../plans/model/changeText.ts';
-import { stepObject, type AnySet, type Item, type SetItem } from '../../plans/model/item.ts';
+import { stepObject, type AnySet, type SetItem } from '../../plans/model/item.ts';
 import { contentOf, difference, merged } from '../../plans/model/mergePatch.ts';
 import type { OperationOf } from '../operation.ts';
 import { REPLACEABLE } from '../../plans/model/savedSet.ts';
@@ -21,8 +21,6 @@ import {
 } from '../volumes/planRecreation.worker.ts';
 import { editable } from './editable.ts';
 import { mergeChanges } from './mergeChanges.ts';
-
-type Set = SetItem & Item;
 
 /**
  * Plans to make the user's changes to the live set, and to delete the pods that would keep them from taking effect. It is refused with the
@@ -72,7 +70,7 @@ function identityOf({ apiVersion, kind, metadata, spec }: AnySet): object {
 }
 
 /** @throws UserError if the server rejects the change */
-async function planChange(snapshot: Snapshot, set: Set, wanted: AnySet): Promise<Draft> {
+async function planChange(snapshot: Snapshot, set: SetItem, wanted: AnySet): Promise<Draft> {
   const before = set.raw;
   const { spec: old }: AnySet = editable(before);
   const isMutable = set.kind !== 'StatefulSet' || isSameJson(immutablePart(old), immutablePart(wanted.spec));

@@ -8,14 +8,7 @@ import { placementSpec, trimStatefulSet } from '../../state/objects/trim.ts';
 import { missingError } from '../../plans/model/missingError.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
-import {
-  stepObject,
-  types,
-  type Item,
-  type PodItem,
-  type SetItem,
-  isAvailable,
-} from '../../plans/model/item.ts';
+import { stepObject, types, type PodItem, type SetItem, isAvailable } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
@@ -54,7 +47,7 @@ export async function planDrill(snapshot: Snapshot, operation: OperationOf<'dril
  * Returns the pods that a set would re-create, without leftover and misscheduled pods.
  * @throws UserError (`forbidden`) if pods can't be listed
  */
-export async function membersOf(snapshot: Snapshot, set: SetItem & Item): Promise<readonly PodItem[]> {
+export async function membersOf(snapshot: Snapshot, set: SetItem): Promise<readonly PodItem[]> {
   if (isUnchecked(snapshot, types.Pod, set.namespace)) {
     throw new UserError({
       code: 'forbidden',
@@ -81,7 +74,7 @@ function desiredPods({ kind, raw }: SetItem): number {
 }
 
 /** Returns the steps that replace pods one at a time: the highest ordinal first, but a primary last. */
-export function replacements(set: SetItem & Item, pods: readonly PodItem[]): readonly Step[] {
+export function replacements(set: SetItem, pods: readonly PodItem[]): readonly Step[] {
   const fixed = set.raw.spec?.template?.metadata?.labels;
   const rank = ({ labels }: PodItem): number => Number(roleOf(labels, fixed) === 'primary');
   const position = ({ name, node = '' }: PodItem): string => (set.kind === 'StatefulSet' ? name : node);

@@ -10,9 +10,7 @@ import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
 import { byOffset, isStuck, recoveryHint, replaceBroken, withUnblocking } from './unblocking.worker.ts';
 
-type Set = SetItem & Item;
-
-export function rolloutOf(snapshot: Snapshot, set: Set): Rollout {
+export function rolloutOf(snapshot: Snapshot, set: SetItem): Rollout {
   return new Rollout(new Model(snapshot), set, set);
 }
 
@@ -21,7 +19,7 @@ export async function planRestart(snapshot: Snapshot, { sets }: OperationOf<'res
   return withUnblocking(snapshot, combined(drafts));
 }
 
-async function restart(snapshot: Snapshot, set: Set): Promise<Draft> {
+async function restart(snapshot: Snapshot, set: SetItem): Promise<Draft> {
   if (set.raw.spec?.updateStrategy?.type === 'OnDelete') {
     const members = await membersOf(snapshot, set);
     if (members.length === 0) return refused('no-pods', l10n.t('{0} currently has no pod.', set.name));
@@ -123,7 +121,7 @@ export async function planContinue(snapshot: Snapshot, operation: OperationOf<'c
 }
 
 /** A partition of N leaves the first N pods unchanged. */
-function setPartition(set: Set, partition: number): Draft {
+function setPartition(set: SetItem, partition: number): Draft {
   const { updateStrategy } = trimStatefulSet(set.raw);
   if (updateStrategy === 'RollingUpdate')
     return patchSet(set, { patch: { spec: { updateStrategy: { rollingUpdate: { partition } } } } });

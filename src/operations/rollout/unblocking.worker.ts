@@ -138,7 +138,7 @@ function isBroken({ date }: Snapshot, { isTerminating, hasEnded, unsettled }: Po
 /** Returns the pods of a StatefulSet that are in its range, with their offsets from the first ordinal, in order. */
 export function byOffset(
   snapshot: Snapshot,
-  set: SetItem & Item,
+  set: SetItem,
 ): readonly { readonly pod: PodItem; readonly offset: number }[] {
   const { start, replicas } = trimStatefulSet(set.raw);
   return snapshot

@@ -5,7 +5,7 @@ import { parseOrdinal } from '../../domain/names.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { stepObject, type AnySet, type Item, type SetItem } from '../../plans/model/item.ts';
+import { stepObject, type AnySet, type SetItem } from '../../plans/model/item.ts';
 import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { bytes } from '../../plans/steps/growClaim.worker.ts';
@@ -23,7 +23,7 @@ type Spec = NonNullable<AnySet['spec']>;
  */
 export async function planRecreation(
   snapshot: Snapshot,
-  set: SetItem & Item,
+  set: SetItem,
   wanted: Spec,
 ): Promise<RecreateSetStep | undefined> {
   const { object, saved } = recreation(snapshot, set, immutablePart(wanted));
@@ -42,7 +42,7 @@ export function immutablePart(spec: Spec = {}, fields: readonly (keyof Spec)[] =
  * Returns the step that re-creates a StatefulSet with new values for some fields of its spec.
  * @throws UserError if a claim template is removed, or the old revision of a held rollout can't be read
  */
-export function recreation(snapshot: Snapshot, set: SetItem & Item, fields: object): RecreateSetStep {
+export function recreation(snapshot: Snapshot, set: SetItem, fields: object): RecreateSetStep {
   const { client } = snapshot;
   const { kind, namespace = '', name, uid, raw } = set;
   const rollout = rolloutOf(snapshot, set);
@@ -126,7 +126,7 @@ export function recreationRisk({ object, saved }: RecreateSetStep, { spec: old =
  * A re-created set gets its other changes in a second step. With `Parallel`, it would finish a blocked scale-down before that.
  * @throws UserError if it could then delete pods or claims that `wanted` keeps
  */
-function assertNoScaleDownBetween(snapshot: Snapshot, set: SetItem & Item, wanted: Spec): void {
+function assertNoScaleDownBetween(snapshot: Snapshot, set: SetItem, wanted: Spec): void {
   const { spec: old = {} } = set.raw;
   if (wanted.podManagementPolicy !== 'Parallel' || old.podManagementPolicy === 'Parallel') return;
   const range = trimStatefulSet(set.raw);

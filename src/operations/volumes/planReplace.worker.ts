@@ -25,7 +25,7 @@ type Template = Json<V1PersistentVolumeClaim>;
 /** The ordinal whose claims are replaced. */
 interface Member {
   readonly model: Model;
-  readonly set: SetItem & Item;
+  readonly set: SetItem;
   readonly name: string;
   readonly pod: PodItem | undefined;
   readonly hasReadyPeer: boolean;
@@ -68,7 +68,7 @@ export async function planReplaceVolume(
   return combined([{ steps: [], risks }, ...before, { steps }]);
 }
 
-async function readMember(snapshot: Snapshot, set: SetItem & Item, ordinal: number): Promise<Member> {
+async function readMember(snapshot: Snapshot, set: SetItem, ordinal: number): Promise<Member> {
   const name = podName(set.name, ordinal);
   const pods = await membersOf(snapshot, set);
   const templates = new Map(

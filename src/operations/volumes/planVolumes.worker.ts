@@ -28,7 +28,6 @@ import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import { recreation } from './planRecreation.worker.ts';
 
-type Set = SetItem & Item;
 type Claim = Json<V1PersistentVolumeClaim>;
 
 /**
@@ -141,14 +140,17 @@ export async function planDiscard(snapshot: Snapshot, saved: SavedSet): Promise<
   return spec ? patchSet(live, { patch: { spec } }) : { steps: [] };
 }
 
-async function liveSet(snapshot: Snapshot, { set: { namespace, name } }: SavedSet): Promise<Set | undefined> {
+async function liveSet(
+  snapshot: Snapshot,
+  { set: { namespace, name } }: SavedSet,
+): Promise<SetItem | undefined> {
   const live = await snapshot.find({ ...types.StatefulSet, namespace, name });
   await snapshot.loadNamespace(namespace);
-  return live as Set | undefined;
+  return live as SetItem | undefined;
 }
 
 /** Returns the earlier retention policy if the only change since is the one to `Retain` with which a re-creation begins. */
-function ownPolicyChange({ raw }: Set, saved: SavedSet): object | undefined {
+function ownPolicyChange({ raw }: SetItem, saved: SavedSet): object | undefined {
   const definition = definitionOf(saved);
   const ignored = [...REPLACEABLE, 'persistentVolumeClaimRetentionPolicy'].map(
     (field) => [field, undefined] as const,

@@ -62,7 +62,7 @@ export interface PodItem extends Item {
 
 /** A StatefulSet or a DaemonSet. The fields of the other kind are missing. */
 export type AnySet = Json<V1StatefulSet> & Json<V1DaemonSet>;
-export type SetItem = Item<AnySet> & { readonly kind: SetKind };
+export type SetItem = Item<AnySet> & Item & { readonly kind: SetKind };
 
 export type Type = Pick<Item, 'apiVersion' | 'kind' | 'resource'>;
 
@@ -106,7 +106,7 @@ export function hasType(object: Omit<Type, 'resource'>, wanted: Type): boolean {
 export const isPod = (item: Item): item is PodItem => 'claims' in item;
 export const isClaim = (object: ObjectRef): boolean => hasType(object, types.Claim);
 
-export function isSet(item: Item): item is SetItem & Item {
+export function isSet(item: Item): item is SetItem {
   return (hasType(item, types.StatefulSet) || hasType(item, types.DaemonSet)) && 'spec' in item.raw;
 }
 

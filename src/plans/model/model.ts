@@ -89,7 +89,7 @@ export class Model {
   readonly items = new Map<string, Item>();
   readonly fates = new Map<Item, Fate>();
   /** The sets whose controllers react, because they or their pods were changed. */
-  readonly active = new Set<SetItem & Item>();
+  readonly active = new Set<SetItem>();
   /** Each time that a pod started or stopped serving, in order. */
   readonly timeline: { readonly pod: PodItem; readonly change: 1 | -1 }[] = [];
   readonly blockers = new Map<string, Blocker>();
@@ -244,7 +244,7 @@ export class Model {
   }
 
   /** Lets the controller of a set react. Returns undefined if the set doesn't exist. */
-  activate(ref: ObjectRef): (SetItem & Item) | undefined {
+  activate(ref: ObjectRef): SetItem | undefined {
     const set = this.find(ref);
     if (!set || !isSet(set)) return undefined;
     this.active.add(set);

@@ -23,8 +23,8 @@ import {
   nameKey,
   types,
 } from '../model/item.ts';
-import type { Verdict } from '../model/inquiries.ts';
 import type { Item, OwnerRef, PodItem, SetItem, Type } from '../model/item.ts';
+import type { Verdict } from '../model/inquiries.ts';
 import { missingError } from '../model/missingError.ts';
 import { isUnchecked, type ClusterState, type Unchecked } from '../model/model.ts';
 import { POD } from './podMessage.worker.ts';
@@ -85,8 +85,8 @@ export class Snapshot implements ClusterState {
   }
 
   /** Reads a set and its namespace. @throws UserError (`conflict` or `not-found`) if it was replaced or deleted */
-  async set(wanted: NamedSet): Promise<SetItem & Item> {
-    return (await this.existing(types[wanted.kind], wanted)) as SetItem & Item;
+  async set(wanted: NamedSet): Promise<SetItem> {
+    return (await this.existing(types[wanted.kind], wanted)) as SetItem;
   }
 
   /** Like {@link set}, for any object. */

@@ -16,7 +16,7 @@ import type { Risk } from '../dialog/riskTypes.ts';
 export function* networkRisks({ model, rollouts }: Prediction): Iterable<Risk> {
   for (const set of [...model.state.items.values()].filter(isSet)) {
     if (set.kind !== 'DaemonSet' || !isNetworkPlugin(set.raw)) continue;
-    const isOwn = (item: Item): item is Item & PodItem => isPod(item) && controllerOf(item)?.uid === set.uid;
+    const isOwn = (item: Item): item is PodItem => isPod(item) && controllerOf(item)?.uid === set.uid;
     const deleted = [...model.fates].flatMap(([item, { isDeleted, isCreated, cause }]) =>
       isOwn(item) && isDeleted && !isCreated && cause !== 'terminating' ? item : [],
     );
@@ -35,7 +35,7 @@ export function* networkRisks({ model, rollouts }: Prediction): Iterable<Risk> {
 }
 
 /** Returns the nodes that a change of the template or of the node excludes. This also works if the pods weren't read. */
-function newlyExcluded(model: Model, set: SetItem & Item): readonly string[] {
+function newlyExcluded(model: Model, set: SetItem): readonly string[] {
   const placementOf = ({ raw }: SetItem) => placementSpec(raw.spec?.template?.spec);
   const [before, after] = [placementOf(set), placementOf((model.find(set) ?? set) as SetItem)];
   return [...model.state.nodes].flatMap(([name, node]) => {

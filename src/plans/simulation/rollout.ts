@@ -9,7 +9,6 @@ import {
   nameKey,
   revisionOf,
   types,
-  type Item,
   type PodItem,
   type SetItem,
 } from '../model/item.ts';
@@ -30,7 +29,7 @@ const MAX_FAILING_PODS = 5;
 /** What the controllers of both kinds of set keep track of: pods and revisions. */
 export class Rollout {
   readonly model: Model;
-  readonly set: SetItem & Item;
+  readonly set: SetItem;
   readonly revisions: readonly Revision[];
   /** The pods before the change. */
   readonly initialPods: readonly PodItem[];
@@ -48,7 +47,7 @@ export class Rollout {
   readonly #labels = new Map<Template, string>();
 
   /** `before` is the set as it was read. */
-  constructor(model: Model, set: SetItem & Item, before: SetItem) {
+  constructor(model: Model, set: SetItem, before: SetItem) {
     this.model = model;
     this.set = set;
     this.revisions = revisionsOf(before, model.state.items.values());

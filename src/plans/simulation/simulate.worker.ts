@@ -104,7 +104,7 @@ class ControllerSimulation implements Simulation, Outcome {
     return owner && isSet(owner) ? this.#rolloutOf(owner) : undefined;
   }
 
-  #rolloutOf(set: SetItem & Item): Rollout {
+  #rolloutOf(set: SetItem): Rollout {
     const { model } = this;
     return memo(
       this.#rollouts,

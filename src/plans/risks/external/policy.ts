@@ -15,7 +15,7 @@ import { managerName } from '../../dialog/managerRiskTypes.ts';
 const withReplicas = ({ spec }: AnySet, replicas: number): AnySet => ({ spec: { ...spec, replicas } });
 
 /** Returns the existing claims that a set uses with the spec `from`, but not with `to`. */
-function claimsGivenUp({ state }: Model, set: SetItem & Item, from: AnySet, to: AnySet) {
+function claimsGivenUp({ state }: Model, set: SetItem, from: AnySet, to: AnySet) {
   const uses = ({ spec = {} }: AnySet, claim: string): boolean => workloadUsesClaim(set.name, spec, claim);
   const shrinks = (to.spec?.replicas ?? 1) < (from.spec?.replicas ?? 1) && claimTemplatesOf(set).length > 0;
   return {
@@ -116,6 +116,6 @@ function waitsForCordonedNode({ failures }: PodItem): boolean {
   );
 }
 
-function setsDeletingWhenScaled({ items }: Model): readonly (SetItem & Item)[] {
+function setsDeletingWhenScaled({ items }: Model): readonly SetItem[] {
   return [...items.values()].filter(isSet).filter(({ raw }) => deletesClaims(raw, 'whenScaled'));
 }

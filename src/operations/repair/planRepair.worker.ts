@@ -5,8 +5,7 @@ import type { Json } from '../../kube/api/types.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { hasOnlyStoppedImages, repairSince } from '../../state/objects/repair.ts';
 import { time, trimStatefulSet } from '../../state/objects/trim.ts';
-import { ephemeralName } from '../debug/planDebug.worker.ts';
-import { findTarget } from '../debug/planDebug.worker.ts';
+import { ephemeralName, findTarget } from '../debug/planDebug.worker.ts';
 import {
   controllerOf,
   isSet,

@@ -1,10 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
-import { isSet, type Item } from '../model/item.ts';
+import { isSet, type Item, type AnySet } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Prediction } from './prediction.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
-import type { AnySet } from '../model/item.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { SimulatedChange } from './relatedObjects.ts';
 import type { Managed } from '../dialog/managerRiskTypes.ts';

@@ -2,6 +2,9 @@ import type { Step } from '../plans/steps/table.worker.ts';
 import type { Operation } from './operation.ts';
 import type { Extra } from '../plans/dialog/extrasText.ts';
 
+/** The operations with which the user asks to delete pods. */
+const POD_DELETIONS: readonly Operation['type'][] = ['deletePods', 'unblock', 'drill', 'replaceVolume'];
+
 /** Returns the writes of an operation that go beyond its kubectl equivalent. */
 export function extrasOf(operation: Operation, steps: readonly Step[]): readonly Extra[] {
   return [...Map.groupBy(steps, (step) => extraType(operation, step))].flatMap(([type, group]) =>
@@ -11,20 +14,18 @@ export function extrasOf(operation: Operation, steps: readonly Step[]): readonly
 
 /** Returns undefined for a step that the user has asked for. */
 function extraType(operation: Operation, step: Step): Extra['type'] | undefined {
-  const unless = (...types: readonly Operation['type'][]) => !types.includes(operation.type) || undefined;
-  const { kind } = step.object;
   switch (step.type) {
     case 'deletePod':
     case 'replacePod':
-      return unless('deletePods', 'unblock', 'drill', 'replaceVolume') && 'replacePods';
+      return POD_DELETIONS.includes(operation.type) ? undefined : 'replacePods';
     case 'deleteClaim':
-      return unless('replaceVolume') && 'deleteClaims';
+      return operation.type === 'replaceVolume' ? undefined : 'deleteClaims';
     case 'recreateSet':
-      return unless('resume') && 'recreateSets';
+      return operation.type === 'resume' ? undefined : 'recreateSets';
     case 'retainClaims':
       return 'detachClaims';
     case 'patch':
-      if (kind === 'PersistentVolume') return 'retainVolumes';
+      if (step.object.kind === 'PersistentVolume') return 'retainVolumes';
       return operation.type === 'discard' ? 'restorePolicy' : undefined;
     case 'apply':
       return step.force ? 'takeOverFields' : undefined;

@@ -3,51 +3,46 @@ import { namesText } from '../model/changeText.ts';
 
 /** Writes beyond the kubectl equivalent of an operation. The dialog names them in its title and button. */
 export interface Extra {
-  readonly type: keyof typeof texts;
+  readonly type: keyof typeof clauses;
   /** The names of the objects of its steps. */
   readonly names: readonly string[];
 }
 
-/** The words that each extra adds to the question, and the label of the button with it. */
-const texts = {
-  retainVolumes: (_names, action) => [l10n.t('retain the volumes'), l10n.t('Retain and {0}', action)],
-  takeOverFields: (names, action) => [
-    l10n.t('take over fields of {0}', names),
-    l10n.t('Take Over and {0}', action),
-  ],
-  detachClaims: (names, action) => [
-    l10n.t('detach the claims of {0}', names),
-    l10n.t('Detach Claims and {0}', action),
-  ],
-  recreateSets: (names, action) => [
-    l10n.t('re-create StatefulSet {0}', names),
-    l10n.t('{0} and Re-create {1}', action, names),
-  ],
-  restorePolicy: (_names, action) => [
-    l10n.t('restore its retention policy'),
-    l10n.t('{0} and Restore Policy', action),
-  ],
-  deleteClaims: (names, action) => [l10n.t('delete {0}', names), l10n.t('{0} and Delete Claims', action)],
-  replacePods: (names, action) => [
-    l10n.t('replace {0}', names),
-    l10n.t('{0} and Replace {1}', action, names),
-  ],
-} satisfies Record<string, (names: string, action: string) => [string, string]>;
+/** What each extra adds to the question. */
+const clauses = {
+  retainVolumes: () => l10n.t('retain the volumes'),
+  takeOverFields: (names: string) => l10n.t('take over fields of {0}', names),
+  detachClaims: (names: string) => l10n.t('detach the claims of {0}', names),
+  recreateSets: (names: string) => l10n.t('re-create StatefulSet {0}', names),
+  restorePolicy: () => l10n.t('restore its retention policy'),
+  deleteClaims: (names: string) => l10n.t('delete {0}', names),
+  replacePods: (names: string) => l10n.t('replace {0}', names),
+};
+
+/** The label of the button with each extra. */
+const labels: Record<Extra['type'], (action: string, names: string) => string> = {
+  retainVolumes: (action) => l10n.t('Retain and {0}', action),
+  takeOverFields: (action) => l10n.t('Take Over and {0}', action),
+  detachClaims: (action) => l10n.t('Detach Claims and {0}', action),
+  recreateSets: (action, names) => l10n.t('{0} and Re-create {1}', action, names),
+  restorePolicy: (action) => l10n.t('{0} and Restore Policy', action),
+  deleteClaims: (action) => l10n.t('{0} and Delete Claims', action),
+  replacePods: (action, names) => l10n.t('{0} and Replace {1}', action, names),
+};
 
 const MAX_NAMES = 3;
 
 /** Returns a question such as `Apply 1 object to prod, and replace db-0?` */
 export function questionWith(extras: readonly Extra[], question: string): string {
-  return extras.reduce((text, { type, names }) => {
-    const [words] = texts[type](namesText(names, MAX_NAMES), '');
-    return l10n.t('{0}, and {1}?', text.replace(/\?$/, ''), words);
-  }, question);
+  let text = question;
+  for (const { type, names } of extras)
+    text = l10n.t('{0}, and {1}?', text.replace(/\?$/, ''), clauses[type](namesText(names, MAX_NAMES)));
+  return text;
 }
 
 /** Returns a label such as `Apply and Replace db-0`. */
 export function actionWith(extras: readonly Extra[], action: string): string {
-  return extras.reduce(
-    (label, { type, names }) => texts[type](namesText(names, MAX_NAMES), label)[1],
-    action,
-  );
+  let label = action;
+  for (const { type, names } of extras) label = labels[type](label, namesText(names, MAX_NAMES));
+  return label;
 }

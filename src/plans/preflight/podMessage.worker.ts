@@ -1,19 +1,18 @@
 import type { Message } from '../../kube/api/protobuf.ts';
 import {
-  condition,
-  containerStatus,
-  nodeSelector,
   CLAIM_SOURCES,
+  POD_METADATA,
+  POD_SPEC,
+  POD_STATUS,
+  OWNER,
 } from '../../state/store/protobufMessages.ts';
 
 // The fields of a listed pod that plans read. Field numbers: k8s.io/api/core/v1/generated.proto
 
-const owner: Message = {
-  1: ['kind', 'string'],
-  3: ['name', 'string'],
-  4: ['uid', 'string'],
-  5: ['apiVersion', 'string'],
-  6: ['controller', 'boolean'],
+const metadata: Message = {
+  ...POD_METADATA,
+  7: ['generation', 'number'],
+  13: ['ownerReferences', { ...OWNER, 5: ['apiVersion', 'string'] }, 'repeated'],
 };
 
 const resources: Message = { 1: ['limits', 'quantities'], 2: ['requests', 'quantities'] };
@@ -63,49 +62,17 @@ const volume: Message = {
   ],
 };
 
-export const POD: Message = {
-  1: [
-    'metadata',
-    {
-      1: ['name', 'string'],
-      3: ['namespace', 'string'],
-      5: ['uid', 'string'],
-      7: ['generation', 'number'],
-      8: ['creationTimestamp', 'time'],
-      9: ['deletionTimestamp', 'time'],
-      10: ['deletionGracePeriodSeconds', 'number'],
-      11: ['labels', 'strings'],
-      13: ['ownerReferences', owner, 'repeated'],
-      14: ['finalizers', 'string', 'repeated'],
-    },
-  ],
-  2: [
-    'spec',
-    {
-      1: ['volumes', volume, 'repeated'],
-      2: ['containers', container, 'repeated'],
-      4: ['terminationGracePeriodSeconds', 'number'],
-      5: ['activeDeadlineSeconds', 'number'],
-      10: ['nodeName', 'string'],
-      11: ['hostNetwork', 'boolean'],
-      18: [
-        'affinity',
-        { 1: ['nodeAffinity', { 1: ['requiredDuringSchedulingIgnoredDuringExecution', nodeSelector] }] },
-      ],
-      20: ['initContainers', container, 'repeated'],
-      24: ['priorityClassName', 'string'],
-      25: ['priority', 'number'],
-      32: ['overhead', 'quantities'],
-      40: ['resources', resources],
-    },
-  ],
-  3: [
-    'status',
-    {
-      1: ['phase', 'string'],
-      2: ['conditions', condition, 'repeated'],
-      8: ['containerStatuses', containerStatus, 'repeated'],
-      10: ['initContainerStatuses', containerStatus, 'repeated'],
-    },
-  ],
+const spec: Message = {
+  ...POD_SPEC,
+  1: ['volumes', volume, 'repeated'],
+  2: ['containers', container, 'repeated'],
+  4: ['terminationGracePeriodSeconds', 'number'],
+  5: ['activeDeadlineSeconds', 'number'],
+  20: ['initContainers', container, 'repeated'],
+  24: ['priorityClassName', 'string'],
+  25: ['priority', 'number'],
+  32: ['overhead', 'quantities'],
+  40: ['resources', resources],
 };
+
+export const POD: Message = { 1: ['metadata', metadata], 2: ['spec', spec], 3: ['status', POD_STATUS] };

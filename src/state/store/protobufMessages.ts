@@ -3,6 +3,13 @@ import type { Message } from '../../kube/api/protobuf.ts';
 // The fields that src/state/objects/trim.ts reads; a test compares the two. Field numbers: k8s.io/api/core/v1/generated.proto and
 // k8s.io/apimachinery/pkg/apis/meta/v1/generated.proto
 
+export const OWNER: Message = {
+  1: ['kind', 'string'],
+  3: ['name', 'string'],
+  4: ['uid', 'string'],
+  6: ['controller', 'boolean'],
+};
+
 const metadata: Message = {
   1: ['name', 'string'],
   3: ['namespace', 'string'],
@@ -12,14 +19,10 @@ const metadata: Message = {
   9: ['deletionTimestamp', 'time'],
   10: ['deletionGracePeriodSeconds', 'number'],
   11: ['labels', 'strings'],
-  13: [
-    'ownerReferences',
-    { 1: ['kind', 'string'], 3: ['name', 'string'], 4: ['uid', 'string'], 6: ['controller', 'boolean'] },
-    'repeated',
-  ],
+  13: ['ownerReferences', OWNER, 'repeated'],
 };
 
-export const condition: Message = {
+const condition: Message = {
   1: ['type', 'string'],
   2: ['status', 'string'],
   4: ['lastTransitionTime', 'time'],
@@ -43,7 +46,7 @@ const containerState: Message = {
   ],
 };
 
-export const containerStatus: Message = {
+const containerStatus: Message = {
   1: ['name', 'string'],
   2: ['state', containerState],
   3: ['lastState', containerState],
@@ -72,7 +75,7 @@ const container: Message = {
   24: ['restartPolicy', 'string'],
 };
 
-export const nodeSelector: Message = {
+const nodeSelector: Message = {
   1: [
     'nodeSelectorTerms',
     {
@@ -94,34 +97,34 @@ export const CLAIM_SOURCES: Message = {
 
 export const VOLUME: Message = { 1: ['name', 'string'], 2: ['', CLAIM_SOURCES] };
 
+export const POD_METADATA: Message = { ...metadata, 14: ['finalizers', 'string', 'repeated'] };
+
+export const POD_SPEC: Message = {
+  1: ['volumes', VOLUME, 'repeated'],
+  2: ['containers', container, 'repeated'],
+  10: ['nodeName', 'string'],
+  11: ['hostNetwork', 'boolean'],
+  18: [
+    'affinity',
+    { 1: ['nodeAffinity', { 1: ['requiredDuringSchedulingIgnoredDuringExecution', nodeSelector] }] },
+  ],
+  20: ['initContainers', container, 'repeated'],
+};
+
+export const POD_STATUS: Message = {
+  1: ['phase', 'string'],
+  2: ['conditions', condition, 'repeated'],
+  3: ['message', 'string'],
+  4: ['reason', 'string'],
+  7: ['startTime', 'time'],
+  8: ['containerStatuses', containerStatus, 'repeated'],
+  10: ['initContainerStatuses', containerStatus, 'repeated'],
+};
+
 export const POD: Message = {
-  1: ['metadata', { ...metadata, 14: ['finalizers', 'string', 'repeated'] }],
-  2: [
-    'spec',
-    {
-      1: ['volumes', VOLUME, 'repeated'],
-      2: ['containers', container, 'repeated'],
-      10: ['nodeName', 'string'],
-      11: ['hostNetwork', 'boolean'],
-      18: [
-        'affinity',
-        { 1: ['nodeAffinity', { 1: ['requiredDuringSchedulingIgnoredDuringExecution', nodeSelector] }] },
-      ],
-      20: ['initContainers', container, 'repeated'],
-    },
-  ],
-  3: [
-    'status',
-    {
-      1: ['phase', 'string'],
-      2: ['conditions', condition, 'repeated'],
-      3: ['message', 'string'],
-      4: ['reason', 'string'],
-      7: ['startTime', 'time'],
-      8: ['containerStatuses', containerStatus, 'repeated'],
-      10: ['initContainerStatuses', containerStatus, 'repeated'],
-    },
-  ],
+  1: ['metadata', POD_METADATA],
+  2: ['spec', POD_SPEC],
+  3: ['status', POD_STATUS],
 };
 
 export const NODE: Message = {

@@ -1,5 +1,5 @@
-import type { V1Container, V1PodSpec } from '@kubernetes/client-node';
-import { nano, parseQuantity } from '../../domain/quantity.ts';
+import type { V1PodSpec, V1ResourceRequirements } from '@kubernetes/client-node';
+import { nano, parseQuantity, type Nanos } from '../../domain/quantity.ts';
 import type { Json } from '../../kube/api/types.ts';
 
 /** Returns a quantity in cores, bytes or pieces. A missing one is zero. */
@@ -7,21 +7,27 @@ export function amountOf(quantity: string | undefined): number {
   return Number(parseQuantity(quantity ?? '0') ?? 0n) / Number(nano);
 }
 
-/** Returns how much of a resource the scheduler reserves for a pod. Follows `PodRequests` in k8s.io/component-helpers/resource. */
-export function requestOf(
-  { containers = [], initContainers = [], resources, overhead }: Json<V1PodSpec>,
-  resource: string,
-): number {
-  const own = (container: Json<V1Container>): number => amountOf(container.resources?.requests?.[resource]);
-  let sidecars = 0;
-  let initPeak = 0;
+/** Returns how much of a resource the scheduler reserves for a pod. */
+export function requestOf(spec: Json<V1PodSpec>, resource: string): number {
+  const total = podTotal(spec, ({ requests }) => requests?.[resource]);
+  return Number(total) / Number(nano) + amountOf(spec.overhead?.[resource]);
+}
+
+/** Adds up a request or limit, without the overhead. Follows `PodRequests` in k8s.io/component-helpers. */
+export function podTotal(
+  { containers = [], initContainers = [], resources = {} }: Json<V1PodSpec>,
+  select: (resources: Json<V1ResourceRequirements>) => string | undefined,
+): Nanos {
+  const amountIn = (own: typeof resources = {}): Nanos => parseQuantity(select(own) ?? '0') ?? 0n;
+  if (select(resources) !== undefined) return amountIn(resources);
+  let sidecars = 0n;
+  let initPeak = 0n;
+  // Init containers run one at a time, next to the sidecars that precede them.
   for (const container of initContainers) {
-    initPeak = Math.max(initPeak, sidecars + own(container));
-    if (container.restartPolicy === 'Always') sidecars += own(container);
+    const amount = sidecars + amountIn(container.resources);
+    if (amount > initPeak) initPeak = amount;
+    if (container.restartPolicy === 'Always') sidecars = amount;
   }
-  const running = containers.reduce((sum, container) => sum + own(container), sidecars);
-  const ofPod = resources?.requests?.[resource];
-  return (
-    (ofPod === undefined ? Math.max(initPeak, running) : amountOf(ofPod)) + amountOf(overhead?.[resource])
-  );
+  const running = containers.reduce((sum, container) => sum + amountIn(container.resources), sidecars);
+  return running > initPeak ? running : initPeak;
 }

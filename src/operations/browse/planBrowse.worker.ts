@@ -4,7 +4,6 @@ import { ifForbidden } from '../../base/errors.ts';
 import { sentence } from '../../base/text.ts';
 import { claimBase, parseOrdinal } from '../../domain/names.ts';
 import type { Taint } from '../../domain/tolerations.ts';
-import { apiPath } from '../../kube/api/paths.ts';
 import { typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
@@ -18,6 +17,7 @@ import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { denied, permissionsOf } from '../../plans/preflight/trySteps.worker.ts';
 import { helperResources } from './helperResources.ts';
 import { helperJob, helperPod, identityOf, LEASE_SECONDS, MAX_HOURS, type Origin } from './helperPod.ts';
+import { createObject } from '../../plans/steps/helpers/requests.worker.ts';
 
 /** Plans a temporary pod for a claim that no pod uses. */
 export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'browse'>): Promise<Draft> {
@@ -90,9 +90,9 @@ async function admit(
   name: string,
   { metadata, spec }: Json<V1Pod>,
 ): Promise<Json<V1Pod> | ApiError> {
-  const body = { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, name }, spec };
+  const body = { metadata: { ...metadata, name }, spec };
   try {
-    return await dryRun.json({ method: 'POST', path: apiPath('v1', 'pods', { namespace }), body, signal });
+    return await createObject(dryRun, { ...types.Pod, namespace }, body, { signal });
   } catch (error) {
     if (error instanceof ApiError && (error.code === 'forbidden' || error.code === 'invalid')) return error;
     throw error;

@@ -2,19 +2,18 @@ import type { V1PersistentVolume } from '@kubernetes/client-node';
 import { hasCode } from '../../base/errors.ts';
 import { maskCredentials } from '../../base/mask.ts';
 import { dryRun } from '../../kube/api/api.ts';
-import { apiPath } from '../../kube/api/paths.ts';
 import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
-import type { RawObject } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { found } from '../../state/causes/cause.ts';
 import { matchMessage } from '../../state/causes/table.ts';
 import type { Inquiry, Verdict } from '../model/inquiries.ts';
-import { groupOf, hasType, nameKey, types, type Type } from '../model/item.ts';
+import { groupOf, hasType, nameKey, types } from '../model/item.ts';
 import { isUnchecked } from '../model/model.ts';
 import { parseUsage } from '../model/quotaUsage.ts';
 import type { StepObject } from '../model/refs.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Snapshot } from './snapshot.worker.ts';
+import { createObject } from '../steps/helpers/requests.worker.ts';
 
 type InquiryOf<T extends Inquiry['type']> = Inquiry & { readonly type: T };
 
@@ -83,8 +82,12 @@ async function askAdmission(
   { objectType, object }: InquiryOf<'admission'>,
 ): Promise<Verdict> {
   const { name = '', namespace } = object.metadata ?? {};
-  // The server never generates a suffix with a vowel.
-  const create = (asName: string) => tryCreation(snapshot, objectType, object, asName.replace('*', 'check'));
+  const options = { signal: snapshot.signal, multiplexed: true };
+  const create = (asName: string) => {
+    // The server never generates a suffix with a vowel.
+    const body = { ...object, metadata: { ...object.metadata, name: asName.replace('*', 'check') } };
+    return createObject(dryRun(snapshot.client), { ...objectType, namespace }, body, options);
+  };
   try {
     return { admitted: await create(name) };
   } catch (error) {
@@ -98,18 +101,6 @@ async function askAdmission(
     if (error instanceof ApiError) return {};
     throw error;
   }
-}
-
-function tryCreation(
-  { client, signal }: Snapshot,
-  type: Type,
-  object: RawObject,
-  name: string,
-): Promise<RawObject> {
-  const { apiVersion, kind, resource } = type;
-  const path = apiPath(apiVersion, resource, { namespace: object.metadata?.namespace });
-  const body = { ...object, apiVersion, kind, metadata: { ...object.metadata, name } };
-  return dryRun(client).json({ method: 'POST', path, body, signal, multiplexed: true });
 }
 
 const EXCEEDED = /exceeded quota: ([\w.-]+), requested: (\S+), used: (\S+), limited: (\S+)$/;

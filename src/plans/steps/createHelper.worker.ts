@@ -1,12 +1,11 @@
 import type { V1Job } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import type { Api } from '../../kube/api/api.ts';
-import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { types } from '../model/item.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
+import { createObject } from './helpers/requests.worker.ts';
 
 /** Creates the Job whose pod gives access to the files of an unused claim. */
 export interface CreateHelperStep extends BaseStep {
@@ -30,15 +29,10 @@ export const createHelperHandler: StepHandler<CreateHelperStep> = {
   simulate({ object, job }, { model }) {
     model.create(object, { ...job, metadata: { namespace: object.namespace, name: object.name } });
   },
-  dryRun: createJob,
-  run: (step, { client, signal }) => createJob(step, client, signal),
+  async dryRun({ object, job }, api, signal) {
+    await createObject(api, object, job, { signal });
+  },
+  async run({ object, job }, { client, signal }) {
+    await createObject(client, object, job, { signal });
+  },
 };
-
-async function createJob(
-  { object, job }: CreateHelperStep,
-  api: Api,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const path = apiPath(object.apiVersion, object.resource, { namespace: object.namespace });
-  await api.json({ method: 'POST', path, body: job, signal });
-}

@@ -4,7 +4,6 @@ import { isSameJson } from '../../base/json.ts';
 import { Backoff } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import { apiPath } from '../../kube/api/paths.ts';
 import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
@@ -28,6 +27,7 @@ import {
   readSame,
   tryPatch,
   untilObserved,
+  createObject,
 } from './helpers/requests.worker.ts';
 import { RETAIN, retainClaims, retainsAll, simulateRetention, tryRetention } from './retainClaims.worker.ts';
 import type { BaseStep, SavedSetStore, Simulation, StepHandler } from './stepHandler.ts';
@@ -127,19 +127,19 @@ async function tryRecreation(
 /** Validates the new set. The server checks some fields only on creation, and kubectl would have deleted the old set by then. */
 export async function tryCreation(
   client: Api,
-  { namespace, name }: StepObject,
+  object: StepObject,
   saved: SavedSet,
   signal?: AbortSignal,
 ): Promise<AnySet> {
   const next = toCreate(saved);
   try {
-    return await create(dryRun(client), namespace, next, signal);
+    return await create(dryRun(client), object, next, signal);
   } catch (error) {
     if (!(error instanceof UserError) || error.reason !== 'AlreadyExists') throw error;
   }
   // Admission has accepted the set, because it runs before the name is checked. Another name shows what it changes.
-  const metadata = { ...next.metadata, name: `${name.slice(0, 40)}-${saved.set.uid.slice(0, 5)}` };
-  return create(dryRun(client), namespace, { ...next, metadata }, signal);
+  const metadata = { ...next.metadata, name: `${object.name.slice(0, 40)}-${saved.set.uid.slice(0, 5)}` };
+  return create(dryRun(client), object, { ...next, metadata }, signal);
 }
 
 async function readLiving(client: Api, object: StepObject, signal?: AbortSignal): Promise<AnySet> {
@@ -220,7 +220,7 @@ async function restorePolicy(client: Client, object: StepObject, saved: SavedSet
 /** Takes the next step toward the new set. Returns true when it is complete. */
 async function createNew(client: Client, object: StepObject, saved: SavedSet): Promise<boolean> {
   const live = await getObject<AnySet>(client, pathOf(object));
-  if (!live) await create(client, object.namespace, toCreate(saved));
+  if (!live) await create(client, object, toCreate(saved));
   if (!live || live.metadata?.uid === saved.set.uid) return false;
   const { spec = {}, metadata = {} } = definitionOf(saved);
   if (!isHalfDone(live, saved)) {
@@ -294,16 +294,9 @@ function toCreate(saved: SavedSet): AnySet {
   };
 }
 
-async function create(
-  client: Api,
-  namespace: string | undefined,
-  body: AnySet,
-  signal?: AbortSignal,
-): Promise<AnySet> {
-  // The generated client would drop unknown fields.
-  const path = apiPath('apps/v1', 'statefulsets', { namespace });
+function create(client: Api, object: StepObject, body: AnySet, signal?: AbortSignal): Promise<AnySet> {
   const query = { fieldManager: FIELD_MANAGER, fieldValidation: 'Strict' };
-  return client.json({ method: 'POST', path, query, body, signal });
+  return createObject(client, object, body, { query, signal });
 }
 
 /** Repeats `advance` until it returns true. The set must not stay deleted, so this can't be aborted, and survives a lost connection. */

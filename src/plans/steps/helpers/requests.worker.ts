@@ -49,6 +49,17 @@ export function readSet(client: Api, set: SetRef, signal?: AbortSignal): Promise
   return readSame(client, { ...set, ...types[set.kind] }, signal);
 }
 
+/** Creates an object, and returns the server's response. */
+export function createObject(
+  api: Api,
+  { apiVersion, kind, resource, namespace }: Omit<StepObject, 'name'>,
+  object: object,
+  options: Pick<Parameters<Api['json']>[0], 'signal' | 'query' | 'multiplexed'>,
+): Promise<RawObject> {
+  const path = apiPath(apiVersion, resource, { namespace });
+  return api.json({ ...options, method: 'POST', path, body: { ...object, apiVersion, kind } });
+}
+
 export async function retryOnConflict<T>(change: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { ifForbidden } from '../../base/errors.ts';
-import { allItems, getObject, typedClients } from '../../kube/api/typedClients.ts';
+import { getObject } from '../../kube/api/typedClients.ts';
 import { fixOf, type FixType } from '../../state/causes/fixes.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
@@ -89,9 +89,7 @@ async function storageClassFix({ snapshot, set, cause }: FixContext): Promise<Fi
     'spec',
     'storageClassName',
   ];
-  const { storage } = await typedClients(snapshot.client, { signal: snapshot.signal });
-  const classes = await allItems((page) => storage.listStorageClass(page)).catch(ifForbidden([]));
-  const names = classes.flatMap(({ metadata }) => metadata?.name ?? []);
+  const names = (await snapshot.listIfAllowed(types.StorageClass))?.map(({ name }) => name) ?? [];
   // If the template is right, only the claim is outdated.
   if (names.length === 0 || names.includes(template.spec?.storageClassName ?? ''))
     return { path, note: cause.remedy };

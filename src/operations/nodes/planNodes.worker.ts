@@ -1,12 +1,11 @@
-import type { V1StatefulSet } from '@kubernetes/client-node';
-import { ifForbidden } from '../../base/errors.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import { METADATA_LIST } from '../../kube/api/list.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { OperationOf } from '../operation.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
-import { controllerOf, metadataItem, stepObject, types, type Item } from '../../plans/model/item.ts';
+import { controllerOf, metadataItem, stepObject, types } from '../../plans/model/item.ts';
+import type { Item, AnySet } from '../../plans/model/item.ts';
 import { inParallel, type Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
@@ -30,20 +29,11 @@ export async function planCordon(
 
 /** Reads the namespaces in which a scale-down will delete claims. It may be waiting for a pod that needs the node. */
 async function loadShrinkingSets(snapshot: Snapshot): Promise<void> {
-  const { apps } = await typedClients(snapshot.client, { signal: snapshot.signal });
-  const isShrinking = ({ spec, status }: V1StatefulSet): boolean =>
+  const isShrinking = ({ spec, status }: AnySet): boolean =>
     spec?.persistentVolumeClaimRetentionPolicy?.whenScaled === 'Delete' &&
     (status?.replicas ?? 0) > (spec.replicas ?? 1);
-  const sets = await allItems((page) => apps.listStatefulSetForAllNamespaces(page), isShrinking).catch(
-    ifForbidden(undefined),
-  );
-  if (!sets)
-    snapshot.unchecked.push({
-      resource: types.StatefulSet.resource,
-      namespace: undefined,
-      isForbidden: true,
-    });
-  await inParallel(sets ?? [], ({ metadata }) => snapshot.loadNamespace(metadata?.namespace ?? ''));
+  const sets = await snapshot.list(types.StatefulSet, undefined, ({ raw }) => isShrinking(raw));
+  await inParallel(sets, ({ namespace = '' }) => snapshot.loadNamespace(namespace));
 }
 
 /** Plans to evict the pods of a node. DaemonSet pods and static pods stay, as with `kubectl drain --ignore-daemonsets`. */

@@ -2,11 +2,11 @@ import * as l10n from '@vscode/l10n';
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { ifForbidden } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
-import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimName, podName } from '../../domain/names.ts';
-import { trimStatefulSet } from '../../state/objects/trim.ts';
+import { trimStatefulSet, time } from '../../state/objects/trim.ts';
 import { membershipOf } from '../../systems/members.ts';
 import { bytes } from '../../plans/steps/growClaim.worker.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
@@ -177,18 +177,17 @@ async function checkNewClaim(snapshot: Snapshot, member: Member, claim: Item): P
  * Returns the class that admission gives a claim without one: the newest default class (`GetDefaultClass` in pkg/volume/util), or '' if there
  * is none. Returns undefined if classes can't be listed.
  */
-export async function defaultClass({ client, signal }: Snapshot): Promise<string | undefined> {
-  const { storage } = await typedClients(client, { signal });
-  const classes = await allItems((page) => storage.listStorageClass(page)).catch(ifForbidden(undefined));
+export async function defaultClass(snapshot: Snapshot): Promise<string | undefined> {
+  const classes = await snapshot.listIfAllowed(types.StorageClass);
   if (!classes) return undefined;
   const keys = [
     'storageclass.kubernetes.io/is-default-class',
     'storageclass.beta.kubernetes.io/is-default-class',
   ];
   const [newest] = classes
-    .flatMap(({ metadata }) => metadata ?? [])
+    .flatMap(({ raw }) => raw.metadata ?? [])
     .filter(({ annotations }) => keys.some((key) => annotations?.[key] === 'true'))
-    .sort((a, b) => Number(b.creationTimestamp) - Number(a.creationTimestamp));
+    .sort((a, b) => (time(b.creationTimestamp) ?? 0) - (time(a.creationTimestamp) ?? 0));
   return newest?.name ?? '';
 }
 

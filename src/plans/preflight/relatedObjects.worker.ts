@@ -1,8 +1,4 @@
-import { ifForbidden } from '../../base/errors.ts';
-import { listAll } from '../../kube/api/list.ts';
-import { apiPath } from '../../kube/api/paths.ts';
-import type { RawObject } from '../../kube/api/types.ts';
-import { itemOf, type Item, type Type } from '../model/item.ts';
+import type { Item } from '../model/item.ts';
 import { volumeOf } from '../model/model.ts';
 import { podsLeavingHostPaths } from '../risks/localDataRisks.ts';
 import { managedChanges } from '../risks/managerRisks.ts';
@@ -26,7 +22,7 @@ export async function readRelatedObjects(
   const changed = changedResources(change);
   const [operators, neighbors] = await Promise.all([
     readOperators(snapshot, change),
-    Promise.all(neighborsToRead(change).map(({ type, namespace }) => list(snapshot, type, namespace))),
+    Promise.all(neighborsToRead(change).map(({ type, namespace }) => snapshot.list(type, namespace))),
     podsLeavingHostPaths(change).length > 0 && snapshot.loadNodes(),
     inParallel(changed, ({ namespace = '' }) => snapshot.loadOwnersOfClaims(namespace)),
     [...changed, ...deletedBy(change)].some(isGitOps) && snapshot.loadDependents(undefined),
@@ -48,13 +44,4 @@ async function readOperators(
     if (state) operators.set(item.uid, state);
   });
   return operators;
-}
-
-async function list(snapshot: Snapshot, type: Type, namespace: string): Promise<readonly Item[]> {
-  const { client, signal } = snapshot;
-  const path = apiPath(type.apiVersion, type.resource, { namespace });
-  const trim = (raw: unknown): Item => itemOf(type, raw as RawObject);
-  const page = await listAll({ client, path, signal, trim }).catch(ifForbidden(undefined));
-  if (!page) snapshot.unchecked.push({ resource: type.resource, namespace, isForbidden: true });
-  return page?.objects ?? [];
 }

@@ -263,17 +263,26 @@ export class Snapshot implements ClusterState {
     });
   }
 
+  /** Lists objects without adding them to the snapshot. Returns undefined if the user may not do so. */
+  async listIfAllowed(type: Type, namespace?: string, keep = (_item: Item) => true) {
+    const trim = (raw: unknown): Item | undefined => [itemOf(type, raw as RawObject)].find(keep);
+    const { client, signal } = this;
+    const path = apiPath(type.apiVersion, type.resource, { namespace });
+    return (await listAll({ client, path, signal, trim }).catch(ifForbidden(undefined)))?.objects;
+  }
+
+  /** Like {@link listIfAllowed}, but notes a missing permission in `unchecked`. */
+  async list(type: Type, namespace?: string, keep?: (item: Item) => boolean): Promise<readonly Item[]> {
+    const items = await this.listIfAllowed(type, namespace, keep);
+    if (!items) this.unchecked.push({ resource: type.resource, namespace, isForbidden: true });
+    return items ?? [];
+  }
+
   /** Returns false if the user may not list volumes. They may still be allowed to read each. */
   async #listVolumes(names: ReadonlySet<string>): Promise<boolean> {
-    const trim = (raw: unknown): Item | undefined => {
-      const volume = itemOf(types.Volume, raw as RawObject);
-      return names.has(volume.name) ? volume : undefined;
-    };
-    const { client, signal } = this;
-    const path = apiPath('v1', types.Volume.resource);
-    const list = await listAll({ client, path, signal, trim }).catch(ifForbidden(undefined));
-    for (const volume of list?.objects ?? []) this.#add(volume, false);
-    return list !== undefined;
+    const volumes = await this.listIfAllowed(types.Volume, undefined, ({ name }) => names.has(name));
+    for (const volume of volumes ?? []) this.#add(volume, false);
+    return volumes !== undefined;
   }
 
   /** The garbage collector ignores owners of a kind that the server doesn't serve. */

@@ -1,6 +1,3 @@
-import { UserError } from '../../base/errors.ts';
-import { objectPath } from '../../kube/api/discovery.ts';
-import type { ManifestObject } from '../../kube/api/types.ts';
 import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
 import { written } from '../../plans/steps/helpers/provided.ts';
 import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/claimTemplates.ts';
@@ -149,7 +146,7 @@ async function findObjects(
   const sets: SetItem[] = [];
   const unknown: string[] = [];
   for (const object of objects) {
-    const location = await locate(snapshot, object, defaultNamespace);
+    const location = await snapshot.locate(object, defaultNamespace);
     if (!location) {
       unknown.push(`${object.kind} ${object.name}`);
       continue;
@@ -174,15 +171,4 @@ async function findObjects(
     sets,
     risks: unknown.length > 0 ? [{ code: 'unknown-kind', names: unknown }] : [],
   };
-}
-
-/** Returns undefined for a kind that the server doesn't serve. */
-async function locate({ client, signal }: Snapshot, object: ManifestObject, defaultNamespace: string) {
-  try {
-    return await objectPath(client, object, defaultNamespace, signal);
-  } catch (error) {
-    if (error instanceof UserError && (error.reason === 'UnknownKind' || error.reason === 'UnknownVersion'))
-      return undefined;
-    throw error;
-  }
 }

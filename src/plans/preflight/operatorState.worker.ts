@@ -1,6 +1,5 @@
 import type { V1APIGroup } from '@kubernetes/client-node';
-import { hasCode, UserError } from '../../base/errors.ts';
-import { objectPath } from '../../kube/api/discovery.ts';
+import { hasCode } from '../../base/errors.ts';
 import { getObject, ifExists, METADATA } from '../../kube/api/typedClients.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import type { Manager } from '../../state/objects/managers.ts';
@@ -68,23 +67,11 @@ async function readResource(snapshot: Snapshot, ref: ObjectRef): Promise<Reading
   // A built-in owner can't be paused, and may be a Secret.
   const accept = groupOf(ref) === '' ? METADATA : undefined;
   try {
-    const path = (await servedPath(snapshot, ref)) ?? (await preferredPath(snapshot, ref));
+    const path = (await snapshot.locate(ref))?.path ?? (await preferredPath(snapshot, ref));
     if (path === undefined) return 'gone';
     return (await ifExists(client.json<Resource>({ path, signal, accept, timeout: TIMEOUT }))) ?? 'gone';
   } catch (error) {
     if (hasCode(error, 'forbidden', 'invalid', 'server', 'timeout')) return 'unknown';
-    throw error;
-  }
-}
-
-/** Returns undefined if the server doesn't serve the kind in this version. */
-async function servedPath({ client, signal }: Snapshot, ref: ObjectRef): Promise<string | undefined> {
-  const { namespace } = ref;
-  try {
-    return (await objectPath(client, { ...ref, namespace }, 'default', signal)).path;
-  } catch (error) {
-    if (error instanceof UserError && (error.reason === 'UnknownKind' || error.reason === 'UnknownVersion'))
-      return undefined;
     throw error;
   }
 }
@@ -95,5 +82,5 @@ async function preferredPath(snapshot: Snapshot, ref: ObjectRef): Promise<string
   if (!/^[a-z0-9][a-z0-9.-]*$/.test(name)) return undefined;
   const group = await getObject<Json<V1APIGroup>>(snapshot.client, `/apis/${name}`, snapshot.signal);
   const apiVersion = group?.preferredVersion?.groupVersion;
-  return apiVersion === undefined ? undefined : servedPath(snapshot, { ...ref, apiVersion });
+  return apiVersion === undefined ? undefined : (await snapshot.locate({ ...ref, apiVersion }))?.path;
 }

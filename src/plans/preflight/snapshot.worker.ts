@@ -1,7 +1,7 @@
-import { hasCode, ifForbidden } from '../../base/errors.ts';
+import { hasCode, ifForbidden, UserError } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import { collectedResources, resourceOf } from '../../kube/api/discovery.ts';
+import { collectedResources, resourceOf, objectPath } from '../../kube/api/discovery.ts';
 import { listAll, listFirst, METADATA_LIST, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath, assertPathSegment } from '../../kube/api/paths.ts';
 import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
@@ -108,6 +108,17 @@ export class Snapshot implements ClusterState {
       const raw = await getObject(client, path, signal, isWhole ? undefined : METADATA);
       return raw && this.#add(isWhole ? itemOf(type, raw) : metadataItem(type, raw), !isWhole);
     });
+  }
+
+  /** Returns the path and namespace of an object, or undefined if the server doesn't serve its kind. */
+  async locate({ namespace, ...ref }: ObjectRef, defaultNamespace = 'default') {
+    try {
+      return await objectPath(this.client, { ...ref, namespace }, defaultNamespace, this.signal);
+    } catch (error) {
+      if (error instanceof UserError && (error.reason === 'UnknownKind' || error.reason === 'UnknownVersion'))
+        return undefined;
+      throw error;
+    }
   }
 
   /** Adds an object that was read by other means. */

@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
-import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { roleOf } from '../../state/objects/managers.ts';
-import { compareNames, parseOrdinal } from '../../domain/names.ts';
-import { placementSpec, trimStatefulSet } from '../../state/objects/trim.ts';
+import { compareNames } from '../../domain/names.ts';
+import { placementSpec } from '../../state/objects/trim.ts';
 import { missingError } from '../../plans/model/missingError.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
-import { stepObject, types, type PodItem, type SetItem, isAvailable } from '../../plans/model/item.ts';
+import { stepObject, types, isAvailable, offsetIn } from '../../plans/model/item.ts';
+import type { PodItem, SetItem } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
@@ -56,10 +56,7 @@ export async function membersOf(snapshot: Snapshot, set: SetItem): Promise<reado
     });
   }
   const pods = snapshot.podsOf(set);
-  if (set.kind === 'StatefulSet') {
-    const spec = trimStatefulSet(set.raw);
-    return pods.filter(({ name }) => isInRange(spec, parseOrdinal(set.name, name) ?? -1));
-  }
+  if (set.kind === 'StatefulSet') return pods.filter((pod) => offsetIn(set, pod) >= 0);
   await snapshot.loadNodes();
   const spec = placementSpec(set.raw.spec?.template?.spec);
   return pods.filter((pod) => {

@@ -1,21 +1,11 @@
 import type { V1ContainerStatus, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { parseOrdinal } from '../../domain/names.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { hasOnlyStoppedImages, repairSince } from '../../state/objects/repair.ts';
 import { time, trimStatefulSet } from '../../state/objects/trim.ts';
 import { ephemeralName, findTarget } from '../debug/planDebug.worker.ts';
-import {
-  controllerOf,
-  isSet,
-  revisionOf,
-  stepObject,
-  types,
-  type Item,
-  type PodItem,
-  type SetItem,
-} from '../../plans/model/item.ts';
+import { controllerOf, isSet, revisionOf, stepObject, types, offsetIn } from '../../plans/model/item.ts';
+import type { PodItem, SetItem } from '../../plans/model/item.ts';
 import { Model } from '../../plans/model/model.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
@@ -97,10 +87,7 @@ function unstoppableInit(pod: Pod, now: number): string | undefined {
 function comingReplacement(snapshot: Snapshot, pod: PodItem): string | undefined {
   const set = snapshot.items.get(controllerOf(pod)?.uid ?? '');
   if (!set || !isSet(set)) return undefined;
-  const isLeftover =
-    set.kind === 'StatefulSet' &&
-    !isInRange(trimStatefulSet(set.raw), parseOrdinal(set.name, pod.name) ?? -1);
-  if (isLeftover)
+  if (set.kind === 'StatefulSet' && offsetIn(set, pod) < 0)
     return l10n.t(
       '{0} is scaling down, and would delete {1} during the repair. Scale it up first.',
       set.name,
@@ -114,11 +101,11 @@ function comingReplacement(snapshot: Snapshot, pod: PodItem): string | undefined
   );
 }
 
-function replacesUnready({ kind, name, raw }: SetItem, pod: Item): boolean {
-  if (raw.spec?.updateStrategy?.type === 'OnDelete') return false;
-  if (kind === 'DaemonSet') return true;
-  const { podManagementPolicy, partition, start } = trimStatefulSet(raw);
-  return podManagementPolicy === 'Parallel' && (parseOrdinal(name, pod.name) ?? 0) - start >= partition;
+function replacesUnready(set: SetItem, pod: PodItem): boolean {
+  if (set.raw.spec?.updateStrategy?.type === 'OnDelete') return false;
+  if (set.kind === 'DaemonSet') return true;
+  const { podManagementPolicy, partition } = trimStatefulSet(set.raw);
+  return podManagementPolicy === 'Parallel' && offsetIn(set, pod) >= partition;
 }
 
 function sidecarNames({ spec: { initContainers = [] } = {} }: Pod): readonly string[] {

@@ -3,12 +3,12 @@ import { trimStatefulSet } from '../../state/objects/trim.ts';
 import type { OperationOf } from '../operation.ts';
 import { combined, patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
 import { membersOf, replacements } from '../pods/planPods.worker.ts';
-import { revisionOf, stepObject, types, type Item, type SetItem } from '../../plans/model/item.ts';
+import { revisionOf, stepObject, types, type Item, type SetItem, offsetIn } from '../../plans/model/item.ts';
 import { isUnchecked, Model } from '../../plans/model/model.ts';
 import { Rollout } from '../../plans/simulation/rollout.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
-import { byOffset, isStuck, recoveryHint, replaceBroken, withUnblocking } from './unblocking.worker.ts';
+import { isStuck, recoveryHint, replaceBroken, withUnblocking, podsInRange } from './unblocking.worker.ts';
 
 export function rolloutOf(snapshot: Snapshot, set: SetItem): Rollout {
   return new Rollout(new Model(snapshot), set, set);
@@ -77,19 +77,15 @@ export async function planUnblock(snapshot: Snapshot, operation: OperationOf<'un
   const set = await snapshot.set(operation.set);
   const { partition } = trimStatefulSet(set.raw);
   const { current, update } = rolloutOf(snapshot, set);
-  const pods = byOffset(snapshot, set).flatMap(({ pod, offset }) =>
-    isStuck(pod) && revisionOf(pod) !== (offset < partition ? current : update) ? pod : [],
+  const pods = podsInRange(snapshot, set).filter(
+    (pod) => isStuck(pod) && revisionOf(pod) !== (offsetIn(set, pod) < partition ? current : update),
   );
-  return pods.length > 0
-    ? {
-        steps: pods.map((pod) => ({
-          type: 'deletePod',
-          object: stepObject(pod),
-          after: stepObject(set),
-          group: set.uid,
-        })),
-      }
-    : refused('not-blocked', l10n.t('No outdated pod blocks the rollout of {0}.', set.name));
+  if (pods.length === 0)
+    return refused('not-blocked', l10n.t('No outdated pod blocks the rollout of {0}.', set.name));
+  const after = stepObject(set);
+  return {
+    steps: pods.map((pod) => ({ type: 'deletePod', object: stepObject(pod), after, group: set.uid })),
+  };
 }
 
 /** Keeps the remaining pods at their revision. If no rollout is in progress, it holds all pods. */
@@ -97,9 +93,9 @@ export async function planHold(snapshot: Snapshot, operation: OperationOf<'hold'
   const set = await snapshot.set(operation.set);
   const { partition, replicas } = trimStatefulSet(set.raw);
   const { update } = rolloutOf(snapshot, set);
-  const pods = byOffset(snapshot, set);
-  const last = pods.findLast(({ pod }) => !pod.isTerminating && revisionOf(pod) !== update);
-  const to = last ? last.offset + 1 : replicas;
+  const pods = podsInRange(snapshot, set);
+  const last = pods.findLast((pod) => !pod.isTerminating && revisionOf(pod) !== update);
+  const to = last ? offsetIn(set, last) + 1 : replicas;
   if (to <= partition) {
     return refused(
       'not-rolling',
@@ -108,7 +104,7 @@ export async function planHold(snapshot: Snapshot, operation: OperationOf<'hold'
         : l10n.t('{0} currently has no pod.', set.name),
     );
   }
-  const objects = pods.filter(({ offset }) => offset < to).map(({ pod }) => pod);
+  const objects = pods.filter((pod) => offsetIn(set, pod) < to);
   const { steps, risks = [] } = setPartition(set, to);
   return { steps, risks: [...risks, { code: 'held', objects }], stopsRollout: true };
 }

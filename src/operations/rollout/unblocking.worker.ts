@@ -1,5 +1,4 @@
 import { isSameJson } from '../../base/json.ts';
-import { parseOrdinal } from '../../domain/names.ts';
 import { combined, type Draft } from '../../plans/draft.worker.ts';
 import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
 import { isFailing } from '../../plans/model/failingPod.ts';
@@ -12,6 +11,7 @@ import {
   revisionOf,
   stepObject,
   types,
+  offsetIn,
 } from '../../plans/model/item.ts';
 import type { AnySet, Item, PodItem, SetItem } from '../../plans/model/item.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
@@ -84,8 +84,8 @@ function awaitedPods(snapshot: Snapshot, { set, initial, update }: Rollout): rea
   const { podManagementPolicy, updateStrategy, partition } = trimStatefulSet(set.raw);
   if (update === initial || podManagementPolicy === 'Parallel' || updateStrategy !== 'RollingUpdate')
     return [];
-  return byOffset(snapshot, set).flatMap(({ pod, offset }) =>
-    offset >= partition && revisionOf(pod) !== update ? pod : [],
+  return podsInRange(snapshot, set).filter(
+    (pod) => offsetIn(set, pod) >= partition && revisionOf(pod) !== update,
   );
 }
 
@@ -135,17 +135,10 @@ function isBroken({ date }: Snapshot, { isTerminating, hasEnded, unsettled }: Po
   return !isTerminating && !hasEnded && unsettled !== undefined && isFailing(unsettled, date);
 }
 
-/** Returns the pods of a StatefulSet that are in its range, with their offsets from the first ordinal, in order. */
-export function byOffset(
-  snapshot: Snapshot,
-  set: SetItem,
-): readonly { readonly pod: PodItem; readonly offset: number }[] {
-  const { start, replicas } = trimStatefulSet(set.raw);
-  return snapshot
-    .podsOf(set)
-    .map((pod) => ({ pod, offset: (parseOrdinal(set.name, pod.name) ?? -1) - start }))
-    .filter(({ offset }) => offset >= 0 && offset < replicas)
-    .sort((a, b) => a.offset - b.offset);
+/** Returns the pods of a StatefulSet that are in its range, in order. */
+export function podsInRange(snapshot: Snapshot, set: SetItem): readonly PodItem[] {
+  const pods = snapshot.podsOf(set).filter((pod) => offsetIn(set, pod) >= 0);
+  return pods.sort((a, b) => offsetIn(set, a) - offsetIn(set, b));
 }
 
 /** Returns whether a pod isn't ready, and its controller doesn't replace it for that reason. */

@@ -1,11 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
-import { parseOrdinal } from '../../domain/names.ts';
-import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
-import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { stepObject, type AnySet, type SetItem } from '../../plans/model/item.ts';
+import { stepObject, type AnySet, type SetItem, offsetIn } from '../../plans/model/item.ts';
 import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { bytes } from '../../plans/steps/growClaim.worker.ts';
@@ -129,8 +126,7 @@ export function recreationRisk({ object, saved }: RecreateSetStep, { spec: old =
 function assertNoScaleDownBetween(snapshot: Snapshot, set: SetItem, wanted: Spec): void {
   const { spec: old = {} } = set.raw;
   if (wanted.podManagementPolicy !== 'Parallel' || old.podManagementPolicy === 'Parallel') return;
-  const range = trimStatefulSet(set.raw);
-  if (snapshot.podsOf(set).every(({ name }) => isInRange(range, parseOrdinal(set.name, name) ?? -1))) return;
+  if (snapshot.podsOf(set).every((pod) => offsetIn(set, pod) >= 0)) return;
   const fields = ['replicas', 'ordinals', 'persistentVolumeClaimRetentionPolicy'] as const;
   const changed = fields.find((field) => !isSameJson(old[field], wanted[field]));
   if (changed === undefined) return;

@@ -1,5 +1,5 @@
 import type { V1DaemonSet, V1LabelSelector, V1Pod, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node';
-import { isHelperName } from '../../domain/names.ts';
+import { isHelperName, parseOrdinal } from '../../domain/names.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { containerFailure } from '../../state/members/podState.ts';
@@ -200,6 +200,13 @@ function failuresOf(raw: Json<V1Pod>): readonly Reason[] {
 
 export function controllerOf({ owners }: Item): OwnerRef | undefined {
   return owners.find(({ controller }) => controller);
+}
+
+/** Returns the offset of a pod from a StatefulSet's first ordinal, or -1 if it is outside the set's range. */
+export function offsetIn({ name, raw }: SetItem, pod: Pick<Item, 'name'>): number {
+  const { replicas = 1, ordinals: { start = 0 } = {} } = raw.spec ?? {};
+  const offset = (parseOrdinal(name, pod.name) ?? -1) - start;
+  return offset >= 0 && offset < replicas ? offset : -1;
 }
 
 export function revisionOf({ labels }: Item): string {

@@ -8,7 +8,6 @@ import { isVoter } from '../../systems/members.ts';
 import { serverOf } from '../../systems/server.ts';
 import { describeChanges } from '../model/changeText.ts';
 import type { Effect } from '../model/consequences.ts';
-import { parseOrdinal } from '../../domain/names.ts';
 import { exceededQuotas, mutationRisks, obstacleRisks } from './admissionRisks.ts';
 import { contestedPort } from '../simulation/daemonSetController.ts';
 import { hasLostVolume, hasUnknownContents, readyPods } from '../simulation/effects.ts';
@@ -22,10 +21,9 @@ import {
   scaled,
   selects,
   types,
-  type Item,
-  type PodItem,
-  type SetItem,
+  offsetIn,
 } from '../model/item.ts';
+import type { Item, PodItem, SetItem } from '../model/item.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { shiftedOrdinals, unmountedVolumes } from './unmountRisks.ts';
@@ -314,13 +312,12 @@ function* primaries({ model, steps, rollouts }: Prediction): Iterable<Risk> {
 /** Finds the pods that have the name of an ordinal but belong to no set, for example after their labels were changed. */
 function* takenNames({ model, rollouts }: Prediction): Iterable<Risk> {
   for (const { set } of rollouts.filter(({ set }) => set.kind === 'StatefulSet' && !set.isTerminating)) {
-    const { replicas = 1, ordinals: { start = 0 } = {} } = set.raw.spec ?? {};
-    const pods = [...model.items.values()].filter((item) => {
-      if (!isPod(item) || item.namespace !== set.namespace || controllerOf(item)?.uid === set.uid)
-        return false;
-      const offset = (parseOrdinal(set.name, item.name) ?? -1) - start;
-      return offset >= 0 && offset < replicas;
-    });
+    const pods = [...model.items.values()]
+      .filter(isPod)
+      .filter(
+        (pod) =>
+          pod.namespace === set.namespace && controllerOf(pod)?.uid !== set.uid && offsetIn(set, pod) >= 0,
+      );
     if (pods.length > 0) yield { code: 'name-taken', set: set.name, objects: pods };
   }
 }

@@ -2,15 +2,13 @@ import type { V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { ifForbidden } from '../../base/errors.ts';
 import { sentence } from '../../base/text.ts';
-import { claimBase, parseOrdinal } from '../../domain/names.ts';
 import type { Taint } from '../../domain/tolerations.ts';
 import { typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import { claimTemplateNames } from '../../state/needs/claims.ts';
-import { canReach, volumeTermsOf } from '../../state/needs/volumeNodes.ts';
+import { canReach } from '../../state/needs/volumeNodes.ts';
 import { hasType, isPod, isSet, types, type Item } from '../../plans/model/item.ts';
-import { volumeOf } from '../../plans/model/model.ts';
+import { Model } from '../../plans/model/model.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
@@ -18,6 +16,7 @@ import { denied, permissionsOf } from '../../plans/preflight/trySteps.worker.ts'
 import { helperResources } from './helperResources.ts';
 import { helperJob, helperPod, identityOf, LEASE_SECONDS, MAX_HOURS, type Origin } from './helperPod.ts';
 import { createObject } from '../../plans/steps/helpers/requests.worker.ts';
+import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/claimTemplates.ts';
 
 /** Plans a temporary pod for a claim that no pod uses. */
 export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'browse'>): Promise<Draft> {
@@ -61,21 +60,17 @@ async function resourcesIn({ client, signal, items }: Snapshot, namespace: strin
 }
 
 function originOf({ items }: Snapshot, claim: string): Origin | undefined {
-  for (const { name, raw } of [...items.values()].filter(isSet)) {
-    const volume = claimTemplateNames(raw.spec).find(
-      (template) => parseOrdinal(claimBase(template, name), claim) !== undefined,
-    );
-    if (volume !== undefined) return { spec: raw.spec?.template?.spec ?? {}, volume };
+  for (const set of [...items.values()].filter(isSet)) {
+    const volume = claimTemplatesOf(set).find((template) => isTemplateClaim(claim, set, [template]));
+    if (volume !== undefined) return { spec: set.raw.spec?.template?.spec ?? {}, volume };
   }
   return undefined;
 }
 
 /** Returns the taints of the only node that can reach a claim's volume, without those for its conditions or a cordon. */
 async function taintsAround(snapshot: Snapshot, claim: Item): Promise<Taint[]> {
-  const name = volumeOf(claim);
-  await snapshot.loadVolumes(name ? [name] : []);
-  const volume = [...snapshot.items.values()].find((one) => hasType(one, types.Volume) && one.name === name);
-  const terms = volume?.raw && volumeTermsOf(volume.raw);
+  await snapshot.loadVolumes([claim]);
+  const terms = new Model(snapshot).volumeTermsOf(claim);
   if (!terms) return [];
   await snapshot.loadNodes();
   const [node, ...others] = [...snapshot.nodes.values()].filter((one) => one && canReach(one, terms));

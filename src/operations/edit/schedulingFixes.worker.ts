@@ -8,7 +8,7 @@ import { isUsableNode } from '../../state/needs/usableNodes.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { itemOf, types, type PodItem } from '../../plans/model/item.ts';
-import { Model, volumeOf } from '../../plans/model/model.ts';
+import { Model } from '../../plans/model/model.ts';
 import { usageOf } from '../../plans/model/quotaUsage.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { containersIn, POD_SPEC, type FixContext, type LocatedContainer } from './fixContext.worker.ts';
@@ -73,7 +73,7 @@ async function roomFor(
   resource: string,
 ): Promise<Room | undefined> {
   const claims = new Model(snapshot).claimsOf(pod);
-  await snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || []));
+  await snapshot.loadVolumes(claims);
   const model = new Model(snapshot);
   const volumes = claims.map((claim) => ({ name: '', claim: claim.name, terms: model.volumeTermsOf(claim) }));
   const placement = placementSpec(pod.spec);

@@ -14,7 +14,7 @@ import type { OperationOf } from '../operation.ts';
 import { combined, isAllowed, refused, type Draft } from '../../plans/draft.worker.ts';
 import { membersOf } from '../pods/planPods.worker.ts';
 import { refOf, stepObject, types, type Item, type PodItem, type SetItem } from '../../plans/model/item.ts';
-import { Model, reclaimPolicyOf, volumeOf } from '../../plans/model/model.ts';
+import { Model, reclaimPolicyOf } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { permissionOn } from '../../plans/steps/helpers/permissions.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
@@ -51,7 +51,7 @@ export async function planReplaceVolume(
   const refusal = claims.map((claim) => refusalFor(member, claim)).find(Boolean);
   if (refusal) return refusal;
   const [before, newClaims] = await Promise.all([
-    Promise.all(claims.map((claim) => keepVolume(snapshot, claim, volumeIn(model, claim)))),
+    Promise.all(claims.map((claim) => keepVolume(snapshot, claim, model.boundVolume(claim)))),
     Promise.all(claims.map((claim) => checkNewClaim(snapshot, member, claim))),
   ]);
   const force = pod !== undefined && isOnLostNode(model, pod);
@@ -80,7 +80,7 @@ async function readMember(snapshot: Snapshot, set: SetItem, ordinal: number): Pr
   const claims = [...snapshot.items.values()].filter((item) => templates.has(item.name));
   await Promise.all([
     snapshot.loadNodes([...new Set(pods.flatMap(({ node }) => node ?? []))]),
-    snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || [])),
+    snapshot.loadVolumes(claims),
   ]);
   const model = new Model(snapshot);
   const hasReadyPeer = pods.some((pod) => pod.name !== name && isServing(model, pod));
@@ -94,10 +94,6 @@ function isOnLostNode(model: Model, pod: PodItem): boolean {
 
 function isServing(model: Model, pod: PodItem | undefined): boolean {
   return pod !== undefined && model.wasServing(pod) && !isOnLostNode(model, pod);
-}
-
-function volumeIn(model: Model, claim: Item): Item | undefined {
-  return model.named(types.Volume, undefined, volumeOf(claim) ?? '');
 }
 
 const specOf = (volume: Item | undefined) => (volume?.raw as Json<V1PersistentVolume> | undefined)?.spec;
@@ -226,7 +222,7 @@ function* claimsInSamePlace(
   { model, set, name, templates }: Member,
   claims: readonly Item[],
 ): Iterable<Risk> {
-  const placeOf = (claim: Item) => specOf(volumeIn(model, claim))?.nodeAffinity;
+  const placeOf = (claim: Item) => specOf(model.boundVolume(claim))?.nodeAffinity;
   const places = claims.flatMap((claim) => placeOf(claim) ?? []);
   const isInSamePlace = (other: Item): boolean => places.some((place) => isSameJson(place, placeOf(other)));
   const others = [...templates.keys()]

@@ -36,7 +36,7 @@ export interface Item<Raw = RawObject> extends ObjectRef {
 }
 
 export interface PodItem extends Item {
-  /** Lists have only the fields in prediction/podMessage.worker.ts. */
+  /** Lists have only the fields in preflight/podMessage.worker.ts. */
   readonly spec: Json<V1PodSpec>;
   /** The node that the pod runs on, or that its DaemonSet has selected. */
   readonly node: string | undefined;
@@ -46,7 +46,6 @@ export interface PodItem extends Item {
   /** Increases with each change of the spec, such as a resize. */
   readonly generation: number;
   readonly hasEnded: boolean;
-  readonly hostNetwork?: boolean;
   /** False if the server removes the pod without waiting for its node. */
   hasGracePeriod: boolean;
   isScheduled: boolean;
@@ -174,7 +173,6 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     claims: heldClaims(item.name, spec),
     ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),
     generation: metadata?.generation ?? 0,
-    hostNetwork: spec.hostNetwork ?? false,
     hasEnded: status.phase === 'Failed' || status.phase === 'Succeeded',
     // Protobuf lists omit zeros.
     hasGracePeriod: Boolean(item.isTerminating ? metadata?.deletionGracePeriodSeconds : seconds),

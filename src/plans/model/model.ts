@@ -123,7 +123,7 @@ export class Model {
     this.#prepare = prepare;
     for (const item of state.items.values()) this.#index({ ...item });
     this.quotas = new Quotas(state.items, this.items.values());
-    for (const pod of [...this.items.values()].filter(isPod)) {
+    for (const pod of this.pods) {
       if (this.wasServing(pod)) this.#serving.add(pod);
       if (isUnchecked(state, types.Claim, pod.namespace)) this.#assumeClaims(pod);
     }
@@ -143,6 +143,19 @@ export class Model {
   /** Returns an object as it was read, or undefined if it is new. */
   original<T extends Pick<Item, 'uid'>>(item: T): T | undefined {
     return this.state.items.get(item.uid) as T | undefined;
+  }
+
+  get pods(): readonly PodItem[] {
+    return [...this.items.values()].filter(isPod);
+  }
+
+  get sets(): readonly SetItem[] {
+    return [...this.items.values()].filter(isSet);
+  }
+
+  /** The pods that the controllers of sets have created. */
+  get newPods(): readonly PodItem[] {
+    return [...this.fates].flatMap(([item, { member }]) => (member && isPod(item) ? item : []));
   }
 
   /** The objects that existed at the start, and that have been deleted since. */
@@ -167,9 +180,13 @@ export class Model {
     return claims.flatMap((name) => this.named(types.Claim, namespace, name) ?? []);
   }
 
+  boundVolume(claim: Item): Item | undefined {
+    return this.named(types.Volume, undefined, volumeOf(claim) ?? '');
+  }
+
   /** Returns where a claim's volume can be used. A volume that wasn't read is assumed to be reachable from all nodes. */
   volumeTermsOf(claim: Item): VolumeTerms {
-    const volume = this.named(types.Volume, undefined, volumeOf(claim) ?? '');
+    const volume = this.boundVolume(claim);
     return volume && volumeTermsOf(volume.raw);
   }
 
@@ -186,7 +203,7 @@ export class Model {
   }
 
   /** Returns whether a pod's node can't stop or start it. A node that lacks only a network still runs pods with hostNetwork. */
-  isStuck({ node, hostNetwork }: PodItem): boolean {
+  isStuck({ node, spec: { hostNetwork } }: PodItem): boolean {
     return this.hasFailed(node) && !(hostNetwork && networkFault(this.state.nodes.get(node ?? '')));
   }
 
@@ -433,7 +450,7 @@ export class Model {
       for (const name of item.claims)
         this.#claimUsers.remove(nameKey({ ...item, ...types.Claim, name }), item);
     }
-    const volume = isClaim(item) && this.named(types.Volume, undefined, volumeOf(item) ?? '');
+    const volume = isClaim(item) && this.boundVolume(item);
     if (!volume) return;
     this.follow(volume);
     this.#reclaim(volume, 'reclaim');

@@ -1,5 +1,5 @@
 import { hasType, isClaim, isPod, types, type Item } from '../model/item.ts';
-import { volumeOf, type Model } from '../model/model.ts';
+import type { Model } from '../model/model.ts';
 import type { Step } from '../steps/table.worker.ts';
 import { simulate, type Outcome } from '../simulation/simulate.worker.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
@@ -44,8 +44,7 @@ async function loadAffected(snapshot: Snapshot, { model, rollouts }: Outcome): P
   const pods = [...deleted.filter(isPod), ...rollouts.flatMap(({ initialPods }) => initialPods)];
   const hasDaemonSet = rollouts.some(({ set }) => set.kind === 'DaemonSet' && !set.isTerminating);
   // A volume can tie a new pod to a node.
-  const newPods = [...model.fates].flatMap(([item, { member }]) => (member && isPod(item) ? item : []));
-  const claims = [...deleted.filter(isClaim), ...newPods.flatMap((pod) => model.claimsOf(pod))];
+  const claims = [...deleted.filter(isClaim), ...model.newPods.flatMap((pod) => model.claimsOf(pod))];
   // A node's new labels or taints can exclude its network plugin.
   const changesNode = [...model.fates].some(
     ([item, { changes = [] }]) =>
@@ -56,7 +55,7 @@ async function loadAffected(snapshot: Snapshot, { model, rollouts }: Outcome): P
     snapshot.loadNodes(
       hasDaemonSet || changesNode ? undefined : [...new Set(pods.flatMap(({ node }) => node ?? []))],
     ),
-    snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || [])),
+    snapshot.loadVolumes(claims),
     rollouts.length > 0 && snapshot.loadVersion(),
     ...[...namespaces].map((namespace) => snapshot.loadNamespace(namespace)),
   ]);

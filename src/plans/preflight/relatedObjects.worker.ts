@@ -1,5 +1,4 @@
 import type { Item } from '../model/item.ts';
-import { volumeOf } from '../model/model.ts';
 import { podsLeavingHostPaths } from '../risks/localDataRisks.ts';
 import { managedChanges } from '../risks/managerRisks.ts';
 import { claimsIn, findExternalDeletions } from '../risks/external/externalDeletions.ts';
@@ -30,7 +29,7 @@ export async function readRelatedObjects(
   const findClaims = (): readonly Item[] => claimsIn(findExternalDeletions(change, operators));
   // Of the objects in other namespaces, only the metadata has been read so far.
   await inParallel(findClaims(), ({ namespace = '' }) => snapshot.loadNamespace(namespace));
-  await snapshot.loadVolumes(findClaims().flatMap((claim) => volumeOf(claim) || []));
+  await snapshot.loadVolumes(findClaims());
   return { operators, neighbors: neighbors.flat() };
 }
 

@@ -26,7 +26,7 @@ import {
 import type { Item, OwnerRef, PodItem, SetItem, Type } from '../model/item.ts';
 import type { Verdict } from '../model/inquiries.ts';
 import { missingError } from '../model/missingError.ts';
-import { isUnchecked, type ClusterState, type Unchecked } from '../model/model.ts';
+import { isUnchecked, type ClusterState, type Unchecked, volumeOf } from '../model/model.ts';
 import { POD } from './podMessage.worker.ts';
 import type { Named, NamedSet, ObjectRef } from '../model/refs.ts';
 
@@ -257,7 +257,8 @@ export class Snapshot implements ClusterState {
     });
   }
 
-  async loadVolumes(names: readonly string[]): Promise<void> {
+  async loadVolumes(claims: readonly Item[]): Promise<void> {
+    const names = claims.flatMap((claim) => volumeOf(claim) || []);
     const wanted = new Set(names.filter((name) => !this.#loads.has(`volume ${name}`)));
     const isListed = wanted.size > FEW ? this.#listVolumes(wanted) : false;
     const load = async (name: string): Promise<void> => {

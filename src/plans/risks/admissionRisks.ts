@@ -2,16 +2,13 @@ import * as l10n from '@vscode/l10n';
 import { namesText, describeChanges } from '../model/changeText.ts';
 import { type Change, affects } from '../model/diff.ts';
 import { nameKey } from '../model/item.ts';
-import type { Step } from '../steps/table.worker.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { type BlockedPod, blockedPods } from '../simulation/blockedPods.ts';
+import type { SimulatedChange } from './relatedObjects.ts';
 
 /** Refuses steps that fit a quota one by one, but not together. */
-export function* exceededQuotas({
-  model,
-  steps,
-}: Outcome & { readonly steps: readonly Step[] }): Iterable<Risk> {
+export function* exceededQuotas({ model, steps }: SimulatedChange): Iterable<Risk> {
   const written = new Set(steps.map(({ object }) => nameKey(object)));
   const resources = [...model.fates].flatMap(([item, { exceeded }]) =>
     exceeded && written.has(nameKey(item)) ? exceeded : [],

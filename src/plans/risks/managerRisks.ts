@@ -21,7 +21,7 @@ export function* managedChanges({ steps, model }: SimulatedChange): Iterable<Man
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
   for (const [item, { isDeleted, successor, changes = [] }] of model.fates) {
     const ownSteps = writes.get(item.uid);
-    const before = model.state.items.get(item.uid)?.raw;
+    const before = model.original(item)?.raw;
     if (!ownSteps || !before || ownSteps.some(isRestart)) continue;
     if (!isDeleted && !successor && changes.length === 0) continue;
     const mayConflict = isSet(item) && !isDeleted && !steps.some(({ type }) => type === 'apply');

@@ -6,7 +6,7 @@ import type { Risk } from '../dialog/riskTypes.ts';
 /** Finds the StatefulSets whose system doesn't follow a new number of replicas. */
 export function* memberRisks({ model, rollouts }: Outcome): Iterable<Risk> {
   for (const { set } of rollouts) {
-    const before: AnySet | undefined = model.state.items.get(set.uid)?.raw;
+    const before: AnySet | undefined = model.original(set)?.raw;
     if (!before || set.kind !== 'StatefulSet' || set.isTerminating) continue;
     const [from, to] = [before.spec?.replicas ?? 1, set.raw.spec?.replicas ?? 1];
     const membership = to > 0 && to !== from && membershipOf(set.raw);

@@ -67,7 +67,7 @@ export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
   const objects = deletedReferences(prediction);
   if (objects.length === 0) return;
   const gone = new Set(deletedBy(prediction).map(({ uid }) => uid));
-  const workloads = [...[...model.items.values()].filter(isSet), ...related.neighbors].filter(
+  const workloads = [...model.sets, ...related.neighbors].filter(
     ({ uid, isTerminating }) => !isTerminating && !gone.has(uid),
   );
   for (const object of objects) {
@@ -89,7 +89,7 @@ function isWorkload(item: Item): boolean {
 function relabeledWorkloads(model: Model): readonly Item[] {
   return [...model.fates.keys()].filter(isWorkload).filter((workload) => {
     const after = templateLabelsOf(workload);
-    const before = templateLabelsOf(model.state.items.get(workload.uid));
+    const before = templateLabelsOf(model.original(workload));
     return Object.entries(before).some(([key, value]) => after[key] !== value);
   });
 }
@@ -100,7 +100,7 @@ function updatedLabels(model: Model, pod: Item, relabeled: readonly Item[]): Lab
     ({ namespace, raw }) => namespace === pod.namespace && selects((raw as AnySet).spec?.selector, pod),
   );
   if (!workload) return pod.labels;
-  const before = templateLabelsOf(model.state.items.get(workload.uid));
+  const before = templateLabelsOf(model.original(workload));
   const others = Object.entries(pod.labels).filter(([key]) => !(key in before));
   return { ...Object.fromEntries(others), ...templateLabelsOf(workload) };
 }
@@ -131,7 +131,7 @@ export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
   for (const service of [...changed, ...unchanged]) {
     const isNear = ({ namespace }: Item): boolean => namespace === service.namespace;
     const after = selectorOf(service);
-    const before = changed.includes(service) ? selectorOf(model.state.items.get(service.uid)) : after;
+    const before = changed.includes(service) ? selectorOf(model.original(service)) : after;
     const pods = [...model.state.items.values()].filter(isPod).filter(isNear);
     const staysSelected = (pod: Item): boolean => matches(after, updatedLabels(model, pod, relabeled));
     const dropped = pods.filter((pod) => matches(before, pod.labels) && !staysSelected(pod));
@@ -151,7 +151,7 @@ export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
     action === 'create' ||
     changes.some(({ path }) => path.includes('resources') || path.includes('priorityClassName'));
   if (!effects.some((effect) => hasType(effect, types.Pod) && needsRoom(effect))) return;
-  const pods = [...model.items.values()].filter(isPod);
+  const { pods } = model;
   const priority = pods
     .filter((pod) => model.fates.get(pod)?.isCreated && pod.spec.preemptionPolicy !== 'Never')
     .reduce((highest, pod) => Math.max(highest, priorityOf(pod)), 0);

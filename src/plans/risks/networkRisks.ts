@@ -7,6 +7,7 @@ import { isUnchecked, type Model } from '../model/model.ts';
 import { isPlacementChange } from '../simulation/daemonSetController.ts';
 import type { Prediction } from './prediction.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
+import { deletedBy } from './relatedObjects.ts';
 
 /**
  * Says what happens to the network of nodes that lose the pod of their network plugin, for good or for a while.
@@ -17,10 +18,8 @@ export function* networkRisks({ model, rollouts }: Prediction): Iterable<Risk> {
   for (const set of [...model.state.items.values()].filter(isSet)) {
     if (set.kind !== 'DaemonSet' || !isNetworkPlugin(set.raw)) continue;
     const isOwn = (item: Item): item is PodItem => isPod(item) && controllerOf(item)?.uid === set.uid;
-    const deleted = [...model.fates].flatMap(([item, { isDeleted, isCreated, cause }]) =>
-      isOwn(item) && isDeleted && !isCreated && cause !== 'terminating' ? item : [],
-    );
-    const remaining = [...model.items.values()].filter(isOwn).filter((pod) => !pod.isTerminating);
+    const deleted = deletedBy({ model, rollouts }).filter(isOwn);
+    const remaining = model.pods.filter(isOwn).filter((pod) => !pod.isTerminating);
     const covered = new Set(remaining.flatMap((pod) => (model.blockages.has(pod) ? [] : pod.node)));
     const vacated = deleted.flatMap(({ node = '' }) => (covered.has(node) ? [] : node));
     const lost = [...new Set([...vacated, ...newlyExcluded(model, set)])].sort(compareNames);

@@ -152,18 +152,15 @@ function* dataLoss({ effects, model, rollouts }: Prediction): Iterable<Risk> {
 }
 
 function* releasedVolumes({ effects, model }: Prediction): Iterable<Risk> {
-  const all = effects.filter(
-    (effect) =>
-      isClaim(effect) &&
-      effect.action === 'delete' &&
-      !effect.losesData &&
-      volumeOf(model.state.items.get(effect.uid ?? '')),
-  );
-  const { lost = [], claims = [] } = Object.groupBy(all, ({ uid = '' }) =>
-    hasLostVolume(model.state, model.state.items.get(uid)) ? 'lost' : 'claims',
-  );
+  const deleted = effects.filter(({ action, losesData }) => action === 'delete' && !losesData);
+  const bound = deleted
+    .filter(isClaim)
+    .flatMap(({ uid = '' }) => model.state.items.get(uid) ?? [])
+    .filter(volumeOf);
+  const lost = bound.filter((claim) => hasLostVolume(model.state, claim));
   if (lost.length > 0) yield { code: 'volume-gone', objects: lost };
-  const volumes = claims.flatMap(({ uid = '' }) => volumeOf(model.state.items.get(uid)) ?? []);
+  const claims = bound.filter((claim) => !lost.includes(claim));
+  const volumes = claims.flatMap((claim) => volumeOf(claim) ?? []);
   if (claims.length > 0) yield { code: 'volume-released', objects: claims, volumes };
 }
 
@@ -240,8 +237,7 @@ function votingSystem({ raw }: SetItem): string | undefined {
 /** Returns the other sets that may vote with this one, such as an arbiter, and that keep a ready pod. */
 function votingPeers(model: Model, set: SetItem): readonly Item[] {
   const instanceOf = ({ labels }: SetItem) => labels['app.kubernetes.io/instance'];
-  return [...model.items.values()]
-    .filter(isSet)
+  return model.sets
     .filter((other) => other.uid !== set.uid && other.namespace === set.namespace)
     .filter((other) => instanceOf(other) === instanceOf(set) && votingSystem(other) === votingSystem(set))
     .filter((other) => readyPods(model, (pod) => controllerOf(pod)?.uid === other.uid).fewest > 0);
@@ -250,7 +246,7 @@ function votingPeers(model: Model, set: SetItem): readonly Item[] {
 /** Follows `getExpectedPodCount` in pkg/controller/disruption. */
 function* budgets({ model, steps }: Prediction): Iterable<Risk> {
   const isDrain = model.drained.size > 0;
-  const pods = [...model.items.values()].filter(isPod);
+  const { pods } = model;
   for (const budget of model.items.values()) {
     if (!hasType(budget, types.Budget) || budget.isTerminating) continue;
     const { spec = {}, status = {} } = budget.raw as Json<V1PodDisruptionBudget>;
@@ -312,12 +308,10 @@ function* primaries({ model, steps, rollouts }: Prediction): Iterable<Risk> {
 /** Finds the pods that have the name of an ordinal but belong to no set, for example after their labels were changed. */
 function* takenNames({ model, rollouts }: Prediction): Iterable<Risk> {
   for (const { set } of rollouts.filter(({ set }) => set.kind === 'StatefulSet' && !set.isTerminating)) {
-    const pods = [...model.items.values()]
-      .filter(isPod)
-      .filter(
-        (pod) =>
-          pod.namespace === set.namespace && controllerOf(pod)?.uid !== set.uid && offsetIn(set, pod) >= 0,
-      );
+    const pods = model.pods.filter(
+      (pod) =>
+        pod.namespace === set.namespace && controllerOf(pod)?.uid !== set.uid && offsetIn(set, pod) >= 0,
+    );
     if (pods.length > 0) yield { code: 'name-taken', set: set.name, objects: pods };
   }
 }
@@ -419,7 +413,7 @@ function* staleEnvironment({ effects, model }: Prediction): Iterable<Risk> {
       .filter(({ path: [map] }) => map === 'data' || map === 'binaryData')
       .map(({ path: [, key] }) => key);
     if (action !== 'update' || keys.length === 0 || !['ConfigMap', 'Secret'].includes(kind)) continue;
-    const sets = [...model.items.values()].filter(isSet).filter((set) => {
+    const sets = model.sets.filter((set) => {
       const isOld = (pod: Item): boolean => isPod(pod) && !model.fates.has(pod);
       return (
         set.namespace === namespace &&

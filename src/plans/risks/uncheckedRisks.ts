@@ -17,8 +17,7 @@ export function* uncheckedPods({ model, rollouts }: Outcome): Iterable<Risk> {
     .map(([key, { type }]) => ({ type, ...state.verdicts.get(key) }))
     .filter((verdict) => verdict.isUnchecked);
   const missing = new Set(unanswered.flatMap(({ missingPermission }) => missingPermission ?? []));
-  const newPods = [...model.fates].flatMap(([item, { member }]) => (member && isPod(item) ? item : []));
-  const hasVolumes = newPods.some((pod) => model.claimsOf(pod).some(volumeOf));
+  const hasVolumes = model.newPods.some((pod) => model.claimsOf(pod).some(volumeOf));
   if (hasVolumes && isUnchecked(state, types.Volume)) missing.add(`get ${types.Volume.resource}`);
   if (missing.size === 0 && unanswered.length === 0) return;
   yield {

@@ -2,7 +2,7 @@ import { sharedHostPort } from '../../state/needs/hostPorts.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { diff } from '../model/diff.ts';
-import { isSet, revisionOf, scaled, type PodItem, isAvailable } from '../model/item.ts';
+import { revisionOf, scaled, type PodItem, isAvailable } from '../model/item.ts';
 import type { Rollout } from './rollout.ts';
 
 // Follows pkg/controller/daemon in Kubernetes 1.33 to 1.37.
@@ -127,8 +127,8 @@ function surge(rollout: Rollout, nodes: readonly NodeState[], maxSurge: number):
 
 /** A DaemonSet deletes its pods on all nodes that no longer match at once. */
 export function isPlacementChange({ model, set, template }: Rollout): boolean {
-  const before = model.state.items.get(set.uid);
-  if (set.kind !== 'DaemonSet' || !before || !isSet(before)) return false;
+  const before = model.original(set);
+  if (set.kind !== 'DaemonSet' || !before || !('spec' in before.raw)) return false;
   const from = placementSpec(before.raw.spec?.template?.spec);
   const to = placementSpec(template.spec);
   return diff(from, to).length > 0;

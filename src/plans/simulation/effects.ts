@@ -157,8 +157,7 @@ function holdsData(model: Model, item: Item): boolean {
   if (hasType(item, types.Volume)) return reclaimPolicyOf(item) !== 'Retain';
   if (!isClaim(item)) return isSnapshot(item) || model.fates.get(item)?.cause === 'definition';
   if (hasLostVolume(model.state, item)) return false;
-  const name = volumeOf(item);
-  return name !== undefined && reclaimPolicyOf(model.named(types.Volume, undefined, name)) !== 'Retain';
+  return volumeOf(item) !== undefined && reclaimPolicyOf(model.boundVolume(item)) !== 'Retain';
 }
 
 /** Counts the selected pods that are ready for clients: now, and at the worst moment of the change. */

@@ -144,7 +144,7 @@ export class Rollout {
 
   #adoptPods(): void {
     const { set, model } = this;
-    for (const pod of [...model.items.values()].filter(isPod)) {
+    for (const pod of model.pods) {
       if (pod.isTerminating || controllerOf(pod) || !belongsTo(set, pod)) continue;
       if (set.kind === 'DaemonSet' || parseOrdinal(set.name, pod.name) !== undefined)
         model.setOwners(pod, [...pod.owners, { uid: set.uid, kind: set.kind, controller: true }]);

@@ -106,10 +106,6 @@ class ControllerSimulation implements Simulation, Outcome {
 
   #rolloutOf(set: SetItem): Rollout {
     const { model } = this;
-    return memo(
-      this.#rollouts,
-      set,
-      () => new Rollout(model, set, (model.state.items.get(set.uid) ?? set) as SetItem),
-    );
+    return memo(this.#rollouts, set, () => new Rollout(model, set, model.original(set) ?? set));
   }
 }

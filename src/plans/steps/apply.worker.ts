@@ -9,7 +9,7 @@ import type { Client } from '../../kube/client.ts';
 import type { ApplyOutcome } from '../model/applyOutcome.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { type Change, affects } from '../model/diff.ts';
-import { controllerOf, hasType, isPod, selects, types, type Item, type PodItem } from '../model/item.ts';
+import { controllerOf, hasType, selects, types, type Item, type PodItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import { isDefinition } from './helpers/provided.ts';
@@ -89,10 +89,7 @@ function updatePodsOf(model: Model, deployment: Item, changes: readonly Change[]
     controllerOf(pod)?.kind === 'ReplicaSet' &&
     selects(selector, pod);
   // The controller removes the pods that have been ready for the shortest time first.
-  const pods = [...model.items.values()]
-    .filter(isPod)
-    .filter(isOwn)
-    .sort((a, b) => a.readySince - b.readySince);
+  const pods = model.pods.filter(isOwn).sort((a, b) => a.readySince - b.readySince);
   for (const pod of pods.slice(replicas)) model.delete(pod, 'controller');
   for (const pod of hasNewTemplate ? pods.slice(0, replicas) : []) {
     const metadata = { namespace: pod.namespace, name: `${deployment.name}-*`, labels: pod.labels };

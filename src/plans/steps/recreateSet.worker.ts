@@ -362,7 +362,7 @@ function simulateRecreation({ object, saved }: RecreateSetStep, { model }: Simul
   }
   if (item.uid === saved.set.uid) {
     simulateRetention(model, item as SetItem, []);
-    item.raw = model.state.items.get(item.uid)?.raw ?? item.raw;
+    item.raw = model.original(item)?.raw ?? item.raw;
     model.note(item, { successor: item });
     // A set doesn't adopt terminating pods.
     for (const pod of model.dependentsOf(item).filter((one) => isPod(one) && one.isTerminating)) {

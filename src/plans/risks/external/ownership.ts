@@ -27,7 +27,7 @@ export function changedResources({ model }: SimulatedChange): readonly Item[] {
   return [...model.fates]
     .filter(([item, { changes }]) => changes && (isCustomResource(item) || groupOf(item) === 'batch'))
     .map(([item]) => item)
-    .filter((item) => !isSameJson(content(item), content(model.state.items.get(item.uid) ?? item)));
+    .filter((item) => !isSameJson(content(item), content(model.original(item) ?? item)));
 }
 
 /** Finds what the controllers of the deleted and changed resources can delete. */

@@ -64,7 +64,7 @@ type Autoscaler = Json<V1HorizontalPodAutoscaler> & {
 /** Finds the claims that come within reach of an autoscaler. */
 export function* autoscalerDeletions({ model }: SimulatedChange): Iterable<ExternalDeletion> {
   for (const set of setsDeletingWhenScaled(model)) {
-    const before: AnySet | undefined = model.state.items.get(set.uid)?.raw;
+    const before: AnySet | undefined = model.original(set)?.raw;
     const replicasBefore = before?.spec?.replicas ?? 0;
     const above = (replicas: number) => claimsGivenUp(model, set, set.raw, withReplicas(set.raw, replicas));
     if (isUnchecked(model.state, types.Autoscaler, set.namespace))
@@ -116,6 +116,6 @@ function waitsForCordonedNode({ failures }: PodItem): boolean {
   );
 }
 
-function setsDeletingWhenScaled({ items }: Model): readonly SetItem[] {
-  return [...items.values()].filter(isSet).filter(({ raw }) => deletesClaims(raw, 'whenScaled'));
+function setsDeletingWhenScaled({ sets }: Model): readonly SetItem[] {
+  return sets.filter(({ raw }) => deletesClaims(raw, 'whenScaled'));
 }

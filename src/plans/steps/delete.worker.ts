@@ -59,7 +59,7 @@ export const deleteHandler: StepHandler<DeleteStep> = {
 type Deletion = Pick<DeleteStep, 'object' | 'orphan'>;
 
 interface Workload {
-  readonly spec?: { readonly selector?: V1LabelSelector | Record<string, string> };
+  readonly spec?: { readonly selector?: V1LabelSelector };
 }
 
 /**
@@ -130,23 +130,11 @@ export async function sendDeletion(
   }
 }
 
-/** Returns a workload's pod selector as a query value, or undefined if the workload has no selector. */
-export function selectorOf(workload: Workload | undefined): string | undefined {
+/** Returns a query value that selects at least the pods of a workload, or undefined if it has no selector. */
+function selectorOf(workload: Workload | undefined): string | undefined {
   const selector = workload?.spec?.selector;
-  if (!selector) return undefined;
-  // A ReplicationController's selector is a plain map of labels.
-  const structured = 'matchLabels' in selector || 'matchExpressions' in selector;
-  const { matchLabels = {}, matchExpressions = [] } = (
-    structured ? selector : { matchLabels: selector }
-  ) as V1LabelSelector;
-  return [
-    ...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`),
-    ...matchExpressions.map(({ key, operator, values = [] }) => {
-      if (operator === 'Exists') return key;
-      if (operator === 'DoesNotExist') return `!${key}`;
-      return `${key} ${operator === 'In' ? 'in' : 'notin'} (${values.join(',')})`;
-    }),
-  ].join(',');
+  const labels = Object.entries(selector?.matchLabels ?? {});
+  return selector && labels.map(([key, value]) => `${key}=${value}`).join(',');
 }
 
 async function ownedPods(

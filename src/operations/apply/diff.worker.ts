@@ -8,6 +8,7 @@ import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 import { tryAll, type ApplyOptions, type Attempt } from '../../plans/steps/helpers/serverSideApply.worker.ts';
 import { LAST_APPLIED } from '../../plans/steps/helpers/clientSideFields.worker.ts';
 import type { Comparison } from './protocol.ts';
+import { SERVER_METADATA, merged } from '../../plans/model/mergePatch.ts';
 
 /**
  * Compares each live object with the result of a server-side dry run.
@@ -69,16 +70,6 @@ function secretMask(): Mask {
 /** Masks a secret value. Within one comparison, equal values get the same mask. */
 type Mask = (value: string, encoding: 'base64' | 'utf8') => string;
 
-/** Server-managed fields. They change with every write, and manifests don't set them. */
-const SERVER_MANAGED = [
-  'managedFields',
-  'resourceVersion',
-  'uid',
-  'selfLink',
-  'generation',
-  'creationTimestamp',
-] as const;
-
 /** Formats an object as YAML for a comparison. Omits the status and server-managed fields, and masks Secret values. */
 export function diffText(object: RawObject, mask: Mask): string {
   const { apiVersion, kind, metadata, status: _status, ...rest } = object;
@@ -87,10 +78,8 @@ export function diffText(object: RawObject, mask: Mask): string {
 }
 
 function cleanMetadata(metadata: NonNullable<RawObject['metadata']>): object {
-  const meta: Record<string, unknown> = { ...metadata };
-  for (const field of SERVER_MANAGED) delete meta[field];
-  const { [LAST_APPLIED]: _last, ...annotations } = (meta['annotations'] ?? {}) as Record<string, unknown>;
-  delete meta['annotations'];
+  const hidden = { ...SERVER_METADATA, selfLink: null, annotations: { [LAST_APPLIED]: null } };
+  const { annotations = {}, ...meta } = merged(metadata, hidden) as typeof metadata;
   return Object.keys(annotations).length > 0 ? { ...meta, annotations } : meta;
 }
 

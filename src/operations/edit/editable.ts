@@ -1,19 +1,15 @@
 import { isMap, isSameJson } from '../../base/json.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { defaults, storedDefault } from '../../manifests/schema/defaults.ts';
-import { merged } from '../../plans/model/mergePatch.ts';
+import { merged, SERVER_METADATA } from '../../plans/model/mergePatch.ts';
 
 /** Removes the fields that the server or kubectl maintains. */
 const WITHOUT_SERVER_FIELDS = {
   status: null,
   metadata: {
-    uid: null,
-    resourceVersion: null,
-    generation: null,
-    creationTimestamp: null,
+    ...SERVER_METADATA,
     deletionTimestamp: null,
     deletionGracePeriodSeconds: null,
-    managedFields: null,
     annotations: {
       'kubectl.kubernetes.io/last-applied-configuration': null,
       'deprecated.daemonset.template.generation': null,

@@ -25,3 +25,12 @@ export function difference(from: unknown, to: unknown): unknown {
 export function contentOf({ status: _status, ...object }: RawObject): unknown {
   return merged(object, { metadata: { managedFields: null, resourceVersion: null, generation: null } });
 }
+
+/** A patch that removes the metadata which the server sets on every object. */
+export const SERVER_METADATA = {
+  uid: null,
+  resourceVersion: null,
+  generation: null,
+  creationTimestamp: null,
+  managedFields: null,
+};

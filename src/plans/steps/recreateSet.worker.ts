@@ -10,7 +10,7 @@ import { ApiError } from '../../kube/http/serverErrors.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { diff } from '../model/diff.ts';
 import { isPod, type AnySet, type SetItem } from '../model/item.ts';
-import { merged } from '../model/mergePatch.ts';
+import { merged, SERVER_METADATA } from '../model/mergePatch.ts';
 import { missingError } from '../model/missingError.ts';
 import type { StepObject } from '../model/refs.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
@@ -273,14 +273,6 @@ function isSameStorage(a: AnySet, b: AnySet): boolean {
  */
 function toCreate(saved: SavedSet): AnySet {
   const { metadata = {}, status: _status, spec = {}, ...rest } = definitionOf(saved);
-  const {
-    uid: _uid,
-    resourceVersion: _version,
-    creationTimestamp: _created,
-    generation: _generation,
-    managedFields: _fields,
-    ...kept
-  } = metadata;
   const held = saved.heldTemplate && {
     template: saved.heldTemplate,
     updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: spec.replicas } },
@@ -290,7 +282,7 @@ function toCreate(saved: SavedSet): AnySet {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
     spec: { ...spec, ...held },
-    metadata: { ...kept, annotations: { ...kept.annotations, [MARKER]: saved.set.uid } },
+    metadata: merged(metadata, { ...SERVER_METADATA, annotations: { [MARKER]: saved.set.uid } }) as object,
   };
 }
 

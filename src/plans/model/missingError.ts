@@ -13,3 +13,8 @@ export function missingError({ kind, name, uid }: ObjectRef, successor: unknown)
       : l10n.t('{0} {1} was deleted in the meantime.', kind, name),
   });
 }
+
+export function changedError({ kind, name }: ObjectRef): UserError {
+  const message = l10n.t('{0} {1} was changed in the meantime. Your change was canceled.', kind, name);
+  return new UserError({ code: 'conflict', message, remedy: l10n.t('Run the command again.') });
+}

@@ -1,21 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
 import { isMap, isSameJson } from '../../base/json.ts';
-import { MERGE_PATCH, type Api } from '../../kube/api/api.ts';
+import type { Api } from '../../kube/api/api.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
 import type { AnySet } from '../model/item.ts';
-import { merged } from '../model/mergePatch.ts';
 import { permissionOn } from './helpers/permissions.ts';
-import {
-  FIELD_MANAGER,
-  pathOf,
-  readSame,
-  retryOnConflict,
-  untilObserved,
-} from './helpers/requests.worker.ts';
+import { untilObserved, patchSame } from './helpers/requests.worker.ts';
 import { simulatePatch } from './patch.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
+import { changedError } from '../model/missingError.ts';
 
 /** Changes the fields of a set that the user has edited. Its dry run is a part of planning. After a re-creation, its object has no UID. */
 export interface EditSetStep extends BaseStep {
@@ -56,26 +49,12 @@ export function sendEdit(
   { object, patch, before }: Pick<EditSetStep, 'object' | 'patch' | 'before'>,
   signal: AbortSignal | undefined,
 ): Promise<AnySet> {
-  return retryOnConflict(async () => {
-    const live = await readSame(api, object, signal);
-    if (!hasSameFields(before, live, patch)) {
-      const message = l10n.t(
-        '{0} {1} was changed in the meantime. Your change was canceled.',
-        object.kind,
-        object.name,
-      );
-      throw new UserError({ code: 'conflict', message });
-    }
-    const { uid, resourceVersion } = live.metadata ?? {};
-    return api.json<AnySet>({
-      method: 'PATCH',
-      path: pathOf(object),
-      query: { fieldManager: FIELD_MANAGER, fieldValidation: 'Strict' },
-      contentType: MERGE_PATCH,
-      body: merged(patch, { metadata: { uid, resourceVersion } }),
-      signal,
-    });
-  });
+  const patchOf = (live: RawObject): object => {
+    if (!hasSameFields(before, live, patch)) throw changedError(object);
+    return patch;
+  };
+  const options = { signal, readsAll: true, isStrategic: false, fieldValidation: 'Strict' } as const;
+  return patchSame(api, object, patchOf, options) as Promise<AnySet>;
 }
 
 /** Compares the fields that a patch replaces. */

@@ -1,4 +1,3 @@
-import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/errors.ts';
 import { poll } from '../../../base/waiting.ts';
 import { MERGE_PATCH, STRATEGIC_MERGE_PATCH, type Api } from '../../../kube/api/api.ts';
@@ -10,7 +9,7 @@ import type { SetRef } from '../../../state/objects/refs.ts';
 import { diff } from '../../model/diff.ts';
 import { types, type AnySet } from '../../model/item.ts';
 import { contentOf, difference, merged } from '../../model/mergePatch.ts';
-import { missingError } from '../../model/missingError.ts';
+import { missingError, changedError } from '../../model/missingError.ts';
 import type { StepObject } from '../../model/refs.ts';
 
 // The requests that several steps share. They use raw JSON, because a step's object can be of any kind.
@@ -33,15 +32,11 @@ export async function readSame<T extends RawObject = RawObject>(
   signal: AbortSignal | undefined,
   accept?: string,
 ): Promise<T> {
-  const { kind, name, uid, generation } = object;
+  const { uid, generation } = object;
   const live = await getObject<T>(client, pathOf(object), signal, accept);
   if (!live || (uid !== undefined && live.metadata?.uid !== uid)) throw missingError(object, live);
   if (generation === undefined || generation === live.metadata?.generation) return live;
-  throw new UserError({
-    code: 'conflict',
-    message: l10n.t('{0} {1} was changed in the meantime. Your change was canceled.', kind, name),
-    remedy: l10n.t('Run the command again.'),
-  });
+  throw changedError(object);
 }
 
 /** @throws UserError (`conflict`) if the set was replaced or deleted */
@@ -80,6 +75,7 @@ interface PatchOptions {
   readonly subresource?: string | undefined;
   /** Adds the items of a list to the existing ones. */
   readonly isStrategic?: boolean;
+  readonly fieldValidation?: 'Strict';
   /** Makes {@link patchSame} read the whole object instead of its metadata. */
   readonly readsAll?: boolean;
 }
@@ -133,15 +129,19 @@ function sendPatch(
   object: StepObject,
   live: RawObject,
   patch: Patch,
-  { signal, subresource, isStrategic }: PatchOptions,
+  {
+    signal,
+    subresource,
+    isStrategic = JSON.stringify(patch).includes('"$patch"'),
+    fieldValidation,
+  }: PatchOptions,
 ): Promise<RawObject> {
   const { uid, resourceVersion } = live.metadata ?? {};
   return client.json({
     method: 'PATCH',
     path: subresource === undefined ? pathOf(object) : `${pathOf(object)}/${subresource}`,
-    query: { fieldManager: FIELD_MANAGER },
-    contentType:
-      isStrategic || JSON.stringify(patch).includes('"$patch"') ? STRATEGIC_MERGE_PATCH : MERGE_PATCH,
+    query: { fieldManager: FIELD_MANAGER, fieldValidation },
+    contentType: isStrategic ? STRATEGIC_MERGE_PATCH : MERGE_PATCH,
     body: { ...patch, metadata: { ...patch.metadata, uid, resourceVersion } },
     signal,
   });

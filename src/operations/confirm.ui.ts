@@ -43,7 +43,7 @@ export interface Question {
   readonly action: string | ((plan: Plan) => string) | undefined;
   /** Returns the extra that `action` already names. */
   extraInAction?(plan: Plan): Extra['type'] | undefined;
-  /** The text that the user must type in a protected context. Defaults to the context. */
+  /** The text that the user must type in a protected context. Defaults to the operation's set, or the context. */
   readonly name?: string | undefined;
   /** A line below the summary. It must say something about this case, not about the command. */
   readonly detail?: string | undefined;
@@ -242,7 +242,8 @@ async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
     // A dialog would cover the editor and prevent scrolling.
     if (!(await wantsBack(message))) throw cancelled();
   }
-  if (cluster.isProtected) await confirmByName(message, question.name ?? cluster.context, cluster);
+  const name = question.name ?? ('set' in question.operation ? question.operation.set.name : cluster.context);
+  if (cluster.isProtected) await confirmByName(message, name, cluster);
   question.beforeRun?.();
 }
 

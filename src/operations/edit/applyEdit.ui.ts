@@ -77,7 +77,6 @@ async function question(
     operation: { type: 'edit', set, base: onlyObject(before), edited: onlyObject(manifest), problems },
     message: (place) => vscode.l10n.t('Apply your changes to {0} {1} in {2}?', set.kind, set.name, place),
     action: vscode.l10n.t('Apply'),
-    name: set.name,
     detail: replaces && vscode.l10n.t('Your text from before the reload is discarded.'),
     showDiff: () =>
       deps.differences.show(vscode.l10n.t('Your Changes to {0}', set.name), [{ object: set, comparison }]),

@@ -13,7 +13,6 @@ export async function holdRollout(deps: ConfirmDeps, arg?: unknown): Promise<voi
     operation: { type: 'hold', set },
     message: (place) => vscode.l10n.t('Hold the rollout of StatefulSet {0} in {1}?', set.name, place),
     action: vscode.l10n.t('Hold'),
-    name: set.name,
   });
 }
 
@@ -41,6 +40,5 @@ export async function continueRollout(deps: ConfirmDeps, arg?: unknown): Promise
     operation: { type: 'continue', set, pods },
     message: (place) => vscode.l10n.t('Continue the rollout of StatefulSet {0} in {1}?', set.name, place),
     action: vscode.l10n.t('Continue'),
-    name: set.name,
   });
 }

@@ -52,7 +52,6 @@ export async function unblockRollout(deps: ConfirmDeps, arg?: unknown): Promise<
         place,
       ),
     action: vscode.l10n.t('Delete'),
-    name: set.name,
     detail: causes.slice(0, 3).join('; '),
   });
 }

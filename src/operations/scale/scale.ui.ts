@@ -23,6 +23,5 @@ export async function scaleSet(deps: ConfirmDeps, arg?: unknown): Promise<void> 
     message: (place) => vscode.l10n.t('Scale StatefulSet {0} to {1} in {2}?', set.name, replicas, place),
     knownPaths: ['spec.replicas'],
     action: vscode.l10n.t('Scale'),
-    name: set.name,
   });
 }

@@ -26,6 +26,7 @@ import { planProgress, planRequests, type PlannedCluster } from './protocol.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import type { Failure, Plan, Progress, RunResult } from '../plans/plan.ts';
 import { type Extra, actionWith, questionWith } from '../plans/dialog/extrasText.ts';
+import { invalidError } from '../plans/model/missingError.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
@@ -73,11 +74,10 @@ export interface Decision {
 export function targetOf([first, ...others]: readonly [ClusterRef, ...ClusterRef[]]): ClusterRef {
   if (others.every(({ context, clusterId }) => context === first.context && clusterId === first.clusterId))
     return clusterRef(first);
-  throw new UserError({
-    code: 'invalid',
-    message: vscode.l10n.t('The selected objects are in different contexts.'),
-    remedy: vscode.l10n.t('Select objects of one context.'),
-  });
+  throw invalidError(
+    vscode.l10n.t('The selected objects are in different contexts.'),
+    vscode.l10n.t('Select objects of one context.'),
+  );
 }
 
 interface Asked {

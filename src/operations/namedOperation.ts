@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
 import type { Operation } from './operation.ts';
+import { invalidError } from '../plans/model/missingError.ts';
 
 /** An operation as a script or a language model names it. */
 export interface NamedOperation {
@@ -10,17 +11,15 @@ export interface NamedOperation {
   readonly replicas?: string | undefined;
 }
 
-const invalid = (message: string): UserError => new UserError({ code: 'invalid', message });
-
 /** Returns a function that creates the operation for a namespace. @throws UserError if there is no such operation */
 export function namedOperation(named: NamedOperation): (namespace: string) => Operation {
   const { verb, kind, name, replicas = '' } = named;
   if (verb === 'delete') return deletion(named);
   if (!['restart', 'scale', 'rollback'].includes(verb))
-    throw invalid(l10n.t('Unknown operation "{0}". Use restart, scale, rollback or delete.', verb));
+    throw invalidError(l10n.t('Unknown operation "{0}". Use restart, scale, rollback or delete.', verb));
   if (kind !== 'StatefulSet' && (kind !== 'DaemonSet' || verb === 'scale')) throw unsupported(named);
   if (verb === 'scale' && !/^\d{1,9}$/.test(replicas))
-    throw invalid(l10n.t('Invalid number of replicas "{0}".', replicas));
+    throw invalidError(l10n.t('Invalid number of replicas "{0}".', replicas));
   return (namespace) => {
     const set = { kind, namespace, name } as const;
     if (verb === 'scale') return { type: 'scale', set, replicas: Number(replicas) };
@@ -42,5 +41,5 @@ function deletion(named: NamedOperation): (namespace: string) => Operation {
 }
 
 function unsupported({ verb, kind }: NamedOperation): UserError {
-  return invalid(l10n.t("Can't {0} a {1}.", verb, kind));
+  return invalidError(l10n.t("Can't {0} a {1}.", verb, kind));
 }

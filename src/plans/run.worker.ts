@@ -13,6 +13,7 @@ import type { StepRunner } from './steps/stepHandler.ts';
 import { handlerOf } from './steps/table.worker.ts';
 import { assess, type RunnablePlan } from './plan.worker.ts';
 import type { Failure, Plan, Progress, RunResult } from './plan.ts';
+import { conflictError } from './model/missingError.ts';
 
 /** What running a plan needs from the rest of the worker. */
 export interface Runner extends StepRunner {
@@ -73,11 +74,10 @@ function assertComesBack({ name, uid }: StepObject, prediction: Prediction, conf
     effects.find((effect) => effect.uid === uid)?.obstacle;
   const obstacle = obstacleIn(prediction);
   if (!obstacle || obstacleIn(confirmed)) return;
-  throw new UserError({
-    code: 'conflict',
-    message: l10n.t("Stopped, because {0} wouldn't come back now: {1}", name, sentence(obstacle.summary)),
-    remedy: l10n.t('Run the command again to see what it will do now.'),
-  });
+  throw conflictError(
+    l10n.t("Stopped, because {0} wouldn't come back now: {1}", name, sentence(obstacle.summary)),
+    l10n.t('Run the command again to see what it will do now.'),
+  );
 }
 
 /** @throws UserError (`conflict`) if the steps would now delete data that the confirmed plan didn't list, or a claim that is in use */
@@ -88,7 +88,7 @@ function assertNoMoreLoss(prediction: Prediction, confirmed: Plan): void {
   const inUse = [...claimsInUse(prediction)].find(
     ({ objects: [user] = [] }) => !leaving.has(user?.uid ?? ''),
   );
-  if (inUse) throw new UserError({ code: 'conflict', message: inUse.message });
+  if (inUse) throw conflictError(inUse.message);
   // An ephemeral claim gets a new UID with each pod.
   const keyOf = (effect: Effect): string =>
     `${effect.cause === 'owner' ? nameKey(effect) : effect.uid} ${effect.losesData}`;
@@ -105,9 +105,5 @@ function assertNoMoreLoss(prediction: Prediction, confirmed: Plan): void {
   const [first] = added;
   if (!first) return;
   const what = added.length === 1 ? objectLabel(first) : objectsText(added);
-  throw new UserError({
-    code: 'conflict',
-    message: l10n.t('Stopped, because the change would now also delete {0}.', what),
-    remedy,
-  });
+  throw conflictError(l10n.t('Stopped, because the change would now also delete {0}.', what), remedy);
 }

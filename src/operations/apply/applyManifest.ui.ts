@@ -1,5 +1,4 @@
 import * as vscode from 'vscode';
-import { UserError } from '../../base/errors.ts';
 import { notify, showStatus } from '../../host/notify.ts';
 import { completeStep } from '../../host/walkthrough.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
@@ -12,6 +11,7 @@ import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
 import { showDiff, showFindings, type DiffDeps } from './diffManifest.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import type { Plan } from '../../plans/plan.ts';
+import { conflictError } from '../../plans/model/missingError.ts';
 
 interface Deps extends DiffDeps, RecreateDeps {
   readonly views: { openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> };
@@ -80,11 +80,10 @@ function question(
 /** Throws if a document was edited after its plan was shown. */
 function assertUnedited(manifests: readonly OpenManifest[]): void {
   if (manifests.every(({ document, manifest }) => !document || document.getText() === manifest.text)) return;
-  throw new UserError({
-    code: 'conflict',
-    message: vscode.l10n.t('The manifest was edited in the meantime. Nothing was applied.'),
-    remedy: vscode.l10n.t('Run Apply Manifest again.'),
-  });
+  throw conflictError(
+    vscode.l10n.t('The manifest was edited in the meantime. Nothing was applied.'),
+    vscode.l10n.t('Run Apply Manifest again.'),
+  );
 }
 
 /** Returns the arguments with which kubectl reads the manifests, or undefined if some objects aren't in a saved file. */

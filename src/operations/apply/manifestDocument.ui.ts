@@ -10,6 +10,7 @@ import { isKustomization } from '../../manifests/yaml/kustomization.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 import { renderRequests } from '../../render/protocol.ts';
 import { assertNoPlaceholders, type Needs } from './placeholders.ts';
+import { invalidError } from '../../plans/model/missingError.ts';
 
 /** A manifest, along with its objects in the form that is sent to the API server. */
 export interface OpenManifest {
@@ -35,11 +36,10 @@ export async function openManifests(
     const uri =
       uris[0] ?? (clicked instanceof vscode.Uri ? clicked : vscode.window.activeTextEditor?.document.uri);
     if (uri) return openUri(uri, worker, needs);
-    throw new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t('No manifest is open.'),
-      remedy: vscode.l10n.t('Open a YAML file with Kubernetes objects and try again.'),
-    });
+    throw invalidError(
+      vscode.l10n.t('No manifest is open.'),
+      vscode.l10n.t('Open a YAML file with Kubernetes objects and try again.'),
+    );
   }
   const wanted: vscode.Uri[] = [];
   for (const uri of uris) {
@@ -61,11 +61,10 @@ async function openUri(
 ): Promise<readonly OpenManifest[]> {
   // As a manifest, it would go to the current context, and overwrite the changes of others.
   if (uri.scheme === editScheme) {
-    throw new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t('This editor shows a live workload.'),
-      remedy: vscode.l10n.t('Save it to see the plan for your changes.'),
-    });
+    throw invalidError(
+      vscode.l10n.t('This editor shows a live workload.'),
+      vscode.l10n.t('Save it to see the plan for your changes.'),
+    );
   }
   if (/\.ya?ml$/i.test(uri.path) || uri.scheme === 'untitled' || !(await isFolder(uri))) {
     const document = await vscode.workspace.openTextDocument(uri);
@@ -85,9 +84,7 @@ async function openUri(
   );
   if (files.some(({ path }) => isKustomization(path))) return [await buildKustomization(uri, worker, needs)];
   const manifests = files.filter(({ path }) => /\.ya?ml$/i.test(path));
-  if (manifests.length === 0) {
-    throw new UserError({ code: 'invalid', message: vscode.l10n.t('The folder has no YAML files.') });
-  }
+  if (manifests.length === 0) throw invalidError(vscode.l10n.t('The folder has no YAML files.'));
   return (await Promise.all(manifests.map((file) => named(file, () => openUri(file, worker, needs))))).flat();
 }
 
@@ -104,7 +101,7 @@ async function buildKustomization(
   });
   if (built.error !== undefined) {
     const message = vscode.l10n.t("The kustomization can't be built: {0}", built.error);
-    throw new UserError({ code: 'invalid', message });
+    throw invalidError(message);
   }
   if (built.remote.length > 0) {
     const answer = await showDialog({
@@ -158,46 +155,41 @@ function documentsOf(manifest: Manifest): readonly ManifestObject[] {
 function objectsOf(manifest: Manifest): readonly ManifestObject[] {
   const objects = documentsOf(manifest);
   if (objects.length === 0) {
-    throw new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t('No Kubernetes objects in this file.'),
-      remedy: vscode.l10n.t('Each document needs apiVersion, kind and metadata.name.'),
-    });
+    throw invalidError(
+      vscode.l10n.t('No Kubernetes objects in this file.'),
+      vscode.l10n.t('Each document needs apiVersion, kind and metadata.name.'),
+    );
   }
   const unnamed = objects.find((object) => object.name === '');
   if (unnamed) {
-    throw new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t('A {0} has no metadata.name.', unnamed.kind),
-      remedy: vscode.l10n.t('Add a name and try again.'),
-    });
+    throw invalidError(
+      vscode.l10n.t('A {0} has no metadata.name.', unnamed.kind),
+      vscode.l10n.t('Add a name and try again.'),
+    );
   }
   return objects;
 }
 
 export function assertValid(document: vscode.TextDocument, manifest: Manifest): void {
   if (manifest.templated) {
-    throw new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t('This file is a template.'),
-      remedy: vscode.l10n.t('Render it first, for example with "helm template".'),
-    });
+    throw invalidError(
+      vscode.l10n.t('This file is a template.'),
+      vscode.l10n.t('Render it first, for example with "helm template".'),
+    );
   }
   const broken = manifest.documents.find((doc) => doc.error);
   if (!broken?.error) return;
   if (broken.error.tooComplex) {
-    throw new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t('This file is too complex: {0}.', broken.error.reason),
-      remedy: vscode.l10n.t('Use kubectl instead.'),
-    });
+    throw invalidError(
+      vscode.l10n.t('This file is too complex: {0}.', broken.error.reason),
+      vscode.l10n.t('Use kubectl instead.'),
+    );
   }
   const { line } = new LineMap(document.getText()).positionAt(broken.error.range.start);
-  throw new UserError({
-    code: 'invalid',
-    message: vscode.l10n.t('Invalid YAML on line {0}: {1}', line + 1, broken.error.reason),
-    remedy: vscode.l10n.t('Correct it and try again.'),
-  });
+  throw invalidError(
+    vscode.l10n.t('Invalid YAML on line {0}: {1}', line + 1, broken.error.reason),
+    vscode.l10n.t('Correct it and try again.'),
+  );
 }
 
 function isKustomizeObject({ apiVersion }: { readonly apiVersion: string }): boolean {
@@ -209,9 +201,8 @@ function assertNoComponent({ documents }: Manifest): void {
     objects.some((object) => isKustomizeObject(object) && object.kind === 'Component'),
   );
   if (!component) return;
-  throw new UserError({
-    code: 'invalid',
-    message: vscode.l10n.t('This file is a Kustomize component.'),
-    remedy: vscode.l10n.t('Add it to "components" in a kustomization.yaml, and select that file.'),
-  });
+  throw invalidError(
+    vscode.l10n.t('This file is a Kustomize component.'),
+    vscode.l10n.t('Add it to "components" in a kustomization.yaml, and select that file.'),
+  );
 }

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
 import { placeholdersIn, sopsKey, type Placeholder } from '../../manifests/schema/unknownValues.ts';
 import { scalarsIn } from '../../manifests/yaml/nodes.ts';
 import type { KubeObject, Manifest } from '../../manifests/yaml/parse.ts';
+import { invalidError } from '../../plans/model/missingError.ts';
 
 /** What a command reads from its objects. Deleting needs only their kinds, namespaces and names. */
 export type Needs = 'values' | 'names';
@@ -22,22 +22,20 @@ export function assertNoPlaceholders({ documents }: Manifest, needs: Needs): voi
     );
     if (!unknown) continue;
     if (sopsKey(object) || unknown.text.startsWith('ENC[')) {
-      throw new UserError({
-        code: 'invalid',
-        message: l10n.t('The manifest is encrypted with SOPS.'),
-        remedy: l10n.t('Decrypt it first with "sops --decrypt", or let your GitOps tool apply it.'),
-      });
+      throw invalidError(
+        l10n.t('The manifest is encrypted with SOPS.'),
+        l10n.t('Decrypt it first with "sops --decrypt", or let your GitOps tool apply it.'),
+      );
     }
-    throw new UserError({
-      code: 'invalid',
-      message: l10n.t(
+    throw invalidError(
+      l10n.t(
         '{0} "{1}" has a placeholder in {2}.',
         object.kind,
         object.name ?? '',
         unknown.path || unknown.text,
       ),
-      remedy: l10n.t('Replace it first, for example with envsubst. To use the text literally, use kubectl.'),
-    });
+      l10n.t('Replace it first, for example with envsubst. To use the text literally, use kubectl.'),
+    );
   }
 }
 

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { UserError, withRemedy, type ErrorData } from '../../base/errors.ts';
+import { withRemedy, type ErrorData } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
 import { resourceOf } from '../../kube/api/discovery.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
@@ -32,6 +32,7 @@ import {
 } from '../../plans/steps/helpers/clientSideFields.worker.ts';
 import { Provided, written } from '../../plans/steps/helpers/provided.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import { invalidError } from '../../plans/model/missingError.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
 interface Planned extends Trial {
@@ -187,11 +188,10 @@ async function withRecreation(
   const manifest: AnySet = written(object);
   const [old, next] = [set.raw.spec ?? {}, manifest.spec ?? {}];
   if (next.selector !== undefined && !isSameJson(old.selector, next.selector)) {
-    throw new UserError({
-      code: 'invalid',
-      message: l10n.t("The selector of StatefulSet {0} can't be changed.", object.name),
-      remedy: l10n.t('Restore spec.selector in the manifest, or create a StatefulSet with another name.'),
-    });
+    throw invalidError(
+      l10n.t("The selector of StatefulSet {0} can't be changed.", object.name),
+      l10n.t('Restore spec.selector in the manifest, or create a StatefulSet with another name.'),
+    );
   }
   const fields = REPLACEABLE.filter((field) => next[field] !== undefined || isOnlyOurs(set.raw, field));
   const standIns = standInVolumes(old, next);

@@ -13,6 +13,7 @@ import { editable } from './editable.ts';
 import { tabsOf, uriOf, type LiveEdit, type LiveEdits } from './liveEdits.ui.ts';
 import { mergeChanges } from './mergeChanges.ts';
 import { editRequests, type EditableSet } from './protocol.ts';
+import { invalidError } from '../../plans/model/missingError.ts';
 
 interface Deps extends DiffDeps, RecreateDeps {
   readonly liveEdits: LiveEdits;
@@ -84,7 +85,7 @@ async function question(
     beforeRun() {
       if (deps.liveEdits.get(document.uri)?.text === manifest.text && !document.isDirty) return;
       const message = vscode.l10n.t('The manifest was edited in the meantime. Nothing was applied.');
-      throw new UserError({ code: 'invalid', message, remedy: vscode.l10n.t('Save it again.') });
+      throw invalidError(message, vscode.l10n.t('Save it again.'));
     },
   };
 }
@@ -97,11 +98,10 @@ function parseLive(text: string): Manifest {
 function onlyObject({ documents }: Manifest): RawObject {
   const [object, ...others] = documents.flatMap(({ objects }) => objects);
   if (object && others.length === 0) return object.toJs() as RawObject;
-  throw new UserError({
-    code: 'invalid',
-    message: vscode.l10n.t('The editor must contain exactly one workload.'),
-    remedy: vscode.l10n.t('For other objects, use a file and Apply Manifest.'),
-  });
+  throw invalidError(
+    vscode.l10n.t('The editor must contain exactly one workload.'),
+    vscode.l10n.t('For other objects, use a file and Apply Manifest.'),
+  );
 }
 
 /** Shows a conflict with a button that resolves it. Throws any other error again. */

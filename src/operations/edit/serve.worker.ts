@@ -1,4 +1,3 @@
-import * as l10n from '@vscode/l10n';
 import { withRemedy } from '../../base/errors.ts';
 import { readOnlyError } from '../../kube/api/api.ts';
 import type { Env } from '../../kube/auth/types.ts';
@@ -12,15 +11,13 @@ import type { Item } from '../../plans/model/item.ts';
 import { permissionOn } from '../../plans/steps/helpers/permissions.ts';
 import { proposeFix } from './fixes.worker.ts';
 import { editRequests } from './protocol.ts';
+import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
 
 export function serveEdits({ router, sessions }: Services, env: Env): void {
   const denialOf = async ({ target: { context } }: Session, snapshot: Snapshot, set: Item) => {
     if (sessions.isReadOnly(context)) return withRemedy(readOnlyError(context.name));
-    if (await isAllowed(snapshot, { ...permissionOn(set, 'patch'), name: set.name })) return undefined;
-    return l10n.t(
-      "You don't have permission to {0}. Ask your cluster administrator for a role that allows this.",
-      `patch ${set.resource}`,
-    );
+    if (await isAllowed(snapshot, permissionOn(set, 'patch'))) return undefined;
+    return deniedText(`patch ${set.resource}`);
   };
   router.on(editRequests.read, async ({ set: wanted, problem }, signal) => {
     const session = await sessions.openForCluster(wanted);

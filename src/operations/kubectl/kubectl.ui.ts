@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
-import { UserError } from '../../base/errors.ts';
 import type { ClusterSettings } from '../../host/settings.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
 import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
+import { invalidError } from '../../plans/model/missingError.ts';
 
 /** Formats kubectl commands for the user's default shell. Each command runs only if the previous one succeeds. */
 export function kubectlText(
@@ -78,9 +78,8 @@ function powerShellLiteral(text: string): string {
 export function quoteForCommandPrompt(text: string): string {
   if (PLAIN.test(text)) return text;
   if (!/["%!\r\n]/.test(text)) return `"${text}"`;
-  throw new UserError({
-    code: 'invalid',
-    message: vscode.l10n.t("{0} can't be quoted for cmd.exe.", text),
-    remedy: vscode.l10n.t('Select PowerShell as the default terminal profile.'),
-  });
+  throw invalidError(
+    vscode.l10n.t("{0} can't be quoted for cmd.exe.", text),
+    vscode.l10n.t('Select PowerShell as the default terminal profile.'),
+  );
 }

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { cancelled, UserError } from '../../base/errors.ts';
+import { cancelled } from '../../base/errors.ts';
 import { showDialog } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { present } from '../../views/text/present.ts';
@@ -7,6 +7,7 @@ import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import { fittingLines } from '../../plans/dialog/dialogText.ts';
 import { rolloutRequests } from './protocol.ts';
 import { rollBack } from './revisions.ui.ts';
+import { invalidError } from '../../plans/model/missingError.ts';
 
 /**
  * *Unblock Rollout*: deletes outdated pods that aren't ready. The StatefulSet controller would wait for them and never replace
@@ -17,11 +18,10 @@ export async function unblockRollout(deps: ConfirmDeps, arg?: unknown): Promise<
   const set = await selectedSet(worker, arg, vscode.l10n.t('Unblock Rollout'), 'StatefulSet');
   const blocked = await worker.request(rolloutRequests.blockedRollout, { set });
   if (!blocked) {
-    throw new UserError({
-      code: 'invalid',
-      message: vscode.l10n.t("The rollout of {0} isn't blocked.", set.name),
-      remedy: vscode.l10n.t('Expand {0} in the Sets view to see the state of its pods.', set.name),
-    });
+    throw invalidError(
+      vscode.l10n.t("The rollout of {0} isn't blocked.", set.name),
+      vscode.l10n.t('Expand {0} in the Sets view to see the state of its pods.', set.name),
+    );
   }
   const causes = blocked.pods.map((row) => `${row.name}: ${present(row).description}`);
   if (blocked.by === 'template') {

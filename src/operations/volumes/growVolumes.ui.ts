@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { hasCode, UserError } from '../../base/errors.ts';
+import { hasCode } from '../../base/errors.ts';
 import { nano, parseQuantity } from '../../domain/quantity.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { notify } from '../../host/notify.ts';
@@ -14,6 +14,7 @@ import { assertPossible, type ConfirmDeps } from '../confirm.ui.ts';
 import type { Operation } from '../operation.ts';
 import { planRequests } from '../protocol.ts';
 import { confirmRecreation, type RecreateDeps } from './resume.ui.ts';
+import { invalidError } from '../../plans/model/missingError.ts';
 
 /**
  * *Grow Volumes* grows the existing claims of a StatefulSet, then re-creates the set with the new size. Its pods keep running.
@@ -93,7 +94,7 @@ export async function readTemplates({ worker }: ConfirmDeps, set: SetRef): Promi
   const { claimTemplates } = trimStatefulSet(await worker.request(planRequests.readSet, { set }));
   if (claimTemplates.length > 0) return claimTemplates;
   const message = vscode.l10n.t('StatefulSet {0} has no volumeClaimTemplates.', set.name);
-  throw new UserError({ code: 'invalid', message });
+  throw invalidError(message);
 }
 
 interface TemplateQuestion {

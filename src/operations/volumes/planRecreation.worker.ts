@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { stepObject, type AnySet, type SetItem, offsetIn } from '../../plans/model/item.ts';
@@ -10,6 +9,7 @@ import { merged } from '../../plans/model/mergePatch.ts';
 import { tryCreation, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import { invalidError } from '../../plans/model/missingError.ts';
 
 type Spec = NonNullable<AnySet['spec']>;
 
@@ -48,15 +48,14 @@ export function recreation(snapshot: Snapshot, set: SetItem, fields: object): Re
   const isHeld = Boolean(spec.updateStrategy?.rollingUpdate?.partition) && rollout.current !== rollout.update;
   const heldTemplate = isHeld ? rollout.templateOf(rollout.current) : undefined;
   if (isHeld && !heldTemplate) {
-    throw new UserError({
-      code: 'invalid',
-      message: l10n.t(
+    throw invalidError(
+      l10n.t(
         "Re-creating {0} would end the hold on its rollout, because revision {1} can't be read.",
         name,
         rollout.current,
       ),
-      remedy: l10n.t('Continue the rollout or roll back first.'),
-    });
+      l10n.t('Continue the rollout or roll back first.'),
+    );
   }
   const saved = {
     set: { kind, context: client.target.context.name, namespace, name, uid },
@@ -72,15 +71,14 @@ function assertTemplatesKept({ name, raw }: SetItem, { volumeClaimTemplates }: S
   const names = [volumeClaimTemplates].flat().map((template) => template?.metadata?.name);
   const removed = claimTemplateNames(raw.spec ?? {}).find((template) => !names.includes(template));
   if (removed === undefined) return;
-  throw new UserError({
-    code: 'invalid',
-    message: l10n.t(
+  throw invalidError(
+    l10n.t(
       'Claim template "{0}" can\'t be removed or renamed: the pods of {1} would restart without their data.',
       removed,
       name,
     ),
-    remedy: l10n.t('Keep the template, or create another StatefulSet and copy the data.'),
-  });
+    l10n.t('Keep the template, or create another StatefulSet and copy the data.'),
+  );
 }
 
 /**
@@ -130,15 +128,10 @@ function assertNoScaleDownBetween(snapshot: Snapshot, set: SetItem, wanted: Spec
   const fields = ['replicas', 'ordinals', 'persistentVolumeClaimRetentionPolicy'] as const;
   const changed = fields.find((field) => !isSameJson(old[field], wanted[field]));
   if (changed === undefined) return;
-  throw new UserError({
-    code: 'invalid',
-    message: l10n.t(
-      '{0} is scaling down, and Parallel would finish that before {1} changes.',
-      set.name,
-      changed,
-    ),
-    remedy: l10n.t('Change {0} first, and podManagementPolicy afterward.', changed),
-  });
+  throw invalidError(
+    l10n.t('{0} is scaling down, and Parallel would finish that before {1} changes.', set.name, changed),
+    l10n.t('Change {0} first, and podManagementPolicy afterward.', changed),
+  );
 }
 
 /** Returns the replaceable fields, with the server's defaults filled in. */

@@ -2,19 +2,26 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import type { ObjectRef } from './refs.ts';
 
+export function invalidError(message: string, remedy?: string): UserError {
+  return new UserError({ code: 'invalid', message, remedy });
+}
+
+export function conflictError(message: string, remedy?: string): UserError {
+  return new UserError({ code: 'conflict', message, remedy });
+}
+
 /** Returns the error for an object that doesn't exist, or that `successor` has replaced. */
 export function missingError({ kind, name, uid }: ObjectRef, successor: unknown): UserError {
   if (uid === undefined)
     return new UserError({ code: 'not-found', message: l10n.t("{0} {1} doesn't exist.", kind, name) });
-  return new UserError({
-    code: 'conflict',
-    message: successor
+  return conflictError(
+    successor
       ? l10n.t('{0} {1} was replaced in the meantime. Your change was canceled.', kind, name)
       : l10n.t('{0} {1} was deleted in the meantime.', kind, name),
-  });
+  );
 }
 
 export function changedError({ kind, name }: ObjectRef): UserError {
   const message = l10n.t('{0} {1} was changed in the meantime. Your change was canceled.', kind, name);
-  return new UserError({ code: 'conflict', message, remedy: l10n.t('Run the command again.') });
+  return conflictError(message, l10n.t('Run the command again.'));
 }

@@ -71,9 +71,12 @@ export async function denied(
   await inParallel(permissions, async (one) => (await isAllowed(snapshot, one)) || missing.add(one));
   const texts = new Set(permissions.filter((one) => missing.has(one)).map(permissionText));
   if (texts.size === 0) return [];
-  const message = l10n.t(
+  return [{ code: 'forbidden', level: 'refusal', message: deniedText([...texts].join(', ')) }];
+}
+
+export function deniedText(permissions: string): string {
+  return l10n.t(
     "You don't have permission to {0}. Ask your cluster administrator for a role that allows this.",
-    [...texts].join(', '),
+    permissions,
   );
-  return [{ code: 'forbidden', level: 'refusal', message }];
 }

@@ -1,6 +1,5 @@
 import type { V1Container, V1EphemeralContainer, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
 import { maskCredentials } from '../../base/mask.ts';
 import type { Api } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
@@ -12,7 +11,7 @@ import {
   STOPPED_IMAGE,
 } from '../../state/objects/repair.ts';
 import { objectLabel } from '../model/changeText.ts';
-import { missingError } from '../model/missingError.ts';
+import { missingError, invalidError, conflictError } from '../model/missingError.ts';
 import type { StepObject } from '../model/refs.ts';
 import { addDebugContainer } from './addDebugContainer.worker.ts';
 import { endRepairHandler } from './endRepair.worker.ts';
@@ -122,7 +121,7 @@ async function stopContainers(api: Api, object: StepObject, signal: AbortSignal 
 /** Includes the init containers that have completed, because they run again after a reboot of the node. */
 function stoppingPatch(pod: Pod, now: number): object {
   const message = readyRefusal(pod);
-  if (message) throw new UserError({ code: 'conflict', message, remedy: l10n.t('Nothing was stopped.') });
+  if (message) throw conflictError(message, l10n.t('Nothing was stopped.'));
   const since = repairSince(pod.metadata?.labels) ?? now;
   const images = realContainers(pod).map(({ name = '', image }) => [imageAnnotation(name), image] as const);
   const stopped = (containers?: readonly Json<V1Container>[]) =>
@@ -153,13 +152,12 @@ function assertNotFailed(pod: Pod, { name }: Json<V1EphemeralContainer>): void {
   const problem = lacksPrograms
     ? l10n.t('The image lacks /bin/sh or sleep.')
     : maskCredentials(message || reason);
-  throw new UserError({
-    code: 'invalid',
-    message: l10n.t("The repair container can't start: {0}", problem),
-    remedy: hasOnlyStoppedImages(pod)
+  throw invalidError(
+    l10n.t("The repair container can't start: {0}", problem),
+    hasOnlyStoppedImages(pod)
       ? l10n.t('The pod stays stopped. Run Repair Pod again, or Finish Repair.')
       : l10n.t(
           'Nothing was stopped. Browse Files reaches the files, but the server keeps running meanwhile.',
         ),
-  });
+  );
 }

@@ -14,6 +14,7 @@ import { kubectlPath } from './helpers/kubectl.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import { retryOnConflict, untilObserved } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
+import { invalidError } from '../model/missingError.ts';
 
 /** Deletes a pod without waiting for its successor. */
 export interface DeletePodStep extends BaseStep {
@@ -53,7 +54,7 @@ export const deletePodHandler: StepHandler<DeletePodStep> = {
       if (step.after) return false;
       // No rollout would replace the pod later.
       const message = l10n.t('Stopped, because {0} may be recovering now.', step.object.name);
-      throw new UserError({ code: 'invalid', message });
+      throw invalidError(message);
     };
     await deletePod(client, step, signal, step.after || step.onlyIfFailing ? isStillStuck : undefined);
   },

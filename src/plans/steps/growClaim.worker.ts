@@ -1,6 +1,6 @@
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { ifForbidden, UserError } from '../../base/errors.ts';
+import { ifForbidden } from '../../base/errors.ts';
 import { Backoff } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
@@ -15,6 +15,7 @@ import { permissionOn } from './helpers/permissions.ts';
 import { readSame, tryPatch } from './helpers/requests.worker.ts';
 import { simulatePatch } from './patch.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
+import { invalidError } from '../model/missingError.ts';
 
 /** Grows a claim and waits for its volume. */
 export interface GrowClaimStep extends BaseStep {
@@ -89,11 +90,10 @@ function assertFeasible({ metadata, status = {} }: Claim, wanted: bigint): void 
   const state = status.allocatedResourceStatuses?.storage ?? '';
   if (!/(Infeasible|Failed)$/.test(state) || bytes(status.allocatedResources?.storage) !== wanted) return;
   const cause = status.conditions?.find(({ type }) => type?.endsWith('ResizeError'))?.message ?? state;
-  throw new UserError({
-    code: 'invalid',
-    message: l10n.t("Claim {0} can't grow: {1}", metadata?.name ?? '', cause),
-    remedy: l10n.t('Check the limits of its storage driver, or try a smaller size.'),
-  });
+  throw invalidError(
+    l10n.t("Claim {0} can't grow: {1}", metadata?.name ?? '', cause),
+    l10n.t('Check the limits of its storage driver, or try a smaller size.'),
+  );
 }
 
 /** Requests a new size for a claim. Returns that size in the server's canonical form. */

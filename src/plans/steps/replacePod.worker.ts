@@ -21,6 +21,7 @@ import { kubectlPath } from './helpers/kubectl.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import { readSame } from './helpers/requests.worker.ts';
 import type { BaseStep, Recovery, StepHandler } from './stepHandler.ts';
+import { conflictError } from '../model/missingError.ts';
 
 /** Waits until all `pods` of the set are ready, deletes the pod, and waits until its successor is ready. */
 export interface ReplacePodStep extends BaseStep {
@@ -82,21 +83,15 @@ export async function replacePod(
 ): Promise<Recovery> {
   const { store, client } = session;
   const pod = store.pod(ref.uid);
-  if (!pod) {
-    throw new UserError({
-      code: 'conflict',
-      message: l10n.t('Pod {0} was replaced in the meantime.', ref.name),
-    });
-  }
+  if (!pod) throw conflictError(l10n.t('Pod {0} was replaced in the meantime.', ref.name));
   const set = store.set(pod.meta.owner?.uid ?? '');
   if (!set || set.meta.deleting !== undefined) {
-    throw new UserError({
-      code: 'conflict',
-      message: l10n.t(
+    throw conflictError(
+      l10n.t(
         'Nothing would re-create pod {0}, because its StatefulSet or DaemonSet is being deleted.',
         ref.name,
       ),
-    });
+    );
   }
   const endpoints = await watchEndpoints(session, pod, signal);
   const waits = new Waits(forwards, session, pod);

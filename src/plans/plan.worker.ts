@@ -9,7 +9,6 @@ import { readRelatedObjects } from './preflight/relatedObjects.worker.ts';
 import { predict } from './preflight/predict.worker.ts';
 import type { Prediction } from './risks/prediction.ts';
 import { risksOf } from './risks/risks.ts';
-import type { Outcome } from './simulation/simulate.worker.ts';
 import { Snapshot } from './preflight/snapshot.worker.ts';
 import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import { type Step, handlerOf } from './steps/table.worker.ts';
@@ -98,9 +97,8 @@ export async function assess(
   options?: Parameters<typeof predict>[2],
 ): Promise<Prediction> {
   let outcome = await predict(snapshot, steps, options);
-  const changeOf = ({ model, rollouts }: Outcome) => ({ model, rollouts, steps });
   // A custom resource can take seconds to read, so this comes before the last look at pods and claims.
-  const related = await readRelatedObjects(snapshot, changeOf(outcome));
+  const related = await readRelatedObjects(snapshot, { ...outcome, steps });
   if (!options?.skipsDependents && outcome.model.drained.size === 0) {
     await snapshot.reloadPodsAndClaims();
     outcome = await predict(snapshot, steps, options);
@@ -117,7 +115,7 @@ export async function assess(
     ).then((found) => found.map((user) => ({ ...user, namespace }))),
   );
   const claimUsers = (await Promise.all(users)).flat();
-  const change = changeOf(outcome);
+  const change = { ...outcome, steps };
   return {
     ...change,
     effects,

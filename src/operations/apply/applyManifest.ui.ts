@@ -13,10 +13,13 @@ import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import type { Plan } from '../../plans/plan.ts';
 import { conflictError } from '../../plans/model/missingError.ts';
 
-interface Deps extends DiffDeps, RecreateDeps {
-  readonly views: { openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> };
+export interface ApplyDeps extends DiffDeps, RecreateDeps {
   /** Returns the linter's errors for objects that the server accepts, but that can't work. */
   runtimeErrors(file: { uri: string; manifest: Manifest }): Promise<readonly string[]>;
+}
+
+interface Deps extends ApplyDeps {
+  readonly views: { openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> };
 }
 
 /** *Apply Manifest* plans with a dry run, and applies the manifest after confirmation. */

@@ -27,7 +27,7 @@ export function conflictLines(
   return objects.flatMap((object, i) => {
     const outcome = outcomes[i];
     return outcome?.type === 'conflict'
-      ? [objectLabel(object), ...outcome.causes.map((cause) => `  ${cause.field}: ${cause.message}`)]
+      ? [objectLabel(object), ...outcome.causes.map((cause) => `${cause.field}: ${cause.message}`)]
       : [];
   });
 }

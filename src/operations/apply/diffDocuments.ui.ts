@@ -27,20 +27,19 @@ export class DiffDocuments implements Disposable {
     const run = new Map<string, string>();
     const id = ++this.#count;
     const pairs = differences.map(({ object, comparison: { live, after } }, i) => {
-      const sides = [live ?? '', after ?? ''].map((text, side) => {
+      return [live ?? '', after ?? ''].map((text, side) => {
         const uri = uriOf(object, [id, i, side]);
         run.set(uri.toString(), text);
         return uri;
       });
-      return { object, sides };
     });
     this.#keep(run);
     const [first] = pairs;
     if (first && pairs.length === 1) {
-      await vscode.commands.executeCommand('vscode.diff', ...first.sides, title);
+      await vscode.commands.executeCommand('vscode.diff', ...first, title);
       return;
     }
-    const resources = pairs.map(({ sides }) => [sides[1], ...sides]);
+    const resources = pairs.map((sides) => [sides[1], ...sides]);
     await vscode.commands.executeCommand('vscode.changes', title, resources);
   }
 

@@ -11,7 +11,9 @@ import type { DiffDocuments } from './diffDocuments.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import { applyRequests } from './protocol.ts';
 
-export interface FindingsDeps {
+export interface DiffDeps {
+  readonly worker: WorkerClient;
+  readonly differences: DiffDocuments;
   /** Shows the server's errors in the document, unless it was edited after the request. */
   showServerFindings(
     open: Required<Pick<OpenManifest, 'document' | 'manifest'>>,
@@ -21,7 +23,7 @@ export interface FindingsDeps {
 
 /** Shows the server's errors in the manifests. `outcomes` has one entry per object, in the order of the manifests. */
 export function showFindings(
-  deps: FindingsDeps,
+  deps: DiffDeps,
   manifests: readonly OpenManifest[],
   outcomes: readonly ApplyOutcome[],
 ): void {
@@ -31,11 +33,6 @@ export function showFindings(
     const { document } = manifest;
     if (document) deps.showServerFindings({ ...manifest, document }, own);
   }
-}
-
-export interface DiffDeps extends FindingsDeps {
-  readonly worker: WorkerClient;
-  readonly differences: DiffDocuments;
 }
 
 /** *Diff Manifest with Cluster* shows what *Apply Manifest* would change, based on a server-side dry run. */
@@ -53,10 +50,7 @@ export async function diffManifest(deps: DiffDeps, ...args: readonly unknown[]):
   if (conflicts.length > 0) {
     void notify(
       'warning',
-      vscode.l10n.t(
-        'The comparison includes fields that were set in another way: {0}',
-        conflicts.map((line) => line.trim()).join('; '),
-      ),
+      vscode.l10n.t('The comparison includes fields that were set in another way: {0}', conflicts.join('; ')),
     );
   } else if (!differs) {
     void notify(

@@ -69,7 +69,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   for (const warning of warnings) snapshot.warnings.add(warning);
   const risks = [
     ...all.flatMap(conflictRisks),
-    ...problems.map(lintRisk),
+    ...problems.map((finding): Risk => ({ code: 'lint', finding })),
     ...all.flatMap(({ recreation, before }) => (recreation ? recreationRisk(recreation, before) : [])),
   ];
   return withUnblocking(snapshot, { steps, outcomes, risks, command: applyCommand(operation, steps, all) });
@@ -119,10 +119,6 @@ async function stepsOf(
     ...(recreation ? [{ ...recreation, group }] : []),
     { type: 'apply', object, group, manifest, force: conflict !== undefined, changes, after, isKindNew },
   ];
-}
-
-export function lintRisk(finding: string): Risk {
-  return { code: 'lint', finding };
 }
 
 function conflictRisks({ object, conflict }: Planned): readonly Risk[] {

@@ -18,12 +18,7 @@ export interface Comparison {
   readonly after?: string;
 }
 
-export interface DiffRequest {
-  readonly objects: readonly ManifestObject[];
-  readonly where: Where;
-}
-
 export const applyRequests = {
   /** Returns what an apply would change, without applying anything. */
-  diff: request<DiffRequest, readonly Comparison[]>('diff'),
+  diff: request<{ objects: readonly ManifestObject[]; where: Where }, readonly Comparison[]>('diff'),
 };

@@ -5,20 +5,18 @@ import { notify, showStatus } from '../../host/notify.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
-import type { DiffDeps } from '../apply/diffManifest.ui.ts';
 import { assertValid } from '../apply/manifestDocument.ui.ts';
 import type { Question } from '../confirm.ui.ts';
-import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
+import { confirmRecreation } from '../volumes/resume.ui.ts';
 import { editable } from './editable.ts';
 import { tabsOf, uriOf, type LiveEdit, type LiveEdits } from './liveEdits.ui.ts';
 import { mergeChanges } from './mergeChanges.ts';
 import { editRequests, type EditableSet } from './protocol.ts';
 import { invalidError } from '../../plans/model/missingError.ts';
+import type { ApplyDeps } from '../apply/applyManifest.ui.ts';
 
-interface Deps extends DiffDeps, RecreateDeps {
+interface Deps extends ApplyDeps {
   readonly liveEdits: LiveEdits;
-  /** Returns the linter's errors for objects that the server accepts, but that can't work. */
-  runtimeErrors(file: { uri: string; manifest: Manifest }): Promise<readonly string[]>;
 }
 
 /** Returns a new edit of a set. Its text is that of `edited`, or else that of the live set. */

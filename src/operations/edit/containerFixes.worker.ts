@@ -1,8 +1,5 @@
-import type { V1Probe } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { formatQuantity, parseQuantity } from '../../domain/quantity.ts';
-import type { Json } from '../../kube/api/types.ts';
-import type { JsonValue } from '../../manifests/yaml/nodes.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { revisionsOf } from '../../plans/simulation/revisions.ts';
 import { containersIn, POD_SPEC, type FixContext, type LocatedContainer } from './fixContext.worker.ts';
@@ -55,11 +52,8 @@ export function probeFix({ container, path: base }: LocatedContainer, context: F
   if (field === 'startupProbe')
     return { path: [...path, 'failureThreshold'], value: Math.max(attempts, 2 * failureThreshold), note };
   if (field === 'readinessProbe' || container.startupProbe) return withoutValue;
-  return { path: [...base, 'startupProbe'], value: startupProbeLike(probe, attempts), note };
-}
-
-function startupProbeLike({ successThreshold: _, ...liveness }: Json<V1Probe>, attempts: number): JsonValue {
-  return { ...liveness, failureThreshold: attempts };
+  const { successThreshold: _, ...liveness } = probe;
+  return { path: [...base, 'startupProbe'], value: { ...liveness, failureThreshold: attempts }, note };
 }
 
 /** Proposes the image that the container had before. Only the registry knows which others exist. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
-import { lintRisk, rejected } from '../apply/planApply.worker.ts';
+import { rejected } from '../apply/planApply.worker.ts';
 import { namesText } from '../../plans/model/changeText.ts';
 import { stepObject, type AnySet, type SetItem } from '../../plans/model/item.ts';
 import { contentOf, difference, merged } from '../../plans/model/mergePatch.ts';
@@ -49,7 +49,7 @@ export async function planEdit(snapshot: Snapshot, operation: OperationOf<'edit'
     return refused('rejected', message);
   }
   try {
-    const risks = operation.problems?.map(lintRisk) ?? [];
+    const risks = operation.problems?.map((finding) => ({ code: 'lint', finding }) as const);
     return combined([await planChange(snapshot, set, result), { steps: [], risks }]);
   } catch (error) {
     if (!isRejection(error)) throw error;

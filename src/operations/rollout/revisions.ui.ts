@@ -83,15 +83,14 @@ async function pickRevision(
 
 async function compare(
   { differences }: Pick<ConfirmDeps, 'differences'>,
-  { kind, namespace, name }: SetRef,
+  object: SetRef,
   before: RevisionSummary,
   after: RevisionSummary,
 ): Promise<void> {
-  const object = { apiVersion: 'apps/v1', kind, namespace, name, text: '' };
   const comparison = { live: before.template, after: after.template };
   const title =
     before === after
-      ? vscode.l10n.t('{0}: revision {1}', name, after.number)
-      : vscode.l10n.t('{0}: revision {1} ↔ revision {2}', name, before.number, after.number);
+      ? vscode.l10n.t('{0}: revision {1}', object.name, after.number)
+      : vscode.l10n.t('{0}: revision {1} ↔ revision {2}', object.name, before.number, after.number);
   await differences.show(title, [{ object, comparison }]);
 }

@@ -8,7 +8,7 @@ import { compareNames } from '../../domain/names.ts';
 import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import type { OperationOf } from '../operation.ts';
-import { definitionOf, REPLACEABLE, type SavedSet } from '../../plans/model/savedSet.ts';
+import { definitionOf, type SavedSet } from '../../plans/model/savedSet.ts';
 import { patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
 import { isRejection } from '../../plans/preflight/trySteps.worker.ts';
 import {
@@ -22,11 +22,11 @@ import {
 } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
-import { bytes, hasGrown, resize } from '../../plans/steps/growClaim.worker.ts';
+import { bytes, hasGrown, resize, sizePatch } from '../../plans/steps/growClaim.worker.ts';
 import { isHalfDone } from '../../plans/steps/recreateSet.worker.ts';
 import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
-import { recreation } from './planRecreation.worker.ts';
+import { recreation, immutablePart } from './planRecreation.worker.ts';
 
 type Claim = Json<V1PersistentVolumeClaim>;
 
@@ -64,9 +64,7 @@ export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'
   }
   if (bytes(size) === current) return { steps };
   const volumeClaimTemplates = templates.map((one) =>
-    one.metadata?.name === template
-      ? merged(one, { spec: { resources: { requests: { storage: size } } } })
-      : one,
+    one.metadata?.name === template ? merged(one, sizePatch(size)) : one,
   );
   return { steps: [...steps, recreation(snapshot, set, { volumeClaimTemplates })] };
 }
@@ -115,10 +113,7 @@ export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<D
   const { spec = {} } = definition;
   if (live.uid === uid) {
     // Keep what others have changed since.
-    const fields = {
-      ...Object.fromEntries(REPLACEABLE.map((field) => [field, spec[field]])),
-      ...ownPolicyChange(live, saved),
-    };
+    const fields = { ...immutablePart(spec), ...ownPolicyChange(live, saved) };
     return { steps: [{ ...recreation(snapshot, live, fields), isResumed: true }] };
   }
   if (!isHalfDone(live.raw, saved)) return { steps: [] };
@@ -152,10 +147,8 @@ async function liveSet(
 /** Returns the earlier retention policy if the only change since is the one to `Retain` with which a re-creation begins. */
 function ownPolicyChange({ raw }: SetItem, saved: SavedSet): object | undefined {
   const definition = definitionOf(saved);
-  const ignored = [...REPLACEABLE, 'persistentVolumeClaimRetentionPolicy'].map(
-    (field) => [field, undefined] as const,
-  );
-  const rest = ({ spec }: AnySet): object => ({ ...spec, ...Object.fromEntries(ignored) });
+  const ignored = { ...immutablePart({}), persistentVolumeClaimRetentionPolicy: undefined };
+  const rest = ({ spec }: AnySet): object => ({ ...spec, ...ignored });
   // A resumed run saves the set again, with the generation that already has this change.
   const changeCount = (raw.metadata?.generation ?? 0) - (definition.metadata?.generation ?? 0);
   const isOnlyChange = changeCount <= 1 && isSameJson(rest(raw), rest(definition));

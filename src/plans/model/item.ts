@@ -97,6 +97,10 @@ export function groupOf({ apiVersion }: Pick<Type, 'apiVersion'>): string {
   return apiVersion.slice(0, Math.max(0, apiVersion.indexOf('/')));
 }
 
+export function hasCustomGroup(object: ObjectRef): boolean {
+  return groupOf(object).includes('.') && !groupOf(object).endsWith('.k8s.io');
+}
+
 /** Compares the group, too, because custom resources can have the same kind. */
 export function hasType(object: Omit<Type, 'resource'>, wanted: Type): boolean {
   return object.kind === wanted.kind && groupOf(object) === groupOf(wanted);

@@ -7,7 +7,7 @@ import { ApiError } from '../../kube/http/serverErrors.ts';
 import { found } from '../../state/causes/cause.ts';
 import { matchMessage } from '../../state/causes/table.ts';
 import type { Inquiry, Verdict } from '../model/inquiries.ts';
-import { groupOf, hasType, nameKey, types } from '../model/item.ts';
+import { groupOf, hasType, nameKey, types, hasCustomGroup } from '../model/item.ts';
 import { isUnchecked } from '../model/model.ts';
 import { parseUsage } from '../model/quotaUsage.ts';
 import type { StepObject } from '../model/refs.ts';
@@ -175,11 +175,6 @@ async function checkReference(
   const exists = [...snapshot.items.values()].some(
     (item) => item.name === name && nameKey(item) === nameKey(object),
   );
-  if (!exists) return steps.some((step) => isCustomResource(step.object)) ? UNCHECKED : {};
+  if (!exists) return steps.some((step) => hasCustomGroup(step.object)) ? UNCHECKED : {};
   return key === undefined || (await snapshot.hasKey(object, key)) ? {} : keyMissing;
-}
-
-function isCustomResource(object: StepObject): boolean {
-  const group = groupOf(object);
-  return group.includes('.') && !group.endsWith('.k8s.io');
 }

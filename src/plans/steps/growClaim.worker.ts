@@ -32,21 +32,20 @@ export const growClaimHandler: StepHandler<GrowClaimStep> = {
   permissions: ({ object }) => [permissionOn(object, 'patch')],
   kubectl({ object, size, isMounted }) {
     const path = kubectlPath(object);
-    const patch = ['patch', path, '-p', specPatch({ resources: { requests: { storage: size } } })];
+    const patch = ['patch', path, '-p', specPatch(sizePatch(size).spec)];
     // A claim may not report its new size until a pod uses it.
     const wait = ['wait', path, `--for=jsonpath={.status.capacity.storage}=${size}`, '--timeout=10m'];
     return isMounted ? [patch, wait] : [patch];
   },
   canDeleteData: () => false,
-  simulate({ object, size }, { model }) {
-    simulatePatch(model, object, { spec: { resources: { requests: { storage: size } } } });
-  },
-  dryRun: ({ object, size }, api, signal) =>
-    tryPatch(api, object, { spec: { resources: { requests: { storage: size } } } }, { signal }),
+  simulate: ({ object, size }, { model }) => simulatePatch(model, object, sizePatch(size)),
+  dryRun: ({ object, size }, api, signal) => tryPatch(api, object, sizePatch(size), { signal }),
   run: (step, { client, signal }, report) => growClaim(client, step, { signal, report }),
 };
 
 type Claim = Json<V1PersistentVolumeClaim>;
+
+export const sizePatch = (storage: string) => ({ spec: { resources: { requests: { storage } } } });
 
 /** Returns a size for comparisons, or 0 if it is missing. Strings may differ: the server rewrites 1.5Gi as 1536Mi. */
 export function bytes(size: string | number | undefined): bigint {
@@ -100,7 +99,7 @@ function assertFeasible({ metadata, status = {} }: Claim, wanted: bigint): void 
 export async function resize(client: Api, claim: Named, size: string, signal?: AbortSignal): Promise<string> {
   const { namespace = '', name, uid } = claim;
   const { core } = await typedClients(client, { signal });
-  const body = { metadata: { uid }, spec: { resources: { requests: { storage: size } } } };
+  const body = { metadata: { uid }, ...sizePatch(size) };
   const { spec } = await core.patchNamespacedPersistentVolumeClaim({ namespace, name, body });
   return spec?.resources?.requests?.storage ?? size;
 }

@@ -3,7 +3,8 @@ import { MultiMap } from '../../../base/multiMap.ts';
 import { parsePodName } from '../../../domain/names.ts';
 import { workloadUsesClaim } from '../../../state/needs/claims.ts';
 import { isTemplateClaim } from '../../model/claimTemplates.ts';
-import { groupOf, hasType, isClaim, isPod, isSet, types, type Item } from '../../model/item.ts';
+import { groupOf, hasType, isClaim, isPod, isSet, types, hasCustomGroup } from '../../model/item.ts';
+import type { Item } from '../../model/item.ts';
 import { isUnchecked, type ClusterState } from '../../model/model.ts';
 import { deletedBy, type ExternalDeletion, type SimulatedChange } from '../relatedObjects.ts';
 
@@ -12,7 +13,7 @@ import { deletedBy, type ExternalDeletion, type SimulatedChange } from '../relat
 /** Excludes Kubernetes' own API groups, and resources that only describe the pod or set that owns them. */
 function isCustomResource(item: Item): boolean {
   const isDerived = item.owners.some(({ kind }) => ['Pod', 'StatefulSet', 'DaemonSet'].includes(kind));
-  return groupOf(item).includes('.') && !groupOf(item).endsWith('.k8s.io') && !isDerived;
+  return hasCustomGroup(item) && !isDerived;
 }
 
 /** Returns whether a resource is one of Flux or Argo CD, whose objects can be in any namespace. */

@@ -26,7 +26,7 @@ import { planProgress, planRequests, type PlannedCluster } from './protocol.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import type { Failure, Plan, Progress, RunResult } from '../plans/plan.ts';
 import { type Extra, actionWith, questionWith } from '../plans/dialog/extrasText.ts';
-import { invalidError } from '../plans/model/missingError.ts';
+import { invalidError } from '../plans/model/errors.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;

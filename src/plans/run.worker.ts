@@ -13,7 +13,7 @@ import type { StepRunner } from './steps/stepHandler.ts';
 import { handlerOf } from './steps/table.worker.ts';
 import { assess, type RunnablePlan } from './plan.worker.ts';
 import type { Failure, Plan, Progress, RunResult } from './plan.ts';
-import { conflictError } from './model/missingError.ts';
+import { conflictError } from './model/errors.ts';
 
 /** What running a plan needs from the rest of the worker. */
 export interface Runner extends StepRunner {

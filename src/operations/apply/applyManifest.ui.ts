@@ -11,7 +11,7 @@ import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
 import { showDiff, showFindings, type DiffDeps } from './diffManifest.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import type { Plan } from '../../plans/plan.ts';
-import { conflictError } from '../../plans/model/missingError.ts';
+import { conflictError } from '../../plans/model/errors.ts';
 
 export interface ApplyDeps extends DiffDeps, RecreateDeps {
   /** Returns the linter's errors for objects that the server accepts, but that can't work. */

@@ -10,7 +10,7 @@ import { isKustomization } from '../../manifests/yaml/kustomization.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 import { renderRequests } from '../../render/protocol.ts';
 import { assertNoPlaceholders, type Needs } from './placeholders.ts';
-import { invalidError } from '../../plans/model/missingError.ts';
+import { invalidError } from '../../plans/model/errors.ts';
 
 /** A manifest, along with its objects in the form that is sent to the API server. */
 export interface OpenManifest {

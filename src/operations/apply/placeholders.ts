@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { placeholdersIn, sopsKey, type Placeholder } from '../../manifests/schema/unknownValues.ts';
 import { scalarsIn } from '../../manifests/yaml/nodes.ts';
 import type { KubeObject, Manifest } from '../../manifests/yaml/parse.ts';
-import { invalidError } from '../../plans/model/missingError.ts';
+import { invalidError } from '../../plans/model/errors.ts';
 
 /** What a command reads from its objects. Deleting needs only their kinds, namespaces and names. */
 export type Needs = 'values' | 'names';

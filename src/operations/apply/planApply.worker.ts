@@ -32,7 +32,7 @@ import {
 } from '../../plans/steps/helpers/clientSideFields.worker.ts';
 import { Provided, written } from '../../plans/steps/helpers/provided.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
-import { invalidError } from '../../plans/model/missingError.ts';
+import { invalidError } from '../../plans/model/errors.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
 interface Planned extends Trial {

@@ -1,7 +1,7 @@
 import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
 import { written } from '../../plans/steps/helpers/provided.ts';
 import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/claimTemplates.ts';
-import { missingError } from '../../plans/model/missingError.ts';
+import { missingError } from '../../plans/model/errors.ts';
 import type { OperationOf } from '../operation.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
 import { hasUnknownContents, isSnapshot } from '../../plans/simulation/effects.ts';

@@ -12,7 +12,7 @@ import { editable } from './editable.ts';
 import { tabsOf, uriOf, type LiveEdit, type LiveEdits } from './liveEdits.ui.ts';
 import { mergeChanges } from './mergeChanges.ts';
 import { editRequests, type EditableSet } from './protocol.ts';
-import { invalidError } from '../../plans/model/missingError.ts';
+import { invalidError } from '../../plans/model/errors.ts';
 import type { ApplyDeps } from '../apply/applyManifest.ui.ts';
 
 interface Deps extends ApplyDeps {

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { ClusterSettings } from '../../host/settings.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
 import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
-import { invalidError } from '../../plans/model/missingError.ts';
+import { invalidError } from '../../plans/model/errors.ts';
 
 /** Formats kubectl commands for the user's default shell. Each command runs only if the previous one succeeds. */
 export function kubectlText(

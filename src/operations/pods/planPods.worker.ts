@@ -4,7 +4,7 @@ import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { roleOf } from '../../state/objects/managers.ts';
 import { compareNames } from '../../domain/names.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import { missingError } from '../../plans/model/missingError.ts';
+import { missingError } from '../../plans/model/errors.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
 import { stepObject, types, isAvailable, offsetIn } from '../../plans/model/item.ts';

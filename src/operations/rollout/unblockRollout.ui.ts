@@ -7,7 +7,7 @@ import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import { fittingLines } from '../../plans/dialog/dialogText.ts';
 import { rolloutRequests } from './protocol.ts';
 import { rollBack } from './revisions.ui.ts';
-import { invalidError } from '../../plans/model/missingError.ts';
+import { invalidError } from '../../plans/model/errors.ts';
 
 /**
  * *Unblock Rollout*: deletes outdated pods that aren't ready. The StatefulSet controller would wait for them and never replace

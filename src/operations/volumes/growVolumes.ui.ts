@@ -14,7 +14,7 @@ import { assertPossible, type ConfirmDeps } from '../confirm.ui.ts';
 import type { Operation } from '../operation.ts';
 import { planRequests } from '../protocol.ts';
 import { confirmRecreation, type RecreateDeps } from './resume.ui.ts';
-import { invalidError } from '../../plans/model/missingError.ts';
+import { invalidError } from '../../plans/model/errors.ts';
 
 /**
  * *Grow Volumes* grows the existing claims of a StatefulSet, then re-creates the set with the new size. Its pods keep running.

@@ -9,7 +9,7 @@ import { merged } from '../../plans/model/mergePatch.ts';
 import { tryCreation, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
-import { invalidError } from '../../plans/model/missingError.ts';
+import { invalidError } from '../../plans/model/errors.ts';
 
 type Spec = NonNullable<AnySet['spec']>;
 

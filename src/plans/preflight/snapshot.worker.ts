@@ -25,7 +25,7 @@ import {
 } from '../model/item.ts';
 import type { Item, OwnerRef, PodItem, SetItem, Type } from '../model/item.ts';
 import type { Verdict } from '../model/inquiries.ts';
-import { missingError } from '../model/missingError.ts';
+import { missingError } from '../model/errors.ts';
 import { isUnchecked, type ClusterState, type Unchecked, volumeOf } from '../model/model.ts';
 import { POD } from './podMessage.worker.ts';
 import type { Named, NamedSet, ObjectRef } from '../model/refs.ts';

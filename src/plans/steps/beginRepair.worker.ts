@@ -11,7 +11,7 @@ import {
   STOPPED_IMAGE,
 } from '../../state/objects/repair.ts';
 import { objectLabel } from '../model/changeText.ts';
-import { missingError, invalidError, conflictError } from '../model/missingError.ts';
+import { missingError, invalidError, conflictError } from '../model/errors.ts';
 import type { StepObject } from '../model/refs.ts';
 import { addDebugContainer } from './addDebugContainer.worker.ts';
 import { endRepairHandler } from './endRepair.worker.ts';

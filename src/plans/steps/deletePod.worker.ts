@@ -14,7 +14,7 @@ import { kubectlPath } from './helpers/kubectl.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import { retryOnConflict, untilObserved } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
-import { invalidError } from '../model/missingError.ts';
+import { invalidError } from '../model/errors.ts';
 
 /** Deletes a pod without waiting for its successor. */
 export interface DeletePodStep extends BaseStep {

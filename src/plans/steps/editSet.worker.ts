@@ -8,7 +8,7 @@ import { permissionOn } from './helpers/permissions.ts';
 import { untilObserved, patchSame } from './helpers/requests.worker.ts';
 import { simulatePatch } from './patch.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
-import { changedError } from '../model/missingError.ts';
+import { changedError } from '../model/errors.ts';
 
 /** Changes the fields of a set that the user has edited. Its dry run is a part of planning. After a re-creation, its object has no UID. */
 export interface EditSetStep extends BaseStep {

@@ -15,7 +15,7 @@ import { permissionOn } from './helpers/permissions.ts';
 import { readSame, tryPatch } from './helpers/requests.worker.ts';
 import { simulatePatch } from './patch.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
-import { invalidError } from '../model/missingError.ts';
+import { invalidError } from '../model/errors.ts';
 
 /** Grows a claim and waits for its volume. */
 export interface GrowClaimStep extends BaseStep {

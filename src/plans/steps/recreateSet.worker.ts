@@ -11,7 +11,7 @@ import { objectLabel } from '../model/changeText.ts';
 import { diff } from '../model/diff.ts';
 import { isPod, type AnySet, type SetItem } from '../model/item.ts';
 import { merged, SERVER_METADATA } from '../model/mergePatch.ts';
-import { missingError } from '../model/missingError.ts';
+import { missingError } from '../model/errors.ts';
 import type { StepObject } from '../model/refs.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import { sendDeletion } from './delete.worker.ts';

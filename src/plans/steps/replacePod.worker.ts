@@ -21,7 +21,7 @@ import { kubectlPath } from './helpers/kubectl.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import { readSame } from './helpers/requests.worker.ts';
 import type { BaseStep, Recovery, StepHandler } from './stepHandler.ts';
-import { conflictError } from '../model/missingError.ts';
+import { conflictError } from '../model/errors.ts';
 
 /** Waits until all `pods` of the set are ready, deletes the pod, and waits until its successor is ready. */
 export interface ReplacePodStep extends BaseStep {

@@ -9,7 +9,7 @@ import type { SetRef } from '../../../state/objects/refs.ts';
 import { diff } from '../../model/diff.ts';
 import { types, type AnySet } from '../../model/item.ts';
 import { contentOf, difference, merged } from '../../model/mergePatch.ts';
-import { missingError, changedError } from '../../model/missingError.ts';
+import { missingError, changedError } from '../../model/errors.ts';
 import type { StepObject } from '../../model/refs.ts';
 
 // The requests that several steps share. They use raw JSON, because a step's object can be of any kind.

@@ -30,7 +30,7 @@ import {
   CLIENT_SIDE_MANAGER,
   hasClientSideFields,
 } from '../../plans/steps/helpers/clientSideFields.worker.ts';
-import { Provided, written } from '../../plans/steps/helpers/provided.ts';
+import { written } from '../../plans/steps/helpers/provided.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 
@@ -53,12 +53,10 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   if (failure) return rejected(failure, outcomes);
   if (all.every(({ outcome, recreation }) => outcome.type === 'unchanged' && !recreation))
     return { steps: [], outcomes };
-  const provided = new Provided(objects);
-  for (const { object, outcome } of all) provided.settle(object, outcome);
   const steps: Step[] = [];
   const documents = new Map<string, ManifestObject>();
   for (const planned of applyOrder(all.map((one) => ({ ...one, kind: one.object.kind })))) {
-    const more = await stepsOf(snapshot, planned, namespace, provided);
+    const more = await stepsOf(snapshot, planned, namespace);
     const [{ object }] = more as [Step];
     const earlier = documents.get(nameKey(object));
     if (earlier && !isSameJson(written(earlier), written(planned.object))) return refusedDuplicate(object);
@@ -93,11 +91,9 @@ async function stepsOf(
   snapshot: Snapshot,
   planned: Planned,
   defaultNamespace: string,
-  provided: Provided,
 ): Promise<readonly Step[]> {
-  const { object: manifest, outcome, before, conflict, recreation } = planned;
+  const { object: manifest, outcome, before, conflict, recreation, isKindNew } = planned;
   const { apiVersion, kind, name } = manifest;
-  const isKindNew = provided.hasKindOf(manifest);
   // The server knows the resource and the scope of a new kind only after its definition was applied.
   const resource =
     isKindNew && !planned.after ? undefined : await resourceOf(snapshot.client, manifest, snapshot.signal);

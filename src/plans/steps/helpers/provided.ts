@@ -1,6 +1,5 @@
 import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
 import type { ManifestObject, RawObject } from '../../../kube/api/types.ts';
-import type { ApplyOutcome } from '../../model/applyOutcome.ts';
 
 interface Definition {
   readonly spec?: {
@@ -10,37 +9,13 @@ interface Definition {
   };
 }
 
-/** The namespaces and custom kinds that a manifest creates. The server can't validate an object until its namespace and kind exist. */
-export class Provided {
-  readonly #namespaces: ReadonlySet<string>;
-  /** The CustomResourceDefinition of each custom kind. */
-  readonly #kinds: Map<string, ManifestObject>;
+export const namespaceKey = (name: string): string => `namespace ${name}`;
+export const kindKey = ({ apiVersion, kind }: ManifestObject): string => `${apiVersion} ${kind}`;
 
-  constructor(objects: readonly ManifestObject[]) {
-    this.#namespaces = new Set(objects.filter(isNamespace).map(({ name }) => name));
-    this.#kinds = new Map(
-      objects.filter(isDefinition).flatMap((object) => kindsOf(object).map((kind) => [kind, object])),
-    );
-  }
-
-  hasNamespace(name: string): boolean {
-    return this.#namespaces.has(name);
-  }
-
-  /** Returns whether the manifest creates or changes the definition of the object's kind. */
-  hasKindOf({ apiVersion, kind }: ManifestObject): boolean {
-    return this.#kinds.has(`${apiVersion} ${kind}`);
-  }
-
-  /** Records an outcome. If a definition is unchanged, the server already serves its kinds, so they are no longer tracked. */
-  settle(object: ManifestObject, outcome: ApplyOutcome): void {
-    if (outcome.type !== 'unchanged') return;
-    for (const [kind, definition] of this.#kinds) if (definition === object) this.#kinds.delete(kind);
-  }
-}
-
-function isNamespace({ kind, apiVersion }: ManifestObject): boolean {
-  return kind === 'Namespace' && apiVersion === 'v1';
+/** Returns the keys of a document's namespace or custom kinds. The server needs them to validate others. */
+export function providedBy(object: ManifestObject): readonly string[] {
+  if (kindKey(object) === 'v1 Namespace') return [namespaceKey(object.name)];
+  return isDefinition(object) ? kindsOf(object) : [];
 }
 
 export function isDefinition({ kind, apiVersion }: ManifestObject): boolean {

@@ -15,7 +15,7 @@ import {
   hasClientSideFields,
   migratedEntries,
 } from './clientSideFields.worker.ts';
-import { Provided, written } from './provided.ts';
+import { written, providedBy, kindKey, namespaceKey } from './provided.ts';
 import { FIELD_MANAGER, retryOnConflict } from './requests.worker.ts';
 import { contentOf } from '../../model/mergePatch.ts';
 
@@ -112,6 +112,8 @@ export const FATAL: readonly ErrorCode[] = [
 /** The result of a dry run. If the object has a `conflict`, the rest describes the result of taking over the fields. */
 export interface Trial extends Attempt {
   readonly object: ManifestObject;
+  /** Whether the manifest creates or changes the definition of the object's kind. */
+  readonly isKindNew: boolean;
   readonly conflict?: (ApplyOutcome & { readonly type: 'conflict' }) | undefined;
 }
 
@@ -125,20 +127,16 @@ export async function tryAll(
   objects: readonly ManifestObject[],
   options: Pick<ApplyOptions, 'defaultNamespace' | 'signal'>,
 ): Promise<readonly Trial[]> {
-  const provided = new Provided(objects);
+  const provided = new Set<string>();
   const trials = new Map<ManifestObject, Trial>();
   for (const object of applyOrder(objects)) {
     const dryRun = (force: boolean): Promise<Attempt> =>
       attempt(client, object, { ...options, dryRun: true, force }, provided);
     const tried = await dryRun(false);
     const { outcome } = tried;
-    provided.settle(object, outcome);
-    trials.set(
-      object,
-      outcome.type === 'conflict'
-        ? { ...(await dryRun(true)), object, conflict: outcome }
-        : { ...tried, object },
-    );
+    if (outcome.type !== 'unchanged') for (const key of providedBy(object)) provided.add(key);
+    const result = outcome.type === 'conflict' ? { ...(await dryRun(true)), conflict: outcome } : tried;
+    trials.set(object, { ...result, object, isKindNew: provided.has(kindKey(object)) });
   }
   return objects.map((object) => trials.get(object) as Trial);
 }
@@ -155,7 +153,7 @@ export async function attempt(
   client: Client,
   object: ManifestObject,
   options: ApplyOptions,
-  provided = new Provided([]),
+  provided: ReadonlySet<string> = new Set(),
 ): Promise<Attempt> {
   try {
     return await send(client, object, options, provided);
@@ -164,7 +162,7 @@ export async function attempt(
     const outcome = isConflict(error) ? conflict(applyCauses(error)) : failedOutcome(error);
     // A dry run doesn't install the manifest's CRDs, so the server may reject a valid custom resource.
     const premature = options.dryRun && outcome.type === 'failed' && outcome.error.code !== 'forbidden';
-    return { outcome: premature && provided.hasKindOf(object) ? { type: 'deferred' } : outcome };
+    return { outcome: premature && provided.has(kindKey(object)) ? { type: 'deferred' } : outcome };
   }
 }
 
@@ -172,12 +170,12 @@ async function send(
   client: Client,
   object: ManifestObject,
   { dryRun, force, defaultNamespace, signal }: ApplyOptions,
-  provided: Provided,
+  provided: ReadonlySet<string>,
 ): Promise<Attempt> {
   if (object.name === '') throw nameless();
   const { path, namespace } = await objectPath(client, object, defaultNamespace, signal);
   const before = await getObject(client, path, signal);
-  if (dryRun && !before && namespace !== undefined && provided.hasNamespace(namespace)) {
+  if (dryRun && !before && namespace !== undefined && provided.has(namespaceKey(namespace))) {
     const { core } = await typedClients(client, { signal });
     if (!(await ifExists(core.readNamespace({ name: namespace })))) return { outcome: { type: 'deferred' } };
   }

@@ -4,7 +4,7 @@ import { isSameJson } from '../../base/json.ts';
 import { Backoff } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import { getObject, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { objectLabel } from '../model/changeText.ts';
@@ -167,7 +167,7 @@ async function deleteOld(
   const { namespace = '', name } = object;
   const send = async (): Promise<true> => {
     const { apps } = await typedClients(client);
-    const live = await ifExists(apps.readNamespacedStatefulSet({ namespace, name }));
+    const live = await getObject(client, pathOf(object));
     if (mayBeDeleted && (live?.metadata?.uid !== object.uid || live?.metadata?.deletionTimestamp))
       return true;
     mayBeDeleted = false;
@@ -200,18 +200,10 @@ async function deleteOld(
 
 /** Reverts the change of `retainClaims`, unless someone else has changed the set since. */
 async function restorePolicy(client: Client, object: StepObject, saved: SavedSet): Promise<void> {
-  const { namespace = '', name, generation } = object;
-  const { apps } = await typedClients(client);
-  const live = await ifExists(apps.readNamespacedStatefulSet({ namespace, name }));
+  const live = (await getObject<AnySet>(client, pathOf(object))) ?? {};
   const before = definitionOf(saved);
-  const { metadata = {} } = live ?? {};
-  if (
-    !live ||
-    metadata.uid !== object.uid ||
-    metadata.generation !== generation ||
-    metadata.deletionTimestamp
-  )
-    return;
+  const { uid, generation, deletionTimestamp } = live.metadata ?? {};
+  if (uid !== object.uid || generation !== object.generation || deletionTimestamp) return;
   if (!retainsAll(live) || retainsAll(before)) return;
   const spec = { persistentVolumeClaimRetentionPolicy: before.spec?.persistentVolumeClaimRetentionPolicy };
   await patchSame(client, object, () => ({ spec }));

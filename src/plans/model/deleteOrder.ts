@@ -23,10 +23,7 @@ function step(kind: string): number {
 
 /** Sorts objects for deletion. Each object comes before its dependencies, and namespaces come last. Ties are in reverse manifest order. */
 export function deleteOrder<T extends { readonly kind: string }>(objects: readonly T[]): readonly T[] {
-  return objects
-    .map((object, index) => ({ object, index, step: step(object.kind) }))
-    .sort((a, b) => a.step - b.step || b.index - a.index)
-    .map(({ object }) => object);
+  return objects.toReversed().sort((a, b) => step(a.kind) - step(b.kind));
 }
 
 /** Sorts objects for creation. Each object comes after its dependencies, and webhooks come last. Ties stay in manifest order. */

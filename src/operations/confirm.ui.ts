@@ -44,7 +44,7 @@ export interface Question {
   readonly action: string | ((plan: Plan) => string) | undefined;
   /** Returns the extra that `action` already names. */
   extraInAction?(plan: Plan): Extra['type'] | undefined;
-  /** The text that the user must type in a protected context. Defaults to the operation's set, or the context. */
+  /** The text that the user must type in a protected context. Defaults to the set or the context. */
   readonly name?: string | undefined;
   /** A line below the summary. It must say something about this case, not about the command. */
   readonly detail?: string | undefined;

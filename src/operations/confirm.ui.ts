@@ -55,7 +55,7 @@ export interface Question {
   /** Opens a comparison, which *Show Plan* puts beside the plan. */
   showDiff?(): Promise<unknown>;
   /** Called with each plan before it is shown. Can return a question to ask instead. */
-  onPlan?(plan: Plan): Question | undefined;
+  onPlan?(plan: Plan): Question | undefined | Promise<Question | undefined>;
   /** Called after the confirmation. Throws to prevent the run. */
   beforeRun?(): void;
   onProgress?(progress: Progress): void;
@@ -161,7 +161,7 @@ async function planned(deps: ConfirmDeps, question: Question): Promise<Asked> {
 /** Lets the command react to a new plan. @throws UserError if the plan is refused */
 async function checked(deps: ConfirmDeps, asked: Asked): Promise<Asked> {
   const { question, plan, cluster } = asked;
-  const instead = question.onPlan?.(plan);
+  const instead = await question.onPlan?.(plan);
   if (instead) return planned(deps, { ...instead, target: cluster });
   const refusal = refusalOf(plan);
   return refusal ? refuse(refusal, cluster) : asked;

@@ -26,7 +26,7 @@ import {
 import type { Item, PodItem, SetItem } from '../model/item.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
-import { shiftedOrdinals, unmountedVolumes } from './unmountRisks.ts';
+import { shiftedOrdinals, unmountedVolumes, reconfiguredDirectories } from './unmountRisks.ts';
 import { lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import { networkRisks } from './networkRisks.ts';
 import type { Prediction } from './prediction.ts';
@@ -51,6 +51,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   endedRepairs,
   unmountedVolumes,
   shiftedOrdinals,
+  reconfiguredDirectories,
   emptyDirs,
   containerFiles,
   hostPaths,

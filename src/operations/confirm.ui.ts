@@ -22,11 +22,11 @@ import {
 } from '../plans/dialog/dialogText.ts';
 import { kubectlText } from './kubectl/kubectl.ui.ts';
 import { losesData, planText, refusalOf } from '../plans/dialog/planText.ts';
-import { planProgress, planRequests } from './protocol.ts';
-import type { PlannedCluster } from './protocol.ts';
+import { planProgress, planRequests, type PlannedCluster } from './protocol.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import type { Failure, Plan, Progress, RunResult } from '../plans/plan.ts';
 import { type Extra, actionWith } from '../plans/dialog/extrasText.ts';
+import { invalidError } from '../plans/model/errors.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
@@ -44,7 +44,7 @@ export interface Question {
   readonly action: string | ((plan: Plan) => string) | undefined;
   /** Returns the extra that `action` already names. */
   extraInAction?(plan: Plan): Extra['type'] | undefined;
-  /** The text that the user must type in a protected context. Defaults to the context. */
+  /** The text that the user must type in a protected context. Defaults to the set or the context. */
   readonly name?: string | undefined;
   /** A line below the summary. It must say something about this case, not about the command. */
   readonly detail?: string | undefined;
@@ -74,11 +74,10 @@ export interface Decision {
 export function targetOf([first, ...others]: readonly [ClusterRef, ...ClusterRef[]]): ClusterRef {
   if (others.every(({ context, clusterId }) => context === first.context && clusterId === first.clusterId))
     return clusterRef(first);
-  throw new UserError({
-    code: 'invalid',
-    message: vscode.l10n.t('The selected objects are in different contexts.'),
-    remedy: vscode.l10n.t('Select objects of one context.'),
-  });
+  throw invalidError(
+    vscode.l10n.t('The selected objects are in different contexts.'),
+    vscode.l10n.t('Select objects of one context.'),
+  );
 }
 
 interface Asked {
@@ -241,7 +240,8 @@ async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
     // A dialog would cover the editor and prevent scrolling.
     if (!(await wantsBack(message))) throw cancelled();
   }
-  if (cluster.isProtected) await confirmByName(message, question.name ?? cluster.context, cluster);
+  const name = question.name ?? ('set' in question.operation ? question.operation.set.name : cluster.context);
+  if (cluster.isProtected) await confirmByName(message, name, cluster);
   question.beforeRun?.();
 }
 

@@ -1,5 +1,4 @@
 import * as vscode from 'vscode';
-import { UserError } from '../../base/errors.ts';
 import { notify, showStatus } from '../../host/notify.ts';
 import { completeStep } from '../../host/walkthrough.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
@@ -7,17 +6,20 @@ import { isSetKind, shortName, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests, type Where } from '../../state/protocol.ts';
 import type { NamedSet } from '../../plans/model/refs.ts';
 import type { Question } from '../confirm.ui.ts';
-import { refusalOf } from '../../plans/dialog/planText.ts';
 import { restart } from '../rollout/restart.ui.ts';
 import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
 import { showDiff, showFindings, type DiffDeps } from './diffManifest.ui.ts';
-import { namespacesBeside, openManifests, type OpenManifest } from './manifestDocument.ui.ts';
+import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import type { Plan } from '../../plans/plan.ts';
+import { conflictError } from '../../plans/model/errors.ts';
 
-interface Deps extends DiffDeps, RecreateDeps {
-  readonly views: { openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> };
+export interface ApplyDeps extends DiffDeps, RecreateDeps {
   /** Returns the linter's errors for objects that the server accepts, but that can't work. */
   runtimeErrors(file: { uri: string; manifest: Manifest }): Promise<readonly string[]>;
+}
+
+interface Deps extends ApplyDeps {
+  readonly views: { openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> };
 }
 
 /** *Apply Manifest* plans with a dry run, and applies the manifest after confirmation. */
@@ -61,19 +63,11 @@ function question(
   where: Where,
   manifests: readonly OpenManifest[],
   problems: readonly string[],
-  addedNamespaces?: readonly string[],
 ): Question {
   const objects = manifests.flatMap((manifest) => manifest.objects);
   return {
     target: where,
-    operation: {
-      type: 'apply',
-      objects,
-      namespace: where.namespace,
-      addedNamespaces,
-      problems,
-      files: filesOf(manifests),
-    },
+    operation: { type: 'apply', objects, namespace: where.namespace, problems, files: filesOf(manifests) },
     message: (place) =>
       objects.length === 1
         ? vscode.l10n.t('Apply 1 object to {0}?', place)
@@ -82,27 +76,17 @@ function question(
     canRetry: true,
     showDiff: () => showDiff(deps, where, objects),
     beforeRun: () => assertUnedited(manifests),
-    async onPlan(plan) {
-      const missing = addedNamespaces === undefined ? (refusalOf(plan)?.objects ?? []) : [];
-      const added = await namespacesBeside(
-        manifests,
-        missing.map(({ name }) => name),
-      );
-      if (added.length === 0) return void showFindings(deps, manifests, plan.outcomes ?? []);
-      const names = added.flatMap((manifest) => manifest.objects.map(({ name }) => name));
-      return question(deps, where, [...manifests, ...added], problems, names);
-    },
+    onPlan: (plan) => void showFindings(deps, manifests, plan.outcomes ?? []),
   };
 }
 
 /** Throws if a document was edited after its plan was shown. */
 function assertUnedited(manifests: readonly OpenManifest[]): void {
   if (manifests.every(({ document, manifest }) => !document || document.getText() === manifest.text)) return;
-  throw new UserError({
-    code: 'conflict',
-    message: vscode.l10n.t('The manifest was edited in the meantime. Nothing was applied.'),
-    remedy: vscode.l10n.t('Run Apply Manifest again.'),
-  });
+  throw conflictError(
+    vscode.l10n.t('The manifest was edited in the meantime. Nothing was applied.'),
+    vscode.l10n.t('Run Apply Manifest again.'),
+  );
 }
 
 /** Returns the arguments with which kubectl reads the manifests, or undefined if some objects aren't in a saved file. */

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
+import { withRemedy, type ErrorData } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
 import { resourceOf } from '../../kube/api/discovery.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
@@ -30,8 +30,9 @@ import {
   CLIENT_SIDE_MANAGER,
   hasClientSideFields,
 } from '../../plans/steps/helpers/clientSideFields.worker.ts';
-import { Provided, written } from '../../plans/steps/helpers/provided.ts';
+import { written } from '../../plans/steps/helpers/provided.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import { invalidError } from '../../plans/model/errors.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
 interface Planned extends Trial {
@@ -49,24 +50,13 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   for (const trial of tried) all.push((await withRecreation(snapshot, trial, namespace)) ?? trial);
   const outcomes = all.map(({ outcome }) => outcome);
   const failure = failureOf(objects, outcomes);
-  if (failure) {
-    const missing = all.flatMap(({ object, outcome }) =>
-      outcome.type === 'failed' && outcome.error.reason === 'NotFound'
-        ? { ...types.Namespace, name: object.namespace ?? namespace }
-        : [],
-    );
-    const message = [failure.message, failure.remedy].filter(Boolean).join(' ');
-    const code = failure.code === 'forbidden' ? 'forbidden' : 'rejected';
-    return { steps: [], outcomes, risks: [{ code, level: 'refusal', message, objects: missing }] };
-  }
+  if (failure) return rejected(failure, outcomes);
   if (all.every(({ outcome, recreation }) => outcome.type === 'unchanged' && !recreation))
     return { steps: [], outcomes };
-  const provided = new Provided(objects);
-  for (const { object, outcome } of all) provided.settle(object, outcome);
   const steps: Step[] = [];
   const documents = new Map<string, ManifestObject>();
   for (const planned of applyOrder(all.map((one) => ({ ...one, kind: one.object.kind })))) {
-    const more = await stepsOf(snapshot, planned, namespace, provided);
+    const more = await stepsOf(snapshot, planned, namespace);
     const [{ object }] = more as [Step];
     const earlier = documents.get(nameKey(object));
     if (earlier && !isSameJson(written(earlier), written(planned.object))) return refusedDuplicate(object);
@@ -77,10 +67,15 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   for (const warning of warnings) snapshot.warnings.add(warning);
   const risks = [
     ...all.flatMap(conflictRisks),
-    ...problems.map(lintRisk),
+    ...problems.map((finding): Risk => ({ code: 'lint', finding })),
     ...all.flatMap(({ recreation, before }) => (recreation ? recreationRisk(recreation, before) : [])),
   ];
   return withUnblocking(snapshot, { steps, outcomes, risks, command: applyCommand(operation, steps, all) });
+}
+
+/** Returns the draft for a manifest that the server doesn't accept. */
+export function rejected(error: ErrorData, outcomes: Draft['outcomes']): Draft {
+  return { ...refused(error.code === 'forbidden' ? 'forbidden' : 'rejected', withRemedy(error)), outcomes };
 }
 
 /** Controllers would act on each version, while the dry runs show only how each differs from the cluster. */
@@ -96,11 +91,9 @@ async function stepsOf(
   snapshot: Snapshot,
   planned: Planned,
   defaultNamespace: string,
-  provided: Provided,
 ): Promise<readonly Step[]> {
-  const { object: manifest, outcome, before, conflict, recreation } = planned;
+  const { object: manifest, outcome, before, conflict, recreation, isKindNew } = planned;
   const { apiVersion, kind, name } = manifest;
-  const isKindNew = provided.hasKindOf(manifest);
   // The server knows the resource and the scope of a new kind only after its definition was applied.
   const resource =
     isKindNew && !planned.after ? undefined : await resourceOf(snapshot.client, manifest, snapshot.signal);
@@ -122,10 +115,6 @@ async function stepsOf(
     ...(recreation ? [{ ...recreation, group }] : []),
     { type: 'apply', object, group, manifest, force: conflict !== undefined, changes, after, isKindNew },
   ];
-}
-
-export function lintRisk(finding: string): Risk {
-  return { code: 'lint', finding };
 }
 
 function conflictRisks({ object, conflict }: Planned): readonly Risk[] {
@@ -191,11 +180,10 @@ async function withRecreation(
   const manifest: AnySet = written(object);
   const [old, next] = [set.raw.spec ?? {}, manifest.spec ?? {}];
   if (next.selector !== undefined && !isSameJson(old.selector, next.selector)) {
-    throw new UserError({
-      code: 'invalid',
-      message: l10n.t("The selector of StatefulSet {0} can't be changed.", object.name),
-      remedy: l10n.t('Restore spec.selector in the manifest, or create a StatefulSet with another name.'),
-    });
+    throw invalidError(
+      l10n.t("The selector of StatefulSet {0} can't be changed.", object.name),
+      l10n.t('Restore spec.selector in the manifest, or create a StatefulSet with another name.'),
+    );
   }
   const fields = REPLACEABLE.filter((field) => next[field] !== undefined || isOnlyOurs(set.raw, field));
   const standIns = standInVolumes(old, next);

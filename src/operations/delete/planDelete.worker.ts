@@ -1,10 +1,7 @@
-import { UserError } from '../../base/errors.ts';
-import { objectPath } from '../../kube/api/discovery.ts';
-import type { ManifestObject } from '../../kube/api/types.ts';
 import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
 import { written } from '../../plans/steps/helpers/provided.ts';
 import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/claimTemplates.ts';
-import { missingError } from '../../plans/model/missingError.ts';
+import { missingError } from '../../plans/model/errors.ts';
 import type { OperationOf } from '../operation.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
 import { hasUnknownContents, isSnapshot } from '../../plans/simulation/effects.ts';
@@ -85,7 +82,7 @@ function deletion(item: Item): DeleteStep {
 /** Returns the step that detaches a set's claims, if it owns any or its controller could make it their owner. */
 function retention(
   { items }: ClusterState,
-  set: SetItem & Item,
+  set: SetItem,
   others: readonly Item[] = [],
 ): readonly RetainClaimsStep[] {
   const claims = others.map(({ uid }) => uid);
@@ -149,7 +146,7 @@ async function findObjects(
   const sets: SetItem[] = [];
   const unknown: string[] = [];
   for (const object of objects) {
-    const location = await locate(snapshot, object, defaultNamespace);
+    const location = await snapshot.locate(object, defaultNamespace);
     if (!location) {
       unknown.push(`${object.kind} ${object.name}`);
       continue;
@@ -174,15 +171,4 @@ async function findObjects(
     sets,
     risks: unknown.length > 0 ? [{ code: 'unknown-kind', names: unknown }] : [],
   };
-}
-
-/** Returns undefined for a kind that the server doesn't serve. */
-async function locate({ client, signal }: Snapshot, object: ManifestObject, defaultNamespace: string) {
-  try {
-    return await objectPath(client, object, defaultNamespace, signal);
-  } catch (error) {
-    if (error instanceof UserError && (error.reason === 'UnknownKind' || error.reason === 'UnknownVersion'))
-      return undefined;
-    throw error;
-  }
 }

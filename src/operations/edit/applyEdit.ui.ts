@@ -5,19 +5,18 @@ import { notify, showStatus } from '../../host/notify.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { parse, type Manifest } from '../../manifests/yaml/parse.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
-import type { DiffDeps } from '../apply/diffManifest.ui.ts';
 import { assertValid } from '../apply/manifestDocument.ui.ts';
 import type { Question } from '../confirm.ui.ts';
-import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
+import { confirmRecreation } from '../volumes/resume.ui.ts';
 import { editable } from './editable.ts';
 import { tabsOf, uriOf, type LiveEdit, type LiveEdits } from './liveEdits.ui.ts';
 import { mergeChanges } from './mergeChanges.ts';
 import { editRequests, type EditableSet } from './protocol.ts';
+import { invalidError } from '../../plans/model/errors.ts';
+import type { ApplyDeps } from '../apply/applyManifest.ui.ts';
 
-interface Deps extends DiffDeps, RecreateDeps {
+interface Deps extends ApplyDeps {
   readonly liveEdits: LiveEdits;
-  /** Returns the linter's errors for objects that the server accepts, but that can't work. */
-  runtimeErrors(file: { uri: string; manifest: Manifest }): Promise<readonly string[]>;
 }
 
 /** Returns a new edit of a set. Its text is that of `edited`, or else that of the live set. */
@@ -77,7 +76,6 @@ async function question(
     operation: { type: 'edit', set, base: onlyObject(before), edited: onlyObject(manifest), problems },
     message: (place) => vscode.l10n.t('Apply your changes to {0} {1} in {2}?', set.kind, set.name, place),
     action: vscode.l10n.t('Apply'),
-    name: set.name,
     detail: replaces && vscode.l10n.t('Your text from before the reload is discarded.'),
     showDiff: () =>
       deps.differences.show(vscode.l10n.t('Your Changes to {0}', set.name), [{ object: set, comparison }]),
@@ -85,7 +83,7 @@ async function question(
     beforeRun() {
       if (deps.liveEdits.get(document.uri)?.text === manifest.text && !document.isDirty) return;
       const message = vscode.l10n.t('The manifest was edited in the meantime. Nothing was applied.');
-      throw new UserError({ code: 'invalid', message, remedy: vscode.l10n.t('Save it again.') });
+      throw invalidError(message, vscode.l10n.t('Save it again.'));
     },
   };
 }
@@ -98,11 +96,10 @@ function parseLive(text: string): Manifest {
 function onlyObject({ documents }: Manifest): RawObject {
   const [object, ...others] = documents.flatMap(({ objects }) => objects);
   if (object && others.length === 0) return object.toJs() as RawObject;
-  throw new UserError({
-    code: 'invalid',
-    message: vscode.l10n.t('The editor must contain exactly one workload.'),
-    remedy: vscode.l10n.t('For other objects, use a file and Apply Manifest.'),
-  });
+  throw invalidError(
+    vscode.l10n.t('The editor must contain exactly one workload.'),
+    vscode.l10n.t('For other objects, use a file and Apply Manifest.'),
+  );
 }
 
 /** Shows a conflict with a button that resolves it. Throws any other error again. */

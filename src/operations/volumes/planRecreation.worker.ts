@@ -1,11 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
-import { parseOrdinal } from '../../domain/names.ts';
-import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
-import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { stepObject, type AnySet, type Item, type SetItem } from '../../plans/model/item.ts';
+import { stepObject, type AnySet, type SetItem, offsetIn } from '../../plans/model/item.ts';
 import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { bytes } from '../../plans/steps/growClaim.worker.ts';
@@ -13,6 +9,7 @@ import { merged } from '../../plans/model/mergePatch.ts';
 import { tryCreation, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import { invalidError } from '../../plans/model/errors.ts';
 
 type Spec = NonNullable<AnySet['spec']>;
 
@@ -23,7 +20,7 @@ type Spec = NonNullable<AnySet['spec']>;
  */
 export async function planRecreation(
   snapshot: Snapshot,
-  set: SetItem & Item,
+  set: SetItem,
   wanted: Spec,
 ): Promise<RecreateSetStep | undefined> {
   const { object, saved } = recreation(snapshot, set, immutablePart(wanted));
@@ -42,7 +39,7 @@ export function immutablePart(spec: Spec = {}, fields: readonly (keyof Spec)[] =
  * Returns the step that re-creates a StatefulSet with new values for some fields of its spec.
  * @throws UserError if a claim template is removed, or the old revision of a held rollout can't be read
  */
-export function recreation(snapshot: Snapshot, set: SetItem & Item, fields: object): RecreateSetStep {
+export function recreation(snapshot: Snapshot, set: SetItem, fields: object): RecreateSetStep {
   const { client } = snapshot;
   const { kind, namespace = '', name, uid, raw } = set;
   const rollout = rolloutOf(snapshot, set);
@@ -51,15 +48,14 @@ export function recreation(snapshot: Snapshot, set: SetItem & Item, fields: obje
   const isHeld = Boolean(spec.updateStrategy?.rollingUpdate?.partition) && rollout.current !== rollout.update;
   const heldTemplate = isHeld ? rollout.templateOf(rollout.current) : undefined;
   if (isHeld && !heldTemplate) {
-    throw new UserError({
-      code: 'invalid',
-      message: l10n.t(
+    throw invalidError(
+      l10n.t(
         "Re-creating {0} would end the hold on its rollout, because revision {1} can't be read.",
         name,
         rollout.current,
       ),
-      remedy: l10n.t('Continue the rollout or roll back first.'),
-    });
+      l10n.t('Continue the rollout or roll back first.'),
+    );
   }
   const saved = {
     set: { kind, context: client.target.context.name, namespace, name, uid },
@@ -75,15 +71,14 @@ function assertTemplatesKept({ name, raw }: SetItem, { volumeClaimTemplates }: S
   const names = [volumeClaimTemplates].flat().map((template) => template?.metadata?.name);
   const removed = claimTemplateNames(raw.spec ?? {}).find((template) => !names.includes(template));
   if (removed === undefined) return;
-  throw new UserError({
-    code: 'invalid',
-    message: l10n.t(
+  throw invalidError(
+    l10n.t(
       'Claim template "{0}" can\'t be removed or renamed: the pods of {1} would restart without their data.',
       removed,
       name,
     ),
-    remedy: l10n.t('Keep the template, or create another StatefulSet and copy the data.'),
-  });
+    l10n.t('Keep the template, or create another StatefulSet and copy the data.'),
+  );
 }
 
 /**
@@ -126,23 +121,17 @@ export function recreationRisk({ object, saved }: RecreateSetStep, { spec: old =
  * A re-created set gets its other changes in a second step. With `Parallel`, it would finish a blocked scale-down before that.
  * @throws UserError if it could then delete pods or claims that `wanted` keeps
  */
-function assertNoScaleDownBetween(snapshot: Snapshot, set: SetItem & Item, wanted: Spec): void {
+function assertNoScaleDownBetween(snapshot: Snapshot, set: SetItem, wanted: Spec): void {
   const { spec: old = {} } = set.raw;
   if (wanted.podManagementPolicy !== 'Parallel' || old.podManagementPolicy === 'Parallel') return;
-  const range = trimStatefulSet(set.raw);
-  if (snapshot.podsOf(set).every(({ name }) => isInRange(range, parseOrdinal(set.name, name) ?? -1))) return;
+  if (snapshot.podsOf(set).every((pod) => offsetIn(set, pod) >= 0)) return;
   const fields = ['replicas', 'ordinals', 'persistentVolumeClaimRetentionPolicy'] as const;
   const changed = fields.find((field) => !isSameJson(old[field], wanted[field]));
   if (changed === undefined) return;
-  throw new UserError({
-    code: 'invalid',
-    message: l10n.t(
-      '{0} is scaling down, and Parallel would finish that before {1} changes.',
-      set.name,
-      changed,
-    ),
-    remedy: l10n.t('Change {0} first, and podManagementPolicy afterward.', changed),
-  });
+  throw invalidError(
+    l10n.t('{0} is scaling down, and Parallel would finish that before {1} changes.', set.name, changed),
+    l10n.t('Change {0} first, and podManagementPolicy afterward.', changed),
+  );
 }
 
 /** Returns the replaceable fields, with the server's defaults filled in. */

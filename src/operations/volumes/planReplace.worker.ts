@@ -2,11 +2,11 @@ import * as l10n from '@vscode/l10n';
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { ifForbidden } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
-import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import { ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimName, podName } from '../../domain/names.ts';
-import { trimStatefulSet } from '../../state/objects/trim.ts';
+import { trimStatefulSet, time } from '../../state/objects/trim.ts';
 import { membershipOf } from '../../systems/members.ts';
 import { bytes } from '../../plans/steps/growClaim.worker.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
@@ -14,7 +14,7 @@ import type { OperationOf } from '../operation.ts';
 import { combined, isAllowed, refused, type Draft } from '../../plans/draft.worker.ts';
 import { membersOf } from '../pods/planPods.worker.ts';
 import { refOf, stepObject, types, type Item, type PodItem, type SetItem } from '../../plans/model/item.ts';
-import { Model, reclaimPolicyOf, volumeOf } from '../../plans/model/model.ts';
+import { Model, reclaimPolicyOf } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { permissionOn } from '../../plans/steps/helpers/permissions.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
@@ -25,7 +25,7 @@ type Template = Json<V1PersistentVolumeClaim>;
 /** The ordinal whose claims are replaced. */
 interface Member {
   readonly model: Model;
-  readonly set: SetItem & Item;
+  readonly set: SetItem;
   readonly name: string;
   readonly pod: PodItem | undefined;
   readonly hasReadyPeer: boolean;
@@ -51,7 +51,7 @@ export async function planReplaceVolume(
   const refusal = claims.map((claim) => refusalFor(member, claim)).find(Boolean);
   if (refusal) return refusal;
   const [before, newClaims] = await Promise.all([
-    Promise.all(claims.map((claim) => keepVolume(snapshot, claim, volumeIn(model, claim)))),
+    Promise.all(claims.map((claim) => keepVolume(snapshot, claim, model.boundVolume(claim)))),
     Promise.all(claims.map((claim) => checkNewClaim(snapshot, member, claim))),
   ]);
   const force = pod !== undefined && isOnLostNode(model, pod);
@@ -68,7 +68,7 @@ export async function planReplaceVolume(
   return combined([{ steps: [], risks }, ...before, { steps }]);
 }
 
-async function readMember(snapshot: Snapshot, set: SetItem & Item, ordinal: number): Promise<Member> {
+async function readMember(snapshot: Snapshot, set: SetItem, ordinal: number): Promise<Member> {
   const name = podName(set.name, ordinal);
   const pods = await membersOf(snapshot, set);
   const templates = new Map(
@@ -80,7 +80,7 @@ async function readMember(snapshot: Snapshot, set: SetItem & Item, ordinal: numb
   const claims = [...snapshot.items.values()].filter((item) => templates.has(item.name));
   await Promise.all([
     snapshot.loadNodes([...new Set(pods.flatMap(({ node }) => node ?? []))]),
-    snapshot.loadVolumes(claims.flatMap((claim) => volumeOf(claim) || [])),
+    snapshot.loadVolumes(claims),
   ]);
   const model = new Model(snapshot);
   const hasReadyPeer = pods.some((pod) => pod.name !== name && isServing(model, pod));
@@ -94,10 +94,6 @@ function isOnLostNode(model: Model, pod: PodItem): boolean {
 
 function isServing(model: Model, pod: PodItem | undefined): boolean {
   return pod !== undefined && model.wasServing(pod) && !isOnLostNode(model, pod);
-}
-
-function volumeIn(model: Model, claim: Item): Item | undefined {
-  return model.named(types.Volume, undefined, volumeOf(claim) ?? '');
 }
 
 const specOf = (volume: Item | undefined) => (volume?.raw as Json<V1PersistentVolume> | undefined)?.spec;
@@ -177,18 +173,17 @@ async function checkNewClaim(snapshot: Snapshot, member: Member, claim: Item): P
  * Returns the class that admission gives a claim without one: the newest default class (`GetDefaultClass` in pkg/volume/util), or '' if there
  * is none. Returns undefined if classes can't be listed.
  */
-export async function defaultClass({ client, signal }: Snapshot): Promise<string | undefined> {
-  const { storage } = await typedClients(client, { signal });
-  const classes = await allItems((page) => storage.listStorageClass(page)).catch(ifForbidden(undefined));
+export async function defaultClass(snapshot: Snapshot): Promise<string | undefined> {
+  const classes = await snapshot.listIfAllowed(types.StorageClass);
   if (!classes) return undefined;
   const keys = [
     'storageclass.kubernetes.io/is-default-class',
     'storageclass.beta.kubernetes.io/is-default-class',
   ];
   const [newest] = classes
-    .flatMap(({ metadata }) => metadata ?? [])
+    .flatMap(({ raw }) => raw.metadata ?? [])
     .filter(({ annotations }) => keys.some((key) => annotations?.[key] === 'true'))
-    .sort((a, b) => Number(b.creationTimestamp) - Number(a.creationTimestamp));
+    .sort((a, b) => (time(b.creationTimestamp) ?? 0) - (time(a.creationTimestamp) ?? 0));
   return newest?.name ?? '';
 }
 
@@ -227,7 +222,7 @@ function* claimsInSamePlace(
   { model, set, name, templates }: Member,
   claims: readonly Item[],
 ): Iterable<Risk> {
-  const placeOf = (claim: Item) => specOf(volumeIn(model, claim))?.nodeAffinity;
+  const placeOf = (claim: Item) => specOf(model.boundVolume(claim))?.nodeAffinity;
   const places = claims.flatMap((claim) => placeOf(claim) ?? []);
   const isInSamePlace = (other: Item): boolean => places.some((place) => isSameJson(place, placeOf(other)));
   const others = [...templates.keys()]

@@ -1,5 +1,5 @@
 import type { V1DaemonSet, V1LabelSelector, V1Pod, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node';
-import { isHelperName } from '../../domain/names.ts';
+import { isHelperName, parseOrdinal } from '../../domain/names.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { containerFailure } from '../../state/members/podState.ts';
@@ -36,7 +36,7 @@ export interface Item<Raw = RawObject> extends ObjectRef {
 }
 
 export interface PodItem extends Item {
-  /** Lists have only the fields in prediction/podMessage.worker.ts. */
+  /** Lists have only the fields in preflight/podMessage.worker.ts. */
   readonly spec: Json<V1PodSpec>;
   /** The node that the pod runs on, or that its DaemonSet has selected. */
   readonly node: string | undefined;
@@ -46,7 +46,6 @@ export interface PodItem extends Item {
   /** Increases with each change of the spec, such as a resize. */
   readonly generation: number;
   readonly hasEnded: boolean;
-  readonly hostNetwork?: boolean;
   /** False if the server removes the pod without waiting for its node. */
   hasGracePeriod: boolean;
   isScheduled: boolean;
@@ -62,7 +61,7 @@ export interface PodItem extends Item {
 
 /** A StatefulSet or a DaemonSet. The fields of the other kind are missing. */
 export type AnySet = Json<V1StatefulSet> & Json<V1DaemonSet>;
-export type SetItem = Item<AnySet> & { readonly kind: SetKind };
+export type SetItem = Item<AnySet> & Item & { readonly kind: SetKind };
 
 export type Type = Pick<Item, 'apiVersion' | 'kind' | 'resource'>;
 
@@ -98,6 +97,10 @@ export function groupOf({ apiVersion }: Pick<Type, 'apiVersion'>): string {
   return apiVersion.slice(0, Math.max(0, apiVersion.indexOf('/')));
 }
 
+export function hasCustomGroup(object: ObjectRef): boolean {
+  return groupOf(object).includes('.') && !groupOf(object).endsWith('.k8s.io');
+}
+
 /** Compares the group, too, because custom resources can have the same kind. */
 export function hasType(object: Omit<Type, 'resource'>, wanted: Type): boolean {
   return object.kind === wanted.kind && groupOf(object) === groupOf(wanted);
@@ -106,7 +109,7 @@ export function hasType(object: Omit<Type, 'resource'>, wanted: Type): boolean {
 export const isPod = (item: Item): item is PodItem => 'claims' in item;
 export const isClaim = (object: ObjectRef): boolean => hasType(object, types.Claim);
 
-export function isSet(item: Item): item is SetItem & Item {
+export function isSet(item: Item): item is SetItem {
   return (hasType(item, types.StatefulSet) || hasType(item, types.DaemonSet)) && 'spec' in item.raw;
 }
 
@@ -174,7 +177,6 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     claims: heldClaims(item.name, spec),
     ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),
     generation: metadata?.generation ?? 0,
-    hostNetwork: spec.hostNetwork ?? false,
     hasEnded: status.phase === 'Failed' || status.phase === 'Succeeded',
     // Protobuf lists omit zeros.
     hasGracePeriod: Boolean(item.isTerminating ? metadata?.deletionGracePeriodSeconds : seconds),
@@ -200,6 +202,13 @@ function failuresOf(raw: Json<V1Pod>): readonly Reason[] {
 
 export function controllerOf({ owners }: Item): OwnerRef | undefined {
   return owners.find(({ controller }) => controller);
+}
+
+/** Returns the offset of a pod from a StatefulSet's first ordinal, or -1 if it is outside the set's range. */
+export function offsetIn({ name, raw }: SetItem, pod: Pick<Item, 'name'>): number {
+  const { replicas = 1, ordinals: { start = 0 } = {} } = raw.spec ?? {};
+  const offset = (parseOrdinal(name, pod.name) ?? -1) - start;
+  return offset >= 0 && offset < replicas ? offset : -1;
 }
 
 export function revisionOf({ labels }: Item): string {

@@ -1,7 +1,7 @@
-import { hasCode, ifForbidden } from '../../base/errors.ts';
+import { hasCode, ifForbidden, UserError } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import { collectedResources, resourceOf } from '../../kube/api/discovery.ts';
+import { collectedResources, resourceOf, objectPath } from '../../kube/api/discovery.ts';
 import { listAll, listFirst, METADATA_LIST, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath, assertPathSegment } from '../../kube/api/paths.ts';
 import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
@@ -23,10 +23,10 @@ import {
   nameKey,
   types,
 } from '../model/item.ts';
-import type { Verdict } from '../model/inquiries.ts';
 import type { Item, OwnerRef, PodItem, SetItem, Type } from '../model/item.ts';
-import { missingError } from '../model/missingError.ts';
-import { isUnchecked, type ClusterState, type Unchecked } from '../model/model.ts';
+import type { Verdict } from '../model/inquiries.ts';
+import { missingError } from '../model/errors.ts';
+import { isUnchecked, type ClusterState, type Unchecked, volumeOf } from '../model/model.ts';
 import { POD } from './podMessage.worker.ts';
 import type { Named, NamedSet, ObjectRef } from '../model/refs.ts';
 
@@ -85,8 +85,8 @@ export class Snapshot implements ClusterState {
   }
 
   /** Reads a set and its namespace. @throws UserError (`conflict` or `not-found`) if it was replaced or deleted */
-  async set(wanted: NamedSet): Promise<SetItem & Item> {
-    return (await this.existing(types[wanted.kind], wanted)) as SetItem & Item;
+  async set(wanted: NamedSet): Promise<SetItem> {
+    return (await this.existing(types[wanted.kind], wanted)) as SetItem;
   }
 
   /** Like {@link set}, for any object. */
@@ -108,6 +108,17 @@ export class Snapshot implements ClusterState {
       const raw = await getObject(client, path, signal, isWhole ? undefined : METADATA);
       return raw && this.#add(isWhole ? itemOf(type, raw) : metadataItem(type, raw), !isWhole);
     });
+  }
+
+  /** Returns the path and namespace of an object, or undefined if the server doesn't serve its kind. */
+  async locate({ namespace, ...ref }: ObjectRef, defaultNamespace = 'default') {
+    try {
+      return await objectPath(this.client, { ...ref, namespace }, defaultNamespace, this.signal);
+    } catch (error) {
+      if (error instanceof UserError && (error.reason === 'UnknownKind' || error.reason === 'UnknownVersion'))
+        return undefined;
+      throw error;
+    }
   }
 
   /** Adds an object that was read by other means. */
@@ -246,7 +257,8 @@ export class Snapshot implements ClusterState {
     });
   }
 
-  async loadVolumes(names: readonly string[]): Promise<void> {
+  async loadVolumes(claims: readonly Item[]): Promise<void> {
+    const names = claims.flatMap((claim) => volumeOf(claim) || []);
     const wanted = new Set(names.filter((name) => !this.#loads.has(`volume ${name}`)));
     const isListed = wanted.size > FEW ? this.#listVolumes(wanted) : false;
     const load = async (name: string): Promise<void> => {
@@ -263,17 +275,26 @@ export class Snapshot implements ClusterState {
     });
   }
 
+  /** Lists objects without adding them to the snapshot. Returns undefined if the user may not do so. */
+  async listIfAllowed(type: Type, namespace?: string, keep = (_item: Item) => true) {
+    const trim = (raw: unknown): Item | undefined => [itemOf(type, raw as RawObject)].find(keep);
+    const { client, signal } = this;
+    const path = apiPath(type.apiVersion, type.resource, { namespace });
+    return (await listAll({ client, path, signal, trim }).catch(ifForbidden(undefined)))?.objects;
+  }
+
+  /** Like {@link listIfAllowed}, but notes a missing permission in `unchecked`. */
+  async list(type: Type, namespace?: string, keep?: (item: Item) => boolean): Promise<readonly Item[]> {
+    const items = await this.listIfAllowed(type, namespace, keep);
+    if (!items) this.unchecked.push({ resource: type.resource, namespace, isForbidden: true });
+    return items ?? [];
+  }
+
   /** Returns false if the user may not list volumes. They may still be allowed to read each. */
   async #listVolumes(names: ReadonlySet<string>): Promise<boolean> {
-    const trim = (raw: unknown): Item | undefined => {
-      const volume = itemOf(types.Volume, raw as RawObject);
-      return names.has(volume.name) ? volume : undefined;
-    };
-    const { client, signal } = this;
-    const path = apiPath('v1', types.Volume.resource);
-    const list = await listAll({ client, path, signal, trim }).catch(ifForbidden(undefined));
-    for (const volume of list?.objects ?? []) this.#add(volume, false);
-    return list !== undefined;
+    const volumes = await this.listIfAllowed(types.Volume, undefined, ({ name }) => names.has(name));
+    for (const volume of volumes ?? []) this.#add(volume, false);
+    return volumes !== undefined;
   }
 
   /** The garbage collector ignores owners of a kind that the server doesn't serve. */

@@ -1,15 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
-import { isSet, type Item, nameKey } from '../model/item.ts';
+import { isSet, nameKey, type AnySet, type Item } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
-import type { Risk } from '../model/consequences.ts';
-import { isSet, refOf, type AnySet, type Item } from '../model/item.ts';
-import type { Fate, Model } from '../model/model.ts';
+import type { Fate } from '../model/model.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Prediction } from './prediction.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
-import type { AnySet } from '../model/item.ts';
-import type { Step } from '../steps/table.worker.ts';
 import type { SimulatedChange } from './relatedObjects.ts';
 import type { Managed } from '../dialog/managerRiskTypes.ts';
 
@@ -27,7 +23,7 @@ export function* managedChanges({ steps, model }: SimulatedChange): Iterable<Man
   const isApply = steps.some(({ type }) => type === 'apply');
   for (const [item, fate] of model.fates) {
     const ownSteps = writes.get(item.uid);
-    const before = model.state.items.get(item.uid)?.raw;
+    const before = model.original(item)?.raw;
     const action = actionOf(fate);
     if (!ownSteps || !before || !action || ownSteps.some(isRestart)) continue;
     const mayConflict = isSet(item) && action !== 'delete' && !isApply;

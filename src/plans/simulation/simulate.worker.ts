@@ -104,12 +104,8 @@ class ControllerSimulation implements Simulation, Outcome {
     return owner && isSet(owner) ? this.#rolloutOf(owner) : undefined;
   }
 
-  #rolloutOf(set: SetItem & Item): Rollout {
+  #rolloutOf(set: SetItem): Rollout {
     const { model } = this;
-    return memo(
-      this.#rollouts,
-      set,
-      () => new Rollout(model, set, (model.state.items.get(set.uid) ?? set) as SetItem),
-    );
+    return memo(this.#rollouts, set, () => new Rollout(model, set, model.original(set) ?? set));
   }
 }

@@ -14,6 +14,7 @@ import { kubectlPath } from './helpers/kubectl.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import { retryOnConflict, untilObserved } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
+import { invalidError } from '../model/errors.ts';
 
 /** Deletes a pod without waiting for its successor. */
 export interface DeletePodStep extends BaseStep {
@@ -53,7 +54,7 @@ export const deletePodHandler: StepHandler<DeletePodStep> = {
       // The rollout replaces a pod that has become ready.
       if (step.after && isTrue(trimPod(pod), 'Ready')) return false;
       const message = l10n.t("{0} may be recovering now, so it wasn't replaced.", step.object.name);
-      throw new UserError({ code: 'invalid', message, remedy: l10n.t('Wait for it, or use Delete Pod.') });
+      throw invalidError(message, l10n.t('Wait for it, or use Delete Pod.'));
     };
     await deletePod(client, step, signal, step.after || step.onlyIfFailing ? isStillStuck : undefined);
   },

@@ -1,6 +1,6 @@
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { ifForbidden, UserError } from '../../base/errors.ts';
+import { ifForbidden } from '../../base/errors.ts';
 import { Backoff } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
@@ -15,6 +15,7 @@ import { permissionOn } from './helpers/permissions.ts';
 import { readSame, tryPatch } from './helpers/requests.worker.ts';
 import { simulatePatch } from './patch.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
+import { invalidError } from '../model/errors.ts';
 
 /** Grows a claim and waits for its volume. */
 export interface GrowClaimStep extends BaseStep {
@@ -31,21 +32,20 @@ export const growClaimHandler: StepHandler<GrowClaimStep> = {
   permissions: ({ object }) => [permissionOn(object, 'patch')],
   kubectl({ object, size, isMounted }) {
     const path = kubectlPath(object);
-    const patch = ['patch', path, '-p', specPatch({ resources: { requests: { storage: size } } })];
+    const patch = ['patch', path, '-p', specPatch(sizePatch(size).spec)];
     // A claim may not report its new size until a pod uses it.
     const wait = ['wait', path, `--for=jsonpath={.status.capacity.storage}=${size}`, '--timeout=10m'];
     return isMounted ? [patch, wait] : [patch];
   },
   canDeleteData: () => false,
-  simulate({ object, size }, { model }) {
-    simulatePatch(model, object, { spec: { resources: { requests: { storage: size } } } });
-  },
-  dryRun: ({ object, size }, api, signal) =>
-    tryPatch(api, object, { spec: { resources: { requests: { storage: size } } } }, { signal }),
+  simulate: ({ object, size }, { model }) => simulatePatch(model, object, sizePatch(size)),
+  dryRun: ({ object, size }, api, signal) => tryPatch(api, object, sizePatch(size), { signal }),
   run: (step, { client, signal }, report) => growClaim(client, step, { signal, report }),
 };
 
 type Claim = Json<V1PersistentVolumeClaim>;
+
+export const sizePatch = (storage: string) => ({ spec: { resources: { requests: { storage } } } });
 
 /** Returns a size for comparisons, or 0 if it is missing. Strings may differ: the server rewrites 1.5Gi as 1536Mi. */
 export function bytes(size: string | number | undefined): bigint {
@@ -89,18 +89,17 @@ function assertFeasible({ metadata, status = {} }: Claim, wanted: bigint): void 
   const state = status.allocatedResourceStatuses?.storage ?? '';
   if (!/(Infeasible|Failed)$/.test(state) || bytes(status.allocatedResources?.storage) !== wanted) return;
   const cause = status.conditions?.find(({ type }) => type?.endsWith('ResizeError'))?.message ?? state;
-  throw new UserError({
-    code: 'invalid',
-    message: l10n.t("Claim {0} can't grow: {1}", metadata?.name ?? '', cause),
-    remedy: l10n.t('Check the limits of its storage driver, or try a smaller size.'),
-  });
+  throw invalidError(
+    l10n.t("Claim {0} can't grow: {1}", metadata?.name ?? '', cause),
+    l10n.t('Check the limits of its storage driver, or try a smaller size.'),
+  );
 }
 
 /** Requests a new size for a claim. Returns that size in the server's canonical form. */
 export async function resize(client: Api, claim: Named, size: string, signal?: AbortSignal): Promise<string> {
   const { namespace = '', name, uid } = claim;
   const { core } = await typedClients(client, { signal });
-  const body = { metadata: { uid }, spec: { resources: { requests: { storage: size } } } };
+  const body = { metadata: { uid }, ...sizePatch(size) };
   const { spec } = await core.patchNamespacedPersistentVolumeClaim({ namespace, name, body });
   return spec?.resources?.requests?.storage ?? size;
 }

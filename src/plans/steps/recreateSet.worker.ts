@@ -4,15 +4,14 @@ import { isSameJson } from '../../base/json.ts';
 import { Backoff } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import { apiPath } from '../../kube/api/paths.ts';
-import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
+import { getObject, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { diff } from '../model/diff.ts';
 import { isPod, type AnySet, type SetItem } from '../model/item.ts';
-import { merged } from '../model/mergePatch.ts';
-import { missingError } from '../model/missingError.ts';
+import { merged, SERVER_METADATA } from '../model/mergePatch.ts';
+import { missingError } from '../model/errors.ts';
 import type { StepObject } from '../model/refs.ts';
 import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import { sendDeletion } from './delete.worker.ts';
@@ -28,6 +27,7 @@ import {
   readSame,
   tryPatch,
   untilObserved,
+  createObject,
 } from './helpers/requests.worker.ts';
 import { RETAIN, retainClaims, retainsAll, simulateRetention, tryRetention } from './retainClaims.worker.ts';
 import type { BaseStep, SavedSetStore, Simulation, StepHandler } from './stepHandler.ts';
@@ -127,19 +127,19 @@ async function tryRecreation(
 /** Validates the new set. The server checks some fields only on creation, and kubectl would have deleted the old set by then. */
 export async function tryCreation(
   client: Api,
-  { namespace, name }: StepObject,
+  object: StepObject,
   saved: SavedSet,
   signal?: AbortSignal,
 ): Promise<AnySet> {
   const next = toCreate(saved);
   try {
-    return await create(dryRun(client), namespace, next, signal);
+    return await create(dryRun(client), object, next, signal);
   } catch (error) {
     if (!(error instanceof UserError) || error.reason !== 'AlreadyExists') throw error;
   }
   // Admission has accepted the set, because it runs before the name is checked. Another name shows what it changes.
-  const metadata = { ...next.metadata, name: `${name.slice(0, 40)}-${saved.set.uid.slice(0, 5)}` };
-  return create(dryRun(client), namespace, { ...next, metadata }, signal);
+  const metadata = { ...next.metadata, name: `${object.name.slice(0, 40)}-${saved.set.uid.slice(0, 5)}` };
+  return create(dryRun(client), object, { ...next, metadata }, signal);
 }
 
 async function readLiving(client: Api, object: StepObject, signal?: AbortSignal): Promise<AnySet> {
@@ -167,7 +167,7 @@ async function deleteOld(
   const { namespace = '', name } = object;
   const send = async (): Promise<true> => {
     const { apps } = await typedClients(client);
-    const live = await ifExists(apps.readNamespacedStatefulSet({ namespace, name }));
+    const live = await getObject(client, pathOf(object));
     if (mayBeDeleted && (live?.metadata?.uid !== object.uid || live?.metadata?.deletionTimestamp))
       return true;
     mayBeDeleted = false;
@@ -200,18 +200,10 @@ async function deleteOld(
 
 /** Reverts the change of `retainClaims`, unless someone else has changed the set since. */
 async function restorePolicy(client: Client, object: StepObject, saved: SavedSet): Promise<void> {
-  const { namespace = '', name, generation } = object;
-  const { apps } = await typedClients(client);
-  const live = await ifExists(apps.readNamespacedStatefulSet({ namespace, name }));
+  const live = (await getObject<AnySet>(client, pathOf(object))) ?? {};
   const before = definitionOf(saved);
-  const { metadata = {} } = live ?? {};
-  if (
-    !live ||
-    metadata.uid !== object.uid ||
-    metadata.generation !== generation ||
-    metadata.deletionTimestamp
-  )
-    return;
+  const { uid, generation, deletionTimestamp } = live.metadata ?? {};
+  if (uid !== object.uid || generation !== object.generation || deletionTimestamp) return;
   if (!retainsAll(live) || retainsAll(before)) return;
   const spec = { persistentVolumeClaimRetentionPolicy: before.spec?.persistentVolumeClaimRetentionPolicy };
   await patchSame(client, object, () => ({ spec }));
@@ -220,7 +212,7 @@ async function restorePolicy(client: Client, object: StepObject, saved: SavedSet
 /** Takes the next step toward the new set. Returns true when it is complete. */
 async function createNew(client: Client, object: StepObject, saved: SavedSet): Promise<boolean> {
   const live = await getObject<AnySet>(client, pathOf(object));
-  if (!live) await create(client, object.namespace, toCreate(saved));
+  if (!live) await create(client, object, toCreate(saved));
   if (!live || live.metadata?.uid === saved.set.uid) return false;
   const { spec = {}, metadata = {} } = definitionOf(saved);
   if (!isHalfDone(live, saved)) {
@@ -273,14 +265,6 @@ function isSameStorage(a: AnySet, b: AnySet): boolean {
  */
 function toCreate(saved: SavedSet): AnySet {
   const { metadata = {}, status: _status, spec = {}, ...rest } = definitionOf(saved);
-  const {
-    uid: _uid,
-    resourceVersion: _version,
-    creationTimestamp: _created,
-    generation: _generation,
-    managedFields: _fields,
-    ...kept
-  } = metadata;
   const held = saved.heldTemplate && {
     template: saved.heldTemplate,
     updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: spec.replicas } },
@@ -290,20 +274,13 @@ function toCreate(saved: SavedSet): AnySet {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
     spec: { ...spec, ...held },
-    metadata: { ...kept, annotations: { ...kept.annotations, [MARKER]: saved.set.uid } },
+    metadata: merged(metadata, { ...SERVER_METADATA, annotations: { [MARKER]: saved.set.uid } }) as object,
   };
 }
 
-async function create(
-  client: Api,
-  namespace: string | undefined,
-  body: AnySet,
-  signal?: AbortSignal,
-): Promise<AnySet> {
-  // The generated client would drop unknown fields.
-  const path = apiPath('apps/v1', 'statefulsets', { namespace });
+function create(client: Api, object: StepObject, body: AnySet, signal?: AbortSignal): Promise<AnySet> {
   const query = { fieldManager: FIELD_MANAGER, fieldValidation: 'Strict' };
-  return client.json({ method: 'POST', path, query, body, signal });
+  return createObject(client, object, body, { query, signal });
 }
 
 /** Repeats `advance` until it returns true. The set must not stay deleted, so this can't be aborted, and survives a lost connection. */
@@ -369,7 +346,7 @@ function simulateRecreation({ object, saved }: RecreateSetStep, { model }: Simul
   }
   if (item.uid === saved.set.uid) {
     simulateRetention(model, item as SetItem, []);
-    item.raw = model.state.items.get(item.uid)?.raw ?? item.raw;
+    item.raw = model.original(item)?.raw ?? item.raw;
     model.note(item, { successor: item });
     // A set doesn't adopt terminating pods.
     for (const pod of model.dependentsOf(item).filter((one) => isPod(one) && one.isTerminating)) {

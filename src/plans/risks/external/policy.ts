@@ -15,7 +15,7 @@ import { managerName } from '../../dialog/managerRiskTypes.ts';
 const withReplicas = ({ spec }: AnySet, replicas: number): AnySet => ({ spec: { ...spec, replicas } });
 
 /** Returns the existing claims that a set uses with the spec `from`, but not with `to`. */
-function claimsGivenUp({ state }: Model, set: SetItem & Item, from: AnySet, to: AnySet) {
+function claimsGivenUp({ state }: Model, set: SetItem, from: AnySet, to: AnySet) {
   const uses = ({ spec = {} }: AnySet, claim: string): boolean => workloadUsesClaim(set.name, spec, claim);
   const shrinks = (to.spec?.replicas ?? 1) < (from.spec?.replicas ?? 1) && claimTemplatesOf(set).length > 0;
   return {
@@ -64,7 +64,7 @@ type Autoscaler = Json<V1HorizontalPodAutoscaler> & {
 /** Finds the claims that come within reach of an autoscaler. */
 export function* autoscalerDeletions({ model }: SimulatedChange): Iterable<ExternalDeletion> {
   for (const set of setsDeletingWhenScaled(model)) {
-    const before: AnySet | undefined = model.state.items.get(set.uid)?.raw;
+    const before: AnySet | undefined = model.original(set)?.raw;
     const replicasBefore = before?.spec?.replicas ?? 0;
     const above = (replicas: number) => claimsGivenUp(model, set, set.raw, withReplicas(set.raw, replicas));
     if (isUnchecked(model.state, types.Autoscaler, set.namespace))
@@ -116,6 +116,6 @@ function waitsForCordonedNode({ failures }: PodItem): boolean {
   );
 }
 
-function setsDeletingWhenScaled({ items }: Model): readonly (SetItem & Item)[] {
-  return [...items.values()].filter(isSet).filter(({ raw }) => deletesClaims(raw, 'whenScaled'));
+function setsDeletingWhenScaled({ sets }: Model): readonly SetItem[] {
+  return sets.filter(({ raw }) => deletesClaims(raw, 'whenScaled'));
 }

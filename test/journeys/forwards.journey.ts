@@ -104,9 +104,9 @@ journey(
     assert.equal(await ask(parseInt(all), 'ping'), undefined);
     await window.view(view).getByRole('button', { name: 'Resume Port Forwards' }).waitFor();
     await status('2 port forwards paused').click();
-    await window.choose(all.replace('web', `${namespace}/web`));
+    await window.page.locator('.quick-input-list', { hasText: `${namespace}/web` }).waitFor();
     await window.milestone('paused');
-    await window.page.getByRole('button', { name: 'OK', exact: true }).click();
+    await window.page.keyboard.press('Enter');
     await answers(all);
     await status('paused').waitFor({ state: 'detached' });
     await window.inline(all, 'Stop Port Forward', view);

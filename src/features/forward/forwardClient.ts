@@ -23,7 +23,7 @@ export class ForwardClient {
   readonly #log: Log;
   readonly #forwards = new Map<string, StartForward>();
   readonly #proxies = new Map<string, StartedByName['again']>();
-  /** The forwards of an earlier window that haven't been started yet. */
+  /** The forwards of an earlier window that haven't been started yet, and those that failed to restart. */
   readonly #postponed = new Map<string, StartForward>();
   readonly #changed = new Emitter<void>();
   #crashes = 0;
@@ -45,9 +45,10 @@ export class ForwardClient {
       restore: () => this.#restoreAll(),
     });
     worker.on(deletionEnded, (deletion) => {
-      this.#stopDeleted(deletion).catch((error: unknown) =>
-        log('error', `Can't stop the port forwards of a deleted workload: ${String(error)}`),
-      );
+      for (const [id, forward] of this.wanted)
+        this.#stopIfDeleted(id, forward, deletion).catch((error: unknown) =>
+          log('error', `Can't stop a port forward of a deleted workload: ${String(error)}`),
+        );
     });
     // Keep track of a set's ports as pods are added and removed.
     worker.on(rowsChanged, ({ changes }) => {
@@ -105,18 +106,17 @@ export class ForwardClient {
     await this.#worker.request(forwardRequests.stopForward, { id });
   }
 
-  async #stopDeleted({ cluster, objects, isComplete }: Deletion): Promise<void> {
-    for (const [id, forward] of this.wanted) {
-      const { kind, namespace, name } = workloadOf(forward);
-      const isAffected =
-        forward.identity.clusterId === cluster.clusterId &&
-        objects.some(
-          (object) => object.kind === kind && object.namespace === namespace && object.name === name,
-        );
-      if (!isAffected) continue;
-      if (isComplete || !(await this.#worker.request(forwardRequests.hasWorkload, forward)))
-        await this.stop(id);
-    }
+  async #stopIfDeleted(id: string, forward: StartForward, deletion: Deletion): Promise<void> {
+    const { cluster, objects, isComplete } = deletion;
+    const { kind, namespace, name } = workloadOf(forward);
+    const isAffected =
+      forward.identity.clusterId === cluster.clusterId &&
+      objects.some(
+        (object) => object.kind === kind && object.namespace === namespace && object.name === name,
+      );
+    if (!isAffected) return;
+    if (isComplete || !(await this.#worker.request(forwardRequests.hasWorkload, forward)))
+      await this.stop(id);
   }
 
   /** Prevents a restarting worker or the next window from starting anything again. */
@@ -129,9 +129,10 @@ export class ForwardClient {
 
   /** Restores earlier forwards, but only on the same server and as the same user. @throws UserError if the worker can't start */
   async restore(forwards: ReadonlyMap<string, StartForward>): Promise<Restored> {
+    this.postpone(forwards);
     await this.#worker.start();
-    for (const id of forwards.keys()) this.#postponed.delete(id);
-    return this.#restoreForwards(forwards);
+    // The user can stop forwards while the worker starts.
+    return this.#restoreForwards(new Map([...forwards].filter(([id]) => this.#postponed.delete(id))));
   }
 
   #remember({ identity }: StartForward, row: ForwardRow | ForwardSetRow): void {
@@ -169,7 +170,10 @@ export class ForwardClient {
         } catch (error) {
           if (isExact && hasCode(error, 'port-taken')) taken.push([id, forward]);
           // If the worker has ended, the next one tries again.
-          else if (crashes === this.#crashes && this.#forwards.delete(id)) lost.push({ forward, error });
+          else if (crashes === this.#crashes && this.#forwards.delete(id)) {
+            this.#postponed.set(id, forward);
+            lost.push({ forward, error });
+          }
         }
       };
       await Promise.all(some.map(start));

@@ -46,7 +46,9 @@ export async function restoreForwards(deps: RestoreDeps): Promise<void> {
 
 /** *Resume Port Forwards* asks which forwards of the previous window to start. */
 export async function resumeForwards(deps: RestoreDeps): Promise<void> {
-  const chosen = await pickMany(pausedChoices(deps.forwards), {
+  const picked = deps.forwards.postponed.size === 1;
+  const choices = pausedChoices(deps.forwards).map((choice) => ({ ...choice, picked }));
+  const chosen = await pickMany(choices, {
     title: vscode.l10n.t('Resume Port Forwards'),
     placeHolder: vscode.l10n.t('Select the port forwards to resume'),
   });

@@ -11,13 +11,17 @@ import { UserError, type ErrorData } from '../../../src/base/errors.ts';
 import { WorkerClient } from '../../../src/host/workerClient.ts';
 import { type StartForward, forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { ForwardClient, type Restored } from '../../../src/features/forward/forwardClient.ts';
+import { workloadOf } from '../../../src/features/forward/workload.ts';
+import { deletionEnded } from '../../../src/operations/protocol.ts';
 import type { WorkerThread } from '../../../src/rpc/thread.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
+import { until } from '../waiting.ts';
 
 /** A fake thread that responds over a real message port. */
 class FakeThread implements WorkerThread {
   readonly connection;
+  readonly far;
   readonly shown: unknown[] = [];
   readonly started: number[] = [];
   #exit: (code: number) => void = () => undefined;
@@ -39,6 +43,7 @@ class FakeThread implements WorkerThread {
       return { id: `again-${localPort}`, localPort };
     });
     far.listen();
+    this.far = far;
     this.terminate = () => {
       far.dispose();
       port1.close();
@@ -108,6 +113,25 @@ test('moves a forward to another port only if its own port is in use', async () 
   assert.deepEqual(threads[0]?.started, [1, 2, 3, 2], 'retries after the others have their ports');
   assert.deepEqual([...forwards.started.keys()], ['again-1', 'again-3', 'again-2']);
   client.dispose();
+});
+
+test('restores no forward that was stopped while the worker started', async (t) => {
+  const { client, forwards, threads } = started();
+  t.after(() => client.dispose());
+  const restoring = forwards.restore(new Map([['saved', forwardOn(1)]]));
+  forwards.forget();
+  await restoring;
+  assert.deepEqual([threads[0]?.started, forwards.wanted.size], [[], 0]);
+});
+
+test('stops all forwards of a deleted workload, even if stopping one fails', async (t) => {
+  const { client, forwards, threads } = started();
+  t.after(() => client.dispose());
+  for (const port of [1, 2]) await forwards.start(forwardOn(port));
+  // The fake thread rejects requests to stop.
+  const deletion = { cluster: {}, objects: [workloadOf(forwardOn(1))], isComplete: true };
+  await threads[0]?.far.sendNotification(deletionEnded.method, deletion);
+  await until('no forward is left', () => forwards.wanted.size === 0);
 });
 
 test('reports a request that was interrupted because the worker stopped', async () => {

@@ -131,6 +131,16 @@ test('pauses the port forwards of other and protected contexts, and of missing w
   }
 });
 
+test('Enter resumes the only paused port forward', async (t) => {
+  await saveForward({ token: 'a' });
+  const { forwards, deps } = openWindow(t, { context: 'other' });
+  t.mock.method(window, 'showQuickPick', (items: { picked: boolean }[]) =>
+    items.filter(({ picked }) => picked),
+  );
+  await resumeForwards(deps);
+  assert.equal(forwards.started.size, 1);
+});
+
 test('stops a paused port forward', async (t) => {
   await saveForward({ token: 'a' });
   fake.reset('0 → shop/db-0:5432');
@@ -149,7 +159,7 @@ test('restores no port forward on another server or as another user', async (t) 
     const { worker, deps } = openWindow(t);
     await resumeAll(t, deps);
     assert.match(await nextWarning(), /^Can't restore .* another server or user/);
-    assert.deepEqual([await worker.request(forwardRequests.forwards), saved], [[], []]);
+    assert.deepEqual([await worker.request(forwardRequests.forwards), saved.length], [[], 1]);
   }
 });
 

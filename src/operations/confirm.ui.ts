@@ -26,7 +26,7 @@ import { planProgress, planRequests } from './protocol.ts';
 import type { PlannedCluster } from './protocol.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import type { Failure, Plan, Progress, RunResult } from '../plans/plan.ts';
-import { type Extra, actionWith, questionWith } from '../plans/dialog/extrasText.ts';
+import { type Extra, actionWith } from '../plans/dialog/extrasText.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
@@ -56,7 +56,7 @@ export interface Question {
   showDiff?(): Promise<unknown>;
   /** Called with each plan before it is shown. Can return a question to ask instead. */
   onPlan?(plan: Plan): Question | undefined | Promise<Question | undefined>;
-  /** Called after the confirmation. Throws to prevent the run. */
+  /** Called after *Show Plan*, and after the confirmation. Throws to prevent the run. */
   beforeRun?(): void;
   onProgress?(progress: Progress): void;
   /** Offers *Try Again* if only some steps fail. */
@@ -124,6 +124,7 @@ const FOR_EVERY_ANSWER = [
   'not-ready',
   'no-member',
   'no-peer',
+  'no-revision',
   'no-repair',
   'no-debugging',
 ];
@@ -137,16 +138,19 @@ export async function assertPossible(
   target: ClusterRef,
   samples: readonly Operation[],
 ): Promise<void> {
-  const results = await Promise.allSettled(samples.map((sample) => requestPlan(deps, target, sample)));
   const mayWork = (plan: Plan): boolean => {
     const refusal = refusalOf(plan);
     return refusal ? !FOR_EVERY_ANSWER.includes(refusal.code) : plan.steps.length > 0;
   };
-  const [first] = results;
-  if (!first || results.some((result) => result.status === 'fulfilled' && mayWork(result.value.plan))) return;
-  if (first.status === 'rejected') throw first.reason;
-  const refusal = refusalOf(first.value.plan);
-  if (refusal) refuse(refusal, first.value.cluster);
+  let first;
+  for (const sample of samples) {
+    const [result] = await Promise.allSettled([requestPlan(deps, target, sample)]);
+    if (result.status === 'fulfilled' && mayWork(result.value.plan)) return;
+    first ??= result;
+  }
+  if (first?.status === 'rejected') throw first.reason;
+  const refusal = first && refusalOf(first.value.plan);
+  if (first && refusal) refuse(refusal, first.value.cluster);
 }
 
 async function requestPlan({ worker }: ConfirmDeps, target: ClusterRef, operation: Operation) {
@@ -240,6 +244,7 @@ async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
     await openPlan(deps, asked);
     // A dialog would cover the editor and prevent scrolling.
     if (!(await wantsBack(message))) throw cancelled();
+    question.beforeRun?.();
   }
   if (cluster.isProtected) await confirmByName(message, question.name ?? cluster.context, cluster);
   question.beforeRun?.();

@@ -136,6 +136,9 @@ class FakePicker {
   }
 }
 
+export class TabInputText {}
+export class TabInputTextDiff {}
+export const TextDocumentSaveReason = { Manual: 1 };
 export class TreeItem {}
 export class ThemeIcon {}
 export class ThemeColor {}

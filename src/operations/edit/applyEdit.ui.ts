@@ -44,9 +44,16 @@ export async function applyEdit(deps: Deps, uri?: unknown): Promise<void> {
   const { edit, document } = await openEdit(liveEdits, uri);
   await liveEdits.saveQuietly(document);
   const text = document.getText();
-  const plan = await confirmRecreation(deps, await question(deps, edit, document)).catch((error: unknown) =>
-    offerReload(error, edit),
-  );
+  const plan = await question(deps, edit, document)
+    .then((asked) => confirmRecreation(deps, asked))
+    .catch(async (error: unknown) => {
+      if (hasCode(error, 'cancelled')) throw error;
+      // Reopens the editor, like `kubectl edit`. After a save on closing, its tab can still be listed.
+      liveEdits.put(liveEdits.get(document.uri) ?? { ...edit, text });
+      const viewColumn = tabsOf(edit)[0]?.group.viewColumn;
+      await vscode.window.showTextDocument(document.uri, { viewColumn, preview: false });
+      return offerReload(error, edit);
+    });
   showStatus(
     plan.steps.length === 0
       ? vscode.l10n.t('No changes to apply to {0}', edit.set.name)
@@ -59,11 +66,8 @@ export async function applyEdit(deps: Deps, uri?: unknown): Promise<void> {
   else if (current) liveEdits.put({ ...current, base: text });
 }
 
-async function question(
-  deps: Deps,
-  { set, base, replaces }: LiveEdit,
-  document: vscode.TextDocument,
-): Promise<Question> {
+async function question(deps: Deps, edit: LiveEdit, document: vscode.TextDocument): Promise<Question> {
+  const { set, base, replaces } = edit;
   const [before, manifest] = [parseLive(base), parseLive(document.getText())];
   assertValid(document, manifest);
   const uri = document.uri.toString();
@@ -72,6 +76,8 @@ async function question(
     .filter((error) => !known.includes(error))
     .map((error) => vscode.l10n.t('Pods may not start: {0}', error));
   const comparison = { live: base, after: manifest.text };
+  // Closing the editor after Show Plan abandons the edit, unlike a save on closing.
+  let wasOpen = false;
   return {
     target: set,
     operation: { type: 'edit', set, base: onlyObject(before), edited: onlyObject(manifest), problems },
@@ -79,11 +85,16 @@ async function question(
     action: vscode.l10n.t('Apply'),
     name: set.name,
     detail: replaces && vscode.l10n.t('Your text from before the reload is discarded.'),
-    showDiff: () =>
-      deps.differences.show(vscode.l10n.t('Your Changes to {0}', set.name), [{ object: set, comparison }]),
+    showDiff() {
+      wasOpen = tabsOf(edit).length > 0;
+      const title = vscode.l10n.t('Your Changes to {0}', set.name);
+      return deps.differences.show(title, [{ object: set, comparison }]);
+    },
     onPlan: (plan) => void deps.showServerFindings({ document, manifest }, plan.outcomes ?? []),
     beforeRun() {
-      if (deps.liveEdits.get(document.uri)?.text === manifest.text && !document.isDirty) return;
+      const current = deps.liveEdits.get(document.uri);
+      if (!current || (wasOpen && tabsOf(edit).length === 0)) throw cancelled();
+      if (current.text === manifest.text && !document.isDirty) return;
       const message = vscode.l10n.t('The manifest was edited in the meantime. Nothing was applied.');
       throw new UserError({ code: 'invalid', message, remedy: vscode.l10n.t('Save it again.') });
     },
@@ -109,7 +120,7 @@ function onlyObject({ documents }: Manifest): RawObject {
 function offerReload(error: unknown, edit: LiveEdit): never {
   const isConflict =
     hasCode(error, 'conflict') || (hasCode(error, 'invalid') && error.reason === 'edit-conflict');
-  if (!isConflict || tabsOf(edit).length === 0) throw error;
+  if (!isConflict) throw error;
   const message = `${error.message} ${vscode.l10n.t('Your text is kept.')}`;
   void notify('warning', message, vscode.l10n.t('Reload from Cluster')).then(
     (answer) => answer && vscode.commands.executeCommand('kubesets.reloadEdit', uriOf(edit)),

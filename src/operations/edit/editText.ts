@@ -27,12 +27,7 @@ function fieldText({ path }: Fix): string {
 /** Says what an opened source has to do with the set, and how its changes reach the cluster. */
 export function sourceText(source: SetSource, target: EditableSet, isProposed: boolean): string {
   const { set, fix } = target;
-  const sentences = [];
-  if (source.differences === undefined)
-    sentences.push(l10n.t('Judging by its name, this is the source of {0}.', set.name));
-  else if (source.differences > 0)
-    sentences.push(l10n.t('This source of {0} differs from the cluster.', set.name));
-  else if (!fix) sentences.push(l10n.t('This is the source of {0}.', set.name));
+  const sentences = [l10n.t('Possible source of {0} ({1}).', set.name, differencesText(source))];
   if (fix && source.hasOtherValue)
     sentences.push(l10n.t('The cluster has another value for {0}.', fieldText(fix)));
   if (fix) sentences.push(fixText(fix, isProposed));
@@ -50,16 +45,19 @@ export function needsLiveEdit({ type }: SetSource, { fix, manager }: EditableSet
   return REPLACEABLE.some((field) => field === fix?.path[1]) && (manager !== undefined || type === 'chart');
 }
 
-/** Never names a folder: overlays can render the same set, and still have different Secrets. */
-function deploymentText({ type, hasNamespace }: SetSource, target: EditableSet): string {
+/** Never advises a file or folder: environments can render the same set, and still have different Secrets. */
+function deploymentText({ type }: SetSource, target: EditableSet): string {
   const { manager, set, contextLabel } = target;
   if (manager?.type === 'helm') return l10n.t('Save, then run helm upgrade for release {0}.', manager.name);
   if (manager) return l10n.t('Save, commit and push, so that {0} gets the change.', managerText(manager));
   if (type === 'chart') return l10n.t('Save, then deploy the chart again.');
   if (type === 'kustomization')
     return l10n.t('Save, then apply the kustomization that you use for {0}.', contextLabel);
-  if (!hasNamespace) return l10n.t('Save, then apply it to namespace {0}.', set.namespace);
-  return l10n.t('Save, then run Apply Manifest.');
+  return l10n.t(
+    'Save, then apply the manifest that you use for {0} (namespace {1}).',
+    contextLabel,
+    set.namespace,
+  );
 }
 
 export function differencesText({ differences }: SetSource): string {

@@ -47,13 +47,17 @@ export async function findSources(
   const cache = new ChartCache(env, { mayDownload: false });
   const finder = new SourceFinder(search, new Renderer({ ...search, env, repositories, cache, signal }));
   const roots = new Set(await Promise.all(workspace.map((folder) => repositories.around(folder, workspace))));
+  const candidates = async (candidatesIn: typeof buildCandidates) =>
+    (await Promise.all([...roots].map((repository) => candidatesIn(repository, search)))).flat();
+  const { releases = [], sets = [] } = Object.groupBy(await candidates(buildCandidates), ({ named }) =>
+    named && named.object.kind !== search.live.kind ? 'releases' : 'sets',
+  );
   // A release that Flux or Argo CD declares has more values than its chart alone.
-  for (const candidatesIn of [buildCandidates, chartCandidates]) {
-    const candidates = await Promise.all([...roots].map((repository) => candidatesIn(repository, search)));
-    const sources = await finder.sourcesAmong(candidates.flat());
-    if (sources.length > 0) return distinct([...sources, ...finder.unconfirmed], ({ uri }) => uri);
-  }
-  return distinct(finder.unconfirmed, ({ uri }) => uri);
+  const declared = await finder.sourcesAmong(releases);
+  const charts = declared.length > 0 ? [] : await finder.sourcesAmong(await candidates(chartCandidates));
+  const sources = [...declared, ...charts, ...(await finder.sourcesAmong(sets))];
+  sources.sort((a, b) => (a.differences ?? 0) - (b.differences ?? 0));
+  return distinct([...sources, ...finder.unconfirmed], ({ uri }) => uri);
 }
 
 /** The build that declares a release. */
@@ -83,7 +87,6 @@ class SourceFinder {
       const isUnknown = !output || output.gaps.length > 0 || candidate.named?.object.kind === 'HelmRelease';
       if (isUnknown && found.length === 0) this.unconfirmed.push(...this.#byName(candidate));
     }
-    matches.sort((a, b) => a.differences - b.differences);
     const sources: SetSource[] = [];
     for (const match of matches) sources.push(...(await this.#sourceOf(match)));
     return sources;
@@ -180,16 +183,7 @@ class SourceFinder {
     if (!edit) return [];
     const isInBase =
       type === 'kustomization' && !foldersAround(fileURLToPath(edit.uri)).includes(inputs[0] ?? '');
-    return [
-      {
-        ...edit,
-        type,
-        differences: match.differences,
-        hasOtherValue,
-        isInBase,
-        hasNamespace: match.object.namespace !== undefined,
-      },
-    ];
+    return [{ ...edit, type, differences: match.differences, hasOtherValue, isInBase }];
   }
 }
 

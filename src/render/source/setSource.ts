@@ -31,6 +31,4 @@ export interface SetSource extends SourceEdit {
   readonly hasOtherValue?: boolean;
   /** True if the file is outside the kustomization's folder, so that other overlays may use it. */
   readonly isInBase?: boolean;
-  /** True if the rendered set names its namespace. */
-  readonly hasNamespace?: boolean;
 }

@@ -147,6 +147,14 @@ test('finds the values key of a field, even if the chart prints nothing for it y
   assert.equal(await found(root, live, toleration), 'db/templates/statefulset.yaml at spec');
 });
 
+test('offers a chart beside a plain copy of its output', async (t) => {
+  const { live } = await installed(t, chartFiles);
+  const labels = { heritage: 'Helm', release: 'shop' };
+  const applied = { ...live, metadata: { name: live.metadata?.name, namespace: 'shop', labels } };
+  const root = await temporaryFolder(t, { ...inFolder('db', chartFiles), 'copy.yaml': toYaml(applied) });
+  assert.equal(await found(root, applied), 'db/values.yaml at replicas | copy.yaml at apiVersion');
+});
+
 test('offers each values file that fits, starting with the one that matches the cluster', async (t) => {
   const chart = { ...chartFiles, 'values-dev.yaml': 'replicas: 2\n', 'values-prod.yaml': 'replicas: 3\n' };
   const { root, live } = await installed(t, chart, '-f', 'db/values-prod.yaml');

@@ -32,6 +32,7 @@ export async function allowFileChanges(deps: FilesDeps, arg?: unknown): Promise<
   const target = arg ?? vscode.window.activeTextEditor?.document.uri;
   const open =
     target instanceof vscode.Uri ? await (await deps.files()).volumeOf(target) : nodeOf(target).open;
+  await deps.worker.request(fileRequests.assertWritable, open.volume);
   const hasAutoSave = vscode.workspace.getConfiguration('files').get('autoSave') !== 'off';
   const { consent } = await confirmChange(deps, open.volume, {
     message: (place) => vscode.l10n.t('Allow changes to the files of {0}?', place),
@@ -81,6 +82,7 @@ async function confirmChange(deps: FilesDeps, volume: Volume, question: ChangeQu
 
 export async function deleteFile(deps: FilesDeps, arg?: unknown): Promise<void> {
   const { open, path, entry } = nodeOf(arg);
+  await deps.worker.request(fileRequests.assertWritable, open.volume);
   const confirmed = await confirmChange(deps, open.volume, {
     message: (place) => vscode.l10n.t('Permanently delete {0} from {1}?', path, place),
     detail:
@@ -102,6 +104,7 @@ export async function deleteFile(deps: FilesDeps, arg?: unknown): Promise<void> 
 export async function uploadFiles(deps: FilesDeps, arg?: unknown): Promise<void> {
   const { worker } = deps;
   const { open, path } = nodeOf(arg);
+  await worker.request(fileRequests.assertWritable, open.volume);
   const uris = await chooseLocal({ canSelectMany: true, openLabel: vscode.l10n.t('Upload') });
   const nameOf = (uri: vscode.Uri): string => uri.path.slice(uri.path.lastIndexOf('/') + 1);
   const names = uris.map(nameOf);

@@ -78,6 +78,8 @@ export const fileRequests = {
   siblings: request<Volume, readonly Volume[]>('files/siblings'),
   reach: request<Volume, Reachability>('files/reach'),
   use: request<Volume, VolumeUse>('files/use'),
+  /** Fails if no running container can write to the volume. */
+  assertWritable: request<Volume, void>('files/assertWritable'),
   /** Waits until the pod of a temporary Job runs, and keeps it running until `close`. */
   holdHelper: request<{ id: string; volume: Volume; job: string }, void>('files/holdHelper'),
   close: request<Volume, void>('files/close'),

@@ -48,6 +48,9 @@ export function serveFiles(services: Services): void {
     contextLabel: sessions.labelOf(volume.context),
     isProtected: matchesContext(sessions.settings.protectedContexts ?? [], target.context),
   }));
+  on(fileRequests.assertWritable, async (scope, volume) => {
+    await accessToChange(scope, { volume, path: '', allowsInUse: true });
+  });
 
   const helpersByClaim = new Map<string, Helper>();
   disposables.add({ dispose: () => helpersByClaim.forEach((helper) => helper.dispose()) });

@@ -3,7 +3,7 @@ import { cancelled, UserError } from '../../base/errors.ts';
 import { showDialog } from '../../host/notify.ts';
 import { selectedSet } from '../../host/pickers.ts';
 import { present } from '../../views/text/present.ts';
-import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
+import { assertPossible, confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import { fittingLines } from '../../plans/dialog/dialogText.ts';
 import { rolloutRequests } from './protocol.ts';
 import { rollBack } from './revisions.ui.ts';
@@ -25,6 +25,7 @@ export async function unblockRollout(deps: ConfirmDeps, arg?: unknown): Promise<
   }
   const causes = blocked.pods.map((row) => `${row.name}: ${present(row).description}`);
   if (blocked.by === 'template') {
+    await assertPossible(deps, set, [{ type: 'rollBack', set }]);
     const action = vscode.l10n.t('Roll Back…');
     const answer = await showDialog({
       message: blocked.starting

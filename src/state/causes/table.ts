@@ -24,6 +24,7 @@ export type RemedyCommand =
   | 'growVolumes'
   | 'uncordon'
   | 'replaceVolume'
+  | 'repairPod'
   | 'finishRepair';
 
 type Text = (...values: readonly string[]) => string;
@@ -963,7 +964,7 @@ const lifecycle = {
     summary: () => l10n.t('Data at risk: image restored during repair'),
     remedy: () =>
       l10n.t('The server can run again. Stop your repair tools, then run Repair Pod again or Finish Repair.'),
-    command: 'finishRepair',
+    command: 'repairPod',
   },
   'repair-stopping': {
     summary: (time = '') => l10n.t('Stopping for repair since {0}', time),

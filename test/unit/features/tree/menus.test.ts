@@ -79,6 +79,7 @@ test("a row has a button for its cause's remedy, if the user may run it", () => 
     assert.equal(button(withClaims, reason, { readOnly: true }), reads ? command : undefined, command);
   }
   assert.equal(button(withClaims, found('silent-exit')), 'repairPod');
+  assert.equal(button(withClaims, found('repair-undone')), 'repairPod');
   assert.equal(button(withClaims, found('data-locked'), { readOnly: true }), 'showPreviousLog');
   assert.equal(button(setRow('daemonset'), found('disk-full')), undefined);
   assert.equal(button(withClaims, found('out-of-memory')), 'fixInEditor');

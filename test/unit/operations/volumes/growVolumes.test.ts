@@ -18,5 +18,6 @@ test("Grow Volumes on a claim's row grows the volumes of its set", async () => {
   await assert.rejects(growVolumes({ ...services, savedSets: { unfinished: [] } } as never, { row }), {
     code: 'cancelled',
   });
+  assert.equal(planned.length, 2, 'one sample is enough');
   assert.deepEqual(planned.at(-1), { type: 'grow', set, template: 'data', size: '2Mi' });
 });

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { startCluster } from '../../dev/cluster/cluster.ts';
 import { busybox } from '../../dev/cluster/realNode/images/busybox/image.ts';
 import { workload } from '../../dev/cluster/workload.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
 import { untilReady } from '../agreement/controllers.ts';
 import { skip } from '../agreement/realNodeSupport.ts';
 import { helm, inFolder } from '../support/helm.ts';
@@ -90,6 +91,11 @@ async function walk({ window, cluster, t }: Journey): Promise<void> {
   await propose('large', /Insufficient cpu/, /cpu: \d+m/);
   await save('large');
   await propose('hungry', /OOMKilled/, /memory: 64Mi/);
+  // Only a pod that keeps crashing is replaced.
+  const restarts = '--output=jsonpath={.status.containerStatuses[0].restartCount}';
+  await untilPasses(async () => {
+    assert.ok(Number(await cluster.must(['-n', namespace, 'get', 'pod/hungry-0', restarts])) >= 2);
+  }, 120_000);
   await save('hungry');
 
   const home = await mkdtemp(join(tmpdir(), 'kubesets-helm-'));

@@ -95,10 +95,9 @@ journey(
     await setFinalizers('example.com/pause');
     assert.match((await window.dialog('Grow and Re-create db')).detail, /data-db-0, data-db-1/);
     await window.choose("Don't Retain Volumes");
-    assert.match(
-      (await window.dialog('Grow and Re-create db')).detail,
-      /The cluster has changed.*example\.com\/pause/s,
-    );
+    const changed = await window.dialog('Grow and Re-create db');
+    assert.match(changed.message, /example\.com\/pause/);
+    assert.match(changed.detail, /The cluster has changed/);
     await untilPasses(async () => {
       const deletion = await get('statefulset/db', '{.metadata.deletionTimestamp} {.metadata.finalizers[*]}');
       assert.match(deletion, /Z example\.com\/pause$/);

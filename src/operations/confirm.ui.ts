@@ -56,7 +56,7 @@ export interface Question {
   showDiff?(): Promise<unknown>;
   /** Called with each plan before it is shown. Can return a question to ask instead. */
   onPlan?(plan: Plan): Question | undefined | Promise<Question | undefined>;
-  /** Called after the confirmation. Throws to prevent the run. */
+  /** Called after *Show Plan*, and after the confirmation. Throws to prevent the run. */
   beforeRun?(): void;
   onProgress?(progress: Progress): void;
   /** Offers *Try Again* if only some steps fail. */
@@ -123,6 +123,7 @@ const FOR_EVERY_ANSWER = [
   'not-ready',
   'no-member',
   'no-peer',
+  'no-revision',
   'no-repair',
   'no-debugging',
 ];
@@ -136,16 +137,19 @@ export async function assertPossible(
   target: ClusterRef,
   samples: readonly Operation[],
 ): Promise<void> {
-  const results = await Promise.allSettled(samples.map((sample) => requestPlan(deps, target, sample)));
   const mayWork = (plan: Plan): boolean => {
     const refusal = refusalOf(plan);
     return refusal ? !FOR_EVERY_ANSWER.includes(refusal.code) : plan.steps.length > 0;
   };
-  const [first] = results;
-  if (!first || results.some((result) => result.status === 'fulfilled' && mayWork(result.value.plan))) return;
-  if (first.status === 'rejected') throw first.reason;
-  const refusal = refusalOf(first.value.plan);
-  if (refusal) refuse(refusal, first.value.cluster);
+  let first;
+  for (const sample of samples) {
+    const [result] = await Promise.allSettled([requestPlan(deps, target, sample)]);
+    if (result.status === 'fulfilled' && mayWork(result.value.plan)) return;
+    first ??= result;
+  }
+  if (first?.status === 'rejected') throw first.reason;
+  const refusal = first && refusalOf(first.value.plan);
+  if (first && refusal) refuse(refusal, first.value.cluster);
 }
 
 async function requestPlan({ worker }: ConfirmDeps, target: ClusterRef, operation: Operation) {
@@ -239,6 +243,7 @@ async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
     await openPlan(deps, asked);
     // A dialog would cover the editor and prevent scrolling.
     if (!(await wantsBack(message))) throw cancelled();
+    question.beforeRun?.();
   }
   const name = question.name ?? ('set' in question.operation ? question.operation.set.name : cluster.context);
   if (cluster.isProtected) await confirmByName(message, name, cluster);

@@ -43,9 +43,16 @@ export async function applyEdit(deps: Deps, uri?: unknown): Promise<void> {
   const { edit, document } = await openEdit(liveEdits, uri);
   await liveEdits.saveQuietly(document);
   const text = document.getText();
-  const plan = await confirmRecreation(deps, await question(deps, edit, document)).catch((error: unknown) =>
-    offerReload(error, edit),
-  );
+  const plan = await question(deps, edit, document)
+    .then((asked) => confirmRecreation(deps, asked))
+    .catch(async (error: unknown) => {
+      if (hasCode(error, 'cancelled')) throw error;
+      // Reopens the editor, like `kubectl edit`. After a save on closing, its tab can still be listed.
+      liveEdits.put(liveEdits.get(document.uri) ?? { ...edit, text });
+      const viewColumn = tabsOf(edit)[0]?.group.viewColumn;
+      await vscode.window.showTextDocument(document.uri, { viewColumn, preview: false });
+      return offerReload(error, edit);
+    });
   showStatus(
     plan.steps.length === 0
       ? vscode.l10n.t('No changes to apply to {0}', edit.set.name)
@@ -58,11 +65,8 @@ export async function applyEdit(deps: Deps, uri?: unknown): Promise<void> {
   else if (current) liveEdits.put({ ...current, base: text });
 }
 
-async function question(
-  deps: Deps,
-  { set, base, replaces }: LiveEdit,
-  document: vscode.TextDocument,
-): Promise<Question> {
+async function question(deps: Deps, edit: LiveEdit, document: vscode.TextDocument): Promise<Question> {
+  const { set, base, replaces } = edit;
   const [before, manifest] = [parseLive(base), parseLive(document.getText())];
   assertValid(document, manifest);
   const uri = document.uri.toString();
@@ -71,17 +75,24 @@ async function question(
     .filter((error) => !known.includes(error))
     .map((error) => vscode.l10n.t('Pods may not start: {0}', error));
   const comparison = { live: base, after: manifest.text };
+  // Closing the editor after Show Plan abandons the edit, unlike a save on closing.
+  let wasOpen = false;
   return {
     target: set,
     operation: { type: 'edit', set, base: onlyObject(before), edited: onlyObject(manifest), problems },
     message: (place) => vscode.l10n.t('Apply your changes to {0} {1} in {2}?', set.kind, set.name, place),
     action: vscode.l10n.t('Apply'),
     detail: replaces && vscode.l10n.t('Your text from before the reload is discarded.'),
-    showDiff: () =>
-      deps.differences.show(vscode.l10n.t('Your Changes to {0}', set.name), [{ object: set, comparison }]),
+    showDiff() {
+      wasOpen = tabsOf(edit).length > 0;
+      const title = vscode.l10n.t('Your Changes to {0}', set.name);
+      return deps.differences.show(title, [{ object: set, comparison }]);
+    },
     onPlan: (plan) => void deps.showServerFindings({ document, manifest }, plan.outcomes ?? []),
     beforeRun() {
-      if (deps.liveEdits.get(document.uri)?.text === manifest.text && !document.isDirty) return;
+      const current = deps.liveEdits.get(document.uri);
+      if (!current || (wasOpen && tabsOf(edit).length === 0)) throw cancelled();
+      if (current.text === manifest.text && !document.isDirty) return;
       const message = vscode.l10n.t('The manifest was edited in the meantime. Nothing was applied.');
       throw invalidError(message, vscode.l10n.t('Save it again.'));
     },
@@ -106,7 +117,7 @@ function onlyObject({ documents }: Manifest): RawObject {
 function offerReload(error: unknown, edit: LiveEdit): never {
   const isConflict =
     hasCode(error, 'conflict') || (hasCode(error, 'invalid') && error.reason === 'edit-conflict');
-  if (!isConflict || tabsOf(edit).length === 0) throw error;
+  if (!isConflict) throw error;
   const message = `${error.message} ${vscode.l10n.t('Your text is kept.')}`;
   void notify('warning', message, vscode.l10n.t('Reload from Cluster')).then(
     (answer) => answer && vscode.commands.executeCommand('kubesets.reloadEdit', uriOf(edit)),

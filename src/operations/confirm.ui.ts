@@ -208,10 +208,6 @@ function messageOf({ question, plan, cluster }: Asked): string {
   return question.message(placeOf(plan, cluster.label));
 }
 
-function titleOf(asked: Asked): string {
-  return dialogTitle(messageOf(asked), asked.plan);
-}
-
 /** Offers to open the resource of an operator, and throws. */
 function refuse({ code, message, objects: [set] = [] }: DescribedRisk, cluster: ClusterRef): never {
   if (code !== 'managed' || !set)
@@ -227,7 +223,7 @@ function refuse({ code, message, objects: [set] = [] }: DescribedRisk, cluster: 
 /** Shows the dialog until the user has confirmed the plan. @throws UserError (`cancelled`) */
 async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
   const { question, plan, cluster, note } = asked;
-  const message = titleOf(asked);
+  const message = dialogTitle(messageOf(asked), plan);
   const detail = [
     ...(note === undefined ? [] : [note]),
     ...dialogText(plan, { note: question.detail, knownPaths: question.knownPaths }),
@@ -291,7 +287,7 @@ async function openPlan({ differences, settings }: ConfirmDeps, asked: Asked): P
     ['kubectl', kubectlLines(settings, asked)],
     [vscode.l10n.t('Saved definition'), definition],
   ]);
-  const title = titleOf(asked);
+  const title = dialogTitle(messageOf(asked), plan);
   const hint = vscode.l10n.t('Nothing has changed yet. Close this editor to return to the dialog.');
   const header = [title, location(asked), question.detail ?? [], hint].flat().map(visible).join('\n');
   await question.showDiff?.();

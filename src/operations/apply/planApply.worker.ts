@@ -117,13 +117,20 @@ async function stepsOf(
   ];
 }
 
-function conflictRisks({ object, conflict }: Planned): readonly Risk[] {
+function conflictRisks({ object, conflict, before, after }: Planned): readonly Risk[] {
+  // The server also reports fields whose values stay the same, such as empty ones. These are only counted.
+  const changedKeys = diff(before, after).flatMap(({ path }) =>
+    path.filter((key) => typeof key === 'string'),
+  );
   const byManager = Map.groupBy(
     conflict?.causes ?? [],
     ({ message }) => /"([^"]*)"/.exec(message)?.[1] ?? message,
   );
   return [...byManager].map(([manager, causes]): Risk => {
-    const values = { object: objectLabel(object), fields: causes.map(({ field }) => field) };
+    const all = causes.map(({ field }) => field);
+    const changed = all.filter((field) => changedKeys.some((key) => field.endsWith(`.${key}`)));
+    const fields = changed.length > 0 ? changed : all;
+    const values = { object: objectLabel(object), fields, count: all.length };
     // For the server, our patches and our applies come from two managers.
     return manager === FIELD_MANAGER
       ? { code: 'overwrites-change', ...values }

@@ -13,6 +13,7 @@ export async function holdRollout(deps: ConfirmDeps, arg?: unknown): Promise<voi
     operation: { type: 'hold', set },
     message: (place) => vscode.l10n.t('Hold the rollout of StatefulSet {0} in {1}?', set.name, place),
     action: vscode.l10n.t('Hold'),
+    knownPaths: ['spec.updateStrategy.rollingUpdate'],
   });
 }
 

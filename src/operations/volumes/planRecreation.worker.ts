@@ -4,9 +4,12 @@ import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { stepObject, type AnySet, type SetItem, offsetIn } from '../../plans/model/item.ts';
 import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
-import { bytes } from '../../plans/steps/growClaim.worker.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
-import { tryCreation, type RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
+import {
+  tryCreation,
+  type RecreateSetStep,
+  replaceableFields,
+} from '../../plans/steps/recreateSet.worker.ts';
 import { rolloutOf } from '../rollout/planRollout.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import { invalidError } from '../../plans/model/errors.ts';
@@ -132,23 +135,4 @@ function assertNoScaleDownBetween(snapshot: Snapshot, set: SetItem, wanted: Spec
     l10n.t('{0} is scaling down, and Parallel would finish that before {1} changes.', set.name, changed),
     l10n.t('Change {0} first, and podManagementPolicy afterward.', changed),
   );
-}
-
-/** Returns the replaceable fields, with the server's defaults filled in. */
-function replaceableFields(spec: Spec): Record<(typeof REPLACEABLE)[number], unknown> {
-  return {
-    serviceName: spec.serviceName ?? '',
-    podManagementPolicy: spec.podManagementPolicy ?? 'OrderedReady',
-    volumeClaimTemplates: (spec.volumeClaimTemplates ?? []).map(({ metadata = {}, spec: claim = {} }) => {
-      const resources = [claim.resources?.requests, claim.resources?.limits].map((amounts) =>
-        bytes(amounts?.storage),
-      );
-      return [
-        metadata.name,
-        metadata.labels ?? {},
-        metadata.annotations ?? {},
-        { volumeMode: 'Filesystem', ...claim, resources },
-      ];
-    }),
-  };
 }

@@ -29,7 +29,7 @@ export const availabilityRiskTypes = {
     message: ({ kind, set, isTemporary }) =>
       isTemporary
         ? l10n.t('{0} {1} will have no ready pod until a new one has started.', kind, set)
-        : l10n.t('{0} {1} will have no ready pod.', kind, set),
+        : l10n.t('No pod of {0} will be ready.', set),
   }),
   majority: defineRisk<Quorum>({
     meaning: 'Half or fewer of the members of a quorum system, such as ZooKeeper or etcd, stay ready',

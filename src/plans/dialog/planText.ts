@@ -91,7 +91,9 @@ export function effectLines(
     action: DescribedEffect['action'],
     format: (objects: string) => string,
   ): readonly string[] => {
-    const objects = shown.filter((effect) => effect.action === action && isCertain(effect));
+    const objects = shown.filter(
+      (effect) => effect.action === action && !isChange(effect) && isCertain(effect),
+    );
     return objects.length > 0 ? [format(textOf(objects))] : [];
   };
   const isNews = ({ path }: FieldChange): boolean =>

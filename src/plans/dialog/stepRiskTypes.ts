@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { objectsText, namesText } from '../model/changeText.ts';
 import { type Objects, defineRisk, type Names, sentences } from './riskType.ts';
 import type { ObjectRef } from '../model/refs.ts';
+import { listText } from '../../base/listText.ts';
 
 interface EmptyVolume {
   readonly pod: string;
@@ -39,13 +40,18 @@ export const stepRiskTypes = {
     level: 'availability',
     message: ({ finding }) => finding,
   }),
-  conflict: defineRisk<{ object: string; manager: string; fields: Names }>({
+  conflict: defineRisk<{ object: string; manager: string; fields: Names; count: number }>({
     meaning: 'A manifest takes over the fields of another tool',
     level: 'data',
     rank: () => 3,
     headline: () => l10n.t('Fields of another tool will be overwritten.'),
-    message: ({ object, manager, fields }) =>
-      l10n.t('Takes over fields of {0} from {1}: {2}.', object, manager, namesText(fields, Infinity)),
+    message: ({ object, manager, fields, count }) =>
+      l10n.t(
+        'Takes over fields of {0} from {1}: {2}.',
+        object,
+        manager,
+        listText(fields, count - fields.length),
+      ),
   }),
   'overwrites-change': defineRisk<{ object: string; fields: Names }>({
     meaning: 'A manifest undoes an earlier operation, such as Scale',

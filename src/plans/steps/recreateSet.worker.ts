@@ -217,7 +217,8 @@ async function createNew(client: Client, object: StepObject, saved: SavedSet): P
   const { spec = {}, metadata = {} } = definitionOf(saved);
   if (!isHalfDone(live, saved)) {
     // The response to the last request may have been lost.
-    if (isSameStorage(live, definitionOf(saved))) return true;
+    const isSame = isSameJson(replaceableFields(live.spec), replaceableFields(spec));
+    if (isSame && isSameJson(live.spec?.selector, spec.selector)) return true;
     const message = l10n.t('StatefulSet {0} was re-created by someone else in the meantime.', object.name);
     throw new UserError({
       code: 'conflict',
@@ -241,22 +242,23 @@ async function createNew(client: Client, object: StepObject, saved: SavedSet): P
   return true;
 }
 
-function isSameStorage(a: AnySet, b: AnySet): boolean {
-  const immutable = ({
-    spec: {
-      selector,
-      serviceName = '',
-      podManagementPolicy = 'OrderedReady',
-      volumeClaimTemplates = [],
-    } = {},
-  }: AnySet) => [
-    [selector, serviceName, podManagementPolicy],
-    volumeClaimTemplates.map((one) => [
-      one.metadata?.name,
-      String(bytes(one.spec?.resources?.requests?.storage)),
-    ]),
-  ];
-  return isSameJson(immutable(a), immutable(b));
+/** Returns the replaceable fields, with the server's defaults filled in. */
+export function replaceableFields(spec: AnySet['spec'] = {}): Record<(typeof REPLACEABLE)[number], unknown> {
+  return {
+    serviceName: spec.serviceName ?? '',
+    podManagementPolicy: spec.podManagementPolicy ?? 'OrderedReady',
+    volumeClaimTemplates: (spec.volumeClaimTemplates ?? []).map(({ metadata = {}, spec: claim = {} }) => {
+      const resources = [claim.resources?.requests, claim.resources?.limits].map((amounts) =>
+        bytes(amounts?.storage),
+      );
+      return [
+        metadata.name,
+        metadata.labels ?? {},
+        metadata.annotations ?? {},
+        { volumeMode: 'Filesystem', ...claim, resources },
+      ];
+    }),
+  };
 }
 
 /**

@@ -157,7 +157,7 @@ test('a held rollout still holds after Grow Volumes', async () => {
   const [{ text }] = await answering(['2Mi', 'Grow and Re-create held'], () =>
     growVolumes(deps, setRow(set)),
   );
-  assert.match(text, /^Will be re-created: StatefulSet held$/m);
+  assert.match(text, /re-create StatefulSet held/);
   assert.match(fake.texts('information').join(), /^Grew the volumes of held to 2Mi\./);
   const grown = await here.ready('held');
   assert.notEqual(grown.uid, set.uid);

@@ -98,7 +98,7 @@ test('a lost quorum is worse than a blocked pod, a conflict, or claims whose vol
       areVolumesRetained: true,
       areVolumesKnown: true,
     },
-    { code: 'conflict', object: 'db', manager: 'helm', fields: [] },
+    { code: 'conflict', object: 'db', manager: 'helm', fields: [], count: 0 },
     { code: 'excluded', set: 'agent', nodes: ['n1'] },
     { code: 'majority', set: 'db', ready: 1, members: 3, peers: [] },
   ]);

@@ -277,6 +277,6 @@ describe('Apply', { concurrency: 4 }, () => {
     await apply(
       here.manifest('owned', { whenScaled: 'Delete', spec: { serviceName: 'other', replicas: undefined } }),
     );
-    await assert.rejects(deploy({ serviceName: 'other' }), /conflict with "kube-sets".*\.spec\.replicas/);
+    await assert.rejects(deploy({ serviceName: 'other' }), /subresource "scale".*\.spec\.replicas/s);
   });
 });

@@ -19,8 +19,12 @@ import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { permissionOn } from '../../plans/steps/helpers/permissions.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import type { NewClaim } from '../../plans/dialog/stepRiskTypes.ts';
 
 type Template = Json<V1PersistentVolumeClaim>;
+
+/** A risk of a new claim, or its contents. */
+type Finding = Risk | NewClaim;
 
 /** The ordinal whose claims are replaced. */
 interface Member {
@@ -61,8 +65,7 @@ export async function planReplaceVolume(
   ];
   const mayBeLost = force || !pod?.isScheduled;
   const risks = [
-    ...newClaims.flat(),
-    ...dataRisks(member),
+    ...dataRisks(member, newClaims.flat()),
     ...(mayBeLost ? claimsInSamePlace(member, claims) : []),
   ];
   return combined([{ steps: [], risks }, ...before, { steps }]);
@@ -155,7 +158,7 @@ async function keepVolume(snapshot: Snapshot, claim: Item, volume: Item | undefi
 }
 
 /** Finds out what the controller makes of the claim template today. */
-async function checkNewClaim(snapshot: Snapshot, member: Member, claim: Item): Promise<readonly Risk[]> {
+async function checkNewClaim(snapshot: Snapshot, member: Member, claim: Item): Promise<Finding[]> {
   const { spec = {} } = member.templates.get(claim.name) ?? {};
   const { spec: old = {} } = claim.raw as Template;
   const oldClass = old.storageClassName ?? '';
@@ -193,7 +196,7 @@ async function checkNewVolume(
   member: Member,
   claim: Item,
   name: string,
-): Promise<Risk> {
+): Promise<Finding> {
   const { spec = {} } = member.templates.get(claim.name) ?? {};
   const { storage } = await typedClients(client, { signal });
   const found = name && (await ifExists(storage.readStorageClass({ name })).catch(ifForbidden(null)));
@@ -201,10 +204,12 @@ async function checkNewVolume(
   // Provisioners reject claims that have a selector.
   if (isStatic || spec.selector) return { code: 'no-provisioner', pod: member.name, claim: claim.name };
   const source = spec.dataSourceRef ?? spec.dataSource;
-  return { code: 'new-claim', claim: claim.name, source, unreadClass: found ? undefined : name };
+  return { claim: claim.name, source, unreadClass: found ? undefined : name };
 }
 
-function* dataRisks({ model, set, name, pod, hasReadyPeer }: Member): Iterable<Risk> {
+function* dataRisks({ model, set, name, pod, hasReadyPeer }: Member, findings: Finding[]): Iterable<Risk> {
+  yield* findings.filter((finding) => 'code' in finding);
+  const claims = findings.filter((finding): finding is NewClaim => !('code' in finding));
   const names = { pod: name, set: set.name };
   const isAlone = !hasReadyPeer && set.raw.spec?.replicas === 1;
   const membership = membershipOf(set.raw);
@@ -212,7 +217,7 @@ function* dataRisks({ model, set, name, pod, hasReadyPeer }: Member): Iterable<R
     title: membership.server.facts.title,
     isCertain: membership.isCertain,
   };
-  yield { code: 'empty-volume', ...names, isAlone, ...separate };
+  yield { code: 'empty-volume', ...names, claims, isAlone, ...separate };
   if (!hasReadyPeer && !isAlone) yield { code: 'no-peer', ...names };
   if (isServing(model, pod)) yield { code: 'volume-works', pod: name };
 }

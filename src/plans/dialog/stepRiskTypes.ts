@@ -4,7 +4,10 @@ import { type Objects, defineRisk, type Names, sentences } from './riskType.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import { listText } from '../../base/listText.ts';
 
+export type NewClaim = { claim: string; source?: Partial<ObjectRef>; unreadClass?: string };
+
 interface EmptyVolume {
+  readonly claims: readonly NewClaim[];
   readonly pod: string;
   readonly set: string;
   readonly isAlone: boolean;
@@ -154,24 +157,6 @@ export const stepRiskTypes = {
         claim,
       ),
   }),
-  'new-claim': defineRisk<{ claim: string; source?: Partial<ObjectRef>; unreadClass?: string }>({
-    meaning: 'What the new claim of _Replace Volume_ contains',
-    level: 'data',
-    message: ({ claim, source, unreadClass }) => {
-      if (source)
-        return l10n.t(
-          'The new claim {0} starts with the data of {1}.',
-          claim,
-          `${source.kind} ${source.name}`,
-        );
-      if (unreadClass === undefined) return l10n.t('The new claim {0} starts empty.', claim);
-      return l10n.t(
-        "Couldn't check whether the new claim {0} gets an empty volume: no permission to read storage class {1}.",
-        claim,
-        unreadClass,
-      );
-    },
-  }),
   'claim-differs': defineRisk<{ claim: string; field: 'size' | 'class'; from: string; to: string }>({
     meaning: 'The new claim of _Replace Volume_ is smaller, or has another storage class',
     level: 'data',
@@ -188,30 +173,7 @@ export const stepRiskTypes = {
   'empty-volume': defineRisk<EmptyVolume>({
     meaning: 'After _Replace Volume_, a pod needs its data from peers or a backup',
     level: 'data',
-    message: ({ pod, set, isAlone, title, isCertain }) => {
-      if (isAlone)
-        return l10n.t(
-          '{0} is the only pod of {1}, and starts without the data of its old volume. Restore a backup.',
-          pod,
-          set,
-        );
-      if (title === undefined)
-        return l10n.t(
-          "{0} must get its data back from its peers. Kubernetes doesn't copy data between pods.",
-          pod,
-        );
-      return isCertain
-        ? l10n.t(
-            '{0} is a separate {1} server, so no other pod has its data. Only a backup can restore it.',
-            pod,
-            title,
-          )
-        : l10n.t(
-            'Unless a script or file sets up replication, {0} is a separate {1} server, and only a backup can restore its data.',
-            pod,
-            title,
-          );
-    },
+    message: (risk) => sentences(...risk.claims.map(contentsText), recoveryText(risk)),
   }),
   'no-peer': defineRisk<{ pod: string; set: string }>({
     meaning: '_Replace Volume_ finds no other ready pod',
@@ -288,3 +250,39 @@ export const stepRiskTypes = {
       l10n.t('Programs in its terminal are killed, and files outside persistent volumes are lost.'),
   }),
 };
+
+function contentsText({ claim, source, unreadClass }: NewClaim): string {
+  if (source)
+    return l10n.t('The new claim {0} starts with the data of {1}.', claim, `${source.kind} ${source.name}`);
+  if (unreadClass === undefined) return l10n.t('The new claim {0} starts empty.', claim);
+  return l10n.t(
+    "Couldn't check whether the new claim {0} gets an empty volume: no permission to read storage class {1}.",
+    claim,
+    unreadClass,
+  );
+}
+
+function recoveryText({ pod, set, isAlone, title, isCertain }: EmptyVolume): string {
+  if (isAlone)
+    return l10n.t(
+      '{0} is the only pod of {1}, and starts without the data of its old volume. Restore a backup.',
+      pod,
+      set,
+    );
+  if (title === undefined)
+    return l10n.t(
+      "{0} must get its data back from its peers. Kubernetes doesn't copy data between pods.",
+      pod,
+    );
+  return isCertain
+    ? l10n.t(
+        '{0} is a separate {1} server, so no other pod has its data. Only a backup can restore it.',
+        pod,
+        title,
+      )
+    : l10n.t(
+        'Unless a script or file sets up replication, {0} is a separate {1} server, and only a backup can restore its data.',
+        pod,
+        title,
+      );
+}

@@ -238,8 +238,11 @@ function votingSystem({ raw }: SetItem): string | undefined {
 /** Returns the other sets that may vote with this one, such as an arbiter, and that keep a ready pod. */
 function votingPeers(model: Model, set: SetItem): readonly Item[] {
   const instanceOf = ({ labels }: SetItem) => labels['app.kubernetes.io/instance'];
+  // MongoDB keeps its members in its data. Other systems list them, unless a release's files do.
+  const mayBeListed = ({ name }: SetItem) =>
+    votingSystem(set) === 'mongodb' || instanceOf(set) || JSON.stringify(set.raw.spec).includes(`${name}-`);
   return model.sets
-    .filter((other) => other.uid !== set.uid && other.namespace === set.namespace)
+    .filter((other) => other.uid !== set.uid && other.namespace === set.namespace && mayBeListed(other))
     .filter((other) => instanceOf(other) === instanceOf(set) && votingSystem(other) === votingSystem(set))
     .filter((other) => readyPods(model, (pod) => controllerOf(pod)?.uid === other.uid).fewest > 0);
 }

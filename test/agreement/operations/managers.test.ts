@@ -166,7 +166,7 @@ interface Case {
 }
 
 const reverts = /^Managed by Helm release shop\d+\. Its next deployment may undo this change or need/;
-const noLine = /^$/;
+const noLine = /^Managed by Helm release \w+\.$/;
 
 const cases: Readonly<Record<string, Case>> = {
   Scale: { run: ({ set }) => perform(worker, { type: 'scale', set, replicas: 0 }), advice: reverts },
@@ -240,7 +240,6 @@ suite('Helm', { concurrency: 4 }, () => {
         const claim = await here.uid('pvc', `data-${release.name}-0`);
         const plan = await one.run(release);
         assert.match(messageOf(plan, 'managed'), one.advice);
-        assert.equal(messageOf(plan, 'breaks-deploy'), '');
         await deploy(release, ...(title === 'Scale' ? ['--force-conflicts'] : []));
         await release.assertDeployed(values, one.held);
         assert.equal(await here.uid('pvc', `data-${release.name}-0`), claim);
@@ -351,10 +350,10 @@ test('a set that an operator owns', async (t) => {
     ['Delete Pod', { type: 'deletePods', pods: [{ namespace, name: 'main-0' }] }],
   ];
   for (const [title, operation] of allowed) {
-    await t.test(`${title} works without a warning`, async () => {
+    await t.test(`${title} works with a remark`, async () => {
       const uid = await here.uid('pod', 'main-0');
       const plan = await perform(worker, operation);
-      assert.deepEqual(codesOf(plan), []);
+      assert.deepEqual(codesOf(plan), ['managed']);
       await here.gone('pod', 'main-0', uid);
       await here.runs('main', ['db:2', 'db:2']);
     });

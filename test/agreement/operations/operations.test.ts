@@ -172,7 +172,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
       const orphan = { ...inIt, namespace: 'not-there-at-all', text: statefulSet('db', 0) };
       const refused = await planWith(client, applying('default', orphan));
       assert.deepEqual(riskCodes(refused), ['rejected']);
-      assert.equal(refused.risks[0]?.objects?.[0]?.name, 'not-there-at-all');
+      assert.match(refused.risks[0]?.message ?? '', /not-there-at-all/);
     } finally {
       await cluster.must(['delete', 'namespace', name, '--wait=false', '--ignore-not-found']);
     }

@@ -1,4 +1,3 @@
-import type { Operation } from '../../../src/operations/operation.ts';
 import { availabilityOf, effectsOf } from '../../../src/plans/simulation/effects.ts';
 import { itemOf, stepObject, types, type Item } from '../../../src/plans/model/item.ts';
 import type { ClusterState } from '../../../src/plans/model/model.ts';
@@ -67,26 +66,19 @@ export function statefulSet({
   return [set, ...members.flat()];
 }
 
-type Change = (set: Item) => { readonly operation: Operation; readonly step: Step };
+type Change = (set: Item) => Step;
 
-export function patch(type: Operation['type'], spec: object): Change {
-  // Risks depend only on the type of these operations.
-  return (set) => ({
-    operation: { type } as Operation,
-    step: { type: 'patch', object: stepObject(set), patch: { spec } },
-  });
+export function patch(spec: object): Change {
+  return (set) => ({ type: 'patch', object: stepObject(set), patch: { spec } });
 }
 
-export const scale = (replicas: number): Change => patch('scale', { replicas });
+export const scale = (replicas: number): Change => patch({ replicas });
 
-export const restart = patch('restart', {
+export const restart = patch({
   template: { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': 'now' } } },
 });
 
-export const remove: Change = (set) => ({
-  operation: { type: 'delete', objects: [], namespace: 'shop', keep: 'data' },
-  step: { type: 'delete', object: stepObject(set) },
-});
+export const remove: Change = (set) => ({ type: 'delete', object: stepObject(set) });
 
 /** Predicts a change of the first item. */
 export function predicted(
@@ -94,8 +86,7 @@ export function predicted(
   change: Change,
   more: Partial<ClusterState> = {},
 ): Plan {
-  const { operation, step } = change(items[0]);
-  const steps = [step];
+  const steps = [change(items[0])];
   const state = {
     items: new Map(items.map((one) => [one.uid, one])),
     nodes: new Map(),
@@ -109,11 +100,16 @@ export function predicted(
   const outcome = simulate(state, steps);
   const { model, rollouts } = outcome;
   const [effects, availability] = [effectsOf(outcome), availabilityOf(outcome)];
-  const simulated = { model, rollouts, operation, steps };
+  const simulated = { model, rollouts, steps };
   const related = { operators: new Map(), neighbors: [] };
   const externalDeletions = findExternalDeletions(simulated, related.operators);
   const prediction = { ...simulated, effects, availability, claimUsers: [], related, externalDeletions };
-  return planWith({ steps, effects: describeEffects(effects), availability, risks: describeRisks(risksOf(prediction)) });
+  return planWith({
+    steps,
+    effects: describeEffects(effects),
+    availability,
+    risks: describeRisks(risksOf(prediction)),
+  });
 }
 
 export const codesOf = ({ risks }: Plan): readonly string[] => risks.map(({ code }) => code);

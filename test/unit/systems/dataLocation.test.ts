@@ -120,7 +120,7 @@ describe('the linter and the plan of a restart agree', () => {
 });
 
 describe('a changed template', () => {
-  const changeTo = (containers: object) => patch('apply', { template: templateOf(containers) });
+  const changeTo = (containers: object) => patch({ template: templateOf(containers) });
   const postgres = container('postgres:17', `data:${PG}/data`);
   const plain = app('data:/data');
   const sidecar = container('backup:1', 'data:/source', { name: 'side' });
@@ -229,16 +229,13 @@ describe('a changed template', () => {
       { spec, status: { currentRevision: 'old', updateRevision: 'next' } },
     );
     const old = pod(set, 'db-0', { nodeName: 'n1', containers: [app('a:/data')], volumes });
-    assert.equal(dataRisks([set, old, item('Claim', 'a')], patch('apply', partition(0))), 'data-unmounted');
-    assert.equal(dataRisks([set, old, item('Claim', 'a')], patch('hold', partition(2))), '');
+    assert.equal(dataRisks([set, old, item('Claim', 'a')], patch(partition(0))), 'data-unmounted');
+    assert.equal(dataRisks([set, old, item('Claim', 'a')], patch(partition(2))), '');
   });
 
   test('a new claim template hides the volume of the same name', () => {
     const volumeClaimTemplates = ['data', 'a'].map((name) => ({ metadata: { name } }));
-    assert.equal(
-      dataRisks(world(app('a:/data')), patch('apply', { volumeClaimTemplates })),
-      'data-unmounted',
-    );
+    assert.equal(dataRisks(world(app('a:/data')), patch({ volumeClaimTemplates })), 'data-unmounted');
   });
 
   test('a container that keeps crashing has no files to lose', () => {
@@ -269,8 +266,9 @@ describe('a changed template', () => {
     const settings = item('ConfigMap', 'files', {}, { data: {} });
     const risksOf = (server: object, key: string) =>
       dataRisks([settings, ...world(server)], () => ({
-        ...restart(settings),
-        step: { type: 'patch', object: settings, patch: { data: { [key]: '/new' } } },
+        type: 'patch',
+        object: settings,
+        patch: { data: { [key]: '/new' } },
       }));
     const withAllKeys = { ...postgres, envFrom: [{ configMapRef: { name: 'files' } }] };
     assert.equal(risksOf(withAllKeys, 'PGDATA'), 'data-unmounted?');
@@ -279,7 +277,7 @@ describe('a changed template', () => {
   });
 
   test('shifted ordinals are a risk, unlike scaling down', () => {
-    assert.equal(dataRisks(world(plain), patch('apply', { ordinals: { start: 1 } })), 'data-unmounted');
-    assert.equal(dataRisks(world(plain), patch('scale', { replicas: 1 })), '');
+    assert.equal(dataRisks(world(plain), patch({ ordinals: { start: 1 } })), 'data-unmounted');
+    assert.equal(dataRisks(world(plain), patch({ replicas: 1 })), '');
   });
 });

@@ -39,7 +39,7 @@ test('never hides Retain → Delete behind other fields', () => {
     template: templateWith(...Array.from({ length: 5 }, () => ({ image: `app:${version}` }))),
     persistentVolumeClaimRetentionPolicy: { whenDeleted: policy, whenScaled: policy },
   });
-  const plan = predicted(statefulSet({ spec: spec(1, 'Retain') }), patch('apply', spec(2, 'Delete')));
+  const plan = predicted(statefulSet({ spec: spec(1, 'Retain') }), patch(spec(2, 'Delete')));
   const [data = [], ...others] = summaryOf(plan);
   assert.match(data.join('\n'), /whenDeleted: Delete.*\n.*whenScaled: Delete/);
   assert.match(

@@ -16,7 +16,8 @@ function custom(group: string, kind: string, name: string, metadata: object = {}
 function claimsOfRisk(code: string) {
   return (...args: Parameters<typeof predicted>): readonly string[] => {
     const risks = predicted(...args).risks.filter((risk) => risk.code === code);
-    for (const risk of risks) assert.partialDeepStrictEqual(risk, { level: 'data', areVolumesRetained: false });
+    for (const risk of risks)
+      assert.partialDeepStrictEqual(risk, { level: 'data', areVolumesRetained: false });
     return risks.flatMap(({ objects = [] }) => objects.map(({ name }) => name));
   };
 }
@@ -57,10 +58,10 @@ test('a custom resource that only describes a deleted set is no risk', () => {
 
 test('a changed custom resource is dangerous if claims belong to it, or may do so', () => {
   const resource = custom('example.com', 'Search', 'db', {}, { count: 3 });
-  const change = patch('apply', { count: 2 });
+  const change = patch({ count: 2 });
   const owning = [resource, ...statefulSet({ metadata: ownedBy(resource) }), item('Claim', 'other')] as const;
   assert.deepEqual([atRisk(owning, change), unknown(owning, change)], [ALL, []]);
-  assert.deepEqual(codesOf(predicted(owning, patch('apply', { count: 3 }))), []);
+  assert.deepEqual(codesOf(predicted(owning, patch({ count: 3 }))), []);
   assert.deepEqual(unknown([resource, ...statefulSet()], change), ALL);
   assert.equal(headlineOf(predicted([resource], change)), undefined);
   const unchecked = [{ resource: 'persistentvolumeclaims', namespace: 'shop', isForbidden: true }];
@@ -114,7 +115,5 @@ test('a changed autoscaler puts the claims above its minimum at risk', () => {
     { spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 3 } },
   );
   const set = statefulSet({ spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } } });
-  assert.deepEqual(atRisk([autoscaler, ...set], patch('apply', { metrics: [{ type: 'Resource' }] })), [
-    'data-db-2',
-  ]);
+  assert.deepEqual(atRisk([autoscaler, ...set], patch({ metrics: [{ type: 'Resource' }] })), ['data-db-2']);
 });

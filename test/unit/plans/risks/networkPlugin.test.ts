@@ -22,7 +22,7 @@ test("warns even if pods or nodes can't be listed", () => {
   const unchecked = [{ resource: 'pods', namespace: 'shop' }];
   assert.deepEqual(codesOf(predicted([set], remove)), []);
   assert.ok(codesOf(predicted([set], remove, { unchecked })).includes('network-plugin'));
-  const select = patch('edit', { template: { spec: { nodeSelector: { cni: 'on' } } } });
+  const select = patch({ template: { spec: { nodeSelector: { cni: 'on' } } } });
   const nodes = new Map([['n1', node('n1')]]);
   assert.ok(codesOf(predicted([set], select, { unchecked, nodes })).includes('network-plugin'));
   const withoutNodes = { unchecked: [{ resource: 'nodes', namespace: undefined }] };

@@ -26,8 +26,8 @@ function managed(metadata: object, change: typeof restart): string {
 const ownedBy = (apiVersion: string, kind: string): object => ({
   ownerReferences: [{ apiVersion, kind, name: 'main', uid: 'owner', controller: true }],
 });
-const hold = patch('hold', { updateStrategy: { rollingUpdate: { partition: 3 } } });
-const rollBack = patch('rollBack', { template: templateWith({ image: 'app:0' }) });
+const hold = patch({ updateStrategy: { rollingUpdate: { partition: 3 } } });
+const rollBack = patch({ template: templateWith({ image: 'app:0' }) });
 
 test('names no manager for a set that has none', () => {
   assert.equal(managed({}, scale(5)), '');
@@ -56,7 +56,7 @@ test('refuses changes that an operator would revert, but allows a restart', () =
   for (const change of [scale(5), hold, rollBack, remove])
     assert.match(managed(unknown, change), /^refusal: Managed by Database main\..* the Database instead\.$/);
   assert.match(managed(unknown, restart), /^other: .* may replace pods/);
-  const discard = patch('discard', { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } });
+  const discard = patch({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } });
   assert.match(managed(unknown, discard), /^other: /);
 });
 
@@ -95,7 +95,7 @@ test('warns of the loss of a released volume that gets the reclaim policy Delete
   const released = { spec: { persistentVolumeReclaimPolicy: 'Retain' }, status: { phase: 'Released' } };
   const plan = predicted(
     [item('Volume', 'pv', {}, released)],
-    patch('apply', { persistentVolumeReclaimPolicy: 'Delete' }),
+    patch({ persistentVolumeReclaimPolicy: 'Delete' }),
   );
   assert.deepEqual(summaryOf(plan)[0], ['Data loss: PersistentVolume pv will be deleted.']);
 });
@@ -112,7 +112,7 @@ test("warns if a cluster-scoped object may own data that can't be listed", () =>
 test("warns if the nodes that a DaemonSet's new selector excludes can't be listed", () => {
   const set = item('DaemonSet', 'agent', {}, { spec: { template: templateWith({ image: 'agent:1' }) } });
   const unchecked = [{ resource: 'nodes', namespace: undefined, isForbidden: true }];
-  const change = patch('apply', { template: { spec: { nodeSelector: { gpu: 'yes' } } } });
+  const change = patch({ template: { spec: { nodeSelector: { gpu: 'yes' } } } });
   assert.partialDeepStrictEqual(predicted([set], change, { unchecked }).risks, [
     { code: 'unchecked', level: 'availability' },
   ]);
@@ -122,7 +122,7 @@ test("doesn't mistake other fields of a DaemonSet for its placement", () => {
   const template = { metadata: {}, ...templateWith({ image: 'agent:1' }) };
   const set = item('DaemonSet', 'agent', {}, { spec: { template } });
   const unchecked = [{ resource: 'nodes', namespace: undefined, isForbidden: true }];
-  const change = patch('apply', { template: { metadata: { annotations: { 'cpu-affinity': 'on' } } } });
+  const change = patch({ template: { metadata: { annotations: { 'cpu-affinity': 'on' } } } });
   assert.partialDeepStrictEqual(predicted([set], change, { unchecked }).risks, [
     { code: 'unchecked', level: 'detail' },
   ]);
@@ -167,4 +167,15 @@ test('warns that a manager deletes the new claims when it reverts scaling up', (
 test("doesn't take the finalizers of other projects for those of Kubernetes", () => {
   const finalizers = ['kueue.x-k8s.io/managed', 'kubernetes.io/pvc-protection', 'service.k8s.io/cleanup'];
   assert.deepEqual(item('Pod', 'db-0', { finalizers }).finalizers, ['kueue.x-k8s.io/managed']);
+});
+
+test('swapped variables start a rollout, with its risks', () => {
+  const templateOf = (...names: string[]) =>
+    templateWith({ image: 'mongo:8', env: names.map((name) => ({ name })) });
+  const plan = predicted(
+    statefulSet({ spec: { template: templateOf('A', 'B') } }),
+    patch({ template: templateOf('B', 'A') }),
+  );
+  assert.equal(plan.effects.filter(({ action }) => action === 'recreate').length, 3);
+  assert.deepEqual(codesOf(plan), ['container-files']);
 });

@@ -122,9 +122,6 @@ test('ends although Kubernetes 1.37 creates a missing pod from the old revision,
 test("doesn't replace pods for a template that differs only in the order of its keys", () => {
   const template = (toleration: object) => ({ spec: { tolerations: [toleration] } });
   const items = statefulSet({ spec: { template: template({ key: 'a', effect: 'NoSchedule' }) } });
-  const plan = predicted(
-    items,
-    patch('rollBack', { template: template({ effect: 'NoSchedule', key: 'a' }) }),
-  );
+  const plan = predicted(items, patch({ template: template({ effect: 'NoSchedule', key: 'a' }) }));
   assert.deepEqual(plan.effects, []);
 });

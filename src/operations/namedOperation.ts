@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../base/errors.ts';
+import type { UserError } from '../base/errors.ts';
 import type { Operation } from './operation.ts';
 import { invalidError } from '../plans/model/errors.ts';
 

@@ -1,4 +1,4 @@
-import { Client } from '../kube/client.ts';
+import type { Client } from '../kube/client.ts';
 import type { Draft } from '../plans/draft.worker.ts';
 import { type RunnablePlan, completePlan } from '../plans/plan.worker.ts';
 import { Snapshot } from '../plans/preflight/snapshot.worker.ts';

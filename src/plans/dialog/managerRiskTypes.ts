@@ -60,11 +60,11 @@ export const managerRiskTypes = {
             volumesText(risk),
           ),
   }),
-  managed: defineRisk<Managed & { state: OperatorState | undefined }>({
+  managed: defineRisk<Managed & { state?: OperatorState }>({
     meaning: 'A [manager](plans.md#managers) may undo the change, or fail because of it',
     level: ({ manager, action }) =>
       action === 'replacePods' && manager.type !== 'operator' ? 'detail' : 'other',
-    message: ({ manager, action, state }) => managedText(manager, action, state),
+    message: managedText,
   }),
 };
 
@@ -96,7 +96,7 @@ export function managerName(manager: Managed['manager']): string {
   return manager.type === 'kubectl' ? 'kubectl apply --server-side' : managerText(manager);
 }
 
-function managedText(manager: Managed['manager'], action: Managed['action'], state?: OperatorState): string {
+function managedText({ manager, action, state }: Managed & { state?: OperatorState }): string {
   const name = managerName(manager);
   if (action === 'replacePods')
     return sentences(

@@ -168,7 +168,7 @@ export function itemOf(itemType: Type, raw: RawObject): Item {
 
 function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
   const { nodeName, terminationGracePeriodSeconds: seconds } = spec;
-  const ready = status.conditions?.find(({ type }) => type === 'Ready');
+  const ready = status.conditions?.find(({ type }) => type === 'Ready') ?? {};
   const hasRestarted = status.containerStatuses?.some(({ restartCount }) => restartCount);
   return {
     ...item,
@@ -181,10 +181,10 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     // Protobuf lists omit zeros.
     hasGracePeriod: Boolean(item.isTerminating ? metadata?.deletionGracePeriodSeconds : seconds),
     isScheduled: Boolean(nodeName),
-    isReady: status.phase === 'Running' && ready?.status === 'True',
-    readySince: new Date(ready?.lastTransitionTime ?? 0).getTime(),
-    failures: ready?.status === 'True' ? [] : failuresOf({ metadata, spec, status }),
-    unsettled: ready?.status !== 'True' || hasRestarted ? { metadata, spec, status } : undefined,
+    isReady: status.phase === 'Running' && ready.status === 'True',
+    readySince: new Date(ready.lastTransitionTime ?? 0).getTime(),
+    failures: ready.status === 'True' ? [] : failuresOf({ metadata, spec, status }),
+    unsettled: ready.status !== 'True' || hasRestarted ? { metadata, spec, status } : undefined,
   };
 }
 

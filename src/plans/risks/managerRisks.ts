@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
 import { isSet, nameKey, type AnySet, type Item } from '../model/item.ts';
-import type { Model } from '../model/model.ts';
-import type { Fate } from '../model/model.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Prediction } from './prediction.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import type { SimulatedChange } from './relatedObjects.ts';
 import type { Managed } from '../dialog/managerRiskTypes.ts';
+import type { Model } from '../model/model.ts';
+import { type Fate } from '../model/model.ts';
 
 interface ManagedChange extends Managed {
   readonly item: Item;
@@ -84,13 +84,15 @@ export function* managerRisks(prediction: Prediction): Iterable<Risk> {
       yield { code: 'managed', level: 'refusal', message: refusalText(manager, values), objects: [item] };
     } else yield { code: 'managed', manager, action, state };
   }
-  for (const { set } of prediction.rollouts) {
+}
+
+/** Names the managers of the sets of which only pods are replaced. */
+export function* managedPods({ rollouts, steps }: Prediction): Iterable<Risk> {
+  for (const { set } of rollouts) {
     const manager = managerOf(set.kind, set.raw.metadata);
-    const isChanged = prediction.steps.some(
-      (step) => nameKey(step.object) === nameKey(set) && !isRestart(step),
-    );
+    const isChanged = steps.some((step) => nameKey(step.object) === nameKey(set) && !isRestart(step));
     if (manager && !isChanged && !set.isTerminating)
-      yield { code: 'managed', manager, action: 'replacePods', state: undefined };
+      yield { code: 'managed', manager, action: 'replacePods' };
   }
 }
 

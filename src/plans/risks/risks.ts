@@ -30,7 +30,7 @@ import { shiftedOrdinals, unmountedVolumes, reconfiguredDirectories } from './un
 import { lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import { networkRisks } from './networkRisks.ts';
 import type { Prediction } from './prediction.ts';
-import { managerRisks } from './managerRisks.ts';
+import { managerRisks, managedPods } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
 import { isUnchecked, volumeOf, type Model, reclaimPolicyOf } from '../model/model.ts';
 import { lacksClaims } from '../simulation/statefulSetController.ts';
@@ -78,6 +78,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   outdatedPods,
   staleEnvironment,
   managerRisks,
+  managedPods,
   autoscalers,
   uncheckedPods,
   uncheckedKinds,

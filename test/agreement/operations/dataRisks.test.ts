@@ -188,8 +188,8 @@ test("doesn't delete a retained claim that comes back into use while the dialog 
 /** Stores a set as Grow Volumes does before it deletes the set. */
 async function interruptedGrowth(set: SetRef): Promise<SavedSet> {
   const client = await clientOf(cluster.kubeconfig);
-const { steps } = await planWith(client, { type: 'grow', set, template: 'data', size: '2Mi' });
-client.dispose();
+  const { steps } = await planWith(client, { type: 'grow', set, template: 'data', size: '2Mi' });
+  client.dispose();
   const { saved } = steps.find((step) => step.type === 'recreateSet') ?? assert.fail();
   await deps.savedSets.update({ saved, isDone: false });
   return saved;

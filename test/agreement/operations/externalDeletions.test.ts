@@ -43,9 +43,9 @@ after(async () => {
 });
 
 function atRisk(plan: Plan, code = 'claims-at-risk'): readonly string[] {
-const risk = riskOf(plan, code);
-assert.partialDeepStrictEqual(risk, { level: 'data', areVolumesRetained: false });
-return (risk.objects ?? []).map(({ name }) => name).sort();
+  const risk = riskOf(plan, code);
+  assert.partialDeepStrictEqual(risk, { level: 'data', areVolumesRetained: false });
+  return (risk.objects ?? []).map(({ name }) => name).sort();
 }
 
 async function volumesOf({ namespace }: Scenario, claims: readonly string[]): Promise<readonly string[]> {
@@ -228,7 +228,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
       retainVolumes: true,
     });
     assert.partialDeepStrictEqual(riskOf(plan, 'claims-at-risk'), { areVolumesRetained: true });
-assert.deepEqual(keptNames(plan), []);
+    assert.deepEqual(keptNames(plan), []);
     for (const name of volumes) {
       await eventually('the volume is released and retained', async () => {
         const volume = JSON.stringify(await here.get('pv', name));

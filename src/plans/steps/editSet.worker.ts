@@ -50,7 +50,8 @@ export function sendEdit(
   signal: AbortSignal | undefined,
 ): Promise<AnySet> {
   const patchOf = (live: RawObject): object => {
-    if (!hasSameFields(before, live, patch)) throw changedError(object);
+    // A re-creation has just compared the old set, and admission may have changed the new one.
+    if (object.uid !== undefined && !hasSameFields(before, live, patch)) throw changedError(object);
     return patch;
   };
   const options = { signal, readsAll: true, isStrategic: false, fieldValidation: 'Strict' } as const;

@@ -121,7 +121,8 @@ export class Observer implements Disposable {
 
   #watch<T>(path: string, onEvent: (type: string, object: T) => void): void {
     const { signal } = this.#abort;
-    this.#api.watch(path, onEvent, signal).catch((error: unknown) => {
+    // By default, the server ends a watch after 30 to 60 minutes.
+    this.#api.watch(`${path}&timeoutSeconds=86400`, onEvent, signal).catch((error: unknown) => {
       if (!signal.aborted) throw error;
     });
   }

@@ -2,7 +2,6 @@ import { ExpiringCache } from '../base/cache.ts';
 import { abortable } from '../base/waiting.ts';
 import { accessReview } from '../kube/api/typedClients.ts';
 import type { Permission } from '../kube/api/types.ts';
-import type { ApplyOutcome } from './model/applyOutcome.ts';
 import { stepObject, type SetItem } from './model/item.ts';
 import type { ObjectRef } from './model/refs.ts';
 import type { Snapshot } from './preflight/snapshot.worker.ts';
@@ -10,15 +9,13 @@ import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import type { PatchStep } from './steps/patch.worker.ts';
 import type { Step } from './steps/table.worker.ts';
 import type { Risk, RiskCode, RefusalCode } from './dialog/riskTypes.ts';
+import type { Plan } from './plan.ts';
 
 /** The part of a plan that is specific to an operation. Everything else follows from the steps. */
-export interface Draft {
+export interface Draft extends Pick<Plan, 'outcomes' | 'debugContainer' | 'greeting'> {
   readonly steps: readonly Step[];
   readonly risks?: readonly Risk[];
   readonly kept?: readonly ObjectRef[];
-  readonly outcomes?: readonly ApplyOutcome[];
-  readonly debugContainer?: string;
-  readonly greeting?: readonly string[];
   /** The one command that does what all `apply` or `evictPod` steps do. */
   readonly command?: KubectlCommand | undefined;
   /** A risk that would only repeat what the user has asked for. */

@@ -106,15 +106,12 @@ export async function assess(
   const effects = effectsOf(outcome);
   const isDeletion = steps.some(({ type }) => type === 'delete');
   const claims = effects.filter((effect) => isDeletion && effect.action === 'delete' && isClaim(effect));
-  const users = [...Map.groupBy(claims, ({ namespace = '' }) => namespace)].map(([namespace, all]) =>
-    workloadsUsing(
-      snapshot.client,
-      namespace,
-      all.map(({ name }) => name),
-      snapshot.signal,
-    ).then((found) => found.map((user) => ({ ...user, namespace }))),
-  );
-  const claimUsers = (await Promise.all(users)).flat();
+  const claimUsers: Prediction['claimUsers'][number][] = [];
+  for (const [namespace, all] of Map.groupBy(claims, (claim) => claim.namespace ?? '')) {
+    const names = all.map(({ name }) => name);
+    const users = await workloadsUsing(snapshot.client, namespace, names, snapshot.signal);
+    claimUsers.push(...users.map((user) => ({ ...user, namespace })));
+  }
   const change = { ...outcome, steps };
   return {
     ...change,

@@ -107,7 +107,7 @@ async function tryRecreation(
   signal: AbortSignal | undefined,
 ): Promise<object | undefined> {
   if (object.uid === saved.set.uid) {
-    await tryRetention(api, { object, claims: [] }, signal);
+    await tryRetention(api, { object, claims: [], keepsPods: true }, signal);
     await sendDeletion(api, { object, orphan: true }, signal);
   }
   const created = await tryCreation(api, object, saved, signal);

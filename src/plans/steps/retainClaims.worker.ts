@@ -36,16 +36,7 @@ export const retainClaimsHandler: StepHandler<RetainClaimsStep> = {
     const set = model.find(object) as SetItem | undefined;
     if (set) simulateRetention(model, set, claims);
   },
-  async dryRun(step, api, signal) {
-    const mutation: AnySet | undefined = await tryRetention(api, step, signal);
-    if (!step.keepsPods || !mutation?.spec?.template) return mutation;
-    throw mutatedError(
-      l10n.t(
-        'Admission also changes the pod template, which would replace the pods of {0}.',
-        step.object.name,
-      ),
-    );
-  },
+  dryRun: (step, api, signal) => tryRetention(api, step, signal),
   async run(step, { client, signal }) {
     await retainClaims(client, step, signal);
   },
@@ -90,14 +81,17 @@ export async function retainClaims(
 /** Tries the writes of {@link retainClaims}, and returns the mutation of the set. `api` must send dry runs. */
 export async function tryRetention(
   api: Api,
-  { object, claims }: Pick<RetainClaimsStep, 'object' | 'claims'>,
+  { object, claims, keepsPods }: Omit<RetainClaimsStep, 'type'>,
   signal: AbortSignal | undefined,
 ): Promise<object | undefined> {
   const set = itemOf(object, await readSame(api, object, signal)) as SetItem;
   const mutation = retainsAll(set.raw) ? undefined : await tryPatch(api, object, RETAINING, { signal });
   assertRetained(set, mutation);
   await detachClaims(api, set, claims, signal);
-  return mutation;
+  if (!keepsPods || !(mutation as AnySet | undefined)?.spec?.template) return mutation;
+  throw mutatedError(
+    l10n.t('Admission also changes the pod template, which would replace the pods of {0}.', set.name),
+  );
 }
 
 export function retainsAll({ spec }: AnySet): boolean {

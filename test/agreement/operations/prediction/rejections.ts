@@ -11,12 +11,23 @@ export async function isRejectedByServer(
   world: World,
   operation: Operation,
 ): Promise<boolean> {
-  if (operation.type === 'delete' && operation.keep === 'pods' && (await mutatesTemplate(cluster, world)))
-    return true;
+  if (patchesBeforeOrphaning(world, operation) && (await mutatesTemplate(cluster, world))) return true;
   const rejections = await Promise.all(dryRuns(cluster, world, operation).map(rejectionOf));
   const byAdmission =
     /denied the request|failed calling webhook|exceeded quota|violates PodSecurity|looking up service account/;
   return rejections.some((rejection) => byAdmission.test(rejection?.message ?? ''));
+}
+
+function patchesBeforeOrphaning({ set }: World, operation: Operation): boolean {
+  if (operation.type === 'delete') return operation.keep === 'pods';
+  const policies = Object.values(set?.spec?.persistentVolumeClaimRetentionPolicy ?? {});
+  return recreates(operation) && policies.includes('Delete');
+}
+
+function recreates(operation: Operation): boolean {
+  if (operation.type === 'apply') return operation.objects.some(({ text }) => text.includes('"other"'));
+  if (operation.type === 'edit') return JSON.stringify(operation.edited).includes('"other"');
+  return operation.type === 'grow';
 }
 
 async function mutatesTemplate({ api }: Cluster, { namespace, set }: World): Promise<boolean> {
@@ -64,9 +75,8 @@ function dryRuns({ api }: Cluster, world: World, operation: Operation): readonly
     case 'replaceVolume':
       return remove([...claims, ...pods]);
     case 'apply':
-      return operation.objects.some(({ text }) => text.includes('"other"')) ? recreate() : patch(sets);
     case 'edit':
-      return JSON.stringify(operation.edited).includes('"other"') ? recreate() : patch(sets);
+      return recreates(operation) ? recreate() : patch(sets);
     case 'grow': {
       // Dry runs don't add up, so one claim asks for the growth of all.
       const growing = claims.filter(

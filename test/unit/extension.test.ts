@@ -55,7 +55,7 @@ const context = (): ExtensionContext =>
   ({
     subscriptions: [],
     workspaceState: { get: () => undefined },
-    globalState: { get: () => undefined },
+    globalState: { get: () => undefined, keys: () => [] },
   }) as unknown as ExtensionContext;
 
 test('exports nothing to other extensions', async () => {

@@ -70,8 +70,7 @@ export const stepRiskTypes = {
         l10n.t('StatefulSet {0} is re-created and adopts its pods, because immutable fields change.', set),
         addsTemplate
           ? l10n.t('No data is copied to the claims of a new template.')
-          : changesTemplate &&
-              l10n.t('Bound claims keep their size and storage class. To change the size, use Grow Volumes.'),
+          : changesTemplate && l10n.t("Bound claims don't change. Only Grow Volumes changes their size."),
       ),
   }),
   'saved-definition': defineRisk<{ set: string; savedAt: number | undefined }>({

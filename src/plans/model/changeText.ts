@@ -26,6 +26,7 @@ export function describeChanges(changes: readonly Change[], kind: string): reado
     const keys = change.path.map((key) => (typeof key === 'string' ? `.${key}` : `[${key.name}]`));
     const path = keys.join('').slice(1);
     if (change.type === 'order') return { path, isReordered: true };
+    if (change.after === undefined) return { path, to: '' };
     const [from, to] = [scalarText(change.before), scalarText(change.after)];
     if (from === undefined || to === undefined || kind === 'Secret' || FREE_TEXT.test(path)) return { path };
     return hasCredential(path, from) || hasCredential(path, to) ? { path } : { path, from, to };
@@ -67,9 +68,9 @@ function fieldText({ path, from, to, isReordered }: FieldChange): string {
     .replace(/^(?:containers|ephemeralContainers)\[([^\]]+)\]\./, '$1: ')
     .replace(/\.spec\.resources\.requests\.storage$/, '');
   if (isReordered) return l10n.t('{0} reordered', name);
+  if (to === '') return l10n.t('{0} removed', name);
   if (from === undefined || to === undefined) return name;
-  if (from === '') return l10n.t('{0} {1} added', name, to);
-  return to === '' ? l10n.t('{0} removed', name) : l10n.t('{0} {1} → {2}', name, from, to);
+  return from === '' ? l10n.t('{0} {1} added', name, to) : l10n.t('{0} {1} → {2}', name, from, to);
 }
 
 /** Lists up to `most` names or ranges, and counts the rest. Four or more consecutive ordinals become a range: `db-0 to db-9`. */

@@ -210,7 +210,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
       },
       60_000,
     );
-    await run(rollBack, 'Revision 2', 'Roll Back');
+    await run(rollBack, 'Revision 2', 'Roll Back and Replace pg-0');
     await successor(broken.metadata.uid);
     await writer.progress();
   });

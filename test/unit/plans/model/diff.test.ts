@@ -65,3 +65,7 @@ test('is empty exactly if the objects are equal', () => {
     }),
   );
 });
+
+test('says that the key of a Secret is removed, without its value', () => {
+  assert.equal(changeText(describeChanges(diff({ data: { key: 'x' } }, {}), 'Secret')), 'data.key removed');
+});

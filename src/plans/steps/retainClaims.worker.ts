@@ -85,10 +85,12 @@ export async function tryRetention(
   signal: AbortSignal | undefined,
 ): Promise<object | undefined> {
   const set = itemOf(object, await readSame(api, object, signal)) as SetItem;
-  const mutation = retainsAll(set.raw) ? undefined : await tryPatch(api, object, RETAINING, { signal });
+  const mutation: AnySet | undefined = retainsAll(set.raw)
+    ? undefined
+    : await tryPatch(api, object, RETAINING, { signal });
   assertRetained(set, mutation);
   await detachClaims(api, set, claims, signal);
-  if (!keepsPods || !(mutation as AnySet | undefined)?.spec?.template) return mutation;
+  if (!keepsPods || !mutation?.spec?.template) return mutation;
   throw mutatedError(
     l10n.t('Admission also changes the pod template, which would replace the pods of {0}.', set.name),
   );

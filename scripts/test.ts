@@ -34,7 +34,7 @@ import {
 import { screen } from '../dev/lib/output.ts';
 import { cache, root } from '../dev/lib/paths.ts';
 import {
-  prepareAgreement,
+  prepareCluster,
   prepareBinaries,
   prepareHost,
   prepareKubelet,
@@ -63,8 +63,8 @@ const long = values.suite === 'long';
 /** The layers of `npm test`, `npm run test:cluster` and `npm run test:long`. The cheapest come first. */
 const suites = {
   default: ['types', 'package', 'lint', 'unit', 'integration'],
-  cluster: ['agreement', 'real-node', 'journeys'],
-  long: ['expressions', 'unit', 'windows', 'agreement', 'real-node', 'journeys', 'systems'],
+  cluster: ['cluster', 'real-node', 'e2e'],
+  long: ['expressions', 'unit', 'windows', 'cluster', 'real-node', 'e2e', 'systems'],
 } as const;
 type LayerName = (typeof suites)[keyof typeof suites][number] | 'desktop';
 
@@ -186,10 +186,10 @@ function testFiles(pattern: string, repeats: (file: string) => boolean): string[
     .sort();
 }
 
-const systemsFile = 'test/agreement/systems/systems.long.test.ts';
+const systemsFile = 'test/cluster/systems/systems.long.test.ts';
 
-/** A long run repeats all agreement tests, because it has another version of Kubernetes. Its long files start first. */
-const agreementFiles = testFiles('test/agreement/**/*.test.ts', () => true)
+/** A long run repeats all cluster tests, because it has another version of Kubernetes. Its long files start first. */
+const clusterFiles = testFiles('test/cluster/**/*.test.ts', () => true)
   .filter((file) => file !== systemsFile)
   .sort((a, b) => Number(isLong(b)) - Number(isLong(a)));
 
@@ -270,10 +270,10 @@ async function integration(): Promise<Counts> {
   return runIntegration({ executable, grep });
 }
 
-async function agreement(): Promise<Counts> {
-  await prepareAgreement(report, { metricsServer: long });
+async function clusterTests(): Promise<Counts> {
+  await prepareCluster(report, { metricsServer: long });
   await requirePackage();
-  const files = agreementFiles.filter((file) => !needsRealNode(file));
+  const files = clusterFiles.filter((file) => !needsRealNode(file));
   const sharing = files.filter((file) => !isExclusive(file));
   return sum(
     await Promise.all([
@@ -287,18 +287,18 @@ async function realNode(): Promise<Counts> {
   await prepareKubelet(report);
   await prepareRealNode(report);
   await requirePackage();
-  return onCluster(agreementFiles.filter(needsRealNode), lanes, realNodeOptions);
+  return onCluster(clusterFiles.filter(needsRealNode), lanes, realNodeOptions);
 }
 
-async function journeys(): Promise<Counts> {
+async function e2e(): Promise<Counts> {
   await prepareWindow(report);
-  await prepareAgreement(report, { metricsServer: long });
+  await prepareCluster(report, { metricsServer: long });
   // With root, the tutorial runs on the real node.
   if (process.platform === 'linux') await ensurePackages(realNodePackages);
   if ((await realNodeSupport()).ok) await prepareRealNode(report);
   await requirePackage();
   // One process runs all journeys, and starts their window and their cluster.
-  return runFiles(['test/journeys/main.ts'], { lanes: [noCluster], limit: 32 * 60_000, live: true });
+  return runFiles(['test/e2e/main.ts'], { lanes: [noCluster], limit: 32 * 60_000, live: true });
 }
 
 async function desktop(): Promise<Counts> {
@@ -342,9 +342,9 @@ const layers: Readonly<Record<LayerName, () => Promise<Counts>>> = {
   expressions,
   unit,
   integration,
-  agreement,
+  cluster: clusterTests,
   'real-node': realNode,
-  journeys,
+  e2e,
   desktop,
   windows,
   systems,

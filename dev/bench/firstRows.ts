@@ -1,6 +1,6 @@
 import { startCluster } from '../cluster/cluster.ts';
-import { statefulSet } from '../../test/journeys/sets.ts';
-import { openWindow } from '../../test/journeys/window.ts';
+import { statefulSet } from '../../test/e2e/sets.ts';
+import { openWindow } from '../../test/e2e/window.ts';
 import { median, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ensureBinaries } from '../cluster/binaries.ts';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
-import { openWindow } from '../../test/journeys/window.ts';
+import { openWindow } from '../../test/e2e/window.ts';
 import { loggingPods, openLog } from '../../test/support/logs.ts';
 import { TestWorker } from '../../test/support/worker.ts';
 import { percentile, round } from './statistics.ts';

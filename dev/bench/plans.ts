@@ -1,5 +1,5 @@
-import { clientOf } from '../../test/agreement/support.ts';
-import { untilReady } from '../../test/agreement/controllers.ts';
+import { clientOf } from '../../test/cluster/support.ts';
+import { untilReady } from '../../test/cluster/controllers.ts';
 import type { Operation } from '../../src/operations/operation.ts';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
 import { workload } from '../cluster/workload.ts';

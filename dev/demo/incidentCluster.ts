@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { V1Pod } from '@kubernetes/client-node';
 import { RecordingProxy } from '../../test/support/recordingProxy.ts';
-import { targetOf } from '../../test/agreement/support.ts';
+import { targetOf } from '../../test/cluster/support.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { held, kwokObject, unreadyLabel } from '../cluster/kwok.ts';
 import { nodeObject } from '../cluster/nodes.ts';

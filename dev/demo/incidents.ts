@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { openWindow } from '../../test/journeys/window.ts';
+import { openWindow } from '../../test/e2e/window.ts';
 import { endChildren, runNode } from '../lib/child.ts';
 import { atEnd, end, endOnSignals } from '../lib/endings.ts';
 import { root } from '../lib/paths.ts';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
 import { delays, unreadyLabel } from '../cluster/kwok.ts';
-import { daemonSet, statefulSet } from '../../test/journeys/sets.ts';
-import { openWindow, type JourneyWindow } from '../../test/journeys/window.ts';
+import { daemonSet, statefulSet } from '../../test/e2e/sets.ts';
+import { openWindow, type JourneyWindow } from '../../test/e2e/window.ts';
 import { runNode } from '../lib/child.ts';
 import { root } from '../lib/paths.ts';
 

@@ -35,7 +35,7 @@ async function requireInstaller(): Promise<void> {
 }
 
 /** Installs the control plane, and the programs that many of its tests use. */
-export async function prepareAgreement(log: Log, extras: { readonly metricsServer: boolean }): Promise<void> {
+export async function prepareCluster(log: Log, extras: { readonly metricsServer: boolean }): Promise<void> {
   await requireInstaller();
   await Promise.all([prepareBinaries(log), helmFolder(), ensureMongo(log)]);
   if (extras.metricsServer) await ensureMetricsServer(log);

@@ -3,7 +3,7 @@ import { eventually } from '../../dev/lib/waiting.ts';
 import { fileRequests, type Volume } from '../../src/features/files/protocol.ts';
 import { clusterRef } from '../../src/state/objects/refs.ts';
 import { stateRequests } from '../../src/state/protocol.ts';
-import type { Pod } from '../agreement/controllers.ts';
+import type { Pod } from '../cluster/controllers.ts';
 import type { TestWorker } from './worker.ts';
 
 /** The fields of a container that does nothing. */

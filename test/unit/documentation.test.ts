@@ -8,7 +8,7 @@ import { catalogue } from '../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../src/manifests/scaffold/scaffold.ts';
 import { kinds } from '../../src/manifests/schema/kinds.ts';
 import releases from '../../src/manifests/schema/releases.json' with { type: 'json' };
-import { cases } from '../agreement/systems/cases.ts';
+import { cases } from '../cluster/systems/cases.ts';
 
 // Compares the lists and numbers in the documentation with the code. packageJson.test.ts checks links and names.
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Counts } from '../../../scripts/lib/outcome.ts';
-import { statefulSet } from '../../journeys/sets.ts';
+import { statefulSet } from '../../e2e/sets.ts';
 import { echoServer } from '../../support/echo.ts';
 import { runInVsCode, type RunOptions } from '../run.ts';
 import { target } from './target.ts';

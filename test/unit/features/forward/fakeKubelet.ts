@@ -150,7 +150,7 @@ export class PairStream implements FakeStream {
 
 /**
  * Simulates port forwarding through an API server and its kubelets, using real WebSockets on loopback. The kubelets can be made to
- * misbehave. The tests in test/agreement use a real API server instead.
+ * misbehave. The tests in test/cluster use a real API server instead.
  */
 export class FakeKubelet implements PodConnector {
   readonly streams: FakeStream[] = [];

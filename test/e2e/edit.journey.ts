@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { toYaml } from '../../src/manifests/yaml/scalars.ts';
-import type { LiveSet } from '../agreement/controllers.ts';
+import type { LiveSet } from '../cluster/controllers.ts';
 import { replaceText } from './findings.ts';
 import { journey } from './journey.ts';
 import { daemonSet, statefulSet } from './sets.ts';

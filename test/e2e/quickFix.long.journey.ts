@@ -6,8 +6,8 @@ import { startCluster } from '../../dev/cluster/cluster.ts';
 import { mongo } from '../../dev/cluster/realNode/images/mongo/image.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { parse } from '../../src/manifests/yaml/parse.ts';
-import { untilReady } from '../agreement/controllers.ts';
-import { skip } from '../agreement/realNodeSupport.ts';
+import { untilReady } from '../cluster/controllers.ts';
+import { skip } from '../cluster/realNodeSupport.ts';
 import { statuses } from '../support/causeCases.ts';
 import { journey, type Journey } from './journey.ts';
 

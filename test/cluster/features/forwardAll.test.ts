@@ -15,8 +15,8 @@ import {
   type TestNamespace,
 } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
-import { ask } from '../../journeys/ask.ts';
-import { daemonSet, statefulSet } from '../../journeys/sets.ts';
+import { ask } from '../../e2e/ask.ts';
+import { daemonSet, statefulSet } from '../../e2e/sets.ts';
 import { echoServer } from '../../support/echo.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';

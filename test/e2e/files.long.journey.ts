@@ -7,7 +7,7 @@ import { startCluster, type Cluster } from '../../dev/cluster/cluster.ts';
 import { busybox } from '../../dev/cluster/realNode/images/busybox/image.ts';
 import { layout } from '../../dev/cluster/realNode/layout.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
-import { skip } from '../agreement/realNodeSupport.ts';
+import { skip } from '../cluster/realNodeSupport.ts';
 import { RESTRICTED, restrictedSet } from '../support/repairSets.ts';
 import { journey, type Journey } from './journey.ts';
 

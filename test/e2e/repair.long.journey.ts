@@ -4,8 +4,8 @@ import { startCluster } from '../../dev/cluster/cluster.ts';
 import { postgres } from '../../dev/cluster/realNode/images/postgres/image.ts';
 import { redis } from '../../dev/cluster/realNode/images/redis/image.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
-import { untilReady, type Pod } from '../agreement/controllers.ts';
-import { skip } from '../agreement/realNodeSupport.ts';
+import { untilReady, type Pod } from '../cluster/controllers.ts';
+import { skip } from '../cluster/realNodeSupport.ts';
 import { RESTRICTED, restrictedSet } from '../support/repairSets.ts';
 import { journey, type Journey } from './journey.ts';
 

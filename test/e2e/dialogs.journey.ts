@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { untilPasses } from '../../dev/lib/waiting.ts';
-import { statefulSet } from '../agreement/operations/deleteSupport.ts';
+import { statefulSet } from '../cluster/operations/deleteSupport.ts';
 import { journey } from './journey.ts';
 
 const namespace = 'dialogs';

@@ -4,7 +4,7 @@ import { startCluster } from '../../dev/cluster/cluster.ts';
 import { busybox } from '../../dev/cluster/realNode/images/busybox/image.ts';
 import { distroless } from '../../dev/cluster/realNode/images/distroless/image.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
-import { skip } from '../agreement/realNodeSupport.ts';
+import { skip } from '../cluster/realNodeSupport.ts';
 import { distrolessSet } from '../support/distrolessSet.ts';
 import { journey } from './journey.ts';
 

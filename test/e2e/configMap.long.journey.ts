@@ -4,8 +4,8 @@ import { startCluster } from '../../dev/cluster/cluster.ts';
 import { redis } from '../../dev/cluster/realNode/images/redis/image.ts';
 import { workload } from '../../dev/cluster/workload.ts';
 import { eventually, untilPasses } from '../../dev/lib/waiting.ts';
-import { untilReady, type Pod } from '../agreement/controllers.ts';
-import { skip } from '../agreement/realNodeSupport.ts';
+import { untilReady, type Pod } from '../cluster/controllers.ts';
+import { skip } from '../cluster/realNodeSupport.ts';
 import { journey, type Journey } from './journey.ts';
 
 const namespace = 'config-map';

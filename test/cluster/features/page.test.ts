@@ -8,7 +8,7 @@ import { pageMarkdown } from '../../../src/features/page/markdown.ts';
 import type { Page } from '../../../src/features/page/page.ts';
 import { clusterRef, type SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import { daemonSet, statefulSet } from '../../journeys/sets.ts';
+import { daemonSet, statefulSet } from '../../e2e/sets.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { isReady, type Pod } from '../controllers.ts';

@@ -10,7 +10,7 @@ import { pkiFolder } from '../../../../dev/cluster/components.ts';
 import { createAuthority, issueCertificate, type Subject } from '../../../../dev/cluster/pki.ts';
 import { eventually } from '../../../../dev/lib/waiting.ts';
 import { accessReview } from '../../../../src/kube/api/typedClients.ts';
-import { statefulSet } from '../../../journeys/sets.ts';
+import { statefulSet } from '../../../e2e/sets.ts';
 import { echoServer } from '../../../support/echo.ts';
 import { fakeIssuer, jwtUntil, type FakeIssuerOptions } from '../../../support/fakeIssuer.ts';
 import { fakeSocksProxy } from '../../../support/fakeSocksProxy.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { untilReady } from '../agreement/controllers.ts';
-import { Scenario, withImage } from '../agreement/operations/scenarioSupport.ts';
+import { untilReady } from '../cluster/controllers.ts';
+import { Scenario, withImage } from '../cluster/operations/scenarioSupport.ts';
 import { expandableClass } from '../support/fakeResizer.ts';
 import { journey } from './journey.ts';
 

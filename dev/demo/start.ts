@@ -15,7 +15,7 @@ import { BufferedOutput, screen } from '../lib/output.ts';
 import { root } from '../lib/paths.ts';
 import { step } from '../lib/steps.ts';
 import { checkRequirements } from './requirements.ts';
-import { thingsToTry, tutorialFolder } from './tutorial.ts';
+import { firstSteps, tutorialFolder } from './tutorial.ts';
 
 // `npm start`: opens VS Code with the extension and a local cluster, until Ctrl-C.
 
@@ -99,8 +99,8 @@ async function start(): Promise<void> {
     desktop ? openDesktop(folder, env) : openWeb(folder, env, temp),
   );
   opened.resolve();
-  console.log(`\n${where}\n\nThings to try:`);
-  thingsToTry.forEach((thing, i) => console.log(`  ${i + 1}. ${thing}`));
+  console.log(`\n${where}\n\nFirst steps:`);
+  console.log(firstSteps.replaceAll('_', '"').replace(/[*`]/g, ''));
   console.log(
     `\nTo use the cluster in a shell: export KUBECONFIG=${kubeconfig}\nPress Ctrl-C to stop everything.`,
   );

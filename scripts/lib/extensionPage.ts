@@ -1,7 +1,4 @@
 const forRepository = /<!-- repository only -->[^]*?<!-- end -->\n*/g;
-/** A row of the table of features: a text, and its picture. */
-const illustratedRow = /^\| (.+?) *\| !\[[^\]]*\]\([^)]*\) *\|$/gm;
-const emptyTableHeader = /^\| +\| +\|\n\| -+ \| -+ \|\n/gm;
 const picture = /^!\[[^\]]*\]\([^)]*\)\n*/gm;
 /** A relative link that only says where to read more: it follows a sentence, and ends the line. */
 const furtherReading = /(?<=\.) \[[^\]]*\]\((?!https:)[^)]*\)$/gm;
@@ -14,10 +11,5 @@ const relativeLink = /\[([^\]]*)\]\((?!https:)[^)]*\)/g;
 export function extensionPage(readme: string, hasRepository: boolean): string {
   const page = readme.replace(forRepository, '');
   if (hasRepository) return page;
-  return page
-    .replace(emptyTableHeader, '')
-    .replace(illustratedRow, '- $1')
-    .replace(picture, '')
-    .replace(furtherReading, '')
-    .replace(relativeLink, '$1');
+  return page.replace(picture, '').replace(furtherReading, '').replace(relativeLink, '$1');
 }

@@ -1,13 +1,6 @@
 import * as vscode from 'vscode';
 
-/** The walkthrough steps that the extension marks as completed. Their context keys must match `completionEvents` in package.json. */
-type Step = 'write' | 'check' | 'apply' | 'forward';
-
-export function completion(step: Step): vscode.Command {
-  return { command: 'setContext', title: '', arguments: [`kubesets.completed.${step}`, true] };
-}
-
-export function completeStep(step: Step): void {
-  const { command, arguments: args = [] } = completion(step);
-  void vscode.commands.executeCommand(command, ...(args as unknown[]));
+/** Marks a step of the walkthrough as completed. The key must match `completionEvents` in package.json. */
+export function completeStep(step: 'write' | 'apply' | 'forward' | 'delete'): void {
+  void vscode.commands.executeCommand('setContext', `kubesets.completed.${step}`, true);
 }

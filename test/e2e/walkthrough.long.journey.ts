@@ -32,7 +32,7 @@ journey(
     await completes(window);
     // VS Code shows the pictures only in wide editors.
     await window.command('workbench.action.toggleSidebarVisibility');
-    for (const step of ['write', 'check', 'apply', 'see', 'forward']) {
+    for (const step of ['write', 'apply', 'see', 'forward', 'delete']) {
       await page.locator(`[data-step-id$="#${step}"]`).click();
       await page.locator(`[data-step-id$="#${step}"].expanded`).waitFor();
       await window.milestone(step);
@@ -52,20 +52,17 @@ journey(
     await finishScaffold(window);
     await completes(window, 'write');
 
-    await window.openFile('redis.yaml');
-    await window.cursorAt('replicas:');
-    await page.keyboard.press('Delete');
-    await window.quickFix(/replicas/);
-    await untilPasses(async () => assert.match(await window.editorText(), /^ {2}replicas:/m));
-    await completes(window, 'write', 'check');
-
     await page.locator('[data-step-id$="#apply"]').click();
     await page.getByRole('button', { name: 'Apply Manifest' }).click();
     await window.dialog('Apply');
     await window.until('redis-0', /Ready/);
     await window.menu('redis-0', 'Port Forward');
     await window.view('Port Forwards').getByText('redis-0:6379').waitFor();
-    await completes(window, 'write', 'check', 'apply', 'see', 'forward');
+    await completes(window, 'write', 'apply', 'see', 'forward');
+
+    await window.menu('redis-0', 'Delete Pod');
+    await window.dialog('Delete');
+    await completes(window, 'write', 'apply', 'see', 'forward', 'delete');
     await window.milestone('completed');
   },
 );

@@ -42,7 +42,7 @@ test('the README links to an index of all pages', () => {
 
 test('the documentation names the kinds that the linter validates', () => {
   const validated = kinds.filter((one) => one.validated).map(({ kind }) => kind);
-  assertSays(readme, `checks ${validated.length} built-in kinds`);
+  assertSays(read('docs/limits.md'), `checks ${validated.length} built-in kinds`);
   assertSays(read('docs/manifests.md'), `checks these kinds: ${validated.join(', ')}.`);
 });
 
@@ -52,18 +52,19 @@ test('the README names the supported versions of VS Code and Kubernetes', () => 
   assertSays(readme, `Kubernetes ${minor(releases[0])} to ${minor(releases.at(-1))}`);
 });
 
-test("the README has each setting's default, and starts with those that a workspace can't override", () => {
+test("the documentation has each setting's default, and starts with those that a workspace can't override", () => {
   const configuration: readonly { readonly properties: object }[] = manifest.contributes.configuration;
   const settings = configuration.flatMap(
     ({ properties }) => Object.entries(properties) as [string, { default: unknown; scope: string }][],
   );
-  const rows = tableRows(readme, '## Settings');
+  const page = read('docs/settings.md');
+  const rows = tableRows(page, '# Settings');
   assert.deepEqual(
     new Map(rows.map(([name, value]) => [name, value])),
     new Map(settings.map(([name, setting]) => [`\`${name}\``, `\`${JSON.stringify(setting.default)}\``])),
   );
   const ofUser = settings.filter(([, { scope }]) => scope !== 'resource').map(([name]) => `\`${name}\``);
-  assertSays(readme, `can't override the first ${spelled(ofUser.length)}.`);
+  assertSays(page, `can't override the first ${spelled(ofUser.length)}.`);
   assert.deepEqual(new Set(rows.slice(0, ofUser.length).map(([name]) => name)), new Set(ofUser));
 });
 

@@ -231,7 +231,7 @@ describe('the documentation', () => {
   const docs = readme + source('docs/*.md');
 
   test('mentions all settings, and no others', () => {
-    for (const name of settings.keys()) assert.ok(readme.includes(`\`${name}\``), name);
+    for (const name of settings.keys()) assert.ok(docs.includes(`\`${name}\``), name);
     for (const [, name = ''] of docs.matchAll(
       /`(kubesets\.(?:lint|portForward|kubeconfig|protected)[\w.]*)`/g,
     ))

@@ -1,30 +1,22 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { root } from '../../dev/lib/paths.ts';
-import { thingsToTry } from '../../dev/demo/tutorial.ts';
+import { firstSteps } from '../../dev/demo/tutorial.ts';
+import manifest from '../../package.json' with { type: 'json' };
+import texts from '../../package.nls.json' with { type: 'json' };
 import { catalogue } from '../../src/manifests/scaffold/catalogue.ts';
 
-const titles = JSON.parse(readFileSync(join(root, 'package.nls.json'), 'utf8')) as Record<string, string>;
+const marked = (pattern: RegExp): string[] =>
+  Array.from(firstSteps.matchAll(pattern), ([, text = '']) => text);
 
-test('the demo uses the current names of commands, views and choices', () => {
-  const commands = Object.entries(titles).flatMap(([key, title]) =>
-    key.startsWith('command.') ? [title, `Kube Sets: ${title}`] : [],
-  );
-  const views = Object.entries(titles).flatMap(([key, name]) => (key.startsWith('view.') ? [name] : []));
-  for (const step of thingsToTry) {
-    const names = [...step.matchAll(/"([^"]+)"/g)].map(([, name = '']) => name);
-    const system = catalogue().find(({ title }) => names.includes(title));
-    const labels = (system?.questions ?? []).flatMap((question) =>
-      question.type === 'choice' ? question.options.map(({ label }) => label) : [],
-    );
-    const known = new Set([...commands, ...views, ...labels, system?.title]);
-    assert.deepEqual(
-      names.filter((name) => !known.has(name)),
-      [],
-      step,
-    );
-  }
-  assert.match(thingsToTry.join(' '), /"MongoDB" and, when asked, "[^"]+"/);
+test('the first steps use the current names of commands, views and systems', () => {
+  const known = new Set([...Object.values(texts), ...catalogue().map(({ title }) => title)]);
+  const names = marked(/_([^_]+)_/g);
+  assert.ok(names.includes('Scaffold StatefulSet'));
+  for (const name of names) assert.ok(known.has(name), name);
+});
+
+test('the walkthrough has the same steps as the README and the demo', () => {
+  const steps = manifest.contributes.walkthroughs.flatMap((walkthrough) => walkthrough.steps);
+  const titles = steps.map(({ title }) => texts[title.slice(1, -1) as keyof typeof texts]);
+  assert.deepEqual(titles, marked(/^\d\. \*\*([^.]+)\./gm));
 });

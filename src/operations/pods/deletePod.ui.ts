@@ -1,11 +1,13 @@
 import * as vscode from 'vscode';
 import { selectedPods } from '../../host/pickers.ts';
+import { completeStep } from '../../host/walkthrough.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { confirmPlan, targetOf, type ConfirmDeps, type Question } from '../confirm.ui.ts';
 
 /** *Delete Pod* deletes the selected pods by UID, so that it can't delete a re-created one. */
 export async function deletePod(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
   await confirmPlan(deps, question(await podsOf(deps, args, vscode.l10n.t('Delete Pod'))));
+  completeStep('delete');
 }
 
 /** *Force Delete Pod* removes pods from the API server without waiting for their nodes. Offers a normal deletion if a node is ready. */

@@ -2,7 +2,6 @@ import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import type { TextEdit } from '../../../base/text.ts';
 import type { Clock } from '../../../base/timers.ts';
-import { completion } from '../../../host/walkthrough.ts';
 import type { Finding, Fix } from '../../../manifests/lint/rule.ts';
 import { fixAll, safeEdits } from './fixAll.ts';
 import type { Linter } from './linter.ui.ts';
@@ -65,7 +64,6 @@ function toAction(
   if (fix.safe) action.isPreferred = true;
   if (diagnostic) action.diagnostics = [diagnostic];
   action.edit = toWorkspaceEdit(document, fix.edits);
-  action.command = completion('check');
   return action;
 }
 

@@ -18,15 +18,8 @@ export interface DemoCluster {
   readonly ready: Promise<Cluster>;
 }
 
-/**
- * Starts the demo cluster in the background once `begin` resolves. Use `begin` to let other work finish first, because building Kubernetes
- * slows down the whole machine.
- */
-export async function startDemoCluster(
-  temp: string,
-  options: ClusterOptions,
-  begin: Promise<unknown> = Promise.resolve(),
-): Promise<DemoCluster> {
+/** Starts the demo cluster in the background. */
+export async function startDemoCluster(temp: string, options: ClusterOptions): Promise<DemoCluster> {
   let progress = 'Preparing the demo cluster…';
   const server = createServer((_request, response) => {
     const status = { kind: 'Status', apiVersion: 'v1', status: 'Failure', code: 503, message: progress };
@@ -41,9 +34,8 @@ export async function startDemoCluster(
     progress = line.trim();
     console.error(`  ${line}`);
   };
-  const ready = begin
-    .then(async () => {
-      const [databases] = await Promise.all([hasMongo(log), ensureBinaries(log, options.realNode)]);
+  const ready = Promise.all([hasMongo(log), ensureBinaries(log, options.realNode)])
+    .then(([databases]) => {
       log('Starting the demo cluster…');
       return startCluster({ ...options, databases, log });
     })

@@ -32,12 +32,9 @@ const { values } = parseArgs({
 
 const say = (line: string): void => console.error(`  ${line}`);
 
-async function startDemo(temp: string, opened: Promise<unknown>): Promise<DemoCluster> {
-  const options = { nodes: Number(values.nodes), realNode: values['real-node'] };
-  if (!(await needsBuild())) return startDemoCluster(temp, options);
-  fasterCluster().forEach(say);
-  // Open the window first, because a build would delay it.
-  return startDemoCluster(temp, options, opened);
+async function startDemo(temp: string): Promise<DemoCluster> {
+  if (await needsBuild()) fasterCluster().forEach(say);
+  return startDemoCluster(temp, { nodes: Number(values.nodes), realNode: values['real-node'] });
 }
 
 /** Returns whether `code` opens a desktop window. In the terminal of a remote window, `code` is another program. */
@@ -84,21 +81,22 @@ async function start(): Promise<void> {
       ? undefined
       : await ownKubeconfig(values.kubeconfig, values.context, temp);
   await checkRequirements({ desktop, demoCluster: own === undefined, realNode: values['real-node'] });
+  // The cluster takes longest, so it starts first. Its build has a low priority, and yields to the rest.
+  const demo = own === undefined ? await startDemo(temp) : undefined;
+  // openWeb waits for this installation, and reports its failure.
+  if (!desktop) installHost(say).catch(() => undefined);
   await step('Extension built', async () => {
     const output = new BufferedOutput();
     if ((await runNode([join(root, 'scripts/build.ts')], { cwd: root, output })) === 0) return;
     output.moveTo(screen);
     throw new Error('The build failed.');
   });
-  const opened = Promise.withResolvers<void>();
-  const demo = own === undefined ? await startDemo(temp, opened.promise) : undefined;
   const kubeconfig = own ?? demo?.kubeconfig;
   const folder = await tutorialFolder();
   const env = { KUBECONFIG: kubeconfig };
   const where = await step('VS Code', () =>
     desktop ? openDesktop(folder, env) : openWeb(folder, env, temp),
   );
-  opened.resolve();
   console.log(`\n${where}\n\nThings to try:`);
   thingsToTry.forEach((thing, i) => console.log(`  ${i + 1}. ${thing}`));
   console.log(

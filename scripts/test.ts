@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { globSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { globSync, realpathSync, rmSync } from 'node:fs';
 import { availableParallelism, cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -22,22 +22,16 @@ import { endChildren, runNode } from '../dev/lib/child.ts';
 import { end, endOnSignals } from '../dev/lib/endings.ts';
 import { Jobs } from './lib/jobs.ts';
 import { nodeTests, type NodeTestOptions } from './lib/nodeTests.ts';
-import {
-  check,
-  type Counts,
-  countsText,
-  type LayerResult,
-  type Outcome,
-  sum,
-  summary,
-} from './lib/outcome.ts';
+import { check, type Counts, countsText, failSkips, type LayerResult, sum, summary } from './lib/outcome.ts';
 import { screen } from '../dev/lib/output.ts';
 import { cache, root } from '../dev/lib/paths.ts';
 import {
   prepareCluster,
   prepareBinaries,
+  prepareBusyBox,
   prepareHost,
   prepareKubelet,
+  preparePrograms,
   prepareWindow,
   prepareWine,
   startTestCluster,
@@ -62,9 +56,9 @@ const long = values.suite === 'long';
 
 /** The layers of `npm test`, `npm run test:cluster` and `npm run test:long`. The cheapest come first. */
 const suites = {
-  default: ['types', 'package', 'lint', 'unit', 'integration'],
+  default: ['types', 'package', 'lint', 'unit', 'programs', 'integration'],
   cluster: ['cluster', 'real-node', 'e2e'],
-  long: ['expressions', 'unit', 'windows', 'cluster', 'real-node', 'e2e', 'systems'],
+  long: ['expressions', 'unit', 'programs', 'windows', 'cluster', 'real-node', 'e2e', 'systems'],
 } as const;
 type LayerName = (typeof suites)[keyof typeof suites][number] | 'desktop';
 
@@ -104,7 +98,7 @@ if (long) {
   env['KUBESETS_LONG'] = '1';
   env['KUBESETS_SEED'] ||= String(randomInt(1e9));
   // The newest version takes long to build, and only these layers depend on it.
-  if (suites.cluster.some((name) => wanted.includes(name)))
+  if (wanted.some((name) => ['programs', ...suites.cluster].includes(name)))
     env['KUBERNETES_VERSION'] ||= releases.at(-1)?.split('.', 2).join('.');
 }
 const variables = ['KUBESETS_LONG', 'KUBESETS_SEED', 'KUBERNETES_VERSION'].filter((name) => env[name]);
@@ -117,15 +111,21 @@ function report(line: string): void {
   console.error(`[${String(seconds).padStart(4)} s] ${line}`);
 }
 
-let packaging: Promise<boolean> | undefined;
+/** Returns a function that starts `work` on its first call, and always has that result. */
+function once<T>(work: () => Promise<T>): () => Promise<T> {
+  let result: Promise<T> | undefined;
+  return () => (result ??= work());
+}
 
-/** Builds `dist` and the packages, once. Returns whether that succeeded. */
-function buildPackage(): Promise<boolean> {
+const installPrograms = once(() => preparePrograms(report));
+const installVsCode = once(() => prepareHost(report));
+
+/** Builds `dist` and the packages. Returns whether that succeeded. */
+const buildPackage = once(async () => {
   // Coverage needs the source maps of a development build.
   const script = coverage ? 'scripts/build.ts' : 'scripts/package.ts';
-  packaging ??= runNode([join(root, script)], { cwd: root }).then((code) => code === 0);
-  return packaging;
-}
+  return (await runNode([join(root, script)], { cwd: root })) === 0;
+});
 
 /** Tests run what users get, so they can't run without it. */
 async function requirePackage(): Promise<void> {
@@ -144,7 +144,7 @@ async function tools(...commands: readonly (readonly string[])[]): Promise<Count
 /** Returns the path of a cache, with which a tool skips unchanged files. */
 const cacheOf = (name: string): string => join(cache, 'checks', `${name.replaceAll('/', '-')}.json`);
 
-// ESLint's cache misses findings that result from a change in another file, such as circular imports, so CI doesn't use it.
+// ESLint's cache doesn't notice changes to the code of our own rule, so CI doesn't use it.
 const eslint = (name: string, ...args: readonly string[]): readonly string[] => [
   'eslint/bin/eslint.js',
   ...args,
@@ -173,11 +173,9 @@ const tsc = (project: string): readonly string[] => [
 ];
 
 const isLong = (file: string): boolean => file.includes('.long.');
-const isRandom = (file: string): boolean =>
-  /\/support\/(?:seed|fastCheck)\.ts'/.test(readFileSync(join(root, file), 'utf8'));
-const isExclusive = (file: string): boolean =>
-  readFileSync(join(root, file), 'utf8').includes('exclusiveCluster(');
-const needsRealNode = (file: string): boolean => /ealNode\.(?:long\.)?test\.ts$/.test(file);
+const isRandom = (file: string): boolean => file.includes('.random.');
+const isExclusive = (file: string): boolean => file.includes('.exclusive.');
+const needsRealNode = (file: string): boolean => file.includes('.realNode.');
 
 /** Returns the test files of this run in alphabetical order. A long run adds the long files, and keeps those for which `repeats` is true. */
 function testFiles(pattern: string, repeats: (file: string) => boolean): string[] {
@@ -217,6 +215,10 @@ function runFiles(
   });
 }
 
+function withoutCluster(files: readonly string[]): Promise<Counts> {
+  return runFiles(files, { lanes: Array.from({ length: lanes }, () => noCluster) });
+}
+
 /** Runs up to `parallel` test files at once on one cluster. Starts the cluster when it is first needed, and stops it afterwards. */
 async function onCluster(
   files: readonly string[],
@@ -241,7 +243,7 @@ async function checkPackage(): Promise<Counts> {
   const built = check('npm run package', await buildPackage());
   if (built.failed > 0) return built;
   const files = testFiles('test/package/*.test.ts', () => false);
-  return sum([built, await runFiles(files, { lanes: Array.from({ length: lanes }, () => noCluster) })]);
+  return sum([built, await withoutCluster(files)]);
 }
 
 /** Checks each module on its own, which uses all cores and shows progress. */
@@ -258,14 +260,20 @@ async function expressions(): Promise<Counts> {
 }
 
 async function unit(): Promise<Counts> {
+  await prepareBusyBox();
   await requirePackage();
-  return runFiles(unitFiles(), {
-    lanes: Array.from({ length: lanes }, () => noCluster),
-  });
+  return withoutCluster(unitFiles());
+}
+
+/** A long run repeats all of these tests, because it has another version of kubectl. */
+async function programs(): Promise<Counts> {
+  await installPrograms();
+  await requirePackage();
+  return withoutCluster(testFiles('test/programs/**/*.test.ts', () => true));
 }
 
 async function integration(): Promise<Counts> {
-  const executable = await prepareHost(report);
+  const executable = await installVsCode();
   await requirePackage();
   return runIntegration({ executable, grep });
 }
@@ -302,7 +310,7 @@ async function e2e(): Promise<Counts> {
 }
 
 async function desktop(): Promise<Counts> {
-  const executable = await prepareHost(report);
+  const executable = await installVsCode();
   await prepareBinaries(report);
   await requirePackage();
   await using cluster = await startTestCluster(report, {});
@@ -341,6 +349,7 @@ const layers: Readonly<Record<LayerName, () => Promise<Counts>>> = {
     tools(eslint('eslint', '.'), prettier, ['oxlint/bin/oxlint', '--threads=1'], ['knip/bin/knip.js']),
   expressions,
   unit,
+  programs,
   integration,
   cluster: clusterTests,
   'real-node': realNode,
@@ -350,31 +359,39 @@ const layers: Readonly<Record<LayerName, () => Promise<Counts>>> = {
   systems,
 };
 
-async function outcomeOf(name: LayerName): Promise<Outcome> {
+async function runLayer(name: LayerName): Promise<Counts> {
   try {
-    return { type: 'ran', counts: await layers[name]() };
+    return await layers[name]();
   } catch (error) {
-    if (error instanceof UserError)
-      return { type: 'skipped', why: error.message, remedy: error.remedy ?? '' };
+    if (error instanceof UserError) {
+      const why = `${error.message} ${error.remedy ?? ''}`.trim();
+      return { passed: 0, failed: 0, skips: [{ name: `all tests of the layer "${name}"`, why }] };
+    }
     console.error(error);
-    return { type: 'ran', counts: check(String(error), false) };
+    return check(String(error), false);
   }
 }
 
 /** Returns how long the machine's cores have been busy, in seconds. Unlike the usage of child processes, it includes clusters and browsers. */
 function processorSeconds(): number {
   const milliseconds = cpus().map(({ times }) => times.user + times.nice + times.sys + times.irq);
-  return milliseconds.reduce((total, one) => total + one, 0) / 1000;
+  return milliseconds.reduce((total, time) => total + time, 0) / 1000;
 }
+
+// Downloads run during the first layers. The layer that needs one waits for it, and reports its failure.
+// A long run would build Kubernetes here, which slows down the tests.
+if (wanted.includes('programs') && !long) installPrograms().catch(() => undefined);
+if (wanted.includes('integration')) installVsCode().catch(() => undefined);
 
 const results: LayerResult[] = [];
 for (const name of wanted) {
   console.log(`\n── ${name} ${'─'.repeat(76 - name.length)}`);
   const before = { time: performance.now(), processor: processorSeconds() };
-  const outcome = await outcomeOf(name);
+  const reported = await runLayer(name);
+  const counts = env['CI'] === 'true' ? failSkips(reported) : reported;
   const seconds = (performance.now() - before.time) / 1000;
-  results.push({ name, outcome, seconds, processorSeconds: processorSeconds() - before.processor });
-  report(`${name}: ${outcome.type === 'ran' ? countsText(outcome.counts) : `skipped. ${outcome.why}`}`);
+  results.push({ name, counts, seconds, processorSeconds: processorSeconds() - before.processor });
+  report(`${name}: ${countsText(counts)}`);
 }
 
 if (coverage) {
@@ -394,7 +411,7 @@ if (coverage) {
   console.log('Coverage report: test/artifacts/coverage/index.html');
 }
 
-const { text, code } = summary(results, env['CI'] === 'true');
+const { text, code } = summary(results);
 if (long) console.log(`\n${repeat}`);
 console.log(`\n${text}`);
 await end(code);

@@ -45,8 +45,6 @@ jobs:
           cache-dependency-path: |
             package-lock.json
             dev/vscode/package-lock.json
-      # There is no display, so this shows VS Code as a server in the runner's Chrome.
-      - run: npm test
       - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
         with:
           go-version: '1.26'
@@ -58,7 +56,8 @@ jobs:
       # The runner's Docker brings a containerd that conflicts with Ubuntu's packages for the real node.
       - run: sudo apt-get remove --yes containerd.io
       # Runs as root to create the real node's namespaces and mounts, and to install packages.
-      - run: sudo --preserve-env=CI env "PATH=$PATH" npm run test:cluster
+      # There is no display, so this shows VS Code as a server in the runner's Chrome.
+      - run: sudo env "PATH=$PATH" .ci/run
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         if: failure()
         with:

@@ -251,16 +251,24 @@ async function isPrebuilt(version = prebuiltVersion): Promise<boolean> {
   return version === prebuiltVersion && process.platform === 'linux' && (await findInstaller()) !== undefined;
 }
 
+async function prebuiltKubectl(log: Log): Promise<string> {
+  return join(await condaForge('kubernetes-client', prebuiltVersion, log), 'bin', files.kubectl);
+}
+
+/** Returns the kubectl of {@link ensureBinaries}. If it is prebuilt, nothing else is installed or built. */
+export async function ensureKubectl(log: Log): Promise<string> {
+  return (await isPrebuilt(chosenVersion())) ? prebuiltKubectl(log) : (await ensureBinaries(log)).kubectl;
+}
+
 async function prebuiltBinaries(log: Log): Promise<Omit<Binaries, 'etcd' | 'kwok'>> {
   const server = await condaForge('kubernetes-server', prebuiltVersion, log);
-  const client = await condaForge('kubernetes-client', prebuiltVersion, log);
-  const program = (folder: string, name: keyof Binaries): string => join(folder, 'bin', files[name]);
+  const program = (name: keyof Binaries): string => join(server, 'bin', files[name]);
   return {
-    apiServer: program(server, 'apiServer'),
-    controllerManager: program(server, 'controllerManager'),
-    scheduler: program(server, 'scheduler'),
-    kubelet: program(server, 'kubelet'),
-    kubectl: program(client, 'kubectl'),
+    apiServer: program('apiServer'),
+    controllerManager: program('controllerManager'),
+    scheduler: program('scheduler'),
+    kubelet: program('kubelet'),
+    kubectl: await prebuiltKubectl(log),
   };
 }
 

@@ -394,7 +394,7 @@ export const exclusiveOptions: ClusterOptions = { ...sharedOptions, apiServerFla
 
 /**
  * Returns a cluster that no other test file uses at the same time. The file may change nodes or restart the API server, but must restore
- * the cluster. `npm run test:cluster` finds such files by the call of this function.
+ * the cluster. Its name must contain `.exclusive.`.
  */
 export function exclusiveCluster(options: Pick<ClusterOptions, 'databases'> = {}): Promise<Cluster> {
   return sharedCluster({ ...exclusiveOptions, ...options });

@@ -2,8 +2,9 @@ import type { TestEvent } from 'node:test/reporters';
 
 /** A line of the report: a completed test, or the runner's own counts at the end. */
 export type Counted =
-  | { readonly type: 'passed' | 'skipped' | 'file' }
+  | { readonly type: 'passed' | 'file' }
   | { readonly type: 'failed'; readonly name: string; readonly why: string }
+  | { readonly type: 'skipped'; readonly name: string; readonly why: string }
   | { readonly type: 'end'; readonly passed: number; readonly tests: number };
 
 /** Returns whether a test stands for a whole file. node:test reports such a test if the file has no tests or fails to load. */
@@ -19,7 +20,10 @@ function counted(event: TestEvent): Counted | undefined {
   if (event.type !== 'test:pass' && event.type !== 'test:fail') return undefined;
   const { data } = event;
   const suite = data.details.type === 'suite';
-  if (data.skip !== undefined || data.todo !== undefined) return suite ? undefined : { type: 'skipped' };
+  // A skipped suite counts as one test, because it never declares its tests.
+  const skip = data.skip ?? data.todo;
+  if (skip !== undefined)
+    return { type: 'skipped', name: data.name, why: typeof skip === 'string' ? skip : 'No reason given' };
   if (event.type === 'test:pass') return suite ? undefined : { type: isFile(data) ? 'file' : 'passed' };
   const error = event.data.details.error as Error & { failureType?: string };
   // The failed tests in this suite are already counted.

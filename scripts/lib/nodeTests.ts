@@ -17,7 +17,7 @@ export interface NodeTestOptions {
   readonly testLimit?: number;
   /** Runs a process when the machine has room for it. */
   readonly job: <T>(run: () => Promise<T>) => Promise<T>;
-  /** Prints the output as it arrives. Otherwise, it is printed only with `grep`, or if a test has failed or was skipped. */
+  /** Prints the output as it arrives. Otherwise, it is printed only with `grep`, or if a test has failed. */
   readonly live?: boolean;
   /** Receives a line for each completed process. */
   readonly progress: (line: string) => void;
@@ -40,7 +40,8 @@ export async function nodeTests(files: readonly string[], options: NodeTestOptio
       counts.push(made);
       const seconds = ((performance.now() - began) / 1000).toFixed(1);
       const result = made.failed > 0 ? `${made.failed} FAILED` : `${made.passed} passed`;
-      progress(`${basename(next)}: ${result}, ${seconds} s (${counts.length} of ${total})`);
+      const skipped = made.skips.length > 0 ? `, ${made.skips.length} skipped` : '';
+      progress(`${basename(next)}: ${result}${skipped}, ${seconds} s (${counts.length} of ${total})`);
     };
     while (waiting.length > 0) await job(runNext);
   };
@@ -83,7 +84,7 @@ async function runProcess(file: string, env: NodeJS.ProcessEnv, options: NodeTes
     basename(file),
     output,
   );
-  if (options.grep || result.failed + result.skipped > 0) output.moveTo(screen);
+  if (options.grep || result.failed > 0) output.moveTo(screen);
   return result;
 }
 
@@ -95,7 +96,9 @@ function judge(lines: readonly Counted[], code: number | undefined, file: string
   const counts = {
     passed: number('passed'),
     failed: failures.length,
-    skipped: number('skipped'),
+    skips: lines
+      .filter((line) => line.type === 'skipped')
+      .map(({ name, why }) => ({ name: `${file}: ${name}`, why })),
     failures,
   };
   const wrong = (why: string): Counts => {

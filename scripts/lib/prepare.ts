@@ -1,12 +1,14 @@
+import { existsSync } from 'node:fs';
 import { UserError } from '../../src/base/errors.ts';
 import { type Cluster, type ClusterOptions, startCluster } from '../../dev/cluster/cluster.ts';
-import { ensureBinaries, type Log } from '../../dev/cluster/binaries.ts';
+import { ensureBinaries, ensureKubectl, type Log } from '../../dev/cluster/binaries.ts';
 import { findInstaller, micromambaGuide } from '../../dev/cluster/condaForge.ts';
 import { ensureMetricsServer } from '../../dev/cluster/metricsServer.ts';
 import { ensureMongo } from '../../dev/cluster/mongo.ts';
 import { realNodePackages, realNodeSupport } from '../../dev/cluster/realNode/support.ts';
 import { findHost } from '../../test/integration/run.ts';
 import { helmFolder } from '../../test/support/helm.ts';
+import { linux } from '../../test/support/skips.ts';
 import { hostSupport, installHost } from '../../dev/vscode/host.ts';
 import { browserPath } from '../../dev/vscode/window.ts';
 import { atEnd } from '../../dev/lib/endings.ts';
@@ -29,9 +31,24 @@ export async function prepareBinaries(log: Log): Promise<void> {
 async function requireInstaller(): Promise<void> {
   if ((await findInstaller()) !== undefined) return;
   throw missing(
-    'Helm, nginx and the databases are installed with micromamba.',
+    'Helm, kubectl, nginx and the databases are installed with micromamba.',
     `Install it: ${micromambaGuide}`,
   );
+}
+
+/** Tries to install BusyBox. Without it, only one suite of the unit tests is skipped. */
+export async function prepareBusyBox(): Promise<void> {
+  if (!existsSync('/usr/bin/busybox')) await ensurePackages(['busybox-static']);
+}
+
+/** Installs the programs that the tests in test/programs run. */
+export async function preparePrograms(log: Log): Promise<void> {
+  if (linux.skip) throw new UserError({ code: 'invalid', message: linux.skip });
+  await requireInstaller();
+  await helmFolder('3');
+  await helmFolder('4');
+  await ensureKubectl(log);
+  await ensureMongo(log);
 }
 
 /** Installs the control plane, and the programs that many of its tests use. */

@@ -27,6 +27,7 @@ export async function run(): Promise<void> {
       appendFileSync(report, `${passes} passed, ${failures} failed, ${pending} skipped\n`);
       resolve(failures);
     });
+    runner.on('pending', (test) => appendFileSync(report, `Skipped: ${test.fullTitle()}\n`));
     runner.on('fail', (test, error: Error) => failing.push(`${test.fullTitle()}: ${error.message}`));
   });
   if (failed > 0) throw new Error(`${failed} failed`);

@@ -179,7 +179,7 @@ export async function runInVsCode(
     output = await readFile(report, 'utf8');
     await rm(temp, { recursive: true, force: true, maxRetries: 5 });
   }
-  const closing = /^(\d+) passed, (\d+) failed, (\d+) skipped\n$/m.exec(output);
+  const closing = /^(\d+) passed, (\d+) failed, \d+ skipped\n$/m.exec(output);
   if (closing) {
     const failures = [...output.matchAll(/^✖ (.+)$/gm)].map(
       ([, failure]) => JSON.parse(failure ?? '') as string,
@@ -187,11 +187,14 @@ export async function runInVsCode(
     return {
       passed: Number(closing[1]),
       failed: Number(closing[2]),
-      skipped: Number(closing[3]),
+      skips: [...output.matchAll(/^Skipped: (.+)$/gm)].map(([, name = '']) => ({
+        name,
+        why: 'Pending in Mocha',
+      })),
       failures,
     };
   }
   const why = `${ending} before the tests completed. See test/artifacts/${name}/vscode.log.`;
   say(`${why}\n`);
-  return { passed: 0, failed: 1, skipped: 0, failures: [why] };
+  return { passed: 0, failed: 1, skips: [], failures: [why] };
 }

@@ -3,7 +3,7 @@ import { eventually } from '../../dev/lib/waiting.ts';
 import { present } from '../../src/views/text/present.ts';
 import { type TestWorker } from './worker.ts';
 
-// networkPluginRealNode.long.test.ts compares these messages with those of a real kubelet and containerd.
+// networkPlugin.realNode.long.test.ts compares these messages with those of a real kubelet and containerd.
 
 /** The condition of a node without a CNI configuration. */
 export const NO_NETWORK = {

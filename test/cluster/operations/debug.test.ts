@@ -15,7 +15,7 @@ import { perform, planOf } from './commandSupport.ts';
 import type { Pod } from './scenarioSupport.ts';
 import { makePlan } from '../../../src/operations/planners.worker.ts';
 
-// Tests debug containers against the real validation and admission. Simulated nodes never start them: see debugRealNode.test.ts.
+// Tests debug containers against the real validation and admission. Simulated nodes never start them: see debug.realNode.test.ts.
 
 const cluster = await sharedCluster();
 const space = await testNamespace(cluster, 'debug');

@@ -219,7 +219,7 @@ describe('quotas and claims', { concurrency: 3 }, () => {
 });
 
 describe("the successor exists, but doesn't start", { concurrency: 3 }, () => {
-  // Simulated nodes ignore references and images, so these three tests check only the plan. See also obstaclesRealNode.test.ts.
+  // Simulated nodes ignore references and images, so these three tests check only the plan. See also obstacles.realNode.test.ts.
   test('a Secret or one of its keys is gone', async () => {
     await using here = await Scenario.start(cluster, 'secret');
     await cluster.apply(here.object('v1', 'Secret', 'login', { data: { password: 'eA==' } }));

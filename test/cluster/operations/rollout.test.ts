@@ -22,6 +22,7 @@ import { stateRequests } from '../../../src/state/protocol.ts';
 import { planProgress } from '../../../src/operations/protocol.ts';
 import { untilObserved } from '../controllers.ts';
 import { crash } from './scenarioSupport.ts';
+import { notApplicable } from '../../support/skips.ts';
 
 const { unblockRollout } = await import('../../../src/operations/rollout/unblockRollout.ui.ts');
 
@@ -362,7 +363,8 @@ describe('rolling updates', { concurrency: 4 }, () => {
 
   test('with Parallel and maxUnavailable, an outdated pod uses up the budget (kubernetes/kubernetes#137409)', async (t) => {
     const version = await shared.must(['get', '--raw', '/version']);
-    if (Number(/"v1\.(\d+)\./.exec(version)?.[1]) > 36) return t.skip('only up to Kubernetes 1.36');
+    if (Number(/"v1\.(\d+)\./.exec(version)?.[1]) > 36)
+      return t.skip(notApplicable('only up to Kubernetes 1.36'));
     await using cluster = await startCluster({
       isLean: true,
       apiServerFlags: ['--feature-gates=MaxUnavailableStatefulSet=true'],

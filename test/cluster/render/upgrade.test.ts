@@ -14,7 +14,7 @@ import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { Scenario } from '../operations/scenarioSupport.ts';
 import { targetOf } from '../support.ts';
-import { changed, temporaryFolder, writeFiles, type Files } from './support.ts';
+import { changed, temporaryFolder, writeFiles, type Files } from '../../programs/render/support.ts';
 
 const { Rendering } = await import('../../../src/features/editor/render/rendering.ui.ts');
 

@@ -21,6 +21,7 @@ import {
   START_TIMEOUT_MS,
   type Target,
 } from './deployment.ts';
+import { notApplicable } from '../../support/skips.ts';
 
 // Runs the scaffolds unchanged with the real programs: in substitute images on the real node, or in their real images on the cluster
 // in KUBESETS_KUBECONFIG. It creates and deletes the scaffolds' namespaces there.
@@ -31,8 +32,7 @@ const log = (line: string): void => console.error(line);
 /** Returns the cluster for a case. Each case has its own real node, with only its image. */
 async function clusterFor({ image }: Case): Promise<Target> {
   if (kubeconfig) return { kubeconfig, kubectlPath: 'kubectl' };
-  if (!image)
-    throw new UserError({ code: 'not-found', message: 'Needs its real image: set KUBESETS_KUBECONFIG.' });
+  assert.ok(image);
   if (skip) throw new UserError({ code: 'invalid', message: skip });
   return startCluster({ realNode: true, nodes: 0, images: [image], log });
 }
@@ -201,6 +201,8 @@ async function withSetup(
   system: Case,
   check: (setup: Setup) => Promise<void>,
 ): Promise<void> {
+  if (!system.image && !kubeconfig)
+    return t.skip(notApplicable('needs its real image, and a cluster in KUBESETS_KUBECONFIG'));
   let client, target;
   try {
     client = await system.data?.client(log);

@@ -4,11 +4,11 @@ import { dirname, join } from 'node:path';
 import { UserError } from '../../../src/base/errors.ts';
 import { Client } from '../../../src/kube/client.ts';
 import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
-import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
+import { ensureKubectl } from '../../../dev/cluster/binaries.ts';
 import { folder } from '../../unit/kube/auth/plugins.ts';
 import { FakeApiServer, testCertificate } from '../../unit/kube/support.ts';
 
-export const { kubectl } = await ensureBinaries(() => undefined);
+export const kubectl = await ensureKubectl(() => undefined);
 export const { ca, ...tls } = await testCertificate();
 
 /** The Authorization header that the server received. `anonymous` means a request without this header. `nothing` means no request. */

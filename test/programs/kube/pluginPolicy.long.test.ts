@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { plugin, posix, prints } from '../../unit/kube/auth/plugins.ts';
 
 import { both, kubectl } from './credentialsSupport.ts';
+import { notApplicable } from '../../support/skips.ts';
 
 const version = execFileSync(kubectl, ['version', '--client'], { encoding: 'utf8' });
 /** Older versions of kubectl ignore the policy, so they can't be compared. */
@@ -11,7 +12,7 @@ const hasPolicy = Number(/v1\.(\d+)/.exec(version)?.[1]) >= 36;
 
 test(
   'runs the same plugins as kubectl under a kuberc policy',
-  hasPolicy ? posix : { skip: 'requires kubectl 1.36' },
+  hasPolicy ? posix : { skip: notApplicable('needs kubectl 1.36') },
   async () => {
     const { apiVersion, command, interactiveMode } = await plugin(prints({ token: 'T' }));
     const exec = { apiVersion, command, interactiveMode };

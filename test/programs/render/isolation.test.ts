@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { delimiter, dirname, join } from 'node:path';
 import { after, describe, test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
+import { ensureKubectl } from '../../../dev/cluster/binaries.ts';
 import { lintPaths } from '../../../src/cli/lint.ts';
 import { parseOptions } from '../../../src/cli/options.ts';
 import { renderChart } from '../../../src/render/helm/helm.worker.ts';
@@ -15,10 +15,11 @@ import { kustomize } from '../../../src/render/kustomize/kustomize.worker.ts';
 import { run } from '../../../src/render/run.worker.ts';
 import { helmFolder, inFolder } from '../../support/helm.ts';
 import { messagesOf, temporaryFolder, writeFiles, type Files } from './support.ts';
+import { linux } from '../../support/skips.ts';
 
 // Attacks the real Helm and kubectl through the files that they render.
 
-const { kubectl } = await ensureBinaries(console.error);
+const kubectl = await ensureKubectl(console.error);
 const helm = join(await helmFolder(), 'helm');
 const exec = promisify(execFile);
 const systemEnv = { PATH: process.env['PATH'] };
@@ -346,18 +347,11 @@ describe('refuses symbolic links that leave the workspace', () => {
     assertRefused(await render(join(work, 'db'), []), 'db/key');
   });
 
-  test(
-    "a link whose name isn't UTF-8",
-    { skip: process.platform !== 'linux' && 'needs Linux' },
-    async (t) => {
-      const work = await linked(t, {});
-      await symlink(
-        '../../work-private/key.yaml',
-        Buffer.concat([Buffer.from(`${work}/db/`), Buffer.of(255)]),
-      );
-      assert.match((await render(join(work, 'db'), [work])).error ?? '', /isn't valid UTF-8/);
-    },
-  );
+  test("a link whose name isn't UTF-8", linux, async (t) => {
+    const work = await linked(t, {});
+    await symlink('../../work-private/key.yaml', Buffer.concat([Buffer.from(`${work}/db/`), Buffer.of(255)]));
+    assert.match((await render(join(work, 'db'), [work])).error ?? '', /isn't valid UTF-8/);
+  });
 
   const ofKustomizations: Readonly<Record<string, readonly [text: string, links: Files]>> = {
     'a base': ['resources: [../base]', { base: '~' }],

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
+import { ensureKubectl } from '../../../dev/cluster/binaries.ts';
 import { assertFindings, changed, convertToUtf16, temporaryFolder, type Files } from './support.ts';
 
 // Lints the output of the real kubectl.
 
-process.env['PATH'] = dirname((await ensureBinaries(console.error)).kubectl);
+process.env['PATH'] = dirname(await ensureKubectl(console.error));
 
 const base: Files = {
   'base/kustomization.yaml': 'resources:\n  - agent.yaml\n',

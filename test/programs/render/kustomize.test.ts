@@ -8,13 +8,13 @@ import type { AddressInfo } from 'node:net';
 import { delimiter, dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
+import { ensureKubectl } from '../../../dev/cluster/binaries.ts';
 import { kustomize } from '../../../src/render/kustomize/kustomize.worker.ts';
 import { temporaryFolder, writeFiles, type Files } from './support.ts';
 
 // Builds kustomizations with the real kubectl and the real Git.
 
-const { kubectl } = await ensureBinaries(console.error);
+const kubectl = await ensureKubectl(console.error);
 const env = { PATH: `${dirname(kubectl)}${delimiter}${process.env['PATH']}` };
 const run = promisify(execFile);
 const configMap = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n';

@@ -14,6 +14,7 @@ import {
   useRealPrograms,
   type Files,
 } from './support.ts';
+import { linux } from '../../support/skips.ts';
 
 // Missing dependencies, misspelled values, versions in labels and limits, with the real Helm.
 
@@ -211,7 +212,7 @@ test("limits Helm's output", async (t) => {
   );
 });
 
-test("limits Helm's memory", { skip: process.platform !== 'linux' && 'needs prlimit' }, async (t) => {
+test("limits Helm's memory", linux, async (t) => {
   const { PATH } = process.env;
   process.env['PATH'] = [PATH, systemPath].join(delimiter);
   t.after(() => (process.env['PATH'] = PATH));

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { after, type TestContext } from 'node:test';
-import { ensureBinaries } from '../../../dev/cluster/binaries.ts';
+import { ensureKubectl } from '../../../dev/cluster/binaries.ts';
 import type { LintResult } from '../../../src/cli/lint.ts';
 import { builtCliParts } from '../../support/built.ts';
 import { helmFolder } from '../../support/helm.ts';
@@ -73,7 +73,7 @@ export function reportOf({ results }: LintResult): string {
 
 /** Puts only the real Helm and kubectl on the PATH, and gives this process its own cache of charts. */
 export async function useRealPrograms(): Promise<void> {
-  const { kubectl } = await ensureBinaries(console.error);
+  const kubectl = await ensureKubectl(console.error);
   process.env['PATH'] = [await helmFolder(), dirname(kubectl)].join(delimiter);
   const cache = await mkdtemp(join(tmpdir(), 'kubesets-cache-'));
   process.env['XDG_CACHE_HOME'] = cache;

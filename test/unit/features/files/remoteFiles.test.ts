@@ -21,6 +21,7 @@ import { runScript, type Access } from '../../../../src/features/files/runScript
 import { scripts } from '../../../../src/features/files/scripts.ts';
 import { download, extract, localName, upload } from '../../../../src/features/files/transfers.worker.ts';
 import { FakeClock } from '../../fakeClock.ts';
+import { linux } from '../../../support/skips.ts';
 
 // Runs the scripts with this machine's shells and tools, in place of a container.
 
@@ -111,8 +112,8 @@ function inContent(change: (chunk: Buffer) => Buffer | undefined): Fault {
 }
 
 for (const tools of ['GNU', 'Bash and GNU', 'BusyBox']) {
-  const isMissing = process.platform !== 'linux' || (tools === 'BusyBox' && !fs.existsSync(BUSYBOX));
-  describe(`with the tools of ${tools}`, { skip: isMissing && `Needs Linux with ${tools}` }, () => {
+  const isMissing = tools === 'BusyBox' && !fs.existsSync(BUSYBOX);
+  describe(`with the tools of ${tools}`, { skip: linux.skip || (isMissing && `Needs ${BUSYBOX}`) }, () => {
     const bin = tools === 'GNU' ? '/usr/bin' : newFolder();
     if (tools === 'BusyBox') execFileSync(BUSYBOX, ['--install', '-s', bin]);
     if (tools === 'Bash and GNU') fs.symlinkSync('/bin/bash', join(bin, 'sh'));

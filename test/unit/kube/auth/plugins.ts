@@ -3,9 +3,10 @@ import { chmod, mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ExecEntry } from '../../../../src/kube/auth/types.ts';
+import { notApplicable } from '../../../support/skips.ts';
 
 // Test plugins are shell scripts.
-export const posix = { skip: process.platform === 'win32' ? 'needs a POSIX shell' : false };
+export const posix = { skip: process.platform === 'win32' && notApplicable('needs a POSIX shell') };
 
 export const folder = await mkdtemp(join(tmpdir(), 'kubesets-credentials-'));
 process.once('exit', () => rmSync(folder, { recursive: true }));

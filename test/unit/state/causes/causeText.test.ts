@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { causeText } from '../../../../src/state/causes/cause.ts';
 import type { Reason } from '../../../../src/state/causes/reason.ts';
 
-// Messages of Kubernetes 1.36 and containerd. The agreement tests use a real control plane.
+// Messages of Kubernetes 1.36 and containerd. The cluster tests use a real control plane.
 
 const event = (reason: string, message: string): Reason => ({ type: 'event', reason, message });
 const created = (error: string): Reason =>

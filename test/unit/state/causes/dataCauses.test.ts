@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { causeOf } from '../../../../src/state/causes/cause.ts';
 
-// Errors that only resemble damaged data. dataCausesRealNode.long.test.ts has the real ones.
+// Errors that only resemble damaged data. dataCauses.realNode.long.test.ts has the real ones.
 
 for (const [code, exitCode, message] of [
   ['crash', 134, 'double free or corruption (out)'],

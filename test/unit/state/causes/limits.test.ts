@@ -6,7 +6,7 @@ import type { Findings } from '../../../../src/state/objects/findings.ts';
 import type { Node, Warning } from '../../../../src/state/objects/objects.ts';
 import { NOW, ago, claim, node, pod, statefulSet, warning, type PodOptions } from '../support.ts';
 
-// Waiting for minutes needs a fake clock. The agreement tests cover what a real cluster shows within seconds.
+// Waiting for minutes needs a fake clock. The cluster tests cover what a real cluster shows within seconds.
 
 interface Situation {
   readonly pod: PodOptions;

@@ -1,5 +1,5 @@
+import stylistic from '@stylistic/eslint-plugin';
 import tseslint from 'typescript-eslint';
-import { boundaries } from './scripts/lib/boundaries.mjs';
 import { network } from './scripts/lib/network.mjs';
 
 // VS Code turns parts of the text that these functions show into icons, or into links that run commands. Only these files may call
@@ -52,8 +52,30 @@ const sleeps = [
   message: 'No real time in unit tests. Use FakeClock, mock timers, or `until` from test/unit/waiting.ts.',
 }));
 
+// The runner selects test files by their names, so some imports require a part in the name.
+const random = { regex: '/(seed|fastCheck)\\.ts$', message: 'Name this file *.random.test.ts.' };
+const exclusive = {
+  regex: '/cluster\\.ts$',
+  importNames: ['exclusiveCluster'],
+  message: 'Name this file *.exclusive.test.ts.',
+};
+const realNode = { regex: '/realNodeSupport\\.ts$', message: 'Name this file *.realNode.test.ts.' };
+
+function restrictTestImports(...patterns) {
+  const paths = [{ name: 'fast-check', message: 'Use test/support/fastCheck.ts: it sets the seed.' }];
+  return { 'no-restricted-imports': ['error', { paths, patterns }] };
+}
+
 export default tseslint.config(
   { ignores: ['dist/**', '.cache/**', '**/node_modules/**', 'test/artifacts/**', '.vscode-test/**'] },
+  {
+    files: ['{src,test,dev,scripts}/**/*.{ts,tsx,js,mjs,cjs}'],
+    plugins: { '@stylistic': stylistic },
+    // Prettier wraps code, but not comments.
+    rules: {
+      '@stylistic/max-len': ['error', { code: Number.MAX_SAFE_INTEGER, comments: 110, ignoreUrls: true }],
+    },
+  },
   {
     files: ['**/*.{ts,tsx}'],
     // Oxlint has the rules that need types (.oxlintrc.json), because it runs them about ten times faster.
@@ -73,6 +95,8 @@ export default tseslint.config(
         'error',
         { name: 'RegExp', message: 'Only literals are checked. See wholeWord in base/text.ts.' },
       ],
+      // `import { type A }` loads the module, but dependency-cruiser counts it as an import of types.
+      '@typescript-eslint/no-import-type-side-effects': 'error',
       'no-console': 'error',
       complexity: ['error', { max: 16, variant: 'modified' }],
       'no-restricted-properties': [
@@ -90,10 +114,7 @@ export default tseslint.config(
     ignores: ['test/support/fastCheck.ts'],
     rules: {
       'no-restricted-syntax': ['error', ...restrictedSyntax, lateAwait],
-      'no-restricted-imports': [
-        'error',
-        { name: 'fast-check', message: 'Use test/support/fastCheck.ts: it sets the seed.' },
-      ],
+      ...restrictTestImports(),
       'no-restricted-properties': [
         'error',
         {
@@ -105,6 +126,16 @@ export default tseslint.config(
     },
   },
   {
+    files: ['test/unit/**/*.test.ts'],
+    ignores: ['**/*.{random,long}.*'],
+    rules: restrictTestImports(random),
+  },
+  {
+    files: ['test/cluster/**/*.test.ts'],
+    ignores: ['**/*.{exclusive,realNode}.*', 'test/cluster/systems/**'],
+    rules: restrictTestImports(exclusive, realNode),
+  },
+  {
     files: ['test/unit/**/*.ts'],
     ignores: ['test/unit/waiting.ts'],
     linterOptions: { noInlineConfig: true },
@@ -112,7 +143,7 @@ export default tseslint.config(
   },
   {
     files: ['src/**/*.{ts,tsx}'],
-    plugins: { local: { rules: { boundaries, network } } },
-    rules: { 'local/boundaries': 'error', 'local/network': 'error' },
+    plugins: { local: { rules: { network } } },
+    rules: { 'local/network': 'error' },
   },
 );

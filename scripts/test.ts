@@ -346,7 +346,13 @@ const layers: Readonly<Record<LayerName, () => Promise<Counts>>> = {
   types: () => tools(tsc('.'), tsc('src/features/page/webview'), tsc('test/unit/features/map/webview')),
   package: checkPackage,
   lint: () =>
-    tools(eslint('eslint', '.'), prettier, ['oxlint/bin/oxlint', '--threads=1'], ['knip/bin/knip.js']),
+    tools(
+      eslint('eslint', '.'),
+      prettier,
+      ['oxlint/bin/oxlint', '--threads=1'],
+      ['knip/bin/knip.js'],
+      ['dependency-cruiser/bin/dependency-cruiser.mjs', 'src', '--output-type=err-long'],
+    ),
   expressions,
   unit,
   programs,

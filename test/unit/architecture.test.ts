@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { root } from '../../dev/lib/paths.ts';
@@ -7,13 +7,13 @@ import { root } from '../../dev/lib/paths.ts';
 const page = readFileSync(join(root, 'docs/architecture.md'), 'utf8');
 
 const { modules, layers } = (await import(
-  new URL('../../scripts/lib/boundaries.mjs', import.meta.url).href
+  new URL('../../.dependency-cruiser.mjs', import.meta.url).href
 )) as {
   readonly modules: Readonly<Record<string, readonly string[]>>;
   readonly layers: Readonly<Record<string, readonly string[]>>;
 };
 
-test('docs/architecture.md shows the boundaries that ESLint enforces', () => {
+test('docs/architecture.md shows the boundaries that dependency-cruiser enforces', () => {
   const section = page.slice(page.indexOf('## Boundaries')).split('\n## ')[0] ?? '';
   const rows = [...section.matchAll(/^\| `([\w/]+)` +\| ([^|]+?) +\|$/gm)];
   const documented = rows.map(([, name, imports = '']) => [name, imports === '–' ? [] : imports.split(', ')]);
@@ -33,27 +33,4 @@ test('docs/architecture.md mentions only existing files', () => {
   );
   assert.ok(files.length > 0);
   for (const file of files) assert.ok(existsSync(join(root, file)), file);
-});
-
-test('src has no circular imports', () => {
-  const files = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).filter((file) =>
-    /\.tsx?$/.test(file),
-  );
-  const imports = new Map(
-    files.map((file) => {
-      const text = readFileSync(join(root, 'src', file), 'utf8');
-      const found = [...text.matchAll(/from '(\.[^']+\.tsx?)'/g)].map(([, path = '']) =>
-        join(file, '..', path),
-      );
-      return [file, found] as const;
-    }),
-  );
-  const done = new Set<string>();
-  const visit = (file: string, path: readonly string[]): void => {
-    assert.ok(!path.includes(file), [...path.slice(path.indexOf(file)), file].join(' → '));
-    if (done.has(file)) return;
-    for (const next of imports.get(file) ?? []) visit(next, [...path, file]);
-    done.add(file);
-  };
-  for (const file of files) visit(file, []);
 });

@@ -7,7 +7,7 @@ import type { Risk } from '../dialog/riskTypes.ts';
 import type { SimulatedChange } from './relatedObjects.ts';
 import type { Managed } from '../dialog/managerRiskTypes.ts';
 import type { Model } from '../model/model.ts';
-import { type Fate } from '../model/model.ts';
+import type { Fate } from '../model/model.ts';
 
 interface ManagedChange extends Managed {
   readonly item: Item;

@@ -1,4 +1,6 @@
-import { readFile, stat, writeFile } from 'node:fs/promises';
+import { rmSync } from 'node:fs';
+import { cp, mkdtemp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createVSIX, listFiles, PackageManager } from '@vscode/vsce';
 import manifest from '../package.json' with { type: 'json' };
@@ -53,7 +55,15 @@ await writeFile(
   extensionPage(await readFile(join(root, 'README.md'), 'utf8'), hasRepository),
 );
 
-const contents = { cwd: root, packageManager: PackageManager.None, readmePath };
+// vsce compares every file below its folder with .vscodeignore, which takes 40 s once the tools for tests are
+// installed. So it gets a copy without the large folders.
+const large = ['.cache', '.git', '.vscode-test', 'dev', 'node_modules', 'src', 'test'];
+const copy = await mkdtemp(join(tmpdir(), 'kube-sets-package-'));
+process.once('exit', () => rmSync(copy, { recursive: true, force: true }));
+for (const name of await readdir(root))
+  if (!large.includes(name)) await cp(join(root, name), join(copy, name), { recursive: true });
+
+const contents = { cwd: copy, packageManager: PackageManager.None, readmePath };
 const files = (await listFiles(contents)).map((file) => file.replaceAll('\\', '/'));
 const unexpected = files.filter((file) => !allowed.some((pattern) => pattern.test(file)));
 if (unexpected.length > 0)
@@ -62,7 +72,7 @@ const missing = required.filter((file) => !files.includes(file));
 if (missing.length > 0) fail(`Missing files in the package: ${missing.join(', ')}`);
 
 await createVSIX({
-  cwd: root,
+  cwd: copy,
   dependencies: false,
   packagePath,
   readmePath,

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { Commands, ManifestSet } from './host/command.ts';
+import type { Commands } from './host/command.ts';
+import type { ManifestSelection } from './host/contributions.ts';
 import { isMember, isSetRow, type Row } from './views/rows/rows.ts';
 
 const isStatefulSet = (row?: Row) => row?.type === 'statefulset';
@@ -17,8 +18,6 @@ const hasOperator = (row?: Row) => isSetRow(row) && row.manager?.type === 'opera
 const hasClaims = (row: Row) => isStatefulSet(row) && row.hasClaims === true;
 /** The row of a pod doesn't say whether its StatefulSet has claim templates. */
 const mayHaveClaims = (row: Row) => hasClaims(row) || (isMember(row) && row.set?.kind === 'StatefulSet');
-/** The submenu of a set that is both held and blocked is full. Its pods and claims still offer their files. */
-const isBrowsableSet = (row: Row) => hasClaims(row) && !(isHeld(row) && isBlocked(row));
 const isExistingClaim = (row: Row) => row.type === 'claim' && !['Missing', 'Loading'].includes(row.phase);
 const isClaimOfTemplate = (row: Row) => row.type === 'claim' && row.member !== undefined;
 const isForward = ({ type }: Row) => type === 'forward' || type === 'forwardSet' || type === 'names';
@@ -29,204 +28,379 @@ const isMongoDB = (row: Row) =>
 
 const patchSet = { statefulset: ['patch statefulsets.apps'], daemonset: ['patch daemonsets.apps'] } as const;
 
-/** All commands, by their ID without `kubesets.`. CodeLenses and lightbulb actions appear in this order. */
+// `when` clauses. Our context keys are unset until the kubeconfig has been read.
+const isTrusted = 'kubesets.problem != untrusted';
+const mayConnect = `${isTrusted} && !kubesets.noContext`;
+const inYaml = 'resourceLangId =~ /^(yaml|helm)$/';
+const inYamlEditor = 'editorLangId =~ /^(yaml|helm)$/';
+const inYamlOrFolder = `(${inYaml} || explorerResourceIsFolder)`;
+const inLog = 'resourceScheme == kubesets-log';
+const inLockedFile = 'resourceScheme == kubesets-volume && !kubesets.allFilesWritable';
+const inMap = 'activeWebviewPanelId == kubesets.map';
+const onSet = 'viewItem =~ /isSet/';
+const onSetOrPod = 'viewItem =~ /isSet|isPod/';
+
+const viewTitle = (when: string, group = 'navigation') => ({ menu: 'view/title', when, group });
+const editorTitle = (when: string, group = 'navigation') => ({ menu: 'editor/title', when, group });
+const editorMenus = (when: string, group?: string) => ({ palette: when, menus: [editorTitle(when, group)] });
+
+function fileMenus(viewItem: RegExp, ...groups: readonly string[]) {
+  const when = `view == kubesets.files && viewItem =~ /${viewItem.source}/`;
+  return groups.map((group) => ({ menu: 'view/item/context', when, group }));
+}
+
+const scaffoldMenus = {
+  palette: 'true',
+  menus: [
+    viewTitle('view == kubesets.sets', '1_write'),
+    { menu: 'explorer/context', when: `!listMultiSelection && ${inYamlOrFolder}`, group: '2_kubesets' },
+  ],
+};
+
+const manifestMenus = {
+  palette: `${mayConnect} && (${inYamlEditor} || ${inYaml})`,
+  menus: [
+    { menu: 'editor/context', when: inYamlEditor, group: 'z_kubesets' },
+    { menu: 'explorer/context', when: inYamlOrFolder, group: 'z_kubesets' },
+  ],
+};
+
+/**
+ * All commands, by their ID without `kubesets.`. CodeLenses and the groups of menus have this order.
+ * After a change, run `node scripts/contributions.ts` to update package.json.
+ */
 export const commands = {
   // Manifests
   scaffoldStatefulSet: {
+    title: () => l10n.t('Scaffold StatefulSet'),
     load: async () => (await import('./features/scaffold/scaffold.ui.ts')).scaffoldStatefulSet,
+    ...scaffoldMenus,
   },
   scaffoldDaemonSet: {
+    title: () => l10n.t('Scaffold DaemonSet'),
     load: async () => (await import('./features/scaffold/scaffold.ui.ts')).scaffoldDaemonSet,
+    ...scaffoldMenus,
   },
   applyScaffold: {
+    title: () => l10n.t('Apply Scaffolded Manifest'),
     load: async () => (await import('./features/scaffold/scaffold.ui.ts')).applyScaffold,
-    palette: false,
   },
   applyManifest: {
+    title: () => l10n.t('Apply Manifest'),
     load: async () => (await import('./operations/apply/applyManifest.ui.ts')).applyManifest,
     changes: true,
-    fileLens: () => ({ title: l10n.t('Apply Manifest'), tooltip: l10n.t('Apply all objects in this file') }),
+    ...manifestMenus,
+    fileLens: () => l10n.t('Apply all objects in this file'),
   },
   diffManifest: {
+    title: () => l10n.t('Diff Manifest with Cluster'),
     load: async () => (await import('./operations/apply/diffManifest.ui.ts')).diffManifest,
-    fileLens: () => ({
-      title: l10n.t('Diff Manifest with Cluster'),
-      tooltip: l10n.t('Compare this file with the cluster'),
-    }),
+    ...manifestMenus,
+    fileLens: () => l10n.t('Compare this file with the cluster'),
   },
   deleteManifest: {
+    title: () => l10n.t('Delete Manifest Objects in Order'),
     load: async () => (await import('./operations/delete/delete.ui.ts')).deleteManifest,
     changes: true,
-  },
-  showRenderedChart: {
-    load: async () => (await import('./features/editor/render/commands.ui.ts')).showRenderedChart,
-  },
-  selectValuesFiles: {
-    load: async () => (await import('./features/editor/render/commands.ui.ts')).selectValuesFiles,
-  },
-  checkValues: {
-    load: async () => (await import('./features/editor/render/remoteCharts.ui.ts')).checkValues,
-  },
-  selectChart: {
-    load: async () => (await import('./features/editor/render/remoteCharts.ui.ts')).selectChart,
-  },
-  selectRelease: {
-    load: async () => (await import('./features/editor/render/commands.ui.ts')).selectRelease,
-  },
-  checkUpgrade: {
-    load: async () => (await import('./features/editor/render/commands.ui.ts')).checkUpgrade,
+    ...manifestMenus,
   },
   revealSet: {
+    title: () => l10n.t('Show in Sets View'),
     load: async () => (await import('./features/tree/revealSet.ui.ts')).revealSet,
-    palette: false,
   },
   showPlacement: {
+    title: () => l10n.t('Show Nodes of DaemonSet'),
     load: async () => (await import('./features/editor/codeLens/showPlacement.ui.ts')).showPlacement,
-    palette: false,
   },
-  showSetCommands: {
-    load: async () => (await import('./features/editor/codeLens/showSetCommands.ui.ts')).showSetCommands,
-    palette: false,
+
+  // Charts
+  showRenderedChart: {
+    title: () => l10n.t('Show Rendered Chart'),
+    load: async () => (await import('./features/editor/render/commands.ui.ts')).showRenderedChart,
+    palette: 'kubesets.canRender',
+  },
+  checkValues: {
+    title: () => l10n.t('Check Chart Values'),
+    load: async () => (await import('./features/editor/render/remoteCharts.ui.ts')).checkValues,
+    palette: 'kubesets.canRender',
+  },
+  selectChart: {
+    title: () => l10n.t('Select Chart for Values'),
+    load: async () => (await import('./features/editor/render/remoteCharts.ui.ts')).selectChart,
+    palette: 'kubesets.mayBeValues',
+  },
+  selectValuesFiles: {
+    title: () => l10n.t('Select Values Files'),
+    load: async () => (await import('./features/editor/render/commands.ui.ts')).selectValuesFiles,
+    palette: 'kubesets.isChart',
+  },
+  selectRelease: {
+    title: () => l10n.t('Select Helm Release'),
+    load: async () => (await import('./features/editor/render/commands.ui.ts')).selectRelease,
+    palette: `kubesets.isChart && ${mayConnect}`,
+  },
+  checkUpgrade: {
+    title: () => l10n.t('Check Upgrade with Cluster'),
+    load: async () => (await import('./features/editor/render/commands.ui.ts')).checkUpgrade,
+    palette: `kubesets.isChart && ${mayConnect}`,
   },
 
   // Views
+  showOnlyProblems: {
+    title: () => l10n.t('Show Only Problems'),
+    icon: 'warning',
+    load: async () => (await import('./features/tree/showOnlyProblems.ui.ts')).showOnlyProblems,
+    palette: 'kubesets.health == problems && !kubesets.onlyProblems',
+    menus: [viewTitle('view == kubesets.sets && !kubesets.onlyProblems')],
+  },
+  showAll: {
+    title: () => l10n.t('Show All Workloads'),
+    icon: 'list-tree',
+    load: async () => (await import('./features/tree/showOnlyProblems.ui.ts')).showAll,
+    palette: 'kubesets.onlyProblems',
+    menus: [viewTitle('view == kubesets.sets && kubesets.onlyProblems')],
+  },
   selectContext: {
+    title: () => l10n.t('Select Context'),
+    icon: 'plug',
     load: async () => (await import('./features/contexts/selectContext.ui.ts')).selectContext,
+    palette: isTrusted,
+    menus: [viewTitle('view == kubesets.sets')],
   },
   selectNamespaces: {
+    title: () => l10n.t('Select Namespaces'),
+    icon: 'filter',
     load: async () => (await import('./features/contexts/selectNamespaces.ui.ts')).selectNamespaces,
+    palette: mayConnect,
+    menus: [viewTitle('view == kubesets.sets')],
   },
   chooseKubeconfig: {
+    title: () => l10n.t('Choose Kubeconfig in Settings'),
     load: async () => (await import('./features/contexts/chooseKubeconfig.ui.ts')).chooseKubeconfig,
+    palette: 'kubesets.noContext',
   },
-  refresh: { load: async () => (await import('./features/contexts/refresh.ui.ts')).refresh },
-  showOnlyProblems: {
-    load: async () => (await import('./features/tree/showOnlyProblems.ui.ts')).showOnlyProblems,
+  goToWorkload: {
+    title: () => l10n.t('Go to Workload'),
+    load: async () => (await import('./features/page/goToWorkload.ui.ts')).goToWorkload,
+    palette: mayConnect,
+    menus: [viewTitle('view == kubesets.sets', '2_show')],
   },
-  showAll: { load: async () => (await import('./features/tree/showOnlyProblems.ui.ts')).showAll },
-  showLog: { load: async () => (await import('./host/showOutput.ts')).showOutput },
-  goToWorkload: { load: async () => (await import('./features/page/goToWorkload.ui.ts')).goToWorkload },
+  showMap: {
+    title: () => l10n.t('Show Map'),
+    icon: 'map',
+    load: async () => (await import('./features/page/showDetails.ui.ts')).showMap,
+    palette: mayConnect,
+    menus: [viewTitle('view == kubesets.nodes'), viewTitle('view == kubesets.sets', '2_show')],
+  },
+  refresh: {
+    title: () => l10n.t('Refresh'),
+    icon: 'refresh',
+    load: async () => (await import('./features/contexts/refresh.ui.ts')).refresh,
+    palette: isTrusted,
+    menus: [viewTitle('view == kubesets.sets || view == kubesets.nodes')],
+  },
+  showLog: {
+    title: () => l10n.t('Show Extension Log'),
+    load: async () => (await import('./host/showOutput.ts')).showOutput,
+    palette: 'true',
+    menus: [viewTitle('view =~ /^kubesets[.]/', '9_log')],
+  },
+  showMoreActions: {
+    title: () => l10n.t('More Actions…'),
+    load: async () => (await import('./host/showMoreActions.ts')).showMoreActions,
+    palette: mayConnect,
+  },
   showDetails: {
+    title: () => l10n.t('Show Details'),
     load: async () => (await import('./features/page/showDetails.ui.ts')).showDetails,
     rows: (row) => isSetRow(row) || isMember(row) || row.type === 'node',
     single: true,
+    palette: mayConnect,
+    rowMenu: { group: '1_open' },
   },
   showYaml: {
+    title: () => l10n.t('Show YAML'),
     load: async () => (await import('./features/yaml/showYaml.ui.ts')).showYaml,
     rows: (row) => isSetRow(row) || hasPod(row) || row.type === 'node' || isExistingClaim(row),
+    rowMenu: { group: '1_open', more: onSetOrPod },
   },
   showManager: {
+    title: () => l10n.t('Show Managing Resource'),
     load: async () => (await import('./features/yaml/showYaml.ui.ts')).showManager,
     rows: hasOperator,
     single: true,
-    action: {
-      title: ({ name }) => l10n.t('Show Managing Resource of {0}', name),
-      when: ({ row }) => hasOperator(row),
-    },
-    lens: { title: () => l10n.t('Show Managing Resource'), when: ({ row }) => hasOperator(row) },
-  },
-  showMap: { load: async () => (await import('./features/page/showDetails.ui.ts')).showMap },
-  copyAsKubectl: {
-    load: async () => (await import('./operations/kubectl/copyAsKubectl.ui.ts')).copyAsKubectl,
-    rows: (row) => isSetRow(row) || hasPod(row),
+    rowMenu: { group: '1_open', more: onSet },
+    lens: { when: hasOperator },
   },
 
   // Port forwards
   portForward: {
+    title: () => l10n.t('Port Forward'),
+    icon: 'arrow-swap',
     load: async () => (await import('./features/forward/portForward.ui.ts')).portForward,
     rows: (row) => wantsPods(row) || (isMember(row) && row.state !== 'excluded'),
-    action: { title: forwardTitle },
-    lens: { title: () => l10n.t('Port Forward') },
+    palette: mayConnect,
+    rowMenu: { group: '2_forward', button: 'true' },
+    lightbulb: { position: 1, title: forwardTitle },
+    lens: { when: () => true },
   },
   portForwardAll: {
+    title: () => l10n.t('Port Forward All'),
     load: async () => (await import('./features/forward/portForward.ui.ts')).portForwardAll,
     rows: wantsPods,
+    rowMenu: { group: '2_forward', more: onSet },
   },
-  changeForwardPorts: {
-    load: async () => (await import('./features/forward/portForward.ui.ts')).changeForwardPorts,
-    rows: (row) => isStoppable(row) && row.type !== 'names',
-    palette: false,
-  },
-  resumeForwards: {
-    load: async () => (await import('./features/forward/restoreForwards.ui.ts')).resumeForwards,
-  },
-  stopForward: {
-    load: async () => (await import('./features/forward/stopForward.ui.ts')).stopForward,
-    rows: isStoppable,
-  },
-  stopAllForwards: {
-    load: async () => (await import('./features/forward/stopForward.ui.ts')).stopAllForwards,
-  },
-  copyForwardAddress: {
-    load: async () => (await import('./features/forward/copyForwardAddress.ui.ts')).copyForwardAddress,
-    rows: isForward,
-    palette: false,
-  },
-  copyForwardConnection: {
-    load: async () => (await import('./features/forward/copyForwardConnection.ui.ts')).copyForwardConnection,
-    rows: isForward,
-    palette: false,
+  connectByName: {
+    title: () => l10n.t('Connect by Name'),
+    icon: 'globe',
+    load: async () => (await import('./features/forward/byName/connectByName.ui.ts')).connectByName,
+    rows: (row) => isSetRow(row) || row.type === 'namespace',
+    rowMenu: { group: '2_forward', more: onSet },
+    menus: [viewTitle('view == kubesets.forwards')],
   },
   openInMongoDB: {
+    title: () => l10n.t('Open in MongoDB'),
     load: async () => (await import('./features/forward/openInMongoDB.ui.ts')).openInMongoDB,
     rows: (row) =>
       (row.type === 'forwardSet' && row.forwards.length === 1 ? row.forwards : [row]).some(isMongoDB),
     single: true,
-    context: 'kubesets.hasMongoDB',
-    palette: false,
-  },
-  connectByName: {
-    load: async () => (await import('./features/forward/byName/connectByName.ui.ts')).connectByName,
-    rows: (row) => isSetRow(row) || row.type === 'namespace',
-    inTitle: true,
+    rowMenu: { group: '1_open', when: 'kubesets.hasMongoDB' },
   },
   openNamesTerminal: {
+    title: () => l10n.t('Open Terminal with Cluster Names'),
+    icon: 'terminal',
     load: async () => (await import('./features/forward/byName/connectByName.ui.ts')).openNamesTerminal,
     rows: (row) => row.type === 'names' && row.state.type !== 'closed',
+    rowMenu: { group: '1_open', button: 'true' },
+  },
+  copyForwardAddress: {
+    title: () => l10n.t('Copy Address'),
+    icon: 'copy',
+    load: async () => (await import('./features/forward/copyForwardAddress.ui.ts')).copyForwardAddress,
+    rows: isForward,
+    rowMenu: { group: '8_copy', button: 'true' },
+  },
+  copyForwardConnection: {
+    title: () => l10n.t('Copy Connection String'),
+    load: async () => (await import('./features/forward/copyForwardConnection.ui.ts')).copyForwardConnection,
+    rows: isForward,
+    rowMenu: { group: '8_copy' },
+  },
+  stopForward: {
+    title: () => l10n.t('Stop Port Forward'),
+    icon: 'debug-stop',
+    load: async () => (await import('./features/forward/stopForward.ui.ts')).stopForward,
+    rows: isStoppable,
+    palette: 'kubesets.hasForwards',
+    rowMenu: { group: '2_forward', button: 'true' },
+  },
+  changeForwardPorts: {
+    title: () => l10n.t('Change Ports'),
+    load: async () => (await import('./features/forward/portForward.ui.ts')).changeForwardPorts,
+    rows: (row) => isStoppable(row) && row.type !== 'names',
+    rowMenu: { group: '2_forward' },
+  },
+  stopAllForwards: {
+    title: () => l10n.t('Stop All Port Forwards'),
+    icon: 'stop-circle',
+    load: async () => (await import('./features/forward/stopForward.ui.ts')).stopAllForwards,
+    palette: 'kubesets.hasForwards',
+    menus: [viewTitle('view == kubesets.forwards && kubesets.hasForwards')],
+  },
+  resumeForwards: {
+    title: () => l10n.t('Resume Port Forwards'),
+    load: async () => (await import('./features/forward/restoreForwards.ui.ts')).resumeForwards,
+    palette: 'kubesets.hasPausedForwards',
   },
 
   // Logs and shells
   showLogs: {
+    title: () => l10n.t('Show Pod Logs'),
+    icon: 'output',
     load: async () => (await import('./features/logs/showPodLogs.ui.ts')).showPodLogs,
     rows: (row) => isSetRow(row) || hasPod(row) || row.type === 'container',
     needs: ['get pods/log'],
-    action: { title: ({ name }) => l10n.t('Show Pod Logs of {0}…', name) },
-    lens: { title: () => l10n.t('Show Pod Logs'), when: ({ row }) => row !== undefined },
+    palette: mayConnect,
+    rowMenu: { group: '1_open', button: '!(viewItem =~ /isSet|remedy:showPreviousLog/)' },
+    lightbulb: { position: 3, title: ({ name }) => l10n.t('Show Pod Logs of {0}…', name) },
+    lens: { when: isSetRow },
   },
   showPreviousLog: {
+    title: () => l10n.t('Show Log of Previous Container'),
+    icon: 'output',
     load: async () => (await import('./features/logs/showPodLogs.ui.ts')).showPreviousLog,
     rows: (row) => row.type === 'container' && row.restarts > 0,
     remedy: (row) => isSetRow(row) || hasPod(row),
     needs: ['get pods/log'],
-    palette: false,
+    rowMenu: { group: '1_open' },
   },
-  filterLog: { load: async () => (await import('./features/logs/logActions.ui.ts')).filterLog },
-  pauseLog: { load: async () => (await import('./features/logs/logActions.ui.ts')).pauseLog },
-  resumeLog: { load: async () => (await import('./features/logs/logActions.ui.ts')).resumeLog },
-  saveLog: { load: async () => (await import('./features/logs/logActions.ui.ts')).saveLog },
-  selectLogRange: { load: async () => (await import('./features/logs/logActions.ui.ts')).selectLogRange },
+  filterLog: {
+    title: () => l10n.t('Filter Log'),
+    icon: 'filter',
+    load: async () => (await import('./features/logs/logActions.ui.ts')).filterLog,
+    ...editorMenus(inLog),
+  },
+  pauseLog: {
+    title: () => l10n.t('Pause Log'),
+    icon: 'debug-pause',
+    load: async () => (await import('./features/logs/logActions.ui.ts')).pauseLog,
+    ...editorMenus(`${inLog} && !(resource in kubesets.pausedLogs)`),
+  },
+  resumeLog: {
+    title: () => l10n.t('Resume Log'),
+    icon: 'debug-continue',
+    load: async () => (await import('./features/logs/logActions.ui.ts')).resumeLog,
+    ...editorMenus(`${inLog} && resource in kubesets.pausedLogs`),
+  },
+  saveLog: {
+    title: () => l10n.t('Save Log'),
+    icon: 'save',
+    load: async () => (await import('./features/logs/logActions.ui.ts')).saveLog,
+    ...editorMenus(inLog),
+  },
+  toggleRawLog: {
+    title: () => l10n.t('Toggle Raw JSON in Log'),
+    icon: 'json',
+    load: async () => (await import('./features/logs/logActions.ui.ts')).toggleRawLog,
+    ...editorMenus(inLog),
+  },
+  selectLogRange: {
+    title: () => l10n.t('Select Log Time Range'),
+    load: async () => (await import('./features/logs/logActions.ui.ts')).selectLogRange,
+    ...editorMenus(inLog, '1_log'),
+  },
   toggleLogTimestamps: {
+    title: () => l10n.t('Toggle Log Timestamps'),
     load: async () => (await import('./features/logs/logActions.ui.ts')).toggleLogTimestamps,
+    ...editorMenus(inLog, '1_log'),
   },
-  toggleRawLog: { load: async () => (await import('./features/logs/logActions.ui.ts')).toggleRawLog },
   togglePreviousLog: {
+    title: () => l10n.t('Toggle Log of Previous Container'),
     load: async () => (await import('./features/logs/logActions.ui.ts')).togglePreviousLog,
+    ...editorMenus(inLog, '1_log'),
   },
   openShell: {
+    title: () => l10n.t('Open Shell'),
     load: async () => (await import('./features/shell/openShell.ui.ts')).openShell,
     rows: (row) =>
       (hasPod(row) && !isInRepair(row)) || (row.type === 'container' && row.status === 'NotReady'),
     changes: true,
     needs: ['create pods/exec'],
+    palette: mayConnect,
+    rowMenu: { group: '1_open' },
   },
   openDebugContainer: {
+    title: () => l10n.t('Open Debug Container'),
     load: async () => (await import('./features/shell/openDebugContainer.ui.ts')).openDebugContainer,
-    rows: (row) => row.type === 'container',
+    rows: (row) => (hasPod(row) && !isInRepair(row)) || row.type === 'container',
     single: true,
     changes: true,
     needs: ['patch pods/ephemeralcontainers', 'create pods/exec'],
+    rowMenu: { group: '1_open', more: onSetOrPod },
   },
   repairPod: {
+    title: () => l10n.t('Repair Pod'),
+    icon: 'tools',
     load: async () => (await import('./features/shell/repairPod.ui.ts')).repairPod,
     // Only containers that aren't ready have a row.
     rows: (row) => isRepairable(row) || row.type === 'container',
@@ -235,8 +409,11 @@ export const commands = {
     changes: true,
     // The role `edit` can't add ephemeral containers. The plan says so, which helps more than a missing command.
     needs: ['patch pods', 'create pods/exec'],
+    palette: `${mayConnect} && kubesets.health != ok`,
   },
   finishRepair: {
+    title: () => l10n.t('Finish Repair'),
+    icon: 'debug-start',
     load: async () => (await import('./features/shell/repairPod.ui.ts')).finishRepair,
     rows: isInRepair,
     remedy: (row) => isSetRow(row) || isInRepair(row),
@@ -244,143 +421,165 @@ export const commands = {
     changes: true,
     needs: ['patch pods', 'delete pods'],
   },
+
+  // Files
+  browseFiles: {
+    title: () => l10n.t('Browse Files'),
+    load: async () => (await import('./features/files/browseFiles.ui.ts')).browseFiles,
+    rows: (row) => hasClaims(row) || hasPod(row) || (row.type === 'claim' && row.phase === 'Bound'),
+    single: true,
+    changes: true,
+    needs: ['create pods/exec'],
+    palette: mayConnect,
+    rowMenu: { group: '1_open', more: onSet },
+  },
   measureVolumes: {
+    title: () => l10n.t('Measure Volume Usage'),
     load: async () => (await import('./features/shell/measureVolumes.ui.ts')).measureVolumes,
     rows: (row) =>
       (row.type === 'claim' ? row.mountedBy : isMember(row) ? row.pod?.claims : undefined) !== undefined,
     single: true,
     changes: true,
     needs: ['create pods/exec'],
-  },
-
-  // Files
-  browseFiles: {
-    load: async () => (await import('./features/files/browseFiles.ui.ts')).browseFiles,
-    rows: (row) => isBrowsableSet(row) || hasPod(row) || (row.type === 'claim' && row.phase === 'Bound'),
-    single: true,
-    changes: true,
-    needs: ['create pods/exec'],
+    rowMenu: { group: '1_open', more: onSetOrPod },
   },
   refreshFiles: {
+    title: () => l10n.t('Refresh Files'),
+    icon: 'refresh',
     load: async () => (await import('./features/files/fileCommands.ui.ts')).refreshFiles,
-    palette: false,
+    menus: [viewTitle('view == kubesets.files')],
   },
   compareFile: {
+    title: () => l10n.t('Compare with…'),
     load: async () => (await import('./features/files/fileCommands.ui.ts')).compareFile,
-    palette: false,
+    menus: fileMenus(/^file$/, '1_open'),
   },
   downloadFiles: {
+    title: () => l10n.t('Download…'),
+    icon: 'cloud-download',
     load: async () => (await import('./features/files/fileCommands.ui.ts')).downloadFiles,
-    palette: false,
+    menus: fileMenus(/^(volume|folder|file)/, '2_transfer', 'inline'),
   },
   uploadFiles: {
+    title: () => l10n.t('Upload…'),
     load: async () => (await import('./features/files/fileCommands.ui.ts')).uploadFiles,
-    palette: false,
+    menus: fileMenus(/^(volume|folder)/, '2_transfer'),
   },
   allowFileChanges: {
+    title: () => l10n.t('Allow Changes'),
+    icon: 'unlock',
     load: async () => (await import('./features/files/fileCommands.ui.ts')).allowFileChanges,
+    palette: inLockedFile,
+    menus: [editorTitle(inLockedFile), ...fileMenus(/locked/, '3_volume', 'inline')],
   },
   closeVolume: {
+    title: () => l10n.t('Close Volume'),
+    icon: 'close',
     load: async () => (await import('./features/files/fileCommands.ui.ts')).closeVolume,
-    palette: false,
+    menus: fileMenus(/^volume/, '3_volume', 'inline'),
   },
   deleteFile: {
+    title: () => l10n.t('Delete Permanently'),
     load: async () => (await import('./features/files/fileCommands.ui.ts')).deleteFile,
-    palette: false,
+    menus: fileMenus(/^(folder|file|link|special)$/, '9_destructive'),
   },
 
   // Operations
   fixInEditor: {
+    title: () => l10n.t('Fix in Editor'),
+    icon: 'wrench',
     load: async () => (await import('./operations/edit/editWorkload.ui.ts')).fixInEditor,
     remedy: (row) => (isSetRow(row) || isMember(row)) && row.set !== undefined,
     single: true,
     changes: true,
     fightsOperator: true,
-    palette: false,
+    palette: 'kubesets.health == problems',
   },
   // It needs no permission, because the source can be in the workspace.
   editWorkload: {
+    title: () => l10n.t('Edit Workload'),
     load: async () => (await import('./operations/edit/editWorkload.ui.ts')).editWorkload,
     rows: isSetRow,
     single: true,
     changes: true,
     fightsOperator: true,
+    palette: mayConnect,
   },
   applyEdit: {
+    title: () => l10n.t('Apply Changes to Live Workload'),
+    icon: 'cloud-upload',
     load: async () => (await import('./operations/edit/applyEdit.ui.ts')).applyEdit,
-    palette: false,
+    menus: [editorTitle('resourceScheme == kubesets-edit')],
   },
   reloadEdit: {
+    title: () => l10n.t('Reload Live Workload'),
+    icon: 'refresh',
     load: async () => (await import('./operations/edit/applyEdit.ui.ts')).reloadEdit,
-    palette: false,
+    menus: [editorTitle('resourceScheme == kubesets-edit')],
   },
   unblockRollout: {
+    title: () => l10n.t('Unblock Rollout'),
+    icon: 'debug-continue',
     load: async () => (await import('./operations/rollout/unblockRollout.ui.ts')).unblockRollout,
     rows: isBlocked,
     remedy: isBlocked,
     single: true,
     changes: true,
     needs: ['delete pods'],
-    action: {
-      title: ({ name }) => l10n.t('Unblock Rollout of {0}…', name),
-      when: ({ kind, row }) => (row ? isBlocked(row) : kind === 'StatefulSet'),
-    },
-    lens: { title: () => l10n.t('Unblock Rollout'), when: ({ row }) => isStuck(row), first: true },
+    rowMenu: { more: onSet },
+    lens: { when: isStuck, first: true },
   },
   continueRollout: {
+    title: () => l10n.t('Continue Rollout'),
     load: async () => (await import('./operations/rollout/holdRollout.ui.ts')).continueRollout,
     rows: isHeld,
     single: true,
     changes: true,
     fightsOperator: true,
     needs: ['patch statefulsets.apps'],
-    action: {
-      title: ({ name }) => l10n.t('Continue Rollout of {0}…', name),
-      when: ({ kind, row }) => (row ? isHeld(row) : kind === 'StatefulSet'),
-    },
-    lens: {
-      title: () => l10n.t('Continue Rollout'),
-      when: ({ row }) => isHeld(row) && !isStuck(row),
-      first: true,
-    },
+    rowMenu: { more: 'viewItem =~ /remedy:/' },
+    lens: { when: (row) => isHeld(row) && !isStuck(row), first: true },
   },
   scaleSet: {
+    title: () => l10n.t('Scale'),
     load: async () => (await import('./operations/scale/scale.ui.ts')).scaleSet,
     rows: isStatefulSet,
     single: true,
     changes: true,
     fightsOperator: true,
     needs: ['patch statefulsets.apps/scale'],
-    action: { title: ({ name }) => l10n.t('Scale {0}…', name), when: ({ kind }) => kind === 'StatefulSet' },
-    lens: { title: () => l10n.t('Scale'), when: ({ row }) => isStatefulSet(row) && canRollOut(row) },
+    palette: mayConnect,
+    lens: { when: (row) => isStatefulSet(row) && canRollOut(row) },
   },
   restartSet: {
+    title: () => l10n.t('Restart'),
     load: async () => (await import('./operations/rollout/restart.ui.ts')).restartSet,
     rows: isSetRow,
     changes: true,
     needs: { ...patchSet, onDelete: ['delete pods'] },
-    action: { title: ({ name }) => l10n.t('Restart {0}…', name) },
-    lens: { title: () => l10n.t('Restart'), when: ({ row }) => canRollOut(row) },
+    palette: mayConnect,
+    lens: { when: canRollOut },
   },
   holdRollout: {
+    title: () => l10n.t('Hold Rollout'),
     load: async () => (await import('./operations/rollout/holdRollout.ui.ts')).holdRollout,
     rows: isStatefulSet,
     single: true,
     changes: true,
     fightsOperator: true,
     needs: ['patch statefulsets.apps'],
-    action: {
-      title: ({ name }) => l10n.t('Hold Rollout of {0}…', name),
-      when: ({ kind, row }) => kind === 'StatefulSet' && !isHeld(row),
-    },
+    rowMenu: { more: onSet },
   },
   showRevisions: {
+    title: () => l10n.t('Show Revisions'),
     load: async () => (await import('./operations/rollout/revisions.ui.ts')).showRevisions,
     rows: isSetRow,
     single: true,
-    action: { title: ({ name }) => l10n.t('Show Revisions of {0}…', name) },
+    rowMenu: { more: onSet },
   },
   rollBack: {
+    title: () => l10n.t('Roll Back'),
+    icon: 'discard',
     load: async () => (await import('./operations/rollout/revisions.ui.ts')).rollBack,
     rows: isSetRow,
     remedy: isSetRow,
@@ -388,9 +587,11 @@ export const commands = {
     changes: true,
     fightsOperator: true,
     needs: patchSet,
-    action: { title: ({ name }) => l10n.t('Roll Back {0}…', name) },
+    palette: mayConnect,
   },
   growVolumes: {
+    title: () => l10n.t('Grow Volumes'),
+    icon: 'diff-added',
     load: async () => (await import('./operations/volumes/growVolumes.ui.ts')).growVolumes,
     rows: (row) => hasClaims(row) || isClaimOfTemplate(row),
     remedy: mayHaveClaims,
@@ -403,43 +604,49 @@ export const commands = {
       'patch statefulsets.apps',
       'delete statefulsets.apps',
     ],
-    action: {
-      title: ({ name }) => l10n.t('Grow Volumes of {0}…', name),
-      when: ({ kind, hasClaims }) => kind === 'StatefulSet' && hasClaims,
-    },
+    rowMenu: { more: onSet },
   },
   replaceVolume: {
+    title: () => l10n.t('Replace Volume'),
+    icon: 'database',
     load: async () => (await import('./operations/volumes/replaceVolume.ui.ts')).replaceVolume,
     rows: isClaimOfTemplate,
     remedy: mayHaveClaims,
     single: true,
     changes: true,
     needs: ['delete persistentvolumeclaims', 'delete pods'],
+    rowMenu: { group: '9_destructive' },
   },
   failoverDrill: {
+    title: () => l10n.t('Run Failover Drill'),
     load: async () => (await import('./operations/pods/failoverDrill.ui.ts')).failoverDrill,
     rows: isSetRow,
     single: true,
     changes: true,
     unprotectedOnly: true,
     needs: ['delete pods'],
-    action: { title: ({ name }) => l10n.t('Run Failover Drill on {0}…', name) },
+    rowMenu: { more: onSet },
   },
   deletePod: {
+    title: () => l10n.t('Delete Pod'),
     load: async () => (await import('./operations/pods/deletePod.ui.ts')).deletePod,
     rows: hasPod,
     changes: true,
     needs: ['delete pods'],
-    action: { title: ({ name }) => l10n.t('Delete Pod of {0}…', name) },
+    palette: mayConnect,
+    rowMenu: { group: '9_destructive' },
+    lightbulb: { position: 2, title: ({ name }) => l10n.t('Delete Pod of {0}…', name) },
   },
   forceDeletePod: {
+    title: () => l10n.t('Force Delete Pod'),
     load: async () => (await import('./operations/pods/deletePod.ui.ts')).forceDeletePod,
-    rows: hasPod,
+    rows: (row) => isMember(row) && row.pod !== undefined && row.state !== 'ready',
     changes: true,
     needs: ['delete pods'],
-    action: { title: ({ name }) => l10n.t('Force Delete Pod of {0}…', name) },
+    rowMenu: { group: '9_destructive', more: onSetOrPod },
   },
   delete: {
+    title: () => l10n.t('Delete Workload'),
     load: async () => (await import('./operations/delete/delete.ui.ts')).deleteRows,
     rows: isSetRow,
     changes: true,
@@ -448,36 +655,44 @@ export const commands = {
       statefulset: ['delete statefulsets.apps'],
       daemonset: ['delete daemonsets.apps'],
     },
-    action: { title: ({ kind, name }) => l10n.t('Delete {0} {1}…', kind, name) },
+    rowMenu: { group: '9_destructive' },
   },
   deleteClaim: {
+    title: () => l10n.t('Delete Volume Claim'),
     load: async () => (await import('./operations/delete/delete.ui.ts')).deleteRows,
     rows: (row) => row.type === 'claim' && row.retained !== undefined,
-    palette: false,
     changes: true,
     needs: ['delete persistentvolumeclaims'],
+    rowMenu: { group: '9_destructive' },
   },
   cordon: {
+    title: () => l10n.t('Cordon'),
     load: async () => (await import('./operations/nodes/cordon.ui.ts')).cordonNode,
     rows: (row) => row.type === 'node' && !row.unschedulable,
     changes: true,
     needs: ['patch nodes'],
+    palette: inMap,
   },
   uncordon: {
+    title: () => l10n.t('Uncordon'),
+    icon: 'unlock',
     load: async () => (await import('./operations/nodes/cordon.ui.ts')).uncordonNode,
     rows: (row) => row.type === 'node' && row.unschedulable,
     remedy: (row) => isSetRow(row) || isMember(row) || row.type === 'node',
     changes: true,
     needs: ['patch nodes'],
+    palette: inMap,
   },
   previewDrain: {
+    title: () => l10n.t('Preview Drain'),
     load: async () => (await import('./operations/nodes/cordon.ui.ts')).previewDrain,
     rows: (row) => row.type === 'node',
     single: true,
+    palette: inMap,
   },
 } satisfies Commands;
 
-function forwardTitle({ name, ordinal, port }: ManifestSet): string {
+function forwardTitle({ name, ordinal, port }: ManifestSelection['manifest']): string {
   if (ordinal === undefined) {
     return port === undefined
       ? l10n.t('Port Forward to a Pod of {0}…', name)

@@ -99,6 +99,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<void> 
     register(worker.on(savedSetChanged, (change) => savedSets.update(change)));
     offerResume({ worker, settings, differences, savedSets, log });
     return {
+      commands,
       worker,
       forwards,
       cluster,

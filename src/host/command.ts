@@ -1,25 +1,33 @@
 import type { Cause } from '../state/causes/cause.ts';
 import type { ConnectionState } from '../state/protocol.ts';
-import { isSetRow, type Row, type SetRow } from '../views/rows/rows.ts';
+import { isMember, isSetRow, type Row, type SetRow } from '../views/rows/rows.ts';
 import type { CommandName, ManifestSelection } from './contributions.ts';
 
 /**
- * Runs a command. It declares the dependencies that it uses as the type of `deps`. `args` are the clicked row and the selected rows, a
- * {@link ManifestSelection}, or files. They are empty if the command runs from the palette.
+ * Runs a command. The type of `deps` declares the dependencies that it uses. `args` are the clicked row and
+ * the selected rows, a {@link ManifestSelection}, or files. The palette passes none.
  */
 export type CommandFunction<Deps = never> = (deps: Deps, ...args: unknown[]) => unknown;
 
 /** Permissions, written as for `kubectl auth can-i`: `verb resource[.group][/subresource]`. */
 type Needs = readonly `${'get' | 'list' | 'create' | 'patch' | 'delete'} ${string}`[];
 
-/** A set in a manifest. `row` is absent if the set doesn't exist or no cluster is connected. */
-export type ManifestSet = ManifestSelection['manifest'] & {
-  readonly hasClaims: boolean;
-  readonly row: SetRow | undefined;
-};
+/** The place of a command in the menus of its rows. Conditions are `when` clauses. */
+interface RowMenu {
+  /** Defaults to `3_operate`. */
+  readonly group?: '1_open' | '2_forward' | '8_copy' | '9_destructive';
+  readonly when?: string;
+  /** When the command is under *More Actions*. A remedy is always at the top. */
+  readonly more?: string;
+  /** When the row also has a button. A remedy always has one. */
+  readonly button?: string;
+}
 
-/** An entry in the table of commands. A test checks that the `when` clauses in package.json follow from it. */
+/** An entry in the table of commands. */
 export interface Command<Deps = never> {
+  readonly title: () => string;
+  /** The codicon of its buttons. */
+  readonly icon?: string;
   readonly load: () => Promise<CommandFunction<Deps>>;
   /** The rows whose context menu offers the command. */
   readonly rows?: (row: Row) => boolean;
@@ -27,26 +35,25 @@ export interface Command<Deps = never> {
   readonly remedy?: (row: Row) => boolean;
   /** Hides the command while several rows are selected. */
   readonly single?: true;
-  /** Hides the command in the menus of rows unless this context key is set. */
-  readonly context?: `kubesets.${string}`;
-  /** Marks a command for rows that is also a button in a view's title. Without a row, it must ask for its target. */
-  readonly inTitle?: true;
-  /** Hides a command that needs arguments from the palette. */
-  readonly palette?: false;
   /** Hides a command that can change the cluster in read-only contexts. */
   readonly changes?: true;
   /** Hides the command in protected contexts. */
   readonly unprotectedOnly?: true;
   /** Hides a command for sets that have an operator, because the operator would undo it. */
   readonly fightsOperator?: true;
-  /** Hides the command from users who lack one of these permissions. They can depend on the kind of row and on the update strategy. */
+  /** Hides the command without these permissions, which can depend on the row and the update strategy. */
   readonly needs?: Needs | Partial<Record<Row['type'] | 'onDelete', Needs>>;
-  /** Offers the command for sets in manifests: in the lightbulb, and behind the CodeLens *More…*. */
-  readonly action?: { title(set: ManifestSet): string; when?(set: ManifestSet): boolean };
-  /** Offers the command as a CodeLens above a set. `first` puts it before the others. */
-  readonly lens?: { title(): string; when?(set: ManifestSet): boolean; readonly first?: true };
-  /** Offers the command as a CodeLens at the top of a file that contains a set. */
-  readonly fileLens?: () => { readonly title: string; readonly tooltip: string };
+  /** The `when` clause for the palette. Without one, the command isn't there. */
+  readonly palette?: string;
+  readonly rowMenu?: RowMenu;
+  /** Items in other menus of VS Code, such as `view/title`. */
+  readonly menus?: readonly Readonly<Record<'menu' | 'when' | 'group', string>>[];
+  /** Offers the command in the lightbulb of a set. */
+  readonly lightbulb?: { readonly position: number; title(set: ManifestSelection['manifest']): string };
+  /** Offers the command as a CodeLens above a set. `row` is absent unless the set is known to exist. */
+  readonly lens?: { when(row?: SetRow): boolean; readonly first?: true };
+  /** Offers the command as a CodeLens at the top of a file that contains a set. Returns the tooltip. */
+  readonly fileLens?: () => string;
 }
 
 export type Commands<Deps = never> = Readonly<Record<CommandName, Command<Deps>>>;
@@ -91,8 +98,8 @@ function hasPermissions({ needs }: Command, access: Access, subject: Subject | u
 }
 
 /**
- * Returns the names of the commands that a row offers, separated by spaces. The menus in package.json look for their name in it. The remedy
- * for the row's cause has the prefix `remedy:`, which also gives it a button. Sets also have `isSet`, because their menu differs.
+ * Returns the names of the commands that a row offers, separated by spaces, for the `when` clauses of menus.
+ * A remedy has the prefix `remedy:`. Sets and pods also have `isSet` or `isPod`, because their menus differ.
  */
 export function contextValueOf(commands: Commands, row: Row, access: Access, cause?: Cause): string {
   const subject = { ...row, namespace: namespaceOf(row) };
@@ -106,7 +113,7 @@ export function contextValueOf(commands: Commands, row: Row, access: Access, cau
         return isAllowed(command, access, ofCause) ? `remedy:${name}` : [];
       return command.rows?.(row) && isAllowed(command, access, subject) ? name : [];
     })
-    .concat(isSetRow(row) ? 'isSet' : [])
+    .concat(isSetRow(row) ? 'isSet' : [], isMember(row) && row.pod ? 'isPod' : [])
     .join(' ');
 }
 

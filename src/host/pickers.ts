@@ -99,11 +99,6 @@ export function setOf(row: Row): readonly SetRef[] {
   return isSetRow(row) ? [row.set] : [];
 }
 
-/** Returns a set's name for kubectl: `statefulset/web`. */
-export function setPath({ kind, name }: SetRef): string {
-  return `${kind.toLowerCase()}/${name}`;
-}
-
 /**
  * Like {@link selectedMembers}, but returns only rows that have a pod.
  * @throws UserError if there are none

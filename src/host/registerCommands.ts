@@ -72,6 +72,7 @@ function missingRows(
   if (!command.rows && !command.remedy) return undefined;
   // VS Code passes undefined for a row that is gone, or whose parent it is reloading. The palette passes no arguments.
   if (Array.isArray(selected) && selected.includes(undefined)) return views.askForRows(name, !command.single);
-  if (args.length > 0 && clicked === undefined && !command.inTitle) return views.askForRows(name, false);
+  const isInTitle = command.menus?.some(({ menu }) => menu === 'view/title');
+  if (args.length > 0 && clicked === undefined && !isInTitle) return views.askForRows(name, false);
   return undefined;
 }

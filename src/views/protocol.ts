@@ -2,7 +2,7 @@ import { notification, request } from '../rpc/messages.ts';
 import type { PortFacts } from '../state/objects/objects.ts';
 import type { ClusterRef, SetRef } from '../state/objects/refs.ts';
 import type { SetInManifest } from '../state/protocol.ts';
-import type { Row, NodeMemberRow, NodeRow, OrdinalRow } from './rows/rows.ts';
+import type { Row, NodeMemberRow, NodeRow, OrdinalRow, SetRow } from './rows/rows.ts';
 
 export type ViewName = 'sets' | 'nodes' | 'forwards';
 
@@ -24,6 +24,7 @@ export const viewRequests = {
     SetInManifest & Partial<ClusterRef>,
     {
       set: SetRef;
+      row: SetRow;
       ports: readonly PortFacts[];
       containers: readonly string[];
       members: readonly (OrdinalRow | NodeMemberRow)[];

@@ -1,10 +1,11 @@
 import { UserError } from '../base/errors.ts';
-import { setRef, setResources } from '../state/objects/refs.ts';
+import { setResources } from '../state/objects/refs.ts';
 import { findSet } from '../state/session/session.ts';
 import { sameCluster } from '../state/session/sessions.ts';
 import { viewRequests } from './protocol.ts';
 import { everyMemberRow } from './rows/memberRows.ts';
 import { nodeRows } from './rows/nodeRows.ts';
+import { setRow } from './rows/setRows.ts';
 import type { ViewServices } from './services.ts';
 
 /** Serves the visibility of views, and the rows that commands offer. `sendState` sends the state of the connection again. */
@@ -31,6 +32,7 @@ export function serveViews({ router, sessions, rows }: ViewServices, sendState: 
     const set = findSet(session, wanted, sessions.defaultNamespace(session));
     const sources = rows.of(session).sources;
     const { ports, containers } = set;
-    return { set: setRef(set, session.store), ports, containers, members: everyMemberRow(set, sources) };
+    const row = setRow(set, sources);
+    return { set: row.set, row, ports, containers, members: everyMemberRow(set, sources) };
   });
 }

@@ -44,8 +44,7 @@ journey(
     await item.filter({ hasText: /Click here.*\(protected\)/ }).waitFor();
     assert.match((await item.getAttribute('class')) ?? '', /warning-kind/);
 
-    await window.palette('Delete Workload');
-    await window.choose('db');
+    await window.moreActions('db', 'Delete Workload');
     await window.choose('Delete with Data');
     await page.locator('.dialog-message-detail', { hasText: /^Data loss: / }).waitFor();
     await window.milestone('lose-data');

@@ -103,6 +103,18 @@ export class Driver {
       .click();
   }
 
+  /** Runs a command on a set through *More Actions…* in the palette. */
+  async moreActions(set: string, title: string): Promise<void> {
+    await this.palette('More Actions…');
+    await this.page.getByPlaceholder('Select a StatefulSet or DaemonSet').waitFor();
+    await this.choose(set);
+    // The list renders only the items that fit.
+    const input = this.page.getByPlaceholder(`Select a command for ${set}`);
+    await input.fill(title);
+    await this.choose(title);
+    await input.waitFor({ state: 'hidden' });
+  }
+
   /** Returns the title of step `n` of a quick pick or input box with several steps. */
   question(n: number): Locator {
     return this.page.locator('.quick-input-widget:visible .quick-input-title', { hasText: `(${n}/` });

@@ -3,6 +3,7 @@ import type { Locator } from 'playwright-core';
 import { unreadyLabel } from '../../dev/cluster/kwok.ts';
 import { workload } from '../../dev/cluster/workload.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
+import type { Driver } from './driver.ts';
 import { journey } from './journey.ts';
 
 const namespace = 'menus';
@@ -23,17 +24,43 @@ async function select(...rows: readonly Locator[]): Promise<void> {
 
 const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
 
+/** Its API version has a quick fix. */
+const manifest = `apiVersion: apps/v1beta2
+kind: StatefulSet
+metadata: {name: db, namespace: ${namespace}}
+spec:
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}}
+    spec: {containers: [{name: main, image: 'main:1'}]}
+`;
+
+/** Returns our titles in the palette, including those that VS Code adds for the views. */
+async function paletteTitles(window: Driver): Promise<readonly string[]> {
+  const prefix = 'Kube Sets: ';
+  await window.idle();
+  await window.command('workbench.action.quickOpen', `>${prefix}`);
+  const focused = window.choices.and(window.page.locator('.focused')).locator('.label-name').first();
+  const titles: string[] = [];
+  // The list renders only the items that fit, so this moves through it until it starts again.
+  for (let title = await focused.innerText(); !titles.includes(title); title = await focused.innerText()) {
+    titles.push(title);
+    await window.page.keyboard.press('ArrowDown');
+  }
+  await window.page.keyboard.press('Escape');
+  return titles.filter((title) => title.startsWith(prefix)).map((title) => title.slice(prefix.length));
+}
+
 journey(
   namespace,
   'menus fit their rows, work by keyboard, and apply to all selected rows or files',
-  { files: { 'one.yaml': configMap('one'), 'two.yaml': configMap('two') } },
+  { files: { 'one.yaml': configMap('one'), 'two.yaml': configMap('two'), 'db.yaml': manifest } },
   async ({ window, cluster }) => {
     const { page } = window;
     const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
     const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: claim }];
     await cluster.apply(
       statefulSet('db', {}, { replicas: 2, podManagementPolicy: 'Parallel', volumeClaimTemplates }),
-      statefulSet('web', { [unreadyLabel]: 'true' }),
     );
 
     const file = (hasText: string) => page.locator('.explorer-folders-view .monaco-list-row', { hasText });
@@ -52,12 +79,35 @@ journey(
     await window.openView('Kube Sets');
     await window.row(namespace).waitFor();
     await window.until('db', /2\/2 ready/);
+
+    await window.openFile('db.yaml');
+    const titles = await paletteTitles(window);
+    assert.ok(titles.length <= 25, titles.join(', '));
+    for (const title of ['Apply Manifest', 'Delete Pod', 'More Actions…', 'Port Forward', 'Show Pod Logs'])
+      assert.ok(titles.includes(title), `${title} in ${titles.join(', ')}`);
+    assert.doesNotMatch(titles.join(), /Chart|Helm|Values|Repair|Rollout|Fix in Editor|Stop/);
+    await window.cursorAt('apps/v1beta2');
+    const actions = await window.lightbulb('apps/v1');
+    assert.match(actions[0] ?? '', /apps\/v1/);
+    assert.deepEqual(actions.slice(actions.indexOf('Port Forward to db-0…')), [
+      'Port Forward to db-0…',
+      'Delete Pod of db…',
+      'Show Pod Logs of db…',
+    ]);
+    await page.keyboard.press('Escape');
+    await window.moreActions('db', 'Show YAML');
+    await untilPasses(async () => assert.match(await window.editorText(), /creationTimestamp/));
+    await window.closeEditors();
+
+    await cluster.apply(statefulSet('web', { [unreadyLabel]: 'true' }));
     for (const row of ['db', 'db-0', 'web', 'web-0']) await window.expand(row);
     await window.until('agent', /^Not ready/i);
+    const withProblem = await paletteTitles(window);
+    for (const title of ['Fix in Editor', 'Repair Pod']) assert.ok(withProblem.includes(title), title);
+    // A healthy set may have nine entries, and its pods seven.
     for (const [label, entries] of Object.entries({
       db: 'Show Details, Show Pod Logs, Port Forward, Edit Workload, Scale, Restart, Roll Back, More Actions, Delete Workload',
-      'db-0':
-        'Show Details, Show Pod Logs, Open Shell, Browse Files, Port Forward, More Actions, Delete Pod, Force Delete Pod',
+      'db-0': 'Show Details, Show Pod Logs, Open Shell, Browse Files, Port Forward, More Actions, Delete Pod',
       'data-db-0': 'Show YAML, Browse Files, Measure Volume Usage, Grow Volumes, Replace Volume',
       agent: 'Show Pod Logs, Open Shell, Open Debug Container, Repair Pod',
     })) {

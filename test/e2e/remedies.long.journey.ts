@@ -98,9 +98,7 @@ journey(
     await window.menu('data-db-1', 'Replace Volume');
     const question = /^Replace volume data-db-1 of pod db-1 in .*\? New pods won't get the old data\.$/;
     assert.match((await window.dialog('Cancel')).message, question);
-    await window.palette('Replace Volume');
-    await window.choose('db');
-    await window.choose('db-1');
+    await window.moreActions('db', 'Replace Volume');
     assert.match((await window.dialog('Cancel')).message, question);
     await window.row('db-1').locator('.label-name').hover();
     await window.page.locator('.monaco-hover', { hasText: /Next step: .*Replace Volume/ }).waitFor();

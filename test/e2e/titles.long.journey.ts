@@ -46,13 +46,15 @@ journey(namespace, 'the title alone shows which dialogs are dangerous', {}, asyn
   await check('restart', /\?$/, 'Restart');
   await start('Roll Back', 'cart', 'Revision 1');
   await check('roll-back', /\?$/, 'Roll Back');
-  await start('Grow Volumes', 'cart');
+  await window.moreActions('cart', 'Grow Volumes');
   await window.type('2Mi');
   await check('grow-volumes', /\?$/, 'Grow and Re-create cart');
 
-  await start('Delete Workload', 'cart', 'Delete, Keep Claims');
+  await window.moreActions('cart', 'Delete Workload');
+  await window.choose('Delete, Keep Claims');
   await check('delete', /\? The pods won't come back\.$/, 'Show Plan');
-  await start('Delete Workload', 'cart', 'Delete with Data');
+  await window.moreActions('cart', 'Delete Workload');
+  await window.choose('Delete with Data');
   await check('lose-data', /\? .*data/i, 'Show Plan');
   await start('Scale', 'zookeeper');
   await window.type('1');

@@ -5,6 +5,7 @@ import { describe, test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
 import texts from '../../package.nls.json' with { type: 'json' };
 import { root } from '../../dev/lib/paths.ts';
+import { generateContributions } from '../../scripts/contributions.ts';
 import { commands } from '../../src/commands.ts';
 import { entriesOf } from '../../src/host/command.ts';
 import { filesViewId, problems, viewIds } from '../../src/host/contributions.ts';
@@ -41,9 +42,8 @@ const source = (pattern: string): string =>
     .join('\n');
 
 describe('package.json', () => {
-  test('contributes exactly the commands in the code', () => {
-    const ids = contributes.commands.map(({ command }) => command);
-    assert.deepEqual([...ids].sort(), [...commandIds].sort());
+  test('has the current commands and menus (node scripts/contributions.ts)', () => {
+    assert.deepEqual({ 'package.json': manifest, 'package.nls.json': texts }, generateContributions());
   });
 
   test('contributes exactly the views in the code', () => {
@@ -51,53 +51,15 @@ describe('package.json', () => {
     assert.deepEqual(ids, [...Object.values(viewIds), filesViewId]);
   });
 
-  test('has only contributed commands in its menus', () => {
-    const known = new Set<string>(commandIds);
-    for (const [menu, entries] of Object.entries(menus)) {
-      for (const { command } of entries)
-        assert.ok(command === undefined || known.has(command), `${command} in ${menu}`);
-    }
-  });
-
-  test('hides commands that need arguments from the palette', () => {
-    for (const [id, { palette }] of table) {
-      const when = menus['commandPalette']?.find(({ command }) => command === id)?.when;
-      assert.equal(when === 'false', palette === false, id);
-    }
-  });
-
-  test('offers a command on the rows whose context value names it', () => {
-    const items = [...(menus['view/item/context'] ?? []), ...(menus['kubesets.more'] ?? [])].filter(
-      ({ when }) => !when?.startsWith(`view == ${filesViewId}`),
-    );
-    for (const [name, { rows, remedy, single, context }] of entriesOf(commands)) {
-      const clauses = items.filter(({ command }) => command === `kubesets.${name}`).map(({ when }) => when);
-      const onRow = String.raw`view =~ /^kubesets\./ && viewItem =~ /\b${name}\b/`;
-      const expected = [onRow, single && '!listMultiSelection', context].filter(Boolean).join(' && ');
-      const button = onRow.replace(name, `remedy:${name}`);
-      // Further conditions choose between the menu and its submenu. menus.test.ts checks them.
-      const [main = '', ...others] = clauses.filter((when) => when !== button);
-      assert.equal(
-        main.replace('remedy:', '').slice(0, expected.length),
-        (rows ?? remedy) ? expected : '',
-        name,
-      );
-      for (const when of others) assert.ok(when?.startsWith(expected), `${name}: ${when}`);
-      assert.equal(clauses.includes(button), remedy !== undefined, `${name}: ${button}`);
-    }
-  });
-
   test('hides commands elsewhere in read-only and protected contexts as the table says', () => {
     const { 'view/item/context': _rows, 'webview/context': _page, 'kubesets.more': _more, ...others } = menus;
     const entries: readonly Entry[] = [...Object.values(others).flat(), ...contributes.keybindings];
     for (const [id, { changes, unprotectedOnly }] of table) {
-      // Without an entry, the palette always shows a command.
-      const isListed = menus['commandPalette']?.some(({ command }) => command === id);
       const clauses = entries.filter(({ command }) => command === id).map(({ when = '' }) => when);
-      for (const when of isListed ? clauses : ['', ...clauses]) {
+      for (const when of clauses) {
         if (when === 'false') continue;
         assert.equal(when.includes('!kubesets.readOnly'), changes === true, `${id}: ${when}`);
-        assert.equal(when.includes('!kubesets.protected'), unprotectedOnly === true, `${id}: ${when}`);
+        assert.ok(!unprotectedOnly, `${id}: only rows can hide a command in protected contexts`);
       }
     }
   });
@@ -123,13 +85,6 @@ describe('package.json', () => {
     for (const menu of ['view/title', 'view/item/context']) {
       for (const { command, when } of menus[menu] ?? [])
         assert.match(when ?? '', /(^|&& )view (==|=~)/, `${command} in ${menu}`);
-    }
-  });
-
-  test("marks the commands for rows that are in a view's title, where VS Code passes undefined without a click on a row", () => {
-    const inTitles = (menus['view/title'] ?? []).map(({ command }) => command);
-    for (const [name, { rows, remedy, inTitle = false }] of entriesOf(commands)) {
-      if (rows || remedy) assert.equal(inTitle, inTitles.includes(`kubesets.${name}`), name);
     }
   });
 
@@ -238,12 +193,10 @@ describe('the documentation', () => {
       assert.ok(settings.has(name) || commandIds.includes(name), name);
   });
 
-  test('mentions all commands in the palette', () => {
+  test('mentions all commands in the palette and in the menus of rows', () => {
     const page = source('docs/commands.md');
-    for (const { command, title } of contributes.commands) {
-      const key = title.slice(1, -1) as keyof typeof texts;
-      if (table.get(command)?.palette !== false) assert.ok(page.includes(`**${texts[key]}**`), texts[key]);
-    }
+    for (const { title, palette, rows } of table.values())
+      if (palette ?? rows) assert.ok(page.includes(`**${title()}**`), title());
   });
 
   test('mentions only existing scripts', () => {

@@ -12,9 +12,8 @@ function palette(kubesets: object, keys: object = {}): readonly string[] {
     isWorkspaceTrusted: undefined,
     editorLangId: '',
     resourceLangId: '',
-    resourceExtname: '',
+    activeWebviewPanelId: '',
     resourceScheme: 'file',
-    explorerResourceIsFolder: false,
     kubesets,
     ...keys,
   });
@@ -25,11 +24,10 @@ function palette(kubesets: object, keys: object = {}): readonly string[] {
     );
   return commands
     .filter(({ command }) => isTrue(menus.commandPalette.find((entry) => entry.command === command)?.when))
-    .filter(({ enablement }) => isTrue(enablement))
     .map(({ command }) => command.replace('kubesets.', ''));
 }
 
-const inYaml = { editorLangId: 'yaml', resourceExtname: '.yaml' };
+const inYaml = { editorLangId: 'yaml' };
 
 test('offers only scaffolds and the log in Restricted Mode', () => {
   assert.deepEqual(palette({ problem: 'untrusted' }, inYaml), [
@@ -44,8 +42,8 @@ test('offers the ways to get a context if there is none', () => {
     'scaffoldStatefulSet',
     'scaffoldDaemonSet',
     'selectContext',
-    'refresh',
     'chooseKubeconfig',
+    'refresh',
     'showLog',
   ]);
 });
@@ -56,7 +54,8 @@ test('offers the common commands before the kubeconfig has been read', () => {
     'applyManifest',
     'deleteManifest',
     'portForward',
-    'stopAllForwards',
+    'repairPod',
+    'browseFiles',
     'deletePod',
     'scaleSet',
     'restartSet',
@@ -69,13 +68,21 @@ test('offers the common commands before the kubeconfig has been read', () => {
   for (const name of common) assert.ok(shown.includes(name), name);
 });
 
+test('offers at most 25 commands for a plain manifest and a healthy cluster, even with port forwards', () => {
+  for (const health of ['ok', undefined])
+    assert.ok(palette({ health, hasForwards: true }, inYaml).length <= 25);
+});
+
 test('offers other commands once they have something to work on', () => {
-  const connected = { hasContext: true };
-  for (const [name, before, after] of [
-    ['growVolumes', palette({}), palette(connected)],
-    ['selectRelease', palette(connected), palette(connected, inYaml)],
-    ['stopForward', palette(connected), palette({ hasForwards: true })],
-    ['showAll', palette(connected), palette({ ...connected, onlyProblems: true })],
+  const before = palette({ health: 'ok' }, inYaml);
+  for (const [name, after] of [
+    ['fixInEditor', palette({ health: 'problems' })],
+    ['repairPod', palette({ health: 'problems' })],
+    ['selectRelease', palette({ isChart: true })],
+    ['stopForward', palette({ hasForwards: true })],
+    ['stopAllForwards', palette({ hasForwards: true })],
+    ['showAll', palette({ onlyProblems: true })],
+    ['cordon', palette({}, { activeWebviewPanelId: 'kubesets.map' })],
   ] as const)
     assert.deepEqual([before.includes(name), after.includes(name)], [false, true], name);
 });

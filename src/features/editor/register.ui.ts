@@ -76,8 +76,8 @@ export function registerEditor(deps: EditorDeps): Editor {
   store.add(registerCompletion({ documents, linter, loader, cluster: clusterNames(cluster) }));
   store.add(registerHover({ documents, loader, settings }));
   store.add(registerNames({ linter, loader }));
-  const lenses = store.add(registerCodeLenses({ commands, documents, worker, cluster, renderings }));
-  store.add(registerSetActions({ commands, documents, cluster, rowOf: (set) => lenses.rowOf(set) }));
+  store.add(registerCodeLenses({ commands, documents, worker, cluster, renderings }));
+  store.add(registerSetActions({ commands, documents, cluster }));
   return {
     manifests() {
       workspace.start();

@@ -21,13 +21,7 @@ interface Deps {
   readonly worker: WorkerClient;
   readonly commands: Commands;
   readonly log: vscode.LogOutputChannel;
-  readonly extension: Pick<vscode.Extension<unknown>, 'extensionUri' | 'packageJSON'>;
-}
-
-/** An entry of `contributes.commands`. VS Code replaces a translated title with an object. */
-interface Contribution {
-  readonly command: string;
-  readonly title: string | { readonly value: string };
+  readonly extension: Pick<vscode.Extension<unknown>, 'extensionUri'>;
 }
 
 /** The commands that have a button if their row offers them, with their icons. A remedy always has a button. */
@@ -205,13 +199,10 @@ export class Pages implements Disposable {
 
   /** Returns the buttons for the commands that the row's menu offers, too. */
   #buttons(row: Row): readonly Button[] {
-    const { extension } = this.#deps;
-    const { contributes } = extension.packageJSON as { contributes: { commands: readonly Contribution[] } };
     const offered = this.#contextValue(row).split(' ');
     const button = (command: string, icon: string, isRemedy: boolean): Button => {
-      const { title = command } =
-        contributes.commands.find((one) => one.command === `kubesets.${command}`) ?? {};
-      return { command, title: typeof title === 'string' ? title : title.value, icon, isRemedy };
+      const title = this.#deps.commands[command as keyof Commands].title();
+      return { command, title, icon, isRemedy };
     };
     const remedies = offered.flatMap(
       (name) => /^remedy:(\w+)$/.exec(name)?.[1] ?? (isNextStep(name, row) ? name : []),

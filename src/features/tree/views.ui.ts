@@ -226,9 +226,6 @@ export class Views extends DisposableStore {
       watch.type === 'retrying' ? { ...state, watch: { ...watch, at: systemClock.now() + retryIn } } : state;
     for (const { tree } of Object.values(this.#trees)) tree.setAccess(state);
     void vscode.commands.executeCommand('setContext', 'kubesets.readOnly', state.readOnly === true);
-    void vscode.commands.executeCommand('setContext', 'kubesets.protected', state.isProtected === true);
-    // Until the kubeconfig has been read, neither key is set.
-    void vscode.commands.executeCommand('setContext', 'kubesets.hasContext', state.server !== undefined);
     void vscode.commands.executeCommand('setContext', 'kubesets.noContext', state.error !== undefined);
     this.#update();
     // The message contains a countdown, so update it regularly.
@@ -263,6 +260,8 @@ export class Views extends DisposableStore {
     view.badge = isLive
       ? badge(tree.count('notReady'), tree.count('errors'), tree.count('atRisk'))
       : undefined;
+    const health = view.badge ? 'problems' : 'ok';
+    void vscode.commands.executeCommand('setContext', 'kubesets.health', isLive ? health : undefined);
   }
 
   #setProblem(problem: ViewProblem): void {

@@ -14,6 +14,7 @@ import { parse } from '../../manifests/yaml/parse.ts';
 import { proposeIn, type ProposedEdit } from '../../manifests/yaml/proposal.ts';
 import type { SetSource } from '../../render/source/setSource.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
+import { viewRequests } from '../../views/protocol.ts';
 import { pageCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow } from '../../views/rows/rows.ts';
 import { newEdit } from './applyEdit.ui.ts';
@@ -36,8 +37,12 @@ export async function editWorkload(deps: Deps, arg?: unknown, configMap?: unknow
 
 /** *Fix in Editor* is *Edit Workload* at the field that the row's cause is about, with an unsaved change. */
 export async function fixInEditor(deps: Deps, arg?: unknown): Promise<void> {
-  const row = rowOf(arg);
-  if (!row || !(isSetRow(row) || isMember(row)) || !row.set) return editWorkload(deps, arg);
+  let row = rowOf(arg);
+  if (!row) {
+    const set = await selectedSet(deps.worker, arg, vscode.l10n.t('Fix in Editor'));
+    ({ row } = await deps.worker.request(viewRequests.members, set));
+  }
+  if (!(isSetRow(row) || isMember(row)) || !row.set) return editWorkload(deps, arg);
   const cause = pageCause(row);
   const podUid = isSetRow(row) ? row.unready?.podUid : row.pod?.ref.uid;
   await open(deps, row.set, cause && { cause, podUid });

@@ -121,9 +121,15 @@ describe('the editor', () => {
     const { document } = await openText(broken);
     const port = (await actionsAt(document, '8080')).map(({ title }) => title);
     const set = (await actionsAt(document, 'kind')).map(({ title }) => title);
-    for (const title of ['Forward Port 8080 of agent…', 'Port Forward to a Pod of agent…'])
-      assert.ok(port.includes(title), port.join(' | '));
-    for (const title of ['Restart agent…', 'Delete Pod of agent…', 'Delete DaemonSet agent…'])
+    assert.deepEqual(
+      port.filter((title) => title.includes('Forward')),
+      ['Forward Port 8080 of agent…'],
+    );
+    for (const title of [
+      'Port Forward to a Pod of agent…',
+      'Delete Pod of agent…',
+      'Show Pod Logs of agent…',
+    ])
       assert.ok(set.includes(title), set.join(' | '));
   });
 

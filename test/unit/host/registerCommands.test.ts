@@ -13,7 +13,7 @@ const pages = {
 };
 
 /** Runs a command, and returns the arguments that it receives. If it asks for rows, the answer is `a`, or `a` and `b`. */
-function received(command: Omit<Command, 'load'>, ...args: readonly unknown[]): unknown {
+function received(command: Partial<Command>, ...args: readonly unknown[]): unknown {
   let result: unknown;
   Object.assign(commands, {
     registerCommand: (_: string, run: (...all: readonly unknown[]) => unknown) => (result = run(...args)),
@@ -42,7 +42,8 @@ test("doesn't ask if a command has its rows, or runs from the palette or a view'
   assert.deepEqual(await received({ rows }, 'b', ['b', 'c']), ['b', ['b', 'c']]);
   assert.deepEqual(await received({ rows }), []);
   assert.deepEqual(await received({}, undefined), [undefined]);
-  assert.deepEqual(await received({ rows, inTitle: true }, undefined), [undefined]);
+  const menus = [{ menu: 'view/title', when: 'true', group: 'navigation' }];
+  assert.deepEqual(await received({ rows, menus }, undefined), [undefined]);
 });
 
 test("gets the row for a page's menu or key from the extension, never from the webview", async () => {

@@ -1,24 +1,10 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
-import type { Commands } from '../../../host/command.ts';
 import { editScheme } from '../../../host/contributions.ts';
-import type { LiveCluster } from '../../../host/liveCluster.ts';
-import type { WorkerClient } from '../../../host/workerClient.ts';
-import type { SetInManifest } from '../../../state/protocol.ts';
-import { manifestLanguages, type Documents } from '../documents.ui.ts';
+import { manifestLanguages } from '../documents.ui.ts';
 import { chartOf, hasChartValues } from '../render/chartFiles.ui.ts';
-import type { RenderingsLoader } from '../render/register.ui.ts';
-import type { SetLenses } from './lensCode.ui.ts';
-import type { FollowedSet } from './protocol.ts';
+import type { SetLenses, SetLensesDeps } from './lensCode.ui.ts';
 import { setIn } from './setCommands.ui.ts';
-
-interface CodeLensDeps {
-  readonly commands: Commands;
-  readonly documents: Documents;
-  readonly worker: WorkerClient;
-  readonly cluster: LiveCluster;
-  readonly renderings: RenderingsLoader;
-}
 
 const setting = 'kubesets.codeLens';
 
@@ -28,20 +14,14 @@ function isEnabled({ uri }: vscode.TextDocument): boolean {
   return vscode.workspace.getConfiguration(setting, uri).get<boolean>('enabled', true);
 }
 
-interface CodeLenses extends Disposable {
-  rowOf(set: SetInManifest): FollowedSet['row'];
-}
-
-/** Shows CodeLenses in charts, and in files with StatefulSets and DaemonSets. Loads the CodeLens code when the first such file is shown. */
-export function registerCodeLenses(deps: CodeLensDeps): CodeLenses {
+/** Shows CodeLenses in charts and in files with sets. Loads their code with the first such file. */
+export function registerCodeLenses(deps: Omit<SetLensesDeps, 'isEnabled' | 'changed'>): Disposable {
   const store = new DisposableStore();
   const changed = store.add(new vscode.EventEmitter<void>());
   let loading: Promise<SetLenses> | undefined;
-  let loaded: SetLenses | undefined;
   const load = async (): Promise<SetLenses> => {
     const code = await import('./lensCode.ui.ts');
-    loaded = new code.SetLenses({ ...deps, isEnabled, changed: () => changed.fire() });
-    return store.add(loaded);
+    return store.add(new code.SetLenses({ ...deps, isEnabled, changed: () => changed.fire() }));
   };
   store.add(
     vscode.workspace.onDidChangeConfiguration((e) => {
@@ -66,5 +46,5 @@ export function registerCodeLenses(deps: CodeLensDeps): CodeLenses {
       },
     }),
   );
-  return { rowOf: (set) => loaded?.rowOf(set), dispose: () => store.dispose() };
+  return store;
 }

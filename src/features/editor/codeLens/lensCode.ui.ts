@@ -26,10 +26,7 @@ export interface SetLensesDeps {
   changed(): void;
 }
 
-/**
- * Provides CodeLenses for files, StatefulSets and DaemonSets. Never starts the worker, so the state of a set appears only if the worker is
- * already running.
- */
+/** Provides CodeLenses. Never starts the worker, so a set's state appears only if it is already running. */
 export class SetLenses extends DisposableStore {
   readonly #deps: SetLensesDeps;
   #following = '[]';
@@ -53,21 +50,20 @@ export class SetLenses extends DisposableStore {
     const manifest = this.#deps.documents.get(document);
     const sets = manifest ? setsIn(manifest) : [];
     const previews = await Promise.all(sets.map(({ object }) => this.#placement(object)));
-    if (token.isCancellationRequested) return [];
-    if (sets.length === 0) return [];
+    if (token.isCancellationRequested || sets.length === 0) return [];
     const { commands, cluster } = this.#deps;
     const { live } = cluster;
     return [
       ...fileLenses(commands, document.uri, live).map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
       ...sets.flatMap((set, i) => {
         const at = document.positionAt(set.offset);
-        const facts = { row: this.rowOf(set.target), placementPreview: previews[i], live };
+        const facts = { row: this.#rows.get(keyOf(set.target)), placementPreview: previews[i], live };
         return lensesOf(commands, set, facts).map((lens) => toCodeLens(lens, at));
       }),
     ];
   }
 
-  /** Returns the CodeLenses of a chart's file, or of values for other charts. A template shows the sets that exist in the cluster. */
+  /** Returns the CodeLenses of a chart's file or a values file. A template shows only sets that exist. */
   ofChart(document: vscode.TextDocument, isInChart: boolean): readonly vscode.CodeLens[] {
     this.follow();
     const { commands, cluster, renderings } = this.#deps;
@@ -75,15 +71,11 @@ export class SetLenses extends DisposableStore {
     return [
       ...chartLenses(document.uri, all, isInChart).map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
       ...templateSets(document.uri, all[0]).flatMap((set) => {
-        const row = this.rowOf(set.target);
+        const row = this.#rows.get(keyOf(set.target));
         const lenses = row ? lensesOf(commands, set, { row, live: cluster.live }) : [];
         return lenses.map((lens) => toCodeLens(lens, document.positionAt(set.offset)));
       }),
     ];
-  }
-
-  rowOf(set: SetInManifest): FollowedSet['row'] {
-    return this.#rows.get(keyOf(set));
   }
 
   /** Returns the nodes on which a DaemonSet would run; undefined if that takes too long. */

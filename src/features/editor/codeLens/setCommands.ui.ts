@@ -1,12 +1,6 @@
 import type { TextRange } from '../../../base/text.ts';
-import {
-  entriesOf,
-  isAllowed,
-  type Command,
-  type Commands,
-  type ManifestSet,
-} from '../../../host/command.ts';
-import type { CommandId, CommandName, ManifestSelection } from '../../../host/contributions.ts';
+import { entriesOf, isAllowed, type Commands } from '../../../host/command.ts';
+import type { CommandId, ManifestSelection } from '../../../host/contributions.ts';
 import type { LiveContext } from '../../../host/liveCluster.ts';
 import { documentAt, nodeAt, stepsWithin } from '../../../manifests/yaml/locate.ts';
 import {
@@ -20,6 +14,7 @@ import {
 } from '../../../manifests/yaml/nodes.ts';
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
 import { isSetKind } from '../../../state/objects/refs.ts';
+import type { SetRow } from '../../../views/rows/rows.ts';
 
 type SetSelection = ManifestSelection['manifest'];
 
@@ -35,65 +30,54 @@ export interface SetInText {
 }
 
 export interface SetCommandState {
-  readonly row?: ManifestSet['row'];
+  readonly row?: SetRow | undefined;
   /** Without a connected cluster, all commands are offered. */
   readonly live?: LiveContext | undefined;
 }
 
-export type RowOf = (set: SetSelection) => ManifestSet['row'];
-
-/**
- * Returns the commands for a set if `offset` is on the line of its `apiVersion`, `kind` or name. Returns the commands for a port
- * if `offset` is on a container port.
- */
+/** Returns the lightbulb's commands on a set's `apiVersion`, `kind` or name, or on a container port. */
 export function setCommandsAt(
   commands: Commands,
   manifest: Manifest,
   offset: number,
-  { live, rowOf }: Pick<SetCommandState, 'live'> & { readonly rowOf?: RowOf } = {},
+  live?: LiveContext,
 ): readonly SetCommand[] {
   if (manifest.templated) return [];
   const line = lineAt(manifest.text, offset);
   for (const object of documentAt(manifest, offset)?.objects ?? []) {
     const target = setIn(object);
     if (!target) continue;
-    const actions = (more?: { port: number }) =>
-      offered(
-        'action',
-        entriesOf(commands),
-        { object, target: { ...target, ...more } },
-        { live, row: rowOf?.(target) },
-      );
     const port = portAt(manifest, object, offset) ?? portAt(manifest, object, line.start);
-    if (port !== undefined)
-      return [...actions({ port }), ...actions()].filter(({ command }) => command === 'kubesets.portForward');
-    if (head.some((path) => isWritten(object.node, path, line))) return actions();
+    if (port === undefined && !head.some((path) => isOnLine(object.node, path, line))) continue;
+    const set = { object, target: port === undefined ? target : { ...target, port } };
+    return allowedCommands(commands, set, { live })
+      .filter(({ command }) => port === undefined || command === 'kubesets.portForward')
+      .sort((a, b) => (a.lightbulb?.position ?? 0) - (b.lightbulb?.position ?? 0))
+      .flatMap(({ command, lightbulb, selection }) =>
+        lightbulb ? { command, title: lightbulb.title(selection.manifest), arguments: [selection] } : [],
+      );
   }
   return [];
 }
 
-/** Returns the commands that the table offers for a set as actions or CodeLenses, if the user may run them. */
-export function offered(
-  as: 'action' | 'lens',
-  commands: readonly [CommandName, Command][],
+/** Returns the commands that the user may run on a set, each with its ID and argument. */
+export function allowedCommands(
+  commands: Commands,
   { object, target }: SetInText,
   { row, live }: SetCommandState,
-): readonly SetCommand[] {
-  const hasClaims = (seqAt(object.node, 'spec', 'volumeClaimTemplates')?.items.length ?? 0) > 0;
-  const strategy = stringAt(object.node, 'spec', 'updateStrategy', 'type');
+) {
   const subject = {
     type: target.kind === 'StatefulSet' ? 'statefulset' : 'daemonset',
     namespace: target.namespace ?? live?.namespace,
-    updatesOnDelete: row ? row.updatesOnDelete : strategy === 'OnDelete',
+    updatesOnDelete: row?.updatesOnDelete,
     manager: row?.manager,
   } as const;
-  return commands.flatMap(([name, command]) => {
-    const manifest = name === 'portForward' ? firstMember(object, target) : target;
-    const set = { ...manifest, hasClaims, row };
-    const offer = command[as];
-    if (!offer || offer.when?.(set) === false || !isAllowed(command, live, subject)) return [];
-    return { command: `kubesets.${name}`, title: offer.title(set), arguments: [{ manifest }] };
-  });
+  return entriesOf(commands)
+    .filter(([, entry]) => isAllowed(entry, live, subject))
+    .map(([name, entry]) => {
+      const manifest = name === 'portForward' ? firstMember(object, target) : target;
+      return { ...entry, command: `kubesets.${name}` as const, selection: { manifest } };
+    });
 }
 
 export function setIn({ apiVersion, kind, namespace, name }: KubeObject): SetSelection | undefined {
@@ -102,7 +86,8 @@ export function setIn({ apiVersion, kind, namespace, name }: KubeObject): SetSel
 }
 
 function firstMember(object: KubeObject, set: SetSelection): SetSelection {
-  return set.kind === 'StatefulSet' ? { ...set, ordinal: firstOrdinal(object) } : set;
+  const start = scalarAt(object.node, 'spec', 'ordinals', 'start')?.value;
+  return set.kind === 'StatefulSet' ? { ...set, ordinal: typeof start === 'number' ? start : 0 } : set;
 }
 
 const head: readonly Path[] = [['apiVersion'], ['kind'], ['metadata', 'name']];
@@ -118,15 +103,10 @@ function lineAt(text: string, offset: number): TextRange {
 }
 
 /** Returns whether the field is at least partly on the line. */
-function isWritten(node: MapNode, path: Path, line: TextRange): boolean {
+function isOnLine(node: MapNode, path: Path, line: TextRange): boolean {
   const field = scalarAt(node, ...path);
   const entry = field && entryOf(field);
   return !!entry && entry.keyRange.start <= line.end && line.start <= entry.value.range.end;
-}
-
-function firstOrdinal(object: KubeObject): number {
-  const start = scalarAt(object.node, 'spec', 'ordinals', 'start')?.value;
-  return typeof start === 'number' ? start : 0;
 }
 
 /** Returns the number of the TCP port at the offset. */

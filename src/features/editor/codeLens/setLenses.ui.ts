@@ -4,11 +4,11 @@ import { entriesOf, isAllowed, type Commands } from '../../../host/command.ts';
 import type { LiveContext } from '../../../host/liveCluster.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
-import type { DaemonSetRow, StatefulSetRow } from '../../../views/rows/rows.ts';
+import type { SetRow } from '../../../views/rows/rows.ts';
 import { rowCause } from '../../../views/rows/rowCause.ts';
 import { present, readyText } from '../../../views/text/present.ts';
 import { placementLens, type SetLens } from './placementLens.ts';
-import { offered, setIn, type SetCommand, type SetInText, type SetCommandState } from './setCommands.ui.ts';
+import { allowedCommands, setIn, type SetInText, type SetCommandState } from './setCommands.ui.ts';
 
 export interface SetFacts extends SetCommandState {
   /** The nodes on which the DaemonSet in the editor would run. */
@@ -34,19 +34,25 @@ export function fileLenses(
 ): readonly SetLens[] {
   return entriesOf(commands).flatMap(([name, command]) =>
     command.fileLens && isAllowed(command, live)
-      ? { ...command.fileLens(), command: `kubesets.${name}`, arguments: [file] }
+      ? {
+          title: command.title(),
+          tooltip: command.fileLens(),
+          command: `kubesets.${name}`,
+          arguments: [file],
+        }
       : [],
   );
 }
 
-/**
- * Returns the most useful commands for a set, followed by the set's state. For a DaemonSet, the node count appears only if applying the
- * manifest would change it.
- */
+/** Returns a set's most useful commands, its state, and its nodes if the manifest would change them. */
 export function lensesOf(commands: Commands, set: SetInText, facts: SetFacts): readonly SetLens[] {
   const { row, placementPreview } = facts;
-  const all = entriesOf(commands);
-  const sorted = all.toSorted(([, a], [, b]) => Number(!a.lens?.first) - Number(!b.lens?.first));
+  const lenses = allowedCommands(commands, set, facts)
+    .filter(({ lens }) => lens?.when(row))
+    .sort((a, b) => Number(!a.lens?.first) - Number(!b.lens?.first))
+    .map(({ command, title, selection }) => {
+      return { command, title: title(), tooltip: targetText(selection.manifest), arguments: [selection] };
+    });
   const nodes = row?.type === 'daemonset' ? row.eligible : undefined;
   // A failed node is eligible only if it still has a pod.
   const isChanged =
@@ -55,22 +61,22 @@ export function lensesOf(commands: Commands, set: SetInText, facts: SetFacts): r
       nodes < placementPreview.reaches ||
       nodes > placementPreview.reaches + (placementPreview.notReady ?? 0));
   return [
-    ...offered('lens', sorted, set, facts).map(commandLens),
-    ...(row ? [moreLens(set.target.name, offered('action', all, set, facts)), stateLens(row)] : []),
+    ...lenses,
+    ...(row ? [moreLens(row), stateLens(row)] : []),
     ...(isChanged ? [placementLens(set.target.name, placementPreview)] : []),
   ];
 }
 
-function moreLens(name: string, commands: readonly SetCommand[]): SetLens {
+function moreLens(row: SetRow): SetLens {
   return {
     title: l10n.t('More…'),
-    tooltip: l10n.t('Show all commands for {0}', name),
-    command: 'kubesets.showSetCommands',
-    arguments: [commands],
+    tooltip: l10n.t('Show all commands for {0}', row.set.name),
+    command: 'kubesets.showMoreActions',
+    arguments: [{ row }],
   };
 }
 
-function stateLens(row: StatefulSetRow | DaemonSetRow): SetLens {
+function stateLens(row: SetRow): SetLens {
   const { icon, tooltip } = present(row);
   const needsAttention = rowCause(row) !== undefined;
   return {
@@ -81,9 +87,7 @@ function stateLens(row: StatefulSetRow | DaemonSetRow): SetLens {
   };
 }
 
-function commandLens(command: SetCommand): SetLens {
-  const { kind, name, ordinal } = command.arguments[0].manifest;
-  const tooltip =
-    ordinal === undefined ? `${kind} ${name}` : l10n.t('Forward a local port to {0}', `${name}-${ordinal}`);
-  return { ...command, tooltip };
+function targetText({ kind, name, ordinal }: SetInText['target']): string {
+  if (ordinal === undefined) return `${kind} ${name}`;
+  return l10n.t('Forward a local port to {0}', `${name}-${ordinal}`);
 }

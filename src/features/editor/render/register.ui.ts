@@ -6,7 +6,7 @@ import { renderedScheme } from '../../../host/contributions.ts';
 import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
 import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
-import { chartOf, isValuesFile } from './chartFiles.ui.ts';
+import { chartOf, hasChartValues, isValuesFile } from './chartFiles.ui.ts';
 import type { Renderings, RenderingsDeps } from './renderings.ui.ts';
 
 /** The objects that Flux finds by name, wherever they are. */
@@ -65,6 +65,12 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
   );
   store.add(vscode.window.onDidChangeVisibleTextEditors(followVisible));
   store.add(cluster.onDidChange(followVisible));
+  const updatePalette = (): void => void pendingWork.track(setContextKeys(documents, loaded));
+  store.add(vscode.window.onDidChangeActiveTextEditor(updatePalette));
+  store.add(vscode.workspace.onDidSaveTextDocument(updatePalette));
+  store.add(vscode.workspace.onDidGrantWorkspaceTrust(updatePalette));
+  store.add(changed.event(updatePalette));
+  updatePalette();
   const refreshed = store.add(new vscode.EventEmitter<vscode.Uri>());
   store.add(
     changed.event(() => {
@@ -86,4 +92,25 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
     load,
     dispose: () => store.dispose(),
   };
+}
+
+/** Sets the context keys that show the commands for charts in the palette. */
+async function setContextKeys(documents: RenderingsDeps['documents'], loaded?: Renderings): Promise<void> {
+  const document = vscode.window.activeTextEditor?.document;
+  const keys = { isChart: false, canRender: false, mayBeValues: false };
+  if (document?.uri.scheme === 'file' && vscode.workspace.isTrusted) {
+    const { uri } = document;
+    const isInChart = (await chartOf(uri)) !== undefined;
+    if (document !== vscode.window.activeTextEditor?.document) return;
+    const manifest = documents.get(document);
+    const type = loaded?.of(uri)[0]?.input.type;
+    keys.isChart = isInChart || type === 'chart';
+    keys.canRender = [isInChart, type, isKustomization(uri.path), hasChartValues(uri, manifest)].some(
+      Boolean,
+    );
+    keys.mayBeValues =
+      !isInChart && manifest?.documents.every(({ objects }) => objects.length === 0) === true;
+  }
+  for (const [key, value] of Object.entries(keys))
+    void vscode.commands.executeCommand('setContext', `kubesets.${key}`, value);
 }

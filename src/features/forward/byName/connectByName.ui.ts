@@ -4,16 +4,14 @@ import { visible } from '../../../base/visible.ts';
 import type { Choices } from '../../../host/choices.ts';
 import type { CommandId } from '../../../host/contributions.ts';
 import { notify } from '../../../host/notify.ts';
-import { pick, pickMany } from '../../../host/quickInput.ts';
+import { pickMany } from '../../../host/quickInput.ts';
 import { rowsOf } from '../../../host/selection.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import { clusterRef, shortName, type ClusterRef } from '../../../state/objects/refs.ts';
 import { stateRequests } from '../../../state/protocol.ts';
-import { present } from '../../../views/text/present.ts';
 import { isSetRow, type NamesRow, type Row } from '../../../views/rows/rows.ts';
 import type { Views } from '../../tree/views.ui.ts';
 import type { ForwardClient } from '../forwardClient.ts';
-import { forwardRequests } from '../protocol.ts';
 import { nameRequests } from './protocol.ts';
 
 interface Deps {
@@ -48,7 +46,8 @@ async function explain(row: NamesRow): Promise<void> {
 /** *Open Terminal with Cluster Names* opens a terminal in which programs use the proxy. Starts the proxy if necessary. */
 export async function openNamesTerminal(deps: Deps, clicked?: unknown, selected?: unknown): Promise<void> {
   const { worker } = deps;
-  const row = rowsOf(clicked, selected).find((one) => one.type === 'names') ?? (await chooseProxy(deps));
+  const row = rowsOf(clicked, selected).find((one) => one.type === 'names');
+  if (!row) return;
   const { username, password } = await worker.request(nameRequests.credentials, { id: row.id });
   const at = `${username}:${password}@127.0.0.1:${row.localPort}`;
   const namespaces = row.namespaces.map(visible).join(', ');
@@ -80,24 +79,6 @@ function environment(at: string, apiServer: string): Record<string, string> {
   };
   const lowercase = Object.entries(variables).map(([name, value]) => [name.toLowerCase(), value] as const);
   return { ...variables, ...Object.fromEntries(lowercase) };
-}
-
-/** Returns a proxy of the window's context. */
-async function chooseProxy(deps: Deps): Promise<NamesRow> {
-  const where = await deps.worker.request(stateRequests.where);
-  const rows = await deps.worker.request(forwardRequests.forwards);
-  const open = rows
-    .filter((row) => row.type === 'names')
-    .filter((row) => row.context === where.context && row.state.type !== 'closed');
-  const [only, ...others] = open;
-  if (!only) return start(deps, []);
-  if (others.length === 0) return only;
-  const items = open.map((row) => ({ label: present(row).label, row }));
-  const placeHolder = vscode.l10n.t(
-    'Select the namespaces to connect to in context {0}',
-    visible(shortName(where)),
-  );
-  return (await pick(items, { placeHolder })).row;
 }
 
 async function start({ worker, forwards, choices, views }: Deps, rows: readonly Row[]): Promise<NamesRow> {

@@ -13,8 +13,7 @@ export const Menus = createContext<ReadonlyMap<string, string>>(new Map());
 export function useMenu(member: string): { readonly 'data-vscode-context': string } {
   const context = {
     member,
-    // The keys are those of the tree, so that both can share a submenu.
-    view: 'kubesets.page',
+    // The key is that of the tree, so that both can share a submenu.
     viewItem: useContext(Menus).get(member),
     preventDefaultContextMenuItems: true,
   };

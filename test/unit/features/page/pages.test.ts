@@ -51,7 +51,6 @@ async function open(t: TestContext) {
   };
   const extension = {
     extensionUri: new vscode.Uri('/extension'),
-    packageJSON: { contributes: { commands: [] } },
   };
   const pages = new Pages({
     worker,

@@ -48,20 +48,27 @@ test("Repair Pod is offered for a pod that isn't ready, or whose repair has begu
   assert.match(contextValueOf(commands, restarting, {}, rowCause(restarting)), /remedy:showPreviousLog/);
 });
 
+test("Force Delete Pod is offered only for a pod that isn't ready", () => {
+  const offered = ['ready', 'notReady', 'terminating'].map((state) =>
+    offers('forceDeletePod', { type: 'ordinal', state, pod: {} } as Row),
+  );
+  assert.deepEqual(offered, [false, true, true]);
+});
+
 test('a read-only context offers only commands that change nothing', () => {
   const set = statefulSet();
   const sources = rowSources({ statefulsets: [set], pods: [pod('web-0', set)] });
   const [member] = childRows(setRow('statefulset').key, sources);
-  const reading = 'showDetails showYaml copyAsKubectl portForward showLogs';
+  const reading = 'showDetails showYaml portForward showLogs';
   assert.ok(member);
   assert.equal(
     contextValueOf(commands, member, {}),
-    `${reading} openShell browseFiles deletePod forceDeletePod`,
+    `${reading} openShell openDebugContainer browseFiles deletePod isPod`,
   );
-  assert.equal(contextValueOf(commands, member, { readOnly: true }), reading);
+  assert.equal(contextValueOf(commands, member, { readOnly: true }), `${reading} isPod`);
   assert.equal(
     contextValueOf(commands, withClaims, { readOnly: true }),
-    'showDetails showYaml copyAsKubectl portForward portForwardAll connectByName showLogs showRevisions isSet',
+    'showDetails showYaml portForward portForwardAll connectByName showLogs showRevisions isSet',
   );
 });
 
@@ -210,7 +217,7 @@ function combinations(fields: Readonly<Record<string, readonly unknown[]>>): rea
 
 const manager = [undefined, { type: 'operator' }];
 const podFields = {
-  state: ['ready'],
+  state: ['ready', 'terminating'],
   set: [{ kind: 'StatefulSet' }],
   pod: [undefined, { claims: ['data'], isUnready: true }, { claims: ['data'], isInRepair: true }],
 };
@@ -269,15 +276,15 @@ function contextValues(type: Row['type']): readonly string[] {
   return [...new Set(values)];
 }
 
-test('the page has the menus that the tree has for sets, pods and nodes', () => {
-  const types = ['statefulset', 'daemonset', 'ordinal', 'nodeMember', 'nodePod', 'node'] as const;
-  const used = new Set(
-    types.flatMap(contextValues).flatMap((value) => entriesFor('view/item/context', value)),
-  );
+test('the page has the menus of the tree', () => {
   const expected = menus['view/item/context']
-    .filter((entry) => used.has(entry) && !entry.group.startsWith('inline'))
+    .filter(({ when, group }) => when.startsWith('view =~') && !group.startsWith('inline'))
     .map((entry) => ({ ...entry, when: entry.when.replace(/^view =~ \S+/, 'webviewId == kubesets.page') }));
-  assert.deepEqual(manifest.contributes.menus['webview/context'], expected);
+  const withoutPosition = (entry: Entry) => ({ ...entry, group: entry.group.split('@')[0] });
+  assert.deepEqual(
+    manifest.contributes.menus['webview/context'].map(withoutPosition),
+    expected.map(withoutPosition),
+  );
 });
 
 test('every menu has at most ten entries and three buttons, and reaches all commands of its row', (t) => {

@@ -57,32 +57,9 @@ function commandsAt(text: string, marker: string, add = 0): readonly string[] {
 
 const ofMongodb = [
   'portForward StatefulSet db mongodb 2 -',
-  ...[
-    'showLogs',
-    'unblockRollout',
-    'continueRollout',
-    'scaleSet',
-    'restartSet',
-    'holdRollout',
-    'showRevisions',
-    'rollBack',
-    'failoverDrill',
-    'deletePod',
-    'forceDeletePod',
-    'delete',
-  ].map((id) => `${id} StatefulSet db mongodb - -`),
+  ...['deletePod', 'showLogs'].map((id) => `${id} StatefulSet db mongodb - -`),
 ];
-const ofFluentd = [
-  'portForward',
-  'showLogs',
-  'restartSet',
-  'showRevisions',
-  'rollBack',
-  'failoverDrill',
-  'deletePod',
-  'forceDeletePod',
-  'delete',
-].map((id) => `${id} DaemonSet - fluentd - -`);
+const ofFluentd = ['portForward', 'deletePod', 'showLogs'].map((id) => `${id} DaemonSet - fluentd - -`);
 
 describe('setCommandsAt', () => {
   it('returns commands on the lines with apiVersion, kind and name', () => {
@@ -107,40 +84,24 @@ describe('setCommandsAt', () => {
       assert.deepEqual(commandsAt(manifest, marker, 1), [], marker);
   });
 
-  it('offers to grow volumes only if the set has claim templates', () => {
-    const templates = manifest.replace(
-      'ordinals:',
-      'volumeClaimTemplates: [{ metadata: { name: data } }]\n  ordinals:',
-    );
-    const found = commandsAt(templates, 'kind: StatefulSet');
-    assert.deepEqual(
-      found.filter((id) => !ofMongodb.includes(id)),
-      ['growVolumes StatefulSet db mongodb - -'],
-    );
-  });
-
-  it('offers to restart an OnDelete set only to users who may delete pods', () => {
-    const text = manifest.replace('ordinals:', 'updateStrategy: { type: OnDelete }\n  ordinals:');
-    const offers = (permission: string, row?: object): boolean =>
-      setCommandsAt(commands, parse(text), text.indexOf('kind: StatefulSet'), {
-        live: { context: 'test', server: 's', namespace: 'default', denied: { db: [permission] } },
-        rowOf: () => row as never,
-      }).some(({ command }) => command === 'kubesets.restartSet');
-    assert.equal(offers('patch statefulsets.apps'), true);
-    assert.equal(offers('delete pods'), false);
-    assert.equal(offers('delete pods', { type: 'statefulset' }), true, 'the strategy in the cluster counts');
+  it('offers to delete a pod only to users who may do that', () => {
+    for (const access of [{ readOnly: true }, { denied: { db: ['delete pods'] } }] as const) {
+      const live = { context: 'test', server: 's', namespace: 'default', ...access };
+      const found = setCommandsAt(commands, parse(manifest), manifest.indexOf('kind: StatefulSet'), live);
+      assert.deepEqual(
+        found.map(({ title }) => title),
+        ['Port Forward to mongodb-2…', 'Show Pod Logs of mongodb…'],
+      );
+    }
   });
 
   it('offers to forward the port at the cursor', () => {
-    const port = ['portForward StatefulSet db mongodb 2 27017', 'portForward StatefulSet db mongodb 2 -'];
+    const port = ['portForward StatefulSet db mongodb 2 27017'];
     assert.deepEqual(commandsAt(manifest, 'containerPort: 27017', 2), port);
     assert.deepEqual(commandsAt(manifest, '27017', 1), port);
     assert.deepEqual(commandsAt(manifest, '            - containerPort: 27017'), port);
     assert.deepEqual(commandsAt(manifest, 'name: mongodb\n            - container', 7), port);
-    assert.deepEqual(commandsAt(manifest, '24231', 5), [
-      'portForward DaemonSet - fluentd - 24231',
-      'portForward DaemonSet - fluentd - -',
-    ]);
+    assert.deepEqual(commandsAt(manifest, '24231', 5), ['portForward DaemonSet - fluentd - 24231']);
   });
 
   it('offers no port forward for a UDP port', () => {

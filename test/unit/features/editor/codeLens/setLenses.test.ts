@@ -114,18 +114,7 @@ describe('lensesOf', () => {
     const usual = ['Port Forward', 'Show Pod Logs'];
     const state = '$(warning)\u00a02/3 ready';
     assert.deepEqual(titles(0, { row }), [...usual, 'Scale', 'Restart', 'More…', state]);
-    const [, command, more] = lenses(0, { row }).at(-2) ?? [];
-    assert.equal(command, 'kubesets.showSetCommands');
-    assert.deepEqual(
-      (more as { title: string }[]).slice(0, 5).map(({ title }) => title),
-      [
-        'Port Forward to mongodb-2…',
-        'Show Pod Logs of mongodb…',
-        'Scale mongodb…',
-        'Restart mongodb…',
-        'Hold Rollout of mongodb…',
-      ],
-    );
+    assert.deepEqual(lenses(0, { row }).at(-2), ['More…', 'kubesets.showMoreActions', { row }]);
     const blocked = { by: 'outdated', pod: 'mongodb-2', starting: false } as const;
     assert.deepEqual(titles(0, { row: { ...row, blocked } }), ['Unblock Rollout', ...usual, 'More…', state]);
     assert.deepEqual(titles(0, { row: { ...row, held: true } }), [
@@ -174,9 +163,6 @@ describe('lensesOf', () => {
       'Restart',
       'More…',
     ]);
-    const actions = (lenses(0, managed).at(-2)?.[2] as { title: string }[]).map(({ title }) => title);
-    assert.equal(actions[0], 'Show Managing Resource of mongodb');
-    assert.doesNotMatch(actions.join('\n'), /Scale|Roll Back|Hold Rollout|Delete StatefulSet/);
   });
 
   it('adds a short state after the commands, with the details in its tooltip', () => {

@@ -41,7 +41,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<void> 
     return part;
   };
   const log = register(vscode.window.createOutputChannel('Kube Sets', { log: true }));
-  const settings = register(new Settings());
+  const settings = new Settings();
   const choices = new Choices(context.workspaceState);
   const clusterIds = new ClusterIds(context.globalState);
   const savedSets = new SavedSets(context.globalState);

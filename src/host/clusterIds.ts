@@ -3,7 +3,7 @@ import type { Memento } from 'vscode';
 const KEY = 'kubesets.clusterIds';
 const MAX_ENTRIES = 100;
 
-/** Stores `WorkerSettings.clusterIds`, so that saved port forwards and interrupted operations outlast a new token. */
+/** Stores `WorkerSettings.clusterIds`, so that saved forwards and operations outlast a new token. */
 export class ClusterIds {
   readonly #state: Memento;
 

@@ -61,7 +61,7 @@ export type Commands<Deps = never> = Readonly<Record<CommandName, Command<Deps>>
 /** What the settings and the cluster allow. */
 export type Access = Pick<ConnectionState, 'readOnly' | 'isProtected' | 'denied'>;
 
-/** The object that a command would run on. `namespace` is '' for a node, and undefined if it is unknown. */
+/** The target of a command. `namespace` is '' for a node, and undefined if it is unknown. */
 interface Subject {
   readonly type: Row['type'];
   readonly namespace: string | undefined;

@@ -10,7 +10,7 @@ export type CommandName = NameIn<keyof typeof texts>;
 
 export type CommandId = `kubesets.${CommandName}`;
 
-/** An internal command for tests. It resolves when the extension has no pending work, returns nothing, and starts nothing. */
+/** An internal command for tests. It waits until no work is pending, and returns and starts nothing. */
 export const whenIdleCommand = '_kubesets.whenIdle';
 
 /** The URI scheme for documents in a diff view. These documents are read-only and aren't linted. */
@@ -27,7 +27,7 @@ export const renderedScheme = 'kubesets-rendered';
 
 export const logScheme = 'kubesets-log';
 
-/** The URI scheme for the files of volumes. In remote windows, VS Code replaces "file" anywhere in the scheme of a `when` clause. */
+/** The URI scheme for volumes. It avoids "file", which remote windows replace in `when` clauses. */
 export const filesScheme = 'kubesets-volume';
 
 /** The view of Browse Files. Unlike the others, it has no rows from the worker. */
@@ -44,7 +44,7 @@ export const problems = ['none', 'untrusted', 'noKubeconfig', 'noContext', 'forb
 
 export type ViewProblem = (typeof problems)[number];
 
-/** The argument that a command receives when it is run from a manifest. The manifest's object might not exist in the cluster. */
+/** The argument of a command that runs from a manifest. The set might not exist in the cluster. */
 export interface ManifestSelection {
   readonly manifest: {
     readonly kind: SetKind;

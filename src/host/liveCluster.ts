@@ -13,15 +13,13 @@ import type {
 } from '../state/objects/lookups.ts';
 import type { LabeledContext } from '../state/objects/refs.ts';
 import { lookups, type ConnectionState, type Lookup, connectionChanged } from '../state/protocol.ts';
+import type { Access } from './command.ts';
 import type { WorkerClient } from './workerClient.ts';
 
-export interface LiveContext extends LabeledContext {
+export interface LiveContext extends LabeledContext, Access {
   readonly server: string;
   /** The namespace for objects that don't specify one. */
   readonly namespace: string;
-  readonly readOnly?: true;
-  readonly isProtected?: true;
-  readonly denied?: NonNullable<ConnectionState['denied']>;
 }
 
 interface Deps {
@@ -34,15 +32,14 @@ interface Deps {
 const LOOKUP_TIMEOUT_MS = 1000;
 
 /**
- * Gives the editing features information about the connected cluster. Each method resolves within `patience` ms (by default, {@link
- * PATIENCE}) and never rejects. The result is undefined if no cluster is connected, the user lacks permission or the server is slow. This
- * class never starts the worker or opens a connection.
+ * Looks up objects for the editor, without ever starting the worker or opening a connection. Lookups never
+ * reject: without a connection, permission or an answer within `timeout` (ms), they return undefined.
  */
 export class LiveCluster extends DisposableStore {
   readonly #deps: Deps;
   readonly #changed = this.add(new Emitter<void>());
   #live: LiveContext | undefined;
-  /** Increases when the connected cluster or its namespace changes, so that responses to earlier requests are discarded. */
+  /** Increases when the cluster or its namespace changes, so that late responses are discarded. */
   #epoch = 0;
 
   /** Fires when the connected cluster or its namespace has changed. */
@@ -55,26 +52,26 @@ export class LiveCluster extends DisposableStore {
     this.add(deps.worker.onDidDie(() => this.#setLive(undefined)));
   }
 
-  /** The connected cluster. Undefined before a view is opened, in Restricted Mode, and while the connection is down. */
+  /** Undefined before a view is opened, in Restricted Mode, and while the connection is down. */
   get live(): LiveContext | undefined {
     return this.#live;
   }
 
-  version(patience?: number): Promise<string | undefined> {
-    return this.#ask(lookups.version, undefined, patience);
+  version(timeout?: number): Promise<string | undefined> {
+    return this.#ask(lookups.version, undefined, timeout);
   }
 
   /** Returns the names of all objects of a kind. For a namespaced kind, lists one namespace. */
   names(
     { apiVersion, kind }: KindRef,
     namespace?: string,
-    patience?: number,
+    timeout?: number,
   ): Promise<Listing<string> | undefined> {
-    return this.#ask(lookups.names, { apiVersion, kind, namespace }, patience);
+    return this.#ask(lookups.names, { apiVersion, kind, namespace }, timeout);
   }
 
-  keys(kind: KeyedKind, namespace: string, name: string, patience?: number): Promise<ObjectKeys | undefined> {
-    return this.#ask(lookups.keys, { kind, namespace, name }, patience);
+  keys(kind: KeyedKind, namespace: string, name: string, timeout?: number): Promise<ObjectKeys | undefined> {
+    return this.#ask(lookups.keys, { kind, namespace, name }, timeout);
   }
 
   nodeLabels(): Promise<Listing<NodeLabel> | undefined> {
@@ -82,8 +79,8 @@ export class LiveCluster extends DisposableStore {
   }
 
   /** Returns the nodes on which a DaemonSet with this `spec.template.spec` (as JSON) would run. */
-  placementPreview(podSpec: unknown, patience?: number): Promise<PlacementPreview | undefined> {
-    return this.#ask(lookups.placementPreview, { podSpec }, patience);
+  placementPreview(podSpec: unknown, timeout?: number): Promise<PlacementPreview | undefined> {
+    return this.#ask(lookups.placementPreview, { podSpec }, timeout);
   }
 
   #setLive(live: LiveContext | undefined): void {
@@ -100,11 +97,11 @@ export class LiveCluster extends DisposableStore {
     this.#changed.fire();
   }
 
-  #ask<P, R>(type: Request<P, Lookup<R>>, params: P, patience = LOOKUP_TIMEOUT_MS): Promise<R | undefined> {
+  #ask<P, R>(type: Request<P, Lookup<R>>, params: P, timeout = LOOKUP_TIMEOUT_MS): Promise<R | undefined> {
     if (!this.live) return Promise.resolve(undefined);
     const epoch = this.#epoch;
     return new Promise((resolve) => {
-      const timer = this.#deps.clock.after(patience, () => resolve(undefined));
+      const timer = this.#deps.clock.after(timeout, () => resolve(undefined));
       const done = (answer: R | undefined): void => {
         timer.dispose();
         resolve(epoch === this.#epoch ? answer : undefined);

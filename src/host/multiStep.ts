@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../base/errors.ts';
 import { withoutIcons, withoutLinks } from '../base/visible.ts';
-import { toItem } from '../host/quickInput.ts';
+import { toItem } from './quickInput.ts';
 
 interface StepBase {
   /** Identifies the step's answer when the user moves between steps. */
@@ -75,9 +75,7 @@ export async function askAll(
 
 function ask(step: InputStep, heading: Heading): Promise<string | typeof BACK> {
   if (step.type === 'choice') return askChoice(step, heading);
-  return step.suggestions && step.suggestions.length > 0
-    ? askSuggestion(step, step.suggestions, heading)
-    : askText(step, heading);
+  return step.suggestions?.length ? askSuggestion(step, heading) : askText(step, heading);
 }
 
 function askText(step: TextStep, heading: Heading): Promise<string | typeof BACK> {
@@ -107,14 +105,11 @@ function askText(step: TextStep, heading: Heading): Promise<string | typeof BACK
 
 type Item = vscode.QuickPickItem & { readonly value?: string };
 
-/** Lets the user pick a suggestion or type a value. The typed value appears as the first item, along with any error or warning. */
-function askSuggestion(
-  step: TextStep,
-  suggestions: readonly { readonly value: string; readonly detail: string }[],
-  heading: Heading,
-): Promise<string | typeof BACK> {
+/** Asks for a suggestion or a typed value. The typed value is the first item, with its error or warning. */
+function askSuggestion(step: TextStep, heading: Heading): Promise<string | typeof BACK> {
   const pick = vscode.window.createQuickPick<Item>();
   pick.placeholder = step.title;
+  const { suggestions = [] } = step;
   const warnings = new Map<string, string | undefined>();
   const item = (value: string, detail?: string): Item => {
     const problem = step.validate(value) ?? warnings.get(value);

@@ -5,14 +5,7 @@ import { clusterRef, type SetRef, type SetKind } from '../state/objects/refs.ts'
 import { stateRequests } from '../state/protocol.ts';
 import { viewRequests } from '../views/protocol.ts';
 import { present } from '../views/text/present.ts';
-import {
-  isMember,
-  isSetRow,
-  type NodePodRow,
-  type NodeMemberRow,
-  type Row,
-  type OrdinalRow,
-} from '../views/rows/rows.ts';
+import { isMember, isSetRow, type Row } from '../views/rows/rows.ts';
 import { isManifestSelection, type ManifestSelection } from './contributions.ts';
 import { withStatus } from './notify.ts';
 import { pick } from './quickInput.ts';
@@ -20,7 +13,7 @@ import { rowOf, rowsOf } from './selection.ts';
 import type { WorkerClient } from './workerClient.ts';
 
 /** A row for one ordinal of a StatefulSet or one node of a DaemonSet. */
-export type SelectedMember = OrdinalRow | NodeMemberRow | NodePodRow;
+export type SelectedMember = Extract<Row, { type: 'ordinal' | 'nodeMember' | 'nodePod' }>;
 
 export type SelectedPod = SelectedMember & { readonly pod: PodFacts };
 
@@ -35,24 +28,9 @@ export interface MemberFilter {
 }
 
 /**
- * Returns the clicked row, or asks for one if the command runs from a set, a manifest or the palette.
+ * Returns the selected members that a command accepts. Asks for one if the command runs from a set, a
+ * manifest or the palette.
  * @throws UserError if there is none, or `cancelled`
- */
-async function selectedMember(
-  worker: WorkerClient,
-  arg: unknown,
-  filter: MemberFilter,
-): Promise<SelectedMember> {
-  const row = rowOf(arg);
-  if (row && isMember(row)) return row;
-  if (isSetRow(row)) return pickMember(worker, row.set, filter);
-  if (isManifestSelection(arg)) return pickMember(worker, arg.manifest, filter);
-  return pickMember(worker, await pickSet(worker, filter.title), filter);
-}
-
-/**
- * Returns the selected rows that a command accepts.
- * If a set is selected without any of its rows, asks the user to pick a row. Without a selection, falls back to {@link selectedMember}.
  */
 export async function selectedMembers(
   worker: WorkerClient,
@@ -70,10 +48,13 @@ export async function selectedMembers(
     }
     if (chosen.length > 0) return chosen;
   }
-  return [await selectedMember(worker, clicked, filter)];
+  const row = rowOf(clicked);
+  if (row && isMember(row)) return [row];
+  if (isManifestSelection(clicked)) return [await pickMember(worker, clicked.manifest, filter)];
+  return [await pickMember(worker, await selectedSet(worker, clicked, filter.title), filter)];
 }
 
-/** Returns the set for the row or manifest on which the command was invoked. Otherwise, asks the user to pick a set. */
+/** Returns the set of a command's row or manifest, or else asks for one. */
 export async function selectedSet(
   worker: WorkerClient,
   arg: unknown,

@@ -162,7 +162,7 @@ export function searchPick<T extends Choice>(
       return;
     }
     // The window may still have shown the previous matches.
-    const item = picker.selectedItems.find((one) => picker.items.includes(one)) ?? picker.items[0];
+    const item = picker.selectedItems.find((shown) => picker.items.includes(shown)) ?? picker.items[0];
     if (item?.choice) resolve(item.choice);
   });
   picker.onDidHide(() => reject(cancelled()));

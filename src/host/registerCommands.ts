@@ -54,7 +54,7 @@ export function registerCommands<Deps extends { readonly pages: PageSource }>(
 /** Returns the row of a command that a key or menu of the page has started. */
 function rowOnPage(name: CommandName, arg: unknown, pages: PageSource): Row | undefined {
   if (arg === 'page') return pages.focusedRow(name);
-  // VS Code adds `webview` to the argument of a webview's menu. The webview controls the rest, so it must not reach the command.
+  // VS Code adds `webview` to a menu's argument. The webview controls the rest, so commands must not get it.
   if (typeof arg !== 'object' || arg === null || !('webview' in arg)) return undefined;
   return pages.clickedRow(name, 'member' in arg ? arg.member : undefined);
 }

@@ -11,7 +11,7 @@ export function requireTrust(message = vscode.l10n.t("Clusters aren't available 
   });
 }
 
-/** Returns the paths of the workspace's folders. Symbolic links in charts and kustomizations must not leave them. */
+/** Returns the workspace's folders, which symbolic links in charts and kustomizations must not leave. */
 export function workspacePaths(): readonly string[] {
   const folders = vscode.workspace.workspaceFolders ?? [];
   // The path of a virtual folder is often `/`, which would allow any link.

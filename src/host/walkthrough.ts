@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 
-/** The walkthrough steps that the extension marks as completed. Their context keys must match `completionEvents` in package.json. */
+/** The steps that we complete. Their context keys must match `completionEvents` in package.json. */
 type Step = 'write' | 'check' | 'apply' | 'forward';
 
 export function completion(step: Step): vscode.Command {

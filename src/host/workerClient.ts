@@ -54,7 +54,7 @@ export class WorkerClient implements Disposable {
   readonly #died = this.#store.add(new Emitter<{ gaveUp: boolean }>());
   readonly #restored = this.#store.add(new Emitter<void>());
 
-  /** Fires when the thread ends unexpectedly. Any data from it is now stale. `gaveUp` is true if there will be no automatic restart. */
+  /** Fires when the thread crashes, which makes its data stale. With `gaveUp`, it isn't restarted. */
   readonly onDidDie = this.#died.event;
   /** Fires when a restarted thread has restored its state. */
   readonly onDidRestore = this.#restored.event;
@@ -103,7 +103,7 @@ export class WorkerClient implements Disposable {
     if (this.running) await this.request(stateRequests.configure, this.#deps.settings());
   }
 
-  /** Listens to a message from this and later workers. If it is a request, the response waits for the listener's promise. */
+  /** Listens to a message from this and later workers. The response to a request waits for the listener. */
   on<P>({ method }: Notification<P>, listener: (params: P) => unknown): Disposable {
     const emitter = this.#received.get(method) ?? this.#store.add(new Emitter<Received>());
     this.#received.set(method, emitter);
@@ -150,7 +150,7 @@ export class WorkerClient implements Disposable {
     );
     connection.listen();
     thread.onExit((code) => this.#ended(thread, code));
-    // Send `configure` first. The worker receives messages in order, so there is no need to wait for the response.
+    // Messages arrive in order, so later requests needn't wait for this response.
     void connection
       .sendRequest(stateRequests.configure.method, this.#deps.settings())
       .catch((error: unknown) => this.#deps.log('error', `configure: ${String(error)}`));
@@ -183,7 +183,7 @@ export class WorkerClient implements Disposable {
     this.#gaveUp = this.#deaths.length > MAX_RESTARTS_A_MINUTE;
     this.#deps.log('error', `The worker ended with code ${code}${this.#gaveUp ? '; not started again' : ''}`);
     this.#died.fire({ gaveUp: this.#gaveUp });
-    const isUsed = this.#visible.size > 0 || this.#restorables.some((one) => one.isUsed());
+    const isUsed = this.#visible.size > 0 || this.#restorables.some((state) => state.isUsed());
     if (this.#gaveUp || !isUsed) return;
     this.start().then(
       (next) => void this.#restore(next),
@@ -191,14 +191,14 @@ export class WorkerClient implements Disposable {
     );
   }
 
-  /** Restores the worker's state after a restart. Never rejects. If this thread also ends, its replacement tries again. */
+  /** Restores the state after a restart. Never rejects: if this thread ends, the next one tries again. */
   async #restore(thread: WorkerThread): Promise<void> {
     const views = [...this.#visible].map((view) =>
       this.request(viewRequests.show, { view, visible: true }).catch((error: unknown) =>
         this.#deps.log('error', `${view}: ${String(error)}`),
       ),
     );
-    await Promise.all([...views, ...this.#restorables.map((one) => one.restore())]);
+    await Promise.all([...views, ...this.#restorables.map((state) => state.restore())]);
     if (this.#thread === thread) this.#restored.fire();
   }
 

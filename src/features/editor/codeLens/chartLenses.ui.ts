@@ -43,7 +43,7 @@ export function chartLenses(
   const chart = first?.input.chart;
   if (chart)
     lenses.push(lens('kubesets.selectChart', vscode.l10n.t('Chart: {0}', chart.name), chartAddress(chart)));
-  return lenses.map((one) => ({ ...one, arguments: [file] }));
+  return lenses.map((fileLens) => ({ ...fileLens, arguments: [file] }));
 }
 
 function choiceLenses(rendering: Rendering | undefined): readonly FileLens[] {

@@ -8,7 +8,7 @@ export interface FollowedSet {
   readonly row?: StatefulSetRow | DaemonSetRow;
 }
 
-/** Main to worker: replaces the list of followed sets, which come from the visible manifests. Doesn't start a session or a watch. */
+/** Main to worker: the sets in the visible manifests. Doesn't start a session or a watch. */
 export const followSets = notification<readonly SetInManifest[]>('sets/follow');
 
 /** Worker to main: all followed sets, whenever one of their rows has changed. */

@@ -29,8 +29,8 @@ const isMongoDB = (row: Row) =>
 const patchSet = { statefulset: ['patch statefulsets.apps'], daemonset: ['patch daemonsets.apps'] } as const;
 
 // `when` clauses. Our context keys are unset until the kubeconfig has been read.
-const isTrusted = 'kubesets.problem != untrusted';
-const mayConnect = `${isTrusted} && !kubesets.noContext`;
+const hasTrust = 'kubesets.problem != untrusted';
+const mayConnect = `${hasTrust} && !kubesets.noContext`;
 const inYaml = 'resourceLangId =~ /^(yaml|helm)$/';
 const inYamlEditor = 'editorLangId =~ /^(yaml|helm)$/';
 const inYamlOrFolder = `(${inYaml} || explorerResourceIsFolder)`;
@@ -164,7 +164,7 @@ export const commands = {
     title: () => l10n.t('Select Context'),
     icon: 'plug',
     load: async () => (await import('./features/contexts/selectContext.ui.ts')).selectContext,
-    palette: isTrusted,
+    palette: hasTrust,
     menus: [viewTitle('view == kubesets.sets')],
   },
   selectNamespaces: {
@@ -196,7 +196,7 @@ export const commands = {
     title: () => l10n.t('Refresh'),
     icon: 'refresh',
     load: async () => (await import('./features/contexts/refresh.ui.ts')).refresh,
-    palette: isTrusted,
+    palette: hasTrust,
     menus: [viewTitle('view == kubesets.sets || view == kubesets.nodes')],
   },
   showLog: {

@@ -31,8 +31,8 @@ journey(
   namespace,
   'shows findings in the editor, fixes them by keyboard, and runs CodeLenses',
   {
-    files: { 'web.yaml': manifest, 'agent.yaml': dump(daemonSet('agent')) },
-    settings: { 'editor.autoClosingBrackets': 'never' },
+    files: { 'web.yaml': manifest, 'agent.yaml': dump(daemonSet('agent')), 'new.yaml': '# The database\n' },
+    settings: { 'editor.autoClosingBrackets': 'never', 'editor.quickSuggestions': undefined },
   },
   async ({ window }) => {
     const { page } = window;
@@ -41,6 +41,17 @@ journey(
     const status = page.locator('[id="status.languageStatus"]');
 
     await window.openView('Kube Sets');
+
+    // Typing below a comment offers a snippet, which replaces all typed letters.
+    await window.openFile('new.yaml');
+    await window.idle();
+    await window.goTo(2, 1);
+    await page.keyboard.type('Stateful', { delay: 20 });
+    await page.locator('.suggest-widget .monaco-list-row.focused', { hasText: 'StatefulSet' }).waitFor();
+    await page.keyboard.press('Tab');
+    await untilPasses(async () => assert.match(await window.editorText(), /^# The database\napiVersion:/));
+    await window.closeEditors();
+
     await window.openFile('web.yaml');
     await page.locator('.monaco-editor .squiggly-error').first().waitFor();
     await status.click();

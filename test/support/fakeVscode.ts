@@ -139,6 +139,8 @@ class FakePicker {
 export class TabInputText {}
 export class TabInputTextDiff {}
 export const TextDocumentSaveReason = { Manual: 1 };
+export class CompletionItem {}
+export const CompletionItemKind = {};
 export class TreeItem {}
 export class ThemeIcon {}
 export class ThemeColor {}
@@ -237,6 +239,14 @@ export class Range {
 
   constructor(line: number) {
     this.start = { line };
+  }
+}
+
+export class SnippetString {
+  readonly value: string;
+
+  constructor(value: string) {
+    this.value = value;
   }
 }
 

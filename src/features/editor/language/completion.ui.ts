@@ -51,9 +51,10 @@ function provider({ documents, linter, loader, cluster }: CompletionDeps): vscod
         fields,
         version: linter.targetVersion(document),
       });
-      if (token.isCancellationRequested || document.getText() !== manifest.text) return undefined;
+      // If the user has typed more in the meantime, VS Code adjusts these items and doesn't ask again.
+      if (token.isCancellationRequested) return undefined;
       return found.map((completion) => {
-        const item = toItem(document, position, completion);
+        const item = toItem(document, position, offset, completion);
         if (completion.docs !== undefined) docs.set(item, completion.docs);
         return item;
       });
@@ -82,16 +83,18 @@ function offersFields(document: vscode.TextDocument): boolean {
   return setting === 'auto' ? !hasRedHatSchema(document) : setting === 'always';
 }
 
+/** `position` and `offset` are the cursor at the time of the request. The text after it may have changed. */
 function toItem(
   document: vscode.TextDocument,
   position: vscode.Position,
+  offset: number,
   { label, kind, detail, snippet, range, filter, sort, again, also }: Completion,
 ): vscode.CompletionItem {
   const item = new vscode.CompletionItem(label, kinds[kind]);
   const start = document.positionAt(range.start);
   item.range = {
     inserting: new vscode.Range(start, position),
-    replacing: new vscode.Range(start, document.positionAt(range.end)),
+    replacing: new vscode.Range(start, position.translate(0, range.end - offset)),
   };
   item.insertText = new vscode.SnippetString(snippet);
   // The snippet already has its final indentation.

@@ -88,6 +88,21 @@ journey(
     assert.equal(await window.page.locator('.monaco-dialog-box').count(), 0);
     await window.milestone('editor');
 
+    // Ctrl+S shows the plan even during a slow Auto Save.
+    await window.focusEditor();
+    await window.bridge.run(async ({ commands, workspace }) => {
+      const saving = Promise.withResolvers<void>();
+      const listener = workspace.onWillSaveTextDocument((event) => {
+        // VS Code stops waiting after 1.5 s.
+        event.waitUntil(new Promise(() => saving.resolve()));
+      });
+      await commands.executeCommand('editor.action.insertLineAfter');
+      await saving.promise;
+      listener.dispose();
+    });
+    await window.page.keyboard.press('Control+s');
+    assert.match((await window.dialog('Cancel')).detail, /busybox:mine/);
+
     // The text survives a canceled plan and a move to another group.
     await save();
     assert.match((await window.dialog('Cancel')).detail, /busybox:mine/);

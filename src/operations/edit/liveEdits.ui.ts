@@ -22,7 +22,8 @@ export interface LiveEdit {
 
 /**
  * The file system of live edits. A set can contain passwords, so the text is kept only in memory, and only
- * while an editor shows it. A save by the user runs *Apply Changes*, but Auto Save doesn't.
+ * while an editor shows it. A save by the user runs *Apply Changes*, but Auto Save doesn't. Ctrl+S is
+ * bound to that command, because VS Code doesn't report a save that begins while Auto Save is running.
  */
 export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   readonly #edits = new Map<string, LiveEdit>();

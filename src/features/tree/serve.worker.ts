@@ -2,7 +2,6 @@ import type { DeniedPermissions } from '../../operations/deniedPermissions.worke
 import { rowCollapsed, viewRequests } from '../../views/protocol.ts';
 import { parseKey } from '../../views/rows/keys.ts';
 import type { Row } from '../../views/rows/rows.ts';
-import { loadPodWarnings } from '../../views/polls/investigations.worker.ts';
 import type { ViewServices } from '../../views/services.ts';
 
 export function serveTree(
@@ -16,8 +15,6 @@ export function serveTree(
     if (!service) return [];
     // VS Code also loads hidden views. While the session is stopped, a request for them could open a sign-in page.
     if (sessions.current?.isRunning) {
-      // Don't wait for the events. They are pushed when they arrive.
-      void loadPodWarnings(sessions.current, key, log);
       const parsed = parseKey(key);
       const namespace = parsed?.type === 'namespace' ? parsed.name : '';
       if (namespace !== '' || view === 'nodes') {

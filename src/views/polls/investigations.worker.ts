@@ -1,14 +1,9 @@
 import { DisposableStore } from '../../base/disposable.ts';
-import type { Log } from '../../base/log.ts';
 import { memo } from '../../base/memo.ts';
 import { Coalescer } from '../../base/timers.ts';
 import { needsFindings } from '../../state/causes/podReasons.ts';
-import { memberAt, podsAt } from '../../state/members/member.ts';
-import type { Pod } from '../../state/objects/objects.ts';
-import { parseKey } from '../rows/keys.ts';
 import { isSetRow, type Row, type SetRow } from '../rows/rows.ts';
 import { Investigator } from '../../state/session/investigator.ts';
-import type { Session } from '../../state/session/session.ts';
 import { Poller, type Target } from './poller.worker.ts';
 import type { ExpandedRow, PollContext, RowPoll, Screen } from './rowPoll.worker.ts';
 
@@ -25,13 +20,9 @@ const MAX_PODS = 50;
 
 /** A pod that isn't ready, a member without a pod, or a template that may keep changing. */
 interface Suspect {
-  /** The key of the row that shows it. */
-  readonly key: string;
   /** The UID of the pod, or else that of the set. */
   readonly uid: string;
   readonly member?: string;
-  /** Whether the cause needs findings. Otherwise, only the rows below the pod need its events. */
-  readonly isUnexplained: boolean;
   /** The time (ms) until the first investigation. */
   readonly delay: number;
   /** Whether the pod blocks a rolling update for an unknown reason. */
@@ -40,35 +31,25 @@ interface Suspect {
 
 export function suspectsOf(row: Row): readonly Suspect[] {
   if (isSetRow(row)) return [...suspectsOfSet(row), ...suspectTemplate(row)];
-  if (!('reasons' in row) || !row.pod) return [];
-  const isUnexplained = needsFindings(row);
-  if (row.state === 'ready' && !isUnexplained) return [];
-  return [
-    {
-      key: row.key,
-      uid: row.pod.ref.uid,
-      isUnexplained,
-      delay: row.state === 'failing' ? 0 : STARTING_DELAY_MS,
-    },
-  ];
+  if (!('reasons' in row) || !row.pod || !needsFindings(row)) return [];
+  return [{ uid: row.pod.ref.uid, delay: row.state === 'failing' ? 0 : STARTING_DELAY_MS }];
 }
 
-function suspectTemplate({ key, set, needsHistory }: SetRow): readonly Suspect[] {
-  return needsHistory ? [{ key, uid: set.uid, isUnexplained: true, delay: STARTING_DELAY_MS }] : [];
+function suspectTemplate({ set, needsHistory }: SetRow): readonly Suspect[] {
+  return needsHistory ? [{ uid: set.uid, delay: STARTING_DELAY_MS }] : [];
 }
 
 function suspectsOfSet(row: SetRow): readonly Suspect[] {
   if (!row.unready) return [];
   const { state, reason, podUid, member, isProblem, others = [] } = row.unready;
-  const common = { key: row.key, isUnexplained: true, delay: STARTING_DELAY_MS };
-  const more = others.map((uid) => ({ ...common, uid }));
+  const more = others.map((uid) => ({ uid, delay: STARTING_DELAY_MS }));
   if (podUid === undefined) {
     const isUnexplained = !reason || reason.type === 'found' || reason.type === 'notObserved';
-    return isUnexplained ? [{ ...common, uid: row.set.uid, member, delay: MISSING_DELAY_MS }, ...more] : more;
+    return isUnexplained ? [{ uid: row.set.uid, member, delay: MISSING_DELAY_MS }, ...more] : more;
   }
   if (!needsFindings({ state, reasons: reason ? [reason] : [] })) return more;
   const isUrgent = row.type === 'statefulset' && row.blocked?.pod === member && reason?.type === 'startingUp';
-  return [{ ...common, uid: podUid, isUrgent, ...((isProblem || isUrgent) && { delay: 0 }) }, ...more];
+  return [{ uid: podUid, isUrgent, delay: isProblem || isUrgent ? 0 : STARTING_DELAY_MS }, ...more];
 }
 
 type SuspectTarget = Suspect & Target;
@@ -123,16 +104,13 @@ export class Investigations implements RowPoll {
     this.#poller.want([...targets.values()]);
   }
 
-  /** Findings are needed only if the pod's row is expanded or nothing else explains the problem. */
   #suspectsOn({ visibleViews, expanded, onPages }: Screen): readonly Suspect[] {
-    const ofPages = onPages.flatMap(suspectsOf).filter(({ isUnexplained }) => isUnexplained);
     const ofViews = visibleViews.flatMap((view) => {
       // The number of investigations is limited, so the sets that the top rows only summarize come last.
       const rootLast = [...expanded[view]].sort(([a], [b]) => Number(a === '') - Number(b === ''));
-      const suspects = rootLast.flatMap(([, row]) => this.#suspectsBelow(row));
-      return suspects.filter(({ key, isUnexplained }) => isUnexplained || expanded[view].has(key));
+      return rootLast.flatMap(([, row]) => this.#suspectsBelow(row));
     });
-    return [...ofPages, ...ofViews];
+    return [...onPages.flatMap(suspectsOf), ...ofViews];
   }
 
   #suspectsBelow(row: ExpandedRow): readonly Suspect[] {
@@ -147,19 +125,4 @@ export class Investigations implements RowPoll {
 function hasWorsened(suspect: Suspect, before: Suspect): boolean {
   const hasBecomeUrgent = suspect.isUrgent === true && !before.isUrgent;
   return hasBecomeUrgent || suspect.delay < before.delay;
-}
-
-/** Reads the events of a pod when its row is expanded. Never fails. */
-export async function loadPodWarnings(session: Session, key: string, log: Log): Promise<void> {
-  const pod = podOfRow(session, key);
-  if (pod) await new Investigator(session, log).suspect({ uid: pod.meta.uid });
-}
-
-function podOfRow({ store }: Session, key: string): Pod | undefined {
-  const parsed = parseKey(key);
-  if (parsed?.type !== 'ordinal' && parsed?.type !== 'nodeMember') return undefined;
-  const set = store.set(parsed.uid);
-  if (!set) return undefined;
-  const member = memberAt(set.kind, set.meta.name, parsed.type === 'ordinal' ? parsed.ordinal : parsed.node);
-  return podsAt(store, set.meta.namespace, member).find(({ meta }) => meta.owner?.uid === parsed.uid);
 }

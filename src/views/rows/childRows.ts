@@ -1,23 +1,19 @@
-import { isResolved } from '../../state/causes/podReasons.ts';
-import { newestWarnings } from '../../state/causes/sources.ts';
 import { containerFailure, containerStatus, isUnhealthy } from '../../state/members/podState.ts';
 import { claimName, compareNames } from '../../domain/names.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
-import type { Claim, ClaimTemplate, Pod, StatefulSet, Warning } from '../../state/objects/objects.ts';
+import type { Claim, ClaimTemplate, Pod, StatefulSet } from '../../state/objects/objects.ts';
 import { clusterRef, podRef, setRef, type ClusterRef } from '../../state/objects/refs.ts';
 import { formatKey } from './keys.ts';
-import type { ClaimRow, ContainerRow, GroupRow, ProblemRow, Row, WarningRow } from './rows.ts';
+import type { ClaimRow, ContainerRow, GroupRow, ProblemRow, Row } from './rows.ts';
 import { retainedClaims, ordinalMembersOf, unused } from './setRows.ts';
 import type { RowSources } from './rowSources.ts';
-
-const MAX_WARNINGS = 5;
 
 export interface OrdinalOfSet {
   readonly set: StatefulSet;
   readonly ordinal: number;
 }
 
-/** Returns the rows below a pod: claims, unhealthy containers and the newest warnings. */
+/** Returns the rows below a pod: its claims and its unhealthy containers. */
 export function childRowsOfPod(
   parent: string,
   member: OrdinalOfSet | undefined,
@@ -29,7 +25,7 @@ export function childRowsOfPod(
     row.type === 'claim' && pod?.claims.includes(row.name) ? withPod(row, pod, sources.view) : row,
   );
   const containers = pod ? containerRows(parent, pod, sources.view) : [];
-  return [...claims, ...containers, ...warningRows(parent, member?.set, pod, claims, sources)];
+  return [...claims, ...containers];
 }
 
 function withPod(row: ClaimRow, pod: Pod, target: ClusterRef): ClaimRow {
@@ -158,42 +154,6 @@ function containerRows(parent: string, pod: Pod, target: ClusterRef): readonly C
     ...containerFailure(container).map((cause) => ({ cause }))[0],
     restarts: container.restarts,
   }));
-}
-
-function warningRows(
-  parent: string,
-  set: StatefulSet | undefined,
-  pod: Pod | undefined,
-  claims: readonly (ClaimRow | ProblemRow)[],
-  sources: RowSources,
-): readonly WarningRow[] {
-  const { view } = sources;
-  const warnings = pod ? [...view.warningsOf(pod.meta.uid)] : [];
-  for (const row of claims) {
-    const claim = row.type === 'claim' ? view.claim(row.namespace, row.name) : undefined;
-    if (claim) warnings.push(...view.warningsOf(claim.meta.uid));
-  }
-  if (!pod && set) warnings.push(...view.warningsOf(set.meta.uid));
-  return newestWarnings(
-    warnings.filter((warning) => !pod || !isResolved(warning, pod)),
-    MAX_WARNINGS,
-  ).map((warning) => warningRow(parent, warning, sources));
-}
-
-const MINUTE = 60_000;
-
-function warningRow(parent: string, warning: Warning, { now, expectChange }: RowSources): WarningRow {
-  const minutes = Math.max(0, Math.floor((now - warning.last) / MINUTE));
-  expectChange?.(warning.last + (minutes + 1) * MINUTE);
-  return {
-    type: 'warning',
-    key: formatKey({ type: 'warning', parent, id: warning.meta.uid }),
-    expandable: false,
-    reason: warning.reason,
-    message: warning.message,
-    count: warning.count,
-    age: minutes * MINUTE,
-  };
 }
 
 /** Returns a row that explains why a resource can't be listed, or no rows if there is no error. */

@@ -13,7 +13,7 @@ export type RowKey =
   | { readonly type: 'node'; readonly context: string; readonly name: string }
   | { readonly type: 'nodePod'; readonly context: string; readonly uid: string }
   | {
-      readonly type: 'claim' | 'container' | 'warning' | 'problem';
+      readonly type: 'claim' | 'container' | 'problem';
       readonly parent: string;
       readonly id: string;
     };
@@ -59,7 +59,6 @@ function partsOf(key: RowKey): readonly string[] {
       return [key.type, key.context, key.uid, key.group];
     case 'claim':
     case 'container':
-    case 'warning':
     case 'problem':
       return [key.type, key.parent, key.id];
   }
@@ -92,7 +91,6 @@ function pairKey(type: string, a: string, b: string): RowKey | undefined {
       return { type, context: a, uid: b };
     case 'claim':
     case 'container':
-    case 'warning':
     case 'problem':
       return { type, parent: a, id: b };
     default:

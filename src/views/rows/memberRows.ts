@@ -1,9 +1,9 @@
-import { terminatingClaim, isResolved } from '../../state/causes/podReasons.ts';
+import { terminatingClaim } from '../../state/causes/podReasons.ts';
 import { WORST_FIRST, type MemberState } from '../../state/members/memberState.ts';
 import type { MemberStatus } from '../../state/members/memberStatus.ts';
 import type { NodeMember } from '../../state/members/nodeMembers.ts';
 import type { OrdinalMember } from '../../state/members/ordinalMembers.ts';
-import { podFacts } from '../../state/members/podState.ts';
+import { isUnhealthy, podFacts } from '../../state/members/podState.ts';
 import { isUpdated } from '../../state/members/rollout.ts';
 import type { DaemonSet, SetObject, StatefulSet } from '../../state/objects/objects.ts';
 import { setRef, type SetRef } from '../../state/objects/refs.ts';
@@ -102,9 +102,10 @@ export function memberRow(
   const { state, reasons, pod } = member;
   const key = memberRowKey(ref, 'ordinal' in member ? member.ordinal : member.node);
   const recreatedIn = sources.recreatedIn?.(key);
+  const hasTemplates = set.kind === 'StatefulSet' && set.claimTemplates.length > 0;
   const row: MemberRow = {
     key,
-    expandable: hasDetails(member, sources) || (set.kind === 'StatefulSet' && set.claimTemplates.length > 0),
+    expandable: hasTemplates || (pod !== undefined && (pod.claims.length > 0 || pod.containers.some(isUnhealthy))),
     set: ref,
     state,
     reasons,
@@ -116,13 +117,6 @@ export function memberRow(
   return 'ordinal' in member
     ? { type: 'ordinal', ...row, ordinal: member.ordinal, name: member.name }
     : { type: 'nodeMember', ...row, node: member.node };
-}
-
-/** Returns whether a pod's row can be expanded. Always true for an unready pod, because events are loaded only on expansion. */
-function hasDetails({ pod, state }: MemberStatus, { view }: RowSources): boolean {
-  if (!pod) return false;
-  if (state !== 'ready' || pod.claims.length > 0) return true;
-  return view.warningsOf(pod.meta.uid).some((warning) => !isResolved(warning, pod));
 }
 
 function countStates(found: readonly OrdinalMember[]): Partial<Record<MemberState, number>> {

@@ -87,7 +87,6 @@ export function childRows(key: string, sources: RowSources, namespaces?: readonl
     case 'nodePod':
     case 'claim':
     case 'container':
-    case 'warning':
     case 'problem':
       return [];
   }
@@ -145,7 +144,6 @@ export function parentKey(key: string, sources: RowSources): string | undefined 
       return nodeKeyOf(view, parsed.uid);
     case 'claim':
     case 'container':
-    case 'warning':
     case 'problem':
       return parsed.parent;
   }

@@ -213,15 +213,6 @@ export interface ContainerRow extends RowBase {
   readonly restarts: number;
 }
 
-export interface WarningRow extends RowBase {
-  readonly type: 'warning';
-  readonly reason: string;
-  readonly message: string;
-  readonly count: number;
-  /** Time since the last occurrence in ms, rounded down to a whole minute. */
-  readonly age?: number;
-}
-
 export interface NodeRow extends MeasuredRow, NodeRef {
   readonly type: 'node';
   readonly uid: string;
@@ -341,7 +332,6 @@ export type Row =
   | GroupRow
   | ClaimRow
   | ContainerRow
-  | WarningRow
   | NodeRow
   | NodePodRow
   | ProblemRow

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { STOPPED_REASON } from '../../state/objects/repair.ts';
 import { visible } from '../../base/visible.ts';
-import { formatDuration } from '../../base/duration.ts';
 import {
   isSetRow,
   type ClaimRow,
@@ -10,7 +9,6 @@ import {
   type NamespaceRow,
   type NodeRow,
   type Row,
-  type WarningRow,
   type UnreadyMember,
   type SetRow,
 } from '../rows/rows.ts';
@@ -84,8 +82,6 @@ function textOf(row: Row): RowText {
       return claimText(row);
     case 'container':
       return containerRowText(row);
-    case 'warning':
-      return warningText(row);
     case 'node':
       return nodeText(row);
     case 'problem':
@@ -184,22 +180,6 @@ function containerRowText(row: ContainerRow): RowText {
     ...(row.cause && row.status !== STOPPED_REASON ? errorIcon : warningIcon),
     tooltip: [row.cause ? reasonText(row.cause) : `${row.name}: ${status}`, restarts].filter(Boolean),
   };
-}
-
-function warningText(row: WarningRow): RowText {
-  const times = join(ageText(row.age), row.count > 1 ? `×${row.count}` : '');
-  return {
-    noun: l10n.t('Warning'),
-    label: row.reason,
-    description: join(causeText({ type: 'event', reason: row.reason, message: row.message }), times),
-    ...warningIcon,
-    tooltip: [row.message, times].filter(Boolean),
-  };
-}
-
-function ageText(age: number | undefined): string {
-  if (age === undefined) return '';
-  return age === 0 ? l10n.t('just now') : l10n.t('{0} ago', formatDuration(age));
 }
 
 function nodeText(row: NodeRow): RowText {

@@ -11,7 +11,7 @@ import { RowService } from '../../../src/views/rowService.worker.ts';
 import type { Session } from '../../../src/state/session/session.ts';
 import { Store } from '../../../src/state/store/store.ts';
 import { FakeClock } from '../fakeClock.ts';
-import { NOW, claim, daemonSet, node, pod, statefulSet, warning } from '../state/support.ts';
+import { NOW, claim, daemonSet, node, pod, statefulSet } from '../state/support.ts';
 
 /** A store that records which pods are read. Computing the rows of a set reads its pods once. */
 class CountingStore extends Store {
@@ -161,12 +161,11 @@ describe('rows are updated with their dependencies', () => {
     );
   });
 
-  test('the events of an expanded pod are reread until it is ready', async () => {
+  test('the events of a visible pod are reread until it is ready', async () => {
     const web = statefulSet({ spec: { replicas: 2 } });
     const pods = [pod('web-0', web, { node: '', uid: 'waits' }), pod('web-1', web, { uid: 'runs' })];
     const screen = new Screen({ statefulsets: [web], pods });
     screen.rows('sets', `set/ctx/${web.meta.uid}`);
-    for (const ordinal of [0, 1]) screen.rows('sets', `ordinal/ctx/${web.meta.uid}/${ordinal}`);
     screen.clock.advance(200);
     for (let i = 0; i < 2; i++) {
       screen.clock.advance(20_000);
@@ -246,35 +245,6 @@ describe('rows are updated with their dependencies', () => {
       );
     });
   }
-});
-
-describe('warnings below a pod', () => {
-  const web = statefulSet({ spec: { replicas: 1 } });
-  const ready = pod('web-0', web, { readyFor: 300 });
-  const { uid } = ready.meta;
-  const key = `ordinal/ctx/${web.meta.uid}/0`;
-
-  test('drops warnings from before the pod was Ready, even within the same second', () => {
-    const screen = new Screen({ statefulsets: [web], pods: [ready] });
-    screen.store.setWarnings(uid, [
-      warning(uid, 'FailedScheduling', 'the scheduler repeats itself late', 5),
-      warning(uid, 'Unhealthy', 'Startup probe failed', 299.5),
-    ]);
-    assert.deepEqual(screen.rows('sets', key), []);
-  });
-
-  test('updates the age of warnings', () => {
-    const screen = new Screen({ statefulsets: [web], pods: [ready] });
-    screen.store.setWarnings(uid, [warning(uid, 'Unhealthy', 'Liveness probe failed', 110)]);
-    const age = (row: Row | undefined): string => (row ? present(row).description : '');
-    assert.deepEqual(screen.service.children('sets', key).map(age), ['Liveness probe failed · 60s ago · ×3']);
-    screen.changes.length = 0;
-    screen.clock.advance(11_000);
-    assert.deepEqual(
-      screen.changes.map(({ row }) => age(row)),
-      ['Liveness probe failed · 2m ago · ×3'],
-    );
-  });
 });
 
 describe('with 5,000 nodes and 50 DaemonSets', () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventLines, type TypedEvent } from '../../../../src/features/page/events.ts';
+import { isResolved } from '../../../../src/state/causes/podReasons.ts';
 
 function event(type: TypedEvent['type'], name: string, message: string, minutesAgo: number): TypedEvent {
   const meta = { uid: `${name} ${message} ${minutesAgo}` };
@@ -49,4 +50,12 @@ test('names predecessors and only a few objects, and shortens huge messages', ()
   const [line] = eventLines(all, 0);
   assert.equal(line?.objects, 'previous db-0, db-1, db-2 and 2 more');
   assert.equal(line.message.length, 1_001);
+});
+
+test('warnings from before a pod was Ready are resolved, even within the same second', () => {
+  const ready = pod('web-0', statefulSet(), { readyFor: 300 });
+  const { uid } = ready.meta;
+  assert.ok(isResolved(warning(uid, 'FailedScheduling', 'the scheduler repeats itself late', 5), ready));
+  assert.ok(isResolved(warning(uid, 'Unhealthy', 'Startup probe failed', 299.5), ready));
+  assert.ok(!isResolved(warning(uid, 'Unhealthy', 'Liveness probe failed', 110), ready));
 });

@@ -28,7 +28,7 @@ const anyKey: Arbitrary<RowKey> = fc.oneof(
     group: fc.constantFrom('retainedVolumes' as const, 'leftoverPods' as const),
   }),
   fc.record({
-    type: fc.constantFrom('claim' as const, 'container' as const, 'warning' as const, 'problem' as const),
+    type: fc.constantFrom('claim' as const, 'container' as const, 'problem' as const),
     parent: text,
     id: text,
   }),

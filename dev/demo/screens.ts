@@ -162,6 +162,7 @@ async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<vo
   const { page } = window;
   const escape = (): Promise<void> => page.keyboard.press('Escape');
   await window.openView('Kube Sets');
+  await window.fold('Nodes');
   await window.row('web').waitFor();
   await window.resizeSidebar(sidebarWidth);
   await window.until('payments', /password/, 120_000);

@@ -26,6 +26,17 @@ journey(
     await window.expand('cache');
     await window.until('cache-0', 'Ready');
 
+    // The same pod is one click away in the Nodes view.
+    const pod = await cluster.get<{ spec: { nodeName: string } }>('pod', 'cache-0', namespace);
+    const node = pod?.spec.nodeName ?? '';
+    await window.until(node, /^\d pods?\b/, 60_000, 'Nodes');
+    await window.expand(node);
+    await window.until('cache-0', 'Ready', 60_000, 'Nodes');
+    await window.milestone('nodes');
+    await window.collapse(node);
+    // The following steps need room for many sets.
+    await window.fold('Nodes');
+
     await toggleDuringReloads(context);
     await runCommandsDuringReloads(context);
     await actDuringConstantChanges(context);

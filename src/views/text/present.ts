@@ -23,6 +23,7 @@ import { reasonText, stateText } from '../../state/causes/reasonText.ts';
 import {
   errorIcon,
   join,
+  nodePodsNote,
   nodePodsText,
   podsText,
   restartsText,
@@ -199,7 +200,7 @@ function nodeText(row: NodeRow): RowText {
       l10n.t('Node {0}', row.name),
       description,
       ...(row.reason ? [reasonText(row.reason)] : []),
-      l10n.t('Only pods of StatefulSets and DaemonSets are shown. The node may run others.'),
+      nodePodsNote(),
       ...shareLines(row.usage),
       ...row.taints.map((taint) => l10n.t('Taint {0}', taint)),
     ],

@@ -61,8 +61,12 @@ export function podsText(count: number): string {
 
 /** Counts the pods on a node. The pods of other workloads aren't watched, so the total is unknown. */
 export function nodePodsText(count: number): string {
-  if (count === 0) return l10n.t('no pods of sets');
-  return count === 1 ? l10n.t('1 pod of a set') : l10n.t('{0} pods of sets', count);
+  return count === 0 ? l10n.t('no pods to show') : podsText(count);
+}
+
+/** Explains the count of {@link nodePodsText}. */
+export function nodePodsNote(): string {
+  return l10n.t('Only pods of StatefulSets and DaemonSets are shown. The node may run others.');
 }
 
 /** Adds a warning to the row of a set or pod if one of its claims is being deleted. */

@@ -179,7 +179,7 @@ test("lists a DaemonSet's nodes in pages with problems first, and links to the p
   await new TestPage(worker, { kind: 'Node', ...clusterRef(set), name: 'n24' }).until((shown) => {
     assert.deepEqual(
       [shown.status, shown.origin[0], shown.problem?.summary],
-      ['Not ready · 1 pod of a set', 'Zone east', 'Node n24 is not ready'],
+      ['Not ready · 1 pod', 'Zone east', 'Node n24 is not ready'],
     );
     assert.deepEqual(
       shown.members.map(({ id, version }) => [id, version]),

@@ -378,7 +378,7 @@ describe('resource usage', () => {
       await settle();
       const [row] = screen.service.children('nodes', '');
       const share = namespaces ? '' : ' · DaemonSets 25% memory';
-      assert.equal(row && present(row).description, `1 pod of a set${share}`);
+      assert.equal(row && present(row).description, `1 pod${share}`);
     }
   });
 });

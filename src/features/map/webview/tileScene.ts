@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../../base/visible.ts';
+import { nodePodsNote } from '../../../views/text/rowText.ts';
 import type { Tile } from '../map.ts';
 import { problemText, tileText } from '../mapText.ts';
 import { timeText } from '../../../base/duration.ts';
@@ -95,7 +96,7 @@ export class TileScene {
     const tile = this.#tiles.get(name);
     if (!tile) return [];
     const since = tile.since === undefined ? [] : [l10n.t('since {0}', timeText(tile.since))];
-    return [visible(name), tileText(tile), ...since];
+    return [visible(name), tileText(tile), ...since, ...(tile.pods === undefined ? [] : [nodePodsNote()])];
   }
 }
 

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { nodePodsNote } from '../../../views/text/rowText.ts';
 import { lineCauses } from '../lineCauses.ts';
 import {
   PAGE_SIZE,
@@ -77,6 +78,7 @@ export function Members({ page, buttons }: Props) {
     <section>
       <div class="bar">
         <h2 id="members">{isOfNodes ? l10n.t('Nodes') : l10n.t('Pods')}</h2>
+        {kind === 'Node' && <p class="soft">{nodePodsNote()}</p>}
         {(total > PAGE_SIZE || page.filter !== '') && <Search page={page} />}
       </div>
       {members.length === 0 ? (

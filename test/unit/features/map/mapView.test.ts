@@ -57,9 +57,9 @@ describe('the map of all nodes', () => {
     });
     const { tiles, labels, groupBy } = cluster.map().content();
     assert.deepEqual(shown(tiles), [
-      'a/n1: ready, Ready · 1 pod of a set',
-      'b/n2: nodeNotReady, Node not ready · no pods of sets',
-      'b/n3: podsNotReady, db-1: OOMKilled · 1 pod of a set',
+      'a/n1: ready, Ready · 1 pod',
+      'b/n2: nodeNotReady, Node not ready · no pods to show',
+      'b/n3: podsNotReady, db-1: OOMKilled · 1 pod',
     ]);
     assert.deepEqual(
       tiles.map(({ since }) => since && (since - NOW) / 1000),
@@ -78,13 +78,13 @@ describe('the map of all nodes', () => {
     map.content();
     assert.equal(map.change(), undefined);
     cluster.put('nodes', node('n2', { ready: false }));
-    assert.deepEqual(shown(map.change()?.tiles), ['-/n2: nodeNotReady, Node not ready · no pods of sets']);
+    assert.deepEqual(shown(map.change()?.tiles), ['-/n2: nodeNotReady, Node not ready · no pods to show']);
     const next = pod('db-1', db, { node: 'n2' });
     cluster.put('pods', next);
     cluster.put('pods', pod('db-2', db));
     assert.deepEqual(shown(map.change()?.tiles), [
-      '-/n2: nodeNotReady, Node not ready · 1 pod of a set',
-      '-/n1: ready, Ready · 2 pods of sets',
+      '-/n2: nodeNotReady, Node not ready · 1 pod',
+      '-/n1: ready, Ready · 2 pods',
     ]);
     cluster.remove('nodes', node('n2'));
     assert.deepEqual(map.change()?.removed, ['n2']);
@@ -107,12 +107,12 @@ describe('the map of all nodes', () => {
     });
     const cluster = new Cluster({ nodes: [node('n1')], statefulsets: [db], pods: [starting] });
     const map = cluster.map();
-    assert.deepEqual(shown(map.content().tiles), ['-/n1: ready, Ready · 1 pod of a set']);
+    assert.deepEqual(shown(map.content().tiles), ['-/n1: ready, Ready · 1 pod']);
     cluster.clock.advance(9_000);
     assert.equal(map.change(), undefined);
     cluster.clock.advance(1_000);
     assert.deepEqual(shown(map.change()?.tiles), [
-      '-/n1: podsNotReady, db-0: Container main is not ready · 1 pod of a set',
+      '-/n1: podsNotReady, db-0: Container main is not ready · 1 pod',
     ]);
   });
 });

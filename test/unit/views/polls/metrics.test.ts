@@ -130,7 +130,7 @@ test('adds up the usage of all DaemonSets on a node', async () => {
     pods: 3,
     usage,
   };
-  assert.equal(present(row).description, '3 pods of sets · DaemonSets 15% memory');
+  assert.equal(present(row).description, '3 pods · DaemonSets 15% memory');
   assert.deepEqual(present(row).tooltip.slice(-2), [
     'CPU of all DaemonSets: 320m of 4 (request 400m)',
     'Memory of all DaemonSets: 1.2Gi of 8Gi (request 1Gi)',

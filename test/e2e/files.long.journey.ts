@@ -69,9 +69,9 @@ async function walk({ window, cluster }: Journey): Promise<void> {
     restrictedSet('db', { command: ['sh', '-ec', SERVER], readinessProbe }, {}, { replicas: 2 }),
   );
   await window.openView('Kube Sets');
-  await window.until('db', /^2\/2/, 180_000);
+  await window.until('db', '2/2 ready', 180_000);
   await cluster.patch('statefulset', 'db', namespace, { spec: { replicas: 1 } });
-  await window.until('db', /^1\/1/);
+  await window.until('db', '1/1 ready');
   await exec(
     'cd /data; mkdir base logs; seq 99999 > base/rows; date > logs/a.log; ln -s / root; ! cat /dev/zero > logs/debug.log',
   );
@@ -90,7 +90,7 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.idle();
   await window.menu('debug.log', 'Delete Permanently', 'Files');
   await confirm('Delete', 'delete');
-  await window.until('db', /^1\/1/, 180_000);
+  await window.until('db', '1/1 ready', 180_000);
 
   await window.until('logs', '4Ki', 60_000, 'Files');
   await window.row('server.conf', 'Files').click();

@@ -39,7 +39,7 @@ journey(
     await map.getByRole('button', { name: 'Ready 12' }).waitFor();
     for (const { zone, name } of nodes) if (zone === 'west-b') await cluster.setNodeReady(name, false);
     await map.getByRole('button', { name: 'Node not ready 4' }).waitFor();
-    await window.until('agent', /^8\/12 · .*Node is not ready/);
+    await window.until('agent', /^(?=.*8\/12 ready).*Node is not ready/);
     // The scheduler spreads the pods over all zones.
     await window.until('web', /^[23]\/4 · .*Node worker-[5-8] is not ready/);
     await window.page

@@ -26,7 +26,7 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   const objects = parse(manifest).documents.flatMap((document) => document.objects);
   await cluster.create(namespace, ...objects.map((object) => object.toJs() as object));
   await window.openView('Kube Sets');
-  await window.until('mongodb', /^0\/1/, 120_000);
+  await window.until('mongodb', '0/1 ready', 120_000);
   // Only a pod that keeps crashing is replaced.
   const restarts = '--output=jsonpath={.status.containerStatuses[0].restartCount}';
   await untilPasses(async () => {

@@ -67,8 +67,8 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await cluster.patch('namespace', namespace, undefined, { metadata: { labels: RESTRICTED } });
   await cluster.create(namespace, cache, database);
   await window.openView('Kube Sets');
-  await window.until('cache', /^2\/2/, 180_000);
-  await window.until('pg', /^1\/1/, 180_000);
+  await window.until('cache', '2/2 ready', 180_000);
+  await window.until('pg', '1/1 ready', 180_000);
   const peer = await uidOf('cache-1');
   await exec(
     'cache-0',

@@ -29,7 +29,7 @@ export function pluginSpec(container: object = {}, path = '/etc/cni/net.d'): obj
   };
 }
 
-/** Waits until the descriptions of rows match, after the count that precedes a cause. The key of `wanted` is a row's type and label, such as `node worker-1`. */
+/** Waits until the descriptions of rows match. The key of `wanted` is a row's type and label, such as `node worker-1`. */
 export async function rowsMatch(worker: TestWorker, wanted: Readonly<Record<string, RegExp>>): Promise<void> {
   await worker.client.show('sets', true);
   let seen = new Map<string, string>();
@@ -38,7 +38,7 @@ export async function rowsMatch(worker: TestWorker, wanted: Readonly<Record<stri
     seen = new Map(
       rows.map((row) => [
         `${row.type} ${present(row).label}`,
-        present(row).description.replace(/^\d+\/\d+ · /, ''),
+        present(row).description,
       ]),
     );
     return Object.entries(wanted).every(([name, pattern]) => pattern.test(seen.get(name) ?? ''));

@@ -212,7 +212,7 @@ export function readyText(row: SetRow): string {
   return l10n.t('{0}/{1} ready', row.ready, podsOf(row));
 }
 
-/** For example `2/3 ready · starting mongodb-2`, or `2/3 · Image not found: web:2 · web-2`. */
+/** For example `2/3 ready · starting mongodb-2`, or `Image not found: web:2 · web-2 · 2/3 ready`. */
 function setText(row: SetRow): RowText {
   const { set, unready } = row;
   const problem = unready?.isProblem ? unready : undefined;
@@ -242,14 +242,10 @@ function setText(row: SetRow): RowText {
     ].filter(Boolean),
   };
   const text = withClaimWarning(withFullVolume(plain, row.fullVolume, cause), row.terminatingClaim);
-  // The sidebar is narrow, so only the count precedes a cause. An incident already names the cause, but not the namespace.
-  const count = cause || blocked ? `${row.ready}/${podsOf(row)}` : readyText(row);
-  const description = join(
-    count,
-    row.incident && set.namespace,
-    problem && causeOf(problem),
-    text.description,
-  );
+  const details = join(row.incident && set.namespace, problem && causeOf(problem), text.description);
+  // The sidebar is narrow, so a cause comes first, unless the incident above the row names it.
+  const startsWithCause = (cause || blocked) && !row.incident;
+  const description = startsWithCause ? join(details, readyText(row)) : join(readyText(row), details);
   return { ...text, description, ...severityIcon(row) };
 }
 

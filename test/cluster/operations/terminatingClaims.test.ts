@@ -103,10 +103,10 @@ test('the rows of a ready set and of its pod warn of a claim that is being delet
   for (const [label, name] of Object.entries(claims)) {
     const warned = await row(label, (one) => present(one).description.includes(name));
     const { description, icon } = present(warned);
-    assert.match(description.slice(0, 40), /^(\d\/\d · )?Data at risk: claim /);
+    assert.match(description.slice(0, 40), /^Data at risk: claim /);
     assert.equal(icon, 'warning');
   }
-  assert.match(present(await row('db')).description, /^3\/3 · /);
+  assert.match(present(await row('db')).description, / · 3\/3 ready$/);
   for (const label of ['safe', 'db-0']) assert.doesNotMatch(present(await row(label)).description, /Claim/);
 });
 

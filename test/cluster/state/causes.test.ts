@@ -103,7 +103,7 @@ describe('rows start with the cause', () => {
           return (
             enough &&
             present(rows.set)
-              .description.replace(/^\d+\/\d+ · /, '')
+              .description
               .startsWith(wanted)
           );
         },

@@ -32,7 +32,7 @@ test("shows a failed node as the cause instead of its taint, even if the pod's s
   for (const key of ['node.kubernetes.io/unreachable', 'node.kubernetes.io/not-ready']) {
     for (const ready of [false, true]) {
       const sources = outage([key], ready);
-      assert.match(present(setRow(set, sources)).description, /^1\/2 · Node is not ready · n2$/);
+      assert.match(present(setRow(set, sources)).description, /^Node is not ready · n2 · 1\/2 ready$/);
       assert.equal(nodePodRows('n2', sources)[0]?.state, 'notReady');
     }
   }
@@ -74,7 +74,7 @@ test('reports a Ready pod on a failed node as a problem, regardless of kind and 
   ];
   const sources = rowSources({ statefulsets: [web], daemonsets: [set], nodes, pods });
   for (const row of [setRow(web, sources), setRow(set, sources)]) {
-    assert.match(present(row).description, /^1\/2 · Node (n2 )?is not ready/);
+    assert.match(present(row).description, /^Node (n2 )?is not ready.* · 1\/2 ready$/);
     assert.ok(comesFirst(row));
   }
   assert.deepEqual(

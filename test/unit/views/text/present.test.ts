@@ -86,7 +86,7 @@ describe('a set that is starting', () => {
         ],
       });
     assert.deepEqual([probed(10)[0], probed(10)[3]], ['2/3 ready · starting mongodb-2', 'Starting']);
-    assert.equal(probed(60)[0], '2/3 · Readiness probe failed: HTTP 503 · mongodb-2');
+    assert.equal(probed(60)[0], 'Readiness probe failed: HTTP 503 · mongodb-2 · 2/3 ready');
   });
 });
 
@@ -120,7 +120,7 @@ describe('a set that is updated', () => {
     const [row] = rowsOf({ statefulsets: [set], pods });
     assert.equal(
       row?.description,
-      '2/3 · Image not found: web:2 · mongodb-2 · Rollout blocked · 1/3 updated',
+      'Image not found: web:2 · mongodb-2 · Rollout blocked · 1/3 updated · 2/3 ready',
     );
   });
 });
@@ -147,18 +147,18 @@ describe('a rolling update that waits for a pod', () => {
 
   test("names the pod and its failed probe, but doesn't show a problem while the pod may be starting", () => {
     const starting = row(2);
-    assert.equal(starting?.description, '2/3 · Rollout waiting for mongodb-2 · 1/3 updated');
+    assert.equal(starting?.description, 'Rollout waiting for mongodb-2 · 1/3 updated · 2/3 ready');
     assert.deepEqual([starting.icon, starting.color], ['database', undefined]);
     assert.equal(
       row(2, [probe])?.description,
-      '2/3 · Readiness probe failed: HTTP 503 · Rollout waiting for mongodb-2 · 1/3 updated',
+      'Readiness probe failed: HTTP 503 · Rollout waiting for mongodb-2 · 1/3 updated · 2/3 ready',
     );
   });
 
   test('shows a blocked rollout once the probe has reached its failure threshold', () => {
     assert.equal(
       row(30, [probe])?.description,
-      '2/3 · Readiness probe failed: HTTP 503 · mongodb-2 · Rollout blocked · 1/3 updated',
+      'Readiness probe failed: HTTP 503 · mongodb-2 · Rollout blocked · 1/3 updated · 2/3 ready',
     );
   });
 });

@@ -64,7 +64,7 @@ journey(
     const { keyboard } = window.page;
     const stops: (string | undefined)[] = [];
     await untilPasses(async () => assert.ok(await page.locator('body').evaluate('document.hasFocus()')));
-    for (let i = 0; i < 15; i++) stops.push(await keyboard.press('Tab').then(focus));
+    for (let i = 0; i < 14; i++) stops.push(await keyboard.press('Tab').then(focus));
     assert.deepEqual(
       stops.map((text) => text?.trim()),
       [
@@ -72,7 +72,6 @@ journey(
         'Edit Workload',
         'Scale',
         'Restart',
-        'Show YAML',
         'Copy as Markdown',
         'More Actions: db',
         'Show Log of Previous Container',

@@ -39,7 +39,6 @@ const HEADER_BUTTONS = {
   restartSet: 'sync',
   uncordon: 'unlock',
   previewDrain: 'sign-out',
-  showYaml: 'code',
 };
 
 /** An editor with a webview. VS Code unloads the webview while the editor is hidden. */

@@ -99,7 +99,8 @@ function networkDetails({ node, plugin }: Extract<Reason, { type: 'network' }>):
 /** For example `main: OOMKilled, exit code 137, memory limit 64Mi · CrashLoopBackOff: back-off 5m0s`. */
 function containerDetails(reason: Extract<Reason, { type: 'container' }>): string {
   const { name, message, ended, memoryLimit } = reason;
-  const status = [reason.reason, message].filter(Boolean).join(': ');
+  // The kubelet's message ends with the container, the pod and its UID, which explain nothing.
+  const status = [reason.reason, message?.replace(/ restarting failed container=.*/, '')].filter(Boolean).join(': ');
   if (!ended) return `${name}: ${status}`;
   const code = l10n.t('exit code {0}', ended.exitCode);
   const limit = memoryLimit ? l10n.t('memory limit {0}', memoryLimit) : '';

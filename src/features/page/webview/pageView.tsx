@@ -43,6 +43,7 @@ export function PageView({ page, buttons, tiles }: Props) {
 
 function Header({ page, buttons }: { page: Page; buttons: readonly Button[] }) {
   const menu = useMenu('');
+  const copy = l10n.t('Copy as Markdown');
   return (
     <header {...menu}>
       <div class="title">
@@ -52,8 +53,8 @@ function Header({ page, buttons }: { page: Page; buttons: readonly Button[] }) {
         <p class="count">{page.status}</p>
         <div class="tools">
           <Tools buttons={buttons} />
-          <button class="tool" onClick={() => send({ type: 'copy' })}>
-            <Codicon icon="copy" /> {l10n.t('Copy as Markdown')}
+          <button class="icon" title={copy} aria-label={copy} onClick={() => send({ type: 'copy' })}>
+            <Codicon icon="copy" />
           </button>
           <MenuButton name={page.name} />
         </div>

@@ -26,18 +26,19 @@ function run({ command }: Button, member: string): void {
   send({ type: 'run', command, member });
 }
 
-/** The icons of the commands that aren't remedies. Without a `line`, they run on the page's subject. */
+/** The buttons that aren't remedies: icons in a `line`, or else labeled buttons for the page's subject. */
 export function Tools({ buttons, line }: { buttons: readonly Button[]; line?: MemberLine }) {
   const tools = buttons.filter(({ isRemedy }) => !isRemedy);
   return tools.map((button) => (
     <button
       key={button.command}
-      class={line ? 'icon shortcut' : 'icon'}
+      class={line ? 'icon shortcut' : 'tool'}
       title={button.title}
       aria-label={line ? `${button.title}: ${line.name}` : button.title}
       onClick={() => run(button, line?.id ?? '')}
     >
       <Codicon icon={button.icon} />
+      {!line && button.title}
     </button>
   ));
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { causeText } from '../../../../src/state/causes/cause.ts';
+import { causeOf, causeText } from '../../../../src/state/causes/cause.ts';
 import type { Reason } from '../../../../src/state/causes/reason.ts';
 
 // Messages of Kubernetes 1.36 and containerd. The agreement tests use a real control plane.
@@ -205,3 +205,9 @@ const CASES: readonly (readonly [expected: string, reason: Reason])[] = [
 for (const [expected, reason] of CASES) {
   test(`“${expected}”`, () => assert.equal(causeText(reason), expected));
 }
+
+test("the evidence of a crash loop omits the pod's UID", () => {
+  const message = 'back-off 20s restarting failed container=main pod=db-0_shop(700c9130-5106)';
+  const reason = container('CrashLoopBackOff', message, { ended: { reason: 'Error', exitCode: 1 } });
+  assert.equal(causeOf(reason).evidence, 'main: exit code 1 · CrashLoopBackOff: back-off 20s');
+});

@@ -41,7 +41,7 @@ journey(
     await map.getByRole('button', { name: 'Node not ready 4' }).waitFor();
     await window.until('agent', /^(?=.*8\/12 ready).*Node is not ready/);
     // The scheduler spreads the pods over all zones.
-    await window.until('web', /^[23]\/4 · .*Node worker-[5-8] is not ready/);
+    await window.until('web', /^(?=.*[23]\/4 ready).*Node worker-[5-8] is not ready/);
     await window.page
       .locator('.activitybar')
       .getByRole('tab', { name: 'Kube Sets' })

@@ -240,24 +240,23 @@ export class Views extends DisposableStore {
     const state = this.#connection;
     setMessage(this.#trees.forwards.view, this.#notice);
     if (!state && this.#notice === undefined) return;
-    let problem: ViewProblem = 'none';
-    for (const name of ['sets', 'nodes'] as const) {
-      const { tree, view } = this.#trees[name];
-      const text: ConnectionText = state
-        ? connectionText(state, tree.hasRows, systemClock.now())
-        : { description: '', message: this.#notice, problem: 'none' };
-      const isFiltered = name === 'sets' && this.#onlyProblems;
-      view.description = text.description;
-      tree.setActions(actionsFor(text.remedies));
-      const notice = tree.hasRows ? this.#notice : undefined;
-      setMessage(view, text.message ?? notice ?? (isFiltered ? filterMessage(tree) : undefined));
-      if (name === 'sets') problem = text.problem;
-    }
-    this.#updateProblems();
+    const { sets, nodes } = this.#trees;
+    const describe = ({ hasRows }: RowTree): ConnectionText => {
+      if (!state) return { description: '', message: this.#notice, problem: 'none' };
+      const text = connectionText(state, hasRows, systemClock.now());
+      return { ...text, message: text.message ?? (hasRows ? this.#notice : undefined) };
+    };
+    const { description, message, problem, remedies } = describe(sets.tree);
+    sets.view.description = nodes.view.description = description;
+    sets.tree.setActions(actionsFor(remedies));
+    setMessage(sets.view, message ?? (this.#onlyProblems ? filterMessage(sets.tree) : undefined));
+    // If both views are empty, one explanation is enough.
+    setMessage(nodes.view, nodes.tree.hasRows ? describe(nodes.tree).message : undefined);
+    this.#updateBadge();
     this.#setProblem(problem);
   }
 
-  #updateProblems(): void {
+  #updateBadge(): void {
     const { tree, view } = this.#trees.sets;
     const isLive = this.#connection?.watch.type === 'live' && !this.#connection.error;
     view.badge = isLive

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventLines, type TypedEvent } from '../../../../src/features/page/events.ts';
 import { isResolved } from '../../../../src/state/causes/podReasons.ts';
+import { pod, statefulSet, warning } from '../../state/support.ts';
 
 function event(type: TypedEvent['type'], name: string, message: string, minutesAgo: number): TypedEvent {
   const meta = { uid: `${name} ${message} ${minutesAgo}` };

@@ -13,7 +13,7 @@ import type { ExpandedRow, RowPoll } from './polls/rowPoll.worker.ts';
 import type { RowChange } from './protocol.ts';
 import { parseKey, memberRowKey, rowId } from './rows/keys.ts';
 import type { NodeRow, Row } from './rows/rows.ts';
-import { childRows, parentKey, rootRows, rowOf, type TreeName } from './rows/rowTree.ts';
+import { childRows, rootRows, type TreeName } from './rows/rowTree.ts';
 import type { RowSources, SetState } from './rows/rowSources.ts';
 import type { ResourceName } from '../state/store/resources.ts';
 import type { StoreChange } from '../state/store/storeChange.ts';
@@ -130,11 +130,6 @@ export class RowService implements Disposable {
       this.#push.request();
     }
     this.#updatePolls();
-  }
-
-  parent(view: TreeName, key: string): Row | undefined {
-    const parent = parentKey(key, this.sources);
-    return parent ? rowOf(view, parent, this.sources, this.#session.namespaces) : undefined;
   }
 
   /** Sets the rows that pages show. They are measured and investigated like those of the views. */
@@ -275,8 +270,9 @@ export class RowService implements Disposable {
 
   #update(view: TreeName, key: string, before: Shown): readonly RowChange[] {
     const { rows, shown } = this.#compute(view, key);
-    if (rows.length === 0 && key !== '' && this.parent(view, key) === undefined)
-      this.#shown[view].delete(key);
+    const parents = this.#shown[view];
+    const isGone = key !== '' && rows.length === 0 && ![...parents.values()].some((parent) => parent.rows.has(key));
+    if (isGone) parents.delete(key);
     return difference(key, before.rows, rows, shown.rows);
   }
 }

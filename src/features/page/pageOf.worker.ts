@@ -17,7 +17,7 @@ import { ZONE } from '../../domain/names.ts';
 import type { Findings } from '../../state/objects/findings.ts';
 import type { Node, Pod, SetObject } from '../../state/objects/objects.ts';
 import { fullPercent, isFull, type Amount, type Fullness, type Usage } from '../../state/objects/usage.ts';
-import { memberRow } from '../../views/rows/memberRows.ts';
+import { allMembers, memberRow } from '../../views/rows/memberRows.ts';
 import { nodePodRows, nodeRow } from '../../views/rows/nodeRows.ts';
 import { roleText, stateOf } from '../../views/text/podText.ts';
 import { present, progressText, readyText } from '../../views/text/present.ts';
@@ -27,7 +27,7 @@ import { podsOf, rowCause } from '../../views/rows/rowCause.ts';
 import type { NodeRow, Row } from '../../views/rows/rows.ts';
 import { join, nodePodsText, restartsText } from '../../views/text/rowText.ts';
 import { childRows } from '../../views/rows/rowTree.ts';
-import { nodeMembersOf, ordinalMembersOf, setRow } from '../../views/rows/setRows.ts';
+import { ordinalMembersOf, setRow } from '../../views/rows/setRows.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import { quantity, shareLines, usageLines } from '../../views/text/usageText.ts';
 import { claimUsageText } from '../../views/text/volumeText.ts';
@@ -259,12 +259,7 @@ function candidatesOf(object: SetObject | Node, { sources }: PageSources): reado
       return { id: `${pod.ref.namespace}/${pod.ref.name}`, node: undefined, state, reasons, row: () => row };
     });
   }
-  const ordinals = object.kind === 'StatefulSet' ? ordinalMembersOf(object, sources) : undefined;
-  const members =
-    object.kind === 'DaemonSet'
-      ? nodeMembersOf(object, sources).members
-      : [...(ordinals?.ordinals ?? []), ...(ordinals?.leftovers ?? [])];
-  return members.map((member) => ({
+  return allMembers(object, sources).map((member) => ({
     id: 'node' in member ? member.node : member.name,
     node: 'node' in member ? member.node : member.pod?.nodeName,
     state: member.state,

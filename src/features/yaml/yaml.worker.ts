@@ -8,10 +8,9 @@ import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
-import { clusterRef, setResources } from '../../state/objects/refs.ts';
+import { clusterRef, setKinds, setResources } from '../../state/objects/refs.ts';
 import { parseKey } from '../../views/rows/keys.ts';
-import { rowOf } from '../../views/rows/rowTree.ts';
-import { isMember, isSetRow, type Row } from '../../views/rows/rows.ts';
+import { findMember } from '../../views/rows/memberRows.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
@@ -27,7 +26,7 @@ const SESSION_LEASE_MS = 20_000;
 export function serveYaml({ router, ...deps }: ViewServices): void {
   router.on(yamlRequests.yaml, async (wanted, signal) => {
     const session = await open(deps, wanted, signal);
-    const path = claimPath(wanted) ?? pathOf(findRow(wanted.key, deps.rows.of(session).sources));
+    const path = findPath(wanted, deps.rows.of(session).sources);
     if (!path) assertListed(session, wanted);
     const raw = path && (await getObject(session.client, path, signal));
     if (!raw) throw new UserError({ code: 'not-found', message: l10n.t("The object doesn't exist.") });
@@ -128,21 +127,25 @@ function disconnected(context: string): UserError {
   return new UserError({ code: 'conflict', message: l10n.t('Context {0} is disconnected.', context) });
 }
 
-function findRow(key: string, sources: RowSources): Row | undefined {
-  const type = parseKey(key)?.type;
-  return rowOf(type === 'node' || type === 'nodePod' ? 'nodes' : 'sets', key, sources, undefined);
-}
-
-function pathOf(row: Row | undefined): string | undefined {
-  if (isSetRow(row)) return apiPath('apps/v1', `${row.type}s`, row.set);
-  if (row?.type === 'node') return apiPath('v1', 'nodes', { name: row.name });
-  return row && isMember(row) && row.pod ? apiPath('v1', 'pods', row.pod.ref) : undefined;
-}
-
-/** Doesn't look up the claim's row, because the rows of retained claims exist only while they are on screen. */
-function claimPath({ key, namespace = '' }: RowRef): string | undefined {
+/** Returns the API path of a row's object, or undefined if the object is known to be gone. */
+function findPath({ key, namespace = '' }: RowRef, sources: RowSources): string | undefined {
   const parsed = parseKey(key);
-  return parsed?.type === 'claim'
-    ? apiPath('v1', 'persistentvolumeclaims', { namespace, name: parsed.id })
-    : undefined;
+  switch (parsed?.type) {
+    case 'node':
+      return apiPath('v1', 'nodes', { name: parsed.name });
+    case 'claim':
+      return apiPath('v1', 'persistentvolumeclaims', { namespace, name: parsed.id });
+    case 'set': {
+      const set = sources.view.set(parsed.uid);
+      return set && apiPath('apps/v1', setKinds[set.kind].resource, set.meta);
+    }
+    case 'nodePod':
+    case 'ordinal':
+    case 'nodeMember': {
+      const pod = parsed.type === 'nodePod' ? sources.view.pod(parsed.uid) : findMember(parsed, sources)?.pod;
+      return pod && apiPath('v1', 'pods', pod.meta);
+    }
+    default:
+      return undefined;
+  }
 }

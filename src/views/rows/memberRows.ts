@@ -8,7 +8,7 @@ import { isUpdated } from '../../state/members/rollout.ts';
 import type { DaemonSet, SetObject, StatefulSet } from '../../state/objects/objects.ts';
 import { setRef, type SetRef } from '../../state/objects/refs.ts';
 import { problemRow } from './childRows.ts';
-import { formatKey, memberRowKey, type GroupName } from './keys.ts';
+import { formatKey, memberRowKey, type GroupName, type RowKey } from './keys.ts';
 import type { FoldRow, GroupRow, NodeMemberRow, Row, OrdinalRow, MemberRow } from './rows.ts';
 import { nodeMembersOf, setKey, ordinalMembersOf, unused } from './setRows.ts';
 import type { RowSources } from './rowSources.ts';
@@ -69,27 +69,20 @@ export function leftoverRows(set: StatefulSet, sources: RowSources): readonly Ro
   return ordinalMembersOf(set, sources).leftovers.map((member) => memberRow(set, member, sources, ref));
 }
 
-/** Returns the key of the row that contains an ordinal or a node. */
-export function memberParent(
-  set: SetObject,
-  position: number | string,
-  sources: RowSources,
-): string | undefined {
-  const ref = setRef(set, sources.view);
-  const { context, uid } = ref;
-  const fold = (of: MemberState): string => formatKey({ type: 'fold', context, uid, of });
-  if (set.kind === 'StatefulSet') {
-    const found = ordinalMembersOf(set, sources);
-    const member = found.ordinals.find(({ ordinal }) => ordinal === position);
-    if (member) return isFolded(found.ordinals.length) ? fold(member.state) : setKey(ref);
-    const left = found.leftovers.some(({ ordinal }) => ordinal === position);
-    return left ? formatKey({ type: 'group', context, uid, group: 'leftoverPods' }) : undefined;
-  }
-  const { members, counts } = nodeMembersOf(set, sources);
-  const found = members.find(({ node }) => node === position);
-  if (!found) return undefined;
-  const folded = found.state === 'excluded' || isFolded(members.length - counts.excluded);
-  return folded ? fold(found.state) : setKey(ref);
+/** Returns all members of a set, including leftover pods and excluded nodes. */
+export function allMembers(set: SetObject, sources: RowSources): readonly (OrdinalMember | NodeMember)[] {
+  if (set.kind === 'DaemonSet') return nodeMembersOf(set, sources).members;
+  const { ordinals, leftovers } = ordinalMembersOf(set, sources);
+  return [...ordinals, ...leftovers];
+}
+
+export function findMember(key: Extract<RowKey, { type: 'ordinal' | 'nodeMember' }>, sources: RowSources): OrdinalMember | NodeMember | undefined {
+  const set = sources.view.set(key.uid);
+  return set && allMembers(set, sources).find((member) => position(member) === position(key));
+}
+
+function position(member: { ordinal: number } | { node: string }): number | string {
+  return 'ordinal' in member ? member.ordinal : member.node;
 }
 
 /** Returns the row of one of a set's ordinals or nodes. The rows of a set can share one `ref`. */
@@ -100,7 +93,7 @@ export function memberRow(
   ref = setRef(set, sources.view),
 ): OrdinalRow | NodeMemberRow {
   const { state, reasons, pod } = member;
-  const key = memberRowKey(ref, 'ordinal' in member ? member.ordinal : member.node);
+  const key = memberRowKey(ref, position(member));
   const recreatedIn = sources.recreatedIn?.(key);
   const hasTemplates = set.kind === 'StatefulSet' && set.claimTemplates.length > 0;
   const row: MemberRow = {

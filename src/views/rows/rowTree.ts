@@ -1,6 +1,5 @@
 import { isNodeReady } from '../../state/members/podState.ts';
 import { setResources } from '../../state/objects/refs.ts';
-import type { StoreView } from '../../state/store/storeView.ts';
 import {
   childRowsOfPod,
   polledRow,
@@ -9,14 +8,14 @@ import {
   retainedInNamespace,
   retainedRows,
 } from './childRows.ts';
-import { formatKey, parseKey, type RowKey } from './keys.ts';
+import { parseKey, type RowKey } from './keys.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import { nodePodRows, nodeRows } from './nodeRows.ts';
-import { everyMemberRow, leftoverRows, memberParent, memberRows } from './memberRows.ts';
+import { everyMemberRow, leftoverRows, findMember, memberRows } from './memberRows.ts';
 import { affectedRows, incidentRows } from './incidentRows.ts';
 import { rowSeverity } from './rowCause.ts';
 import type { NamespaceRow, Row, SetRow } from './rows.ts';
-import { namespaceRows, setRow, setRows, unreadySets, ordinalMembersOf, nodeMembersOf } from './setRows.ts';
+import { namespaceRows, setRow, setRows, unreadySets } from './setRows.ts';
 import type { RowSources } from './rowSources.ts';
 
 export type TreeName = 'sets' | 'nodes';
@@ -105,73 +104,12 @@ function rowsOfSet(key: string, parsed: SetKey, sources: RowSources): readonly R
     case 'group':
       if (set.kind !== 'StatefulSet') return [];
       return parsed.group === 'leftoverPods' ? leftoverRows(set, sources) : retainedRows(key, set, sources);
-    case 'ordinal': {
-      if (set.kind !== 'StatefulSet') return [];
-      const { ordinals, leftovers } = ordinalMembersOf(set, sources);
-      const member = [...ordinals, ...leftovers].find(({ ordinal }) => ordinal === parsed.ordinal);
-      return member ? childRowsOfPod(key, { set, ordinal: member.ordinal }, member.pod, sources) : [];
-    }
-    case 'nodeMember': {
-      if (set.kind !== 'DaemonSet') return [];
-      const member = nodeMembersOf(set, sources).members.find(({ node }) => node === parsed.node);
-      return member ? childRowsOfPod(key, undefined, member.pod, sources) : [];
-    }
-  }
-}
-
-/** Returns the key of the parent row ('' is the root), or undefined if the row no longer exists. */
-export function parentKey(key: string, sources: RowSources): string | undefined {
-  const parsed = parseKey(key);
-  if (!parsed) return undefined;
-  const { view } = sources;
-  switch (parsed.type) {
-    case 'incident':
-    case 'namespace':
-    case 'node':
-      return '';
-    case 'retained':
-      return formatKey({ type: 'namespace', context: parsed.context, name: parsed.name });
-    case 'set':
     case 'ordinal':
     case 'nodeMember': {
-      const set = view.set(parsed.uid);
-      return set && setOrMemberParent(parsed, set, sources);
+      const member = findMember(parsed, sources);
+      if (!member) return [];
+      const ordinal = set.kind === 'StatefulSet' && 'ordinal' in member ? { set, ordinal: member.ordinal } : undefined;
+      return childRowsOfPod(key, ordinal, member.pod, sources);
     }
-    case 'fold':
-    case 'group':
-      return formatKey({ type: 'set', context: parsed.context, uid: parsed.uid });
-    case 'nodePod':
-      return nodeKeyOf(view, parsed.uid);
-    case 'claim':
-    case 'container':
-    case 'problem':
-      return parsed.parent;
   }
-}
-
-function nodeKeyOf(view: StoreView, podUid: string): string | undefined {
-  const node = view.pod(podUid)?.targetNode;
-  return node === undefined ? undefined : formatKey({ type: 'node', context: view.context, name: node });
-}
-
-function setOrMemberParent(
-  key: Extract<RowKey, { type: 'set' | 'ordinal' | 'nodeMember' }>,
-  set: SetObject,
-  sources: RowSources,
-): string | undefined {
-  if (key.type === 'set')
-    return formatKey({ type: 'namespace', context: key.context, name: set.meta.namespace });
-  return memberParent(set, key.type === 'ordinal' ? key.ordinal : key.node, sources);
-}
-
-export function rowOf(
-  tree: TreeName,
-  key: string,
-  sources: RowSources,
-  namespaces: readonly string[] | undefined,
-): Row | undefined {
-  const parent = parentKey(key, sources);
-  if (parent === undefined) return undefined;
-  const siblings = parent === '' ? rootRows(tree, sources, namespaces) : childRows(parent, sources);
-  return siblings.find((row) => row.key === key);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Claim } from '../../../../src/state/objects/objects.ts';
-import { childRows, parentKey, rootRows, rowOf } from '../../../../src/views/rows/rowTree.ts';
+import { childRows, rootRows } from '../../../../src/views/rows/rowTree.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import type { RowSources } from '../../../../src/views/rows/rowSources.ts';
 import { present } from '../../../../src/views/text/present.ts';
@@ -38,9 +38,6 @@ describe('retained volumes', () => {
     assert.equal(present(group).label, 'Retained volumes');
     const claims = childRows(group.key, from);
     assert.deepEqual(names(claims), ['data-db-2', 'data-db-10'], 'not the claim of a Deployment');
-    assert.equal(parentKey(claims[0]?.key ?? '', from), group.key);
-    assert.equal(parentKey(group.key, from), shop.key);
-    assert.deepEqual(rowOf('sets', group.key, from, undefined), group);
   });
 
   test('excludes claims of existing sets, and claims that a pod uses', () => {

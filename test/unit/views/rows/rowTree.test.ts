@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { SetObject } from '../../../../src/state/objects/objects.ts';
 import { everyMemberRow } from '../../../../src/views/rows/memberRows.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
-import { childRows, parentKey, rootRows, rowOf, type TreeName } from '../../../../src/views/rows/rowTree.ts';
+import { childRows, rootRows, type TreeName } from '../../../../src/views/rows/rowTree.ts';
 import type { RowSources } from '../../../../src/views/rows/rowSources.ts';
 import { claim, daemonSet, node, pod, rowSources, statefulSet, warning } from '../../state/support.ts';
 
@@ -42,21 +42,19 @@ const words = (rows: readonly Row[]): string[] =>
     }
   });
 
-/** Returns all rows of a tree. Asserts that keys are unique, and that each row is found by its key. */
+/** Returns all rows of a tree. Asserts that keys are unique. */
 function walk(tree: TreeName, from: RowSources): readonly Row[] {
   const seen = new Map<string, Row>();
-  const visit = (parent: string, rows: readonly Row[]): void => {
+  const visit = (rows: readonly Row[]): void => {
     for (const row of rows) {
       assert.ok(!seen.has(row.key), `${row.key} is used twice`);
       seen.set(row.key, row);
-      assert.equal(parentKey(row.key, from), parent, row.key);
-      assert.deepEqual(rowOf(tree, row.key, from, undefined), row);
       const children = childRows(row.key, from);
       if (!row.expandable) assert.deepEqual(children, [], `${row.key} isn't expandable`);
-      visit(row.key, children);
+      visit(children);
     }
   };
-  visit('', rootRows(tree, from, undefined));
+  visit(rootRows(tree, from, undefined));
   return [...seen.values()];
 }
 
@@ -158,7 +156,7 @@ describe('rows', () => {
   });
 
   test('includes the pod and ports that commands need', () => {
-    const row = rowOf('sets', `ordinal/ctx/${mongo.meta.uid}/1`, from, undefined);
+    const row = everyMemberRow(mongo, from)[1];
     assert.ok(row?.type === 'ordinal');
     assert.deepEqual(row.pod?.ref, { context: 'ctx', namespace: 'shop', name: 'mongodb-1', uid: 'm1' });
     const { status, ready, total, restarts, node: on, updated } = row.pod;
@@ -182,7 +180,7 @@ describe('rows', () => {
     ]);
   });
 
-  test('finds every row by its key', () => {
+  test('gives every row its own key', () => {
     assert.equal(walk('sets', from).length, 19);
     assert.equal(walk('nodes', from).length, 7);
   });
@@ -215,18 +213,12 @@ describe('rows', () => {
       'x',
     ]) {
       assert.deepEqual(childRows(key, from), []);
-      assert.equal(parentKey(key, from), undefined);
     }
   });
 
   test('includes the duration of the last re-creation', () => {
     const key = `ordinal/ctx/${mongo.meta.uid}/0`;
-    const row = rowOf(
-      'sets',
-      key,
-      { ...from, recreatedIn: (k) => (k === key ? 2500 : undefined) },
-      undefined,
-    );
+    const [row] = everyMemberRow(mongo, { ...from, recreatedIn: (k) => (k === key ? 2500 : undefined) });
     assert.equal(row?.type === 'ordinal' && row.recreatedIn, 2500);
   });
 
@@ -264,7 +256,6 @@ describe('large sets', () => {
     assert.deepEqual(words(childRows(rows[1]?.key ?? '', from)), ['n7 notReady']);
     assert.equal(childRows(rows[3]?.key ?? '', from).length, 500);
     assert.deepEqual(words(childRows(key(wide), from)), ['1 missing', '200 waiting']);
-    assert.equal(parentKey(`nodeMember/ctx/${big.meta.uid}/n7`, from), rows[1]?.key);
   });
 
   test('groups pods only if a set has more than 200', () => {

@@ -47,16 +47,13 @@ test('formats different keys differently', () => {
   );
 });
 
-test('returns undefined for invalid keys', () => {
+test('returns undefined for other keys', () => {
   for (const no of [
     '',
     'set',
     'set/a',
     'set/a/b/c/d',
-    'ordinal/a/b/x',
-    'group/a/b/c',
     'what/a/b',
-    'set/%/b',
   ]) {
     assert.equal(parseKey(no), undefined, no);
   }

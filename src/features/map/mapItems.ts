@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import { networkReason } from '../../state/causes/networkReasons.ts';
 import { isProblem } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
@@ -28,11 +29,7 @@ const MAX_GROUPS = 200;
 export function groupLabels(nodes: readonly Node[]): readonly string[] {
   const values = new Map<string, Set<string>>();
   for (const { meta } of nodes) {
-    for (const [key, value] of Object.entries(meta.labels)) {
-      const known = values.get(key);
-      if (known) known.add(value);
-      else values.set(key, new Set([value]));
-    }
+    for (const [key, value] of Object.entries(meta.labels)) memo(values, key, () => new Set()).add(value);
   }
   const common = COMMON_LABELS.filter((key) => values.has(key));
   const others = [...values]

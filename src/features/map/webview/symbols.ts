@@ -1,19 +1,31 @@
+import { memo } from '../../../base/memo.ts';
 import type { TileState } from '../map.ts';
 
-/** The name of a custom property of the embedding page, without the leading dashes. */
-type Color = 'good' | 'warning' | 'bad' | 'info' | 'muted' | 'text' | 'soft' | 'background';
-type Shape =
-  'square' | 'triangle' | 'cross' | 'half' | 'box' | 'slash' | 'circle' | 'diamond' | 'dash' | 'dot';
+/** The names of custom properties of the embedding page, without the leading dashes. */
+const NAMES = ['good', 'warning', 'bad', 'info', 'muted', 'text', 'soft', 'background'] as const;
 
+type Color = (typeof NAMES)[number];
 export type Colors = Readonly<Record<Color, string>>;
 
-const NAMES: readonly Color[] = [
-  ...(['good', 'warning', 'bad', 'info', 'muted'] as const),
-  ...(['text', 'soft', 'background'] as const),
-];
+/** Shapes are SVG paths in a square of this size. */
+const VIEW_BOX = 16;
+const SQUARE = 'M0 0 H16 V16 H0 Z';
+const FRAME = 'M1 1 H15 V15 H1 Z';
+const SHAPES = {
+  square: { fill: SQUARE },
+  cross: { fill: SQUARE, stroke: 'M4 4 L12 12 M12 4 L4 12' },
+  triangle: { fill: 'M8 0 L16 16 H0 Z' },
+  diamond: { fill: 'M8 0 L16 8 L8 16 L0 8 Z' },
+  half: { fill: 'M0 8 H16 V16 H0 Z', stroke: FRAME },
+  box: { stroke: FRAME },
+  slash: { stroke: `${FRAME} M1 15 L15 1` },
+  circle: { stroke: 'M1 8 A7 7 0 0 0 15 8 A7 7 0 0 0 1 8' },
+  dash: { fill: 'M2 6 H14 V10 H2 Z' },
+  dot: { fill: 'M5 8 A3 3 0 0 0 11 8 A3 3 0 0 0 5 8' },
+};
 
 /** Each state has a color and a shape, because not everyone can distinguish the colors. */
-const SYMBOLS: Readonly<Record<TileState, readonly [Color, Shape]>> = {
+const SYMBOLS: Readonly<Record<TileState, readonly [Color, keyof typeof SHAPES]>> = {
   ready: ['good', 'square'],
   notReady: ['warning', 'triangle'],
   podsNotReady: ['warning', 'triangle'],
@@ -48,74 +60,23 @@ export function drawSymbol(
   colors: Colors,
 ): void {
   const [color, shape] = SYMBOLS[state];
-  if (shape === 'square') {
-    // Most nodes have this symbol, so use the fastest way to draw it.
-    context.fillStyle = colors[color];
-    context.fillRect(x, y, size, size);
-    return;
-  }
-  const line = Math.max(1, Math.round(size / 8));
-  const middle = size / 2;
+  const { fill, stroke }: { fill?: string; stroke?: string } = SHAPES[shape];
+  context.fillStyle = colors[color];
+  // Most nodes have this symbol, so use the fastest way to draw it.
+  if (shape === 'square') return context.fillRect(x, y, size, size);
   context.save();
   context.translate(x, y);
-  context.fillStyle = context.strokeStyle = colors[color];
-  context.lineWidth = line;
-  context.beginPath();
-  switch (shape) {
-    case 'cross':
-      context.fillRect(0, 0, size, size);
-      context.strokeStyle = colors.background;
-      context.lineWidth = Math.max(1.5, size / 7);
-      // Draw both lines as one path, because a failed zone can have thousands of crosses.
-      context.moveTo(size * 0.25, size * 0.25);
-      context.lineTo(size * 0.75, size * 0.75);
-      context.moveTo(size * 0.75, size * 0.25);
-      context.lineTo(size * 0.25, size * 0.75);
-      context.stroke();
-      break;
-    case 'triangle':
-      polygon(context, [middle, 0, size, size, 0, size]);
-      break;
-    case 'diamond':
-      polygon(context, [middle, 0, size, middle, middle, size, 0, middle]);
-      break;
-    case 'half':
-      context.strokeRect(line / 2, line / 2, size - line, size - line);
-      context.fillRect(0, middle, size, middle);
-      break;
-    case 'box':
-      context.strokeRect(line / 2, line / 2, size - line, size - line);
-      break;
-    case 'slash':
-      context.strokeRect(line / 2, line / 2, size - line, size - line);
-      lines(context, [0, size, size, 0]);
-      break;
-    case 'circle':
-      context.arc(middle, middle, middle - line / 2, 0, 2 * Math.PI);
-      context.stroke();
-      break;
-    case 'dash':
-      context.fillRect(size * 0.1, middle - line, size * 0.8, line * 2);
-      break;
-    case 'dot':
-      context.arc(middle, middle, Math.max(1, size / 5), 0, 2 * Math.PI);
-      context.fill();
-      break;
-  }
+  context.scale(size / VIEW_BOX, size / VIEW_BOX);
+  context.strokeStyle = colors[shape === 'cross' ? 'background' : color];
+  context.lineWidth = 2;
+  if (fill) context.fill(parsePath(fill));
+  if (stroke) context.stroke(parsePath(stroke));
   context.restore();
 }
 
-function polygon(context: CanvasRenderingContext2D, points: readonly number[]): void {
-  trace(context, points);
-  context.fill();
-}
+const paths = new Map<string, Path2D>();
 
-function lines(context: CanvasRenderingContext2D, points: readonly number[]): void {
-  context.beginPath();
-  trace(context, points);
-  context.stroke();
-}
-
-function trace(context: CanvasRenderingContext2D, points: readonly number[]): void {
-  for (let i = 0; i < points.length; i += 2) context.lineTo(points[i] as number, points[i + 1] as number);
+/** Caches the paths, because a failed zone can have thousands of crosses. */
+function parsePath(text: string): Path2D {
+  return memo(paths, text, () => new Path2D(text));
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { memo } from '../../../base/memo.ts';
 import { visible } from '../../../base/visible.ts';
 import type { Tile, TileState } from '../map.ts';
 import { problemText } from '../mapText.ts';
@@ -28,20 +29,13 @@ const OUTAGE_WINDOW_MS = 10 * 60_000;
 export function groupProblem(
   tiles: readonly Tile[],
 ): { readonly text: string; readonly state: TileState } | undefined {
-  const problems = new Map<string, Tile[]>();
-  let most: readonly Tile[] = [];
-  const failedNodes = tiles.filter(
+  const problems = tiles.filter(({ state }) => PROBLEMS.has(state));
+  const failedNodes = problems.filter(
     ({ state, reason }) => state === 'nodeNotReady' || reason?.type === 'nodeNotReady',
   );
-  const candidates = failedNodes.some(({ state }) => PROBLEMS.has(state)) ? failedNodes : tiles;
-  for (const tile of candidates) {
-    if (!PROBLEMS.has(tile.state)) continue;
-    const key = `${tile.state} ${causeOf(tile)}`;
-    const same = problems.get(key) ?? [];
-    problems.set(key, same);
-    same.push(tile);
-    if (same.length > most.length) most = same;
-  }
+  const candidates = failedNodes.length > 0 ? failedNodes : problems;
+  const byCause = Map.groupBy(candidates, (tile) => `${tile.state} ${causeOf(tile)}`);
+  const [most = []] = [...byCause.values()].sort((a, b) => b.length - a.length);
   const [first] = most;
   if (!first) return undefined;
   const times = most.flatMap(({ since }) => since ?? []).sort((a, b) => a - b);
@@ -56,9 +50,7 @@ const causes = new WeakMap<Tile, string>();
 
 /** Caches the texts, because the headings are drawn ten times per second. */
 function causeOf(tile: Tile): string {
-  const text = causes.get(tile) ?? problemText(tile);
-  causes.set(tile, text);
-  return text;
+  return memo(causes, tile, () => problemText(tile));
 }
 
 /** Returns the display name of a label, such as *Zone*. */

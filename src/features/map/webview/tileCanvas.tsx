@@ -41,7 +41,7 @@ export function TileCanvas({ title, tiles, height, onOpen }: Props) {
   const find = (name: string | undefined): Selectable | undefined =>
     name === undefined ? undefined : scene.targets.find((target) => target.name === name);
   const at = ({ offsetX: x, offsetY: y }: MouseEvent): string | undefined =>
-    scene.targets.find((one) => x >= one.x && x < one.x + one.width && y >= one.y && y < one.y + one.height)
+    scene.targets.find((box) => x >= box.x && x < box.x + box.width && y >= box.y && y < box.y + box.height)
       ?.name;
   const [current, tip] = [find(focused), find(described)];
   const press = (event: KeyboardEvent): void => {

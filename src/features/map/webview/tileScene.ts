@@ -62,7 +62,8 @@ export class TileScene {
     for (const block of blocks) {
       // Draw the heading again, because the tiles may have changed.
       context.clearRect(block.x, block.y - HEADING, block.width, HEADING);
-      drawHeading(context, { ...block, tiles: this.#current(block.tiles) }, blocks.length === 1, colors);
+      const tiles = block.tiles.map((tile) => this.#tiles.get(tile.name) ?? tile);
+      drawHeading(context, { ...block, tiles }, blocks.length === 1, colors);
     }
     for (const target of this.targets) {
       if (only && !only.has(target.name)) continue;
@@ -86,10 +87,6 @@ export class TileScene {
     const cause = tile.reason && !tile.pod ? problemText(tile) : tileText(tile);
     if (lines) drawWrapped(context, cause, { ...text, y: text.y + LINE }, lines);
     else if (tile.state !== 'ready') drawText(context, cause, left);
-  }
-
-  #current(tiles: readonly Tile[]): readonly Tile[] {
-    return tiles.map((tile) => this.#tiles.get(tile.name) ?? tile);
   }
 
   describe({ name }: Selectable): readonly string[] {

@@ -3,6 +3,7 @@ import { DeadlineTimer, Coalescer, type Clock } from '../base/timers.ts';
 import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
 import type { Log } from '../base/log.ts';
+import { memo } from '../base/memo.ts';
 import { memberOf, positionOf } from '../state/members/member.ts';
 import { podState } from '../state/members/podState.ts';
 import { Recreations } from '../state/members/recreations.ts';
@@ -17,7 +18,6 @@ import { childRows, rootRows, type TreeName } from './rows/rowTree.ts';
 import type { RowSources, SetState } from './rows/rowSources.ts';
 import type { ResourceName } from '../state/store/resources.ts';
 import type { StoreChange } from '../state/store/storeChange.ts';
-import type { StoreView } from '../state/store/storeView.ts';
 import { PodRecorder } from '../state/session/podRecorder.ts';
 import type { Session } from '../state/session/session.ts';
 
@@ -55,9 +55,8 @@ export class RowService implements Disposable {
   /** A cache of each set's members. It exists only while rows are being computed. */
   #members: RowSources['members'] | undefined;
   #onPages: readonly Row[] = [];
-  #sets = new Set<string>();
-  #namespaces = new Set<string>();
-  #nodes = new Set<string>();
+  /** The objects that have changed since the last push. */
+  readonly #touched = { sets: new Set<string>(), namespaces: new Set<string>(), nodes: new Set<string>() };
 
   readonly onDidChange = this.#changed.event;
   readonly recorder: PodRecorder;
@@ -81,16 +80,7 @@ export class RowService implements Disposable {
     let known = '';
     this.#store.add(
       session.onDidChange(() => {
-        const { namespaces } = session;
-        const unlisted = RESOURCES.map((what) =>
-          (namespaces ?? [undefined]).map((n) => session.unlisted(what, n)),
-        );
-        const now = JSON.stringify([
-          namespaces,
-          unlisted,
-          RESOURCES.map((what) => this.#problem(what)),
-          session.polled,
-        ]);
+        const now = listingState(session);
         if (now === known) return;
         known = now;
         this.#setRows.clear();
@@ -106,9 +96,9 @@ export class RowService implements Disposable {
 
   /** Returns the children of a row, and pushes their changes from now on. The key of the root is ''. */
   children(view: TreeName, key: string): readonly Row[] {
-    const { rows } = this.#compute(view, key);
+    const { children } = this.#compute(view, key);
     this.#updatePolls();
-    return rows;
+    return children;
   }
 
   /** Stops pushing changes below a collapsed row. */
@@ -150,14 +140,14 @@ export class RowService implements Disposable {
       view: this.#session.store,
       now: this.#clock.date(),
       recreatedIn: (key) => this.#recreations.duration(key),
-      problem: (what) => this.#problem(what),
+      problem: (what) => this.#session.denied(what, undefined),
       polled: () => this.#session.polled,
-      unlisted: (what, namespace) => this.#session.unlisted(what as ResourceName, namespace),
+      unlisted: (what, namespace) => this.#session.unlisted(what, namespace),
       hasSets: (namespace) => this.#session.listed(['statefulsets'], namespace),
       isUnused: (claim) => this.polls.unusedClaims.has(claim),
       setRows: this.#setRows,
       nodeRows: this.#nodeRows,
-      ...(this.#members ? { members: this.#members } : {}),
+      members: this.#members,
     };
   }
 
@@ -165,11 +155,7 @@ export class RowService implements Disposable {
     this.#store.dispose();
   }
 
-  #problem(what: string): ReturnType<NonNullable<RowSources['problem']>> {
-    return this.#session.denied(what as ResourceName, undefined);
-  }
-
-  #compute(view: TreeName, key: string): { readonly rows: readonly Row[]; readonly shown: Shown } {
+  #compute(view: TreeName, key: string): Shown {
     let until = Infinity;
     const claims: Claim[] = [];
     const summarized: Row[] = [];
@@ -189,7 +175,7 @@ export class RowService implements Disposable {
     const found = key === '' ? rootRows(view, sources, namespaces) : childRows(key, sources, namespaces);
     const rows = found.map((row) => this.withPolledValues(row));
     const shown = {
-      rows: new Map(rows.map((row) => [rowId(row), this.#text(row)])),
+      rows: new Map(rows.map((row) => [rowId(row), memo(this.#texts, row, () => JSON.stringify(row))])),
       until,
       children: rows,
       summarized,
@@ -197,7 +183,7 @@ export class RowService implements Disposable {
     };
     this.#shown[view].set(key, shown);
     this.#deadline.request(until);
-    return { rows, shown };
+    return shown;
   }
 
   #touch({ sets, namespaces, nodes, pods, gone }: StoreChange): void {
@@ -210,12 +196,12 @@ export class RowService implements Disposable {
       );
     }
     for (const uid of sets) {
-      this.#sets.add(uid);
+      this.#touched.sets.add(uid);
       this.#setRows.delete(uid);
     }
-    for (const name of namespaces) this.#namespaces.add(name);
+    for (const name of namespaces) this.#touched.namespaces.add(name);
     for (const name of nodes) {
-      this.#nodes.add(name);
+      this.#touched.nodes.add(name);
       this.#nodeRows.delete(name);
     }
     this.#push.request();
@@ -229,19 +215,11 @@ export class RowService implements Disposable {
   }
 
   #flush(): void {
-    const affects = affectedBy(this.#session.store, {
-      sets: this.#sets,
-      namespaces: this.#namespaces,
-      nodes: this.#nodes,
-    });
-    this.#sets = new Set();
-    this.#namespaces = new Set();
-    this.#nodes = new Set();
     const now = this.#clock.date();
     this.#members = new Map();
     for (const view of TREES) {
       const due = [...this.#shown[view]].filter(
-        ([key, { until }]) => this.#stale.has(view) || until <= now || affects(view, key),
+        ([key, { until }]) => this.#stale.has(view) || until <= now || this.#isAffected(view, key),
       );
       // The badge needs the top rows of the Sets view, even while the view is hidden.
       const isNeeded = ([key]: [string, Shown]): boolean =>
@@ -253,41 +231,13 @@ export class RowService implements Disposable {
       for (const [, { until }] of [...this.#shown[view]].filter(isNeeded)) this.#deadline.request(until);
     }
     this.#members = undefined;
+    for (const ids of Object.values(this.#touched)) ids.clear();
     this.#updatePolls();
   }
 
-  #text(row: Row): string {
-    const text = this.#texts.get(row) ?? JSON.stringify(row);
-    this.#texts.set(row, text);
-    return text;
-  }
-
-  #updatePolls(): void {
-    const visibleViews = TREES.filter((view) => !this.#hidden.has(view));
-    const screen = { visibleViews, expanded: this.#shown, onPages: this.#onPages };
-    for (const poll of this.#allPolls) poll.follow(screen);
-  }
-
-  #update(view: TreeName, key: string, before: Shown): readonly RowChange[] {
-    const { rows, shown } = this.#compute(view, key);
-    const parents = this.#shown[view];
-    const isGone = key !== '' && rows.length === 0 && ![...parents.values()].some((parent) => parent.rows.has(key));
-    if (isGone) parents.delete(key);
-    return difference(key, before.rows, rows, shown.rows);
-  }
-}
-
-const TREES: readonly TreeName[] = ['sets', 'nodes'];
-
-/** The resources that must be listed before rows are complete. */
-const RESOURCES: readonly ResourceName[] = [...setResources, 'pods', 'persistentvolumeclaims', 'nodes'];
-
-/** Returns a function that checks whether a change can affect the rows below a key. */
-function affectedBy(
-  store: StoreView,
-  { sets, namespaces, nodes }: Pick<StoreChange, 'sets' | 'namespaces' | 'nodes'>,
-): (view: TreeName, key: string) => boolean {
-  return (view, key) => {
+  /** Returns whether the touched objects can affect the rows below a key. */
+  #isAffected(view: TreeName, key: string): boolean {
+    const { sets, namespaces, nodes } = this.#touched;
     const parsed = parseKey(key);
     switch (parsed?.type) {
       case undefined:
@@ -306,23 +256,47 @@ function affectedBy(
       case 'node':
         return (
           nodes.has(parsed.name) ||
-          store.podsOn(parsed.name).some((pod) => sets.has(pod.meta.owner?.uid ?? ''))
+          this.#session.store.podsOn(parsed.name).some((pod) => sets.has(pod.meta.owner?.uid ?? ''))
         );
       default:
         return false;
     }
-  };
+  }
+
+  #updatePolls(): void {
+    const visibleViews = TREES.filter((view) => !this.#hidden.has(view));
+    const screen = { visibleViews, expanded: this.#shown, onPages: this.#onPages };
+    for (const poll of this.#allPolls) poll.follow(screen);
+  }
+
+  #update(view: TreeName, key: string, before: Shown): readonly RowChange[] {
+    const after = this.#compute(view, key);
+    const parents = this.#shown[view];
+    const isGone = key !== '' && after.rows.size === 0 && ![...parents.values()].some((parent) => parent.rows.has(key));
+    if (isGone) parents.delete(key);
+    return difference(key, before, after);
+  }
 }
 
-function difference(
-  key: string,
-  before: Shown['rows'],
-  rows: readonly Row[],
-  after: Shown['rows'],
-): readonly RowChange[] {
+const TREES: readonly TreeName[] = ['sets', 'nodes'];
+
+/** The resources that must be listed before rows are complete. */
+const RESOURCES: readonly ResourceName[] = [...setResources, 'pods', 'persistentvolumeclaims', 'nodes'];
+
+/** Returns a text that changes when a list completes or is denied, which can affect every row. */
+export function listingState(session: Session): string {
+  const { namespaces, polled } = session;
+  const lists = RESOURCES.map((what) => [
+    session.denied(what, undefined),
+    (namespaces ?? [undefined]).map((namespace) => session.unlisted(what, namespace)),
+  ]);
+  return JSON.stringify([namespaces, polled, lists]);
+}
+
+function difference(key: string, { rows: before }: Shown, { rows: after, children }: Shown): readonly RowChange[] {
   const ids = [...after.keys()];
   const sameChildren = before.size === after.size && [...before.keys()].every((id, i) => ids[i] === id);
-  const changed = rows
+  const changed = children
     .filter((row) => before.has(rowId(row)) && before.get(rowId(row)) !== after.get(rowId(row)))
     .map((row) => ({ key: rowId(row), row, children: false }));
   return sameChildren ? changed : [...changed, { key, children: true }];

@@ -60,16 +60,13 @@ export async function workloadStatuses(
   const sources = (): RowSources => ({
     view: store,
     now: client.clock.date(),
-    unlisted: (what, namespace) => session.unlisted(what as 'pods', namespace),
+    unlisted: (what, namespace) => session.unlisted(what, namespace),
   });
   const rows = (): readonly SetRow[] => sets.map((set) => setRow(store.set(set.meta.uid) ?? set, sources()));
   for (const namespace of session.namespaces ?? [undefined])
     await new Investigator(session, log).evictions(namespace);
-  if (
-    rows()
-      .flatMap(suspectsOf)
-      .some(({ member }) => member !== undefined)
-  )
+  const suspects = rows().flatMap(suspectsOf);
+  if (suspects.some(({ member }) => member !== undefined))
     await delay(client.clock, MISSING_DELAY_MS, signal);
   await volumes.read(rows());
   // This comes last, because a pod can restart at any time.
@@ -90,11 +87,8 @@ async function investigate(
     const suspects = rows().flatMap(suspectsOf).values();
     const read = async (): Promise<void> => {
       for (const suspect of suspects) {
-        const version = [
-          suspect.uid,
-          suspect.member,
-          session.store.pod(suspect.uid)?.meta.resourceVersion,
-        ].join();
+        const pod = session.store.pod(suspect.uid);
+        const version = [suspect.uid, suspect.member, pod?.meta.resourceVersion].join();
         // A pod that has only just gone missing isn't overdue.
         const isNewVacancy = round > 0 && suspect.member !== undefined;
         if (signal?.aborted || done.has(version) || isNewVacancy) continue;
@@ -108,11 +102,8 @@ async function investigate(
 }
 
 function statusOf(row: SetRow, sources: RowSources): WorkloadStatus {
-  const {
-    set: { kind, namespace, name },
-    ready,
-    manager,
-  } = row;
+  const { ready, manager } = row;
+  const { kind, namespace, name } = row.set;
   const [cause, ...otherCauses] = explainSet(row, sources).map(statusCause);
   return {
     kind,

@@ -19,7 +19,7 @@ const ORDER: readonly EventLine['type'][] = ['warning', 'resolved', 'normal'];
 /** Merges repeated events. Current warnings come first, then resolved ones, each with the newest first. `now` is in ms since 1970. */
 export function eventLines(events: readonly TypedEvent[], now: number): readonly EventLine[] {
   const stopped = new Set(
-    events.flatMap(({ message, involved }) => (message.includes(STOPPED_IMAGE) ? involved.uid : [])),
+    events.filter(({ message }) => message.includes(STOPPED_IMAGE)).map(({ involved }) => involved.uid),
   );
   const isFromRepair = ({ message, involved }: TypedEvent): boolean =>
     (stopped.has(involved.uid) && message.includes('InvalidImageName')) || message.includes(STOPPED_IMAGE);

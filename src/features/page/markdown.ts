@@ -3,7 +3,7 @@ import { visible } from '../../base/visible.ts';
 import { code } from '../../manifests/language/markdown.ts';
 import { join, restartsText } from '../../views/text/rowText.ts';
 import { lineCauses } from './lineCauses.ts';
-import type { EventLine, MemberLine, Page, PageProblem } from './page.ts';
+import { topProblems, type EventLine, type MemberLine, type Page, type PageProblem } from './page.ts';
 
 /** Chat messages are short. */
 const MAX_WARNINGS = 5;
@@ -16,7 +16,7 @@ const HARMLESS_WORD = /^["(]?[\p{L}\p{N}·]+(?:(?:[-/']|(?<=\d):(?=\d))[\p{L}\p{
  * mention somebody. Omits the log of the selected pod. `connection` says why the page is outdated, if it is.
  */
 export function pageMarkdown(page: Page, date: Date, connection = ''): string {
-  const { kind, name, status, origin, fullContext, problem, members, total, events = [] } = page;
+  const { kind, name, status, origin, fullContext, members, total, events = [] } = page;
   const warnings = events.filter(({ type }) => type === 'warning').slice(0, MAX_WARNINGS);
   const more = total > members.length ? [`- ${l10n.t('{0} more', total - members.length)}`] : [];
   // The reader has other contexts, and may not recognize the short name.
@@ -25,23 +25,20 @@ export function pageMarkdown(page: Page, date: Date, connection = ''): string {
   const blocks = [
     [`**${kind}** ${inert(name)}: ${inert(status)}`, join(...location.map(inert), date.toISOString())],
     connection ? [`**${l10n.t('Outdated')}:** ${inert(connection)}`] : [],
-    ...(problem ? [problem, ...(problem.others ?? [])] : []).flatMap((one) => [
-      problemLines(one),
-      ...evidenceBlocks(one),
+    ...topProblems(page).flatMap((problem) => [
+      problemLines(problem),
+      ...evidenceBlocks(problem),
     ]),
     [...members.map((member) => memberLine({ ...member, cause: causes.get(member.id) })), ...more],
     warnings.length > 0 ? [`**${l10n.t('Warnings')}**`, ...warnings.map(eventLine)] : [],
   ];
-  return `${blocks.flatMap((lines) => (lines.length > 0 ? lines.join('\n') : [])).join('\n\n')}\n`;
+  const paragraphs = blocks.map((lines) => lines.join('\n')).filter(Boolean);
+  return `${paragraphs.join('\n\n')}\n`;
 }
 
 function problemLines({ summary, since, evidence, remedy }: PageProblem): readonly string[] {
-  return [
-    `**${l10n.t('Cause')}:** ${inert(summary)}`,
-    ...[since && inert(since), evidence && code(evidence), l10n.t('Next step: {0}', inert(remedy))].flatMap(
-      (text) => (text ? `- ${text}` : []),
-    ),
-  ];
+  const items = [since && inert(since), evidence && code(evidence), l10n.t('Next step: {0}', inert(remedy))];
+  return [`**${l10n.t('Cause')}:** ${inert(summary)}`, ...items.filter(Boolean).map((item) => `- ${item}`)];
 }
 
 function evidenceBlocks({ logs = [], related, culprit }: PageProblem): readonly (readonly string[])[] {
@@ -57,17 +54,8 @@ function fenced(lines: readonly string[]): readonly string[] {
   return ['```', ...lines.map((line) => line.replaceAll('```', "'''")), '```'];
 }
 
-function memberLine({
-  name,
-  namespace,
-  state,
-  cause,
-  role,
-  node,
-  version,
-  restarts = 0,
-  volume,
-}: MemberLine): string {
+function memberLine(member: MemberLine): string {
+  const { name, namespace, state, cause, role, node, version, restarts = 0, volume } = member;
   const full = volume?.isHigh ? volume.label : undefined;
   const texts = [cause, node === name ? undefined : node, version, full].map((text) => text && inert(text));
   return `- ${inert(namespace ? `${namespace}/${name}` : name)}: ${join(state, role, ...texts, restartsText(restarts))}`;

@@ -50,6 +50,11 @@ export interface PageProblem {
   readonly others?: readonly PageProblem[];
 }
 
+/** Returns the causes at the top of a page. */
+export function topProblems(page: Page | undefined): readonly PageProblem[] {
+  return page?.problem ? [page.problem, ...(page.problem.others ?? [])] : [];
+}
+
 /** A measured amount. */
 export interface Meter {
   /** For example `120m`. */

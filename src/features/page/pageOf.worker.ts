@@ -24,7 +24,7 @@ import { present, progressText, readyText } from '../../views/text/present.ts';
 import { explainSet, quotedLogs, type Explanation } from '../../views/rows/explanations.ts';
 import { urgencyOf } from '../../views/rows/unreadyMember.ts';
 import { podsOf, rowCause } from '../../views/rows/rowCause.ts';
-import type { NodeRow, Row } from '../../views/rows/rows.ts';
+import type { NodeRow, PodRow, Row } from '../../views/rows/rows.ts';
 import { join, nodePodsText, restartsText } from '../../views/text/rowText.ts';
 import { childRows } from '../../views/rows/rowTree.ts';
 import { ordinalMembersOf, setRow } from '../../views/rows/setRows.ts';
@@ -35,7 +35,7 @@ import { PAGE_SIZE, type PageChoices, type MemberDetails, type MemberLine, type 
 import type { Fact, Icon, Page, PageRows, PageProblem } from './page.ts';
 import { claimFact, fact } from './podDetails.ts';
 import { readEvents } from './readEvents.worker.ts';
-import { readConditions, readPod, readVersions, type PageSources, type PodRow } from './readPage.worker.ts';
+import { readConditions, readPod, readVersions, type PageSources } from './readPage.worker.ts';
 import { timelines } from './timelines.ts';
 
 /** A member, before its row is computed. A set can have thousands of them. */
@@ -63,7 +63,7 @@ export function pageOf(
     ...header
   } = object.kind === 'Node' ? nodeHeader(object, from) : setHeader(object, from);
   const { shown, ...counts } = choose(candidatesOf(object, from), choices, from);
-  const members = shown.map((one) => [one.id, from.service.withPolledValues(one.row())] as const);
+  const members = shown.map((member) => [member.id, from.service.withPolledValues(member.row())] as const);
   const rows = members.map(([, member]) => member);
   const selected = members.find(([id]) => id === choices.selected);
   const lines =
@@ -92,10 +92,8 @@ export function pageOf(
         : undefined,
     ...readEvents(object, { rows, selected: selected?.[1], hasProblem }, from),
   };
-  const linked = explained.flatMap(({ related }) =>
-    related ? [[related.row.key, related.row] as const] : [],
-  );
-  return { page, rows: [['', row], ...members, ...linked] };
+  const linked = explained.map(({ related }) => related?.row).filter((set) => set !== undefined);
+  return { page, rows: [['', row], ...members, ...linked.map((set) => [set.key, set] as const)] };
 }
 
 function noMembersText({ kind, meta }: SetObject | Node, filter: string, sources: RowSources): string {
@@ -117,8 +115,8 @@ function setHeader(set: SetObject, from: PageSources): Header {
   const explained = explainSet(row, from.sources).filter(
     ({ cause }) => cause.code !== 'nodes-excluded' || podsOf(row) === 0,
   );
-  const [problem, ...others] = explained.map((one) =>
-    explainedProblem(one, row.unready?.isProblem === true, from),
+  const [problem, ...others] = explained.map((explanation) =>
+    explainedProblem(explanation, row.unready?.isProblem === true, from),
   );
   const exclusions = row.note && causeOf(row.note);
   const blocked = row.type === 'statefulset' && row.blocked?.starting === false;
@@ -199,16 +197,6 @@ function explainedProblem(
   };
 }
 
-/** Returns the logs of a pod, unless the header shows them. */
-function memberLogs(
-  pod: Pod | undefined,
-  header: readonly Explanation[],
-  { sources }: PageSources,
-): readonly Fact[] {
-  const isInHeader = header.some(({ podUid }) => podUid === pod?.meta.uid);
-  return isInHeader ? [] : quotedLogs(pod?.meta.uid, sources).map(visibleLog);
-}
-
 function visibleLog({ label, lines }: Fact): Fact {
   return { label: visibleLine(label), lines: lines.map(visibleLine) };
 }
@@ -282,8 +270,8 @@ function choose(
     `${id} ${node} ${view.node(node)?.meta.labels[ZONE] ?? ''}`.toLowerCase().includes(text);
   const expected = all.length <= PAGE_SIZE ? all : all.filter(({ state }) => state !== 'excluded');
   const matching = text === '' ? expected : all.filter(matches);
-  const rank = (one: Candidate): number =>
-    urgencyOf(one) * WORST_FIRST.length + WORST_FIRST.indexOf(one.state);
+  const rank = (member: Candidate): number =>
+    urgencyOf(member) * WORST_FIRST.length + WORST_FIRST.indexOf(member.state);
   // A few ordinals keep their order, so that lines don't move during a rollout.
   const isOrdered = all.length <= PAGE_SIZE && all[0]?.row().type === 'ordinal';
   const sorted = isOrdered ? matching : matching.toSorted((a, b) => rank(a) - rank(b));
@@ -361,6 +349,8 @@ function detailsOf(
     claimFact(from.service.withPolledValues(child)),
   );
   const facts = pod ? readPod(pod, from) : [];
+  const isInHeader = explained.some(({ podUid }) => podUid === pod?.meta.uid);
+  const zone = from.sources.view.node(pod?.nodeName ?? '')?.meta.labels[ZONE];
   const reasons = cause ? [] : explanations(row);
   return {
     id,
@@ -371,11 +361,11 @@ function detailsOf(
       ...fact(
         l10n.t('Pod'),
         pod &&
-          join(pod.meta.name, pod.nodeName, from.sources.view.node(pod.nodeName ?? '')?.meta.labels[ZONE]),
+          join(pod.meta.name, pod.nodeName, zone),
       ),
       ...facts,
       ...claims,
     ],
-    logs: memberLogs(pod, explained, from),
+    logs: isInHeader ? [] : quotedLogs(pod?.meta.uid, from.sources).map(visibleLog),
   };
 }

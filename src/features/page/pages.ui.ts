@@ -14,6 +14,7 @@ import { isMember, isSetRow, type Row } from '../../views/rows/rows.ts';
 import { pageHtml } from './html.ts';
 import { pageMarkdown } from './markdown.ts';
 import type { Button, PageChoices, Page, PageMessage, PageQuery, PageRequest, PageUpdate } from './page.ts';
+import { topProblems } from './page.ts';
 import { pageLocationOf, type PageLocation } from './pageLocation.ts';
 import { pageChanged, pagesShown } from './protocol.ts';
 
@@ -162,12 +163,10 @@ export class Pages implements Disposable {
 
   /** Clears the webview, and asks for its whole content. */
   #reset(editor: Editor): void {
-    Object.assign(editor, {
-      query: { ...editor.query, id: ++this.#lastId },
-      page: undefined,
-      rows: new Map(),
-      focused: '',
-    });
+    editor.query = { ...editor.query, id: ++this.#lastId };
+    editor.page = undefined;
+    editor.rows = new Map();
+    editor.focused = '';
     this.#post(editor);
     this.#publish();
   }
@@ -209,19 +208,16 @@ export class Pages implements Disposable {
     const offered = this.#contextValue(row).split(' ');
     const button = (command: string, icon: string, isRemedy: boolean): Button => {
       const { title = command } =
-        contributes.commands.find((one) => one.command === `kubesets.${command}`) ?? {};
+        contributes.commands.find((entry) => entry.command === `kubesets.${command}`) ?? {};
       return { command, title: typeof title === 'string' ? title : title.value, icon, isRemedy };
     };
     const remedies = offered.flatMap(
       (name) => /^remedy:(\w+)$/.exec(name)?.[1] ?? (isNextStep(name, row) ? name : []),
     );
-    const others = Object.entries(buttonsOf(row));
-    return [
-      ...remedies.map((name) => button(name, '', true)),
-      ...others.flatMap(([name, icon]) =>
-        offered.includes(name) && !remedies.includes(name) ? button(name, icon, false) : [],
-      ),
-    ];
+    const others = Object.entries(buttonsOf(row))
+      .filter(([name]) => offered.includes(name) && !remedies.includes(name))
+      .map(([name, icon]) => button(name, icon, false));
+    return [...remedies.map((name) => button(name, '', true)), ...others];
   }
 
   async #answer(editor: Editor, request: PageRequest): Promise<void> {
@@ -245,7 +241,7 @@ export class Pages implements Disposable {
         if (!editor.page?.configMaps?.includes(request.name)) throw pageChangedError();
         return this.#run(editor.rows.get(''), 'editWorkload', request.name);
       case 'copyKubectl':
-        return copyKubectl(editor.page?.problem, request.kubectl);
+        return copyKubectl(editor.page, request.kubectl);
       case 'showNode': {
         const target = editor.query.subject ?? (await this.#deps.worker.request(stateRequests.where));
         return this.show(
@@ -291,9 +287,8 @@ function pageChangedError(): UserError {
 }
 
 /** Copies a command only if the page offers it. */
-async function copyKubectl(problem: Page['problem'], kubectl: string): Promise<void> {
-  const offered = [problem, ...(problem?.others ?? [])].flatMap((one) => one?.culprit?.kubectl ?? []);
-  if (!offered.includes(kubectl)) return;
+async function copyKubectl(page: Page | undefined, kubectl: string): Promise<void> {
+  if (!topProblems(page).some(({ culprit }) => culprit && culprit.kubectl === kubectl)) return;
   await vscode.env.clipboard.writeText(kubectl);
   showStatus(vscode.l10n.t('Copied the kubectl command.'));
 }

@@ -18,7 +18,7 @@ import type { Fact } from './page.ts';
 
 /** Returns a fact with the lines that aren't empty, or none if all of them are. */
 export function fact(label: string, ...lines: readonly (string | undefined)[]): readonly Fact[] {
-  const shown = lines.flatMap((line) => (line ? visibleLine(line) : []));
+  const shown = lines.map((line = '') => visibleLine(line)).filter(Boolean);
   return shown.length > 0 ? [{ label: visibleLine(label), lines: shown }] : [];
 }
 
@@ -78,7 +78,7 @@ export function volumeLines({ spec }: Json<V1Pod>): readonly string[] {
     const fields = (value ?? {}) as Readonly<Record<string, unknown>>;
     const from = ['name', 'secretName', 'path', 'driver', 'server']
       .map((field) => fields[field])
-      .find((one) => typeof one === 'string');
+      .find((field) => typeof field === 'string');
     return `${name}: ${source} ${from ?? ''}`.trim();
   });
 }

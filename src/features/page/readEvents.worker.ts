@@ -5,11 +5,12 @@ import { isResolved } from '../../state/causes/podReasons.ts';
 import { parseOrdinal } from '../../domain/names.ts';
 import type { Node, SetObject, Warning } from '../../state/objects/objects.ts';
 import { trimWarning } from '../../state/objects/trim.ts';
+import type { PodRow } from '../../views/rows/rows.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { StoreView } from '../../state/store/storeView.ts';
 import { eventLines, type TypedEvent } from './events.ts';
 import type { Page } from './page.ts';
-import { firstPage, type PageSources, type PodRow } from './readPage.worker.ts';
+import { firstPage, type PageSources } from './readPage.worker.ts';
 import type { Read } from './reads.worker.ts';
 
 const MAX_EVENTS = 30;
@@ -45,12 +46,12 @@ export function readEvents(
     // The warnings that explain a pod may be missing from a list that was cut.
     ...rows
       .flatMap(({ pod }) => view.warningsOf(pod?.ref.uid ?? ''))
-      .map((one) => ({ ...one, type: 'warning' as const })),
+      .map((warning) => ({ ...warning, type: 'warning' as const })),
     ...(ofPods.value?.items.filter(({ involved }) => isPodOf(object, involved, view)) ?? []),
     ...[own, ofPod].flatMap(({ value }) => value?.items ?? []),
   ].map((event) => withOutcome(event, object, hasProblem, from.sources));
   const lines = eventLines([...events, ...rows.flatMap((row) => claimEvents(row, view))], now);
-  const notes = reads.flatMap(({ problem }) => (problem ? visibleLine(problem) : []));
+  const notes = reads.map(({ problem = '' }) => visibleLine(problem)).filter(Boolean);
   if (lines.length > MAX_EVENTS || reads.some(({ value }) => value?.isCut))
     notes.push(l10n.t('There are more events. Use kubectl to see all of them.'));
   return {

@@ -6,7 +6,7 @@ import { apiPath } from '../../kube/api/paths.ts';
 import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import type { Pod } from '../../state/objects/objects.ts';
-import type { NodeMemberRow, NodePodRow, OrdinalRow } from '../../views/rows/rows.ts';
+import type { PodRow } from '../../views/rows/rows.ts';
 import { join } from '../../views/text/rowText.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { RowService } from '../../views/rowService.worker.ts';
@@ -27,8 +27,6 @@ export interface PageSources {
   readonly sources: RowSources;
   readonly reads: Reads;
 }
-
-export type PodRow = OrdinalRow | NodeMemberRow | NodePodRow;
 
 /** The maximum number of events or Services that a request returns. */
 const MAX_OBJECTS = 500;
@@ -57,7 +55,7 @@ export function readVersions(
     const revisions = new Set([...own.map(({ revision }) => revision), ...earlier].filter(Boolean));
     const template = from.sources.view.set(own[0]?.meta.owner?.uid ?? rows[0]?.set?.uid ?? '');
     const images = [...revisions].map((revision) => {
-      const pod = own.find((one) => one.revision === revision);
+      const pod = own.find((candidate) => candidate.revision === revision);
       const all = readImages(namespace, revision, pod, from);
       // A pod can also have injected containers.
       return [
@@ -129,9 +127,9 @@ export function readPod(pod: Pod, from: PageSources): readonly Fact[] {
   const specs = [...(raw.spec?.containers ?? []), ...(raw.spec?.initContainers ?? [])];
   const usage = service.polls.usage.ofContainers(pod.meta.uid);
   return [
-    ...pod.containers.flatMap((one) => {
-      const spec = specs.find(({ name }) => name === one.name);
-      return containerFact(one, spec, usage.get(one.name), sources.now);
+    ...pod.containers.flatMap((container) => {
+      const spec = specs.find(({ name }) => name === container.name);
+      return containerFact(container, spec, usage.get(container.name), sources.now);
     }),
     ...fact(l10n.t('DNS names'), ...dnsNames(raw, services.value?.items ?? []), services.problem),
     ...fact(l10n.t('IP addresses'), raw.status?.podIPs?.map(({ ip }) => ip).join(', '), problem),

@@ -7,6 +7,7 @@ import type { Node, SetObject } from '../../state/objects/objects.ts';
 import { setKinds, setResources, type ClusterRef } from '../../state/objects/refs.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import { allSets, type Session } from '../../state/session/session.ts';
+import { listingState } from '../../views/rowService.worker.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { MapView } from '../map/mapView.worker.ts';
 import { findByName } from './findByName.ts';
@@ -99,7 +100,7 @@ class VisiblePages extends DisposableStore {
 
   #requestDetails(session: Session): void {
     const { rows, sessions, log } = this.#services;
-    const shown = [...this.#shown.values()].flatMap((one) => one.rows.map(([, row]) => row));
+    const shown = [...this.#shown.values()].flatMap((page) => page.rows.map(([, row]) => row));
     rows.of(session).showOnPages(shown);
     if (shown.length === 0 || session.state.watch.type !== 'live') return;
     const namespaces = shown.map((row) => ('set' in row ? (row.set?.namespace ?? '') : ''));
@@ -113,12 +114,7 @@ class VisiblePages extends DisposableStore {
   #watch(): void {
     const { sessions, rows, log } = this.#services;
     const session = this.#queries.length > 0 ? sessions.current : undefined;
-    const listed = JSON.stringify([
-      session?.namespaces,
-      (['nodes', 'pods', ...setResources] as const).map((resource) =>
-        (session?.namespaces ?? [undefined]).map((namespace) => session?.unlisted(resource, namespace)),
-      ),
-    ]);
+    const listed = session ? listingState(session) : '';
     if (this.#listed !== listed) this.#shown.clear();
     this.#listed = listed;
     if (this.#watched?.session === session) return;

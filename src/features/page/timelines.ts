@@ -1,7 +1,7 @@
 import { explainPod } from '../../state/causes/podReasons.ts';
 import { memberAt, podsAt } from '../../state/members/member.ts';
 import type { OrdinalMember } from '../../state/members/ordinalMembers.ts';
-import { type Phase, podKey, type PodHistory } from '../../state/members/podHistory.ts';
+import { podKey, type PodHistory } from '../../state/members/podHistory.ts';
 import type { StatefulSet } from '../../state/objects/objects.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import { expectStateChange, podSources, ordinalMembersOf } from '../../views/rows/setRows.ts';
@@ -23,13 +23,10 @@ export function timelines(
       const { pod, state, name } = member;
       const key = podKey(namespace, name);
       const node = view.node(pod?.nodeName ?? '');
-      const phases: readonly Phase[] = pod
-        ? history.changed(key, { pod, state, node }, now)
-        : state === 'loading'
-          ? // Don't record this phase. The pod's timestamps will show the real one.
-            [{ state, since: now }]
-          : history.vacant(key, state, now);
-      return { name, phases };
+      if (pod) return { name, phases: history.changed(key, { pod, state, node }, now) };
+      // Don't record this phase. The pod's timestamps will show the real one.
+      if (state === 'loading') return { name, phases: [{ state, since: now }] };
+      return { name, phases: history.vacant(key, state, now) };
     });
 }
 

@@ -102,12 +102,6 @@ function nextTry(ms: number): string {
 }
 
 function welcomeView(error: ErrorData): ViewProblem | undefined {
-  switch (error.code) {
-    case 'no-kubeconfig':
-      return error.reason === 'NoCurrentContext' ? 'noContext' : 'noKubeconfig';
-    case 'forbidden':
-      return 'forbidden';
-    default:
-      return undefined;
-  }
+  if (error.code === 'no-kubeconfig') return error.reason === 'NoCurrentContext' ? 'noContext' : 'noKubeconfig';
+  return error.code === 'forbidden' ? 'forbidden' : undefined;
 }

@@ -80,7 +80,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     }),
   );
   readonly onDidChangeTreeData = this.#changed.event;
-  /** Fires after {@link hasRows} or {@link problems} may have changed. */
+  /** Fires after {@link hasRows} or {@link count} may have changed. */
   readonly onDidLoadRoot = this.#rootLoaded.event;
   /** Loaded before the first node is created. */
   #code!: typeof RowCode;
@@ -136,8 +136,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#loading.push(key);
     try {
       this.#code ??= await pendingWork.track(import('./rowCode.ts'));
-      const rows = await this.#worker.request(viewRequests.children, {
-        view: this.#view,
+      const rows = await this.#worker.request(viewRequests.children, { view: this.#view,
         key,
       });
       this.#setChildKeys(key, rows.map(rowId));
@@ -248,40 +247,33 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     // A namespace stays first until it is ready. Otherwise, it could move away as the user expands it.
     if (row.type !== 'namespace' || isFirst || this.#collapsed.has(row.key))
       return this.#code.comesFirst(row);
-    const keys = this.#childKeys.get(row.key);
-    return this.#code.comesFirst(
-      row,
-      keys?.flatMap((key) => this.#nodes.get(key)?.row ?? []),
-    );
+    return this.#code.comesFirst(row, this.#childRows(row.key));
+  }
+
+  #childRows(parent: string): readonly Row[] | undefined {
+    return this.#childKeys.get(parent)?.flatMap((key) => this.#nodes.get(key)?.row ?? []);
   }
 
   /** Returns the parents of the nodes that must move because a problem has appeared or disappeared. */
   #unsortedParents(nodes: readonly (RowNode | undefined)[]): readonly (RowNode | undefined)[] {
     if (this.#onlyProblems) return [];
-    return [...new Set(nodes)].flatMap((node) =>
-      node && node.isFirst !== this.#comesFirst(node) ? [node.parent] : [],
-    );
+    return [...new Set(nodes)].filter((node) => node && node.isFirst !== this.#comesFirst(node)).map((node) => node?.parent);
   }
 
   getTreeItem(node: TreeNode): vscode.TreeItem {
     if ('action' in node) return actionItem(node.action);
     node.isDropped = true;
     node.isToggled = false;
-    const p = this.#code.present(node.row);
-    const item = new vscode.TreeItem(
-      p.label,
-      node.row.expandable
-        ? startsExpanded(node.row) && !this.#collapsed.has(node.row.key)
-          ? vscode.TreeItemCollapsibleState.Expanded
-          : vscode.TreeItemCollapsibleState.Collapsed
-        : vscode.TreeItemCollapsibleState.None,
-    );
+    const text = this.#code.present(node.row);
+    const { Expanded, Collapsed, None } = vscode.TreeItemCollapsibleState;
+    const state = startsExpanded(node.row) && !this.#collapsed.has(node.row.key) ? Expanded : Collapsed;
+    const item = new vscode.TreeItem(text.label, node.row.expandable ? state : None);
     item.id = rowId(node.row);
-    item.description = p.description;
-    item.iconPath = new vscode.ThemeIcon(p.icon, p.color ? new vscode.ThemeColor(p.color) : undefined);
+    item.description = text.description;
+    item.iconPath = new vscode.ThemeIcon(text.icon, text.color ? new vscode.ThemeColor(text.color) : undefined);
     item.contextValue = this.#contextValue(node.row);
-    item.accessibilityInformation = { label: p.accessibilityLabel };
-    item.tooltip = p.tooltip.join('\n');
+    item.accessibilityInformation = { label: text.accessibilityLabel };
+    item.tooltip = text.tooltip.join('\n');
     if (this.#commands.showDetails.rows?.(commandRow(node.row))) {
       const args = [node, undefined, { preserveFocus: true }];
       item.command = { command: 'kubesets.showDetails', title: '', arguments: args };
@@ -335,8 +327,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
 
   /** Counts the sets that have unready pods, those of them with an error, or the other sets that use a claim that is being deleted. */
   count(problem: 'notReady' | 'errors' | 'atRisk'): number {
-    const roots = (this.#childKeys.get('') ?? []).map((key) => this.#nodes.get(key)?.row);
-    return roots.reduce((sum, row) => sum + (row?.type === 'namespace' ? (row[problem] ?? 0) : 0), 0);
+    const roots = this.#childRows('') ?? [];
+    return roots.reduce((sum, row) => sum + (row.type === 'namespace' ? (row[problem] ?? 0) : 0), 0);
   }
 
   get hasRows(): boolean {

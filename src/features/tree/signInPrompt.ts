@@ -16,8 +16,6 @@ export function promptText(prompt: SignInPrompt): string {
 /** Returns the last web address and device code in a plugin's message, if it has them. */
 export function promptParts(text: string): { url: string | undefined; code: string | undefined } {
   const url = text.match(/https?:\/\/[^\s"'<>]*[^\s"'<>.,;:)\]]/g)?.at(-1);
-  const code = [...text.matchAll(/\b[Cc]ode[\s:"']{1,9}([A-Z0-9][A-Z0-9-]{4,18}[A-Z0-9])(?![\w-])/g)].at(
-    -1,
-  )?.[1];
-  return { url, code };
+  const codes = [...text.matchAll(/\b[Cc]ode[\s:"']{1,9}([A-Z0-9][A-Z0-9-]{4,18}[A-Z0-9])(?![\w-])/g)];
+  return { url, code: codes.at(-1)?.[1] };
 }

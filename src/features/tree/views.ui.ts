@@ -252,16 +252,8 @@ export class Views extends DisposableStore {
     setMessage(sets.view, message ?? (this.#onlyProblems ? filterMessage(sets.tree) : undefined));
     // If both views are empty, one explanation is enough.
     setMessage(nodes.view, nodes.tree.hasRows ? describe(nodes.tree).message : undefined);
-    this.#updateBadge();
+    sets.view.badge = state?.watch.type === 'live' && !state.error ? badge(sets.tree) : undefined;
     this.#setProblem(problem);
-  }
-
-  #updateBadge(): void {
-    const { tree, view } = this.#trees.sets;
-    const isLive = this.#connection?.watch.type === 'live' && !this.#connection.error;
-    view.badge = isLive
-      ? badge(tree.count('notReady'), tree.count('errors'), tree.count('atRisk'))
-      : undefined;
   }
 
   #setProblem(problem: ViewProblem): void {
@@ -280,7 +272,8 @@ function filterMessage(tree: RowTree): string | undefined {
   return problems === 0 ? vscode.l10n.t('All workloads are ready.') : vscode.l10n.t('Showing only problems.');
 }
 
-function badge(notReady: number, errors: number, atRisk: number): vscode.ViewBadge | undefined {
+function badge(tree: RowTree): vscode.ViewBadge | undefined {
+  const [notReady, errors, atRisk] = [tree.count('notReady'), tree.count('errors'), tree.count('atRisk')];
   const unready =
     notReady === 1
       ? vscode.l10n.t("1 workload isn't ready")
@@ -290,10 +283,6 @@ function badge(notReady: number, errors: number, atRisk: number): vscode.ViewBad
       ? vscode.l10n.t('1 workload has data at risk')
       : vscode.l10n.t('{0} workloads have data at risk', atRisk);
   const severe = errors === 1 ? vscode.l10n.t('1 with an error') : vscode.l10n.t('{0} with errors', errors);
-  const texts = [
-    ...(notReady > 0 ? [unready] : []),
-    ...(errors > 0 ? [severe] : []),
-    ...(atRisk > 0 ? [risk] : []),
-  ];
+  const texts = [notReady > 0 && unready, errors > 0 && severe, atRisk > 0 && risk].filter(Boolean);
   return texts.length > 0 ? { value: notReady + atRisk, tooltip: texts.join(' · ') } : undefined;
 }

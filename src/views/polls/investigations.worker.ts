@@ -58,15 +58,15 @@ type SuspectTarget = Suspect & Target;
  * Investigates the visible pods that aren't ready, one at a time, and the evictions in a namespace after a pod was evicted there. Events
  * of pods aren't watched, because in a large cluster that would cost more than all other watches combined.
  */
-export class Investigations implements RowPoll {
-  readonly #store = new DisposableStore();
+export class Investigations extends DisposableStore implements RowPoll {
   readonly #poller: Poller<SuspectTarget>;
   /** The suspects below each expanded row, cached because it can have thousands of children. */
   readonly #suspects = new WeakMap<ExpandedRow, readonly Suspect[]>();
 
   constructor(context: PollContext) {
+    super();
     const { session, clock, log } = context;
-    this.#poller = this.#store.add(
+    this.#poller = this.add(
       new Poller<SuspectTarget>(context, {
         name: 'Investigation',
         read: (suspect) => new Investigator(session, log).suspect(suspect),
@@ -75,13 +75,13 @@ export class Investigations implements RowPoll {
       }),
     );
     const evicted = new Set<string>();
-    const read = this.#store.add(
+    const read = this.add(
       new Coalescer(clock, SHORT_INTERVAL, () => {
         for (const namespace of evicted) void new Investigator(session, log).evictions(namespace);
         evicted.clear();
       }),
     );
-    this.#store.add(
+    this.add(
       session.store.onDidChange(({ pods, gone }) => {
         for (const { reason, meta } of [...pods, ...gone])
           if (reason === 'Evicted') evicted.add(meta.namespace);
@@ -115,10 +115,6 @@ export class Investigations implements RowPoll {
 
   #suspectsBelow(row: ExpandedRow): readonly Suspect[] {
     return memo(this.#suspects, row, () => [...row.children, ...row.summarized].flatMap(suspectsOf));
-  }
-
-  dispose(): void {
-    this.#store.dispose();
   }
 }
 

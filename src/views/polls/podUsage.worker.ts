@@ -2,7 +2,7 @@ import { hasCode } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
 import type { Usage, Amount, NearLimit } from '../../state/objects/usage.ts';
-import type { Row } from '../rows/rows.ts';
+import { isMember, isSetRow, type Row } from '../rows/rows.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { intern } from '../../state/objects/intern.ts';
@@ -63,24 +63,14 @@ export class PodUsage implements RowPoll {
 
   #usageOf(row: Row): Usage | undefined {
     const { store, namespaces } = this.#context.session;
-    switch (row.type) {
-      case 'statefulset':
-      case 'daemonset':
-        return usageOf(this.#metrics, store.podsOf(row.set.uid));
-      case 'ordinal':
-      case 'nodeMember':
-      case 'nodePod': {
-        const pod = row.pod && store.pod(row.pod.ref.uid);
-        return pod && usageOf(this.#metrics, [pod]);
-      }
-      case 'node': {
-        // A node's total usage is known only if all namespaces are shown.
-        const node = namespaces ? undefined : store.node(row.name);
-        return node && daemonSetUsage(this.#metrics, node, store.podsOn(row.name));
-      }
-      default:
-        return undefined;
+    if (isSetRow(row)) return usageOf(this.#metrics, store.podsOf(row.set.uid));
+    if (isMember(row)) {
+      const pod = row.pod && store.pod(row.pod.ref.uid);
+      return pod && usageOf(this.#metrics, [pod]);
     }
+    // A node's total usage is known only if all namespaces are shown.
+    const node = row.type === 'node' && !namespaces ? store.node(row.name) : undefined;
+    return node && daemonSetUsage(this.#metrics, node, store.podsOn(node.meta.name));
   }
 
   #replace(metrics: Metrics): void {
@@ -197,15 +187,13 @@ export function usageOf(metrics: Metrics, pods: readonly Pod[]): Usage | undefin
 }
 
 export function containerUsage(metrics: Metrics, pod: Pod): ReadonlyMap<string, Usage> {
-  return new Map(containersOf(metrics, pod).map((one) => [one.name, total([one])]));
+  return new Map(containersOf(metrics, pod).map((container) => [container.name, total([container])]));
 }
 
 /** Returns the total usage and requests of all DaemonSets on a node. The limit is the node's allocatable amount. */
 export function daemonSetUsage(metrics: Metrics, node: Node, pods: readonly Pod[]): Usage | undefined {
-  const usage = usageOf(
-    metrics,
-    pods.filter(({ meta }) => meta.owner?.kind === 'DaemonSet'),
-  );
+  const daemonPods = pods.filter(({ meta }) => meta.owner?.kind === 'DaemonSet');
+  const usage = usageOf(metrics, daemonPods);
   const [cpu, memory] = RESOURCES.map((resource) => amountOf(node.allocatable?.[resource], resource));
   if (!usage || !cpu || !memory) return undefined;
   return {

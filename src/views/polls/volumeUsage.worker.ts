@@ -49,10 +49,9 @@ interface Recorded {
 type Access = 'untried' | 'unknown' | 'granted' | 'denied';
 
 /** Tracks how full the volumes of claims are. Rows show nothing for volumes that nobody has measured. */
-export class VolumeUsage implements RowPoll {
+export class VolumeUsage extends DisposableStore implements RowPoll {
   readonly #context: PollContext;
   readonly #view: StoreView;
-  readonly #store = new DisposableStore();
   readonly #poller: Poller;
   readonly #selectNodes: Coalescer;
   readonly #expiry: DeadlineTimer;
@@ -64,9 +63,10 @@ export class VolumeUsage implements RowPoll {
   #access: Access = 'untried';
 
   constructor(context: PollContext) {
+    super();
     this.#context = context;
     this.#view = context.session.store;
-    this.#poller = this.#store.add(
+    this.#poller = this.add(
       new Poller(context, {
         name: 'Volume statistics',
         read: ({ id }, signal) => this.#readNode(id, signal),
@@ -75,10 +75,10 @@ export class VolumeUsage implements RowPoll {
         parallelReads: () => (this.#access === 'untried' ? 1 : PARALLEL_READS),
       }),
     );
-    this.#selectNodes = this.#store.add(
+    this.#selectNodes = this.add(
       new Coalescer(context.clock, CHECK_INTERVAL, () => this.#wantNodes()),
     );
-    this.#expiry = this.#store.add(new DeadlineTimer(context.clock, () => this.#expire()));
+    this.#expiry = this.add(new DeadlineTimer(context.clock, () => this.#expire()));
   }
 
   follow(screen: Screen): void {
@@ -232,10 +232,6 @@ export class VolumeUsage implements RowPoll {
   #fire(): void {
     this.#rows = new WeakMap();
     this.#context.changed();
-  }
-
-  dispose(): void {
-    this.#store.dispose();
   }
 }
 

@@ -1,11 +1,12 @@
 import { containerFailure, containerStatus, isUnhealthy } from '../../state/members/podState.ts';
-import { claimName, compareNames } from '../../domain/names.ts';
+import { claimName } from '../../domain/names.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
 import type { Claim, ClaimTemplate, Pod, StatefulSet } from '../../state/objects/objects.ts';
 import { clusterRef, podRef, setRef, type ClusterRef } from '../../state/objects/refs.ts';
+import type { ResourceName } from '../../state/store/resources.ts';
 import { formatKey } from './keys.ts';
 import type { ClaimRow, ContainerRow, GroupRow, ProblemRow, Row } from './rows.ts';
-import { retainedClaims, ordinalMembersOf, unused } from './setRows.ts';
+import { retainedClaims } from './setRows.ts';
 import type { RowSources } from './rowSources.ts';
 
 export interface OrdinalOfSet {
@@ -20,17 +21,8 @@ export function childRowsOfPod(
   pod: Pod | undefined,
   sources: RowSources,
 ): readonly Row[] {
-  const namespace = member?.set.meta.namespace ?? pod?.meta.namespace ?? '';
-  const claims = claimRows(parent, namespace, member, claimsOf(member, pod), sources).map((row) =>
-    row.type === 'claim' && pod?.claims.includes(row.name) ? withPod(row, pod, sources.view) : row,
-  );
   const containers = pod ? containerRows(parent, pod, sources.view) : [];
-  return [...claims, ...containers];
-}
-
-function withPod(row: ClaimRow, pod: Pod, target: ClusterRef): ClaimRow {
-  const isEphemeral = pod.ephemeralClaims?.includes(row.name);
-  return { ...row, mountedBy: podRef(pod, target), ...(isEphemeral && { isEphemeral }) };
+  return [...claimRows(parent, member, pod, sources), ...containers];
 }
 
 /** Returns the claims that the pod mounts, and those defined by the set's claim templates. Some may not exist yet. */
@@ -51,30 +43,43 @@ function claimsOf(
 
 function claimRows(
   parent: string,
-  namespace: string,
   member: OrdinalOfSet | undefined,
-  claims: ReadonlyMap<string, ClaimTemplate | undefined>,
+  pod: Pod | undefined,
   sources: RowSources,
 ): readonly (ClaimRow | ProblemRow)[] {
+  const { view } = sources;
+  const claims = claimsOf(member, pod);
   if (claims.size === 0) return [];
   const problem = problemRow(sources, parent, 'persistentvolumeclaims');
   if (problem.length > 0) return problem;
+  const namespace = (member?.set ?? pod)?.meta.namespace ?? '';
   const phase = sources.unlisted?.('persistentvolumeclaims', namespace) ? 'Loading' : 'Missing';
   return [...claims].map(([name, template]) => {
-    const claim = sources.view.claim(namespace, name);
-    if (!claim) return missingClaim(parent, { namespace, name, phase }, template, sources.view);
-    const row = claimRow(parent, claim, sources.view);
-    if (!member || !template) return row;
-    const { set, ordinal } = member;
+    const claim = view.claim(namespace, name);
+    const owner = claim && template && member;
+    const { storage = '', storageClass } = template ?? {};
+    const expected = { meta: { namespace, name }, phase, storage, storageClass, capacity: '' };
     return {
-      ...row,
-      member: { set: setRef(set, sources.view), ordinal },
-      ...(set.manager && { manager: set.manager }),
+      ...claimRow(parent, claim ?? expected, view),
+      ...(owner && { member: { set: setRef(owner.set, view), ordinal: owner.ordinal } }),
+      ...(owner?.set.manager && { manager: owner.set.manager }),
+      ...(pod && mountFacts(name, pod, view)),
     };
   });
 }
 
-function claimRow(parent: string, claim: Claim, target: ClusterRef): ClaimRow {
+function mountFacts(claim: string, pod: Pod, target: ClusterRef): Partial<ClaimRow> {
+  if (!pod.claims.includes(claim)) return {};
+  const isEphemeral = pod.ephemeralClaims?.includes(claim);
+  return { mountedBy: podRef(pod, target), ...(isEphemeral && { isEphemeral }) };
+}
+
+/** The fields that a row shows. A claim that doesn't exist gets them from its template. */
+interface ShownClaim extends Pick<Claim, 'phase' | 'storage' | 'storageClass' | 'capacity'> {
+  readonly meta: Pick<Claim['meta'], 'namespace' | 'name' | 'deleting'>;
+}
+
+function claimRow(parent: string, claim: ShownClaim, target: ClusterRef): ClaimRow {
   const { name, namespace } = claim.meta;
   return {
     type: 'claim',
@@ -91,34 +96,10 @@ function claimRow(parent: string, claim: Claim, target: ClusterRef): ClaimRow {
   };
 }
 
-function waitsToGrow({ phase, storage, capacity }: Claim): boolean {
+function waitsToGrow({ phase, storage, capacity }: ShownClaim): boolean {
   const requested = parseQuantity(storage) ?? 0n;
   const actual = parseQuantity(capacity) ?? requested;
   return phase === 'Bound' && actual < requested;
-}
-
-function missingClaim(
-  parent: string,
-  claim: Pick<ClaimRow, 'namespace' | 'name' | 'phase'>,
-  template: ClaimTemplate | undefined,
-  target: ClusterRef,
-): ClaimRow {
-  return {
-    type: 'claim',
-    key: formatKey({ type: 'claim', parent, id: claim.name }),
-    expandable: false,
-    ...clusterRef(target),
-    ...claim,
-    size: template?.storage ?? '',
-    ...(template?.storageClass === undefined ? {} : { storageClass: template.storageClass }),
-    deleting: false,
-  };
-}
-
-export function retainedRows(parent: string, set: StatefulSet, sources: RowSources): readonly ClaimRow[] {
-  return unused(ordinalMembersOf(set, sources).retained, sources).map((claim) =>
-    retainedRow(parent, claim, sources),
-  );
 }
 
 /** Returns the row *Retained volumes* for the claims of deleted sets. */
@@ -129,18 +110,8 @@ export function retainedGroup(namespace: string, sources: RowSources): readonly 
   return [{ type: 'group', key, expandable: true, group: 'retainedVolumes', count }];
 }
 
-export function retainedInNamespace(
-  parent: string,
-  namespace: string,
-  sources: RowSources,
-): readonly ClaimRow[] {
-  return [...retainedClaims(sources, [namespace])]
-    .sort((a, b) => compareNames(a.meta.name, b.meta.name))
-    .map((claim) => retainedRow(parent, claim, sources));
-}
-
-function retainedRow(parent: string, claim: Claim, { view }: RowSources): ClaimRow {
-  return { ...claimRow(parent, claim, view), retained: claim.meta.uid };
+export function retainedRows(parent: string, claims: readonly Claim[], { view }: RowSources): readonly ClaimRow[] {
+  return claims.map((claim) => ({ ...claimRow(parent, claim, view), retained: claim.meta.uid }));
 }
 
 function containerRows(parent: string, pod: Pod, target: ClusterRef): readonly ContainerRow[] {
@@ -151,13 +122,13 @@ function containerRows(parent: string, pod: Pod, target: ClusterRef): readonly C
     pod: podRef(pod, target),
     name: container.name,
     status: containerStatus(container),
-    ...containerFailure(container).map((cause) => ({ cause }))[0],
+    cause: containerFailure(container)[0],
     restarts: container.restarts,
   }));
 }
 
 /** Returns a row that explains why a resource can't be listed, or no rows if there is no error. */
-export function problemRow(sources: RowSources, parent: string, what: string): readonly ProblemRow[] {
+export function problemRow(sources: RowSources, parent: string, what: ResourceName): readonly ProblemRow[] {
   const error = sources.problem?.(what);
   if (!error) return [];
   const key = formatKey({ type: 'problem', parent, id: what });

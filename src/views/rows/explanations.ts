@@ -30,15 +30,13 @@ export interface Explanation extends PodCause {
 export function explainSet(row: SetRow, sources: RowSources): readonly Explanation[] {
   const cause = rowCause(row) ?? progressNote(row, sources) ?? setNote(row);
   if (!cause) return [];
-  return [
-    { cause: withOrderHint(cause, row, sources), podUid: row.unready?.podUid },
-    ...otherCauses(row),
-  ].map((one) => ({
-    ...one,
-    cause: withConfigMaps(one, sources),
-    logs: quotedLogs(one.podUid, sources),
-    culprit: culpritOf(one.cause, row.set),
-    related: relatedSet(one.podUid, sources),
+  const main = { cause: withOrderHint(cause, row, sources), podUid: row.unready?.podUid };
+  return [main, ...otherCauses(row)].map((podCause) => ({
+    ...podCause,
+    cause: withConfigMaps(podCause, sources),
+    logs: quotedLogs(podCause.podUid, sources),
+    culprit: culpritOf(podCause.cause, row.set),
+    related: relatedSet(podCause.podUid, sources),
   }));
 }
 

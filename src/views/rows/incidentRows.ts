@@ -1,5 +1,5 @@
 import type { SharedFailure } from '../../state/causes/failures.ts';
-import { compareNames } from '../../domain/names.ts';
+import { compareNames, ZONE } from '../../domain/names.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import { formatKey } from './keys.ts';
 import { nodeRow } from './nodeRows.ts';
@@ -54,14 +54,14 @@ function incidents(sets: readonly SetObject[], sources: RowSources): readonly In
     .flatMap(([id, group]): readonly Incident[] => {
       const { failure } = group[0] as (typeof all)[number];
       const nodes = new Set<string>();
-      for (const one of group) for (const node of one.nodes) nodes.add(node);
+      for (const affected of group) for (const node of affected.nodes) nodes.add(node);
       if (nodes.size === 0 || nodes.size > MAX_SEPARATE_NODES)
         return [{ id, failure, nodes: [...nodes], sets: group.map(({ row }) => row) }];
       return [...nodes].map((node) => ({
         id: `${id} ${node}`,
         failure,
         nodes: [node],
-        sets: group.flatMap((one) => (one.nodes.has(node) ? one.row : [])),
+        sets: group.filter((affected) => affected.nodes.has(node)).map(({ row }) => row),
       }));
     })
     .filter((incident) => incident.sets.length > 1);
@@ -69,7 +69,7 @@ function incidents(sets: readonly SetObject[], sources: RowSources): readonly In
 
 function incidentRow({ id, failure, nodes, sets }: Incident, sources: RowSources): IncidentRow {
   const objects = nodes.flatMap((name) => sources.view.node(name) ?? []);
-  const zones = Map.groupBy(objects, ({ meta }) => meta.labels['topology.kubernetes.io/zone'] ?? '');
+  const zones = Map.groupBy(objects, ({ meta }) => meta.labels[ZONE] ?? '');
   return {
     type: 'incident',
     key: keyOf(id, sources),
@@ -80,7 +80,7 @@ function incidentRow({ id, failure, nodes, sets }: Incident, sources: RowSources
     nodeCount: nodes.length,
     nodes: nodes.toSorted(compareNames).slice(0, MAX_NAMED_NODES),
     zones: [...zones]
-      .flatMap(([name, { length }]) => (name === '' ? [] : { name, nodes: length }))
+      .filter(([name]) => name !== '').map(([name, { length }]) => ({ name, nodes: length }))
       .sort((a, b) => b.nodes - a.nodes || compareNames(a.name, b.name)),
     ...(nodes.length === 1 && objects[0] && { node: nodeRow(objects[0], sources) }),
   };

@@ -140,7 +140,8 @@ export function otherCauses(row: SetRow): readonly PodCause[] {
   });
   const ofSet = [claimCause(row), row.problem && causeOf(row.problem), fullVolumeCause(row.fullVolume)];
   const shown = [rowCause(row)?.code, ...ofMembers.map(({ cause }) => cause.code)];
-  return [...ofMembers, ...ofSet.flatMap((cause) => (cause && !shown.includes(cause.code) ? { cause } : []))];
+  const more = ofSet.filter((cause) => cause !== undefined).filter(({ code }) => !shown.includes(code));
+  return [...ofMembers, ...more.map((cause) => ({ cause }))];
 }
 
 /** Returns the number of pods that a set should have. */

@@ -3,16 +3,14 @@ import type { SetFailure } from '../../state/causes/failures.ts';
 import type { NodeMembers } from '../../state/members/nodeMembers.ts';
 import type { OrdinalMembers } from '../../state/members/ordinalMembers.ts';
 import type { Claim, SetObject } from '../../state/objects/objects.ts';
+import type { ResourceName } from '../../state/store/resources.ts';
 import type { StoreView } from '../../state/store/storeView.ts';
-import type { NodeRow, Row, SetRow } from './rows.ts';
+import type { NodeRow, SetRow } from './rows.ts';
 
-/** A row that expires at `until` (ms since 1970), or earlier if its objects change. */
-export interface TimedRow<R extends Row = Row> {
-  readonly row: R;
+export interface SetState {
+  readonly row: SetRow;
+  /** When the row expires (ms since 1970), unless its objects change before. */
   readonly until: number;
-}
-
-export interface SetState extends TimedRow<SetRow> {
   readonly failures: ReadonlyMap<string, SetFailure>;
 }
 
@@ -31,9 +29,9 @@ export interface RowSources {
   /** Schedules an update at `at` (ms since 1970), for a row that changes with time rather than through an event. */
   readonly expectChange?: (at: number) => void;
   /** Returns why `view` has an incomplete list of a resource such as `pods`. Returns undefined if the list is complete. */
-  readonly unlisted?: (what: string, namespace?: string) => 'loading' | 'unknown' | undefined;
+  readonly unlisted?: (what: ResourceName, namespace?: string) => 'loading' | 'unknown' | undefined;
   /** Returns the error if a resource, such as `pods`, can't be listed. */
-  problem?(what: string): ErrorData | undefined;
+  problem?(what: ResourceName): ErrorData | undefined;
   /** Returns the resources that are listed regularly because they can't be watched, if any. */
   polled?(): { readonly what: readonly string[]; readonly error: ErrorData } | undefined;
   /** If true, the top rows have only what the badge shows. */

@@ -1,3 +1,4 @@
+import { compareNames } from '../../domain/names.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
 import { setResources } from '../../state/objects/refs.ts';
 import {
@@ -5,7 +6,6 @@ import {
   polledRow,
   problemRow,
   retainedGroup,
-  retainedInNamespace,
   retainedRows,
 } from './childRows.ts';
 import { parseKey, type RowKey } from './keys.ts';
@@ -15,7 +15,7 @@ import { everyMemberRow, leftoverRows, findMember, memberRows } from './memberRo
 import { affectedRows, incidentRows } from './incidentRows.ts';
 import { rowSeverity } from './rowCause.ts';
 import type { NamespaceRow, Row, SetRow } from './rows.ts';
-import { namespaceRows, setRow, setRows, unreadySets } from './setRows.ts';
+import { namespaceRows, setRow, setRows, unreadySets, retainedClaims, ordinalMembersOf, unused } from './setRows.ts';
 import type { RowSources } from './rowSources.ts';
 
 export type TreeName = 'sets' | 'nodes';
@@ -27,7 +27,7 @@ export function rootRows(
   namespaces: readonly string[] | undefined,
 ): readonly Row[] {
   if (tree === 'nodes') return withPolledRow(nodeRows(sources), sources);
-  const problems = [...setResources, 'pods'].flatMap((what) => problemRow(sources, '', what));
+  const problems = [...setResources, 'pods' as const].flatMap((what) => problemRow(sources, '', what));
   const unready = unreadySets(sources.view, namespaces);
   const sets = setsToRead(unready, sources);
   const rows = sets.map((set) => setRow(set, sources));
@@ -73,8 +73,11 @@ export function childRows(key: string, sources: RowSources, namespaces?: readonl
       return affectedRows(key, setsToRead(unreadySets(sources.view, namespaces), sources), sources);
     case 'namespace':
       return [...setRows(sources, parsed.name), ...retainedGroup(parsed.name, sources)];
-    case 'retained':
-      return retainedInNamespace(key, parsed.name, sources);
+    case 'retained': {
+      const claims = retainedClaims(sources, [parsed.name]);
+      const sorted = claims.toSorted((a, b) => compareNames(a.meta.name, b.meta.name));
+      return retainedRows(key, sorted, sources);
+    }
     case 'set':
     case 'fold':
     case 'group':
@@ -83,10 +86,7 @@ export function childRows(key: string, sources: RowSources, namespaces?: readonl
       return rowsOfSet(key, parsed, sources);
     case 'node':
       return nodePodRows(parsed.name, sources);
-    case 'nodePod':
-    case 'claim':
-    case 'container':
-    case 'problem':
+    default:
       return [];
   }
 }
@@ -103,7 +103,8 @@ function rowsOfSet(key: string, parsed: SetKey, sources: RowSources): readonly R
       return everyMemberRow(set, sources, ({ state }) => state === parsed.of);
     case 'group':
       if (set.kind !== 'StatefulSet') return [];
-      return parsed.group === 'leftoverPods' ? leftoverRows(set, sources) : retainedRows(key, set, sources);
+      if (parsed.group === 'leftoverPods') return leftoverRows(set, sources);
+      return retainedRows(key, unused(ordinalMembersOf(set, sources).retained, sources), sources);
     case 'ordinal':
     case 'nodeMember': {
       const member = findMember(parsed, sources);

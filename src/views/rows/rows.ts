@@ -324,16 +324,13 @@ export interface NamesRow extends ForwardTargetRow {
 export type Row =
   | IncidentRow
   | NamespaceRow
-  | StatefulSetRow
-  | DaemonSetRow
-  | OrdinalRow
-  | NodeMemberRow
+  | SetRow
+  | PodRow
   | FoldRow
   | GroupRow
   | ClaimRow
   | ContainerRow
   | NodeRow
-  | NodePodRow
   | ProblemRow
   | ForwardRow
   | ForwardSetRow
@@ -344,6 +341,8 @@ export function commandRow(row: Row): Row {
   return row.type === 'incident' ? (row.node ?? row) : row;
 }
 
-export function isMember(row: Row): row is OrdinalRow | NodeMemberRow | NodePodRow {
+export type PodRow = OrdinalRow | NodeMemberRow | NodePodRow;
+
+export function isMember(row: Row): row is PodRow {
   return row.type === 'ordinal' || row.type === 'nodeMember' || row.type === 'nodePod';
 }

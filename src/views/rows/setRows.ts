@@ -278,6 +278,7 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): [DaemonSetRow, reado
   const found = isStatusEnough(set, sources) ? undefined : nodeMembersOf(set, sources);
   const { desired, current, updated } = set.status;
   const members = found?.members.concat(found.surging) ?? [];
+  const note = found && exclusionReason(found);
   const row: DaemonSetRow = {
     type: 'daemonset',
     key: setKey(ref),
@@ -291,17 +292,12 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): [DaemonSetRow, reado
     rolling: set.updateStrategy === 'RollingUpdate' && updated < current,
     ...optionalFacts(set, sources),
     deleting: set.meta.deleting !== undefined,
-    ...exclusionNote(found),
+    ...(note && { note }),
     ...unready(members, ({ node }) => node, false, sources.view),
     ...terminatingClaim(found?.members ?? [], sources.view),
     ports: set.ports,
   };
   return [row, members];
-}
-
-function exclusionNote(members: NodeMembers | undefined): WholeSetFacts {
-  const note = members && exclusionReason(members);
-  return note ? { note } : {};
 }
 
 function wholeSetFacts(

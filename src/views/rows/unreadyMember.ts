@@ -35,18 +35,15 @@ export function unready<P extends MemberStatus>(
   const { state, reasons, pod } = first;
   const reason = reasons.find(({ type }) => type !== 'startingUp') ?? reasons[0];
   const unexplained = rest.filter(
-    (one) => one.state !== 'terminating' && !isNodeFailure(one) && needsFindings(one),
+    (member) => member.state !== 'terminating' && !isNodeFailure(member) && needsFindings(member),
   );
-  const others = unexplained.flatMap((one) => one.pod?.meta.uid ?? []);
+  const others = unexplained.flatMap((member) => member.pod?.meta.uid ?? []);
   // Until a pod is investigated, the same problem looks like another one.
+  const uninvestigated = unexplained.filter((member) => member.pod && !view.findingsOf(member.pod.meta.uid));
   const problems = rest
-    .filter(
-      (one) =>
-        isProblem(one) && !(one.pod && unexplained.includes(one) && !view.findingsOf(one.pod.meta.uid)),
-    )
-    .flatMap((one) =>
-      one.reasons[0] ? { member: nameOf(one), reason: one.reasons[0], podUid: one.pod?.meta.uid } : [],
-    );
+    .filter((member) => isProblem(member) && !uninvestigated.includes(member))
+    .map((member) => ({ member: nameOf(member), reason: member.reasons[0], podUid: member.pod?.meta.uid }))
+    .filter((problem): problem is typeof problem & MemberProblem => problem.reason !== undefined);
   const otherProblems = withNewCauses(problems, reason);
   return {
     unready: {

@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { assertNever } from '../../base/errors.ts';
 import { shortName } from '../../state/objects/refs.ts';
 import type { ForwardRow, ForwardSetRow, ForwardState, NamesRow } from '../rows/rows.ts';
 import { join, warningIcon, type RowText } from './rowText.ts';
@@ -139,8 +138,6 @@ function statusText(state: ForwardState, connections: number): string {
       return l10n.t('Waiting: {0}', state.why);
     case 'closed':
       return l10n.t('Closed: {0}', state.why);
-    default:
-      return assertNever(state);
   }
 }
 

@@ -5,15 +5,13 @@ import type { Reason } from '../../state/causes/reason.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
 import type { StateFacts } from '../../state/members/podState.ts';
 import type { Role } from '../../state/objects/managers.ts';
-import type { NodePodRow, NodeMemberRow, OrdinalRow } from '../rows/rows.ts';
+import type { PodRow } from '../rows/rows.ts';
 import { causeText } from '../../state/causes/cause.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
 import { join, restartsText, stateIcon, warningIcon, withClaimWarning, type RowText } from './rowText.ts';
 import { remedyText, rowCause } from '../rows/rowCause.ts';
 import { nearLimitText, usageLines } from './usageText.ts';
 import { withFullVolume } from './volumeText.ts';
-
-type PodRow = OrdinalRow | NodeMemberRow | NodePodRow;
 
 /** For example `Insufficient cpu on 4 of 6 nodes · Pending`. */
 export function podText(row: PodRow): RowText {

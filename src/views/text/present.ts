@@ -231,7 +231,7 @@ function setText(row: SetRow): RowText {
     tooltip: [
       `${set.kind} ${set.namespace}/${set.name}`,
       join(readyText(row), blocked, progress),
-      ...(problem ? [`${problem.member}: ${detailsOf(problem)}`] : []),
+      ...(problem ? [`${problem.member}: ${memberText(problem, reasonText)}`] : []),
       row.problem ? reasonText(row.problem) : '',
       remedyText(cause),
       ...others.map(({ member, reason }) => `${member}: ${causeText(reason)}`),
@@ -242,7 +242,7 @@ function setText(row: SetRow): RowText {
     ].filter(Boolean),
   };
   const text = withClaimWarning(withFullVolume(plain, row.fullVolume, cause), row.terminatingClaim);
-  const details = join(row.incident && set.namespace, problem && causeOf(problem), text.description);
+  const details = join(row.incident && set.namespace, problem && memberText(problem, causeText), text.description);
   // The sidebar is narrow, so a cause comes first, unless the incident above the row names it.
   const startsWithCause = (cause || blocked) && !row.incident;
   const description = startsWithCause ? join(details, readyText(row)) : join(readyText(row), details);
@@ -302,12 +302,8 @@ function startText(unready: UnreadyMember | undefined): string {
   return state === 'terminating' ? l10n.t('terminating {0}', member) : l10n.t('starting {0}', member);
 }
 
-function causeOf({ state, reason }: UnreadyMember): string {
-  return reason ? causeText(reason) : stateText(state);
-}
-
-function detailsOf({ state, reason }: UnreadyMember): string {
-  return reason ? reasonText(reason) : stateText(state);
+function memberText({ state, reason }: UnreadyMember, describe: typeof reasonText): string {
+  return reason ? describe(reason) : stateText(state);
 }
 
 function problemText({ what, error, isPolled }: Extract<Row, { type: 'problem' }>): RowText {

@@ -171,6 +171,7 @@ interface MemberProps {
 
 function Member({ member, kind, columns, buttons, cause, details }: MemberProps) {
   const { id, name } = member;
+  const problem = details?.problem;
   const isSelected = details !== undefined;
   const body = useRef<HTMLTableSectionElement>(null);
   useLayoutEffect(() => {
@@ -204,7 +205,7 @@ function Member({ member, kind, columns, buttons, cause, details }: MemberProps)
           <MenuButton name={name} />
         </td>
       </tr>
-      {cause && !details?.problem && (
+      {cause && !problem && (
         <tr class="line cause" onClick={onClick} {...menu}>
           <td colSpan={span}>{cause}</td>
         </tr>
@@ -212,33 +213,19 @@ function Member({ member, kind, columns, buttons, cause, details }: MemberProps)
       {details && (
         <tr class="details">
           <td colSpan={span}>
-            <Details {...{ member, kind, buttons, details }} />
-          </td>
-        </tr>
-      )}
-    </tbody>
-  );
-}
-
-function Details({
-  member,
-  kind,
-  buttons,
-  details,
-}: Omit<MemberProps, 'columns' | 'cause'> & { details: MemberDetails }) {
-  const { id, problem, facts, logs } = details;
-  return (
-    <>
-      {problem && <ProblemBox problem={problem} buttons={buttons} member={id} color={member.color} />}
-      <Logs logs={logs} />
-      <Facts facts={facts} />
-      {kind === 'DaemonSet' && <NodeLink name={id} text={l10n.t('Show Node {0}', member.name)} />}
+            {problem && <ProblemBox problem={problem} buttons={buttons} member={id} color={member.color} />}
+      <Logs logs={details.logs} />
+      <Facts facts={details.facts} />
+      {kind === 'DaemonSet' && <NodeLink name={id} text={l10n.t('Show Node {0}', name)} />}
       {kind === 'Node' && (
         <button class="link" onClick={() => send({ type: 'showSet', member: id })}>
           {l10n.t('Show Workload')}
         </button>
       )}
-    </>
+          </td>
+        </tr>
+      )}
+    </tbody>
   );
 }
 

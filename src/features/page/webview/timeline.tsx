@@ -51,8 +51,8 @@ export function TimelineView({ history }: { history: History }) {
             }}
           >
             <option value={0}>{l10n.t('Automatic')}</option>
-            {RANGES.map((one) => (
-              <option value={one}>{rangeText(one)}</option>
+            {RANGES.map((ms) => (
+              <option value={ms}>{rangeText(ms)}</option>
             ))}
           </select>
         </label>

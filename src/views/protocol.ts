@@ -10,12 +10,12 @@ export interface RowChange {
   readonly key: string;
   /** The new row. Absent if the row itself hasn't changed. */
   readonly row?: Row;
-  /** Whether the row's children were added, removed or reordered. The key '' stands for the root of the view. */
+  /** Whether the row's children were added, removed or reordered. The root has the key ''. */
   readonly children: boolean;
 }
 
 export const viewRequests = {
-  /** Tells the worker whether a view is visible. `pages` counts as visible while any page is shown. Watches run only for visible views. */
+  /** Reports whether a view, or any page, is visible. Watches run only while one is. */
   show: request<{ view: ViewName | 'pages'; visible: boolean }, void>('show'),
   /** Returns the children of `key` ('' is the root). Their changes are pushed from now on. */
   children: request<{ view: ViewName; key: string }, readonly Row[]>('children'),

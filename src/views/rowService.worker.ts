@@ -272,7 +272,8 @@ export class RowService implements Disposable {
   #update(view: TreeName, key: string, before: Shown): readonly RowChange[] {
     const after = this.#compute(view, key);
     const parents = this.#shown[view];
-    const isGone = key !== '' && after.rows.size === 0 && ![...parents.values()].some((parent) => parent.rows.has(key));
+    const isGone =
+      key !== '' && after.rows.size === 0 && ![...parents.values()].some((parent) => parent.rows.has(key));
     if (isGone) parents.delete(key);
     return difference(key, before, after);
   }
@@ -293,7 +294,11 @@ export function listingState(session: Session): string {
   return JSON.stringify([namespaces, polled, lists]);
 }
 
-function difference(key: string, { rows: before }: Shown, { rows: after, children }: Shown): readonly RowChange[] {
+function difference(
+  key: string,
+  { rows: before }: Shown,
+  { rows: after, children }: Shown,
+): readonly RowChange[] {
   const ids = [...after.keys()];
   const sameChildren = before.size === after.size && [...before.keys()].every((id, i) => ids[i] === id);
   const changed = children

@@ -7,7 +7,7 @@ import { everyMemberRow } from './rows/memberRows.ts';
 import { nodeRows } from './rows/nodeRows.ts';
 import type { ViewServices } from './services.ts';
 
-/** Serves the visibility of views, and the rows that commands offer. `sendState` sends the state of the connection again. */
+/** Serves the visibility of views, and the rows for pickers. `sendState` resends the connection's state. */
 export function serveViews({ router, sessions, rows }: ViewServices, sendState: () => void): void {
   const visible = new Set<string>();
   router.on(viewRequests.show, async ({ view, visible: shown }) => {

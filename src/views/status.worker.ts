@@ -48,7 +48,7 @@ export async function listedSets(session: Session, signal?: AbortSignal): Promis
   return sets.flatMap(({ uid }) => session.store.set(uid) ?? []);
 }
 
-/** Returns what the rows of these sets show, after reading the findings about their pods. The session must have listed its resources. */
+/** Investigates the sets, and returns what their rows show. The session must have listed its resources. */
 export async function workloadStatuses(
   session: Session,
   volumes: VolumeUsage,
@@ -74,7 +74,7 @@ export async function workloadStatuses(
   return rows().map((row) => statusOf(volumes.addTo(row), sources()));
 }
 
-/** Investigates the suspects of the rows, and then the pods that have changed in the meantime, for example by a restart. */
+/** Investigates the rows, and then the pods that have changed in the meantime, such as by a restart. */
 async function investigate(
   session: Session,
   log: Log,

@@ -35,12 +35,7 @@ export async function rowsMatch(worker: TestWorker, wanted: Readonly<Record<stri
   let seen = new Map<string, string>();
   const matches = async (): Promise<boolean> => {
     const rows = [...(await worker.all('sets')), ...(await worker.children('nodes'))];
-    seen = new Map(
-      rows.map((row) => [
-        `${row.type} ${present(row).label}`,
-        present(row).description,
-      ]),
-    );
+    seen = new Map(rows.map((row) => [`${row.type} ${present(row).label}`, present(row).description]));
     return Object.entries(wanted).every(([name, pattern]) => pattern.test(seen.get(name) ?? ''));
   };
   await eventually('the rows', matches, 60_000).catch(() =>

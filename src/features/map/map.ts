@@ -15,7 +15,7 @@ export interface Tile {
   /** When the problem began, in ms since 1970. */
   readonly since?: number;
   readonly pod?: string;
-  /** The number of pods on the node. Absent until pods have been listed, and always absent in a DaemonSet's map. */
+  /** The number of pods on the node. Absent until pods have been listed, and in a DaemonSet's map. */
   readonly pods?: number;
 }
 

@@ -11,7 +11,7 @@ import { nodeMembersOf, expectStateChange, podSources } from '../../views/rows/s
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { Tile } from './map.ts';
 
-/** Labels that are useful for grouping nodes: zones first, then the node pools of cloud providers and Karpenter. */
+/** Labels for grouping nodes: zones first, then the node pools of cloud providers and Karpenter. */
 export const COMMON_LABELS = [
   ZONE,
   'cloud.google.com/gke-nodepool',
@@ -25,7 +25,7 @@ export const COMMON_LABELS = [
 /** Labels with more values than this aren't offered for grouping. */
 const MAX_GROUPS = 200;
 
-/** Returns the label keys that nodes can be grouped by, common ones first. Skips labels that identify a single node. */
+/** Returns the label keys for grouping, common ones first. Skips labels that identify a single node. */
 export function groupLabels(nodes: readonly Node[]): readonly string[] {
   const values = new Map<string, Set<string>>();
   for (const { meta } of nodes) {

@@ -4,7 +4,7 @@ import type { StoreChange } from '../../state/store/storeChange.ts';
 import type { MapChange, MapContent, Tile } from './map.ts';
 import { COMMON_LABELS, daemonSetTiles, groupLabels, nodeTile } from './mapItems.ts';
 
-/** Computes the tiles of one map, and the changes since the last result. With a DaemonSet, they show its pods. */
+/** Computes the tiles of one map and their changes. With a DaemonSet, they show its pods. */
 export class MapView {
   readonly #labels: readonly string[];
   readonly #groupBy: string;

@@ -16,7 +16,7 @@ export interface TypedEvent extends Warning {
 
 const ORDER: readonly EventLine['type'][] = ['warning', 'resolved', 'normal'];
 
-/** Merges repeated events. Current warnings come first, then resolved ones, each with the newest first. `now` is in ms since 1970. */
+/** Merges repeated events, and sorts them by type, then newest first. `now` is in ms since 1970. */
 export function eventLines(events: readonly TypedEvent[], now: number): readonly EventLine[] {
   const stopped = new Set(
     events.filter(({ message }) => message.includes(STOPPED_IMAGE)).map(({ involved }) => involved.uid),
@@ -40,7 +40,7 @@ export function eventLines(events: readonly TypedEvent[], now: number): readonly
     }));
 }
 
-/** Ignores the object's name in the message. For the routine events of a set, also ignores the names of its pods and claims. */
+/** Ignores the object's name in the message, and the pods and claims in a set's routine events. */
 function keyOf({ type, reason, message, involved: { kind, name, uid } }: TypedEvent): string {
   const isRoutine = type === 'normal' && isSetKind(kind);
   const text = isRoutine

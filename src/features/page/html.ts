@@ -10,7 +10,7 @@ interface Parts {
   readonly start: PageStart;
 }
 
-/** Returns the HTML of the webview. It can load only its script, style sheet and font, and can't open connections. */
+/** Returns the webview's HTML, which loads only its script, styles and font, and can't open connections. */
 export function pageHtml({ nonce, folder, source, start }: Parts): string {
   const policy = `default-src 'none'; script-src 'nonce-${nonce}'; style-src 'nonce-${nonce}'; font-src ${source}; base-uri 'none'; form-action 'none'`;
   return `<!DOCTYPE html>

@@ -8,7 +8,7 @@ import { topProblems, type EventLine, type MemberLine, type Page, type PageProbl
 /** Chat messages are short. */
 const MAX_WARNINGS = 5;
 
-/** A word such as `db-0`, `2/3` or `14:02`, with the punctuation around it. It has no dot inside, because chats link host names. */
+/** A word such as `db-0`, `2/3` or `14:02`, with punctuation. No dot inside: chats link host names. */
 const HARMLESS_WORD = /^["(]?[\p{L}\p{N}·]+(?:(?:[-/']|(?<=\d):(?=\d))[\p{L}\p{N}]+)*[%")]*[.,:;]?$/u;
 
 /**
@@ -25,10 +25,7 @@ export function pageMarkdown(page: Page, date: Date, connection = ''): string {
   const blocks = [
     [`**${kind}** ${inert(name)}: ${inert(status)}`, join(...location.map(inert), date.toISOString())],
     connection ? [`**${l10n.t('Outdated')}:** ${inert(connection)}`] : [],
-    ...topProblems(page).flatMap((problem) => [
-      problemLines(problem),
-      ...evidenceBlocks(problem),
-    ]),
+    ...topProblems(page).flatMap((problem) => [problemLines(problem), ...evidenceBlocks(problem)]),
     [...members.map((member) => memberLine({ ...member, cause: causes.get(member.id) })), ...more],
     warnings.length > 0 ? [`**${l10n.t('Warnings')}**`, ...warnings.map(eventLine)] : [],
   ];
@@ -49,7 +46,7 @@ function evidenceBlocks({ logs = [], related, culprit }: PageProblem): readonly 
   ];
 }
 
-/** Returns a code block that no line can end. Some chats end it at any three backticks, even if its fence is longer. */
+/** Returns a code block that no line can end. Some chats end even a longer fence at three backticks. */
 function fenced(lines: readonly string[]): readonly string[] {
   return ['```', ...lines.map((line) => line.replaceAll('```', "'''")), '```'];
 }

@@ -5,7 +5,7 @@ import type { Row } from '../../views/rows/rows.ts';
 import type { Presentation } from '../../views/text/rowText.ts';
 import type { MapChange, MapContent } from '../map/map.ts';
 
-// The content of the page of a set or node. The worker computes it, and the webview shows it. All texts are localized, plain text.
+// The content of a page, which the worker computes and the webview shows. Texts are localized, plain text.
 
 export type Subject = SetRef | (NodeRef & { readonly kind: 'Node' });
 
@@ -184,7 +184,7 @@ export interface Button {
 export interface PageMessage extends Omit<PageUpdate, 'rows'> {
   /** By the `id` of their member. '' is the subject. */
   readonly buttons?: readonly (readonly [id: string, buttons: readonly Button[]])[];
-  /** The context value that each member has in the tree, by its `id`. It selects the entries of the member's menu. */
+  /** The tree's context value for each member, by its `id`. It selects the entries of the menu. */
   readonly menus?: readonly (readonly [id: string, contextValue: string])[];
   /** The state of the connection, or '' while the page is live. */
   readonly status?: string;

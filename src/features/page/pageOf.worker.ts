@@ -51,7 +51,7 @@ type Header = Pick<Page, 'status' | 'origin' | 'problem' | 'facts' | 'configMaps
   readonly explained?: readonly Explanation[];
 };
 
-/** Returns the page of a set or node, and the rows for its buttons. What isn't watched is left out until `reads` has it. */
+/** Returns the page of a set or node, and the rows for its buttons. Omits polled data until it arrives. */
 export function pageOf(
   object: SetObject | Node,
   choices: PageChoices,
@@ -358,11 +358,7 @@ function detailsOf(
     facts: [
       ...fact(stateOf(row), ...reasons.map(({ evidence }) => evidence)),
       // The line may show only a part of these names.
-      ...fact(
-        l10n.t('Pod'),
-        pod &&
-          join(pod.meta.name, pod.nodeName, zone),
-      ),
+      ...fact(l10n.t('Pod'), pod && join(pod.meta.name, pod.nodeName, zone)),
       ...facts,
       ...claims,
     ],

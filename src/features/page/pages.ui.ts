@@ -31,7 +31,7 @@ interface Contribution {
   readonly title: string | { readonly value: string };
 }
 
-/** The commands that have a button if their row offers them, with their icons. A remedy always has a button. */
+/** The icons of the commands that get a button if their row offers them. A remedy always gets one. */
 const MEMBER_BUTTONS = { showLogs: 'output', openShell: 'terminal', portForward: 'arrow-swap' };
 const HEADER_BUTTONS = {
   showLogs: 'output',
@@ -103,14 +103,14 @@ export class Pages implements Disposable {
     else this.#reset(editor);
   }
 
-  /** Returns the row on which a command from the page's menu runs. @throws UserError unless the row offers it */
+  /** Returns the row for a command from the page's menu. @throws UserError unless the row offers it */
   clickedRow(command: string, member: unknown): Row {
     const row = typeof member === 'string' ? this.#rowOffering(command, member) : undefined;
     if (!row) throw pageChangedError();
     return row;
   }
 
-  /** Returns the focused member if it offers a command, and otherwise the page's subject. @throws UserError if neither does */
+  /** Returns the focused member, or else the subject. @throws UserError if neither offers the command */
   focusedRow(command: string): Row {
     const focused = this.#editors.get('page')?.focused ?? '';
     const row = this.#rowOffering(command, focused) ?? this.#rowOffering(command, '');
@@ -273,7 +273,7 @@ function buttonsOf(row: Row): Readonly<Record<string, string>> {
   return row.pod?.isInRepair ? { showLogs: 'output', repairPod: 'terminal' } : MEMBER_BUTTONS;
 }
 
-/** Returns whether a command is the next step for a state that the page explains, although the tree doesn't count it as a problem. */
+/** Returns whether the page offers a command as the next step, although it is no remedy in the tree. */
 function isNextStep(command: string, row: Row): boolean {
   if (row.type === 'node') return command === 'uncordon' && row.ready && !row.reason;
   // Instead of growing a full volume, users can free some space.

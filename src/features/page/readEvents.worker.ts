@@ -23,7 +23,7 @@ interface Shown {
   readonly hasProblem: boolean;
 }
 
-/** Returns the events of a set or node and of the selected pod. For a set, adds the warnings of its pods and of the claims of `rows`. */
+/** Returns the events of the subject and the selected pod, and the warnings of a set's pods and claims. */
 export function readEvents(
   object: SetObject | Node,
   { rows, selected, hasProblem }: Shown,

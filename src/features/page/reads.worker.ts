@@ -21,7 +21,7 @@ const INTERVAL = 5_000;
 /** The pause after a failure doubles up to this time (ms). A forbidden request starts with it. */
 const MAX_PAUSE = 60_000;
 
-/** Polls the objects that a page needs and that aren't watched. A page never waits for them: it asks again with each update. */
+/** Polls the unwatched objects of a page. A page never waits for them: it asks again with each update. */
 export class Reads implements Disposable {
   readonly #session: Pick<Session, 'client' | 'state'>;
   readonly #poller: Poller<Request, unknown>;
@@ -43,7 +43,7 @@ export class Reads implements Disposable {
     });
   }
 
-  /** Returns the latest answer for `key`, and calls `read` if it is outdated. `interval` is the time in ms for which an answer is current. */
+  /** Returns the latest answer for `key`, and calls `read` if it is older than `interval` (ms). */
   get<T>(key: string, read: (signal: AbortSignal) => Promise<T>, interval = INTERVAL): Read<T> {
     const { state } = this.#session;
     this.#used.add(key);

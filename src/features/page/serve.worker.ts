@@ -110,7 +110,7 @@ class VisiblePages extends DisposableStore {
         .catch((error: unknown) => log('debug', String(error)));
   }
 
-  /** Watches the window's session while a page is visible. Forgets what was sent when it is completely outdated. */
+  /** Watches the window's session while a page is visible. Starts over when its lists change. */
   #watch(): void {
     const { sessions, rows, log } = this.#services;
     const session = this.#queries.length > 0 ? sessions.current : undefined;
@@ -143,7 +143,7 @@ function isIn({ context, clusterId }: Subject, cluster: ClusterRef): boolean {
   return context === cluster.context && clusterId === cluster.clusterId;
 }
 
-/** Finds the subject by name, so that its page continues when it is re-created. The same name in another cluster is another object. */
+/** Finds the subject by cluster and name, so that its page continues when it is re-created. */
 function objectOf(subject: Subject, { view }: RowSources): SetObject | Node | undefined {
   if (!isIn(subject, view)) return undefined;
   return subject.kind === 'Node'

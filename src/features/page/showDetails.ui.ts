@@ -6,7 +6,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { Pages } from './pages.ui.ts';
 import { pageLocationOf } from './pageLocation.ts';
 
-/** *Show Details* opens the page of a set or node. For a pod, it opens the page of its set and selects the pod. */
+/** *Show Details* opens the page of a set or node. A pod is selected on the page of its set. */
 export async function showDetails(
   { worker, pages }: { worker: WorkerClient; pages: Pages },
   ...[clicked, , options]: readonly unknown[]

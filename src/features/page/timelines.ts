@@ -30,7 +30,7 @@ export function timelines(
     });
 }
 
-/** Returns the pod left behind by an earlier, deleted set of the same name, if there is one. The new set will adopt this pod. */
+/** Returns the pod that a deleted set of the same name has left behind. The new set will adopt it. */
 function orphan(set: StatefulSet, { ordinal }: OrdinalMember, sources: RowSources): Partial<OrdinalMember> {
   const { view, now } = sources;
   const [pod] = podsAt(view, set.meta.namespace, memberAt(set.kind, set.meta.name, ordinal));

@@ -9,7 +9,7 @@ import { promptText } from './signInPrompt.ts';
 
 export interface ConnectionText {
   readonly description: string;
-  /** Displayed above the rows. Must be undefined if `problem` has a welcome view, because VS Code doesn't show both. */
+  /** The text above the rows. Must be undefined if `problem` has a welcome view, which it would hide. */
   readonly message: string | undefined;
   readonly problem: ViewProblem;
   /** The actions to show below the message if there are no rows. */
@@ -102,6 +102,7 @@ function nextTry(ms: number): string {
 }
 
 function welcomeView(error: ErrorData): ViewProblem | undefined {
-  if (error.code === 'no-kubeconfig') return error.reason === 'NoCurrentContext' ? 'noContext' : 'noKubeconfig';
+  if (error.code === 'no-kubeconfig')
+    return error.reason === 'NoCurrentContext' ? 'noContext' : 'noKubeconfig';
   return error.code === 'forbidden' ? 'forbidden' : undefined;
 }

@@ -25,7 +25,7 @@ export interface RowNode {
   readonly parent: RowNode | undefined;
   /** Whether the row was listed first when its parent was last loaded. */
   isFirst?: boolean;
-  /** Whether VS Code has dropped the children, as it does for each update, and hasn't asked for them again. */
+  /** Whether VS Code has dropped the children for an update, and hasn't asked for them again. */
   isDropped?: boolean;
   /** Whether VS Code has reported a collapse or an expansion since it dropped the children. */
   isToggled?: boolean;
@@ -115,7 +115,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   async getChildren(node?: TreeNode): Promise<TreeNode[]> {
     if (!node) return this.#children(undefined);
     if ('action' in node) return [];
-    // VS Code asks only for the children of expanded rows, but the user may have collapsed the row since it decided to.
+    // VS Code asks only for the children of expanded rows, but the user may just have collapsed this one.
     if (!node.isToggled) this.#collapsed.delete(node.row.key);
     node.isDropped = false;
     const children = await this.#children(node);
@@ -136,9 +136,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#loading.push(key);
     try {
       this.#code ??= await pendingWork.track(import('./rowCode.ts'));
-      const rows = await this.#worker.request(viewRequests.children, { view: this.#view,
-        key,
-      });
+      const rows = await this.#worker.request(viewRequests.children, { view: this.#view, key });
       this.#setChildKeys(key, rows.map(rowId));
       const nodes = rows.map((row) => this.#node(row, node));
       if (!node) this.#loaded(rows.length);
@@ -176,7 +174,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     }
   }
 
-  /** Shows the outdated rows. Those of a hidden view wait, because VS Code would load them later without reporting the end. */
+  /** Updates the outdated rows. Skips a hidden view, for which VS Code wouldn't report the end. */
   async #reload(): Promise<void> {
     const view = this.#treeView;
     if (this.#outdated.size === 0 || view?.visible === false) return;
@@ -207,11 +205,11 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       this.#collapse(node);
       this.#update(node);
     }
-    // When VS Code shows the reloaded rows, it silently collapses those that the user has expanded in the meantime.
+    // After a reload, VS Code silently collapses the rows that the user has expanded in the meantime.
     for (const node of [...this.#justExpanded]) {
       const exists = this.#nodes.get(rowId(node.row)) === node;
       if (!exists || !isOpen(node)) continue;
-      // This fails if the filter has removed the row, which must not stop the other repairs or a waiting command.
+      // This fails if the filter has removed the row. Other repairs and commands must continue.
       await view.reveal(node, { select: false, expand: true }).then(undefined, this.#onFailure);
     }
   }
@@ -257,7 +255,9 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   /** Returns the parents of the nodes that must move because a problem has appeared or disappeared. */
   #unsortedParents(nodes: readonly (RowNode | undefined)[]): readonly (RowNode | undefined)[] {
     if (this.#onlyProblems) return [];
-    return [...new Set(nodes)].filter((node) => node && node.isFirst !== this.#comesFirst(node)).map((node) => node?.parent);
+    return [...new Set(nodes)]
+      .filter((node) => node && node.isFirst !== this.#comesFirst(node))
+      .map((node) => node?.parent);
   }
 
   getTreeItem(node: TreeNode): vscode.TreeItem {
@@ -270,7 +270,10 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     const item = new vscode.TreeItem(text.label, node.row.expandable ? state : None);
     item.id = rowId(node.row);
     item.description = text.description;
-    item.iconPath = new vscode.ThemeIcon(text.icon, text.color ? new vscode.ThemeColor(text.color) : undefined);
+    item.iconPath = new vscode.ThemeIcon(
+      text.icon,
+      text.color ? new vscode.ThemeColor(text.color) : undefined,
+    );
     item.contextValue = this.#contextValue(node.row);
     item.accessibilityInformation = { label: text.accessibilityLabel };
     item.tooltip = text.tooltip.join('\n');
@@ -325,7 +328,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#update(undefined);
   }
 
-  /** Counts the sets that have unready pods, those of them with an error, or the other sets that use a claim that is being deleted. */
+  /** Adds up one of the counts of all namespace rows. */
   count(problem: 'notReady' | 'errors' | 'atRisk'): number {
     const roots = this.#childRows('') ?? [];
     return roots.reduce((sum, row) => sum + (row.type === 'namespace' ? (row[problem] ?? 0) : 0), 0);
@@ -344,7 +347,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     return this.#collapsed.has(key);
   }
 
-  /** Finds a loaded set that can be expanded. Doesn't need the UID, which is still unknown right after a manifest is applied. */
+  /** Finds a loaded, expandable set by name. Right after a manifest is applied, the UID is unknown. */
   findSet({ context, kind, namespace, name }: Omit<SetRef, 'uid'>): RowNode | undefined {
     return [...this.#nodes.values()].find(({ row }) => {
       if (!isSetRow(row) || !row.expandable) return false;
@@ -373,7 +376,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     if (nodes.length > 0) this.#updates.request();
   }
 
-  /** Loads the initial rows. Skips the update if the view stays empty, because it would delay the next update. */
+  /** Loads the initial rows. Doesn't update a view that stays empty: that would delay the next update. */
   async loadFirst(): Promise<void> {
     try {
       const rows = await this.#worker.request(viewRequests.children, { view: this.#view, key: '' });

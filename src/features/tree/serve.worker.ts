@@ -13,7 +13,7 @@ export function serveTree(
     if (view === 'forwards') return forwardRows.children(key);
     const service = rows.service;
     if (!service) return [];
-    // VS Code also loads hidden views. While the session is stopped, a request for them could open a sign-in page.
+    // VS Code also loads hidden views. In a stopped session, a request could open a sign-in page.
     if (sessions.current?.isRunning) {
       const parsed = parseKey(key);
       const namespace = parsed?.type === 'namespace' ? parsed.name : '';

@@ -8,7 +8,7 @@ import { promptParts, promptText } from './signInPrompt.ts';
 /** The delay (ms) of the notification. Many plugins print a warning, and then finish by themselves. */
 const DELAY_MS = 1_500;
 
-/** Shows a notification when a credential plugin waits for the user, because the views may be hidden, and their text can't be copied. */
+/** Notifies when a credential plugin waits for the user. Views may be hidden, and can't be copied from. */
 export function notifyOfSignIns(worker: WorkerClient): Disposable {
   let known: SignInPrompt | undefined;
   let notified: string | undefined;
@@ -38,6 +38,6 @@ async function show(prompt: SignInPrompt): Promise<void> {
   if (chosen === copy) await vscode.env.clipboard.writeText(prompt.text);
   if (chosen !== open || !url) return;
   if (code) await vscode.env.clipboard.writeText(code);
-  // VS Code also accepts a string. A Uri would decode the parameters, which breaks addresses such as those of OAuth.
+  // VS Code also accepts a string. A Uri would decode the parameters, which breaks OAuth addresses.
   await vscode.env.openExternal(url as unknown as vscode.Uri);
 }

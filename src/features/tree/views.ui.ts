@@ -69,7 +69,7 @@ export class Views extends DisposableStore {
     this.add({ dispose: () => clearTimeout(this.#connecting) });
   }
 
-  /** Shows a message above the views until the next refresh. A temporary message disappears after a minute at the latest. */
+  /** Shows a message above the views until the next refresh, and a temporary one for at most a minute. */
   notify(text: string | undefined, isTemporary: boolean): void {
     clearTimeout(this.#noticeTimer);
     this.#notice = text;
@@ -163,7 +163,7 @@ export class Views extends DisposableStore {
     return true;
   }
 
-  /** Expands sets when they appear, except in namespaces that the user has collapsed. Stops waiting after a few seconds. */
+  /** Expands the sets that appear within a few seconds, except in collapsed namespaces. */
   async openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> {
     const { tree, view } = this.#trees.sets;
     if (this.#onlyProblems) this.showOnlyProblems(false);
@@ -214,7 +214,7 @@ export class Views extends DisposableStore {
 
   #setConnection(state: ConnectionState): void {
     clearTimeout(this.#connecting);
-    // Most connections succeed quickly. An immediate message would only flicker and delay the first rows (see `setMessage`).
+    // Most connections succeed quickly. A message would flicker and delay the rows (see `setMessage`).
     const isBrief = state.watch.type === 'connecting' && state.watch.plugin === undefined && !state.signIn;
     if (isBrief) this.#connecting = setTimeout(() => this.#showConnection(state), CONNECTING_DELAY_MS);
     else this.#showConnection(state);

@@ -100,7 +100,9 @@ function networkDetails({ node, plugin }: Extract<Reason, { type: 'network' }>):
 function containerDetails(reason: Extract<Reason, { type: 'container' }>): string {
   const { name, message, ended, memoryLimit } = reason;
   // The kubelet's message ends with the container, the pod and its UID, which explain nothing.
-  const status = [reason.reason, message?.replace(/ restarting failed container=.*/, '')].filter(Boolean).join(': ');
+  const status = [reason.reason, message?.replace(/ restarting failed container=.*/, '')]
+    .filter(Boolean)
+    .join(': ');
   if (!ended) return `${name}: ${status}`;
   const code = l10n.t('exit code {0}', ended.exitCode);
   const limit = memoryLimit ? l10n.t('memory limit {0}', memoryLimit) : '';

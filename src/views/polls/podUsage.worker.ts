@@ -16,7 +16,7 @@ import type { PollContext, RowPoll, Screen } from './rowPoll.worker.ts';
 const INTERVAL = 20_000;
 /** How long to wait (ms) before trying again if the cluster serves no metrics. */
 const RETRY_DELAY_MS = 60_000;
-/** The minimum pause between requests, as a multiple of the last request's duration. Matters only in large clusters. */
+/** The minimum pause, as a multiple of the last request's duration. Matters only in large clusters. */
 const MIN_PAUSE_FACTOR = 20;
 /** The longest pause (ms). Reading also takes long if the computer sleeps or the connection is lost. */
 const MAX_PAUSE = 300_000;
@@ -158,7 +158,7 @@ export async function readMetrics(
   return metrics;
 }
 
-/** The separator between two list items. It can't occur inside a JSON string, because the quotes would be escaped. */
+/** The separator of list items. It can't occur in a JSON string, where the quotes would be escaped. */
 const BETWEEN = '},{"metadata":{';
 
 /** Parses a list as it arrives. The metrics API has no pages, and parsing 100 MB for 150,000 pods at once delays all rows by a second. */
@@ -190,7 +190,7 @@ export function containerUsage(metrics: Metrics, pod: Pod): ReadonlyMap<string, 
   return new Map(containersOf(metrics, pod).map((container) => [container.name, total([container])]));
 }
 
-/** Returns the total usage and requests of all DaemonSets on a node. The limit is the node's allocatable amount. */
+/** Adds up the usage and requests of a node's DaemonSets. The limit is the node's allocatable amount. */
 export function daemonSetUsage(metrics: Metrics, node: Node, pods: readonly Pod[]): Usage | undefined {
   const daemonPods = pods.filter(({ meta }) => meta.owner?.kind === 'DaemonSet');
   const usage = usageOf(metrics, daemonPods);
@@ -252,7 +252,7 @@ function sum(amounts: readonly Amount[]): Amount {
   };
 }
 
-/** Returns the container with the highest usage relative to its limit. In a tie, the first member by name wins. */
+/** Returns the container that is closest to its limit. In a tie, the first member by name wins. */
 function nearest(measured: readonly Measured[]): NearLimit | undefined {
   let near: NearLimit | undefined;
   let highest = NEAR;

@@ -6,7 +6,7 @@ import { pendingWork } from '../../base/pendingWork.ts';
 import type { Clock } from '../../base/timers.ts';
 import { until } from '../../base/waiting.ts';
 
-/** How long (ms) a read counts as pending work. The limit keeps a server that doesn't answer from delaying `whenIdle`. */
+/** How long (ms) a read counts as pending work, so that a silent server doesn't delay `whenIdle`. */
 const MAX_PENDING_MS = 500;
 
 /** Something that is read on its own schedule, such as one node or one pod. */
@@ -37,7 +37,7 @@ export interface PollerOptions<T extends Target, Value> {
   pause(outcome: Outcome<Value>, target: T): number;
   /** Returns how many reads may run at once. Defaults to 1. */
   parallelReads?(): number;
-  /** Returns true if only the target's delay applies, and not its pause. `before` is undefined if the target wasn't wanted. */
+  /** Returns true to replace the target's pause with its delay. `before` is undefined for a new target. */
   startsOver?(target: T, before: T | undefined): boolean;
 }
 
@@ -76,7 +76,7 @@ export class Poller<T extends Target = Target, Value = void> implements Disposab
     this.#options = options;
   }
 
-  /** Polls these targets from now on, and no others. Targets that are due at the same time are read in this order. */
+  /** Polls only these targets from now on. Those that are due at the same time are read in this order. */
   want(targets: readonly T[]): void {
     const now = this.#clock.now();
     const previous = this.#wanted;
@@ -97,7 +97,7 @@ export class Poller<T extends Target = Target, Value = void> implements Disposab
     this.#schedule();
   }
 
-  /** Reads those of the targets that are due, once, even if they aren't wanted. Resolves when their reads have ended. */
+  /** Reads the due targets once, even if they aren't wanted. Resolves when their reads have ended. */
   async refresh(targets: readonly T[]): Promise<void> {
     const reads: Promise<void>[] = [];
     for (const target of targets) {

@@ -6,7 +6,7 @@ import { VolumeUsage } from './volumeUsage.worker.ts';
 
 export type Polls = ReturnType<typeof createPolls>;
 
-/** Creates everything that is polled for the rows of a session. "What is polled" in docs/architecture.md has the intervals. */
+/** Creates the polls for a session's rows. See "What is polled" in docs/architecture.md. */
 export function createPolls(context: PollContext) {
   return {
     volumes: new VolumeUsage(context),

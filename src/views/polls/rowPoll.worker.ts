@@ -8,7 +8,7 @@ import type { TreeName } from '../rows/rowTree.ts';
 
 /** A value that rows need and that can't be watched. `polls.worker.ts` lists all of them. */
 export interface RowPoll extends Disposable {
-  /** Selects what to poll. Is called whenever the screen may have changed, about 20 times a second in a busy cluster. */
+  /** Selects what to poll whenever the screen may have changed, up to about 20 times a second. */
   follow(screen: Screen): void;
   /** Returns the row with the polled value, or the same row if there is none. */
   addTo?(row: Row): Row;

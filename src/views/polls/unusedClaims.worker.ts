@@ -10,7 +10,7 @@ import type { PollContext, RowPoll, Screen } from './rowPoll.worker.ts';
 const NEW_CLAIM_DELAY_MS = 500;
 /** The interval (ms) between rounds of requests. */
 const INTERVAL = 10_000;
-/** The minimum pause between rounds, as a multiple of the last round's duration. Matters only in large clusters. */
+/** The minimum pause, as a multiple of the last round's duration. Matters only in large clusters. */
 const MIN_PAUSE_FACTOR = 10;
 /** The longest pause (ms). A round also takes long if the computer sleeps or the connection is lost. */
 const MAX_PAUSE = 60_000;
@@ -95,7 +95,7 @@ export class UnusedClaims implements RowPoll {
     return used !== undefined;
   }
 
-  /** Returns the names of the claims that workloads and unwatched pods use, or undefined if a request fails. */
+  /** Returns the claims that workloads and unwatched pods use, or undefined if a request fails. */
   async #usedIn(
     namespace: string,
     wanted: readonly Claim[],

@@ -45,7 +45,7 @@ interface Recorded {
   readonly claim: Claim | undefined;
 }
 
-/** The user's access to the kubelets. It is `unknown` if all requests so far have failed for other reasons. */
+/** The user's access to the kubelets. `unknown` means that all requests have failed for other reasons. */
 type Access = 'untried' | 'unknown' | 'granted' | 'denied';
 
 /** Tracks how full the volumes of claims are. Rows show nothing for volumes that nobody has measured. */
@@ -75,9 +75,7 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
         parallelReads: () => (this.#access === 'untried' ? 1 : PARALLEL_READS),
       }),
     );
-    this.#selectNodes = this.add(
-      new Coalescer(context.clock, CHECK_INTERVAL, () => this.#wantNodes()),
-    );
+    this.#selectNodes = this.add(new Coalescer(context.clock, CHECK_INTERVAL, () => this.#wantNodes()));
     this.#expiry = this.add(new DeadlineTimer(context.clock, () => this.#expire()));
   }
 
@@ -186,7 +184,7 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
     } catch (error) {
       this.#learnAccess('unknown');
       if (!(error instanceof UserError)) throw error;
-      // A kubelet that rejects the API server responds with 401, and each 401 runs the user's credential plugin again.
+      // A kubelet that rejects the API server causes a 401, and each 401 reruns the credential plugin.
       const isRejected = error.code === 'unauthorized' && this.#access === 'unknown';
       if (error.code === 'forbidden' || isRejected) this.#access = 'denied';
       // The server's message would read like a request to grant nodes/proxy, which allows running commands in all pods.
@@ -235,7 +233,7 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
   }
 }
 
-/** Returns the visible rows whose volumes are measured. Expanded pods come first, because they show their claims. */
+/** Returns the rows whose volumes are measured. Expanded pods come first, because they show claims. */
 function mountingRows(screen: Screen): readonly Row[] {
   const { expanded, onPages } = screen;
   const rows = rowsInViews(screen).filter(mayMountClaims);

@@ -25,7 +25,7 @@ export function childRowsOfPod(
   return [...claimRows(parent, member, pod, sources), ...containers];
 }
 
-/** Returns the claims that the pod mounts, and those defined by the set's claim templates. Some may not exist yet. */
+/** Returns the claims of the pod and of the set's claim templates. Some may not exist yet. */
 function claimsOf(
   member: OrdinalOfSet | undefined,
   pod: Pod | undefined,
@@ -110,7 +110,11 @@ export function retainedGroup(namespace: string, sources: RowSources): readonly 
   return [{ type: 'group', key, expandable: true, group: 'retainedVolumes', count }];
 }
 
-export function retainedRows(parent: string, claims: readonly Claim[], { view }: RowSources): readonly ClaimRow[] {
+export function retainedRows(
+  parent: string,
+  claims: readonly Claim[],
+  { view }: RowSources,
+): readonly ClaimRow[] {
   return claims.map((claim) => ({ ...claimRow(parent, claim, view), retained: claim.meta.uid }));
 }
 

@@ -26,7 +26,7 @@ export interface Explanation extends PodCause {
   readonly related?: { readonly row: SetRow; readonly text: string } | undefined;
 }
 
-/** Returns the causes of a set, the most important first. For a set without a problem, returns at most a note. */
+/** Returns the causes of a set, the most important first. A healthy set has at most a note. */
 export function explainSet(row: SetRow, sources: RowSources): readonly Explanation[] {
   const cause = rowCause(row) ?? progressNote(row, sources) ?? setNote(row);
   if (!cause) return [];
@@ -49,7 +49,7 @@ function withConfigMaps({ cause, podUid = '' }: PodCause, { view }: RowSources):
   };
 }
 
-/** A log may not show that a pod needs the peers that OrderedReady holds back, so the remedy mentions the possibility. */
+/** Adds a hint that the pod may need the peers that OrderedReady holds back. Its log may not show that. */
 function withOrderHint(cause: Cause, row: SetRow, sources: RowSources): Cause {
   const set = sources.view.set(row.set.uid);
   const { code, values } = cause.inner ?? cause;
@@ -94,7 +94,7 @@ function currentLogs(podUid: string | undefined, { view, now }: RowSources): rea
   return logs.filter((log) => runs.some(({ container }) => container === log.container));
 }
 
-/** Returns the end of the log of each container that has started and isn't ready, and the reads that have failed. */
+/** Returns the last log lines of started containers that aren't ready, and the failed reads. */
 export function quotedLogs(podUid: string | undefined, sources: RowSources): readonly QuotedLog[] {
   const pod = sources.view.pod(podUid ?? '');
   const findings = pod && readySince(pod) === undefined ? sources.view.findingsOf(pod.meta.uid) : undefined;

@@ -80,7 +80,8 @@ function incidentRow({ id, failure, nodes, sets }: Incident, sources: RowSources
     nodeCount: nodes.length,
     nodes: nodes.toSorted(compareNames).slice(0, MAX_NAMED_NODES),
     zones: [...zones]
-      .filter(([name]) => name !== '').map(([name, { length }]) => ({ name, nodes: length }))
+      .filter(([name]) => name !== '')
+      .map(([name, { length }]) => ({ name, nodes: length }))
       .sort((a, b) => b.nodes - a.nodes || compareNames(a.name, b.name)),
     ...(nodes.length === 1 && objects[0] && { node: nodeRow(objects[0], sources) }),
   };

@@ -12,10 +12,7 @@ export type RowKey =
   | { readonly type: 'group'; readonly context: string; readonly uid: string; readonly group: GroupName }
   | { readonly type: 'node'; readonly context: string; readonly name: string }
   | { readonly type: 'nodePod'; readonly context: string; readonly uid: string }
-  | { readonly type: 'claim' | 'container' | 'problem';
-      readonly parent: string;
-      readonly id: string;
-    };
+  | { readonly type: 'claim' | 'container' | 'problem'; readonly parent: string; readonly id: string };
 
 export type GroupName = 'retainedVolumes' | 'leftoverPods';
 
@@ -42,7 +39,7 @@ export function formatKey(key: RowKey): string {
   return [key.type, ...values].map(encodeURIComponent).join('/');
 }
 
-/** Returns the ID of a row's tree item. A set has the same key below its namespace and below its incidents. */
+/** Returns the ID of a row's tree item. A set has the same key below its namespace and its incidents. */
 export function rowId(row: Row): string {
   return 'incident' in row ? `${row.incident}/${row.key}` : row.key;
 }

@@ -76,7 +76,10 @@ export function allMembers(set: SetObject, sources: RowSources): readonly (Ordin
   return [...ordinals, ...leftovers];
 }
 
-export function findMember(key: Extract<RowKey, { type: 'ordinal' | 'nodeMember' }>, sources: RowSources): OrdinalMember | NodeMember | undefined {
+export function findMember(
+  key: Extract<RowKey, { type: 'ordinal' | 'nodeMember' }>,
+  sources: RowSources,
+): OrdinalMember | NodeMember | undefined {
   const set = sources.view.set(key.uid);
   return set && allMembers(set, sources).find((member) => position(member) === position(key));
 }
@@ -98,7 +101,8 @@ export function memberRow(
   const hasTemplates = set.kind === 'StatefulSet' && set.claimTemplates.length > 0;
   const row: MemberRow = {
     key,
-    expandable: hasTemplates || (pod !== undefined && (pod.claims.length > 0 || pod.containers.some(isUnhealthy))),
+    expandable:
+      hasTemplates || (pod !== undefined && (pod.claims.length > 0 || pod.containers.some(isUnhealthy))),
     set: ref,
     state,
     reasons,

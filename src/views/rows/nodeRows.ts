@@ -45,7 +45,7 @@ function newNodeRow(node: Node, sources: RowSources): NodeRow {
   };
 }
 
-/** A node can look healthy without its network plugin. Then only the events of its new pods show the problem. */
+/** A node can look healthy without its network plugin. Only the events of its new pods show that. */
 function sandboxFailure(node: string, sources: RowSources): NodeRow['reason'] {
   const { view } = sources;
   return view

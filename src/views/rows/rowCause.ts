@@ -7,7 +7,7 @@ import type { MemberState } from '../../state/members/memberState.ts';
 import { isMember, isSetRow, type NamespaceRow, type Row, type SetRow } from './rows.ts';
 import { fullVolumeCause } from '../text/volumeText.ts';
 
-/** Returns why the row of a set, a pod or an incident needs attention. Returns undefined for healthy rows, and for normal progress. */
+/** Returns why a set, pod or incident needs attention, or undefined if it is healthy or progressing. */
 export function rowCause(row: Row): Cause | undefined {
   if (isSetRow(row)) return setCause(row) ?? fullVolumeCause(row.fullVolume);
   if (row.type === 'incident') {

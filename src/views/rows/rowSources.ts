@@ -26,9 +26,9 @@ export interface RowSources {
   readonly nodeRows?: Map<string, NodeRow>;
   /** A temporary cache of each set's pods, used while a batch of rows is computed. */
   readonly members?: Map<SetObject, OrdinalMembers | NodeMembers>;
-  /** Schedules an update at `at` (ms since 1970), for a row that changes with time rather than through an event. */
+  /** Schedules an update at `at` (ms since 1970), for a row that changes with time. */
   readonly expectChange?: (at: number) => void;
-  /** Returns why `view` has an incomplete list of a resource such as `pods`. Returns undefined if the list is complete. */
+  /** Returns why the list of a resource in `view` is incomplete, or undefined if it is complete. */
   readonly unlisted?: (what: ResourceName, namespace?: string) => 'loading' | 'unknown' | undefined;
   /** Returns the error if a resource, such as `pods`, can't be listed. */
   problem?(what: ResourceName): ErrorData | undefined;
@@ -36,9 +36,9 @@ export interface RowSources {
   polled?(): { readonly what: readonly string[]; readonly error: ErrorData } | undefined;
   /** If true, the top rows have only what the badge shows. */
   readonly isBadgeOnly?: boolean;
-  /** Receives the sets that the top rows summarize. Their causes may need findings, even if their own rows are hidden. */
+  /** Receives the sets that the top rows summarize, so that they are investigated even while hidden. */
   readonly summarizes?: (row: SetRow) => void;
   hasSets?(namespace: string): boolean;
-  /** Returns whether the server has confirmed that nothing uses the claim. A call also requests this confirmation. */
+  /** Returns whether the server has confirmed that nothing uses the claim, and requests that check. */
   isUnused?(claim: Claim): boolean;
 }

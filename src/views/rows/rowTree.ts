@@ -1,13 +1,7 @@
 import { compareNames } from '../../domain/names.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
 import { setResources } from '../../state/objects/refs.ts';
-import {
-  childRowsOfPod,
-  polledRow,
-  problemRow,
-  retainedGroup,
-  retainedRows,
-} from './childRows.ts';
+import { childRowsOfPod, polledRow, problemRow, retainedGroup, retainedRows } from './childRows.ts';
 import { parseKey, type RowKey } from './keys.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import { nodePodRows, nodeRows } from './nodeRows.ts';
@@ -15,7 +9,15 @@ import { everyMemberRow, leftoverRows, findMember, memberRows } from './memberRo
 import { affectedRows, incidentRows } from './incidentRows.ts';
 import { rowSeverity } from './rowCause.ts';
 import type { NamespaceRow, Row, SetRow } from './rows.ts';
-import { namespaceRows, setRow, setRows, unreadySets, retainedClaims, ordinalMembersOf, unused } from './setRows.ts';
+import {
+  namespaceRows,
+  setRow,
+  setRows,
+  unreadySets,
+  retainedClaims,
+  ordinalMembersOf,
+  unused,
+} from './setRows.ts';
 import type { RowSources } from './rowSources.ts';
 
 export type TreeName = 'sets' | 'nodes';
@@ -48,7 +50,7 @@ function withPolledRow(rows: readonly Row[], sources: RowSources): readonly Row[
   return rows.length === 0 ? rows : [...polledRow(sources), ...rows];
 }
 
-/** Omits sets whose pods are still loading. The badge needs a DaemonSet's many pods only if none of them may be ready. */
+/** Omits sets whose pods are loading. The badge needs a DaemonSet's many pods only if all may be down. */
 function setsToRead(unready: readonly SetObject[], sources: RowSources): readonly SetObject[] {
   const listed = unready.filter(({ meta }) => sources.unlisted?.('pods', meta.namespace) !== 'loading');
   if (!sources.isBadgeOnly) return listed;
@@ -109,7 +111,8 @@ function rowsOfSet(key: string, parsed: SetKey, sources: RowSources): readonly R
     case 'nodeMember': {
       const member = findMember(parsed, sources);
       if (!member) return [];
-      const ordinal = set.kind === 'StatefulSet' && 'ordinal' in member ? { set, ordinal: member.ordinal } : undefined;
+      const ordinal =
+        set.kind === 'StatefulSet' && 'ordinal' in member ? { set, ordinal: member.ordinal } : undefined;
       return childRowsOfPod(key, ordinal, member.pod, sources);
     }
   }

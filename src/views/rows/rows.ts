@@ -17,7 +17,7 @@ interface RowBase {
 }
 
 interface MeasuredRow extends RowBase {
-  /** CPU and memory usage. For a node, this is the total for its DaemonSet pods. Absent if the cluster has no metrics. */
+  /** CPU and memory usage, if the cluster has metrics. For a node, the total of its DaemonSet pods. */
   readonly usage?: Usage;
 }
 
@@ -73,7 +73,7 @@ export interface UnreadyMember {
   readonly state: MemberState;
   readonly reason?: Reason;
   readonly podUid?: string;
-  /** The UIDs of a few more pods that aren't ready. One of them may have a problem that only its events show. */
+  /** The UIDs of a few more unready pods. They may have problems that only their events show. */
   readonly others?: readonly string[];
   /** The problems of other members whose causes differ from this one's and from each other. */
   readonly otherProblems?: readonly MemberProblem[];
@@ -117,7 +117,7 @@ interface SetRowBase extends WorkloadRow, WholeSetFacts {
 export interface StatefulSetRow extends SetRowBase {
   readonly type: 'statefulset';
   readonly replicas: number;
-  /** The first pod that stops a rolling update, and the reason. `starting` is true if the pod may still become ready. */
+  /** The first pod that stops a rolling update. `starting` is true if it may still become ready. */
   readonly blocked?: { readonly pod: string; readonly by: RolloutBlocker; readonly starting: boolean };
   /** Whether the partition excludes some pods from the update. */
   readonly held: boolean;
@@ -126,7 +126,7 @@ export interface StatefulSetRow extends SetRowBase {
 
 export interface DaemonSetRow extends SetRowBase {
   readonly type: 'daemonset';
-  /** The number of nodes that should run a pod, including failed nodes that still have one. Undefined if nodes can't be listed. */
+  /** How many nodes should run a pod, or have failed with one. Absent if nodes can't be listed. */
   readonly eligible?: number;
   /** The number of nodes that should run a pod, according to the controller. Always available. */
   readonly desired: number;
@@ -145,7 +145,7 @@ export interface MemberRow extends WorkloadRow {
   readonly reasons: readonly Reason[];
   readonly pod?: PodFacts;
   readonly ports: readonly PortFacts[];
-  /** Time (ms) from the deletion of the previous pod until this pod was ready. Absent if that wasn't observed. */
+  /** The time (ms) from the previous pod's deletion until this pod was ready, if that was observed. */
   readonly recreatedIn?: number;
 }
 
@@ -160,7 +160,7 @@ export interface NodeMemberRow extends MemberRow {
   readonly node: string;
 }
 
-/** A row that groups the excluded nodes of a DaemonSet. Large sets also use these rows to group their pods by state. */
+/** Groups the members in one state: the excluded nodes of a DaemonSet, or the pods of a large set. */
 export interface FoldRow extends RowBase {
   readonly type: 'fold';
   readonly set: SetRef;
@@ -259,12 +259,12 @@ export interface ForwardServer {
   readonly warning?: string | undefined;
 }
 
-/** Why a port forward didn't get the local port that was requested. `name` is the target of one of this window's forwards. */
+/** Why a forward didn't get the requested local port. `name` is the target of the forward that has it. */
 export type PortConflict =
   { readonly with: 'forward'; readonly name: string } | { readonly with: 'program' | 'permission' };
 
 interface ForwardTargetRow extends RowBase, LabeledContext {
-  /** The parts that the label must name to distinguish the row from others in the view. Absent if there are none. */
+  /** The parts that the label needs to distinguish the row from others, if any. */
   readonly differsBy?: readonly ('namespace' | 'context')[];
 }
 

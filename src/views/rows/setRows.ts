@@ -217,7 +217,7 @@ function newState(set: SetObject, sources: RowSources): SetState {
   return { row, until, failures: failuresOf(row.unready?.isProblem ? members : [], set.meta.namespace) };
 }
 
-/** While pods are loading, the row of a ready set shows only its status. Checking its pods after each page would slow down loading. */
+/** While pods are loading, a ready set shows only its status. Checking each page of pods would be slow. */
 function isStatusEnough(set: SetObject, { unlisted }: RowSources): boolean {
   return set.status.ready > 0 && isReady(set) && unlisted?.('pods', set.meta.namespace) === 'loading';
 }
@@ -267,7 +267,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): [StatefulSetRow,
   return [row, members];
 }
 
-/** Returns whether a rolling update is in progress. Pods that stay outdated because of a partition or OnDelete don't count. */
+/** Returns whether a rolling update is running. Ignores pods that a partition or OnDelete holds back. */
 function isRolling({ status, ...set }: StatefulSet): boolean {
   const moving = status.updateRevision !== status.currentRevision && set.updateStrategy === 'RollingUpdate';
   return moving && status.updated < set.replicas - set.partition;

@@ -64,7 +64,7 @@ export function urgencyOf(member: StateFacts): number {
   return isNodeFailure(member) ? 0 : 1;
 }
 
-/** Returns the first member and a few more. Prefers those whose status differs, so that a frequent problem doesn't hide a rare one. */
+/** Returns the first member and a few more. Prefers different symptoms, so that rare ones aren't hidden. */
 function sample<P extends MemberStatus>(members: readonly P[]): readonly P[] {
   const different = [...Map.groupBy(members, symptomKey).values()].flatMap((group) => group.slice(0, 1));
   return [...new Set([...different, ...members.slice(0, MAX_OTHERS + 1)])].slice(0, MAX_OTHERS + 1);
@@ -90,7 +90,7 @@ function withNewCauses(
   return [...byCause.values()].flatMap((group) => group.slice(0, 1));
 }
 
-/** Causes are the same if their codes are. Crashes must also have the same error, apart from numbers such as ordinals and addresses. */
+/** Identifies a cause by its code, and a crash by its error without numbers, such as ordinals. */
 function causeKey(reason: Reason): string {
   const { code, values } = causeOf(reason);
   return code === 'crash' ? (values['line'] ?? '').replace(/\d+/g, '') : code;

@@ -66,14 +66,14 @@ export function forwardSetText(row: ForwardSetRow): RowText {
   };
 }
 
-/** For example `27018 → shop/mongodb-0:27017`. The local port comes first, because a narrow sidebar cuts off the end. */
+/** For example `27018 → shop/mongodb-0:27017`. The port comes first, because the sidebar is narrow. */
 function labelOf(row: ForwardRow | ForwardSetRow, ports: string): string {
   const { differsBy = [], namespace, member, remotePort } = row;
   const target = differsBy.includes('namespace') ? `${namespace}/${member}` : member;
   return `${withContext(row, ports)} → ${target}:${remotePort}`;
 }
 
-/** Adds the context to the local ports if other rows have another one. After the target, it would be cut off. */
+/** Adds the context if other rows have another one. After the target, it would be cut off. */
 function withContext(row: ForwardRow | ForwardSetRow | NamesRow, ports: string): string {
   return row.differsBy?.includes('context') ? `${ports} (${shortName(row)})` : ports;
 }

@@ -242,7 +242,11 @@ function setText(row: SetRow): RowText {
     ].filter(Boolean),
   };
   const text = withClaimWarning(withFullVolume(plain, row.fullVolume, cause), row.terminatingClaim);
-  const details = join(row.incident && set.namespace, problem && memberText(problem, causeText), text.description);
+  const details = join(
+    row.incident && set.namespace,
+    problem && memberText(problem, causeText),
+    text.description,
+  );
   // The sidebar is narrow, so a cause comes first, unless the incident above the row names it.
   const startsWithCause = (cause || blocked) && !row.incident;
   const description = startsWithCause ? join(details, readyText(row)) : join(readyText(row), details);

@@ -100,12 +100,7 @@ describe('rows start with the cause', () => {
           seen = [...troubled, rows.set].map((row) => present(row).description);
           const right = troubled.filter((row) => present(row).description.startsWith(wanted));
           const enough = broken.everywhere ? right.length === rows.members.length : right.length === 1;
-          return (
-            enough &&
-            present(rows.set)
-              .description
-              .startsWith(wanted)
-          );
+          return enough && present(rows.set).description.startsWith(wanted);
         },
         60_000,
       ).catch((error: unknown) => assert.fail(`${String(error)}\nbut:\n${seen.join('\n')}`));

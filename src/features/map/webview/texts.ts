@@ -25,7 +25,7 @@ const PROBLEMS: ReadonlySet<TileState> = new Set([
 /** Node failures that occur within this many ms count as one outage. */
 const OUTAGE_WINDOW_MS = 10 * 60_000;
 
-/** Describes a group's failed nodes, or else its most frequent problem, and when that began. `state` determines the color of the text. */
+/** Describes a group's failed nodes, or else its most frequent problem. `state` selects the color. */
 export function groupProblem(
   tiles: readonly Tile[],
 ): { readonly text: string; readonly state: TileState } | undefined {

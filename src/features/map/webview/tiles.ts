@@ -7,7 +7,7 @@ export class Tiles {
   readonly scene = new TileScene(this.all, (tile) => this.isShown(tile));
   readonly labels: readonly string[];
   readonly groupBy: string;
-  /** The names of the tiles that have changed since they were drawn, or undefined if the layout has changed. */
+  /** The names of the tiles to draw again, or undefined if the layout has changed. */
   changed: Set<string> | undefined;
   /** The state that the user has chosen in the legend. */
   highlighted: TileState | undefined;

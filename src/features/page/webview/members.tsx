@@ -214,14 +214,14 @@ function Member({ member, kind, columns, buttons, cause, details }: MemberProps)
         <tr class="details">
           <td colSpan={span}>
             {problem && <ProblemBox problem={problem} buttons={buttons} member={id} color={member.color} />}
-      <Logs logs={details.logs} />
-      <Facts facts={details.facts} />
-      {kind === 'DaemonSet' && <NodeLink name={id} text={l10n.t('Show Node {0}', name)} />}
-      {kind === 'Node' && (
-        <button class="link" onClick={() => send({ type: 'showSet', member: id })}>
-          {l10n.t('Show Workload')}
-        </button>
-      )}
+            <Logs logs={details.logs} />
+            <Facts facts={details.facts} />
+            {kind === 'DaemonSet' && <NodeLink name={id} text={l10n.t('Show Node {0}', name)} />}
+            {kind === 'Node' && (
+              <button class="link" onClick={() => send({ type: 'showSet', member: id })}>
+                {l10n.t('Show Workload')}
+              </button>
+            )}
           </td>
         </tr>
       )}

@@ -4,7 +4,7 @@ import { useContext } from 'preact/hooks';
 import { Codicon } from './parts.tsx';
 import { send } from './vscode.ts';
 
-// VS Code shows the menus and handles the keys, as package.json declares them. The webview only says which member they are for.
+// VS Code handles the menus and keys that package.json declares. The webview only names their member.
 
 /** The context value of each member, by its `id`. '' is the subject. */
 export const Menus = createContext<ReadonlyMap<string, string>>(new Map());
@@ -41,7 +41,7 @@ function openMenuBelow(element: HTMLElement): void {
   element.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true, clientX: left, clientY: bottom }));
 }
 
-/** Prepares a key for VS Code's keybindings, which get it next: names the focused member, and withholds text that is typed in a field. */
+/** Reports the focused member before VS Code handles a key. Withholds text that is typed in a field. */
 export function beforeKeybinding(event: KeyboardEvent): void {
   const target = event.target as Element;
   const isCharacter = event.key.length === 1 && !event.ctrlKey && !event.metaKey && !event.altKey;
@@ -63,7 +63,7 @@ export function blurOtherLines(line: HTMLElement): void {
   lastFocused = undefined;
 }
 
-/** Returns the focus to its element after a menu or dialog. VS Code only returns it to the webview as a whole. */
+/** Restores the focused element after a menu or dialog. VS Code only focuses the webview as a whole. */
 export function keepFocus(): void {
   document.addEventListener('focusin', ({ target }) => (lastFocused = target as HTMLElement));
   window.addEventListener('focus', () => {

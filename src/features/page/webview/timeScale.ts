@@ -14,10 +14,10 @@ export interface Segment {
   readonly to: number;
 }
 
-/** Changes belong to one series if they are at most this far apart. A crashing container restarts every five minutes. */
+/** The longest gap within a series of changes. A crashing container restarts every five minutes. */
 const SERIES_GAP = 10 * MINUTE;
 
-/** Returns a range that fits the latest series of changes and the start of current problems. Returns one hour after a day without changes. */
+/** Returns a range that fits the latest series of changes and current problems, or else one hour. */
 export function suggestRange(timelines: readonly Timeline[], now: number, revision?: string): number {
   const day = 24 * HOUR;
   const changes = timelines

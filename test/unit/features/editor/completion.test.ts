@@ -11,7 +11,8 @@ async function offersStatefulSet(text: string, more = ''): Promise<boolean> {
   let current = text;
   const providers: CompletionItemProvider[] = [];
   Object.assign(languages, {
-    registerCompletionItemProvider: (_: unknown, provider: CompletionItemProvider) => providers.push(provider),
+    registerCompletionItemProvider: (_: unknown, provider: CompletionItemProvider) =>
+      providers.push(provider),
   });
   const load = () => {
     current += more;
@@ -34,11 +35,19 @@ async function offersStatefulSet(text: string, more = ''): Promise<boolean> {
   return JSON.stringify(items ?? []).includes('kind: StatefulSet');
 }
 
-for (const text of ['Stat', '# db\nStat', '# db\r\n\r\nk8s-', '# a\n---\n  # b\nStat', '--- # db\nStat', '# db\n'])
+for (const text of [
+  'Stat',
+  '# db\nStat',
+  '# db\r\n\r\nk8s-',
+  '# a\n---\n  # b\nStat',
+  '--- # db\nStat',
+  '# db\n',
+])
   test(`offers snippets after ${JSON.stringify(text)}`, async () => assert.ok(await offersStatefulSet(text)));
 
 for (const text of ['# Stat', '# db\nservices:\nStat'])
-  test(`offers no snippets after ${JSON.stringify(text)}`, async () => assert.ok(!(await offersStatefulSet(text))));
+  test(`offers no snippets after ${JSON.stringify(text)}`, async () =>
+    assert.ok(!(await offersStatefulSet(text))));
 
 test('offers snippets if the user keeps typing while the code is loading', async () => {
   assert.ok(await offersStatefulSet('S', 'tat'));

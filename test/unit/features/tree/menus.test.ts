@@ -233,7 +233,6 @@ const variants: Readonly<Record<Row['type'], Parameters<typeof combinations>[0]>
   namespace: {},
   fold: {},
   group: {},
-  warning: {},
   problem: {},
 };
 

@@ -127,7 +127,10 @@ test("a failed node's incident comes first, counts as a problem, and passes the 
   assert.ok(comesFirst(row));
   assert.deepEqual(onlyProblems([{ row }]), [{ row }]);
   assert.partialDeepStrictEqual(commandRow(row), { type: 'node', name: 'n0' });
-  assert.match(present(childRows(row.key, outage(1))[1] ?? assert.fail()).description, /^59\/60 ready · shop/);
+  assert.match(
+    present(childRows(row.key, outage(1))[1] ?? assert.fail()).description,
+    /^59\/60 ready · shop/,
+  );
 });
 
 test('a failed node comes first in the Nodes view, and loses this place and its incident when it recovers', () => {

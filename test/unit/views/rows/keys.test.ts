@@ -48,13 +48,7 @@ test('formats different keys differently', () => {
 });
 
 test('returns undefined for other keys', () => {
-  for (const no of [
-    '',
-    'set',
-    'set/a',
-    'set/a/b/c/d',
-    'what/a/b',
-  ]) {
+  for (const no of ['', 'set', 'set/a', 'set/a/b/c/d', 'what/a/b']) {
     assert.equal(parseKey(no), undefined, no);
   }
 });

@@ -267,7 +267,10 @@ describe('large sets', () => {
 test("a pod that has only events isn't expandable", () => {
   const web = statefulSet({ spec: { replicas: 1 } });
   const event = warning('w0', 'FailedScheduling', '0/1 nodes are available', 600);
-  const objects = { statefulsets: [web], pods: [pod('web-0', web, { uid: 'w0', node: '', phase: 'Pending', status: { containerStatuses: [] } })] };
+  const objects = {
+    statefulsets: [web],
+    pods: [pod('web-0', web, { uid: 'w0', node: '', phase: 'Pending', status: { containerStatuses: [] } })],
+  };
   const from = rowSources({ ...objects, statefulsetWarnings: [event] });
   const [ordinalRow] = walk('sets', from).filter((row) => row.type === 'ordinal');
   assert.equal(ordinalRow?.expandable, false);

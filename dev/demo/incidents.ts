@@ -29,6 +29,7 @@ atEnd(async () => await metrics[Symbol.asyncDispose]());
 const window = await openWindow({ name: 'incidents', env: { KUBECONFIG: kubeconfig } });
 atEnd(window.close);
 await window.openView('Kube Sets');
+await window.fold('Nodes');
 await window.row('kafka').click();
 await window.webview.getByRole('columnheader', { name: 'CPU' }).waitFor({ timeout: 180_000 });
 for (const theme of ['Dark Modern', 'Light Modern', 'Dark High Contrast'] as const) {

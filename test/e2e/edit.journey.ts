@@ -102,6 +102,7 @@ journey(
     });
     await window.page.keyboard.press('Control+s');
     assert.match((await window.dialog('Cancel')).detail, /busybox:mine/);
+    await autoSaved();
 
     // The text survives a canceled plan and a move to another group.
     await save();

@@ -69,6 +69,7 @@ async function walk({ window, cluster }: Journey): Promise<void> {
     restrictedSet('db', { command: ['sh', '-ec', SERVER], readinessProbe }, {}, { replicas: 2 }),
   );
   await window.openView('Kube Sets');
+  await window.fold('Nodes');
   await window.until('db', '2/2 ready', 180_000);
   await cluster.patch('statefulset', 'db', namespace, { spec: { replicas: 1 } });
   await window.until('db', '1/1 ready');

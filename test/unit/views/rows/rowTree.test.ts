@@ -260,7 +260,7 @@ describe('large sets', () => {
 
   test('groups pods only if a set has more than 200', () => {
     const set = statefulSet({ name: 'wide', spec: { replicas: 200 } });
-    assert.equal(childRows(key(set), rowSources({ statefulsets: [set] })).length, 190);
+    assert.equal(childRows(key(set), rowSources({ statefulsets: [set] })).length, 200);
   });
 });
 

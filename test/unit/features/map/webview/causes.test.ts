@@ -4,6 +4,9 @@ import type { Colors } from '../../../../../src/features/map/webview/symbols.ts'
 import { Tiles } from '../../../../../src/features/map/webview/tiles.ts';
 import type { Tile } from '../../../../../src/features/map/map.ts';
 
+// Node.js has no canvas.
+Object.assign(globalThis, { Path2D: Object });
+
 const message = 'The disk of the container runtime is full or read-only';
 const reason = { type: 'event', reason: 'KubeletNotReady', message } as const;
 

@@ -118,8 +118,7 @@ async function reset({ window, cluster }: Journey, options: JourneyOptions): Pro
   await window.command('notifications.clearAll');
   await window.bridge.run(({ env }) => env.clipboard.writeText(''));
   await window.openView('Kube Sets');
-  await window.unfold('Nodes');
-  await window.fold('Port Forwards');
+  for (const view of ['Nodes', 'Port Forwards']) await window.fold(view);
   await window.openView('Explorer');
   const defaults: Readonly<Record<string, unknown>> = plain;
   await configure(

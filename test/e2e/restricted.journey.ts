@@ -42,6 +42,8 @@ journey(
   async ({ window, cluster }) => {
     await cluster.create(namespace, statefulSet('web', 1, { ports: [8080] }));
     await window.openView('Kube Sets');
+    // In a new window, the Nodes view is open.
+    await window.view('Nodes').locator('.pane-header[aria-expanded=true]').waitFor();
     await untilPasses(async () =>
       assert.match(await window.welcome(), /Restricted Mode.*Manage Workspace Trust/s),
     );

@@ -27,6 +27,7 @@ journey(
     await window.until('cache-0', 'Ready');
 
     // The same pod is one click away in the Nodes view.
+    await window.unfold('Nodes');
     const pod = await cluster.get<{ spec: { nodeName: string } }>('pod', 'cache-0', namespace);
     const node = pod?.spec.nodeName ?? '';
     await window.until(node, /^\d pods?\b/, 60_000, 'Nodes');

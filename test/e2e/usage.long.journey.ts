@@ -20,6 +20,7 @@ journey(
     await window.until('db', /2\/2 ready/);
     await window.expand('db');
     await window.expand('agent');
+    await window.unfold('Nodes');
     const tooltips = async (): Promise<string> => {
       const sets = [await window.hover('db'), await window.hover('db-0'), await window.hover('agent')];
       return [...sets, await window.hover('worker-1', 'Nodes')].join('\n');

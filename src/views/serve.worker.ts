@@ -8,7 +8,7 @@ import { nodeRows } from './rows/nodeRows.ts';
 import { setRow } from './rows/setRows.ts';
 import type { ViewServices } from './services.ts';
 
-/** Serves the visibility of views, and the rows that commands offer. `sendState` sends the state of the connection again. */
+/** Serves the visibility of views, and the rows for pickers. `sendState` resends the connection's state. */
 export function serveViews({ router, sessions, rows }: ViewServices, sendState: () => void): void {
   const visible = new Set<string>();
   router.on(viewRequests.show, async ({ view, visible: shown }) => {

@@ -48,7 +48,7 @@ export async function listedSets(session: Session, signal?: AbortSignal): Promis
   return sets.flatMap(({ uid }) => session.store.set(uid) ?? []);
 }
 
-/** Returns what the rows of these sets show, after reading the findings about their pods. The session must have listed its resources. */
+/** Investigates the sets, and returns what their rows show. The session must have listed its resources. */
 export async function workloadStatuses(
   session: Session,
   volumes: VolumeUsage,
@@ -60,16 +60,13 @@ export async function workloadStatuses(
   const sources = (): RowSources => ({
     view: store,
     now: client.clock.date(),
-    unlisted: (what, namespace) => session.unlisted(what as 'pods', namespace),
+    unlisted: (what, namespace) => session.unlisted(what, namespace),
   });
   const rows = (): readonly SetRow[] => sets.map((set) => setRow(store.set(set.meta.uid) ?? set, sources()));
   for (const namespace of session.namespaces ?? [undefined])
     await new Investigator(session, log).evictions(namespace);
-  if (
-    rows()
-      .flatMap(suspectsOf)
-      .some(({ member }) => member !== undefined)
-  )
+  const suspects = rows().flatMap(suspectsOf);
+  if (suspects.some(({ member }) => member !== undefined))
     await delay(client.clock, MISSING_DELAY_MS, signal);
   await volumes.read(rows());
   // This comes last, because a pod can restart at any time.
@@ -77,7 +74,7 @@ export async function workloadStatuses(
   return rows().map((row) => statusOf(volumes.addTo(row), sources()));
 }
 
-/** Investigates the suspects of the rows, and then the pods that have changed in the meantime, for example by a restart. */
+/** Investigates the rows, and then the pods that have changed in the meantime, such as by a restart. */
 async function investigate(
   session: Session,
   log: Log,
@@ -90,11 +87,8 @@ async function investigate(
     const suspects = rows().flatMap(suspectsOf).values();
     const read = async (): Promise<void> => {
       for (const suspect of suspects) {
-        const version = [
-          suspect.uid,
-          suspect.member,
-          session.store.pod(suspect.uid)?.meta.resourceVersion,
-        ].join();
+        const pod = session.store.pod(suspect.uid);
+        const version = [suspect.uid, suspect.member, pod?.meta.resourceVersion].join();
         // A pod that has only just gone missing isn't overdue.
         const isNewVacancy = round > 0 && suspect.member !== undefined;
         if (signal?.aborted || done.has(version) || isNewVacancy) continue;
@@ -108,11 +102,8 @@ async function investigate(
 }
 
 function statusOf(row: SetRow, sources: RowSources): WorkloadStatus {
-  const {
-    set: { kind, namespace, name },
-    ready,
-    manager,
-  } = row;
+  const { ready, manager } = row;
+  const { kind, namespace, name } = row.set;
   const [cause, ...otherCauses] = explainSet(row, sources).map(statusCause);
   return {
     kind,

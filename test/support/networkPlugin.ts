@@ -29,18 +29,13 @@ export function pluginSpec(container: object = {}, path = '/etc/cni/net.d'): obj
   };
 }
 
-/** Waits until the descriptions of rows match, after the count that precedes a cause. The key of `wanted` is a row's type and label, such as `node worker-1`. */
+/** Waits until the descriptions of rows match. The key of `wanted` is a row's type and label, such as `node worker-1`. */
 export async function rowsMatch(worker: TestWorker, wanted: Readonly<Record<string, RegExp>>): Promise<void> {
   await worker.client.show('sets', true);
   let seen = new Map<string, string>();
   const matches = async (): Promise<boolean> => {
     const rows = [...(await worker.all('sets')), ...(await worker.children('nodes'))];
-    seen = new Map(
-      rows.map((row) => [
-        `${row.type} ${present(row).label}`,
-        present(row).description.replace(/^\d+\/\d+ · /, ''),
-      ]),
-    );
+    seen = new Map(rows.map((row) => [`${row.type} ${present(row).label}`, present(row).description]));
     return Object.entries(wanted).every(([name, pattern]) => pattern.test(seen.get(name) ?? ''));
   };
   await eventually('the rows', matches, 60_000).catch(() =>

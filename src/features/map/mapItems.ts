@@ -1,3 +1,4 @@
+import { memo } from '../../base/memo.ts';
 import { networkReason } from '../../state/causes/networkReasons.ts';
 import { isProblem } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
@@ -10,7 +11,7 @@ import { nodeMembersOf, expectStateChange, podSources } from '../../views/rows/s
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { Tile } from './map.ts';
 
-/** Labels that are useful for grouping nodes: zones first, then the node pools of cloud providers and Karpenter. */
+/** Labels for grouping nodes: zones first, then the node pools of cloud providers and Karpenter. */
 export const COMMON_LABELS = [
   ZONE,
   'cloud.google.com/gke-nodepool',
@@ -24,15 +25,11 @@ export const COMMON_LABELS = [
 /** Labels with more values than this aren't offered for grouping. */
 const MAX_GROUPS = 200;
 
-/** Returns the label keys that nodes can be grouped by, common ones first. Skips labels that identify a single node. */
+/** Returns the label keys for grouping, common ones first. Skips labels that identify a single node. */
 export function groupLabels(nodes: readonly Node[]): readonly string[] {
   const values = new Map<string, Set<string>>();
   for (const { meta } of nodes) {
-    for (const [key, value] of Object.entries(meta.labels)) {
-      const known = values.get(key);
-      if (known) known.add(value);
-      else values.set(key, new Set([value]));
-    }
+    for (const [key, value] of Object.entries(meta.labels)) memo(values, key, () => new Set()).add(value);
   }
   const common = COMMON_LABELS.filter((key) => values.has(key));
   const others = [...values]

@@ -14,6 +14,7 @@ import { isMember, isSetRow, type Row } from '../../views/rows/rows.ts';
 import { pageHtml } from './html.ts';
 import { pageMarkdown } from './markdown.ts';
 import type { Button, PageChoices, Page, PageMessage, PageQuery, PageRequest, PageUpdate } from './page.ts';
+import { topProblems } from './page.ts';
 import { pageLocationOf, type PageLocation } from './pageLocation.ts';
 import { pageChanged, pagesShown } from './protocol.ts';
 
@@ -24,7 +25,7 @@ interface Deps {
   readonly extension: Pick<vscode.Extension<unknown>, 'extensionUri'>;
 }
 
-/** The commands that have a button if their row offers them, with their icons. A remedy always has a button. */
+/** The icons of the commands that get a button if their row offers them. A remedy always gets one. */
 const MEMBER_BUTTONS = { showLogs: 'output', openShell: 'terminal', portForward: 'arrow-swap' };
 const HEADER_BUTTONS = {
   showLogs: 'output',
@@ -33,7 +34,6 @@ const HEADER_BUTTONS = {
   restartSet: 'sync',
   uncordon: 'unlock',
   previewDrain: 'sign-out',
-  showYaml: 'code',
 };
 
 /** An editor with a webview. VS Code unloads the webview while the editor is hidden. */
@@ -97,14 +97,14 @@ export class Pages implements Disposable {
     else this.#reset(editor);
   }
 
-  /** Returns the row on which a command from the page's menu runs. @throws UserError unless the row offers it */
+  /** Returns the row for a command from the page's menu. @throws UserError unless the row offers it */
   clickedRow(command: string, member: unknown): Row {
     const row = typeof member === 'string' ? this.#rowOffering(command, member) : undefined;
     if (!row) throw pageChangedError();
     return row;
   }
 
-  /** Returns the focused member if it offers a command, and otherwise the page's subject. @throws UserError if neither does */
+  /** Returns the focused member, or else the subject. @throws UserError if neither offers the command */
   focusedRow(command: string): Row {
     const focused = this.#editors.get('page')?.focused ?? '';
     const row = this.#rowOffering(command, focused) ?? this.#rowOffering(command, '');
@@ -157,12 +157,10 @@ export class Pages implements Disposable {
 
   /** Clears the webview, and asks for its whole content. */
   #reset(editor: Editor): void {
-    Object.assign(editor, {
-      query: { ...editor.query, id: ++this.#lastId },
-      page: undefined,
-      rows: new Map(),
-      focused: '',
-    });
+    editor.query = { ...editor.query, id: ++this.#lastId };
+    editor.page = undefined;
+    editor.rows = new Map();
+    editor.focused = '';
     this.#post(editor);
     this.#publish();
   }
@@ -207,13 +205,10 @@ export class Pages implements Disposable {
     const remedies = offered.flatMap(
       (name) => /^remedy:(\w+)$/.exec(name)?.[1] ?? (isNextStep(name, row) ? name : []),
     );
-    const others = Object.entries(buttonsOf(row));
-    return [
-      ...remedies.map((name) => button(name, '', true)),
-      ...others.flatMap(([name, icon]) =>
-        offered.includes(name) && !remedies.includes(name) ? button(name, icon, false) : [],
-      ),
-    ];
+    const others = Object.entries(buttonsOf(row))
+      .filter(([name]) => offered.includes(name) && !remedies.includes(name))
+      .map(([name, icon]) => button(name, icon, false));
+    return [...remedies.map((name) => button(name, '', true)), ...others];
   }
 
   async #answer(editor: Editor, request: PageRequest): Promise<void> {
@@ -237,7 +232,7 @@ export class Pages implements Disposable {
         if (!editor.page?.configMaps?.includes(request.name)) throw pageChangedError();
         return this.#run(editor.rows.get(''), 'editWorkload', request.name);
       case 'copyKubectl':
-        return copyKubectl(editor.page?.problem, request.kubectl);
+        return copyKubectl(editor.page, request.kubectl);
       case 'showNode': {
         const target = editor.query.subject ?? (await this.#deps.worker.request(stateRequests.where));
         return this.show(
@@ -269,7 +264,7 @@ function buttonsOf(row: Row): Readonly<Record<string, string>> {
   return row.pod?.isInRepair ? { showLogs: 'output', repairPod: 'terminal' } : MEMBER_BUTTONS;
 }
 
-/** Returns whether a command is the next step for a state that the page explains, although the tree doesn't count it as a problem. */
+/** Returns whether the page offers a command as the next step, although it is no remedy in the tree. */
 function isNextStep(command: string, row: Row): boolean {
   if (row.type === 'node') return command === 'uncordon' && row.ready && !row.reason;
   // Instead of growing a full volume, users can free some space.
@@ -283,9 +278,8 @@ function pageChangedError(): UserError {
 }
 
 /** Copies a command only if the page offers it. */
-async function copyKubectl(problem: Page['problem'], kubectl: string): Promise<void> {
-  const offered = [problem, ...(problem?.others ?? [])].flatMap((one) => one?.culprit?.kubectl ?? []);
-  if (!offered.includes(kubectl)) return;
+async function copyKubectl(page: Page | undefined, kubectl: string): Promise<void> {
+  if (!topProblems(page).some(({ culprit }) => culprit && culprit.kubectl === kubectl)) return;
   await vscode.env.clipboard.writeText(kubectl);
   showStatus(vscode.l10n.t('Copied the kubectl command.'));
 }

@@ -69,7 +69,7 @@ export class Views extends DisposableStore {
     this.add({ dispose: () => clearTimeout(this.#connecting) });
   }
 
-  /** Shows a message above the views until the next refresh. A temporary message disappears after a minute at the latest. */
+  /** Shows a message above the views until the next refresh, and a temporary one for at most a minute. */
   notify(text: string | undefined, isTemporary: boolean): void {
     clearTimeout(this.#noticeTimer);
     this.#notice = text;
@@ -163,7 +163,7 @@ export class Views extends DisposableStore {
     return true;
   }
 
-  /** Expands sets when they appear, except in namespaces that the user has collapsed. Stops waiting after a few seconds. */
+  /** Expands the sets that appear within a few seconds, except in collapsed namespaces. */
   async openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> {
     const { tree, view } = this.#trees.sets;
     if (this.#onlyProblems) this.showOnlyProblems(false);
@@ -214,7 +214,7 @@ export class Views extends DisposableStore {
 
   #setConnection(state: ConnectionState): void {
     clearTimeout(this.#connecting);
-    // Most connections succeed quickly. An immediate message would only flicker and delay the first rows (see `setMessage`).
+    // Most connections succeed quickly. A message would flicker and delay the rows (see `setMessage`).
     const isBrief = state.watch.type === 'connecting' && state.watch.plugin === undefined && !state.signIn;
     if (isBrief) this.#connecting = setTimeout(() => this.#showConnection(state), CONNECTING_DELAY_MS);
     else this.#showConnection(state);
@@ -237,31 +237,20 @@ export class Views extends DisposableStore {
     const state = this.#connection;
     setMessage(this.#trees.forwards.view, this.#notice);
     if (!state && this.#notice === undefined) return;
-    let problem: ViewProblem = 'none';
-    for (const name of ['sets', 'nodes'] as const) {
-      const { tree, view } = this.#trees[name];
-      const text: ConnectionText = state
-        ? connectionText(state, tree.hasRows, systemClock.now())
-        : { description: '', message: this.#notice, problem: 'none' };
-      const isFiltered = name === 'sets' && this.#onlyProblems;
-      view.description = text.description;
-      tree.setActions(actionsFor(text.remedies));
-      const notice = tree.hasRows ? this.#notice : undefined;
-      setMessage(view, text.message ?? notice ?? (isFiltered ? filterMessage(tree) : undefined));
-      if (name === 'sets') problem = text.problem;
-    }
-    this.#updateProblems();
+    const { sets, nodes } = this.#trees;
+    const describe = ({ hasRows }: RowTree): ConnectionText => {
+      if (!state) return { description: '', message: this.#notice, problem: 'none' };
+      const text = connectionText(state, hasRows, systemClock.now());
+      return { ...text, message: text.message ?? (hasRows ? this.#notice : undefined) };
+    };
+    const { description, message, problem, remedies } = describe(sets.tree);
+    sets.view.description = nodes.view.description = description;
+    sets.tree.setActions(actionsFor(remedies));
+    setMessage(sets.view, message ?? (this.#onlyProblems ? filterMessage(sets.tree) : undefined));
+    // If both views are empty, one explanation is enough.
+    setMessage(nodes.view, nodes.tree.hasRows ? describe(nodes.tree).message : undefined);
+    sets.view.badge = state?.watch.type === 'live' && !state.error ? badge(sets.tree) : undefined;
     this.#setProblem(problem);
-  }
-
-  #updateProblems(): void {
-    const { tree, view } = this.#trees.sets;
-    const isLive = this.#connection?.watch.type === 'live' && !this.#connection.error;
-    view.badge = isLive
-      ? badge(tree.count('notReady'), tree.count('errors'), tree.count('atRisk'))
-      : undefined;
-    const health = view.badge ? 'problems' : 'ok';
-    void vscode.commands.executeCommand('setContext', 'kubesets.health', isLive ? health : undefined);
   }
 
   #setProblem(problem: ViewProblem): void {
@@ -280,7 +269,8 @@ function filterMessage(tree: RowTree): string | undefined {
   return problems === 0 ? vscode.l10n.t('All workloads are ready.') : vscode.l10n.t('Showing only problems.');
 }
 
-function badge(notReady: number, errors: number, atRisk: number): vscode.ViewBadge | undefined {
+function badge(tree: RowTree): vscode.ViewBadge | undefined {
+  const [notReady, errors, atRisk] = [tree.count('notReady'), tree.count('errors'), tree.count('atRisk')];
   const unready =
     notReady === 1
       ? vscode.l10n.t("1 workload isn't ready")
@@ -290,10 +280,6 @@ function badge(notReady: number, errors: number, atRisk: number): vscode.ViewBad
       ? vscode.l10n.t('1 workload has data at risk')
       : vscode.l10n.t('{0} workloads have data at risk', atRisk);
   const severe = errors === 1 ? vscode.l10n.t('1 with an error') : vscode.l10n.t('{0} with errors', errors);
-  const texts = [
-    ...(notReady > 0 ? [unready] : []),
-    ...(errors > 0 ? [severe] : []),
-    ...(atRisk > 0 ? [risk] : []),
-  ];
+  const texts = [notReady > 0 && unready, errors > 0 && severe, atRisk > 0 && risk].filter(Boolean);
   return texts.length > 0 ? { value: notReady + atRisk, tooltip: texts.join(' · ') } : undefined;
 }

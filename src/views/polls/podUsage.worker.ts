@@ -2,7 +2,7 @@ import { hasCode } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
 import type { Usage, Amount, NearLimit } from '../../state/objects/usage.ts';
-import type { Row } from '../rows/rows.ts';
+import { isMember, isSetRow, type Row } from '../rows/rows.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { intern } from '../../state/objects/intern.ts';
@@ -16,7 +16,7 @@ import type { PollContext, RowPoll, Screen } from './rowPoll.worker.ts';
 const INTERVAL = 20_000;
 /** How long to wait (ms) before trying again if the cluster serves no metrics. */
 const RETRY_DELAY_MS = 60_000;
-/** The minimum pause between requests, as a multiple of the last request's duration. Matters only in large clusters. */
+/** The minimum pause, as a multiple of the last request's duration. Matters only in large clusters. */
 const MIN_PAUSE_FACTOR = 20;
 /** The longest pause (ms). Reading also takes long if the computer sleeps or the connection is lost. */
 const MAX_PAUSE = 300_000;
@@ -63,24 +63,14 @@ export class PodUsage implements RowPoll {
 
   #usageOf(row: Row): Usage | undefined {
     const { store, namespaces } = this.#context.session;
-    switch (row.type) {
-      case 'statefulset':
-      case 'daemonset':
-        return usageOf(this.#metrics, store.podsOf(row.set.uid));
-      case 'ordinal':
-      case 'nodeMember':
-      case 'nodePod': {
-        const pod = row.pod && store.pod(row.pod.ref.uid);
-        return pod && usageOf(this.#metrics, [pod]);
-      }
-      case 'node': {
-        // A node's total usage is known only if all namespaces are shown.
-        const node = namespaces ? undefined : store.node(row.name);
-        return node && daemonSetUsage(this.#metrics, node, store.podsOn(row.name));
-      }
-      default:
-        return undefined;
+    if (isSetRow(row)) return usageOf(this.#metrics, store.podsOf(row.set.uid));
+    if (isMember(row)) {
+      const pod = row.pod && store.pod(row.pod.ref.uid);
+      return pod && usageOf(this.#metrics, [pod]);
     }
+    // A node's total usage is known only if all namespaces are shown.
+    const node = row.type === 'node' && !namespaces ? store.node(row.name) : undefined;
+    return node && daemonSetUsage(this.#metrics, node, store.podsOn(node.meta.name));
   }
 
   #replace(metrics: Metrics): void {
@@ -168,7 +158,7 @@ export async function readMetrics(
   return metrics;
 }
 
-/** The separator between two list items. It can't occur inside a JSON string, because the quotes would be escaped. */
+/** The separator of list items. It can't occur in a JSON string, where the quotes would be escaped. */
 const BETWEEN = '},{"metadata":{';
 
 /** Parses a list as it arrives. The metrics API has no pages, and parsing 100 MB for 150,000 pods at once delays all rows by a second. */
@@ -197,15 +187,13 @@ export function usageOf(metrics: Metrics, pods: readonly Pod[]): Usage | undefin
 }
 
 export function containerUsage(metrics: Metrics, pod: Pod): ReadonlyMap<string, Usage> {
-  return new Map(containersOf(metrics, pod).map((one) => [one.name, total([one])]));
+  return new Map(containersOf(metrics, pod).map((container) => [container.name, total([container])]));
 }
 
-/** Returns the total usage and requests of all DaemonSets on a node. The limit is the node's allocatable amount. */
+/** Adds up the usage and requests of a node's DaemonSets. The limit is the node's allocatable amount. */
 export function daemonSetUsage(metrics: Metrics, node: Node, pods: readonly Pod[]): Usage | undefined {
-  const usage = usageOf(
-    metrics,
-    pods.filter(({ meta }) => meta.owner?.kind === 'DaemonSet'),
-  );
+  const daemonPods = pods.filter(({ meta }) => meta.owner?.kind === 'DaemonSet');
+  const usage = usageOf(metrics, daemonPods);
   const [cpu, memory] = RESOURCES.map((resource) => amountOf(node.allocatable?.[resource], resource));
   if (!usage || !cpu || !memory) return undefined;
   return {
@@ -264,7 +252,7 @@ function sum(amounts: readonly Amount[]): Amount {
   };
 }
 
-/** Returns the container with the highest usage relative to its limit. In a tie, the first member by name wins. */
+/** Returns the container that is closest to its limit. In a tie, the first member by name wins. */
 function nearest(measured: readonly Measured[]): NearLimit | undefined {
   let near: NearLimit | undefined;
   let highest = NEAR;

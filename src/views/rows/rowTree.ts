@@ -1,22 +1,23 @@
+import { compareNames } from '../../domain/names.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
 import { setResources } from '../../state/objects/refs.ts';
-import type { StoreView } from '../../state/store/storeView.ts';
-import {
-  childRowsOfPod,
-  polledRow,
-  problemRow,
-  retainedGroup,
-  retainedInNamespace,
-  retainedRows,
-} from './childRows.ts';
-import { formatKey, parseKey, type RowKey } from './keys.ts';
+import { childRowsOfPod, polledRow, problemRow, retainedGroup, retainedRows } from './childRows.ts';
+import { parseKey, type RowKey } from './keys.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import { nodePodRows, nodeRows } from './nodeRows.ts';
-import { everyMemberRow, leftoverRows, memberParent, memberRows } from './memberRows.ts';
+import { everyMemberRow, leftoverRows, findMember, memberRows } from './memberRows.ts';
 import { affectedRows, incidentRows } from './incidentRows.ts';
 import { rowSeverity } from './rowCause.ts';
 import type { NamespaceRow, Row, SetRow } from './rows.ts';
-import { namespaceRows, setRow, setRows, unreadySets, ordinalMembersOf, nodeMembersOf } from './setRows.ts';
+import {
+  namespaceRows,
+  setRow,
+  setRows,
+  unreadySets,
+  retainedClaims,
+  ordinalMembersOf,
+  unused,
+} from './setRows.ts';
 import type { RowSources } from './rowSources.ts';
 
 export type TreeName = 'sets' | 'nodes';
@@ -28,7 +29,7 @@ export function rootRows(
   namespaces: readonly string[] | undefined,
 ): readonly Row[] {
   if (tree === 'nodes') return withPolledRow(nodeRows(sources), sources);
-  const problems = [...setResources, 'pods'].flatMap((what) => problemRow(sources, '', what));
+  const problems = [...setResources, 'pods' as const].flatMap((what) => problemRow(sources, '', what));
   const unready = unreadySets(sources.view, namespaces);
   const sets = setsToRead(unready, sources);
   const rows = sets.map((set) => setRow(set, sources));
@@ -49,7 +50,7 @@ function withPolledRow(rows: readonly Row[], sources: RowSources): readonly Row[
   return rows.length === 0 ? rows : [...polledRow(sources), ...rows];
 }
 
-/** Omits sets whose pods are still loading. The badge needs a DaemonSet's many pods only if none of them may be ready. */
+/** Omits sets whose pods are loading. The badge needs a DaemonSet's many pods only if all may be down. */
 function setsToRead(unready: readonly SetObject[], sources: RowSources): readonly SetObject[] {
   const listed = unready.filter(({ meta }) => sources.unlisted?.('pods', meta.namespace) !== 'loading');
   if (!sources.isBadgeOnly) return listed;
@@ -74,8 +75,11 @@ export function childRows(key: string, sources: RowSources, namespaces?: readonl
       return affectedRows(key, setsToRead(unreadySets(sources.view, namespaces), sources), sources);
     case 'namespace':
       return [...setRows(sources, parsed.name), ...retainedGroup(parsed.name, sources)];
-    case 'retained':
-      return retainedInNamespace(key, parsed.name, sources);
+    case 'retained': {
+      const claims = retainedClaims(sources, [parsed.name]);
+      const sorted = claims.toSorted((a, b) => compareNames(a.meta.name, b.meta.name));
+      return retainedRows(key, sorted, sources);
+    }
     case 'set':
     case 'fold':
     case 'group':
@@ -84,11 +88,7 @@ export function childRows(key: string, sources: RowSources, namespaces?: readonl
       return rowsOfSet(key, parsed, sources);
     case 'node':
       return nodePodRows(parsed.name, sources);
-    case 'nodePod':
-    case 'claim':
-    case 'container':
-    case 'warning':
-    case 'problem':
+    default:
       return [];
   }
 }
@@ -105,75 +105,15 @@ function rowsOfSet(key: string, parsed: SetKey, sources: RowSources): readonly R
       return everyMemberRow(set, sources, ({ state }) => state === parsed.of);
     case 'group':
       if (set.kind !== 'StatefulSet') return [];
-      return parsed.group === 'leftoverPods' ? leftoverRows(set, sources) : retainedRows(key, set, sources);
-    case 'ordinal': {
-      if (set.kind !== 'StatefulSet') return [];
-      const { ordinals, leftovers } = ordinalMembersOf(set, sources);
-      const member = [...ordinals, ...leftovers].find(({ ordinal }) => ordinal === parsed.ordinal);
-      return member ? childRowsOfPod(key, { set, ordinal: member.ordinal }, member.pod, sources) : [];
-    }
-    case 'nodeMember': {
-      if (set.kind !== 'DaemonSet') return [];
-      const member = nodeMembersOf(set, sources).members.find(({ node }) => node === parsed.node);
-      return member ? childRowsOfPod(key, undefined, member.pod, sources) : [];
-    }
-  }
-}
-
-/** Returns the key of the parent row ('' is the root), or undefined if the row no longer exists. */
-export function parentKey(key: string, sources: RowSources): string | undefined {
-  const parsed = parseKey(key);
-  if (!parsed) return undefined;
-  const { view } = sources;
-  switch (parsed.type) {
-    case 'incident':
-    case 'namespace':
-    case 'node':
-      return '';
-    case 'retained':
-      return formatKey({ type: 'namespace', context: parsed.context, name: parsed.name });
-    case 'set':
+      if (parsed.group === 'leftoverPods') return leftoverRows(set, sources);
+      return retainedRows(key, unused(ordinalMembersOf(set, sources).retained, sources), sources);
     case 'ordinal':
     case 'nodeMember': {
-      const set = view.set(parsed.uid);
-      return set && setOrMemberParent(parsed, set, sources);
+      const member = findMember(parsed, sources);
+      if (!member) return [];
+      const ordinal =
+        set.kind === 'StatefulSet' && 'ordinal' in member ? { set, ordinal: member.ordinal } : undefined;
+      return childRowsOfPod(key, ordinal, member.pod, sources);
     }
-    case 'fold':
-    case 'group':
-      return formatKey({ type: 'set', context: parsed.context, uid: parsed.uid });
-    case 'nodePod':
-      return nodeKeyOf(view, parsed.uid);
-    case 'claim':
-    case 'container':
-    case 'warning':
-    case 'problem':
-      return parsed.parent;
   }
-}
-
-function nodeKeyOf(view: StoreView, podUid: string): string | undefined {
-  const node = view.pod(podUid)?.targetNode;
-  return node === undefined ? undefined : formatKey({ type: 'node', context: view.context, name: node });
-}
-
-function setOrMemberParent(
-  key: Extract<RowKey, { type: 'set' | 'ordinal' | 'nodeMember' }>,
-  set: SetObject,
-  sources: RowSources,
-): string | undefined {
-  if (key.type === 'set')
-    return formatKey({ type: 'namespace', context: key.context, name: set.meta.namespace });
-  return memberParent(set, key.type === 'ordinal' ? key.ordinal : key.node, sources);
-}
-
-export function rowOf(
-  tree: TreeName,
-  key: string,
-  sources: RowSources,
-  namespaces: readonly string[] | undefined,
-): Row | undefined {
-  const parent = parentKey(key, sources);
-  if (parent === undefined) return undefined;
-  const siblings = parent === '' ? rootRows(tree, sources, namespaces) : childRows(parent, sources);
-  return siblings.find((row) => row.key === key);
 }

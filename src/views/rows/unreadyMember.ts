@@ -35,18 +35,15 @@ export function unready<P extends MemberStatus>(
   const { state, reasons, pod } = first;
   const reason = reasons.find(({ type }) => type !== 'startingUp') ?? reasons[0];
   const unexplained = rest.filter(
-    (one) => one.state !== 'terminating' && !isNodeFailure(one) && needsFindings(one),
+    (member) => member.state !== 'terminating' && !isNodeFailure(member) && needsFindings(member),
   );
-  const others = unexplained.flatMap((one) => one.pod?.meta.uid ?? []);
+  const others = unexplained.flatMap((member) => member.pod?.meta.uid ?? []);
   // Until a pod is investigated, the same problem looks like another one.
+  const uninvestigated = unexplained.filter((member) => member.pod && !view.findingsOf(member.pod.meta.uid));
   const problems = rest
-    .filter(
-      (one) =>
-        isProblem(one) && !(one.pod && unexplained.includes(one) && !view.findingsOf(one.pod.meta.uid)),
-    )
-    .flatMap((one) =>
-      one.reasons[0] ? { member: nameOf(one), reason: one.reasons[0], podUid: one.pod?.meta.uid } : [],
-    );
+    .filter((member) => isProblem(member) && !uninvestigated.includes(member))
+    .map((member) => ({ member: nameOf(member), reason: member.reasons[0], podUid: member.pod?.meta.uid }))
+    .filter((problem): problem is typeof problem & MemberProblem => problem.reason !== undefined);
   const otherProblems = withNewCauses(problems, reason);
   return {
     unready: {
@@ -67,7 +64,7 @@ export function urgencyOf(member: StateFacts): number {
   return isNodeFailure(member) ? 0 : 1;
 }
 
-/** Returns the first member and a few more. Prefers those whose status differs, so that a frequent problem doesn't hide a rare one. */
+/** Returns the first member and a few more. Prefers different symptoms, so that rare ones aren't hidden. */
 function sample<P extends MemberStatus>(members: readonly P[]): readonly P[] {
   const different = [...Map.groupBy(members, symptomKey).values()].flatMap((group) => group.slice(0, 1));
   return [...new Set([...different, ...members.slice(0, MAX_OTHERS + 1)])].slice(0, MAX_OTHERS + 1);
@@ -93,7 +90,7 @@ function withNewCauses(
   return [...byCause.values()].flatMap((group) => group.slice(0, 1));
 }
 
-/** Causes are the same if their codes are. Crashes must also have the same error, apart from numbers such as ordinals and addresses. */
+/** Identifies a cause by its code, and a crash by its error without numbers, such as ordinals. */
 function causeKey(reason: Reason): string {
   const { code, values } = causeOf(reason);
   return code === 'crash' ? (values['line'] ?? '').replace(/\d+/g, '') : code;

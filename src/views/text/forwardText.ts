@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { assertNever } from '../../base/errors.ts';
 import { shortName } from '../../state/objects/refs.ts';
 import type { ForwardRow, ForwardSetRow, ForwardState, NamesRow } from '../rows/rows.ts';
 import { join, warningIcon, type RowText } from './rowText.ts';
@@ -67,14 +66,14 @@ export function forwardSetText(row: ForwardSetRow): RowText {
   };
 }
 
-/** For example `27018 → shop/mongodb-0:27017`. The local port comes first, because a narrow sidebar cuts off the end. */
+/** For example `27018 → shop/mongodb-0:27017`. The port comes first, because the sidebar is narrow. */
 function labelOf(row: ForwardRow | ForwardSetRow, ports: string): string {
   const { differsBy = [], namespace, member, remotePort } = row;
   const target = differsBy.includes('namespace') ? `${namespace}/${member}` : member;
   return `${withContext(row, ports)} → ${target}:${remotePort}`;
 }
 
-/** Adds the context to the local ports if other rows have another one. After the target, it would be cut off. */
+/** Adds the context if other rows have another one. After the target, it would be cut off. */
 function withContext(row: ForwardRow | ForwardSetRow | NamesRow, ports: string): string {
   return row.differsBy?.includes('context') ? `${ports} (${shortName(row)})` : ports;
 }
@@ -139,8 +138,6 @@ function statusText(state: ForwardState, connections: number): string {
       return l10n.t('Waiting: {0}', state.why);
     case 'closed':
       return l10n.t('Closed: {0}', state.why);
-    default:
-      return assertNever(state);
   }
 }
 

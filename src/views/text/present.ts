@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { STOPPED_REASON } from '../../state/objects/repair.ts';
 import { visible } from '../../base/visible.ts';
-import { formatDuration } from '../../base/duration.ts';
 import {
   isSetRow,
   type ClaimRow,
@@ -10,7 +9,6 @@ import {
   type NamespaceRow,
   type NodeRow,
   type Row,
-  type WarningRow,
   type UnreadyMember,
   type SetRow,
 } from '../rows/rows.ts';
@@ -25,6 +23,7 @@ import { reasonText, stateText } from '../../state/causes/reasonText.ts';
 import {
   errorIcon,
   join,
+  nodePodsNote,
   nodePodsText,
   podsText,
   restartsText,
@@ -84,8 +83,6 @@ function textOf(row: Row): RowText {
       return claimText(row);
     case 'container':
       return containerRowText(row);
-    case 'warning':
-      return warningText(row);
     case 'node':
       return nodeText(row);
     case 'problem':
@@ -186,22 +183,6 @@ function containerRowText(row: ContainerRow): RowText {
   };
 }
 
-function warningText(row: WarningRow): RowText {
-  const times = join(ageText(row.age), row.count > 1 ? `×${row.count}` : '');
-  return {
-    noun: l10n.t('Warning'),
-    label: row.reason,
-    description: join(causeText({ type: 'event', reason: row.reason, message: row.message }), times),
-    ...warningIcon,
-    tooltip: [row.message, times].filter(Boolean),
-  };
-}
-
-function ageText(age: number | undefined): string {
-  if (age === undefined) return '';
-  return age === 0 ? l10n.t('just now') : l10n.t('{0} ago', formatDuration(age));
-}
-
 function nodeText(row: NodeRow): RowText {
   const description = join(
     row.reason && causeText(row.reason),
@@ -219,7 +200,7 @@ function nodeText(row: NodeRow): RowText {
       l10n.t('Node {0}', row.name),
       description,
       ...(row.reason ? [reasonText(row.reason)] : []),
-      l10n.t('Only pods of StatefulSets and DaemonSets are shown. The node may run others.'),
+      nodePodsNote(),
       ...shareLines(row.usage),
       ...row.taints.map((taint) => l10n.t('Taint {0}', taint)),
     ],
@@ -231,7 +212,7 @@ export function readyText(row: SetRow): string {
   return l10n.t('{0}/{1} ready', row.ready, podsOf(row));
 }
 
-/** For example `2/3 ready · starting mongodb-2`, or `2/3 · Image not found: web:2 · web-2`. */
+/** For example `2/3 ready · starting mongodb-2`, or `Image not found: web:2 · web-2 · 2/3 ready`. */
 function setText(row: SetRow): RowText {
   const { set, unready } = row;
   const problem = unready?.isProblem ? unready : undefined;
@@ -250,7 +231,7 @@ function setText(row: SetRow): RowText {
     tooltip: [
       `${set.kind} ${set.namespace}/${set.name}`,
       join(readyText(row), blocked, progress),
-      ...(problem ? [`${problem.member}: ${detailsOf(problem)}`] : []),
+      ...(problem ? [`${problem.member}: ${memberText(problem, reasonText)}`] : []),
       row.problem ? reasonText(row.problem) : '',
       remedyText(cause),
       ...others.map(({ member, reason }) => `${member}: ${causeText(reason)}`),
@@ -261,14 +242,14 @@ function setText(row: SetRow): RowText {
     ].filter(Boolean),
   };
   const text = withClaimWarning(withFullVolume(plain, row.fullVolume, cause), row.terminatingClaim);
-  // The sidebar is narrow, so only the count precedes a cause. An incident already names the cause, but not the namespace.
-  const count = cause || blocked ? `${row.ready}/${podsOf(row)}` : readyText(row);
-  const description = join(
-    count,
+  const details = join(
     row.incident && set.namespace,
-    problem && causeOf(problem),
+    problem && memberText(problem, causeText),
     text.description,
   );
+  // The sidebar is narrow, so a cause comes first, unless the incident above the row names it.
+  const startsWithCause = (cause || blocked) && !row.incident;
+  const description = startsWithCause ? join(details, readyText(row)) : join(readyText(row), details);
   return { ...text, description, ...severityIcon(row) };
 }
 
@@ -325,12 +306,8 @@ function startText(unready: UnreadyMember | undefined): string {
   return state === 'terminating' ? l10n.t('terminating {0}', member) : l10n.t('starting {0}', member);
 }
 
-function causeOf({ state, reason }: UnreadyMember): string {
-  return reason ? causeText(reason) : stateText(state);
-}
-
-function detailsOf({ state, reason }: UnreadyMember): string {
-  return reason ? reasonText(reason) : stateText(state);
+function memberText({ state, reason }: UnreadyMember, describe: typeof reasonText): string {
+  return reason ? describe(reason) : stateText(state);
 }
 
 function problemText({ what, error, isPolled }: Extract<Row, { type: 'problem' }>): RowText {

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../../base/visible.ts';
+import { nodePodsNote } from '../../../views/text/rowText.ts';
 import type { Tile } from '../map.ts';
 import { problemText, tileText } from '../mapText.ts';
 import { timeText } from '../../../base/duration.ts';
@@ -61,7 +62,8 @@ export class TileScene {
     for (const block of blocks) {
       // Draw the heading again, because the tiles may have changed.
       context.clearRect(block.x, block.y - HEADING, block.width, HEADING);
-      drawHeading(context, { ...block, tiles: this.#current(block.tiles) }, blocks.length === 1, colors);
+      const tiles = block.tiles.map((tile) => this.#tiles.get(tile.name) ?? tile);
+      drawHeading(context, { ...block, tiles }, blocks.length === 1, colors);
     }
     for (const target of this.targets) {
       if (only && !only.has(target.name)) continue;
@@ -87,15 +89,11 @@ export class TileScene {
     else if (tile.state !== 'ready') drawText(context, cause, left);
   }
 
-  #current(tiles: readonly Tile[]): readonly Tile[] {
-    return tiles.map((tile) => this.#tiles.get(tile.name) ?? tile);
-  }
-
   describe({ name }: Selectable): readonly string[] {
     const tile = this.#tiles.get(name);
     if (!tile) return [];
     const since = tile.since === undefined ? [] : [l10n.t('since {0}', timeText(tile.since))];
-    return [visible(name), tileText(tile), ...since];
+    return [visible(name), tileText(tile), ...since, ...(tile.pods === undefined ? [] : [nodePodsNote()])];
   }
 }
 

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { nodePodsNote } from '../../../views/text/rowText.ts';
 import { lineCauses } from '../lineCauses.ts';
 import {
   PAGE_SIZE,
@@ -77,6 +78,7 @@ export function Members({ page, buttons }: Props) {
     <section>
       <div class="bar">
         <h2 id="members">{isOfNodes ? l10n.t('Nodes') : l10n.t('Pods')}</h2>
+        {kind === 'Node' && <p class="soft">{nodePodsNote()}</p>}
         {(total > PAGE_SIZE || page.filter !== '') && <Search page={page} />}
       </div>
       {members.length === 0 ? (
@@ -169,6 +171,7 @@ interface MemberProps {
 
 function Member({ member, kind, columns, buttons, cause, details }: MemberProps) {
   const { id, name } = member;
+  const problem = details?.problem;
   const isSelected = details !== undefined;
   const body = useRef<HTMLTableSectionElement>(null);
   useLayoutEffect(() => {
@@ -202,7 +205,7 @@ function Member({ member, kind, columns, buttons, cause, details }: MemberProps)
           <MenuButton name={name} />
         </td>
       </tr>
-      {cause && !details?.problem && (
+      {cause && !problem && (
         <tr class="line cause" onClick={onClick} {...menu}>
           <td colSpan={span}>{cause}</td>
         </tr>
@@ -210,33 +213,19 @@ function Member({ member, kind, columns, buttons, cause, details }: MemberProps)
       {details && (
         <tr class="details">
           <td colSpan={span}>
-            <Details {...{ member, kind, buttons, details }} />
+            {problem && <ProblemBox problem={problem} buttons={buttons} member={id} color={member.color} />}
+            <Logs logs={details.logs} />
+            <Facts facts={details.facts} />
+            {kind === 'DaemonSet' && <NodeLink name={id} text={l10n.t('Show Node {0}', name)} />}
+            {kind === 'Node' && (
+              <button class="link" onClick={() => send({ type: 'showSet', member: id })}>
+                {l10n.t('Show Workload')}
+              </button>
+            )}
           </td>
         </tr>
       )}
     </tbody>
-  );
-}
-
-function Details({
-  member,
-  kind,
-  buttons,
-  details,
-}: Omit<MemberProps, 'columns' | 'cause'> & { details: MemberDetails }) {
-  const { id, problem, facts, logs } = details;
-  return (
-    <>
-      {problem && <ProblemBox problem={problem} buttons={buttons} member={id} color={member.color} />}
-      <Logs logs={logs} />
-      <Facts facts={facts} />
-      {kind === 'DaemonSet' && <NodeLink name={id} text={l10n.t('Show Node {0}', member.name)} />}
-      {kind === 'Node' && (
-        <button class="link" onClick={() => send({ type: 'showSet', member: id })}>
-          {l10n.t('Show Workload')}
-        </button>
-      )}
-    </>
   );
 }
 

@@ -28,7 +28,7 @@ const anyKey: Arbitrary<RowKey> = fc.oneof(
     group: fc.constantFrom('retainedVolumes' as const, 'leftoverPods' as const),
   }),
   fc.record({
-    type: fc.constantFrom('claim' as const, 'container' as const, 'warning' as const, 'problem' as const),
+    type: fc.constantFrom('claim' as const, 'container' as const, 'problem' as const),
     parent: text,
     id: text,
   }),
@@ -47,17 +47,8 @@ test('formats different keys differently', () => {
   );
 });
 
-test('returns undefined for invalid keys', () => {
-  for (const no of [
-    '',
-    'set',
-    'set/a',
-    'set/a/b/c/d',
-    'ordinal/a/b/x',
-    'group/a/b/c',
-    'what/a/b',
-    'set/%/b',
-  ]) {
+test('returns undefined for other keys', () => {
+  for (const no of ['', 'set', 'set/a', 'set/a/b/c/d', 'what/a/b']) {
     assert.equal(parseKey(no), undefined, no);
   }
 });

@@ -20,7 +20,7 @@ interface UrlFormat {
 const setting = ({ env, facts }: Server, key: keyof Server['facts']['login']): string | undefined =>
   firstValue(env, facts.login[key]);
 
-/** Returns the credentials of a system whose user has a default name, and exists only if there is a password. */
+/** Returns the credentials of a user who has a default name, and exists only with a password. */
 function withPassword(username: string, password: string | undefined): Credentials {
   return password === undefined ? {} : { username, password };
 }
@@ -72,7 +72,7 @@ const redis: UrlFormat = {
   write: (authority, { env }) => `${firstValue(env, redisTls) === 'yes' ? 'rediss' : 'redis'}://${authority}`,
 };
 
-/** Returns the argument of `--requirepass`, and the variable that it refers to as `$(NAME)`, `${NAME}` or `$NAME`. */
+/** Returns the argument of `--requirepass`, and the variable in it: `$(NAME)`, `${NAME}` or `$NAME`. */
 function requirepass({ words, commandLine }: Server): {
   argument?: string | undefined;
   variable?: string | undefined;
@@ -115,7 +115,7 @@ const urlFormats: Readonly<Record<string, UrlFormat>> = {
   elasticsearch,
 };
 
-/** The clients of these systems take a list of addresses, separated by commas. It has no place for credentials. */
+/** The clients of these systems take comma-separated addresses, without credentials. */
 const addressLists = ['kafka', 'zookeeper', 'cassandra'];
 
 /** Returns the variables that {@link connectionStringOf} reads from a server. */
@@ -133,7 +133,7 @@ export interface ConnectionString {
   readonly isAddress: boolean;
 }
 
-/** Returns the connection string of a server at `address`, which is `host:port`. Returns undefined if the system has no known format. */
+/** Returns the connection string for `address` (`host:port`), if the system has a known format. */
 export function connectionStringOf(server: Server, address: string): ConnectionString | undefined {
   const { system } = server.facts;
   if (addressLists.includes(system)) return { text: address, hasPassword: false, isAddress: true };

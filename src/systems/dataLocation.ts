@@ -90,7 +90,7 @@ export function dataMounts(containers: readonly ContainerStorage[]): readonly Mo
   return candidates.some(isPersistent) ? candidates.filter(isPersistent) : candidates;
 }
 
-/** Returns the mount with a server's data, and those with its further directories, such as a transaction log. */
+/** Returns the mounts of a server's data and of its other directories, such as a transaction log. */
 function serverMounts({ image, data, mounts, paths }: ContainerStorage): readonly Mount[] {
   if (!data?.mount) return [];
   const setting = paths.find(({ value }) => value === data.path)?.name;

@@ -1,7 +1,7 @@
 /** Variables from which start scripts take further arguments, or the path of a configuration file. */
 const argumentVariable = /(?:^|_)(?:ARGS|FLAGS|OPTS|OPTIONS|CONF|CONFIG)(?:_|$)/;
 
-/** Joins a container's words with the variables that add to them. Other values, such as the name of a database, are never flags. */
+/** Joins a container's words with the variables that add arguments. Other variables never contain flags. */
 export function argumentsOf(words: readonly string[], env: ReadonlyMap<string, string | undefined>): string {
   const line = words.join(' ');
   const referenced = new Set([...line.matchAll(/\$[({]?(\w+)/g)].map(([, name]) => name));

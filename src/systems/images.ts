@@ -18,7 +18,7 @@ export interface ImageFacts {
   readonly quorum: boolean;
   /** Whether members must discover each other before they can become ready. */
   readonly peers: boolean;
-  /** How the members start. With `one-by-one`, they join one at a time. With `all-at-once`, none is ready until the others are up. */
+  /** Members either join one at a time, or start together because none is ready without the others. */
   readonly order: 'one-by-one' | 'all-at-once' | undefined;
   /** The directories that need a volume, the main one first. Empty if they are set by arguments. */
   readonly dataPaths: readonly string[];
@@ -43,7 +43,7 @@ interface Row extends Partial<Omit<ImageFacts, 'endOfLife' | 'initEnv' | 'dataPa
   readonly title: string;
   /** The full image names. Like every list in this table, this is a space-separated string. */
   readonly images: string;
-  /** The last part of the names of other images with this system. Their users, paths and start scripts can differ. */
+  /** The base names of other images with this system. Their users, paths and start scripts can differ. */
   readonly aliases?: string;
   readonly data?: string;
   /** The default data directory, if it isn't the first of `data`. */
@@ -419,7 +419,7 @@ const baseName = (repository: string): string => repository.slice(repository.las
 /** The facts that hold for every image of a system. */
 export type SystemFacts = Pick<ImageFacts, 'system' | 'title' | 'quorum' | 'ports' | 'login'>;
 
-/** Like {@link imageFacts}, but also recognizes copies and rebuilds by their name, such as `bitnami/zookeeper`. */
+/** Like {@link imageFacts}, but also recognizes copies and rebuilds, such as `bitnami/zookeeper`. */
 export function systemFacts(image: string): SystemFacts | undefined {
   const row = rowByName(image);
   return row && factsOf(row, image);
@@ -485,7 +485,7 @@ export type Recommended = ImageFacts & {
 
 /** Returns the facts about the recommended image and tag of a system. @throws Error if the table has none */
 export function recommended(system: string): Recommended {
-  const row = rows.find((one) => one.system === system);
+  const row = rows.find((candidate) => candidate.system === system);
   const facts = row && factsOf(row, '');
   const { tag, uid, grace = 60, dataPaths: [dataPath] = [] } = facts ?? {};
   if (!facts || tag === undefined || uid === undefined || dataPath === undefined)
@@ -534,7 +534,7 @@ export function versionOf(image: string): readonly number[] | undefined {
 
 export const nodeExporterTag = 'v1.12.1';
 
-/** Parses an image reference (distribution/reference). The returned repository is fully qualified, such as `docker.io/library/mongo`. */
+/** Parses an image reference (distribution/reference). Expands `mongo` to `docker.io/library/mongo`. */
 export function imageOf(image: string): {
   repository: string;
   tag: string | undefined;

@@ -3,7 +3,7 @@ import { firstValue, isLoopbackHost, type Server } from './server.ts';
 // Kafka's clients use their first connection only to ask for the brokers' addresses. They then connect to the addresses that the brokers
 // advertise for the same listener (kafka.apache.org/documentation, "Listener Configuration").
 
-/** Returns the variables for a property such as `process.roles`: that of Apache's and Confluent's images, and that of Bitnami's. */
+/** Returns the variables for a property such as `process.roles`: Apache's and Confluent's, then Bitnami's. */
 export function kafkaVariables(property: string): readonly string[] {
   const name = property.toUpperCase().replaceAll('.', '_');
   return [`KAFKA_${name}`, `KAFKA_CFG_${name}`];
@@ -23,7 +23,7 @@ export function kafkaListeners({ env }: Server): readonly KafkaListener[] {
   const bound = parse(firstValue(env, kafkaVariables('listeners')));
   return parse(firstValue(env, kafkaVariables('advertised.listeners'))).map(({ name, host, port }) => ({
     // Without `listeners`, the images listen on the advertised ports.
-    port: Number(bound.find((one) => one.name === name)?.port ?? port),
+    port: Number(bound.find((listener) => listener.name === name)?.port ?? port),
     advertised: `${host}:${port}`,
     localPort: isLoopbackHost(host) && /^\d+$/.test(port) ? Number(port) : undefined,
   }));

@@ -27,7 +27,7 @@ export function isVoter(server: Server): boolean {
  */
 export const zookeeperReadiness = 'echo srvr | nc 127.0.0.1 2181 | grep -q Mode:';
 
-/** Returns the arguments and the names of the variables, as in `--quiet NAME=`. The values of most variables can be any text. */
+/** Returns the arguments and variable names, as in `--quiet NAME=`. Most values can be any text. */
 function settingsOf({ words, env }: Server): string {
   return [argumentsOf(words, env), ...[...env.keys()].map((name) => `${name}=`)].join(' ');
 }
@@ -53,14 +53,14 @@ export type Membership = { readonly server: Server } & (
 
 type Fields = ReturnType<typeof fieldsOf>;
 
-/** Returns the membership of a StatefulSet, which is given as JSON. Returns undefined if its containers don't show it. */
+/** Returns the membership of a StatefulSet, given as JSON, if its containers show it. */
 export function membershipOf(statefulSet: unknown): Membership | undefined {
   const { metadata, spec } = fieldsOf(statefulSet);
   const { template, volumeClaimTemplates } = fieldsOf(spec);
   const pod = fieldsOf(fieldsOf(template)['spec']);
   const container = itemsOf(pod['containers'])
     .map(fieldsOf)
-    .find((one) => serverOf(one));
+    .find((candidate) => serverOf(candidate));
   const server = serverOf(container);
   if (!container || !server) return undefined;
   const list = memberList(server, String(fieldsOf(metadata)['name']));
@@ -141,7 +141,7 @@ export function listMismatchText(
       );
 }
 
-/** For each system, a pattern that matches its settings for clustering. Undefined if the official image has none. */
+/** A pattern for each system's clustering settings. Undefined if the official image has none. */
 const joins: Readonly<Record<string, RegExp | undefined>> = {
   mongodb: /--replSet\b|--configsvr|--shardsvr/,
   postgres: undefined,
@@ -159,7 +159,7 @@ const joins: Readonly<Record<string, RegExp | undefined>> = {
 function isPrimary(server: Server): boolean {
   const settings = [server.commandLine, ...[...server.env].map((variable) => variable.join('='))];
   const isMaster =
-    isBitnami(server) && settings.some((one) => /_REPLICATION_MODE=(?:master|primary)\b/.test(one));
+    isBitnami(server) && settings.some((setting) => /_REPLICATION_MODE=(?:master|primary)\b/.test(setting));
   return isMaster || server.env.get('discovery.type') === 'single-node';
 }
 
@@ -204,7 +204,7 @@ function mayBeConfigured(server: Server, container: Fields, pod: Fields, claims:
   const data = [
     ...itemsOf(claims).map((claim) => fieldsOf(claim)['metadata']),
     ...itemsOf(pod['volumes']).filter((volume) => DATA_VOLUMES.some((source) => fieldsOf(volume)[source])),
-  ].map((one) => fieldsOf(one)['name']);
+  ].map((item) => fieldsOf(item)['name']);
   return itemsOf(volumeMounts).some((mount) => !data.includes(fieldsOf(mount)['name']));
 }
 
@@ -213,7 +213,7 @@ function hasSidecar({ containers }: Fields): boolean {
   return itemsOf(containers).filter((container) => !isProbablyExporter(container)).length > 1;
 }
 
-/** This is a guess, because no field says what a container does. Only the image's own name counts, not its registry, folder or tag. */
+/** Guesses from the image's name, without registry, folder or tag: no field says what a container does. */
 function isProbablyExporter(container: unknown): boolean {
   const image = String(fieldsOf(container)['image']);
   const [name = ''] = image.slice(image.lastIndexOf('/') + 1).split(/[:@]/);

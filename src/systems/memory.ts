@@ -4,7 +4,7 @@ import { expand, isBitnami, type Server } from './server.ts';
 
 interface HeapSetting {
   readonly variable: string;
-  /** The heap in MiB if the variable isn't set. Undefined if the JVM or the script derives it from the available memory. */
+  /** The heap in MiB if the variable isn't set. Undefined if it depends on the available memory. */
   readonly byDefault?: number;
   /** Formats a size in MiB as the variable's value. */
   readonly format: (mebibytes: number) => string;
@@ -46,7 +46,7 @@ function mebibytesOf(size: string, unit = ''): number {
   return Number(size) * 1024 ** (['', 'k', 'm', 'g'].indexOf(unit.toLowerCase()) - 2);
 }
 
-/** Returns the largest heap of a server's JVM. Returns undefined if it is unknown, or follows the available memory. */
+/** Returns the maximum heap of a server's JVM, unless it is unknown or depends on the available memory. */
 export function heapOf(server: Server): Heap | undefined {
   const { env } = server;
   const setting = settingOf(server);
@@ -68,7 +68,7 @@ export function heapOf(server: Server): Heap | undefined {
   return byDefault === undefined ? undefined : { mebibytes: byDefault, setting, variable: undefined };
 }
 
-/** Returns the `maxmemory` of Redis in MiB, or Infinity if it has none. Returns undefined if a file or a variable may set it. */
+/** Returns Redis's `maxmemory` in MiB: Infinity if unset, undefined if a file or variable may set it. */
 export function maxmemoryOf({ words, env }: Server): number | undefined {
   const args = words.filter((word) => !/^(?:redis|valkey)-server$/.test(word));
   const line = expand(args.join(' '), env).replace(/--requirepass[ =]\S+/, '--');

@@ -1,7 +1,7 @@
 import { systemFacts } from './images.ts';
 
 interface RepairTool {
-  /** A command line for people to complete. Words in capitals are placeholders, because a shell would run `<` and `>`. */
+  /** A command for the user to complete. Placeholders are in capitals, because `<` and `>` would redirect. */
   readonly command: string;
   readonly url: string;
 }

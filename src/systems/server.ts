@@ -66,7 +66,7 @@ function podField({ name, namespace, ordinal }: PodIdentity, path: string | unde
   return path === "metadata.labels['apps.kubernetes.io/pod-index']" ? ordinal?.toString() : undefined;
 }
 
-/** Replaces `$(NAME)` like the kubelet (third_party/forked/golang/expansion). References to unknown values stay. */
+/** Replaces `$(NAME)` like the kubelet (third_party/forked/golang/expansion). Keeps unknown references. */
 export function expand(text: string, env: ReadonlyMap<string, string | undefined>): string {
   return text.replace(/\$\$|\$\(([\w.-]+)\)/g, (all, name: string | undefined) =>
     name === undefined ? '$' : (env.get(name) ?? all),
@@ -78,7 +78,7 @@ export function firstValue(env: Server['env'], names: readonly string[] = []): s
   return names.map((name) => env.get(name)).find(Boolean);
 }
 
-/** Bitnami's images have their own start scripts and variables. Its charts set BITNAMI_DEBUG, even if the image is a copy. */
+/** Bitnami's images have their own scripts and variables. Its charts set BITNAMI_DEBUG, even for a copy. */
 export function isBitnami({ image, env }: Server): boolean {
   return image.includes('bitnami') || env.has('BITNAMI_DEBUG');
 }

@@ -1,7 +1,7 @@
 /** Gets the named groups of the pattern that has matched. */
 type Text = (values: Readonly<Record<string, string | undefined>>) => string;
 
-/** Patterns apply to masked output, whatever the image is. The group `option` is text in the configuration. */
+/** Patterns apply to the masked output of any image. The group `option` is text in the configuration. */
 export interface OutputPatterns {
   /** For the whole tail of a run that has ended. Must not match an error that the program survives. */
   readonly endedLog?: readonly RegExp[];

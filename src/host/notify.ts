@@ -31,12 +31,15 @@ export interface Dialog {
   readonly detail: readonly (string | readonly string[])[];
   /** The buttons beside *Cancel*. Enter chooses the first one. */
   readonly actions: readonly string[];
+  /** True if there is nothing to warn about. */
+  readonly isRoutine?: boolean;
 }
 
 /** Shows a modal dialog. Resolves with the chosen action, or undefined for *Cancel*. */
-export function showDialog({ message, detail, actions }: Dialog): Thenable<string | undefined> {
+export function showDialog({ message, detail, actions, isRoutine }: Dialog): Thenable<string | undefined> {
   const paragraphs = detail.map((part) => (typeof part === 'string' ? [part] : part));
-  return vscode.window.showWarningMessage(
+  const show = isRoutine ? vscode.window.showInformationMessage : vscode.window.showWarningMessage;
+  return show(
     visibleLine(message),
     { modal: true, detail: paragraphs.map((lines) => lines.map(visibleLine).join('\n')).join('\n\n') },
     ...actions,

@@ -17,6 +17,7 @@ import {
   dialogTitle,
   fittingLines,
   headlineOf,
+  isRoutine,
   namespaceOf,
   placeOf,
 } from '../plans/dialog/dialogText.ts';
@@ -233,7 +234,7 @@ async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
   const actions =
     headlineOf(plan) === undefined ? [...actionOf(asked), showPlan] : [showPlan, ...actionOf(asked)];
   for (;;) {
-    const answer = await showDialog({ message, detail, actions });
+    const answer = await showDialog({ message, detail, actions, isRoutine: isRoutine(plan) });
     if (answer === undefined) throw cancelled();
     if (answer !== showPlan) break;
     await openPlan(deps, asked);

@@ -104,6 +104,11 @@ function withoutHeadline(message: string, plan: Plan): string {
   return isInTitle ? message.slice(headline.length).trimStart() : message;
 }
 
+/** Returns whether a plan deletes nothing for good, and its dialog names no risk. */
+export function isRoutine({ risks, effects }: Plan): boolean {
+  return risks.every(({ level }) => level === 'detail') && effects.every(({ action }) => action !== 'delete');
+}
+
 /** Returns the risks to data and availability, the dangerous ones first. */
 function seriousRisks({ risks }: Plan): readonly DescribedRisk[] {
   const others = risks.filter((risk) => risk.level === 'availability' && !isDangerous(risk));

@@ -212,10 +212,11 @@ export async function answering(
 ): Promise<readonly [Dialog, ...Dialog[]]> {
   const dialogs: Dialog[] = [];
   const changes = answers.filter((answer) => typeof answer === 'function');
-  const show = window.showWarningMessage;
+  const { showInformationMessage, showWarningMessage } = window;
   fake.reset(...answers.map((answer) => (typeof answer === 'string' ? answer : MEANWHILE)));
   let isCanceled = false;
-  window.showWarningMessage = async (message, ...rest) => {
+  type Show = typeof showWarningMessage;
+  const record = async (show: Show, ...[message, ...rest]: Parameters<Show>) => {
     const options = rest.find((part) => typeof part === 'object');
     if (!options?.modal) return show(message, ...rest);
     const dialog = {
@@ -235,12 +236,14 @@ export async function answering(
     );
     return show(message, ...rest);
   };
+  window.showInformationMessage = (...args) => record(showInformationMessage, ...args);
+  window.showWarningMessage = (...args) => record(showWarningMessage, ...args);
   try {
     await command();
   } catch (error) {
     if (!isCanceled || !hasCode(error, 'cancelled')) throw error;
   } finally {
-    window.showWarningMessage = show;
+    Object.assign(window, { showInformationMessage, showWarningMessage });
   }
   assert.deepEqual(fake.answers, [], `Unused answers after ${JSON.stringify(fake.shown)}`);
   const [first = assert.fail('No dialog was shown'), ...more] = dialogs;

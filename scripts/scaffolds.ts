@@ -2,11 +2,12 @@ import { parseArgs } from 'node:util';
 import { catalogue } from '../src/manifests/scaffold/catalogue.ts';
 import type { Answers, System } from '../src/manifests/scaffold/system.ts';
 import { sharedCluster } from '../dev/cluster/cluster.ts';
-import { allAnswers, podAnswers } from '../test/support/answers.ts';
+import { allAnswers } from '../test/support/answers.ts';
 import { ScaffoldChecks } from '../test/support/scaffoldChecks.ts';
 
-// `npm run scaffolds [-- system…]` tests scaffolds with all combinations of answers. It uses the linter and a strict dry run. If an answer
-// affects the pods, it also applies the scaffold and waits for the pods. Prints a table, and exits with 1 after failures.
+// `npm run scaffolds [-- system…]` tests scaffolds with all combinations of answers. It uses the linter and a
+// strict dry run, applies the scaffold, and waits for its pods.
+// Prints a table, and exits with 1 after failures.
 
 interface Row {
   readonly scaffold: string;
@@ -41,10 +42,7 @@ async function attempt(work: () => Promise<string>): Promise<string> {
 const cluster = await sharedCluster();
 try {
   const checks = new ScaffoldChecks(cluster);
-  const same = (one: Answers, other: Answers): boolean => JSON.stringify(one) === JSON.stringify(other);
   const row = async (system: System, answers: Answers, namespace: string): Promise<Row> => {
-    const { layout, password, ...pods } = answers;
-    const live = layout === 'one' && password !== 'existing' && podAnswers(system).some((a) => same(a, pods));
     return {
       scaffold: [system.id, ...Object.values(answers)].join(' '),
       linter: await attempt(async () => {
@@ -55,7 +53,7 @@ try {
       server: await attempt(
         async () => `${await checks.dryRun(system, answers, namespace)} objects accepted`,
       ),
-      controllers: live ? await attempt(() => checks.run(system, answers)) : 'same pods',
+      controllers: await attempt(() => checks.run(system, answers)),
     };
   };
   const rows = await checks.inNamespace((namespace) =>

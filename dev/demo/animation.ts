@@ -112,11 +112,10 @@ async function animate(window: JourneyWindow, cluster: Cluster): Promise<void> {
   await window.accept();
   await window.choices.filter({ hasText: 'MongoDB' }).first().waitFor();
   await page.locator('.quick-input-widget').screenshot({ path: join(images, 'scaffold.png') });
-  await click(window.choices.filter({ hasText: 'MongoDB' }).first(), 1.2);
-  for (let n = 2; n <= 7; n++) {
+  await click(window.choices.filter({ hasText: '3 independent databases' }).first(), 1.2);
+  for (let n = 2; n <= 3; n++) {
     await page.locator('.quick-input-title', { hasText: `(${n}/` }).waitFor();
-    if (n === 4) await window.choose('3 independent databases');
-    else await window.accept();
+    await window.accept();
   }
   await page.locator('.tabs-container .tab.active', { hasText: 'mongodb.yaml' }).waitFor();
   await page.waitForTimeout(2000);

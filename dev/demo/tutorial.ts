@@ -4,7 +4,7 @@ import { cache } from '../lib/paths.ts';
 
 /** The steps of the demo. Names in quotes refer to commands, views and choices. */
 export const thingsToTry = [
-  'Run "Kube Sets: Scaffold StatefulSet" from the Command Palette (F1). Choose "MongoDB" and, when asked, "3 independent databases". Accept the other defaults.',
+  'Run "Kube Sets: Scaffold StatefulSet" from the Command Palette (F1). Choose "MongoDB" with "3 independent databases". Accept the name and the namespace.',
   'Run "Kube Sets: Apply Manifest" in the editor that opens.',
   'Open Kube Sets in the sidebar. The three pods of mongodb start in order.',
   'Right-click mongodb-0 and select "Port Forward". Right-click the new row in "Port Forwards", and select "Copy Connection String" for your client.',

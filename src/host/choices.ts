@@ -34,22 +34,17 @@ export class Choices {
     await this.#memento.update('namespaces', undefined);
   }
 
-  /** Returns the last answers for a system. All systems share the answer about the file layout. */
+  /** Returns the last answers for a system. */
   scaffold(system: string): Readonly<Record<string, string>> {
-    return {
-      ...this.#memento.get<Record<string, string>>(`scaffold.${system}`),
-      ...this.#memento.get<Record<string, string>>('scaffold.any'),
-    };
+    return this.#memento.get<Record<string, string>>(`scaffold.${system}`) ?? {};
   }
 
   /** Saves the answers for a system. Passwords are generated, so they are never among the saved answers. */
   async rememberScaffold(system: string, answers: Readonly<Record<string, string>>): Promise<void> {
-    const { layout } = answers;
     await this.#memento.update(`scaffold.${system}`, answers);
-    if (layout !== undefined) await this.#memento.update('scaffold.any', { layout });
   }
 
-  /** The file or folder that was scaffolded last. */
+  /** The file that was scaffolded last. */
   get lastScaffold(): vscode.Uri | undefined {
     const uri = this.#memento.get<string>('lastScaffold');
     return uri === undefined ? undefined : vscode.Uri.parse(uri);

@@ -26,5 +26,5 @@ test('the demo uses the current names of commands, views and choices', () => {
       step,
     );
   }
-  assert.match(thingsToTry.join(' '), /"MongoDB" and, when asked, "[^"]+"/);
+  assert.match(thingsToTry.join(' '), /"MongoDB" with "[^"]+"/);
 });

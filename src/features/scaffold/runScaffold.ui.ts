@@ -11,13 +11,13 @@ import {
   suggestions,
   type ExistingObject,
 } from '../../manifests/scaffold/existingObjects.ts';
-import { problemOf, scaffoldFiles } from '../../manifests/scaffold/scaffold.ts';
+import { problemOf, scaffold } from '../../manifests/scaffold/scaffold.ts';
 import type { Answers, ScaffoldQuestion, System } from '../../manifests/scaffold/system.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { showInstallGuide } from './installGuide.ui.ts';
 import { askAll, type InputStep } from '../../host/multiStep.ts';
 import { liveObjects, withPlacement } from './scaffoldFacts.ui.ts';
-import { exists, freeName, openUnsaved, saveFiles, targetFolder } from './scaffoldFolder.ui.ts';
+import { openUnsaved, saveScaffold, targetFolder } from './scaffoldFolder.ui.ts';
 
 export interface ScaffoldDeps {
   readonly choices: Choices;
@@ -28,16 +28,23 @@ export interface ScaffoldDeps {
 }
 
 const systemStepId = 'system';
-const fileStepId = 'file';
 
-/** Asks a scaffold's questions and writes its files. If the command runs from the Explorer, `target` is the selected file or folder. */
+/** An entry in the list of systems. `answers` has its topology. */
+interface Variant {
+  readonly id: string;
+  readonly system: ListedSystem;
+  readonly description: string;
+  readonly answers: Answers;
+}
+
+/** Asks a scaffold's questions and writes its file. `target` is the selection in the Explorer, if any. */
 export async function runScaffold(
   kind: System['kind'],
   title: string,
   deps: ScaffoldDeps,
   target: unknown,
 ): Promise<void> {
-  const systems = catalogue(kind);
+  const variants = catalogue(kind).flatMap(listVariants);
   const guides = kind === 'DaemonSet' ? installGuides() : [];
   const objectsInFiles = (): readonly ExistingObject[] =>
     objectsOf(
@@ -49,55 +56,60 @@ export async function runScaffold(
   // Starts reading the workspace now, so that its objects are known when the user enters a name.
   objectsInFiles();
   const folder = await targetFolder(target instanceof vscode.Uri ? target : undefined);
-  const systemOf = (answers: ReadonlyMap<string, string>): ListedSystem | undefined =>
-    systems.find(({ id }) => id === answers.get(systemStepId));
-  const answers = await askAll(
+  const findObjects: FindObjects = async (namespace) => [
+    ...objectsInFiles(),
+    ...(await liveObjects(deps.cluster, namespace)),
+  ];
+  const findVariant = (given: ReadonlyMap<string, string>): Variant | undefined =>
+    variants.find(({ id }) => id === given.get(systemStepId));
+  const steps = await askAll(
     title,
-    (given) => 1 + questionsFor(systemOf(given) ?? systems[0], toAnswers(given)).length,
+    (given) => 1 + questionsFor(findVariant(given) ?? variants[0], toAnswers(given)).length,
     async (given) => {
-      if (!given.has(systemStepId)) return systemStep(systems, guides);
-      const system = systemOf(given);
-      if (!system) return undefined;
+      if (!given.has(systemStepId)) return systemStep(variants, guides);
+      const variant = findVariant(given);
       const own = toAnswers(given);
-      const next = questionsFor(system, own).find(({ id }) => own[id] === undefined);
-      if (next) {
-        const findObjects: FindObjects = async (namespace) => [
-          ...objectsInFiles(),
-          ...(await liveObjects(deps.cluster, namespace)),
-        ];
-        return questionStep(
-          system,
-          next,
-          { ...lastAnswers(system, deps), ...own },
-          findObjects,
-          deps.cluster,
-        );
-      }
-      return folder && own[fileStepId] === undefined ? fileStep(folder, own) : undefined;
+      const next = questionsFor(variant, own).find(({ id }) => own[id] === undefined);
+      if (!variant || !next) return undefined;
+      const answers = { ...lastAnswers(variant.system, deps), ...variant.answers, ...own };
+      return questionStep(variant.system, next, answers, findObjects, deps.cluster);
     },
   );
-  const guide = guides.find(({ id }) => id === answers.get(systemStepId));
+  const guide = guides.find(({ id }) => id === steps.get(systemStepId));
   if (guide) return showInstallGuide(guide.id, guide.title);
-  const system = systemOf(answers);
-  if (!system) return;
-  const { [fileStepId]: fileName, ...own } = toAnswers(answers);
+  const variant = findVariant(steps);
+  if (!variant) return;
+  const { system } = variant;
+  const answers = toAnswers(steps);
   const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
   const domain = deps.settings.cluster.clusterDomain;
-  const files = scaffoldFiles(system, { ...own, domain }, random, fileName);
-  await deps.choices.rememberScaffold(system.id, own);
-  const uri = folder
-    ? await saveFiles(folder, files)
-    : await openUnsaved(files.whole, own['name'] ?? system.id);
+  const manifest = scaffold(system, { ...variant.answers, ...answers, domain }, random);
+  await deps.choices.rememberScaffold(system.id, answers);
+  const name = answers['name'] ?? system.id;
+  const uri = folder ? await saveScaffold(folder, manifest, name) : await openUnsaved(manifest, name);
   await deps.choices.setLastScaffold(uri);
 }
 
-/** Returns the answers by question. Steps are named `<system>/<question>`, so that systems don't share their answers. */
+/** Returns the answers by question. Step IDs are `<system>/<question>`, so systems don't share answers. */
 function toAnswers(steps: ReadonlyMap<string, string>): Answers {
   return Object.fromEntries([...steps].map(([id, answer]) => [id.slice(id.indexOf('/') + 1), answer]));
 }
 
-function questionsFor(system: System | undefined, answers: Answers): readonly ScaffoldQuestion[] {
-  return system?.questions.filter(({ when }) => when?.(answers) ?? true) ?? [];
+function listVariants(system: ListedSystem): readonly Variant[] {
+  const choices = system.questions.filter((question) => question.type === 'choice');
+  const topology = choices.find(({ isTopology }) => isTopology);
+  if (!topology) return [{ id: system.id, system, description: system.description ?? '', answers: {} }];
+  return topology.options.map(({ value, label, detail }) => ({
+    id: `${system.id}-${value}`,
+    system,
+    description: `${label} · ${detail}`,
+    answers: { [topology.id]: value },
+  }));
+}
+
+function questionsFor(variant: Variant | undefined, answers: Answers): readonly ScaffoldQuestion[] {
+  if (!variant) return [];
+  return variant.system.questions.filter(({ id, when }) => !variant.answers[id] && (when?.(answers) ?? true));
 }
 
 /** Returns the previous run's answers, omitting any that are no longer valid. */
@@ -110,7 +122,7 @@ function lastAnswers(system: System, { choices }: ScaffoldDeps): Answers {
   return Object.fromEntries(valid.map(({ id }) => [id, last[id] ?? '']));
 }
 
-function systemStep(systems: readonly ListedSystem[], guides: ReturnType<typeof installGuides>): InputStep {
+function systemStep(variants: readonly Variant[], guides: ReturnType<typeof installGuides>): InputStep {
   const group = vscode.l10n.t('Network plugins');
   const description = vscode.l10n.t('Show installation commands');
   return {
@@ -119,21 +131,21 @@ function systemStep(systems: readonly ListedSystem[], guides: ReturnType<typeof 
     title: vscode.l10n.t('What do you want to run?'),
     value: undefined,
     options: [
-      ...systems.map((system) => ({
-        value: system.id,
-        label: system.title,
-        description: system.description,
-        group: system.group,
+      ...variants.map((variant) => ({
+        value: variant.id,
+        label: variant.system.title,
+        description: variant.description,
+        group: variant.system.group,
       })),
       ...guides.map(({ id, title }) => ({ value: id, label: title, description, group })),
     ],
   };
 }
 
-/** Returns the objects in the workspace's files. If a cluster is connected, also returns the cluster's objects in `namespace`. */
+/** Returns the objects in the workspace's files, and those in `namespace` if a cluster is connected. */
 type FindObjects = (namespace: string | undefined) => Promise<readonly ExistingObject[]>;
 
-/** If a question hasn't been asked yet, `answers` holds its answer from the previous run, provided that answer is still valid. */
+/** For questions that haven't been asked yet, `answers` has the valid answers of the previous run. */
 async function questionStep(
   system: System,
   question: ScaffoldQuestion,
@@ -167,28 +179,5 @@ async function questionStep(
     ...(suggests ? { suggestions: suggestions(suggests, namespace, await findObjects(namespace)) } : {}),
     validate: (text) => question.validate(text),
     ...(id === 'name' || id === 'namespace' ? { warn: warnIfTaken } : {}),
-  };
-}
-
-/** Asks for another file name if the default one is taken, so that no file is overwritten. */
-async function fileStep(folder: vscode.Uri, answers: Answers): Promise<InputStep | undefined> {
-  const extension = answers['layout'] === 'each' ? '' : '.yaml';
-  const name = answers['name'] ?? '';
-  if (!(await exists(vscode.Uri.joinPath(folder, name + extension)))) return undefined;
-  const entries = await vscode.workspace.fs.readDirectory(folder);
-  const taken = new Set(entries.map(([entry]) => entry.toLowerCase()));
-  return {
-    // Include the name in the step ID, so that an answer given for a different name isn't reused.
-    id: `${name}${extension}/${fileStepId}`,
-    type: 'text',
-    title: vscode.l10n.t('{0} already exists. Enter another name.', name + extension),
-    value: freeName(name, extension, taken),
-    validate(text) {
-      if (!/^[\w][\w.-]*$/.test(text))
-        return vscode.l10n.t('Use letters, digits, "-", "_" and "." only, and start with a letter or digit.');
-      return taken.has((text + extension).toLowerCase())
-        ? vscode.l10n.t('{0} already exists.', text + extension)
-        : undefined;
-    },
   };
 }

@@ -3,19 +3,19 @@ import { completeStep } from '../../host/walkthrough.ts';
 import { runScaffold, type ScaffoldDeps } from './runScaffold.ui.ts';
 import { exists } from './scaffoldFolder.ui.ts';
 
-/** *Scaffold StatefulSet*: asks a few questions, and saves a manifest with tab stops. Works without a cluster and in Restricted Mode. */
+/** *Scaffold StatefulSet* works without a cluster and in Restricted Mode. */
 export async function scaffoldStatefulSet(deps: ScaffoldDeps, target?: unknown): Promise<void> {
   await runScaffold('StatefulSet', vscode.l10n.t('Scaffold StatefulSet'), deps, target);
   completeStep('write');
 }
 
-/** *Scaffold DaemonSet*. For network plugins, which have their own installers, shows the installation commands instead. */
+/** *Scaffold DaemonSet*. For network plugins, shows the commands of their own installers instead. */
 export async function scaffoldDaemonSet(deps: ScaffoldDeps, target?: unknown): Promise<void> {
   await runScaffold('DaemonSet', vscode.l10n.t('Scaffold DaemonSet'), deps, target);
   completeStep('write');
 }
 
-/** Applies the latest scaffold from the walkthrough, where no manifest is the active editor. Asks for a file if there is no scaffold. */
+/** Applies the latest scaffold, or asks for a file. For the walkthrough, where no manifest is active. */
 export async function applyScaffold({ choices }: Pick<ScaffoldDeps, 'choices'>): Promise<void> {
   const last = choices.lastScaffold;
   const uri = last && (await isAvailable(last)) ? last : await askForManifest();

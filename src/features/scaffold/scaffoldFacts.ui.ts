@@ -1,9 +1,9 @@
+import type { V1DaemonSet } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../base/visible.ts';
 import type { LiveCluster } from '../../host/liveCluster.ts';
-import { parse } from '../../manifests/yaml/parse.ts';
 import type { ExistingObject } from '../../manifests/scaffold/existingObjects.ts';
-import { scaffold } from '../../manifests/scaffold/scaffold.ts';
+import { previewObjects } from '../../manifests/scaffold/scaffold.ts';
 import type { Answers, ChoiceQuestion, System } from '../../manifests/scaffold/system.ts';
 import { placementText } from '../../state/members/placementText.ts';
 import { shortName } from '../../state/objects/refs.ts';
@@ -13,7 +13,7 @@ import { shortName } from '../../state/objects/refs.ts';
 
 type Cluster = Pick<LiveCluster, 'live' | 'names' | 'placementPreview'>;
 
-/** Returns the cluster's namespaces and storage classes, plus the StatefulSets, DaemonSets and Secrets in `namespace`. */
+/** Returns the cluster's namespaces, and the StatefulSets, DaemonSets and Secrets in `namespace`. */
 export async function liveObjects(
   cluster: Cluster,
   namespace: string | undefined,
@@ -33,7 +33,6 @@ export async function liveObjects(
 
 const kinds = [
   { apiVersion: 'v1', kind: 'Namespace', isClusterWide: true },
-  { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', isClusterWide: true },
   { apiVersion: 'v1', kind: 'Secret', isClusterWide: false },
   { apiVersion: 'apps/v1', kind: 'StatefulSet', isClusterWide: false },
   { apiVersion: 'apps/v1', kind: 'DaemonSet', isClusterWide: false },
@@ -49,20 +48,11 @@ export async function withPlacement(
   if (!cluster.live) return question.options;
   return Promise.all(
     question.options.map(async (option) => {
-      const { text } = scaffold(system, { ...answers, [question.id]: option.value }, zeroes);
-      const placementPreview = await cluster.placementPreview(daemonPodSpec(text));
+      const objects = previewObjects(system, { ...answers, [question.id]: option.value });
+      const set = objects.find(({ kind }) => kind === 'DaemonSet')?.toJs() as V1DaemonSet | undefined;
+      const placementPreview = await cluster.placementPreview(set?.spec?.template.spec);
       if (!placementPreview) return option;
       return { ...option, detail: `${visible(placementText(placementPreview))} — ${option.detail}` };
     }),
   );
-}
-
-const zeroes = (count: number): Uint8Array => new Uint8Array(count);
-
-function daemonPodSpec(text: string): unknown {
-  for (const { objects } of parse(text).documents) {
-    const set = objects.find(({ kind }) => kind === 'DaemonSet');
-    if (set) return (set.toJs() as unknown as { spec: { template: { spec: unknown } } }).spec.template.spec;
-  }
-  return undefined;
 }

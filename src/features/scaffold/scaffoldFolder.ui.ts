@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { toErrorData, UserError } from '../../base/errors.ts';
 import { systemClock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
-import type { Scaffold, ScaffoldFiles } from '../../manifests/scaffold/scaffold.ts';
+import type { Scaffold } from '../../manifests/scaffold/scaffold.ts';
 
 /**
  * Returns the folder for new files: the selected folder, or the folder of the selected file. Without a selection, returns the
@@ -33,45 +33,35 @@ export async function exists(uri: vscode.Uri): Promise<boolean> {
   }
 }
 
-/** Returns the first free name among `<name>-2`, `<name>-3` and so on. `taken` contains file names in lowercase. */
-export function freeName(name: string, extension: string, taken: ReadonlySet<string>): string {
-  let n = 2;
-  while (taken.has(`${name}-${n}${extension}`)) n++;
-  return `${name}-${n}`;
+/** Returns the first of `<name>.yaml`, `<name>-2.yaml` and so on that isn't taken. */
+async function freeFileName(name: string, isTaken: (file: string) => Promise<boolean>): Promise<string> {
+  let file = `${name}.yaml`;
+  for (let n = 2; await isTaken(file); n++) file = `${name}-${n}.yaml`;
+  return file;
 }
 
 /**
- * Writes the files without overwriting any, and opens the main one with its tab stops. If that fails, removes the written files
- * and opens the manifest in an unsaved editor.
- * @returns the file, or the folder if there are several files
+ * Writes a new file, and opens it with its tab stops. If that fails, opens an unsaved editor instead.
  * @throws `UserError` with the reason
  */
-export async function saveFiles(folder: vscode.Uri, { files, whole }: ScaffoldFiles): Promise<vscode.Uri> {
-  const name = files[0]?.path.split('/')[0]?.replace(/\.yaml$/, '') ?? 'manifest';
-  const subfolder = vscode.Uri.joinPath(folder, name);
-  const created: vscode.Uri[] = [];
+export async function saveScaffold(
+  folder: vscode.Uri,
+  scaffold: Scaffold,
+  name: string,
+): Promise<vscode.Uri> {
+  let uri: vscode.Uri | undefined;
   try {
-    if (files.length > 1 && !(await exists(subfolder))) created.push(subfolder);
-    for (const { path, text } of files) {
-      const uri = vscode.Uri.joinPath(folder, path);
-      if (await exists(uri)) throw vscode.FileSystemError.FileExists(uri);
-      // Record the file before writing it. If the disk is full, the write fails but leaves an empty file behind.
-      created.push(uri);
-      await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(text));
-    }
+    const fileName = await freeFileName(name, (file) => exists(vscode.Uri.joinPath(folder, file)));
+    uri = vscode.Uri.joinPath(folder, fileName);
+    await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(scaffold.text));
   } catch (error) {
-    await remove(created);
-    await openUnsaved(whole, name);
+    // A full disk leaves an empty file behind. Only the original failure is reported.
+    if (uri) await Promise.allSettled([vscode.workspace.fs.delete(uri)]);
+    await openUnsaved(scaffold, name);
     throw notSaved(folder, error);
   }
-  const main = files.find((file) => file.main) ?? files[0];
-  if (main) await openSaved(vscode.Uri.joinPath(folder, main.path), main, name);
-  return main && files.length === 1 ? vscode.Uri.joinPath(folder, main.path) : subfolder;
-}
-
-/** Removes files after a failure. Ignores cleanup errors, because the original failure is reported. */
-async function remove(uris: readonly vscode.Uri[]): Promise<void> {
-  await Promise.allSettled(uris.map((uri) => vscode.workspace.fs.delete(uri, { recursive: true })));
+  await openSaved(uri, scaffold, name);
+  return uri;
 }
 
 async function openSaved(uri: vscode.Uri, { text, snippet }: Scaffold, name: string): Promise<void> {
@@ -97,19 +87,13 @@ async function openSaved(uri: vscode.Uri, { text, snippet }: Scaffold, name: str
 
 export async function openUnsaved({ snippet }: Scaffold, name: string): Promise<vscode.Uri> {
   const folder = vscode.workspace.workspaceFolders?.[0]?.uri;
-  const file = (n: number): string => `${name}${n === 0 ? '' : `-${n + 1}`}.yaml`;
-  const uri = (n: number): vscode.Uri =>
-    (folder
-      ? vscode.Uri.joinPath(folder, file(n))
-      : vscode.Uri.from({ scheme: 'untitled', path: file(n) })
-    ).with({
-      scheme: 'untitled',
-    });
-  let n = 0;
-  const open = (path: string): boolean =>
-    vscode.workspace.textDocuments.some((d) => d.uri.path === path && !d.isClosed);
-  while (open(uri(n).path) || (folder && (await exists(vscode.Uri.joinPath(folder, file(n)))))) n++;
-  const document = await vscode.workspace.openTextDocument(uri(n));
+  const toUri = (file: string): vscode.Uri =>
+    folder ? vscode.Uri.joinPath(folder, file) : vscode.Uri.from({ scheme: 'untitled', path: file });
+  const fileName = await freeFileName(name, async (file) => {
+    const isOpen = vscode.workspace.textDocuments.some(({ uri }) => uri.path === toUri(file).path);
+    return isOpen || (folder !== undefined && exists(toUri(file)));
+  });
+  const document = await vscode.workspace.openTextDocument(toUri(fileName).with({ scheme: 'untitled' }));
   const yaml = await vscode.languages.setTextDocumentLanguage(document, 'yaml');
   const editor = await vscode.window.showTextDocument(yaml, { preview: false });
   await editor.insertSnippet(new vscode.SnippetString(snippet), new vscode.Position(0, 0));
@@ -121,7 +105,7 @@ function notSaved(folder: vscode.Uri, error: unknown): UserError {
   const code = error instanceof vscode.FileSystemError ? error.code : undefined;
   return new UserError(
     {
-      code: code === 'FileExists' ? 'conflict' : 'invalid',
+      code: 'invalid',
       ...(code === undefined ? {} : { reason: code }),
       message:
         code === 'NoPermissions'

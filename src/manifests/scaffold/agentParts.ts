@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { clusterWideName, namespaceScalar } from './common.ts';
 import type { ChoiceQuestion, Destination } from './system.ts';
 import { nameScalar, pieces, stop, type Piece } from './template.ts';
 import { metadata, podLabels } from './parts.ts';
@@ -57,13 +56,14 @@ kind: ServiceAccount
 ${metadata(destination)}`;
 }
 
-/** Returns a ClusterRole and a ClusterRoleBinding. They allow a log agent to read the metadata that it adds to log entries. */
+/** Returns the ClusterRole and binding with which a log agent reads the metadata of pods. */
 export function logReaderRole(
   destination: Destination,
   resources = '"namespaces", "pods"',
 ): readonly (readonly Piece[])[] {
   const { name, namespace } = destination;
-  const roleName = clusterWideName(name, namespace);
+  // Includes the namespace, so that the scaffold can be used in several namespaces.
+  const roleName = nameScalar(`${name}-${namespace}`);
   const head = pieces`metadata:
   name: ${roleName}
   labels:
@@ -87,7 +87,7 @@ ${head}roleRef:
 subjects:
   - kind: ServiceAccount
     name: ${nameScalar(name)}
-    namespace: ${namespaceScalar(namespace)}
+    namespace: ${nameScalar(namespace)}
 `,
   ];
 }
@@ -111,7 +111,7 @@ ${podLabels(destination.name, undefined, 8)}    spec:
 `;
 }
 
-/** The container name of all log agents. Each agent skips the logs of such containers, so no two agents read each other's output. */
+/** The container name of all log agents, by which they skip each other's logs. */
 export const logAgentName = 'node-log-agent';
 
 /**
@@ -136,5 +136,18 @@ ${tolerations(nodes)}      nodeSelector:
         runAsUser: 0 # container logs are readable only by root
         seccompProfile:
           type: RuntimeDefault
+`;
+}
+
+/** Returns the volumes `logs` and `state` of a log agent. */
+export function logVolumes(statePath: string): string {
+  return `        - name: logs
+          hostPath:
+            path: /var/log
+            type: Directory
+        - name: state
+          hostPath:
+            path: ${statePath}
+            type: DirectoryOrCreate
 `;
 }

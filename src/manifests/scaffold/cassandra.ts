@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
-import { destinationQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions } from './common.ts';
 import type { System, Destination } from './system.ts';
 import { pieces, stop, type Piece } from './template.ts';
 import * as parts from './parts.ts';
@@ -18,12 +18,12 @@ export function cassandra(): System {
     id: 'cassandra',
     kind: 'StatefulSet',
     title: 'Cassandra',
-    description: l10n.t('Official image with one or three nodes'),
     questions: [
       ...destinationQuestions(['StatefulSet', 'Service'], 'cassandra', 'cassandra'),
       {
         type: 'choice',
         id: 'replicas',
+        isTopology: true,
         title: l10n.t('Nodes'),
         default: '1',
         options: [
@@ -35,7 +35,6 @@ export function cassandra(): System {
           },
         ],
       },
-      sizeQuestion('20Gi'),
     ],
     render({ destination, answer }) {
       const several = answer('replicas') !== '1';
@@ -43,18 +42,13 @@ export function cassandra(): System {
         parts.headlessService(destination, ports),
         parts.clientService(destination, [cql]),
         ...(several ? [parts.disruptionBudget(destination)] : []),
-        statefulSet(destination, answer('replicas'), several, answer('size')),
+        statefulSet(destination, answer('replicas'), several),
       ];
     },
   };
 }
 
-function statefulSet(
-  destination: Destination,
-  replicas: string,
-  several: boolean,
-  size: string,
-): readonly Piece[] {
+function statefulSet(destination: Destination, replicas: string, several: boolean): readonly Piece[] {
   const { name, namespace } = destination;
   const ordinals = several ? [0, 1] : [0];
   const host = (n: number): string => `${name}-${n}.${name}.${namespace}.svc.${destination.domain}`;
@@ -107,5 +101,5 @@ ${parts.heap('cassandra', 1024)}            # By default, this is a quarter of t
 ${parts.resources('250m', '2Gi')}${parts.containerSecurity}          volumeMounts:
             - name: data
               mountPath: ${facts.dataPath}
-${parts.claims(name, [{ name: 'data', size }])}`;
+${parts.claims(name, { data: '20Gi' })}`;
 }

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { genericDaemonSet } from './agent.ts';
 import { cassandra } from './cassandra.ts';
-import { layoutQuestion } from './common.ts';
 import type { System } from './system.ts';
 import { elasticsearch } from './elasticsearch.ts';
 import { filebeat } from './filebeat.ts';
@@ -33,6 +32,6 @@ export function catalogue(kind?: System['kind']): readonly ListedSystem[] {
   return groups.flatMap(([group, systems]) =>
     systems
       .filter((system) => kind === undefined || system.kind === kind)
-      .map((system) => ({ ...system, group, questions: [...system.questions, layoutQuestion()] })),
+      .map((system) => ({ ...system, group })),
   );
 }

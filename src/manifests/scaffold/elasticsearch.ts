@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
-import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions } from './common.ts';
 import type { System, Destination } from './system.ts';
 import { nameScalar, pieces, stop, type Piece, password } from './template.ts';
 import * as parts from './parts.ts';
@@ -13,7 +13,7 @@ const login = { user: 'elastic', key: 'password' } as const;
 
 export const elasticsearchDefaults = { name: 'elasticsearch', namespace: 'elasticsearch' };
 
-/** Returns the address and credentials with which clients reach this scaffold. `secret` and `key` locate the generated password. */
+/** Returns the address and credentials for clients. `secret` and `key` locate the generated password. */
 export function elasticsearchAccess(
   name: string,
   namespace: string,
@@ -31,7 +31,6 @@ export function elasticsearch(): System {
     id: 'elasticsearch',
     kind: 'StatefulSet',
     title: 'Elasticsearch',
-    description: l10n.t("Elastic's image with one or three nodes"),
     questions: [
       ...destinationQuestions(
         ['StatefulSet', 'Service'],
@@ -41,6 +40,7 @@ export function elasticsearch(): System {
       {
         type: 'choice',
         id: 'replicas',
+        isTopology: true,
         title: l10n.t('Nodes'),
         default: '1',
         options: [
@@ -48,26 +48,22 @@ export function elasticsearch(): System {
           {
             value: '3',
             label: l10n.t('3 nodes'),
-            detail: l10n.t('Requires certificates. The commands that create them are above the StatefulSet'),
+            detail: l10n.t('Requires certificates. The manifest explains how to create them'),
           },
         ],
       },
-      sizeQuestion('20Gi'),
-      ...secretQuestions(login.key),
     ],
-    render(input) {
-      const { destination, answer, random } = input;
+    render({ destination, answer, random }) {
       const several = answer('replicas') !== '1';
-      const credentials = parts.credentials(input, secretSuffix, {
-        [login.key]: pieces`  # For the user "${login.user}". A change takes effect at the next restart, unless the password was set through the API.
-  ${login.key}: "${password(random)}"\n`,
-      });
+      const credentials = pieces`  # For the user "${login.user}". A change takes effect at the next restart, unless the password was set through the API.
+  ${login.key}: "${password(random)}"\n`;
+      const secret = parts.secret(destination, secretSuffix, credentials);
       return [
-        ...credentials.objects,
+        secret.object,
         parts.headlessService(destination, ports),
         parts.clientService(destination, [http]),
         ...(several ? [parts.disruptionBudget(destination)] : []),
-        statefulSet(destination, answer('replicas'), several, credentials, answer('size')),
+        statefulSet(destination, answer('replicas'), several, secret.name),
       ];
     },
   };
@@ -102,15 +98,13 @@ function statefulSet(
   destination: Destination,
   replicas: string,
   several: boolean,
-  credentials: parts.ScaffoldCredentials,
-  size: string,
+  secretName: string,
 ): readonly Piece[] {
   const { name } = destination;
   return pieces`${several ? certificateCommands(destination) : ''}${parts.statefulSetHead(
     destination,
     pieces`  replicas: ${replicas}
 ${several ? '  # Starts all nodes at the same time, because none is ready before a majority has joined.\n  podManagementPolicy: Parallel\n' : ''}`,
-    credentials,
   )}      terminationGracePeriodSeconds: ${facts.grace}
       enableServiceLinks: false
       automountServiceAccountToken: false
@@ -138,7 +132,7 @@ ${several ? discovery(destination) : singleNode}            # Remove this for be
             # Clients connect without TLS. To enable it, also set xpack.security.http.ssl.key and .certificate.
             - name: xpack.security.http.ssl.enabled
               value: "false"
-${parts.loginVariables(facts, credentials.name)}          startupProbe:
+${parts.loginVariables(facts, secretName)}          startupProbe:
             tcpSocket:
               port: readiness
             periodSeconds: 5
@@ -150,7 +144,7 @@ ${parts.loginVariables(facts, credentials.name)}          startupProbe:
 ${parts.resources('300m', '2Gi')}${parts.containerSecurity}          volumeMounts:
             - name: data
               mountPath: ${facts.dataPath}
-${several ? certificates(name) : ''}${parts.claims(name, [{ name: 'data', size }])}`;
+${several ? certificates(name) : ''}${parts.claims(name, { data: '20Gi' })}`;
 }
 
 /** Returns a comment with shell commands. The systems test runs its indented lines. */

@@ -3,10 +3,13 @@ import { systemFacts } from '../../systems/images.ts';
 import { mapAt, type MapNode } from '../yaml/nodes.ts';
 import { containersOf } from '../yaml/objects.ts';
 import type { Manifest } from '../yaml/parse.ts';
-import { nameOf, type ScaffoldObjectName, problemOf, scaffold } from './scaffold.ts';
+import { previewObjects, problemOf } from './scaffold.ts';
 import type { Answers, ScaffoldQuestion, SuggestedKind, System } from './system.ts';
 
-export interface ExistingObject extends ScaffoldObjectName {
+export interface ExistingObject {
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace: string | undefined;
   /** The display name of the file or context that contains the object. */
   readonly where: string;
   readonly keys?: readonly string[];
@@ -20,20 +23,12 @@ export function objectsOf(
 ): readonly ExistingObject[] {
   return [...files].flatMap(({ where, manifest }) =>
     manifest.documents.flatMap(({ objects }) =>
-      objects.flatMap(({ kind, name, namespace, node }) =>
-        name === undefined
-          ? []
-          : [
-              {
-                kind,
-                name,
-                namespace,
-                where,
-                ...(kind === 'Secret' ? { keys: keysOf(node) } : {}),
-                ...(kind === 'StatefulSet' ? { systems: systemsOf(node) } : {}),
-              },
-            ],
-      ),
+      objects.flatMap(({ kind, name, namespace, node }) => {
+        if (name === undefined) return [];
+        const keys = kind === 'Secret' ? keysOf(node) : [];
+        const systems = kind === 'StatefulSet' ? systemsOf(node) : [];
+        return { kind, name, namespace, where, keys, systems };
+      }),
     ),
   );
 }
@@ -49,7 +44,7 @@ function systemsOf(set: MapNode): readonly string[] {
   );
 }
 
-/** Returns the answer to prefill: the one in `answers`, or else the default. If the question refers to a StatefulSet, existing ones win. */
+/** Returns the answer to prefill. Prefers an existing StatefulSet, then `answers`, then the default. */
 export function initialAnswer(
   question: ScaffoldQuestion,
   answers: Answers,
@@ -90,9 +85,7 @@ export function suggestions(
     .sort((a, b) => (a.value < b.value ? -1 : 1));
 }
 
-const zeroes = (count: number): Uint8Array => new Uint8Array(count);
-
-/** Returns a warning if one of the scaffold's objects already exists. Skips the check if any answer is invalid. */
+/** Returns a warning if all answers are valid and one of the scaffold's objects already exists. */
 export function existingObject(
   system: System,
   answers: Answers,
@@ -101,16 +94,14 @@ export function existingObject(
   if (objects.length === 0) return undefined;
   const valid = system.questions.every((q) => problemOf(q, answers[q.id] ?? q.default) === undefined);
   if (!valid) return undefined;
-  const created = scaffold(system, answers, zeroes)
-    .text.split(/^---\n/m)
-    .map(nameOf);
+  const created = previewObjects(system, answers);
   const { namespace: target } = created.find(({ namespace }) => namespace !== undefined) ?? {};
   for (const { kind, name, namespace } of [...created.filter((o) => o.kind === system.kind), ...created]) {
     // Objects without a namespace count as being in the scaffold's namespace.
     const existing = objects.find(
       (o) => o.kind === kind && o.name === name && (o.namespace ?? target) === (namespace ?? target),
     );
-    if (existing) return l10n.t('{0} {1} already exists in {2}.', kind, name, existing.where);
+    if (existing) return l10n.t('{0} {1} already exists in {2}.', kind, existing.name, existing.where);
   }
   return undefined;
 }

@@ -5,7 +5,7 @@ import type { System, Destination } from './system.ts';
 import { nameScalar, pieces, stop, type Piece } from './template.ts';
 import * as parts from './parts.ts';
 
-/** Filebeat, based on elastic/beats, deploy/kubernetes/filebeat-kubernetes.yaml. Like that file, it has no probes. */
+/** Filebeat, based on elastic/beats, deploy/kubernetes/filebeat-kubernetes.yaml, which also has no probes. */
 export function filebeat(): System {
   return {
     id: 'filebeat',
@@ -93,13 +93,5 @@ ${parts.fromField('NODE_NAME', 'spec.nodeName')}${store?.env ?? ''}${parts.resou
           configMap:
             name: ${nameScalar(name)}
             defaultMode: 0640
-        - name: logs
-          hostPath:
-            path: /var/log
-            type: Directory
-        - name: state
-          hostPath:
-            path: /var/lib/filebeat-data
-            type: DirectoryOrCreate
-`;
+${agent.logVolumes('/var/lib/filebeat-data')}`;
 }

@@ -113,8 +113,7 @@ ${store ? `          env:\n${store.env}` : ''}          readinessProbe:
             periodSeconds: 20
             timeoutSeconds: 5
             failureThreshold: 6
-${parts.resources('50m', '128Mi')}${parts.containerSecurity}            readOnlyRootFilesystem: true
-          volumeMounts:
+${parts.resources('50m', '128Mi')}${parts.readOnlyContainer}          volumeMounts:
             - name: config
               mountPath: /fluent-bit/etc/conf
               readOnly: true
@@ -127,13 +126,5 @@ ${parts.resources('50m', '128Mi')}${parts.containerSecurity}            readOnly
         - name: config
           configMap:
             name: ${nameScalar(name)}
-        - name: logs
-          hostPath:
-            path: /var/log
-            type: Directory
-        - name: state
-          hostPath:
-            path: /var/lib/fluent-bit
-            type: DirectoryOrCreate
-`;
+${agent.logVolumes('/var/lib/fluent-bit')}`;
 }

@@ -5,7 +5,7 @@ import type { System, Destination } from './system.ts';
 import { nameScalar, pieces, stop, type Piece } from './template.ts';
 import * as parts from './parts.ts';
 
-/** Fluentd from fluent/fluentd-kubernetes-daemonset. It keeps the image's sources, which read environment variables, and replaces its output. */
+/** Fluentd from fluent/fluentd-kubernetes-daemonset, with the image's sources and our own output. */
 export function fluentd(): System {
   return {
     id: 'fluentd',
@@ -103,15 +103,7 @@ function daemonSet(destination: Destination, nodes: string, store: LogStore | un
         - name: config
           configMap:
             name: ${nameScalar(destination.name)}
-        - name: logs
-          hostPath:
-            path: /var/log
-            type: Directory
-        - name: state
-          hostPath:
-            path: /var/lib/fluentd
-            type: DirectoryOrCreate
-`;
+${agent.logVolumes('/var/lib/fluentd')}`;
 }
 
 function container(store: LogStore | undefined): readonly Piece[] {
@@ -153,11 +145,7 @@ ${parts.fromField('K8S_NODE_NAME', 'spec.nodeName')}${store ? readyWhileSending 
               memory: ${stop('memory', '256Mi')}
             limits:
               memory: ${stop('memoryLimit', '512Mi')}
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities:
-              drop: ["ALL"]
-          volumeMounts:
+${parts.containerSecurity}          volumeMounts:
             - name: config
               mountPath: /fluentd/etc/custom
               readOnly: true

@@ -1,12 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import {
-  imageQuestion,
-  pathQuestion,
-  destinationQuestions,
-  portQuestion,
-  sizeQuestion,
-  textScalar,
-} from './common.ts';
+import { imageQuestion, pathQuestion, destinationQuestions, portQuestion, textScalar } from './common.ts';
 import type { System, Destination } from './system.ts';
 import { nameScalar, pieces, stop, type Piece } from './template.ts';
 import * as parts from './parts.ts';
@@ -22,13 +15,12 @@ export function genericStatefulSet(): System {
       imageQuestion('registry.example.com/app:1.0.0'),
       portQuestion('8080'),
       pathQuestion('data', l10n.t('Data path in the container'), '/var/lib/app'),
-      sizeQuestion('1Gi'),
     ],
     render({ destination, answer }) {
       const ports = [{ name: 'main', port: Number(answer('port')) }];
       return [
         parts.headlessService(destination, ports, { peers: false }),
-        statefulSet(destination, answer('image'), ports, answer('data'), answer('size')),
+        statefulSet(destination, answer('image'), ports, answer('data')),
       ];
     },
   };
@@ -37,9 +29,8 @@ export function genericStatefulSet(): System {
 function statefulSet(
   destination: Destination,
   image: string,
-  ports: readonly { readonly name: string; readonly port: number }[],
+  ports: readonly parts.Port[],
   data: string,
-  size: string,
 ): readonly Piece[] {
   const { name } = destination;
   return pieces`${parts.statefulSetHead(
@@ -78,5 +69,5 @@ ${parts.containerPorts(ports)}          # Allows up to 5 minutes for the start.
 ${parts.resources('100m', '256Mi')}${parts.containerSecurity}          volumeMounts:
             - name: data
               mountPath: ${textScalar(data)}
-${parts.claims(name, [{ name: 'data', size }])}`;
+${parts.claims(name, { data: '1Gi' })}`;
 }

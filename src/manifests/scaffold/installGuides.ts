@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 
-/** Installation instructions for a system whose own installer creates the DaemonSet. Such systems have no scaffold. */
+/** Instructions for a system that has no scaffold, because its own installer creates the DaemonSet. */
 export interface InstallGuide {
   readonly id: string;
   readonly title: string;

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
-import { destinationQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions } from './common.ts';
 import type { Objects, System, Destination } from './system.ts';
-import { pieces, stop, type Piece, type RandomBytes } from './template.ts';
+import { pieces, type Piece, type RandomBytes } from './template.ts';
 import * as parts from './parts.ts';
 
 const facts = recommended('kafka');
@@ -29,13 +29,13 @@ export function kafka(): System {
     id: 'kafka',
     kind: 'StatefulSet',
     title: 'Kafka',
-    description: l10n.t('Official image in KRaft mode, without ZooKeeper'),
     questions: [
       // The StatefulSets are named <name>-controller and <name>-broker.
       ...destinationQuestions(['StatefulSet', 'Service'], 'kafka', 'kafka', '-controller'.length),
       {
         type: 'choice',
         id: 'shape',
+        isTopology: true,
         title: l10n.t('Topology'),
         default: 'single',
         options: [
@@ -47,18 +47,14 @@ export function kafka(): System {
           {
             value: 'cluster',
             label: l10n.t('3 controllers and 3 brokers'),
-            detail: l10n.t('Survives the loss of one controller and one broker. Needs 4.5Gi of memory'),
+            detail: l10n.t('Survives the loss of one of each. Needs 4.5Gi of memory'),
           },
         ],
       },
-      sizeQuestion('20Gi'),
     ],
     render({ destination, answer, random }) {
-      const size = answer('size');
       const id = clusterId(random);
-      return answer('shape') === 'single'
-        ? singleNode(destination, id, size)
-        : cluster(destination, id, size);
+      return answer('shape') === 'single' ? singleNode(destination, id) : cluster(destination, id);
     },
   };
 }
@@ -76,7 +72,7 @@ function clusterId(random: RandomBytes): string {
   return text.replace(/^-/, 'A');
 }
 
-function cluster(destination: Destination, id: string, size: string): Objects {
+function cluster(destination: Destination, id: string): Objects {
   const { name, namespace } = destination;
   const host = (n: number): string =>
     `${n}@${name}-controller-${n}.${name}-controller.${namespace}.svc.${destination.domain}:${controller.port}`;
@@ -119,7 +115,7 @@ ${voters.map((voter, i) => `                ${voter}${i < 2 ? ',' : '"'}${i < 2 
       spec: `  # The controllers are a fixed list: see KAFKA_CONTROLLER_QUORUM_VOTERS.\n  replicas: 3\n`,
       ports: [controller],
       env: controllers,
-      size: stop('controllers', '5Gi'),
+      size: '5Gi',
       heap: 256,
     }),
     statefulSet(destination, {
@@ -132,13 +128,13 @@ ${voters.map((voter, i) => `                ${voter}${i < 2 ? ',' : '"'}${i < 2 
 `,
       ports: [broker, local],
       env: brokers,
-      size,
+      size: '20Gi',
       heap: 512,
     }),
   ];
 }
 
-function singleNode(destination: Destination, id: string, size: string): Objects {
+function singleNode(destination: Destination, id: string): Objects {
   const env = [
     identity(id),
     variable('KAFKA_PROCESS_ROLES', 'broker,controller'),
@@ -154,7 +150,7 @@ function singleNode(destination: Destination, id: string, size: string): Objects
       spec: `  # A second pod can't start, because it isn't in KAFKA_CONTROLLER_QUORUM_VOTERS.\n  replicas: 1\n`,
       ports: [broker, controller, local],
       env,
-      size,
+      size: '20Gi',
       heap: 512,
     }),
   ];
@@ -223,7 +219,7 @@ interface KafkaSet {
   readonly spec: string;
   readonly ports: readonly parts.Port[];
   readonly env: string;
-  readonly size: Piece;
+  readonly size: string;
   /** In MiB. The memory limit is twice as large. */
   readonly heap: number;
 }
@@ -263,5 +259,5 @@ ${parts.resources(several ? '100m' : '250m', memory, component)}${parts.readOnly
             - name: data
               mountPath: ${facts.dataPath}
 ${temporary.mounts}      volumes:
-${temporary.volumes}${parts.claims(destination.name + suffix, [{ name: 'data', size }])}`;
+${temporary.volumes}${parts.claims(destination.name + suffix, { data: size })}`;
 }

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
-import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
-import type { Destination, ScaffoldInput, System } from './system.ts';
-import { nameScalar, pieces, stop, type Piece, password } from './template.ts';
+import { destinationQuestions } from './common.ts';
+import type { Destination, System } from './system.ts';
+import { nameScalar, pieces, stop, type Piece, password, type RandomBytes } from './template.ts';
 import * as parts from './parts.ts';
 
 const facts = recommended('mongodb');
@@ -18,12 +18,12 @@ export function mongodb(): System {
     id: 'mongodb',
     kind: 'StatefulSet',
     title: 'MongoDB',
-    description: l10n.t('Official image, standalone or as a replica set'),
     questions: [
       ...destinationQuestions(['StatefulSet', 'Service'], 'mongodb', 'mongodb'),
       {
         type: 'choice',
         id: 'replicas',
+        isTopology: true,
         title: l10n.t('Topology'),
         default: '1',
         options: [
@@ -40,34 +40,28 @@ export function mongodb(): System {
           },
         ],
       },
-      sizeQuestion('10Gi'),
-      ...secretQuestions('username, password'),
     ],
-    render(input) {
-      const { destination, answer } = input;
+    render({ destination, answer, random }) {
       const topology = answer('replicas') as Topology;
       const isReplicaSet = topology === 'replicaSet';
-      const keys = credentials(input, isReplicaSet);
+      const secret = parts.secret(destination, '-root', credentials(random, isReplicaSet));
       return [
-        ...keys.objects,
+        secret.object,
         parts.headlessService(destination, ports, { peers: isReplicaSet }),
         ...(isReplicaSet ? [parts.disruptionBudget(destination)] : []),
-        statefulSet(destination, topology, keys, answer('size')),
-        ...(isReplicaSet ? [initiate(destination, keys.name)] : []),
+        statefulSet(destination, topology, secret.name),
+        ...(isReplicaSet ? [initiate(destination, secret.name)] : []),
       ];
     },
   };
 }
 
-function credentials(input: ScaffoldInput, isReplicaSet: boolean): parts.ScaffoldCredentials {
-  const { random } = input;
-  const keyfile = pieces`  # Authenticates the members to each other.\n  keyfile: "${password(random, 96)}"\n`;
-  return parts.credentials(input, '-root', {
-    username: pieces`  username: ${stop('username', 'root')}\n`,
-    password: pieces`  # Takes effect only if a volume is empty. Later, change a password both here and in the database.
-  password: "${password(random)}"\n`,
-    ...(isReplicaSet ? { keyfile } : {}),
-  });
+function credentials(random: RandomBytes, isReplicaSet: boolean): readonly Piece[] {
+  const keyfile = `  # Authenticates the members to each other.\n  keyfile: "${password(random, 96)}"\n`;
+  return pieces`  username: ${stop('username', 'root')}
+  # Takes effect only if a volume is empty. Later, change a password both here and in the database.
+  password: "${password(random)}"
+${isReplicaSet ? keyfile : ''}`;
 }
 
 const independent = `  # These are independent databases without replication. Clients connect to one of them by its DNS name.
@@ -84,20 +78,13 @@ const login = [
   "  db.auth(process.env.MONGO_INITDB_ROOT_USERNAME, process.env.MONGO_INITDB_ROOT_PASSWORD)'",
 ];
 
-function statefulSet(
-  destination: Destination,
-  topology: Topology,
-  credentials: parts.ScaffoldCredentials,
-  size: string,
-): readonly Piece[] {
+function statefulSet(destination: Destination, topology: Topology, secretName: string): readonly Piece[] {
   const { name } = destination;
-  const keys = credentials.name;
   const isReplicaSet = topology === 'replicaSet';
   return pieces`${parts.statefulSetHead(
     destination,
     pieces`${topology === '3' ? independent : ''}  replicas: ${isReplicaSet ? '3' : stop('replicas', topology)}
 `,
-    credentials,
   )}      # Time for a clean shutdown. Otherwise the next start needs a recovery.
       terminationGracePeriodSeconds: ${facts.grace}
 ${parts.podSecurity(facts, 'mongodb')}${topology === '1' ? '' : parts.spread(name)}${isReplicaSet ? keyfile() : ''}      containers:
@@ -109,7 +96,7 @@ ${isReplicaSet ? replicaSetArgs : ''}${parts.containerPorts(ports)}          env
             - name: GLIBC_TUNABLES
               value: glibc.pthread.rseq=1
             # The container exits if only one of these is set.
-${parts.loginVariables(facts, keys)}${parts.loginProbe(login, 60)}          readinessProbe:
+${parts.loginVariables(facts, secretName)}${parts.loginProbe(login, 60)}          readinessProbe:
             tcpSocket:
               port: mongodb
             periodSeconds: 5
@@ -117,7 +104,7 @@ ${parts.resources('250m', '1Gi')}${parts.readOnlyContainer}          volumeMount
             - name: data
               mountPath: ${facts.dataPath}
 ${temporary.mounts}${isReplicaSet ? keyMount : ''}      volumes:
-${temporary.volumes}${isReplicaSet ? keyVolumes(keys) : ''}${parts.claims(name, [{ name: 'data', size }])}`;
+${temporary.volumes}${isReplicaSet ? keyVolumes(secretName) : ''}${parts.claims(name, { data: '10Gi' })}`;
 }
 
 function keyfile(): readonly Piece[] {
@@ -146,10 +133,10 @@ const keyMount = `            - name: keyfile
               readOnly: true
 `;
 
-function keyVolumes(keys: string): string {
+function keyVolumes(secretName: string): string {
   return `        - name: secret
           secret:
-            secretName: ${nameScalar(keys)}
+            secretName: ${nameScalar(secretName)}
             items:
               - key: keyfile
                 path: keyfile
@@ -161,7 +148,7 @@ function keyVolumes(keys: string): string {
 }
 
 /** Returns a Job that initiates the replica set. */
-function initiate(destination: Destination, keys: string): readonly Piece[] {
+function initiate(destination: Destination, secretName: string): readonly Piece[] {
   const { name, namespace } = destination;
   const host = (n: number): string =>
     `${name}-${n}.${name}.${namespace}.svc.${destination.domain}:${client.port}`;
@@ -188,7 +175,7 @@ ${parts.metadata(destination, '-initiate')}spec:
         - name: initiate
           image: ${parts.image(facts)}
           env:
-${parts.fromSecret('USERNAME', keys, 'username')}${parts.fromSecret('PASSWORD', keys, 'password')}          command:
+${parts.fromSecret('USERNAME', secretName, 'username')}${parts.fromSecret('PASSWORD', secretName, 'password')}          command:
             - sh
             - -c
             - |

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
-import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
-import type { Destination, ScaffoldInput, System } from './system.ts';
-import { pieces, stop, type Piece, password } from './template.ts';
+import { destinationQuestions } from './common.ts';
+import type { Destination, System } from './system.ts';
+import { pieces, stop, type Piece, password, type RandomBytes } from './template.ts';
 import * as parts from './parts.ts';
 
 const facts = recommended('mysql');
@@ -16,57 +16,45 @@ export function mysql(): System {
     kind: 'StatefulSet',
     title: 'MySQL',
     description: l10n.t('Official image, one server'),
-    questions: [
-      ...destinationQuestions(['StatefulSet', 'Service'], 'mysql', 'mysql'),
-      sizeQuestion('10Gi'),
-      ...secretQuestions('root-password, username, password, database'),
-    ],
-    render(input) {
-      const { destination, answer, random } = input;
-      const keys = credentials(input, password(random), password(random));
+    questions: destinationQuestions(['StatefulSet', 'Service'], 'mysql', 'mysql'),
+    render({ destination, random }) {
+      const secret = parts.secret(destination, '-credentials', credentials(random));
       return [
-        ...keys.objects,
+        secret.object,
         parts.headlessService(destination, ports, { peers: false }),
-        statefulSet(destination, keys, answer('size')),
+        statefulSet(destination, secret.name),
       ];
     },
   };
 }
 
-function credentials(input: ScaffoldInput, root: string, user: string): parts.ScaffoldCredentials {
-  return parts.credentials(input, '-credentials', {
-    'root-password': pieces`  # Takes effect only if the volume is empty. Later, change a password both here and in the database.
-  root-password: "${root}"\n`,
-    username: pieces`  username: ${stop('username', 'app')}\n`,
-    password: pieces`  password: "${user}"\n`,
-    database: pieces`  database: ${stop('database', 'app')}\n`,
-  });
+function credentials(random: RandomBytes): readonly Piece[] {
+  return pieces`  # Takes effect only if the volume is empty. Later, change a password both here and in the database.
+  root-password: "${password(random)}"
+  username: ${stop('username', 'app')}
+  password: "${password(random)}"
+  database: ${stop('database', 'app')}
+`;
 }
 
 const login = [
   'MYSQL_PWD="$MYSQL_PASSWORD" exec mysql -h 127.0.0.1 -u "$MYSQL_USER" -e "SELECT 1" "$MYSQL_DATABASE"',
 ];
 
-function statefulSet(
-  destination: Destination,
-  credentials: parts.ScaffoldCredentials,
-  size: string,
-): readonly Piece[] {
+function statefulSet(destination: Destination, secretName: string): readonly Piece[] {
   const { name } = destination;
-  const keys = credentials.name;
   return pieces`${parts.statefulSetHead(
     destination,
     pieces`  # More replicas would be independent databases. For failover, use an operator such as MySQL Operator.
   replicas: 1
 `,
-    credentials,
   )}      # Time for InnoDB to write its data. Otherwise the next start needs a recovery.
       terminationGracePeriodSeconds: ${facts.grace}
 ${parts.podSecurity(facts, 'mysql')}      containers:
         - name: mysql
           image: ${parts.image(facts)}
 ${parts.containerPorts(ports)}          env:
-${parts.loginVariables(facts, keys)}${parts.loginProbe(login, 120)}          # Succeeds even if the login is denied. Uses root, because unknown users can cause warnings in the log.
+${parts.loginVariables(facts, secretName)}${parts.loginProbe(login, 120)}          # Succeeds even if the login is denied. Uses root, because unknown users can cause warnings in the log.
           readinessProbe:
             exec:
               command: ["mysqladmin", "ping", "-h", "127.0.0.1", "-u", "root"]
@@ -77,5 +65,5 @@ ${parts.resources('250m', '1Gi')}${parts.readOnlyContainer}          volumeMount
               mountPath: ${facts.dataPath}
               subPath: mysql # keeps the volume's lost+found out of the data directory
 ${temporary.mounts}      volumes:
-${temporary.volumes}${parts.claims(name, [{ name: 'data', size }])}`;
+${temporary.volumes}${parts.claims(name, { data: '10Gi' })}`;
 }

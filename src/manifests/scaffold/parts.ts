@@ -1,7 +1,6 @@
 import type { Recommended } from '../../systems/images.ts';
 import { heapSettings } from '../../systems/memory.ts';
-import { namespaceScalar } from './common.ts';
-import type { Objects, Destination, ScaffoldInput } from './system.ts';
+import type { Destination } from './system.ts';
 import { nameScalar, pieces, stop, type Piece } from './template.ts';
 
 // YAML fragments that most manifests share. Each fragment is already indented for the place where it is inserted.
@@ -25,20 +24,20 @@ export function image({ repository, tag }: Recommended): readonly Piece[] {
 export function metadata({ name, namespace }: Destination, suffix = ''): readonly Piece[] {
   return pieces`metadata:
   name: ${nameScalar(name + suffix)}
-  namespace: ${namespaceScalar(namespace)}
+  namespace: ${nameScalar(namespace)}
   labels:
     app.kubernetes.io/name: ${nameScalar(name)}
 `;
 }
 
-/** Returns the labels used to select pods. If a system has several StatefulSets, `component` tells them apart. */
+/** Returns the labels that select pods. `component` tells the StatefulSets of one system apart. */
 export function podLabels(name: string, component: string | undefined, indent: number): string {
   const pad = ' '.repeat(indent);
   const own = component === undefined ? '' : `${pad}app.kubernetes.io/component: ${component}\n`;
   return `${pad}app.kubernetes.io/name: ${nameScalar(name)}\n${own}`;
 }
 
-/** Returns the headless Service that gives pods their DNS names. With `peers`, the names resolve even before the pods are ready. */
+/** Returns the headless Service. With `peers`, the DNS names of pods resolve before they are ready. */
 export function headlessService(
   destination: Destination,
   ports: readonly Port[],
@@ -96,38 +95,20 @@ export function containerPorts(ports: readonly Port[]): string {
   return `          ports:\n${lines.join('')}`;
 }
 
-/** The generated or existing Secret that holds a system's credentials. */
-export interface ScaffoldCredentials {
-  readonly name: string;
-  /** The generated Secret, if any. */
-  readonly objects: Objects;
-  /** A YAML comment about the existing Secret, placed above the StatefulSet. Empty if the Secret is generated. */
-  readonly note: string;
-}
-
-/** Returns the Secret that the user chose in `secretQuestions`. `entries` maps each key to its YAML lines under `stringData`. */
-export function credentials(
-  { destination, answer }: ScaffoldInput,
+/** Returns the Secret with a system's credentials, and its name. */
+export function secret(
+  destination: Destination,
   suffix: string,
-  entries: Readonly<Record<string, readonly Piece[]>>,
-): ScaffoldCredentials {
-  if (answer('password') === 'existing') {
-    const name = answer('secret');
-    const keys = Object.keys(entries).join(', ');
-    return {
-      name,
-      objects: [],
-      note: `# Requires the existing Secret ${name} with the keys ${keys}.\n`,
-    };
-  }
-  const secret = pieces`# Contains plain-text credentials. Don't commit it unencrypted: add the file to .gitignore, or use SOPS, Sealed Secrets
-# or External Secrets.
+  stringData: readonly Piece[],
+): { readonly name: string; readonly object: readonly Piece[] } {
+  const object = pieces`# Contains plain-text credentials. Don't commit it unencrypted: add the file to .gitignore, or use SOPS, Sealed Secrets
+# or External Secrets. To use an existing Secret with the same keys, remove this one and change its name below.
 apiVersion: v1
 kind: Secret
 ${metadata(destination, suffix)}type: Opaque
 stringData:
-${Object.values(entries).flat()}`;
-  return { name: destination.name + suffix, objects: [secret], note: '' };
+${stringData}`;
+  return { name: destination.name + suffix, object };
 }
 
 export function fromSecret(variable: string, secretName: string, key: string): string {
@@ -139,7 +120,7 @@ export function fromSecret(variable: string, secretName: string, key: string): s
 `;
 }
 
-/** Returns the variables from which an image reads its credentials. The keys of the Secret have the names of the fields in `login`. */
+/** Returns the variables for an image's credentials. The Secret has the same keys as `login`. */
 export function loginVariables({ login }: Recommended, secretName: string): string {
   return Object.entries(login)
     .map(([key, [variable = '']]) => fromSecret(variable, secretName, key))
@@ -233,7 +214,7 @@ export const containerSecurity = `          securityContext:
 /** Like {@link containerSecurity}, for a container that writes only to its volumes. */
 export const readOnlyContainer = `${containerSecurity}            readOnlyRootFilesystem: true\n`;
 
-/** Returns the mounts and the volumes for the temporary files of a {@link readOnlyContainer}. `paths` has a path for each volume name. */
+/** Returns the writable folders of a {@link readOnlyContainer}. `paths` has a path for each volume name. */
 export function temporaryFolders(paths: Readonly<Record<string, string>>): {
   mounts: string;
   volumes: string;
@@ -259,16 +240,11 @@ export function resources(cpu: string, memory: string, component = ''): readonly
 `;
 }
 
-export interface ScaffoldClaim {
-  readonly name: string;
-  readonly size: Piece;
-}
-
-export function claims(set: string, templates: readonly ScaffoldClaim[]): readonly Piece[] {
-  const first = templates[0]?.name ?? 'data';
-  return pieces`  # Each pod gets its own claim, ${first}-${set}-<ordinal>. Claims are kept when the StatefulSet is deleted.
+/** Returns the `volumeClaimTemplates`. `sizes` has the default size for each name. */
+export function claims(set: string, sizes: Readonly<Record<string, string>>): readonly Piece[] {
+  return pieces`  # Each pod gets its own claim, data-${set}-<ordinal>. Claims are kept when the StatefulSet is deleted.
   volumeClaimTemplates:
-${templates.flatMap(({ name, size }, i) => claim(name, size, i === 0))}`;
+${Object.entries(sizes).flatMap(([name, size], i) => claim(name, stop(`${name}-${set}`, size), i === 0))}`;
 }
 
 function claim(name: string, size: Piece, first: boolean): readonly Piece[] {
@@ -282,17 +258,13 @@ ${first ? '        # Uses the default StorageClass. Set storageClassName for ano
 `;
 }
 
-/** Returns the beginning of a StatefulSet, up to the pod's `spec`. The `spec` parameter is inserted between `serviceName` and `selector`. */
+/** Returns a StatefulSet up to the spec of its pods. Inserts `spec` between `serviceName` and `selector`. */
 export function statefulSetHead(
   destination: Destination,
   spec: readonly Piece[],
-  {
-    suffix = '',
-    component,
-    note = '',
-  }: { readonly suffix?: string; readonly component?: string; readonly note?: string } = {},
+  { suffix = '', component }: { readonly suffix?: string; readonly component?: string } = {},
 ): readonly Piece[] {
-  return pieces`${note}apiVersion: apps/v1
+  return pieces`apiVersion: apps/v1
 kind: StatefulSet
 ${metadata(destination, suffix)}spec:
   serviceName: ${nameScalar(destination.name + suffix)}

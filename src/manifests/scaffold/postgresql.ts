@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
-import { destinationQuestions, secretQuestions, sizeQuestion } from './common.ts';
-import type { Destination, ScaffoldInput, System } from './system.ts';
-import { pieces, stop, type Piece, password } from './template.ts';
+import { destinationQuestions } from './common.ts';
+import type { Destination, System } from './system.ts';
+import { pieces, stop, type Piece, password, type RandomBytes } from './template.ts';
 import * as parts from './parts.ts';
 
 const facts = recommended('postgres');
@@ -16,30 +16,24 @@ export function postgresql(): System {
     kind: 'StatefulSet',
     title: 'PostgreSQL',
     description: l10n.t('Official image, one server'),
-    questions: [
-      ...destinationQuestions(['StatefulSet', 'Service'], 'postgresql', 'postgresql'),
-      sizeQuestion('10Gi'),
-      ...secretQuestions('username, password, database'),
-    ],
-    render(input) {
-      const { destination, answer, random } = input;
-      const keys = credentials(input, password(random));
+    questions: destinationQuestions(['StatefulSet', 'Service'], 'postgresql', 'postgresql'),
+    render({ destination, random }) {
+      const secret = parts.secret(destination, '-credentials', credentials(random));
       return [
-        ...keys.objects,
+        secret.object,
         parts.headlessService(destination, ports, { peers: false }),
-        statefulSet(destination, keys, answer('size')),
+        statefulSet(destination, secret.name),
       ];
     },
   };
 }
 
-function credentials(input: ScaffoldInput, generated: string): parts.ScaffoldCredentials {
-  return parts.credentials(input, '-credentials', {
-    username: pieces`  username: ${stop('username', 'app')}\n`,
-    database: pieces`  database: ${stop('database', 'app')}\n`,
-    password: pieces`  # Takes effect only if the volume is empty. Later, change a password both here and in the database.
-  password: "${generated}"\n`,
-  });
+function credentials(random: RandomBytes): readonly Piece[] {
+  return pieces`  username: ${stop('username', 'app')}
+  database: ${stop('database', 'app')}
+  # Takes effect only if the volume is empty. Later, change a password both here and in the database.
+  password: "${password(random)}"
+`;
 }
 
 // The image trusts connections to 127.0.0.1, so they prove nothing about other clients.
@@ -48,26 +42,20 @@ const login = [
   'exec psql -h "$HOSTNAME" -U "$POSTGRES_USER" -c "SELECT 1" "$POSTGRES_DB"',
 ];
 
-function statefulSet(
-  destination: Destination,
-  credentials: parts.ScaffoldCredentials,
-  size: string,
-): readonly Piece[] {
+function statefulSet(destination: Destination, secretName: string): readonly Piece[] {
   const { name } = destination;
-  const keys = credentials.name;
   return pieces`${parts.statefulSetHead(
     destination,
     pieces`  # More replicas would be independent databases. For failover, use an operator such as CloudNativePG.
   replicas: 1
 `,
-    credentials,
   )}      # Time to write a checkpoint.
       terminationGracePeriodSeconds: ${facts.grace}
 ${parts.podSecurity(facts, 'postgres')}      containers:
         - name: postgresql
           image: ${parts.image(facts)}
 ${parts.containerPorts(ports)}          env:
-${parts.loginVariables(facts, keys)}${parts.loginProbe(login, 60)}          readinessProbe:
+${parts.loginVariables(facts, secretName)}${parts.loginProbe(login, 60)}          readinessProbe:
             exec:
               command: ["sh", "-c", 'pg_isready -h 127.0.0.1 -U "$POSTGRES_USER" -d "$POSTGRES_DB"']
             periodSeconds: 5
@@ -84,5 +72,5 @@ ${temporary.volumes}        # Parallel queries need more than the default of 64 
           emptyDir:
             medium: Memory
             sizeLimit: 256Mi
-${parts.claims(name, [{ name: 'data', size }])}`;
+${parts.claims(name, { data: '10Gi' })}`;
 }

@@ -7,11 +7,11 @@ export interface Destination {
   readonly domain: string;
 }
 
-/** The answers by question ID. Unanswered questions use their defaults. `domain` comes from the settings instead of a question. */
+/** The answers by question ID. Missing ones get their defaults. `domain` comes from the settings. */
 export type Answers = Readonly<Record<string, string>>;
 
 /** The kinds whose existing objects are suggested as answers. */
-export type SuggestedKind = 'Secret' | 'Namespace' | 'StorageClass';
+export type SuggestedKind = 'Secret' | 'Namespace';
 
 interface QuestionBase {
   readonly id: string;
@@ -25,7 +25,7 @@ export interface TextQuestion extends QuestionBase {
   readonly type: 'text';
   /** The kind of object whose existing names are offered as answers. */
   readonly suggests?: SuggestedKind;
-  /** The answer is the name or namespace of a StatefulSet that runs `system`. `nameFrom` is the ID of the question for its name. */
+  /** The answer locates a StatefulSet that runs `system`. The question `nameFrom` asks for its name. */
   readonly refersTo?: { readonly system: string; readonly nameFrom: string };
   /** Returns an error message, or undefined if the text is valid. */
   validate(text: string): string | undefined;
@@ -33,6 +33,8 @@ export interface TextQuestion extends QuestionBase {
 
 export interface ChoiceQuestion extends QuestionBase {
   readonly type: 'choice';
+  /** True if each option has its own entry in the list of systems, so that the question takes no step. */
+  readonly isTopology?: boolean;
   readonly options: readonly { readonly value: string; readonly label: string; readonly detail: string }[];
 }
 
@@ -52,10 +54,11 @@ export interface System {
   readonly id: string;
   readonly kind: 'StatefulSet' | 'DaemonSet';
   readonly title: string;
-  readonly description: string;
+  /** Absent if the system has topologies, which have their own descriptions. */
+  readonly description?: string;
   /** The questions to ask the user. They must include `destinationQuestions`. */
   readonly questions: readonly ScaffoldQuestion[];
-  /** Returns the namespace of another scaffold if the objects must be in it. It replaces the answer `namespace`. */
+  /** Returns another scaffold's namespace if the objects must be in it. Overrides the answer `namespace`. */
   readonly sharedNamespace?: (answers: Answers) => string | undefined;
   /** Returns all objects except the Namespace. */
   render(input: ScaffoldInput): Objects;

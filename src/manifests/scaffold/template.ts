@@ -7,7 +7,7 @@ export interface Stop {
   readonly text: string;
 }
 
-/** A fragment of a scaffold: literal text or a tab stop. Pieces can be rendered as plain text or as an editor snippet. */
+/** A fragment of a scaffold: literal text or a tab stop. */
 export type Piece = string | Stop;
 
 export function stop(id: string, text: string): Stop {
@@ -109,7 +109,7 @@ export function validateName(kind: ScaffoldNameKind, text: string, suffixLength 
 }
 
 /** Returns whether YAML 1.1 would read the name as a number, date, boolean or null. */
-export function needsQuotes(name: string): boolean {
+function needsQuotes(name: string): boolean {
   return !/^[a-z][a-z0-9.-]*$/.test(name) || /^(true|false|yes|no|on|off|y|n|null)$/.test(name);
 }
 

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
 import { zookeeperReadiness } from '../../systems/members.ts';
-import { destinationQuestions, sizeQuestion } from './common.ts';
+import { destinationQuestions } from './common.ts';
 import type { System, Destination } from './system.ts';
-import { pieces, stop, type Piece } from './template.ts';
+import { pieces, type Piece } from './template.ts';
 import * as parts from './parts.ts';
 
 const facts = recommended('zookeeper');
@@ -12,18 +12,18 @@ const server = parts.namedPort(facts, 'server', 1);
 const election = parts.namedPort(facts, 'leader-election', 2);
 const ports = [client, server, election, parts.namedPort(facts, 'admin', 3)];
 
-/** ZooKeeper from the official image (31z4/zookeeper-docker), which generates its configuration from the ZOO_* variables. */
+/** ZooKeeper from the official image (31z4/zookeeper-docker), which is configured with ZOO_* variables. */
 export function zookeeper(): System {
   return {
     id: 'zookeeper',
     kind: 'StatefulSet',
     title: 'ZooKeeper',
-    description: l10n.t('Official image with three or five members'),
     questions: [
       ...destinationQuestions(['StatefulSet', 'Service'], 'zookeeper', 'zookeeper'),
       {
         type: 'choice',
         id: 'replicas',
+        isTopology: true,
         title: l10n.t('Members'),
         default: '3',
         options: [
@@ -31,14 +31,13 @@ export function zookeeper(): System {
           { value: '5', label: l10n.t('5 members'), detail: l10n.t('Survives the loss of two members') },
         ],
       },
-      sizeQuestion('5Gi'),
     ],
     render({ destination, answer }) {
       return [
         parts.headlessService(destination, ports, { firstOrdinal: 1 }),
         parts.clientService(destination, [client]),
         parts.disruptionBudget(destination),
-        statefulSet(destination, Number(answer('replicas')), answer('size')),
+        statefulSet(destination, Number(answer('replicas'))),
       ];
     },
   };
@@ -54,7 +53,7 @@ function servers({ name, namespace, domain }: Destination, members: number): str
   return all.map((line) => `                ${line}\n`).join('');
 }
 
-function statefulSet(destination: Destination, members: number, size: string): readonly Piece[] {
+function statefulSet(destination: Destination, members: number): readonly Piece[] {
   const { name } = destination;
   return pieces`${parts.statefulSetHead(
     destination,
@@ -103,8 +102,5 @@ ${parts.resources('100m', '512Mi')}${parts.containerSecurity}          volumeMou
             # A separate volume for the transaction log keeps writes fast.
             - name: datalog
               mountPath: /datalog
-${parts.claims(name, [
-  { name: 'data', size },
-  { name: 'datalog', size: stop('datalog', '5Gi') },
-])}`;
+${parts.claims(name, { data: '5Gi', datalog: '5Gi' })}`;
 }

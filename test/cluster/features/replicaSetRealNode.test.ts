@@ -64,7 +64,7 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
 
   before(async () => {
     cluster = await realNodeCluster();
-    const answers = { name: 'db', namespace, replicas: 'replicaSet', size: '1Gi' };
+    const answers = { name: 'db', namespace, replicas: 'replicaSet' };
     const { text } = scaffold(mongodb(), answers, (count) => randomBytes(count));
     for (const ordinal of [0, 1, 2]) await addDisk(cluster, namespace, `data-db-${ordinal}`);
     await cluster.must(['apply', '-f', '-'], { input: text });

@@ -5,7 +5,7 @@ import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { Agreement, documentsOf, judgeOf, mutants, shown } from '../../support/agreement.ts';
 import { renderRules } from '../../../src/render/rules.ts';
-import { podAnswers } from '../../support/answers.ts';
+import { allAnswers } from '../../support/answers.ts';
 import { rounds, seed } from '../../support/seed.ts';
 
 const random = (count: number): Uint8Array => Uint8Array.from({ length: count }, (_, i) => i * 7);
@@ -21,7 +21,7 @@ const plainRules = [...readRuleDocs()].filter(([code]) => !renderRules.some((rul
 const documents = [
   ...plainRules.flatMap(([, { incorrect, correct }]) => [incorrect, correct]),
   ...[...catalogue('StatefulSet'), ...catalogue('DaemonSet')].flatMap((system) =>
-    podAnswers(system).map((answers) => scaffold(system, answers, random).text),
+    allAnswers(system).map((answers) => scaffold(system, answers, random).text),
   ),
 ].flatMap(documentsOf);
 

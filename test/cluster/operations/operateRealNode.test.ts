@@ -160,9 +160,9 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
   before(async () => {
     cluster = await realNodeCluster();
     await cluster.must(['patch', 'storageclass', 'standard', '-p', '{"allowVolumeExpansion": true}']);
-    const answers = { name: 'pg', namespace, size: '1Gi' };
+    const answers = { name: 'pg', namespace };
     const { text } = scaffold(postgresql(), answers, (count) => randomBytes(count));
-    await cluster.must(['apply', '-f', '-'], { input: text });
+    await cluster.must(['apply', '-f', '-'], { input: text.replace('storage: 10Gi', 'storage: 1Gi') });
     proxy = await proxied(cluster);
     worker = new TestWorker({ kubeconfig: [proxy.kubeconfig], namespaces: [namespace] });
     await worker.client.show('sets', true);

@@ -11,7 +11,7 @@ import { addDisk } from '../../../dev/cluster/realNode/disks.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
-import { nameOf, scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
+import { previewObjects, scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import type { Answers } from '../../../src/manifests/scaffold/system.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
@@ -43,10 +43,7 @@ export class Deployment implements AsyncDisposable {
     assert.ok(system, id);
     this.#target = target;
     this.#text = scaffold(system, answers, randomBytes).text;
-    const sets = this.#text
-      .split(/^---\n/m)
-      .map(nameOf)
-      .filter(({ kind }) => kind === system.kind);
+    const sets = previewObjects(system, answers).filter(({ kind }) => kind === system.kind);
     this.#sets = sets.map(({ kind, name }) => `${kind}/${name}`);
     this.namespace = sets[0]?.namespace ?? '';
     this.worker = new TestWorker({ kubeconfig: [target.kubeconfig], namespaces: [this.namespace] });

@@ -5,7 +5,7 @@ import { ServerDiagnostics } from '../../../src/features/editor/diagnostics/serv
 import { parse } from '../../../src/manifests/yaml/parse.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
-import { podAnswers } from '../../support/answers.ts';
+import { allAnswers } from '../../support/answers.ts';
 import { openText } from '../../support/openText.ts';
 import { closeEditors, extension, idle, until } from '../extension.ts';
 
@@ -135,7 +135,7 @@ describe('the editor', () => {
   });
 
   for (const system of catalogue()) {
-    for (const answers of podAnswers(system)) {
+    for (const answers of allAnswers(system)) {
       it(`inserts the scaffold ${system.id} ${JSON.stringify(answers)} without problems`, async () => {
         const { text, snippet } = scaffold(system, answers, random);
         const editor = await openText('');

@@ -5,22 +5,22 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'mocha';
 import * as vscode from 'vscode';
 import { showInstallGuide } from '../../../src/features/scaffold/installGuide.ui.ts';
-import { openUnsaved, saveFiles, targetFolder } from '../../../src/features/scaffold/scaffoldFolder.ui.ts';
+import { openUnsaved, saveScaffold, targetFolder } from '../../../src/features/scaffold/scaffoldFolder.ui.ts';
 import { UserError } from '../../../src/base/errors.ts';
 import { catalogue } from '../../../src/manifests/scaffold/catalogue.ts';
 import { installGuides } from '../../../src/manifests/scaffold/installGuides.ts';
-import { scaffoldFiles, type ScaffoldFiles } from '../../../src/manifests/scaffold/scaffold.ts';
+import { scaffold, type Scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { closeEditors, extension } from '../extension.ts';
 
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
 
-function mongodb(answers: Record<string, string>, fileName?: string): ScaffoldFiles {
+function mongodb(): Scaffold {
   const [system] = catalogue();
   assert.ok(system);
-  return scaffoldFiles(system, answers, random, fileName);
+  return scaffold(system, {}, random);
 }
 
-/** A fake file system that accepts a limited number of files, like a read-only or full disk. */
+/** A fake file system that accepts a limited number of bytes, like a read-only or full disk. */
 class FakeFileSystem implements vscode.FileSystemProvider {
   readonly files = new Map<string, Uint8Array>();
   readonly #capacity: number;
@@ -59,8 +59,8 @@ class FakeFileSystem implements vscode.FileSystemProvider {
   }
 
   writeFile(uri: vscode.Uri, content: Uint8Array): void {
-    if (this.files.size >= this.#capacity) throw this.#fault(uri);
-    this.files.set(uri.path, content);
+    if (this.#capacity > 0) this.files.set(uri.path, content.slice(0, this.#capacity));
+    if (content.length > this.#capacity) throw this.#fault(uri);
   }
 
   delete(uri: vscode.Uri): void {
@@ -101,41 +101,26 @@ describe('saving a scaffold', () => {
   });
 
   it('creates one file with tab stops', async () => {
-    const made = mongodb({});
-    await saveFiles(folder, made);
+    const made = mongodb();
+    await saveScaffold(folder, made, 'mongodb');
     const { document, selection } = active();
     assert.equal(document.uri.path, vscode.Uri.joinPath(folder, 'mongodb.yaml').path);
     assert.equal(document.isDirty, false);
-    assert.equal(document.getText(), made.whole.text);
+    assert.equal(document.getText(), made.text);
     assert.equal(document.getText(selection), 'root');
     await vscode.commands.executeCommand('jumpToNextSnippetPlaceholder');
     assert.equal(document.getText(active().selection), '1');
     const bytes = await vscode.workspace.fs.readFile(document.uri);
-    assert.equal(new TextDecoder().decode(bytes), made.whole.text);
+    assert.equal(new TextDecoder().decode(bytes), made.text);
   });
 
-  it('creates one file per object and opens the StatefulSet', async () => {
-    const made = mongodb({ layout: 'each' }, 'db');
-    await saveFiles(folder, made);
-    assert.match(active().document.uri.path, /\/db\/statefulset\.yaml$/);
-    const names = await vscode.workspace.fs.readDirectory(vscode.Uri.joinPath(folder, 'db'));
-    assert.deepEqual(names.map(([name]) => name).sort(), [
-      'kustomization.yaml',
-      'namespace.yaml',
-      'secret.yaml',
-      'service.yaml',
-      'statefulset.yaml',
-    ]);
-  });
-
-  it("doesn't overwrite a file, and opens an unsaved editor instead", async () => {
+  it("doesn't overwrite a file, and uses the next free name instead", async () => {
     const existing = vscode.Uri.joinPath(folder, 'mongodb.yaml');
     await vscode.workspace.fs.writeFile(existing, new TextEncoder().encode('mine'));
-    const made = mongodb({});
-    const { code } = await errorOf(saveFiles(folder, made));
-    assert.equal(code, 'conflict');
-    assert.equal(active().document.getText(), made.whole.text);
-    assert.ok(active().document.isUntitled);
+    const made = mongodb();
+    await saveScaffold(folder, made, 'mongodb');
+    assert.equal(active().document.getText(), made.text);
+    assert.equal(active().document.uri.path, vscode.Uri.joinPath(folder, 'mongodb-2.yaml').path);
     assert.equal(new TextDecoder().decode(await vscode.workspace.fs.readFile(existing)), 'mine');
   });
 
@@ -148,7 +133,7 @@ describe('saving a scaffold', () => {
     },
     {
       what: 'a full',
-      capacity: 2,
+      capacity: 1,
       fault: () => new vscode.FileSystemError('ENOSPC: no space'),
       message: /no space/,
     },
@@ -158,11 +143,13 @@ describe('saving a scaffold', () => {
       const faulty = new FakeFileSystem(capacity, fault);
       const registered = vscode.workspace.registerFileSystemProvider(scheme, faulty);
       try {
-        const made = mongodb({ layout: 'each' });
-        const { message } = await errorOf(saveFiles(vscode.Uri.from({ scheme, path: '/there' }), made));
+        const made = mongodb();
+        const { message } = await errorOf(
+          saveScaffold(vscode.Uri.from({ scheme, path: '/there' }), made, 'mongodb'),
+        );
         assert.match(message, expected);
         assert.equal(faulty.files.size, 0);
-        assert.equal(active().document.getText(), made.whole.text);
+        assert.equal(active().document.getText(), made.text);
       } finally {
         registered.dispose();
       }
@@ -175,14 +162,14 @@ describe('saving a scaffold', () => {
     faulty.writeFile = (uri) => void faulty.files.set(uri.path, theirs);
     const registered = vscode.workspace.registerFileSystemProvider('changing', faulty);
     try {
-      const made = mongodb({});
+      const made = mongodb();
       const there = vscode.Uri.from({ scheme: 'changing', path: '/there' });
-      const { code, message, remedy } = await errorOf(saveFiles(there, made));
+      const { code, message, remedy } = await errorOf(saveScaffold(there, made, 'mongodb'));
       assert.equal(code, 'conflict');
       assert.match(`${message} ${remedy}`, /Another program changed.*open editor/);
       assert.deepEqual([...faulty.files.values()], [theirs]);
       assert.ok(active().document.isUntitled);
-      assert.equal(active().document.getText(), made.whole.text);
+      assert.equal(active().document.getText(), made.text);
     } finally {
       registered.dispose();
     }
@@ -193,7 +180,7 @@ describe('saving a scaffold', () => {
     await vscode.workspace.fs.writeFile(file, new Uint8Array());
     assert.equal((await targetFolder(folder))?.path, folder.path);
     assert.equal((await targetFolder(file))?.path, folder.path);
-    await openUnsaved(mongodb({}).whole, 'mongodb');
+    await openUnsaved(mongodb(), 'mongodb');
     assert.notEqual((await targetFolder(undefined))?.path, folder.path);
   });
 

@@ -18,7 +18,6 @@ const nodes = [
 
 const existing: Readonly<Record<string, readonly string[]>> = {
   Namespace: ['a', 'b'],
-  StorageClass: ['fast'],
   'StatefulSet data': ['mongodb'],
   'Secret data': ['login'],
 };
@@ -61,10 +60,9 @@ test("shows how many of the cluster's nodes each option includes", async () => {
 
 test('suggests objects of the cluster, and warns if an object already exists', async () => {
   const objects = await liveObjects(cluster(), 'data');
-  const suggested = (kind: 'Namespace' | 'StorageClass' | 'Secret', namespace = 'data'): string[] =>
+  const suggested = (kind: 'Namespace' | 'Secret', namespace = 'data'): string[] =>
     suggestions(kind, namespace, objects).map(({ value, detail }) => `${value} ${detail}`);
   assert.deepEqual(suggested('Namespace'), ['a context prod', 'b context prod']);
-  assert.deepEqual(suggested('StorageClass'), ['fast context prod']);
   assert.deepEqual(suggested('Secret'), ['login context prod']);
   assert.deepEqual(suggested('Secret', 'other'), []);
   const mongodb = catalogue('StatefulSet').find(({ id }) => id === 'mongodb');

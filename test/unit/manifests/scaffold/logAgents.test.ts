@@ -6,7 +6,7 @@ import type { V1ConfigMap, V1Container, V1Secret, V1Service, V1StatefulSet } fro
 import { load } from 'js-yaml';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
-import { scaffold, scaffoldFiles } from '../../../../src/manifests/scaffold/scaffold.ts';
+import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
 import type { Answers, System } from '../../../../src/manifests/scaffold/system.ts';
 
 type Settings = Readonly<Record<string, unknown>>;
@@ -174,8 +174,6 @@ for (const [id, reader] of Object.entries(readers)) {
 
     it("doesn't define the namespace of Elasticsearch, so deleting the agent keeps the data", () => {
       assert.deepEqual(new Generated(id, { output: 'scaffold' }).all('Namespace'), []);
-      const { files } = scaffoldFiles(system(id), { output: 'scaffold', layout: 'each' }, zeroes);
-      assert.match(files.at(-1)?.text ?? '', /^namespace: elasticsearch$/m);
     });
 
     it('logs in to another Elasticsearch', () => {

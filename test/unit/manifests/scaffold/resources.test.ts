@@ -6,7 +6,7 @@ import { loadAll } from 'js-yaml';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
 import type { Answers, System } from '../../../../src/manifests/scaffold/system.ts';
-import { podAnswers } from '../../../support/answers.ts';
+import { allAnswers } from '../../../support/answers.ts';
 
 /** Returns the requests of all pods on a single node, in millicores and MiB. */
 function requests(system: System, answers: Answers): { cpu: number; memory: number } {
@@ -26,7 +26,7 @@ function requests(system: System, answers: Answers): { cpu: number; memory: numb
 for (const system of catalogue()) {
   test(`${system.id}: fits on a kind or minikube node with 2 CPUs`, () => {
     assert.ok(requests(system, {}).memory <= 2048);
-    for (const answers of podAnswers(system))
+    for (const answers of allAnswers(system))
       assert.ok(requests(system, answers).cpu <= 1000, JSON.stringify(answers));
   });
 }

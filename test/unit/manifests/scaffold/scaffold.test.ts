@@ -28,7 +28,7 @@ function findings(manifest: Manifest): string[] {
 /** Returns true if the scaffold requires a Secret that the user must create. */
 function needsSecret(each: System, answers: Answers): boolean {
   const sendsLogs = (answers['output'] ?? 'stdout') !== 'stdout';
-  return answers['password'] === 'existing' || each.id === 'elasticsearch' || sendsLogs;
+  return each.id === 'elasticsearch' || sendsLogs;
 }
 
 describe('catalogue', () => {
@@ -90,12 +90,6 @@ describe('catalogue', () => {
         const differing = one.filter((line, i) => line !== two[i]);
         const generated = /^ +(?:[a-z-]*password|keyfile): "[A-Za-z0-9]{24,}"$|^ {14}value: "[\w-]{22}"$/;
         for (const line of differing) assert.match(line, generated);
-        const existing = answers['password'] === 'existing';
-        assert.equal(/^kind: Secret$/m.test(one.join('\n')), answers['password'] === 'generate');
-        assert.equal(
-          existing,
-          one.some((line) => line.startsWith('# Requires the existing Secret credentials ')),
-        );
       }
     });
     it(`${each.id}: has valid defaults`, () => {
@@ -123,14 +117,6 @@ describe('scaffold', () => {
       }
       assert.doesNotMatch(text, /changeme|admin123|password: "?(?:password|root|secret)\b/i);
     }
-  });
-
-  it('uses an existing Secret and lists its keys', () => {
-    const answers = { replicas: 'replicaSet', password: 'existing', secret: 'mine' };
-    const { text } = scaffold(system('mongodb'), answers, random);
-    assert.match(text, /^# Requires the existing Secret mine with the keys username, password, keyfile\.$/m);
-    assert.equal(text.match(/name: mine$/gm)?.length, 4);
-    assert.match(text, /secretName: mine$/m);
   });
 
   it("probes MySQL as a known user, so that the server doesn't log warnings", () => {
@@ -161,12 +147,13 @@ describe('scaffold', () => {
     }
   });
 
-  it('uses the chosen volume size and rejects invalid ones', () => {
-    assert.match(scaffold(system('redis'), { size: '1.5Ti' }, random).text, /storage: 1\.5Ti$/m);
-    const size = system('redis').questions.find(({ id }) => id === 'size');
-    assert.ok(size?.type === 'text');
-    for (const good of ['1Gi', '500Mi', '0.5Ti', '10G']) assert.equal(size.validate(good), undefined, good);
-    for (const bad of ['', '10', '10Gb', '-1Gi', '0Gi', '1Ki', '1 Gi']) assert.ok(size.validate(bad), bad);
+  it('has a tab stop for the size of each volume', () => {
+    for (const each of catalogue('StatefulSet')) {
+      for (const answers of allAnswers(each)) {
+        const sizes = scaffold(each, answers, random).snippet.match(/ storage: .*/g) ?? assert.fail(each.id);
+        for (const size of sizes) assert.match(size, /\$\{\d+:\d+Gi\}$/);
+      }
+    }
   });
 
   it('omits built-in namespaces, because they would be deleted with the manifest', () => {

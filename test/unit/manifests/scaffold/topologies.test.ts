@@ -5,7 +5,7 @@ import { loadAll } from 'js-yaml';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import { kafka } from '../../../../src/manifests/scaffold/kafka.ts';
 import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
-import { podAnswers } from '../../../support/answers.ts';
+import { allAnswers } from '../../../support/answers.ts';
 
 const zeroes = (count: number): Uint8Array => new Uint8Array(count);
 const kafkaText = (shape: string): string => scaffold(kafka(), { shape }, zeroes).text;
@@ -35,7 +35,7 @@ test("a single Kafka and a cluster with the same name don't select each other's 
 
 test('the example of a DNS name is that of the first pod', () => {
   for (const system of catalogue('StatefulSet')) {
-    for (const answers of podAnswers(system)) {
+    for (const answers of allAnswers(system)) {
       const { text } = scaffold(system, answers, zeroes);
       assert.deepEqual(
         [...text.matchAll(/DNS name, such as ([\w-]+)\./g)].map(([, pod]) => pod),

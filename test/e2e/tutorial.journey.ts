@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import { MongoClient } from 'mongodb';
 import { type Cluster, startCluster } from '../../dev/cluster/cluster.ts';
 import { findInstaller } from '../../dev/cluster/condaForge.ts';
 import { hasMongo } from '../../dev/cluster/mongo.ts';
 import { realNodeSupport } from '../../dev/cluster/realNode/support.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
-import { journey } from './journey.ts';
+import { errors } from './findings.ts';
+import { journey, type Journey } from './journey.ts';
+import { observe } from './observe.ts';
 import { finishScaffold } from './scaffold.ts';
 import type { JourneyWindow } from './window.ts';
 
@@ -78,42 +82,42 @@ journey(
     await window.view('Sets').getByText('No StatefulSets or DaemonSets in the selected namespaces').waitFor();
     await window.milestone('empty');
 
-    // Scaffold MongoDB.
     const began = performance.now();
-    await window.palette('Scaffold StatefulSet');
-    await window.choose('MongoDB');
-    await window.question(2).waitFor();
-    await window.milestone('scaffold-name');
-    await window.accept();
-    await window.question(3).waitFor();
-    await window.accept();
-    await window.question(4).waitFor();
-    await window.choose('3 independent databases');
-    // Accept the defaults for size, password and files.
-    const text = await finishScaffold(window, 5);
-    await window.milestone('scaffold');
-    assert.match(text, /kind: StatefulSet/);
-    const password = /^ *password: "?([^"\s]+)/m.exec(text)?.[1];
-    assert.ok(password, 'a generated password');
+    const ordinals = ['mongodb-0', 'mongodb-1', 'mongodb-2'];
+    const { actions, warnings } = await observe(window, async () => {
+      await window.page.keyboard.press('F1');
+      await window.input.fill('>Kube Sets: Scaffold StatefulSet');
+      await window.choose('Kube Sets: Scaffold StatefulSet');
+      await window.question(1).waitFor();
+      await window.milestone('systems');
+      await window.choose('3 independent databases');
+      assert.match(await finishScaffold(window), /kind: StatefulSet/);
+      await window.milestone('scaffold');
+
+      // Apply: the server validates the manifest before the confirmation.
+      await window.page.locator('.codelens-decoration a:visible', { hasText: 'Apply Manifest' }).click();
+      await window.page.locator('.monaco-dialog-box').waitFor();
+      await window.milestone('apply');
+      const asked = await window.dialog('Apply');
+      assert.match(asked.message, /Apply 4 objects to kube-sets \(namespace mongodb\)\?$/);
+      assert.match(asked.detail, /^Will be created: .*StatefulSet mongodb.*$/);
+
+      // The pods appear in order, including those that don't exist yet.
+      await window.row('mongodb-2').waitFor();
+      await window.milestone('slots');
+      const pods = (await window.labels()).filter((label) => /^mongodb-\d$/.test(label));
+      assert.deepEqual(pods, ordinals);
+      for (const member of ordinals) await window.until(member, /^Ready/, 60_000);
+      await window.milestone('ready');
+
+      await window.menu('mongodb-0', 'Port Forward');
+      await localPort(window, 'mongodb-0');
+    });
+    assert.equal(actions.length, 9, actions.join('\n'));
+    assert.deepEqual(warnings, []);
     await assertNoFindings(window);
-
-    // Apply: the server validates the manifest before the confirmation.
-    await window.palette('Apply Manifest');
-    await window.page.locator('.monaco-dialog-box').waitFor();
-    await window.milestone('apply');
-    const asked = await window.dialog('Apply');
-    assert.match(asked.message, /Apply 4 objects to kube-sets \(namespace mongodb\)\?$/);
-    assert.match(asked.detail, /Will be created: .*StatefulSet mongodb/);
-
-    // The pods appear in order, including those that don't exist yet.
-    await window.expand('mongodb', 1);
-    await window.expand('mongodb', 2);
-    await window.row('mongodb-2').waitFor();
-    await window.milestone('slots');
-    const ordinals = (await window.labels()).filter((l) => /^mongodb-\d$/.test(l));
-    assert.deepEqual(ordinals, ['mongodb-0', 'mongodb-1', 'mongodb-2']);
-    for (const member of ordinals) await window.until(member, /^Ready/, 60_000);
-    await window.milestone('ready');
+    const password = /^ *password: "?([^"\s]+)/m.exec(await window.editorText())?.[1];
+    assert.ok(password, 'a generated password');
     const created = await Promise.all(
       ordinals.map(async (member) => {
         const pod = await cluster.get<{ metadata: { creationTimestamp: string } }>('pod', member, 'mongodb');
@@ -122,7 +126,6 @@ journey(
     );
     assert.deepEqual(created, [...created].sort(), 'created in order');
 
-    await window.menu('mongodb-0', 'Port Forward');
     const port = await localPort(window, 'mongodb-0');
     await window.milestone('forward');
     const forwards = 'Port Forwards';
@@ -205,5 +208,98 @@ journey(
     await untilPasses(async () => assert.deepEqual(await inventory(cluster), before), 60_000);
     await window.noToasts();
     await window.milestone('clean');
+  },
+);
+
+const fixtures = join(import.meta.dirname, '../fixtures/tutorial');
+const pastedFiles = Object.fromEntries(
+  readdirSync(fixtures).map((name) => [`pasted/${name}`, readFileSync(join(fixtures, name), 'utf8')]),
+);
+
+async function clickInEditor({ page }: JourneyWindow, word: string): Promise<void> {
+  await page.locator('.editor-instance .view-lines').getByText(word).click();
+}
+
+async function runOnFolder(window: JourneyWindow, command: string): Promise<void> {
+  await window.openView('Explorer');
+  await window.page.getByRole('treeitem', { name: 'pasted' }).click({ button: 'right' });
+  await window.clickMenuItem(command);
+}
+
+/** Writes to mongodb-0 through its port forward, lets `deletePod` replace the pod, and reads the data again. */
+async function assertDataSurvives(
+  { window, cluster }: Journey,
+  deletePod: () => Promise<void>,
+): Promise<void> {
+  const port = await localPort(window, 'mongodb-0');
+  await using mongo = new MongoClient(`mongodb://root:password@localhost:${port}/?directConnection=true`);
+  const orders = mongo.db('shop').collection('orders');
+  const { insertedId } = await orders.insertOne({});
+  const podUid = async () => (await identity(cluster, 'mongodb-0', 'mongodb-app')).uid;
+  const oldUid = await podUid();
+  await deletePod();
+  const { detail } = await window.dialog('Delete');
+  assert.match(detail, /^Will be re-created: Pod mongodb-0\nWill be kept: PersistentVolumeClaim/);
+  await untilPasses(async () => assert.notEqual(await podUid(), oldUid));
+  await untilPasses(async () => assert.ok(await orders.findOne({ _id: insertedId })));
+  await window.until('mongodb-0', /re-created in/);
+}
+
+journey(
+  'pasted-tutorial',
+  'completes the classic tutorial, pasted with its mistakes, in the tree and with the lightbulb',
+  {
+    files: pastedFiles,
+    // The real node has no substitutes for the tutorial's images.
+    ownCluster: async () => startCluster({ nodes: 3, databases: await hasMongo(console.error) }),
+  },
+  async (context) => {
+    const { window, cluster, t } = context;
+    if (!(await hasMongo(console.error))) return t.skip('MongoDB is required');
+    const before = await inventory(cluster);
+    for (const file of Object.keys(pastedFiles).sort()) await window.openFile(file);
+    await errors(window, /^.*requires MONGO_INITDB_ROOT_USERNAME.*$/);
+
+    const tree = await observe(window, async () => {
+      await clickInEditor(window, 'MONGO_INITDB_ROOT_PASSWORD');
+      await window.quickFix(/Add MONGO_INITDB_ROOT_USERNAME/);
+      // This mistake doesn't stop the tutorial, but clients of the Service would see different data.
+      await errors(window, /^.*Creates 2 separate servers.*$/, { andWarnings: true });
+
+      await runOnFolder(window, 'Apply Manifest');
+      const { message, detail } = await window.dialog('Apply');
+      assert.equal(message, 'Apply 7 objects to kube-sets?');
+      assert.match(detail, /^Will be created: .*$/);
+      await window.until('fluentd', /^([1-9])\/\1 ready/);
+      await window.until('mongodb', /^2\/2 ready/);
+
+      await window.menu('mongodb-0', 'Port Forward');
+      await assertDataSurvives(context, () => window.menu('mongodb-0', 'Delete Pod'));
+    });
+
+    await window.command('kubesets.stopAllForwards');
+    await window.view('Port Forwards').getByText('No port forwards').waitFor();
+    const lightbulb = await observe(window, async () => {
+      await clickInEditor(window, 'apps/v1');
+      await window.quickFix(/Port Forward/);
+      await assertDataSurvives(context, async () => {
+        await window.quickFix(/Delete Pod/);
+        await window.choose('mongodb-0');
+      });
+    });
+
+    const cleanUp = await observe(window, async () => {
+      await runOnFolder(window, 'Delete Manifest Objects in Order');
+      await window.choose('Delete with Data');
+      await window.dialog('Delete and Lose Data');
+      await untilPasses(async () => assert.deepEqual(await inventory(cluster), before), 90_000);
+    });
+
+    const actions = [...tree.actions, ...cleanUp.actions];
+    assert.equal(actions.length, 16, actions.join('\n'));
+    assert.equal(lightbulb.actions.length, 7, lightbulb.actions.join('\n'));
+    assert.deepEqual([...tree.warnings, ...lightbulb.warnings], []);
+    assert.equal(cleanUp.warnings.length, 1, cleanUp.warnings.join('\n'));
+    assert.match(cleanUp.warnings.join(), /Delete 7 objects with all data/);
   },
 );

@@ -249,7 +249,10 @@ export class Views extends DisposableStore {
     setMessage(sets.view, message ?? (this.#onlyProblems ? filterMessage(sets.tree) : undefined));
     // If both views are empty, one explanation is enough.
     setMessage(nodes.view, nodes.tree.hasRows ? describe(nodes.tree).message : undefined);
-    sets.view.badge = state?.watch.type === 'live' && !state.error ? badge(sets.tree) : undefined;
+    const isLive = state?.watch.type === 'live' && !state.error;
+    sets.view.badge = isLive ? badge(sets.tree) : undefined;
+    const health = sets.view.badge ? 'problems' : 'ok';
+    void vscode.commands.executeCommand('setContext', 'kubesets.health', isLive ? health : undefined);
     this.#setProblem(problem);
   }
 

@@ -119,7 +119,7 @@ function wordsOf(cursor: Cursor, place: SchemaPlace, dash: string): readonly Com
   }));
 }
 
-/** Returns the valid enum values. In a pod template, the values for `restartPolicy` depend on the workload's kind. */
+/** Returns the valid enum values. For a template's `restartPolicy`, they depend on the workload's kind. */
 function allowed({ owner, field }: SchemaPlace, { kind, path }: Cursor): readonly string[] | undefined {
   const words = enums[owner]?.[field.name]?.values;
   if (owner !== 'PodSpec' || field.name !== 'restartPolicy' || kind === 'Pod') return words;
@@ -297,7 +297,7 @@ function body({ name, holds, type }: Field, cursor: Cursor, column: number, { eo
   return `${name}:${eol}${' '.repeat(column + 2)}$0`;
 }
 
-/** Returns the kinds available in the document's `apiVersion`. If `apiVersion` is missing, each completion inserts that field too. */
+/** Completes the kinds of the document's `apiVersion`. Inserts that field too, if it is missing. */
 function kindValues(text: string, cursor: Cursor, eol: string): readonly Completion[] {
   const { apiVersion, range, lead } = cursor;
   const fitting = kinds.filter((one) => apiVersion === undefined || one.apiVersion === apiVersion);

@@ -4,7 +4,7 @@ import { splitDocuments } from '../yaml/split.ts';
 import { linesOf, opensBlock, opensText, unquoted, withoutComment, type Line } from './lines.ts';
 import { closingQuote } from '../yaml/scalars.ts';
 
-/** The YAML structure around an offset. It is determined without the parser, because the document can contain syntax errors. */
+/** The YAML structure around an offset. It doesn't rely on the parser, so syntax errors don't matter. */
 export interface Cursor {
   readonly document: TextRange;
   readonly apiVersion: string | undefined;
@@ -13,7 +13,7 @@ export interface Cursor {
   readonly object: Path;
   /** The path from the object to the current map, list item or value. */
   readonly path: Path;
-  /** The kind of token expected here. `item` means the start of a list item, where either a key or a value is valid. */
+  /** `item` means the start of a list item, where either a key or a value is valid. */
   readonly expects: 'key' | 'item' | 'value';
   /** The other keys of the current map, with the text of their values. */
   readonly keys: ReadonlyMap<string, string>;
@@ -27,7 +27,7 @@ export interface Cursor {
   /** The column of the current map's keys. */
   readonly column: number;
   readonly flow: boolean;
-  /** An alternative cursor inside the previous list item. Set only if the offset is directly below that item's dash. */
+  /** An alternative cursor inside the previous list item, if the offset is directly below its dash. */
   readonly item?: Cursor;
 }
 
@@ -45,7 +45,7 @@ interface Climbed {
   readonly bracket: number | undefined;
 }
 
-/** Returns the context of an offset. Returns undefined where nothing can be completed, such as in comments and block scalars. */
+/** Returns undefined where nothing can be completed, such as in comments and block scalars. */
 export function cursorAt(text: string, offset: number): Cursor | undefined {
   const document = documentAround(text, offset);
   const lines = linesOf(text, document);
@@ -220,7 +220,7 @@ function* linesAbove(lines: readonly Line[], from: number): Generator<readonly [
   }
 }
 
-/** Finds the path from the document's root to the map whose keys start at column `at`. Returns undefined if the indentation is invalid. */
+/** Finds the path to the map whose keys start at column `at`, unless the indentation is invalid. */
 function climb({ lines }: Here, from: number, at: number): Climbed | undefined {
   const steps: PathStep[] = [];
   const frames: Frame[] = [{ line: from, column: at }];
@@ -273,7 +273,7 @@ function ownerOf(lines: readonly Line[], from: number, column: number): Up | und
   return { owner: 'none' };
 }
 
-/** Finds the list that contains an item. Returns the item's index and the line where the list's parent starts. */
+/** Returns the index of a list item, and the line where the list's parent starts. */
 function listOf(lines: readonly Line[], from: number, dashes: readonly number[]): Up {
   if (dashes.length > 1) return { owner: from, count: 0, same: true, dashes: dashes.slice(0, -1) };
   const [dash = 0] = dashes;
@@ -365,7 +365,7 @@ interface Found {
   readonly from: number;
 }
 
-/** Parses the flow collection that opens at `start`. Returns undefined if `offset` is outside that collection. */
+/** Parses the flow collection that opens at `start`. Returns undefined if `offset` is outside it. */
 function flowAt(text: string, start: number, end: number, offset: number): FlowPlace | undefined {
   const stack: Open[] = [];
   let found: Found | undefined;
@@ -395,7 +395,7 @@ function endsToken(text: string, at: number, c: string, top: Open): boolean {
   return c === '' || c === ',' || c === ']' || c === '}';
 }
 
-/** Handles punctuation. A colon starts a value, a comma starts the next entry, and a closing bracket ends the collection. */
+/** A colon starts a value, a comma starts the next entry, and a bracket ends the collection. */
 function next(text: string, stack: Open[], top: Open, at: number): void {
   const c = text.charAt(at);
   if (c === ':') Object.assign(top, { key: unquoted(text.slice(top.from, at).trim()), from: at + 1 });

@@ -26,7 +26,7 @@ function renameError(message: string, remedy?: string): UserError {
   return new UserError({ code: 'invalid', message, ...(remedy === undefined ? {} : { remedy }) });
 }
 
-/** Returns the name at an offset. Throws a {@link UserError} if there is none, or if it can't be renamed everywhere. */
+/** Returns the name at an offset. Throws a {@link UserError} unless it can be renamed everywhere. */
 export function renameable(names: Names, uri: string, offset: number): Occurrence {
   const one = names.at(uri, offset);
   if (!one) throw renameError(l10n.t("The cursor isn't on a name that can be renamed."));
@@ -59,7 +59,7 @@ export function renameable(names: Names, uri: string, offset: number): Occurrenc
   return one;
 }
 
-/** Throws if a YAML alias reuses the name in an unrelated field, because the rename would change that field too. */
+/** Throws if a YAML alias would carry the new name into an unrelated field. */
 function assertNotShared(one: Occurrence, same: readonly Occurrence[]): void {
   const places = new Map<ManifestDocument, ReadonlyMap<number, number> | undefined>();
   for (const { file, object, range, written } of same) {

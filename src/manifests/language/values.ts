@@ -76,7 +76,7 @@ const wellKnown: readonly (readonly [key: string, values: readonly string[]])[] 
   ['node-role.kubernetes.io/control-plane', ['']],
 ];
 
-/** Returns node labels to suggest. They come from the cluster, the well-known list and the workloads in the workspace. */
+/** Returns the node labels of the cluster, the well-known ones, and those that workloads select. */
 export async function nodeLabels({
   scope,
   cluster,
@@ -139,7 +139,7 @@ const byField: ReadonlyMap<string, Source> = new Map(
   ),
 );
 
-/** Returns the known values of a field (`Type.field`). Returns undefined if the field doesn't refer to anything. */
+/** Returns the known values of `Type.field`, or undefined if it doesn't refer to anything. */
 export function valuesOf(
   field: string,
   context: Context,
@@ -161,7 +161,7 @@ async function objects(
   return distinct([...found, ...used(kind, sources, writing), ...inEveryCluster]);
 }
 
-/** Yields the names of cluster-wide objects that other manifests refer to. Such objects rarely have a manifest of their own. */
+/** Yields the cluster-wide objects that other manifests refer to. They rarely have their own manifest. */
 function* used(kind: string, { scope }: Sources, writing: Writing): Generator<SuggestedValue> {
   for (const { object, file } of scope.objects()) {
     if (object === writing.object) continue;

@@ -14,7 +14,7 @@ function problemsOf(rule: Rule, context: ObjectContext): readonly LintProblem[] 
 }
 
 interface CachedObject {
-  /** The cached problems, indexed by rule. An entry is undefined if the rule hasn't run or depends on something outside the document. */
+  /** The problems by rule index. Undefined if the rule hasn't run, or reads outside the document. */
   readonly problems: (readonly LintProblem[] | undefined)[];
   /** The indexes of rules that found problems or must run again. Undefined until all rules have run. */
   relevant?: readonly number[];
@@ -83,7 +83,7 @@ export class DocumentCache {
     this.#wasKnown = wasKnown;
   }
 
-  /** Reports problems for the object at `index` in this document. Reruns only the rules whose results may have changed. */
+  /** Reports the problems of the object at `index`. Reruns only the rules whose results may differ. */
   check(
     rules: readonly Rule[],
     index: number,

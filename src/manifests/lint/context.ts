@@ -29,7 +29,7 @@ const none: readonly Typed[] = [];
 
 /** The context of one object. It records whether a rule depends on anything outside the object's document. */
 export class ObjectContext implements RuleContext {
-  /** True once a rule has read other documents, other files or the cluster. Callers reset this flag before each rule. */
+  /** True once a rule has read other documents or the cluster. Callers reset it before each rule. */
   usedOutside = false;
   readonly object: KubeObject;
   readonly document: ManifestDocument;

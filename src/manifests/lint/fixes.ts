@@ -67,7 +67,7 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-/** Returns whether only `meant` differs from a word in nothing but case, or in one letter of a longer word. */
+/** Returns whether `meant` is the only candidate that differs just in case, or one letter of a long word. */
 export function isTypo(written: string, meant: string, candidates: Iterable<string>): boolean {
   const digits = (word: string): string => word.replace(/\D/g, '');
   const limit = written.length > 4 ? 1 : 0;
@@ -77,7 +77,7 @@ export function isTypo(written: string, meant: string, candidates: Iterable<stri
   return near.length === 1 && near[0] === meant && digits(written) === digits(meant);
 }
 
-/** Returns whether a name is probably misspelled. A missing or additional suffix also counts (`web`, `web-client`). */
+/** Returns whether a name is probably misspelled, or differs by a suffix (`web`, `web-client`). */
 export function isSlip(written: string, meant: string | undefined): boolean {
   // `web-1` and `web-2` are different names.
   if (meant === undefined || meant === '' || written.replace(/\d/g, '') === meant.replace(/\d/g, ''))

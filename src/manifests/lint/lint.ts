@@ -25,7 +25,7 @@ export interface LintOptions extends Environment {
   readonly maxFindings?: number;
 }
 
-/** Returns a file's findings in source order. References are resolved in the file itself first, then in the files in `scope`. */
+/** Returns a file's findings in source order. Resolves references in the file first, then in `scope`. */
 export function lint(
   file: ManifestFile,
   scope: readonly ManifestFile[],
@@ -81,12 +81,12 @@ export function lint(
   return withoutRepeats(shown, file);
 }
 
-/** Plugins of Argo CD read values from SOPS files that look like a Secret without apiVersion or metadata. They are never applied. */
+/** Argo CD plugins read SOPS files like a Secret without apiVersion or metadata, but never apply them. */
 function isEncryptedData({ root, objects }: ManifestDocument): boolean {
   return mapAt(root, 'sops') !== undefined && (objects.length === 0 || !mapAt(root, 'metadata'));
 }
 
-/** Reports the same warning or note once per object, with links to its other places. Each error needs a fix of its own. */
+/** Merges an object's identical findings, except errors, each of which needs its own fix. */
 function withoutRepeats(findings: readonly Finding[], { uri, manifest }: ManifestFile): readonly Finding[] {
   const groups = new Map<string | Finding, Finding[]>();
   for (const finding of findings) {

@@ -45,7 +45,7 @@ function claimTemplatesOf(spec: Typed): ReadonlySet<string> {
   return new Set(names.filter((name) => name !== undefined));
 }
 
-/** Returns the volumes by name, excluding any that a claim template hides. If two volumes share a name, the first wins. */
+/** Returns the first volume of each name, unless a claim template hides it. */
 export function volumesOf(pod: PodParts): ReadonlyMap<string, MapNode> {
   const volumes = new Map<string, MapNode>();
   for (const { map } of mapsAt(pod.node, 'volumes')) {
@@ -77,7 +77,7 @@ export interface HostPort {
   readonly explicit: boolean;
 }
 
-/** Returns the ports that a container occupies on its node. With `hostNetwork`, every container port counts. */
+/** Returns the ports that a container occupies on its node: with `hostNetwork`, all of them. */
 export function hostPortsOf(container: Typed, hostNetwork: boolean): readonly HostPort[] {
   const ports: HostPort[] = [];
   for (const { map } of mapsAt(container.node, 'ports')) {
@@ -95,7 +95,7 @@ export function hostPortsOf(container: Typed, hostNetwork: boolean): readonly Ho
   return ports;
 }
 
-/** Returns the main container: the pod's only container, or else the first one that has ports. Ignores init containers. */
+/** Returns the pod's only container, or else the first one with ports. Ignores init containers. */
 export function mainContainers({ containers }: SetView): readonly ContainerView[] {
   const main = containers.filter(({ init }) => !init);
   const [only] = main;

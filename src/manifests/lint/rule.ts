@@ -19,7 +19,7 @@ export type SeveritySetting = Severity | 'off';
  */
 export type Basis = 'api' | 'runtime' | 'policy';
 
-/** A change that resolves a finding without causing new ones. The edits apply to the file that contains the finding. */
+/** Edits to a finding's file that resolve it without causing new findings. */
 export interface Fix {
   readonly title: string;
   readonly edits: readonly TextEdit[];
@@ -63,13 +63,13 @@ export interface RuleContext {
   readonly file: ManifestFile;
   readonly document: ManifestDocument;
   readonly object: KubeObject;
-  /** A view of the object as a StatefulSet or DaemonSet. Undefined for other kinds and for partial objects. */
+  /** The object as a StatefulSet or DaemonSet. Undefined for other kinds and for partial objects. */
   readonly set: SetView | undefined;
   /** Whether the object is incomplete, as in a kustomize patch. Its missing fields may be set elsewhere. */
   readonly partial: boolean;
   /** Returns all parts of the object that have the given type, such as `Container`, in source order. */
   readonly typed: (type: string) => readonly Typed[];
-  /** The parts of the object that the API server validates. It doesn't validate volumes that a claim template replaces. */
+  /** The parts that the API server validates. Excludes volumes that a claim template replaces. */
   readonly parts: readonly Typed[];
   /** The other objects in this file and related files. */
   readonly scope: Scope;
@@ -128,7 +128,7 @@ export function isPatch({ file, scope, partial }: Pick<RuleContext, 'file' | 'sc
   return partial || scope.kustomizations.isPatch(file.uri);
 }
 
-/** Turns an error into a warning if there is a doubt, which is a sentence that says why the error may not apply. */
+/** Turns an error into a warning if there is an uncertainty: a sentence about why it may not apply. */
 export function withDoubt<T extends Pick<Finding, 'severity' | 'message'>>(
   finding: T,
   doubt: string | undefined,

@@ -90,10 +90,10 @@ export const ruleInputs: Readonly<Record<string, Inputs>> = {
   'zookeeper-same-id': variables,
 };
 
-/** Rules about text that the API server parses, such as some annotations. A placeholder in such a text can't be meant literally. */
+/** Rules about text that the API server parses, in which a placeholder can't be meant literally. */
 export const parsingRules: ReadonlySet<string> = new Set(['docker-config-invalid', 'pod-annotation-invalid']);
 
-/** Returns whether a placeholder at `field` is inside an input, or stands for a map or list that contains it. */
+/** Returns whether a placeholder at `field` is inside an input, or replaces one of its parents. */
 export function overlaps(field: string, input: string): boolean {
   const steps = input.split('.');
   const parents = steps.map((_, i) => steps.slice(0, i + 1).join('.'));

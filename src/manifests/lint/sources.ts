@@ -87,7 +87,7 @@ type OverlayFinding = Pick<Finding, 'code' | 'message' | 'severity'> & {
   readonly overlay?: string | undefined;
 };
 
-/** Reports a finding that several outputs have in the file `uri` only once. Names their overlays, unless the file is part of one. */
+/** Merges the same finding of several outputs. Names their overlays, unless `uri` is part of one. */
 export function mergedOverlays<T extends OverlayFinding>(uri: string, findings: readonly T[]): readonly T[] {
   const groups = Map.groupBy(findings, ({ range, code, message }) => JSON.stringify([range, code, message]));
   return [...groups.values()].flatMap((same) => {

@@ -91,7 +91,7 @@ function linesOf(text: string): readonly Indented[] {
   }));
 }
 
-/** Returns the column where the line's text starts. For a list item, also returns the column after the dashes. */
+/** Returns the column of the line's text and, for a list item, the column after the dashes. */
 function columnsOf({ indent, rest }: Indented): readonly number[] {
   const dashes = /^(?:- +)+/.exec(rest)?.[0] ?? '';
   return dashes === '' ? [indent.length] : [indent.length, indent.length + dashes.length];

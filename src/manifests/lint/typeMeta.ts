@@ -44,7 +44,7 @@ export function untyped({ root, objects }: ManifestDocument): MapNode | undefine
 /** The usual top-level fields of objects, in lowercase. */
 const OBJECT_FIELD = /^(?:kind|spec|data|stringdata|rules|subjects|provisioner|value|secrets)$/;
 
-/** Configurations such as OpenShift's `install-config.yaml` have `apiVersion: v1` and `metadata`, followed by fields of their own. */
+/** Files such as OpenShift's `install-config.yaml` have `apiVersion: v1`, `metadata` and custom fields. */
 function isOfOtherTool({ entries }: MapNode): boolean {
   return entries.length > 4 && !entries.some(({ key }) => OBJECT_FIELD.test(key.toLowerCase()));
 }

@@ -8,7 +8,7 @@ import type { KeysOf, Scope } from '../workspace/scope.ts';
 import type { Finding, LintProblem } from './rule.ts';
 import { overlaps, parsingRules, ruleInputs } from './ruleInputs.ts';
 
-/** The values that are unknown while one file is checked. Rules read placeholders as text, and the linter drops what depends on them. */
+/** The unknown values of one file. Rules read placeholders as text, and dependent findings are dropped. */
 export class Unknowns {
   readonly #uri: string;
   readonly #scope: Scope;
@@ -32,7 +32,7 @@ export class Unknowns {
     return this.#placeholders(object).some(isAffectedBy) || inputs.some((input) => this.#isNearby(input));
   }
 
-  /** Returns whether a field such as `Secret:metadata.name` is unknown in an object that the file may refer to. */
+  /** Returns whether a field such as `Secret:metadata.name` is unknown in a nearby object. */
   #isNearby(input: string): boolean {
     if (!input.includes(':')) return false;
     return memo(this.#nearby, input, () => {

@@ -23,7 +23,7 @@ const updateStrategy = word('RollingUpdate', 'OnDelete');
 const retention = word('Retain', 'Delete');
 const preemption = pointer('PreemptLowerPriority', 'Never');
 
-/** The values that the API server's validation accepts (k8s.io/kubernetes pkg/apis/…/validation). For a list, these are the valid items. */
+/** The values and list items that the API server accepts (k8s.io/kubernetes pkg/apis/…/validation). */
 export const enums: ByField<EnumValues> = {
   Container: {
     imagePullPolicy: pullPolicy,

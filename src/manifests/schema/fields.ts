@@ -8,7 +8,7 @@ export interface Field {
   readonly type: ScalarType | (string & {});
   /** Whether the API reference marks the field as required. The API server doesn't always enforce this. */
   readonly required: boolean;
-  /** The first and last minor versions that support the field. Undefined if the field exists in every version of the type. */
+  /** The first and last minor versions with the field. Undefined if every version of the type has it. */
   readonly since?: number;
   readonly until?: number;
 }

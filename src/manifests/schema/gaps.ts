@@ -5,7 +5,7 @@ import { textIn } from './given.ts';
 import { groupByType, type Typed, type TypedObject } from './typed.ts';
 import type { Version } from './versions.ts';
 
-/** Why a field is unavailable in a version: it was added later, it was removed, or its feature gate is off by default. */
+/** The reason why a version lacks a field: added later, removed, or behind a disabled feature gate. */
 export type Gap = { readonly since: Version } | { readonly removed: Version } | { readonly gate: string };
 
 /** A field that is set in an object, but doesn't exist in the target version. */
@@ -67,7 +67,7 @@ export function missingFields({ byType }: TypedObject, version: Version): readon
   return missing;
 }
 
-/** Returns the parts that the API server validates. Excludes ignored fields, and the contents of fields that the version doesn't have. */
+/** Returns the parts that the API server validates, without ignored fields and unsupported contents. */
 export function validatedParts(parts: TypedObject, missing: readonly Missing[]): TypedObject {
   const copies = new Map<Typed, Typed>();
   for (const part of parts.all) {

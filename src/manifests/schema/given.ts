@@ -8,14 +8,14 @@ export function given(node: YamlNode | undefined, ...path: Path): YamlNode | und
   return found?.type === 'scalar' && found.value === null ? undefined : found;
 }
 
-/** Returns the value of a string field. Returns '' if the field is missing, and undefined if it isn't a string. */
+/** Returns the value of a string field: '' if it is missing, and undefined if it isn't a string. */
 export function textIn(node: YamlNode | undefined, ...path: Path): string | undefined {
   const found = given(node, ...path);
   if (!found) return '';
   return found.type === 'scalar' && typeof found.value === 'string' ? found.value : undefined;
 }
 
-/** Returns the value of an integer field. Returns `unset` if the field is missing, and undefined if it isn't an integer. */
+/** Returns the value of an integer field: `unset` if it is missing, and undefined if it isn't an integer. */
 export function integerIn(node: YamlNode | undefined, key: string, unset: number): number | undefined {
   const found = given(node, key);
   if (!found) return unset;

@@ -9,7 +9,7 @@ export interface ImmutableChange extends YamlDifference {
   readonly field: string;
 }
 
-/** Returns whether the API server rejects a change. `before` and `after` are the root nodes of the old and new object. */
+/** Returns whether the API server rejects a change. `before` and `after` are the object's roots. */
 type Rejects = (change: YamlDifference, before: MapNode, after: MapNode) => boolean;
 
 const top = ({ path }: YamlDifference): string => path.slice(0, 2).join('.');

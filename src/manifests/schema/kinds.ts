@@ -2,7 +2,7 @@ export interface KnownKind {
   readonly apiVersion: string;
   readonly kind: string;
   readonly namespaced: boolean;
-  /** Whether the linter validates objects of this kind. If false, the linter only follows their references. */
+  /** If false, the linter only follows the references of these objects. */
   readonly validated: boolean;
 }
 
@@ -64,7 +64,7 @@ const roles = {
   ClusterRoleBinding: 'rbac.authorization.k8s.io/v1',
 };
 
-/** Maps each removed API version and kind to its successor, or to '' if there is none. See the Kubernetes deprecation guide. */
+/** The successors of removed API versions by kind, or '' for none (Kubernetes deprecation guide). */
 const removed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'extensions/v1beta1': {
     DaemonSet: 'apps/v1',
@@ -89,7 +89,7 @@ const removed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'rbac.authorization.k8s.io/v1beta1': roles,
 };
 
-/** Returns the successor of a removed version. Returns '' if there is no successor, and undefined if the version never existed. */
+/** Returns the successor of a removed version: '' for none, and undefined if the version never existed. */
 export function successorOf(apiVersion: string, kind: string): string | undefined {
   const versions = Object.hasOwn(removed, apiVersion) ? removed[apiVersion] : undefined;
   return versions && Object.hasOwn(versions, kind) ? versions[kind] : undefined;

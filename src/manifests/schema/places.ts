@@ -6,7 +6,7 @@ import { requiredFields } from './required.ts';
 export interface SchemaPlace {
   readonly type: string;
   readonly holds: Field['holds'];
-  /** The field that contains the value. For an item in a list or map, the field that contains that list or map. */
+  /** The field that contains the value, directly or in a list or map. */
   readonly field: Field;
   /** The type that declares the field, such as `Container`. */
   readonly owner: string;

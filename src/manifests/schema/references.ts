@@ -3,19 +3,19 @@
  * the cluster and the finding `reference-missing`.
  */
 export interface Reference {
-  /** The kind of the referenced object. If several kinds are possible, the sibling field `kind` selects one. */
+  /** The kind of the referenced object. If there are several, the sibling field `kind` selects one. */
   readonly kind: string | readonly string[];
   /**
    * What breaks if the object is missing. Pods don't start (`pods`), claims stay pending (`claims`), or pods get no DNS names (`names`).
    */
   readonly breaks?: 'pods' | 'claims' | 'names';
-  /** The field that selects keys from the referenced object. `key` contains a single key. `items` is a list, and each item has a `key`. */
+  /** The field that selects keys of the object: `key`, or the `key` of each of the `items`. */
   readonly keys?: 'key' | 'items';
-  /** True if a missing object shouldn't be reported, because the object is optional or usually defined elsewhere. */
+  /** True if the object is optional or usually defined elsewhere, so its absence isn't reported. */
   readonly mayBeMissing?: true;
 }
 
-/** All references, keyed by `Type.field`. A field holds the name either directly or in the `name` field of nested objects. */
+/** All references, by `Type.field`. The field holds a name, or objects with a `name`. */
 export const references: Readonly<Record<string, Reference>> = {
   'SecretKeySelector.name': { kind: 'Secret', breaks: 'pods', keys: 'key' },
   'SecretEnvSource.name': { kind: 'Secret', breaks: 'pods' },

@@ -73,7 +73,7 @@ function valueOf(type: string, key: string, field: Field | undefined, node: Yaml
   return value === undefined ? '' : JSON.stringify(value);
 }
 
-/** Returns a canonical string, so that values match if the API server treats them as equal. Returns '' if the value counts as missing. */
+/** Returns the same string for values that the API server treats as equal, and '' for missing ones. */
 function textOf(field: Field | undefined, node: YamlNode | undefined): string {
   if (!node) return '';
   if (node.type === 'scalar') {

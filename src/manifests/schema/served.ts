@@ -1,6 +1,6 @@
 import { kinds } from './kinds.ts';
 
-/** The built-in kinds by API version, for groups whose names have no dot. Only Kubernetes defines kinds in these groups. */
+/** The kinds of the groups without a domain, by API version. Only Kubernetes can define them. */
 const builtIn: Readonly<Record<string, readonly string[]>> = {
   v1: [
     'Binding',
@@ -32,7 +32,7 @@ const builtIn: Readonly<Record<string, readonly string[]>> = {
 
 const groups: ReadonlySet<string> = new Set(['', 'apps', 'batch', 'autoscaling', 'policy', 'extensions']);
 
-/** Returns whether API servers serve this kind in this version. `unlikely` means that only a custom API server could serve the group. */
+/** Returns whether API servers serve a kind. `unlikely` means that only a custom API server could. */
 export function isServed(apiVersion: string, kind: string): 'yes' | 'no' | 'unlikely' | 'unknown' {
   const group = apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : '';
   if (group.includes('.')) return isServedInDomain(apiVersion, group, kind);
@@ -44,7 +44,7 @@ export function isServed(apiVersion: string, kind: string): 'yes' | 'no' | 'unli
   return served?.includes(kind) || served?.includes(single) ? 'yes' : 'no';
 }
 
-/** A group with a domain can contain custom resources, so unknown kinds may exist. Known kinds exist only in the known versions. */
+/** A group with a domain can have custom resources, but known kinds exist only in their known versions. */
 function isServedInDomain(apiVersion: string, group: string, kind: string): 'yes' | 'no' | 'unknown' {
   const versions = kinds.filter((one) => one.kind === kind && one.apiVersion.startsWith(`${group}/`));
   if (versions.length > 0) return versions.every((one) => one.apiVersion !== apiVersion) ? 'no' : 'yes';

@@ -32,7 +32,7 @@ export function servicesOf(context: { typed(type: string): readonly Typed[] }): 
   return context.typed('ServiceSpec').map(({ node }) => serviceOf(node));
 }
 
-/** Returns whether a Service can be reached from outside the cluster. `externalTrafficPolicy` requires this. */
+/** Returns whether a Service is reachable from outside the cluster, as `externalTrafficPolicy` requires. */
 export function isExposed({ type, node }: ServiceParts): boolean {
   return (
     type === 'NodePort' ||

@@ -75,7 +75,7 @@ export function within(typed: Typed, type: string): Typed | undefined {
   return undefined;
 }
 
-/** Returns whether a part belongs to a Pod object rather than a pod template. The API server validates some fields only in Pods. */
+/** Returns whether a part is in a Pod. The API server validates fewer fields in pod templates. */
 export function isInPod(part: Typed): boolean {
   return within(part, 'PodSpec')?.owner?.type === 'Pod';
 }

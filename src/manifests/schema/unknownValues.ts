@@ -22,7 +22,7 @@ export interface Placeholder {
   readonly node: YamlNode;
   /** The path of `node`, as in a finding. */
   readonly path: string;
-  /** The path of `node` in its object, without indexes: `spec.ports.name`. The value of a variable is at `env.value.NAME`. */
+  /** The path in the object, without indexes: `spec.ports.name`, or `env.value.NAME` for a variable. */
   readonly field: string;
   /** True if it may be meant literally, like a variable in a script. */
   readonly mayBeText: boolean;

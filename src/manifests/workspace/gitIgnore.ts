@@ -1,7 +1,7 @@
 import ignore, { type Ignore } from 'ignore';
 import { memo } from '../../base/memo.ts';
 
-/** The `.gitignore` files below a root. Paths are relative to it, with slashes, and those of folders end with one. */
+/** The `.gitignore` files below a root. Paths are relative to it and use `/`, which also ends folders. */
 export class GitIgnore {
   readonly #read: (path: string) => Promise<string | undefined>;
   readonly #rules = new Map<string, Promise<Ignore | undefined>>();
@@ -11,7 +11,7 @@ export class GitIgnore {
     this.#read = read;
   }
 
-  /** Returns whether Git ignores a path. The innermost file with a matching pattern decides (git-scm.com/docs/gitignore). */
+  /** The innermost file with a matching pattern decides (git-scm.com/docs/gitignore). */
   async ignores(path: string): Promise<boolean> {
     if (path === '') return false;
     const parents = path.replace(/\/$/, '').split('/').slice(0, -1);

@@ -79,7 +79,7 @@ export class Kustomizations {
     return this.#ringsOf(uri).map((ring) => (other) => ring.some(({ applied }) => applied.has(other)));
   }
 
-  /** Returns the namespace that kustomizations set for a file. Returns undefined if they set none or several. */
+  /** Returns the namespace that kustomizations set for a file, if they set exactly one. */
   namespaceOf(uri: string): string | undefined {
     const known = this.#namespaces.get(uri);
     if (known) return known.namespace;
@@ -104,7 +104,7 @@ export class Kustomizations {
     return this.#naming.get(uri)?.some(({ patches }) => patches.has(uri)) ?? false;
   }
 
-  /** Returns whether the file is a patch. A file next to a kustomization also counts as a patch, unless it is listed as a resource. */
+  /** A file next to a kustomization also counts as a patch, unless it is listed as a resource. */
   isPatch(uri: string): boolean {
     if (this.listsAsPatch(uri)) return true;
     return (this.#inFolder.get(folderOf(uri)) ?? []).some(({ resources }) => !resources.has(uri));
@@ -115,7 +115,7 @@ export class Kustomizations {
     return this.#ringsOf(uri).flat();
   }
 
-  /** Returns the URIs of the kustomizations that use a file, and that no other one includes. Leaves out components. */
+  /** Returns the URIs of the top-level kustomizations that use a file, except components. */
   outermost(uri: string): readonly string[] {
     const itself = this.#inFolder.get(folderOf(uri))?.filter((one) => one.uri === uri);
     const found = new Set(
@@ -147,7 +147,7 @@ export class Kustomizations {
 
 let last: { readonly nodes: ReadonlyMap<string, YamlNode>; readonly relations: Kustomizations } | undefined;
 
-/** Reuses the last result. Each open file has its own list of other files, but they all have the same kustomizations. */
+/** Reuses the last result, because the scopes of all open files have the same kustomizations. */
 export function kustomizationsOf(found: readonly WrittenKustomization[]): Kustomizations {
   const known = last;
   if (known?.nodes.size === found.length && found.every(({ uri, node }) => known.nodes.get(uri) === node))
@@ -186,7 +186,7 @@ function inputsOf({ node, uri }: WrittenKustomization): readonly string[] {
   return paths.flatMap(({ text }) => uriOfPath(text.slice(text.indexOf('=') + 1), uri) ?? []);
 }
 
-/** Returns the URIs of the files in these lists. An item is a path or a map with a `path`. Skips inline patches. */
+/** Returns the URIs in these lists, whose items are paths or have a `path`. Skips inline patches. */
 function filesIn({ node, uri }: WrittenKustomization, keys: readonly string[]): string[] {
   const folder = folderOf(uri);
   return keys

@@ -47,7 +47,7 @@ export class Names {
     return names?.all.filter((one) => this.#isName(one)) ?? [];
   }
 
-  /** Returns the innermost name at an offset. If the same text is a definition and a reference, returns the definition. */
+  /** Returns the innermost name at an offset. Prefers a definition to a reference with the same range. */
   at(uri: string, offset: number): Occurrence | undefined {
     const found = this.in(uri).filter((one) => {
       const { start, end } = placeOf(one);
@@ -75,7 +75,7 @@ export class Names {
     return [...byName.values()].flatMap((same) => this.#closest(file, same));
   }
 
-  /** Returns the definitions that a reference may point to. Given a definition, returns all definitions of the same name. */
+  /** Returns the definitions that a reference may point to, or that share a definition's name. */
   definitions(one: Occurrence): readonly Occurrence[] {
     return memo(this.#definitionsByOccurrence, one, () =>
       this.#isName(one) ? this.#findDefinitions(one) : [],
@@ -216,7 +216,7 @@ export class Names {
     );
   }
 
-  /** Returns the nearest definitions of a name. Definitions in the same namespace take precedence over those without a namespace. */
+  /** Returns the nearest definitions of a name. Prefers those in its namespace to those without one. */
   #nearest(
     { namespace, file }: Pick<Occurrence, 'namespace' | 'file'>,
     named: Pick<Occurrence, 'kind' | 'name' | 'of'>,

@@ -4,7 +4,7 @@ import type { KubeObject } from '../yaml/parse.ts';
 import { kindNamed } from '../schema/kinds.ts';
 import type { ManifestFile } from './file.ts';
 
-/** What a name identifies: either an object kind or something inside an object. A `volume` can come from a claim template. */
+/** The kind of an object, or of something inside one. A `volume` can come from a claim template. */
 export type NameKind =
   'SecretKey' | 'ConfigMapKey' | 'volume' | 'container' | 'port' | 'labelKey' | 'labelValue' | (string & {});
 
@@ -43,9 +43,9 @@ export interface Mention {
   readonly pod?: MapNode;
   /** For a key, the name of its Secret or ConfigMap. For the value of a label, the label's key. */
   readonly of?: string;
-  /** For a reference to a label or port, the selectors of the pods that may define it. A pod must match at least one selector. */
+  /** For a reference to a label or port, the pods that may define it match one of these selectors. */
   readonly selecting?: readonly Selecting[];
-  /** Present if the text might be a host name. The text counts as a host name only if this condition holds. */
+  /** For a possible host name, the condition under which it counts as one. */
   readonly host?: HostCondition;
 }
 
@@ -61,12 +61,12 @@ export function isClusterWide(kind: NameKind): boolean {
   return kindNamed(kind)?.namespaced === false;
 }
 
-/** Returns a lookup key for mentions of the same name. Mentions with the same key can still refer to different things. */
+/** Returns a lookup key for a name. Mentions with the same key can still refer to different things. */
 export function keyOf({ kind, name, of = '' }: Pick<Mention, 'kind' | 'name' | 'of'>): string {
   return `${kind}\n${of}\n${name}`;
 }
 
-/** Returns where a mention appears in the text. For an alias, returns the range of the alias, not of the anchor. */
+/** Returns where a mention appears in the text: at its alias, if it has one. */
 export function placeOf({ alias, range }: Pick<Mention, 'alias' | 'range'>): TextRange {
   return alias ?? range;
 }

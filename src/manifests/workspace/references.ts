@@ -23,7 +23,7 @@ const rows = Object.entries(references).map(([name, reference]) => {
   return { type, field, reference };
 });
 
-/** Yields an object's references in the order of the `references` table. `typed` looks up the object's parts by type. */
+/** Yields an object's references in the order of `references`. `typed` looks up its parts by type. */
 export function* namedObjects(
   object: KubeObject,
   typed: (type: string) => readonly Typed[],
@@ -44,7 +44,7 @@ export function* namedObjects(
   }
 }
 
-/** Returns the location of each name in a field. A field holds the name either directly or in the `name` field of nested objects. */
+/** Returns the location of each name in a field, which holds a name or objects with a `name`. */
 function membersOf(node: MapNode, field: string): readonly Pick<NamedObject, 'holder' | 'field'>[] {
   const value = node.byKey.get(field)?.value;
   if (value?.type === 'scalar') return [{ holder: node, field }];
@@ -57,7 +57,7 @@ function keysBeside({ keys }: Reference, holder: MapNode): readonly MapNode[] {
   return keys === 'items' ? mapsAt(holder, 'items').map(({ map }) => map) : [];
 }
 
-/** Returns the keys of a Secret or ConfigMap. Returns undefined if it is empty, because its keys may be added later. */
+/** Returns the keys of a Secret or ConfigMap. Undefined if it is empty: keys may be added later. */
 export function keysIn({ node }: KubeObject): readonly string[] | undefined {
   const parts = ['data', 'stringData', 'binaryData'].flatMap((part) => [
     ...(mapAt(node, part)?.byKey.keys() ?? []),
@@ -76,7 +76,7 @@ export function isDefined(scope: Scope, named: NamedObject): boolean {
   );
 }
 
-/** Returns whether the object is created by something in scope, such as kustomize, an operator or a StatefulSet. */
+/** Returns whether something in scope creates the object: kustomize, an operator or a StatefulSet. */
 export function isCreated(scope: Scope, { object, kind, name, namespace, holder }: NamedObject): boolean {
   switch (kind) {
     case 'Secret':

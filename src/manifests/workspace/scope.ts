@@ -165,7 +165,7 @@ function areSame(a: readonly ManifestFile[], b: readonly ManifestFile[]): boolea
   );
 }
 
-/** No more files are added to this many objects, so that a huge folder doesn't slow down each of its files. */
+/** Limits the objects in `Scope.together`, so that a huge folder doesn't slow down each of its files. */
 const MAX_TOGETHER = 500;
 
 /** Finds the objects that references can point to: first in the current file, then in the others. */
@@ -212,7 +212,7 @@ export class Scope {
     return this.#own.byKind.get(kind) ?? [];
   }
 
-  /** Returns each object of the given kind for which `keysOf` yields one of `keys`. `keysOf` must be a constant, because its results are cached. */
+  /** Returns the objects for which `keysOf` yields one of `keys`. Pass a constant: it is a cache key. */
   by(kind: string, keysOf: KeysOf, ...keys: readonly string[]): readonly Located[] {
     return this.#both((index) => index.by(kind, keysOf, keys));
   }
@@ -247,7 +247,7 @@ export class Scope {
     return this.#both(({ byName }) => byName.get(key));
   }
 
-  /** Returns the namespace that kustomizations set for an object. If they set none, returns the object's own namespace. */
+  /** Returns the namespace that kustomizations set for an object, or else its own. */
   namespaceOf({ object, file }: Located): string | undefined {
     return this.#namespaceIn(file.uri, object.namespace);
   }

@@ -40,7 +40,7 @@ export function workloadOf(object: KubeObject): Workload | undefined {
   });
 }
 
-/** Returns the labels in a map. Treats null as an empty value, like the API server. Skips values that aren't strings. */
+/** Returns the labels that are strings. Treats null as an empty value, like the API server. */
 export function labelsIn(map: MapNode | undefined): ReadonlyMap<string, string> {
   const labels = new Map<string, string>();
   for (const [key, { value }] of map?.byKey ?? []) {

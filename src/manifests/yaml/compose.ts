@@ -22,7 +22,7 @@ import type {
 } from './nodes.ts';
 import { keyText, resolvePlain, resolveTagged, skipTrivia } from './scalars.ts';
 
-/** Thrown for documents that may be valid, but would take too long to process. `offset` is relative to the document. */
+/** The document may be valid, but would take too long to process. `offset` is relative to it. */
 export class TooComplex extends Error {
   readonly offset: number;
 
@@ -269,7 +269,7 @@ export class Composer {
     this.#arrive({ value: node }, false);
   }
 
-  /** Adds a complete node to its parent. `plain` is true for an unquoted scalar, which can be the merge key `<<`. */
+  /** Adds a complete node to its parent. Only a `plain` (unquoted) scalar can be the merge key `<<`. */
   #arrive(arrival: Arrival, plain: boolean): void {
     const frame = this.#frames.at(-1);
     if (!frame) {
@@ -324,7 +324,7 @@ export class Composer {
   }
 }
 
-/** To YAML, `#@ name` of ytt and `#{name}#` are comments after an empty value. They become its text, like other placeholders. */
+/** Returns the placeholder `#@ name` (ytt) or `#{name}#` after an empty value. To YAML, it is a comment. */
 function expressionAt(text: string, offset: number): string {
   return /^ +(#@ .*|#\{[\w.-]+\}.*)/.exec(text.slice(offset))?.[1] ?? '';
 }

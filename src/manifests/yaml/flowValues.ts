@@ -11,7 +11,7 @@ const token =
  */
 export function joinFlowValues(text: string): string {
   let joined = '';
-  /** The column of the last key or dash. A plain or block scalar continues on the lines that are indented further. */
+  /** The column of the last key or dash. A scalar continues on lines that are indented further. */
   let column = Infinity;
   let isInScalar = false;
   while (joined.length < text.length) {

@@ -8,7 +8,7 @@ export function isKustomization(uri: string): boolean {
   return kustomizationNames.some((name) => uri.endsWith(`/${name}`));
 }
 
-/** Returns the URI of a path in the kustomization with the URI `from`. Returns undefined if the path is invalid. */
+/** Resolves a path against the URI of a kustomization. Returns undefined if the path is invalid. */
 export function uriOfPath(path: string, from: string): string | undefined {
   const escaped = path.replace(/[#%?]/g, encodeURIComponent);
   return URL.canParse(escaped, from) ? new URL(escaped, from).href : undefined;

@@ -37,7 +37,7 @@ export function documentAt({ documents }: Manifest, offset: number): ManifestDoc
   return documents[low];
 }
 
-/** Returns the innermost node at `offset`, along with its path and the enclosing object. Returns undefined between documents. */
+/** Returns the innermost node at `offset` with its path and object, or undefined between documents. */
 export function nodeAt(manifest: Manifest, offset: number): NodeAtOffset | undefined {
   const document = documentAt(manifest, offset);
   if (!document?.root) return undefined;
@@ -96,7 +96,7 @@ export function rangeOf(object: KubeObject, serverPath: string): TextRange {
   return object.node.byKey.get('kind')?.value.range ?? tokenOf(node);
 }
 
-/** Adjusts the volume index in a path, because the API server puts a StatefulSet's claim templates ahead of the pod template's volumes. */
+/** Adjusts a volume index: the API server lists a StatefulSet's claim templates before its volumes. */
 function shiftVolumes(object: KubeObject, path: string): string {
   if (object.kind !== 'StatefulSet') return path;
   const claims = mapsAt(object.node, 'spec', 'volumeClaimTemplates').length;

@@ -8,13 +8,13 @@ export type Path = readonly PathStep[];
 export type ScalarStyle = 'plain' | 'single' | 'double' | 'literal' | 'folded';
 
 interface NodeBase {
-  /** The range in the file, in UTF-16 units. Includes quotes and the `|` of block scalars, but not anchors or tags. */
+  /** The range in the file, in UTF-16 units. Includes quotes and `|`, but not anchors or tags. */
   readonly range: TextRange;
-  /** The containing node, or undefined for a document's root. For an aliased node, this is the node that contains the anchor. */
+  /** Undefined for a document's root. For an aliased node, the parent of its anchor. */
   readonly parent: Parent | undefined;
   /** The nesting depth of this node's content, with aliases expanded. */
   readonly height: number;
-  /** The size of this node's content, with aliases expanded. Each node counts as 1, plus 1 for every 16 characters of text. */
+  /** The number of nodes, plus 1 for every 16 characters of text, with aliases expanded. */
   readonly size: number;
 }
 
@@ -116,7 +116,7 @@ export function entryOf(node: YamlNode): MapEntry | undefined {
   return node.parent.node.entries.find((entry) => entry.value === node && !entry.alias);
 }
 
-/** Returns the range to highlight for a node. For a scalar, this is the value. For other nodes, it is the key or the first character. */
+/** Returns the range to highlight: a scalar's value, or else the node's key or first character. */
 export function tokenOf(node: YamlNode): TextRange {
   if (node.type === 'scalar' && node.style !== 'literal' && node.style !== 'folded') {
     if (node.range.end > node.range.start) return node.range;

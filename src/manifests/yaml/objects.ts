@@ -17,7 +17,7 @@ export interface SetView {
   readonly containers: readonly ContainerView[];
   readonly volumes: readonly VolumeView[];
   readonly claimTemplates: readonly ClaimTemplateView[];
-  /** Whether this is a kustomize patch or an incomplete manifest. Its missing fields may be defined elsewhere. */
+  /** True for a patch or an incomplete manifest, whose missing fields may be defined elsewhere. */
   readonly partial: boolean;
 }
 

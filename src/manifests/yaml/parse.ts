@@ -115,7 +115,7 @@ export interface ManifestDocument {
   readonly range: TextRange;
   /** The start offset of any comments that precede the document's `---`. */
   readonly lead: number;
-  /** The syntax error, if any. After an error, `root` contains whatever could be parsed without the invalid line. */
+  /** After a syntax error, `root` has whatever could be parsed without the invalid line. */
   readonly error?: SyntaxProblem;
   /** Evidence that the document is a template. */
   readonly template?: TemplateSign;
@@ -130,7 +130,7 @@ export interface ManifestDocument {
 export interface Manifest {
   readonly text: string;
   readonly documents: readonly ManifestDocument[];
-  /** Whether the file is a template, for example of Helm or Jinja. Templates aren't checked, because they become YAML only after rendering. */
+  /** True for a template, such as Helm's. It isn't checked, because it is YAML only after rendering. */
   readonly templated: boolean;
 }
 
@@ -290,7 +290,7 @@ function tabsAt(text: string, offset: number): TextRange | undefined {
   return then ? { start: next + then[0].indexOf('\t'), end: next + then[0].length } : undefined;
 }
 
-/** Finds the innermost bracket that is still open at `offset`. Returns its position only if it is on an earlier line. */
+/** Finds the innermost bracket that is still open at `offset`, if it is on an earlier line. */
 function openBracket(text: string, offset: number): number | undefined {
   let closed = 0;
   let lines = 0;

@@ -27,7 +27,7 @@ const forms = [
   /\b(?:ko|ref\+\w+):\/\/[^\s"',\]}]+/g,
 ];
 
-/** Returns whether a text has something that another tool may replace before the manifest is applied, such as `${NAME}`. */
+/** Returns whether a text has a part that another tool may replace, such as `${NAME}`. */
 export function hasPlaceholder(text: string): boolean {
   return forms.some((form) => text.search(form) >= 0);
 }

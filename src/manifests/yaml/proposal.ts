@@ -3,7 +3,7 @@ import { isSameJson } from '../../base/json.ts';
 import { insertItem, putIn } from './edits.ts';
 import { at, mapsAt, stringAt, toJs, tokenOf, type JsonValue, type YamlNode } from './nodes.ts';
 
-/** A key, an index, or the name of a list item. Names work in every version of an object, because patches reorder lists. */
+/** A key, an index, or the name of a list item. Names still work after a patch reorders the list. */
 export type FieldStep = string | number | { readonly name: string };
 
 /** A field that the user should change. */

@@ -66,7 +66,7 @@ export function toYaml(value: unknown, options: DumpOptions = {}): string {
   return dump(value, { schema, lineWidth: -1, noRefs: true, ...options });
 }
 
-/** Resolves a scalar with an explicit tag such as `!!int`. Returns undefined if the text doesn't match the tag. */
+/** Resolves a scalar with a tag such as `!!int`. Returns undefined if the text doesn't match the tag. */
 export function resolveTagged(tag: string, text: string): Scalar | undefined {
   const value = resolvePlain(text);
   switch (tag.replace(/^!<tag:yaml\.org,2002:(.*)>$/, '!!$1')) {
@@ -93,7 +93,7 @@ function decodeBase64(text: string): string | undefined {
   }
 }
 
-/** Converts a map's key to JSON (sigs.k8s.io/yaml `convertToJSONableObject`). Returns undefined for `null`, which is invalid. */
+/** Converts a key to JSON (sigs.k8s.io/yaml `convertToJSONableObject`). `null` is invalid. */
 export function keyText(value: Scalar): string | undefined {
   return value === null ? undefined : String(value);
 }
@@ -106,7 +106,7 @@ export function skipTrivia(text: string, at: number): number {
   return trivia.lastIndex;
 }
 
-/** Returns the offset just past the quoted string that starts at `at`. Returns undefined if the string isn't closed on the same line. */
+/** Returns the offset after the quoted string at `at`, if it ends on the same line. */
 export function closingQuote(text: string, at: number, end = text.length): number | undefined {
   const quote = text.charAt(at);
   for (let i = at + 1; i < end; i++) {

@@ -34,7 +34,7 @@ export function templateSign(
 
 const statement = /^[ \t]*(?:\{[%#]|<%[^=]|%\{|#@ ?(?:if|for|def|overlay)\b)/gm;
 
-/** Returns whether Jinja, ERB, Terraform or ytt decides which lines a document has. Statements inside its texts don't count. */
+/** Returns whether a document has statements of Jinja, ERB, Terraform or ytt outside its strings. */
 export function hasStatements(file: string, document: TextRange, root: YamlNode | undefined): boolean {
   const count = ({ start, end }: TextRange): number => file.slice(start, end).match(statement)?.length ?? 0;
   let outside = count(document);
@@ -43,7 +43,7 @@ export function hasStatements(file: string, document: TextRange, root: YamlNode 
   return outside > 0;
 }
 
-/** Returns whether a line starts a multi-line scalar, either with a block indicator or with an unclosed quote. */
+/** Returns whether a line starts a block scalar, or has an unclosed quote. */
 function opensText(line: string): boolean {
   const value = /(?:^|[:-][ \t]+)(?=["'|>])/g;
   for (let found = value.exec(line); found; found = value.exec(line)) {
@@ -56,7 +56,7 @@ function opensText(line: string): boolean {
   return false;
 }
 
-/** Yields the lines outside comments, block scalars and quoted scalars. Uses the indentation to find where a scalar ends. */
+/** Yields the lines outside comments and multi-line scalars, judging by indentation. */
 function* linesOutside(text: string, range: TextRange): Generator<{ line: string; start: number }> {
   let start = range.start;
   let inside: number | undefined;

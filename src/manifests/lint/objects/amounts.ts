@@ -28,7 +28,7 @@ export function isHugePages(name: string): boolean {
   return name.startsWith('hugepages-');
 }
 
-/** Returns whether Kubernetes itself defines a resource. Such resources have either no prefix or a `kubernetes.io` prefix. */
+/** Returns whether Kubernetes itself defines a resource. */
 export function isNative(name: string): boolean {
   return !name.includes('/') || name.includes('kubernetes.io/');
 }

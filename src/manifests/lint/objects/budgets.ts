@@ -24,7 +24,7 @@ const selectedPair: KeysOf = (budget) => {
   return [first ? first.join('=') : ''];
 };
 
-/** Returns the StatefulSet that a budget protects. Returns undefined if the budget also selects other pods. */
+/** Returns the StatefulSet that a budget protects, unless the budget also selects other pods. */
 export function budgetedSet({
   object,
   scope,
@@ -41,7 +41,7 @@ export function budgetedSet({
   return found;
 }
 
-/** Converts a number, or a percentage of `count`, to a number of pods. Rounds up, like `GetScaledValueFromIntOrPercent`. */
+/** Converts a portion of `count` to a number of pods. Rounds up, like `GetScaledValueFromIntOrPercent`. */
 export function scaled(portion: Portion, count: number): number {
   return 'count' in portion ? portion.count : Math.ceil((portion.percent * count) / 100);
 }

@@ -20,7 +20,7 @@ export function podFieldOf(name: string): string | undefined {
   return fields.get(name);
 }
 
-/** Inserts a variable at the top of `env`, so that the other variables can refer to it. Returns no edits if it can't be inserted. */
+/** Inserts a variable at the top of `env`, if possible, so that the others can refer to it. */
 export function withPodField(text: string, container: MapNode, name: string, fieldPath: string): TextEdit[] {
   const item: JsonValue = { name, valueFrom: { fieldRef: { fieldPath } } };
   const list = seqAt(container, 'env');

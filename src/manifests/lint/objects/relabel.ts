@@ -6,7 +6,7 @@ import { labelValueFault } from '../../schema/formats/labels.ts';
 import { labelsIn } from '../../workspace/workloads.ts';
 import { sameAs } from './variables.ts';
 
-/** Edits `map[key]` to match `labels` by correcting values and removing unknown keys. If no keys remain, copies the labels from `own`. */
+/** Corrects or removes the entries of `map[key]` that differ from `labels`. Copies `own` if none remain. */
 export function matching(
   text: string,
   object: KubeObject,

@@ -7,7 +7,7 @@ import type { RuleContext } from '../rule.ts';
 import { systemFacts } from '../../../systems/images.ts';
 import { membershipOf, type Membership } from '../../../systems/members.ts';
 
-/** Returns a StatefulSet's replica count, which defaults to 1. Returns undefined if the value isn't an integer. */
+/** Returns a StatefulSet's replicas: 1 by default, and undefined if the value isn't an integer. */
 export function replicasOf({ kind, spec }: SetView): number | undefined {
   return kind === 'StatefulSet' && spec
     ? integerIn(spec, 'replicas', defaults.StatefulSetSpec.replicas)

@@ -11,7 +11,7 @@ export type AgentConfig = readonly string[];
 
 const mainFiles = ['fluent.conf', 'fluent-bit.conf', 'fluent-bit.yaml', 'filebeat.yml'];
 
-/** Returns the main configuration file from a mounted ConfigMap, and the files that it names. Empty if it isn't in the manifests. */
+/** Returns the main file in a mounted ConfigMap and the files that it names. Empty if it is unknown. */
 export function configOf(scope: Scope, set: SetView, container: ContainerView): AgentConfig {
   const files = set.volumes
     .filter(({ name }) => container.mounts.some((mount) => mount.name?.value === name))
@@ -40,7 +40,7 @@ function has(config: AgentConfig, pattern: RegExp): boolean {
   return config.some((line) => pattern.test(line));
 }
 
-/** For each agent, the lines that print all container logs, and the lines that could drop or divert some of them. */
+/** For each agent, the lines that print all container logs, and those that may drop or divert some. */
 const printing: Readonly<Record<string, { readonly all: RegExp; readonly some: RegExp }>> = {
   fluentd: {
     all: /^<match (?:kubernetes\.)?\*\*>\n@type stdout$/m,
@@ -63,7 +63,7 @@ export function printsAllLogs(config: AgentConfig, agent: Agent): boolean {
   return has(config, /(?:^|[ []) ?\/var\/log\/containers\/\*\.log\]?$/) && all.test(config.join('\n'));
 }
 
-/** Returns whether a filestream input of Filebeat 9 identifies files by their first 1,024 bytes, which is the default. */
+/** Returns whether Filebeat 9 identifies files by their first 1,024 bytes, as filestream does by default. */
 export function hasLongFingerprint(config: AgentConfig): boolean {
   const changed = /(?:^|\.)(?:length \d|native\b|inode_marker\b)|^file_identity(?:\.path\b|$)/;
   return has(config, /^type filestream$/) && !has(config, changed);

@@ -5,15 +5,15 @@ import { given } from '../../schema/given.ts';
 import { imageOf } from '../../../systems/images.ts';
 import { insertItem, putIn } from '../../yaml/edits.ts';
 
-/** Facts about a node agent's image. They come from each project's manifests and start scripts, as of 2026-11-23. */
+/** Facts about a node agent's image, from its project's manifests and start scripts (2026-11-23). */
 export interface Agent {
   readonly name: string;
   readonly reads: 'logs' | 'metrics';
   /** The ClusterRole rules that the agent requires. Undefined if they depend on its configuration. */
   readonly rights?: readonly Rights[];
-  /** The container directory where the agent stores position files. These files record how far it has read each log. */
+  /** The container directory for position files, which record how far the agent has read each log. */
   readonly state?: string;
-  /** The variables that must point to `state`, relative to /var/log. Without them, Fluentd stores its position files in /var/log. */
+  /** The variables that must point to `state`. They are relative to /var/log, Fluentd's default. */
   readonly positionVariables?: readonly string[];
 }
 
@@ -91,7 +91,7 @@ export function agentsOf(
   });
 }
 
-/** Returns whether the container may use its own configuration instead of these files in the image's /fluentd/etc. */
+/** Returns whether the container may replace these files in the image's /fluentd/etc. */
 export function replacesFluentdConfig(
   { node, env, mounts }: ContainerView,
   ...files: readonly string[]
@@ -101,7 +101,7 @@ export function replacesFluentdConfig(
   return mounts.some((mount) => files.some((file) => isWithin(`/fluentd/etc/${file}`, mountPath(mount))));
 }
 
-/** Returns whether Fluentd opens its metrics port only after Elasticsearch has answered, as the image's configuration does. */
+/** With the image's configuration, Fluentd opens its metrics port only after Elasticsearch has answered. */
 export function waitsForElasticsearch(container: ContainerView): boolean {
   const isVariant = /fluent\/fluentd-kubernetes-daemonset:[\w.-]*elasticsearch/.test(container.image ?? '');
   return isVariant && !replacesFluentdConfig(container, 'fluent.conf');

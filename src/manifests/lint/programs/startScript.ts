@@ -17,7 +17,7 @@ export interface SystemContainer {
   readonly facts: ImageFacts;
 }
 
-/** Yields the non-init containers that run one of the `systems`. If `systems` is empty, any known system matches. */
+/** Yields the non-init containers that run one of the `systems`, or by default any known system. */
 export function* known(
   { set }: Pick<RuleContext, 'set'>,
   ...systems: readonly string[]
@@ -221,7 +221,7 @@ export function literal({ env }: ContainerView, name: string): string | undefine
   return typeof value === 'string' ? value : undefined;
 }
 
-/** Reports a missing variable. The source of `envFrom` may have more keys in the cluster, hence the warning. */
+/** Reports a missing variable. With `envFrom`, it is a warning: the live source may have more keys. */
 export function problemOfEnv(
   { node }: ContainerView,
   message: string,

@@ -25,7 +25,7 @@ export const hostNetworkDns: Rule = {
   },
 };
 
-/** Reports that Service names don't resolve with `hostNetwork`. `service` is the scalar that mentions a Service. */
+/** `service` is the scalar that mentions a Service. */
 function dnsProblem(
   { file }: RuleContext,
   podSpec: MapNode,

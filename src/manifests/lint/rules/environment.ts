@@ -100,7 +100,7 @@ function namesIn({ value }: ScalarNode): readonly string[] {
   ];
 }
 
-/** Returns whether a name looks like one of the variables that Kubernetes injects for each Service in the namespace. */
+/** Returns whether a name looks like a variable that Kubernetes injects for a Service. */
 function isServiceVariable(name: string): boolean {
   return /_(?:SERVICE_HOST$|SERVICE_PORT(?:$|_)|PORT(?:$|_\d+_(?:TCP|UDP|SCTP)(?:$|_)))/.test(name);
 }
@@ -153,7 +153,7 @@ function* referenceFixes(
   };
 }
 
-/** The kubelet expands only literal values in probes (`ExpandContainerCommandOnlyStatic`), and none in hooks. */
+/** The kubelet expands only literals in probes (`ExpandContainerCommandOnlyStatic`), and none in hooks. */
 export const envNotExpanded: Rule = {
   code: 'env-not-expanded',
   severity: 'warning',

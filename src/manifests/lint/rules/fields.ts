@@ -94,7 +94,7 @@ function* emptyItems(context: RuleContext): Generator<LintProblem> {
 
 const lists = new Map<string, ReadonlyMap<string, string>>();
 
-/** Returns the list fields of `type`, each with its item type. Skips lists whose items have no required fields. */
+/** Returns the list fields of `type` whose items have required fields, with the type of the items. */
 function listsOf(type: string): ReadonlyMap<string, string> {
   return memo(lists, type, () => {
     const all = [...(fieldsOf(type) ?? [])].filter(([, { holds, type: of }]) => {
@@ -111,7 +111,7 @@ const podSpecs: Readonly<Record<string, Path>> = {
 for (const kind of ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet', 'Job'])
   (podSpecs as Record<string, Path>)[kind] = ['spec', 'template', 'spec'];
 
-/** Reports a missing `containers` field. If its parent is missing too, reports the outermost missing field instead. */
+/** Reports a missing `containers` field, or its outermost missing parent. */
 function* withoutContainers(context: RuleContext): Generator<LintProblem> {
   const { object, partial } = context;
   const path = podSpecs[object.kind];
@@ -241,7 +241,7 @@ function meant({ typed, entry }: UnknownField): string | undefined {
   return meantField(typed.type, entry.key) ?? longerField(typed.type, entry.key);
 }
 
-/** Returns whether an unknown field would be valid elsewhere in the object. If so, `misplaced-field` reports it. */
+/** Returns whether an unknown field would be valid elsewhere in the object. */
 export function isMisplaced(unknown: UnknownField): boolean {
   const { typed, entry } = unknown;
   const near = meantField(typed.type, entry.key);

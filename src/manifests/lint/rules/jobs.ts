@@ -33,7 +33,7 @@ export const jobPolicyInvalid: Rule = {
   },
 };
 
-/** Returns the labels that Kubernetes adds to the pods of a job (`generateSelector`), with a placeholder for the UID. */
+/** Returns the labels that Kubernetes adds to a job's pods (`generateSelector`), with a made-up UID. */
 function generatedLabels(name: string | undefined): ReadonlyMap<string, string> {
   return new Map(
     ['', 'batch.kubernetes.io/'].flatMap((prefix): [string, string][] => [

@@ -121,7 +121,7 @@ function isProvided(context: RuleContext, named: NamedObject): boolean {
   return !meant || !scope.isTogether(meant);
 }
 
-/** Classes, volumes, cluster roles, and the Secrets of registries, TLS and drivers are rarely in the files. */
+/** Cluster-wide objects, and the Secrets of registries, TLS and drivers, are rarely in the files. */
 function livesInCluster({ kind, reference }: NamedObject): boolean {
   return isClusterWide(kind) || (kind === 'Secret' && !reference.breaks);
 }
@@ -156,7 +156,7 @@ function missing(
   });
 }
 
-/** Returns whether the object is a patch. A patch may refer to objects that are defined alongside its base manifest. */
+/** Returns whether the object is a patch, which may refer to objects beside its base. */
 function isPartOfObject(context: RuleContext): boolean {
   const pods = context.typed('PodSpec').length > 0;
   return (
@@ -164,7 +164,7 @@ function isPartOfObject(context: RuleContext): boolean {
   );
 }
 
-/** Returns whether the text is a valid object name and not a placeholder. Other rules report invalid names. */
+/** Returns whether a name is valid and not a placeholder. Other rules report invalid names. */
 function isName(kind: string, name: string): boolean {
   return !/[${}<>\s]/.test(name) && objectNameFault(kind)(name) === undefined;
 }

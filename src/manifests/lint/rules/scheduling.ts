@@ -49,7 +49,7 @@ export const membersNotSpread: Rule = {
   },
 };
 
-/** Maps deprecated node labels to their replacements. The API server warns about these labels (`pkg/api/node/util.go`). */
+/** The replacements of the node labels that the API server warns about (`pkg/api/node/util.go`). */
 const successors: ReadonlyMap<string, string> = new Map([
   ['beta.kubernetes.io/os', 'kubernetes.io/os'],
   ['beta.kubernetes.io/arch', 'kubernetes.io/arch'],

@@ -37,7 +37,7 @@ interface Enforced {
   readonly uri: string;
 }
 
-/** Returns the profile that the namespace enforces. Returns undefined if the nearest Namespace manifests specify different profiles. */
+/** Returns the profile that the namespace enforces, if the nearest Namespace manifests agree. */
 function profileOf({ scope, object, facts }: RuleContext): Enforced | undefined {
   const name = object.namespace ?? facts?.namespace;
   if (name === undefined) return undefined;

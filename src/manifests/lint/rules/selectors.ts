@@ -261,7 +261,7 @@ function* spreadProblems(
   };
 }
 
-/** Returns whether the selector seems intended for the workload's own pods. A near match with one of their labels is enough. */
+/** Returns whether the selector nearly matches a label of the workload's own pods. */
 function looksOwn(selector: YamlNode, { labels }: Workload): boolean {
   const own = [...labels.values()].filter((value) => value !== '');
   const isOwn = (key: string, value: string): boolean => {

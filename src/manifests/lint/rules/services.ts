@@ -178,7 +178,7 @@ interface Comparable {
 
 const compared = new WeakMap<readonly LocatedSet[], Comparable>();
 
-/** Returns the StatefulSets to compare with the Service. Skips any that don't select their own pods, because their labels may be wrong. */
+/** Skips the StatefulSets that don't select their own pods, because their labels may be wrong. */
 function comparable(governed: readonly LocatedSet[]): Comparable {
   return memo(compared, governed, () => {
     const byLabels = new Map<string, Comparable['byLabels'][number]>();

@@ -10,7 +10,7 @@ import { problemAt, type Rule } from '../rule.ts';
 import { autoscalerOf, membersOf, replicasOf } from '../objects/sets.ts';
 import { known, type SystemContainer } from '../programs/startScript.ts';
 
-/** A pod keeps the old revision if its ordinal is less than `start` + `partition` (`stateful_set_control.go`). */
+/** Pods with an ordinal below `start` + `partition` keep the old revision (`stateful_set_control.go`). */
 export const partitionHoldsBack: Rule = {
   code: 'partition-holds-back',
   severity: 'hint',

@@ -156,7 +156,7 @@ export const wrongType: Rule = {
   },
 };
 
-/** Returns whether `wrong-type` reports the value. Other rules check quoting, quantities, times and number ranges. */
+/** Excludes what other rules report: quoting, quantities, times and number ranges. */
 function isWrongType({ node, expected }: Mismatch): boolean {
   if (node.type !== 'scalar' || expected === 'list' || expected === 'map') return true;
   if (expected === 'quantity' || expected === 'time' || expected === 'text') return false;

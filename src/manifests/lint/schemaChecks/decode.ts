@@ -63,7 +63,7 @@ function isValidScalar(field: Field, value: YamlNode): boolean {
   return value.value === null || (scalars[field.type]?.fits(value) ?? false);
 }
 
-/** Returns whether a key is a directive of a strategic merge patch. Directives are removed before decoding. */
+/** The directives of a strategic merge patch are removed before decoding. */
 function isDirective(key: string): boolean {
   return /^\$(?:patch|retainKeys|(?:setElementOrder|deleteFromPrimitiveList)\/.*)$/.test(key);
 }

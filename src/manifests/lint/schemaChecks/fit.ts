@@ -15,7 +15,7 @@ import { fieldsOf } from '../../schema/fields.ts';
 import type { Mismatch } from './decode.ts';
 import type { Fix } from '../rule.ts';
 
-/** The main field of a type. If the manifest has a scalar instead of a map, the scalar is probably meant for this field. */
+/** For each type, the field that is probably meant if a manifest has a scalar instead of a map. */
 const mainFields: Readonly<Record<string, string>> = {
   LocalObjectReference: 'name',
   ContainerPort: 'containerPort',

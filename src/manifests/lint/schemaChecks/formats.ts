@@ -121,7 +121,7 @@ function nearestValid(
   return name && asName(text, name);
 }
 
-/** Renames a key and keeps its quotes. Returns no fix if the new key exists, or if the key was merged from elsewhere (`<<`). */
+/** Returns no fix if the new key exists, or if the key was merged from elsewhere (`<<`). */
 function renameKey(text: string, map: MapNode, entry: MapEntry, name: string | undefined): readonly Fix[] {
   if (name === undefined || map.byKey.has(name) || !map.entries.includes(entry)) return [];
   const edits = setKey(text, entry, name);

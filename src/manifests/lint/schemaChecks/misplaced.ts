@@ -115,7 +115,7 @@ function findLocation(typed: Typed, key: string): FieldLocation | undefined {
 interface Candidate {
   readonly type: string;
   readonly node: MapNode | undefined;
-  /** The path as a list of steps. Undefined if the path is ambiguous, which happens when a list or map along it has several items. */
+  /** Undefined if the path is ambiguous, because a list or map along it has several items. */
   readonly steps: Path | undefined;
   readonly path: string;
 }
@@ -138,7 +138,7 @@ function namesBelow(type: string): ReadonlySet<string> {
   return names;
 }
 
-/** Finds the nearest map below `typed` that can have the field. Existing maps take precedence over missing ones. */
+/** Finds the nearest map below `typed` that can have the field. Prefers maps that exist. */
 function below(typed: Typed, key: string): FieldLocation | undefined {
   const amount = /^(?:cpu|memory|storage|ephemeral-storage)$/.test(key);
   if (!amount && !namesBelow(typed.type).has(key)) return undefined;
@@ -201,7 +201,7 @@ function elsewhere(typed: Typed, key: string): FieldLocation | undefined {
   return undefined;
 }
 
-/** Returns the other kinds that allow this field at this position. For example, a DaemonSet has no `replicas`, but a StatefulSet does. */
+/** Returns the kinds that allow this field here, such as StatefulSet for a DaemonSet's `replicas`. */
 export function otherKinds(typed: Typed, key: string, kinds: readonly string[]): readonly string[] {
   if (typed.owner?.owner) return [];
   return kinds.filter((kind) => {

@@ -118,7 +118,7 @@ const usualNames: Readonly<Record<number, string>> = {
   9092: 'kafka',
 };
 
-/** Suggests a name for a Service port. Uses the target port's name if there is one, and otherwise derives a name from the port number. */
+/** Suggests a name for a Service port, based on the target port's name or else on the number. */
 function portName(port: MapNode): string {
   const target = stringAt(port, 'targetPort');
   if (target !== undefined && /^[a-z]([-a-z0-9]*[a-z0-9])?$/.test(target)) return target;

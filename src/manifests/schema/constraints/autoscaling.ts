@@ -25,7 +25,7 @@ const of =
 const usualVersion = ({ node }: Typed): string | undefined =>
   /^(?:StatefulSet|Deployment|ReplicaSet)$/.test(textIn(node, 'kind') ?? '') ? 'apps/v1' : undefined;
 
-/** Returns whether a reference needs an API group. Every scale target needs one, except a ReplicationController. */
+/** Every scale target needs an API group, except a ReplicationController. */
 const needsGroup = ({ node, field }: Typed): boolean =>
   field === 'scaleTargetRef' && textIn(node, 'kind') !== 'ReplicationController';
 

@@ -15,7 +15,7 @@ interface Base extends Versioned {
   readonly inputs?: readonly string[];
   /** True if the constraint applies only to complete objects, not to patches. */
   readonly whole?: true;
-  /** The last part of the path that the API server reports in its error. Needed only if it differs from the field's own path. */
+  /** The end of the path in the API server's error, if it differs from the field's own path. */
   readonly path?: string;
 }
 
@@ -81,13 +81,13 @@ export interface Unique extends Base {
   readonly uniqueBy: readonly string[];
   /** If present, the API server reports a duplicate at the first `uniqueBy` field, not at the item itself. */
   readonly reports?: 'field';
-  /** If present, a duplicate should be renamed instead of removed. The value is the field's maximum length. */
+  /** The field's maximum length. If present, the first quick fix renames the duplicate. */
   readonly rename?: number;
 }
 
 /** Values must have a certain format. A value can be a string, a number, a quantity, or a list of these. */
 export interface Format extends Base {
-  /** The paths of the fields. For a value in a map, the key follows the map's name: `annotations.example.org/queue`. */
+  /** The paths of the fields. A path can end with the key of a map: `annotations.example.org/queue`. */
   readonly fields: readonly string[];
   /** Returns a clause that says what is wrong with a value. `part` is the map that contains the field. */
   readonly format: (text: string, part: Typed) => string | undefined;
@@ -109,7 +109,7 @@ export interface MaxItems extends Base {
   readonly maxCharacters?: number;
 }
 
-/** A number must not exceed `atMost`, which is either a constant or the path of another field (see `Others`). */
+/** A number must not exceed `atMost`: a constant, or the path of another field (see `Others`). */
 export interface AtMost extends Base {
   readonly field: string;
   readonly atMost: number | string;

@@ -27,7 +27,7 @@ import type { Constraint } from './constraint.ts';
 
 // Validation of containers, including variables, ports and probes: pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
 
-/** Selects the probes and hooks that the API server validates. An init container can have probes and hooks only if it is a sidecar. */
+/** Selects the probes and hooks that the API server validates: those of containers and sidecars. */
 const runs = (part: Typed): boolean => {
   const container = within(part, 'Container');
   if (!container) return false;
@@ -39,7 +39,7 @@ const isKnownResource = ({ node }: Typed): boolean =>
   resourceFieldFault(textIn(node, 'resource') ?? '') === undefined;
 const isCpu = ({ node }: Typed): boolean => textIn(node, 'resource')?.endsWith('.cpu') ?? false;
 
-/** Returns whether `lifecycle` contains only a stop signal. API servers that don't support stop signals drop it. */
+/** Returns whether `lifecycle` has only a stop signal, which API servers without that feature drop. */
 const isStopSignal = ({ node }: Typed): boolean => {
   const lifecycle = given(node, 'lifecycle');
   const fields = lifecycle?.type === 'map' ? [...lifecycle.byKey.keys()] : [];

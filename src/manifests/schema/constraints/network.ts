@@ -159,7 +159,7 @@ function listFault(ranges: readonly string[]): string | undefined {
   return ranges.map((range) => rangeFault(range.trim())).find((fault) => fault !== undefined);
 }
 
-/** Returns the range that was probably meant. Removes host bits from a range, and adds a prefix length to an address. */
+/** Removes host bits from a range, or adds a prefix length to an address. */
 function meantRange(text: string): string | undefined {
   const range = rangeOf(text);
   if (range) return maskedText(range);

@@ -41,7 +41,7 @@ const canBeDevice = (volume: MapNode): boolean =>
 const claimsOf = (part: Typed): readonly string[] =>
   mapsAt(within(part, 'PodSpec')?.node, 'resourceClaims').map(({ map }) => textIn(map, 'name') ?? '');
 
-/** Returns a check that rejects a value if an item in the container's `volumeDevices` already uses it for `field`. */
+/** Returns a check that rejects values that the container's `volumeDevices` use for `field`. */
 const notOfDevice =
   (field: string) =>
   (text: string, { owner }: Typed): string | undefined =>
@@ -49,7 +49,7 @@ const notOfDevice =
       ? l10n.t("it's also in volumeDevices")
       : undefined;
 
-/** Rejects a duplicate use of a resource claim. A container can use either the whole claim once, or each request in the claim once. */
+/** A container can use a whole resource claim once, or each of its requests once. */
 function repeatedClaimFault(name: string, { node, owner }: Typed): string | undefined {
   const claims = mapsAt(owner?.node, 'claims').map(({ map }) => map);
   const requests = claims

@@ -240,7 +240,7 @@ export const volumeConstraints: readonly Constraint[] = [
   })),
 ];
 
-/** Returns the name of the claim that Kubernetes creates for an ephemeral volume, or undefined if the pod has no name. */
+/** Returns the name of an ephemeral volume's claim, or undefined if the pod has no name. */
 function claimOf(part: Typed, volume: string): string | undefined {
   const pod = textIn(within(part, 'PodSpec')?.owner?.node, 'metadata', 'name');
   return pod ? `${pod}-${volume}` : undefined;

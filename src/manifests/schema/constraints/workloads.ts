@@ -260,7 +260,7 @@ function lastPodFault(name: string, { owner }: Typed): string | undefined {
   return fault && l10n.t('its pod would have the invalid name {0} ({1})', last, fault);
 }
 
-/** Counts the indexes in a list such as `1,3-5`. Returns undefined if the list isn't sorted, or if an index isn't below `completions`. */
+/** Counts the indexes in `1,3-5`. Returns undefined unless they ascend and are below `completions`. */
 function countIndexes(text: string, completions: number): number | undefined {
   let last = -1;
   let total = 0;

@@ -104,7 +104,7 @@ export function maskedText({ bytes, length }: AddressRange): string | undefined 
   return `${bytes.map((byte, i) => byte & maskAt(i, length)).join('.')}/${length}`;
 }
 
-/** Classifies a special address, such as a loopback address. Service endpoints can't use these addresses (`ValidateEndpointIP`). */
+/** Classifies the addresses that Service endpoints can't use (`ValidateEndpointIP`). */
 export function specialAddress({ bytes }: Address): 'unspecified' | 'loopback' | 'link-local' | undefined {
   const lead = bytes.slice(0, -1);
   const last = bytes.at(-1) ?? 0;

@@ -95,7 +95,7 @@ function numberOf(text: string, { words }: Field): number | undefined {
   return word >= 0 ? word : plainNumber(text);
 }
 
-/** Returns the schedule that was probably meant. If the text starts with `@`, returns all valid macros, such as `@daily`. */
+/** Returns the schedule that was probably meant, or all macros if the text starts with `@`. */
 export function meantSchedule(schedule: string): string | readonly string[] | undefined {
   if (schedule.startsWith('@')) return cronWords;
   const parts = schedule.trim().split(/\s+/);

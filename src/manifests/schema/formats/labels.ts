@@ -7,7 +7,7 @@ import { subdomainFault, tooLong } from './names.ts';
 
 const part = /^[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?$/;
 
-/** Checks a qualified name. It has at most 63 characters, not counting an optional prefix (a DNS subdomain followed by `/`). */
+/** Checks a qualified name: an optional DNS subdomain with `/`, and at most 63 more characters. */
 export function labelKeyFault(key: string): string | undefined {
   if (key.length <= 63 && part.test(key)) return undefined;
   const parts = key.split('/');

@@ -20,7 +20,7 @@ function edges(text: string): string {
     : l10n.t('it must start and end with a lowercase letter or digit');
 }
 
-/** Checks an RFC 1123 label (at most 63 characters). Containers, volumes, namespaces and StatefulSets use this name format. */
+/** Checks an RFC 1123 label, such as the name of a container, volume, namespace or StatefulSet. */
 export function labelFault(text: string): string | undefined {
   const long = tooLong(text, 63);
   if (long !== undefined || label.test(text)) return long;
@@ -40,7 +40,7 @@ export function subdomainFault(text: string): string | undefined {
     : edges(text);
 }
 
-/** Checks a URL path segment. Roles and role bindings use this name format. Another rule reports an empty name. */
+/** Checks a URL path segment, such as the name of a role. Another rule reports an empty name. */
 export function pathSegmentFault(text: string): string | undefined {
   if (text === '.' || text === '..') return l10n.t("it can't be '{0}'", text);
   if (/[/%]/.test(text)) return l10n.t("it can't contain '/' or '%'");
@@ -74,7 +74,7 @@ export function portNameFault(text: string): string | undefined {
   return undefined;
 }
 
-/** Checks a port reference that is written as a string. It must be a name, because port numbers can't be quoted. */
+/** Checks a port that is written as a string. It must be a name, because numbers can't be quoted. */
 export function portFault(text: string): string | undefined {
   return /^[0-9]+$/.test(text) ? l10n.t('remove the quotes around the number') : portNameFault(text);
 }
@@ -98,7 +98,7 @@ export function prefixedNameFault(text: string): string | undefined {
   return subdomainFault(domain) ?? tooLong(text, 63);
 }
 
-/** Checks an environment variable name. Since Kubernetes 1.34, it can contain any printable ASCII character except `=`. */
+/** Since Kubernetes 1.34, a variable's name can contain any printable ASCII character except `=`. */
 export function envNameFault(text: string): string | undefined {
   if (text === '') return l10n.t("it can't be empty");
   return /^[ -<>-~]+$/.test(text) ? undefined : l10n.t("use only printable ASCII characters except '='");
@@ -125,7 +125,7 @@ export function headerNameFault(text: string): string | undefined {
   return /^[-A-Za-z0-9]+$/.test(text) ? undefined : l10n.t("use only letters, digits and '-'");
 }
 
-/** Checks the name of a referenced object. The API server also accepts a trailing `-`, as in a `generateName`. */
+/** Checks the name of a referenced object. Like a `generateName`, it can end with `-`. */
 export function prefixFault(text: string): string | undefined {
   return subdomainFault(text.endsWith('-') ? `${text.slice(0, -1)}0` : text);
 }
@@ -146,7 +146,7 @@ export function hostnameOverrideFault(text: string): string | undefined {
   return tooLong(text, 64) ?? subdomainFault(text);
 }
 
-/** A DNS search domain can contain underscores and end with a dot (apimachinery `IsDNS1123SubdomainWithUnderscore`). */
+/** A search domain can have underscores and a final dot (`IsDNS1123SubdomainWithUnderscore`). */
 export function searchDomainFault(text: string): string | undefined {
   if (text === '.') return undefined;
   const name = text.endsWith('.') ? text.slice(0, -1) : text;

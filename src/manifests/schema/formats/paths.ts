@@ -10,7 +10,7 @@ export function relativePathFault(path: string): string | undefined {
   return path.startsWith('/') ? l10n.t("it can't start with /") : pathFault(path);
 }
 
-/** Like `validateLocalNonReservedPath` in k8s.io/kubernetes. The kubelet's own files in a volume start with `..`. */
+/** Like `validateLocalNonReservedPath` in k8s.io/kubernetes. The kubelet's own files start with `..`. */
 export function volumePathFault(path: string): string | undefined {
   return relativePathFault(path) ?? (path.startsWith('..') ? l10n.t("it can't start with ..") : undefined);
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 
-/** Returns whether Go accepts a time zone name. The name must be in the IANA database and is case-sensitive. */
+/** Returns whether Go accepts a time zone: a case-sensitive name in the IANA database. */
 export function isTimeZone(name: string): boolean {
   const parts = name.split('/');
   if (parts.some((part) => part === '.' || part === '..' || !/^(?!-)[A-Za-z._0-9+-]{1,14}$/.test(part)))

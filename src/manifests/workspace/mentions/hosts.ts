@@ -43,7 +43,7 @@ function wholeText(into: Collector, { value, alias }: SeqItem): void {
     service(into, value, alias, { text: value.text, start }, { port: undefined });
 }
 
-/** Finds host names in a string. If `allowShort` is true, a single label also counts when it has a port or is part of a URL. */
+/** Finds host names in a string. With `allowShort`, a single label counts in a URL or with a port. */
 function inText(into: Collector, { value, alias }: SeqItem, allowShort: boolean): void {
   if (value.type !== 'scalar' || typeof value.value !== 'string') return;
   const { start, end } = value.range;
@@ -83,7 +83,7 @@ function labelsOf(match: RegExpExecArray, start: number, behind: string): readon
   return labels;
 }
 
-/** Adds the names in `mongodb-0.mongodb`, `mongodb.shop.svc` or `mongodb-0.mongodb.shop.svc.cluster.local`. */
+/** Adds the names in `db-0.db`, `db.shop.svc` or `db-0.db.shop.svc.cluster.local`. */
 function dotted(into: Collector, node: ScalarNode, alias: SeqItem['alias'], labels: readonly Label[]): void {
   const host = partsOf(labels);
   const named = host?.named;
@@ -127,7 +127,7 @@ function partsOf(labels: readonly Label[]): HostParts | undefined {
   return { pod: labels[svc - 3], named: labels[svc - 2], space: labels[svc - 1], short: false };
 }
 
-/** Returns whether `$VARIABLE.name` is a pod's address. This is likely if `name` is the Service of the StatefulSet. */
+/** `$VARIABLE.name` is probably a pod's address if `name` is the Service of the StatefulSet. */
 function isOwnPod({ object }: Collector, pod: Label | undefined, name: string): boolean {
   return pod?.text === undefined && setOf(object)?.serviceName?.value === name;
 }

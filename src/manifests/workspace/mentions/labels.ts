@@ -131,7 +131,7 @@ function namespaceSelector(into: Collector, node: MapNode): void {
   }
 }
 
-/** Port names refer to the destination pods. For `ingress`, these are the selected pods. For `egress`, they are the peers. */
+/** Port names refer to the destination: the selected pods for `ingress`, and the peers for `egress`. */
 function policyPorts(into: Collector, { node }: Typed): void {
   const here = [into.object.namespace];
   const selecting = (selector: MapNode | undefined, namespaces: Selecting['namespaces']): Selecting[] => {
@@ -156,7 +156,7 @@ function portsOf(into: Collector, rule: MapNode, selecting: readonly Selecting[]
   }
 }
 
-/** Collects label keys from downward API fields (`metadata.labels['app']`), and namespaces from affinity terms. */
+/** Collects label keys in `metadata.labels['app']`, and the namespaces of affinity terms. */
 function collectOwnKeys(into: Collector): void {
   for (const { node } of into.typed('ObjectFieldSelector')) {
     const path = scalarAt(node, 'fieldPath');

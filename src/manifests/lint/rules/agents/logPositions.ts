@@ -59,7 +59,7 @@ interface Positions {
   readonly mount: MountView | undefined;
 }
 
-/** Returns an entry for each of the agent's position variables, except those whose value is only known at runtime. */
+/** Returns an entry for each position variable whose value is known before runtime. */
 function positionsOf(container: ContainerView, agent: Agent): readonly Positions[] {
   return (agent.positionVariables ?? []).flatMap((variable) => {
     const entry = container.env.findLast(({ name }) => name === variable);

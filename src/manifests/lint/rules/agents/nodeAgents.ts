@@ -174,7 +174,7 @@ export const elasticsearchWithoutTls: Rule = {
   },
 };
 
-/** Returns the workload behind the Service `host` if it is an Elasticsearch whose variables turn off TLS for clients. */
+/** Returns the workload behind the Service `host` if it is an Elasticsearch without TLS for clients. */
 function plainElasticsearch(scope: Scope, set: SetView, host: string): Located | undefined {
   const [name = '', namespace = set.namespace, zone = 'svc'] = host.split('.');
   const [service, other] = scope.closest(

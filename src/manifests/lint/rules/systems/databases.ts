@@ -134,7 +134,7 @@ export const postgresDataPath: Rule = {
   },
 };
 
-/** Returns the major version. An image without a tag has the newest version. Returns undefined for an unknown tag. */
+/** Returns the major version: the newest without a tag, and undefined for an unknown tag. */
 function majorOf(image: string): number | undefined {
   const version = versionOf(image);
   if (version) return version[0];

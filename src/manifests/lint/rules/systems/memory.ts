@@ -9,7 +9,7 @@ import { amountsOf, type ResourceAmount } from '../../objects/amounts.ts';
 import { addVariable, known, knowsVariables, serverIn, startScriptRuns } from '../../programs/startScript.ts';
 import { problemAt, type Fix, type Rule } from '../../rule.ts';
 
-/** A server needs at least this share of its container's memory beside its heap, for threads, code and buffers. */
+/** The minimum share of memory that a server needs beside its heap, for threads, code and buffers. */
 const BESIDE_HEAP = 0.1;
 
 function memoryLimit({ node }: ContainerView): (ResourceAmount & { readonly mebibytes: number }) | undefined {

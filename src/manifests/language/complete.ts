@@ -162,7 +162,7 @@ function writingAt({ document, object: steps }: Cursor, { file: { manifest } }: 
     ({ range }) => range.start < document.end && document.start < range.end,
   );
   const node = mapAt(found?.root, ...steps);
-  const object = found?.objects.find((one) => one.node === node);
+  const object = found?.objects.find((candidate) => candidate.node === node);
   return { object, node, namespace: stringAt(node, 'metadata', 'namespace') };
 }
 
@@ -300,17 +300,17 @@ function body({ name, holds, type }: Field, cursor: Cursor, column: number, { eo
 /** Completes the kinds of the document's `apiVersion`. Inserts that field too, if it is missing. */
 function kindValues(text: string, cursor: Cursor, eol: string): readonly Completion[] {
   const { apiVersion, range, lead } = cursor;
-  const fitting = kinds.filter((one) => apiVersion === undefined || one.apiVersion === apiVersion);
-  return fitting.map((one) => ({
-    label: one.kind,
+  const fitting = kinds.filter((known) => apiVersion === undefined || known.apiVersion === apiVersion);
+  return fitting.map((known) => ({
+    label: known.kind,
     kind: 'enum' as const,
-    detail: one.apiVersion,
-    snippet: lead + one.kind,
+    detail: known.apiVersion,
+    snippet: lead + known.kind,
     range,
-    sort: `0${one.kind}`,
+    sort: `0${known.kind}`,
     ...(cursor.keys.has('apiVersion') || cursor.flow
       ? {}
-      : { also: [versionAbove(text, cursor, one.apiVersion, eol)] }),
+      : { also: [versionAbove(text, cursor, known.apiVersion, eol)] }),
   }));
 }
 
@@ -322,8 +322,8 @@ function versionAbove(text: string, { range, column }: Cursor, apiVersion: strin
 
 /** Returns the API versions of the document's kind. Without a kind, returns all API versions. */
 function versionValues({ kind, range, lead }: Cursor): readonly Completion[] {
-  const fitting = kinds.filter((one) => one.kind === kind);
-  const versions = new Set((fitting.length > 0 ? fitting : kinds).map((one) => one.apiVersion));
+  const fitting = kinds.filter((known) => known.kind === kind);
+  const versions = new Set((fitting.length > 0 ? fitting : kinds).map((known) => known.apiVersion));
   return [...versions].map((apiVersion) => ({
     label: apiVersion,
     kind: 'enum',

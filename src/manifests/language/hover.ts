@@ -69,7 +69,7 @@ function explainStatefulSet(set: SetView, field: string, domain: string): string
 }
 
 function both(a: string | undefined, b: string | undefined): string | undefined {
-  return [a, b].filter((one) => one !== undefined).join('\n\n') || undefined;
+  return [a, b].filter((text) => text !== undefined).join('\n\n') || undefined;
 }
 
 function order({ replicas, parallel, minReady: seconds, first, last }: Numbers): string {
@@ -145,7 +145,7 @@ function update({ name, replicas, start, first, last }: Numbers, { spec }: SetVi
 }
 
 function claims({ name, start, replicas }: Numbers, { claimTemplates }: SetView): string | undefined {
-  const templates = claimTemplates.flatMap((one) => one.name ?? []);
+  const templates = claimTemplates.flatMap((template) => template.name ?? []);
   if (templates.length === 0) return undefined;
   const all = templates.flatMap((template) =>
     Array.from({ length: Math.min(replicas, most) }, (_, i) => code(claimName(template, name, start + i))),
@@ -310,7 +310,7 @@ function explainToleration(node: YamlNode | undefined, kind: string): string | u
   if (node?.type !== 'map' || node.entries.length === 0) return undefined;
   const sentences = [where(toleration, kind)];
   const seconds = scalarAt(node, 'tolerationSeconds')?.value;
-  const isDefault = kind === 'DaemonSet' && DEFAULT_TOLERATIONS.some((one) => isSame(one, toleration));
+  const isDefault = kind === 'DaemonSet' && DEFAULT_TOLERATIONS.some((added) => isSame(added, toleration));
   if (isDefault) sentences.push(l10n.t('The DaemonSet controller adds this toleration automatically.'));
   if (toleration.effect === 'NoExecute' && typeof seconds === 'number') {
     sentences.push(

@@ -10,11 +10,11 @@ export interface NameLink {
 
 export function linksIn(names: Names, uri: string): readonly NameLink[] {
   const links: NameLink[] = [];
-  for (const one of names.in(uri)) {
-    const linked = kindNamed(one.kind) || one.kind === 'SecretKey' || one.kind === 'ConfigMapKey';
-    if (!linked || one.role === 'definition') continue;
-    const target = names.definitions(one).find(({ object }) => object !== one.object);
-    if (target) links.push({ range: placeOf(one), target });
+  for (const occurrence of names.in(uri)) {
+    const linked = kindNamed(occurrence.kind) || occurrence.kind === 'SecretKey' || occurrence.kind === 'ConfigMapKey';
+    if (!linked || occurrence.role === 'definition') continue;
+    const target = names.definitions(occurrence).find(({ object }) => object !== occurrence.object);
+    if (target) links.push({ range: placeOf(occurrence), target });
   }
   return links;
 }

@@ -28,39 +28,39 @@ function renameError(message: string, remedy?: string): UserError {
 
 /** Returns the name at an offset. Throws a {@link UserError} unless it can be renamed everywhere. */
 export function renameable(names: Names, uri: string, offset: number): Occurrence {
-  const one = names.at(uri, offset);
-  if (!one) throw renameError(l10n.t("The cursor isn't on a name that can be renamed."));
-  const same = names.same(one);
-  if (isBuiltIn(one.kind, one.name) && !same.some(({ role }) => role === 'definition'))
-    throw renameError(l10n.t('{0} "{1}" exists in every cluster and can\'t be renamed.', one.kind, one.name));
+  const target = names.at(uri, offset);
+  if (!target) throw renameError(l10n.t("The cursor isn't on a name that can be renamed."));
+  const same = names.same(target);
+  if (isBuiltIn(target.kind, target.name) && !same.some(({ role }) => role === 'definition'))
+    throw renameError(l10n.t('{0} "{1}" exists in every cluster and can\'t be renamed.', target.kind, target.name));
   // An undefined volume, port or label is probably a typo.
-  if ((one.pod ?? one.selecting) && !same.some(({ role }) => role === 'definition')) {
-    throw renameError(l10n.t('"{0}" isn\'t defined anywhere.', one.name));
+  if ((target.pod ?? target.selecting) && !same.some(({ role }) => role === 'definition')) {
+    throw renameError(l10n.t('"{0}" isn\'t defined anywhere.', target.name));
   }
   const spaces = new Set(same.filter(({ role }) => role === 'definition').map(({ namespace }) => namespace));
-  if (!/^label|^port$/.test(one.kind) && spaces.size > 1) {
-    const message = l10n.t('Ambiguous name "{0}": it may exist in several namespaces.', one.name);
+  if (!/^label|^port$/.test(target.kind) && spaces.size > 1) {
+    const message = l10n.t('Ambiguous name "{0}": it may exist in several namespaces.', target.name);
     throw renameError(message, l10n.t("Add metadata.namespace to the objects that don't have it."));
   }
   for (const { file, object } of same) {
     if (file.manifest.templated || object.document.error) {
-      const message = l10n.t('"{0}" is also used in {1}, which isn\'t valid YAML.', one.name, baseOf(file));
+      const message = l10n.t('"{0}" is also used in {1}, which isn\'t valid YAML.', target.name, baseOf(file));
       throw renameError(message, l10n.t('Fix the file or change the name manually.'));
     }
   }
-  const unread = namedElsewhere(one, same, names);
+  const unread = namedElsewhere(target, same, names);
   if (unread) {
     throw renameError(
-      l10n.t('{0} also seems to use "{1}", but can\'t be updated automatically.', baseOf(unread), one.name),
+      l10n.t('{0} also seems to use "{1}", but can\'t be updated automatically.', baseOf(unread), target.name),
       l10n.t('Change the name manually in all files.'),
     );
   }
-  assertNotShared(one, same);
-  return one;
+  assertNotShared(target, same);
+  return target;
 }
 
 /** Throws if a YAML alias would carry the new name into an unrelated field. */
-function assertNotShared(one: Occurrence, same: readonly Occurrence[]): void {
+function assertNotShared(target: Occurrence, same: readonly Occurrence[]): void {
   const places = new Map<ManifestDocument, ReadonlyMap<number, number> | undefined>();
   for (const { file, object, range, written } of same) {
     const { document } = object;
@@ -69,7 +69,7 @@ function assertNotShared(one: Occurrence, same: readonly Occurrence[]): void {
     const meant = same.filter((other) => other.file === file && other.range.start === range.start).length;
     if (places.get(document)?.get(start) !== meant) {
       throw renameError(
-        l10n.t('Can\'t rename "{0}": a YAML alias also uses it in an unrelated field.', one.name),
+        l10n.t('Can\'t rename "{0}": a YAML alias also uses it in an unrelated field.', target.name),
         l10n.t('Replace the alias with its value and try again.'),
       );
     }
@@ -82,11 +82,11 @@ function assertNotShared(one: Occurrence, same: readonly Occurrence[]): void {
  */
 export function rename(files: readonly ManifestFile[], uri: string, offset: number, name: string): Renaming {
   const names = new Names(files);
-  const one = renameable(names, uri, offset);
-  if (name === one.name) return new Map();
-  const fault = name === '' ? l10n.t("it can't be empty") : checkOf(one.kind)(name);
+  const target = renameable(names, uri, offset);
+  if (name === target.name) return new Map();
+  const fault = name === '' ? l10n.t("it can't be empty") : checkOf(target.kind)(name);
   if (fault !== undefined) throw renameError(l10n.t('Invalid name "{0}": {1}.', name, fault));
-  const same = names.same(one);
+  const same = names.same(target);
   const edits = new Map<string, Map<number, TextEdit>>();
   for (const occurrence of same) {
     const { file, range } = occurrence;
@@ -123,9 +123,9 @@ function editsOf({ file, range, written, part }: Occurrence, name: string): read
 }
 
 function assertUnused(names: Names, same: readonly Occurrence[], name: string): void {
-  for (const one of same) {
-    if (one.kind === 'labelKey' || one.kind === 'labelValue' || (one.kind === 'port' && !one.pod)) continue;
-    const existing = names.defined(one.kind, one).find((other) => other.name === name);
+  for (const occurrence of same) {
+    if (occurrence.kind === 'labelKey' || occurrence.kind === 'labelValue' || (occurrence.kind === 'port' && !occurrence.pod)) continue;
+    const existing = names.defined(occurrence.kind, occurrence).find((other) => other.name === name);
     if (existing) throw inUse(name, existing);
   }
 }
@@ -155,17 +155,17 @@ function assertSameMeaning(
       : file;
   });
   const names = new Names(after);
-  const expected = new Set(same.map((one) => placeIn(one, movedStart(one, renaming))));
+  const expected = new Set(same.map((occurrence) => placeIn(occurrence, movedStart(occurrence, renaming))));
   const [first] = same;
   if (!first) return;
   const place = placeIn(first, movedStart(first, renaming));
   const renamed = names
     .in(first.file.uri)
-    .find((one) => one.kind === first.kind && one.name === name && placeIn(one, one.range.start) === place);
+    .find((occurrence) => occurrence.kind === first.kind && occurrence.name === name && placeIn(occurrence, occurrence.range.start) === place);
   const found = renamed ? names.same(renamed) : [];
-  const other = found.find((one) => !expected.has(placeIn(one, one.range.start)));
+  const other = found.find((occurrence) => !expected.has(placeIn(occurrence, occurrence.range.start)));
   if (other) throw inUse(name, other);
-  if (new Set(found.map((one) => placeIn(one, one.range.start))).size < expected.size) {
+  if (new Set(found.map((occurrence) => placeIn(occurrence, occurrence.range.start))).size < expected.size) {
     throw renameError(
       l10n.t('With the name "{0}", some references would point to another object.', name),
       l10n.t('Choose another name.'),

@@ -37,7 +37,7 @@ export interface SuggestedValue {
 
 export function distinct(values: Iterable<SuggestedValue>): readonly SuggestedValue[] {
   const found = new Map<string, SuggestedValue>();
-  for (const one of values) if (one.value !== '' && !found.has(one.value)) found.set(one.value, one);
+  for (const item of values) if (item.value !== '' && !found.has(item.value)) found.set(item.value, item);
   return [...found.values()];
 }
 

@@ -165,8 +165,8 @@ async function objects(
 function* used(kind: string, { scope }: Sources, writing: Writing): Generator<SuggestedValue> {
   for (const { object, file } of scope.objects()) {
     if (object === writing.object) continue;
-    for (const one of mentionsIn(object, file.manifest.text)) {
-      if (one.kind === kind && one.role === 'reference') yield { value: one.name, from: fileName(file.uri) };
+    for (const mention of mentionsIn(object, file.manifest.text)) {
+      if (mention.kind === kind && mention.role === 'reference') yield { value: mention.name, from: fileName(file.uri) };
     }
   }
 }
@@ -201,7 +201,7 @@ function keys(context: Context): Promise<readonly SuggestedValue[]> | undefined 
   const { path, apiVersion, kind, keys: siblings } = context.cursor;
   const up = path.at(-3) === 'items' ? 3 : 1;
   const type = placeAt(objectType(apiVersion, kind) ?? '', path.slice(0, -up))?.type;
-  const row = Object.entries(references).find(([field, one]) => one.keys && field.startsWith(`${type}.`));
+  const row = Object.entries(references).find(([field, reference]) => reference.keys && field.startsWith(`${type}.`));
   if (!row) return undefined;
   const field = row[0].slice(row[0].indexOf('.') + 1);
   const name = unquoted(siblings.get(field) ?? '') || (stringAt(around(context, up), field) ?? '');
@@ -215,8 +215,8 @@ async function keysNamed(
 ): Promise<readonly SuggestedValue[]> {
   if (name === '') return [];
   const values: SuggestedValue[] = [];
-  for (const one of scope.closest(scope.named(kind, namespace, name))) {
-    for (const value of keysIn(one.object) ?? []) values.push({ value, from: `${kind} ${name}` });
+  for (const source of scope.closest(scope.named(kind, namespace, name))) {
+    for (const value of keysIn(source.object) ?? []) values.push({ value, from: `${kind} ${name}` });
   }
   for (const value of (await cluster?.keys(kind, namespace, name)) ?? [])
     values.push({ value, from: inCluster() });

@@ -125,7 +125,7 @@ export class DocumentCache {
     return {
       ...rest,
       range: movedRange(range, this.#shift),
-      ...(related ? { related: related.map((one) => this.#relatedMoved(one)) } : {}),
+      ...(related ? { related: related.map((link) => this.#relatedMoved(link)) } : {}),
       ...(fixes ? { fixes: currentFixes } : {}),
     };
   }

@@ -34,7 +34,7 @@ export function untyped({ root, objects }: ManifestDocument): MapNode | undefine
   const kind = wordOf(root, 'kind');
   const version = wordOf(root, 'apiVersion');
   const likeKind = kind !== undefined && kindLike(kind)?.kind === kind;
-  const likeVersion = version !== undefined && kinds.some((one) => one.apiVersion === version);
+  const likeVersion = version !== undefined && kinds.some((known) => known.apiVersion === version);
   const named = mapAt(root, 'metadata') !== undefined;
   return (likeKind && (named || version !== undefined)) || (likeVersion && named && !isOfOtherTool(root))
     ? root
@@ -170,7 +170,7 @@ function typeFix(version: ScalarNode, kind: ScalarNode, meant: KindLike): readon
 function kindNear(kind: string): KindLike | undefined {
   const near = nearest(
     kind,
-    kinds.map((one) => one.kind),
+    kinds.map((known) => known.kind),
   );
   return near === undefined ? undefined : kindLike(near);
 }

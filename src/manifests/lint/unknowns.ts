@@ -39,7 +39,7 @@ export class Unknowns {
       const [kind = '', field = ''] = input.split(':');
       const found = this.#scope
         .by(kind, unknownKey, UNKNOWN)
-        .filter(({ object }) => this.#placeholders(object).some((one) => hides(one, field)));
+        .filter(({ object }) => this.#placeholders(object).some((value) => hides(value, field)));
       return this.#scope.closest(found).length > 0;
     });
   }
@@ -50,11 +50,11 @@ export class Unknowns {
   }
 
   #pointsTo({ range, path, related = [] }: LintProblem, placeholder: Placeholder): boolean {
-    const places = [range, ...related.filter(({ uri }) => uri === this.#uri).map((one) => one.range)];
+    const places = [range, ...related.filter(({ uri }) => uri === this.#uri).map((link) => link.range)];
     const { node } = placeholder;
     // The range of a block scalar's placeholder is its key.
     const own = node.type === 'scalar' ? [placeholder.range, node.range] : [placeholder.range];
-    if (places.some((place) => own.some((one) => startsIn(place, one)))) return true;
+    if (places.some((place) => own.some((ownRange) => startsIn(place, ownRange)))) return true;
     // A missing field may be inside an unknown value, or have an unknown key.
     return (
       path.startsWith(`${placeholder.path}.`) && (node.type === 'scalar' || startsIn(range, tokenOf(node)))

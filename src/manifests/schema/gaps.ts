@@ -72,9 +72,9 @@ export function validatedParts(parts: TypedObject, missing: readonly Missing[]):
   const copies = new Map<Typed, Typed>();
   for (const part of parts.all) {
     const owner = part.owner && copies.get(part.owner);
-    const isBelow = missing.some((one) => one.owner === part.owner && one.field === part.field);
+    const isBelow = missing.some((entry) => entry.owner === part.owner && entry.field === part.field);
     if (isBelow || (part.owner && !owner)) continue;
-    const ignored = missing.flatMap((one) => (one.owner === part && 'gate' in one.gap ? [one.field] : []));
+    const ignored = missing.flatMap((entry) => (entry.owner === part && 'gate' in entry.gap ? [entry.field] : []));
     // Drop the whole volume if the API server ignores its source.
     if (part.type === 'Volume' && ignored.length > 0) continue;
     const { node } = part;

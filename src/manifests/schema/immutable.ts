@@ -173,5 +173,5 @@ function rejectsForConfig({ path, before, after }: YamlDifference, old: MapNode,
   const other = mapAt(after ? old : now, part === 'stringData' ? 'data' : 'stringData');
   const whole = after ?? before;
   const keys = key === undefined && whole?.type === 'map' ? [...whole.byKey.keys()] : [String(key)];
-  return keys.some((one) => other?.byKey.has(one) !== true);
+  return keys.some((name) => other?.byKey.has(name) !== true);
 }

@@ -44,9 +44,9 @@ export const kinds: readonly KnownKind[] = [
   known('storage.k8s.io/v1', 'VolumeAttributesClass', false, false),
 ];
 
-const byName = new Map(kinds.map((one) => [`${one.apiVersion}|${one.kind}`, one]));
+const byName = new Map(kinds.map((entry) => [`${entry.apiVersion}|${entry.kind}`, entry]));
 
-const byKind = new Map(kinds.map((one) => [one.kind, one]));
+const byKind = new Map(kinds.map((entry) => [entry.kind, entry]));
 
 export function knownKind(apiVersion: string, kind: string): KnownKind | undefined {
   return byName.get(`${apiVersion}|${kind}`);

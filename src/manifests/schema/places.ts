@@ -23,7 +23,7 @@ const root = (kind: string): SchemaPlace => ({
 export function objectType(apiVersion: string | undefined, kind: string | undefined): string | undefined {
   const known = kind === undefined ? undefined : knownKind(apiVersion ?? '', kind);
   if (known) return known.kind;
-  return apiVersion === undefined ? kinds.find((one) => one.kind === kind)?.kind : undefined;
+  return apiVersion === undefined ? kinds.find((entry) => entry.kind === kind)?.kind : undefined;
 }
 
 /** Returns the schema at `path` below an object; undefined for unknown fields. */

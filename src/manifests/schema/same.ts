@@ -44,9 +44,9 @@ function* inside(
   if (parts === undefined || !field || after === undefined) yield { path, before, after, within };
   else if (parts === 'fields') yield* differences(field.type, before as MapNode, after as MapNode, path);
   else {
-    const one: Field = { ...field, holds: 'one' };
+    const itemField: Field = { ...field, holds: 'one' };
     for (const [step, old, now] of parts) {
-      if (textOf(one, old) !== textOf(one, now)) yield* inside(one, old, now, after, [...path, step]);
+      if (textOf(itemField, old) !== textOf(itemField, now)) yield* inside(itemField, old, now, after, [...path, step]);
     }
   }
 }
@@ -83,16 +83,16 @@ function textOf(field: Field | undefined, node: YamlNode | undefined): string {
     return amount === undefined ? JSON.stringify(node.value) : amount.toString();
   }
   if (!field) return JSON.stringify(toJs(node));
-  const one: Field = { ...field, holds: 'one' };
+  const itemField: Field = { ...field, holds: 'one' };
   if (node.type === 'seq') {
     const items = node.items.map(
-      ({ value }) => textOf(field.holds === 'lists' ? field : one, value) || 'null',
+      ({ value }) => textOf(field.holds === 'lists' ? field : itemField, value) || 'null',
     );
     return items.length === 0 ? '' : `[${items.join()}]`;
   }
   const typed = field.holds === 'one' ? fieldsOf(field.type) : undefined;
   const parts = [...node.byKey].map(([key, { value }]): string => {
-    const text = typed ? valueOf(field.type, key, typed.get(key), value) : textOf(one, value);
+    const text = typed ? valueOf(field.type, key, typed.get(key), value) : textOf(itemField, value);
     const usual = typed ? valueOf(field.type, key, typed.get(key), undefined) : '';
     return text === usual && typed ? '' : `${JSON.stringify(key)}:${text}`;
   });
@@ -103,8 +103,8 @@ function textOf(field: Field | undefined, node: YamlNode | undefined): string {
 /** Returns a canonical string that doesn't depend on the order of list items. */
 export function unordered(value: JsonValue): string {
   if (value === null || typeof value !== 'object') return JSON.stringify(value);
-  const parts = Object.entries(value).map(([key, one]) =>
-    Array.isArray(value) ? unordered(one) : `${key}: ${unordered(one)}`,
+  const parts = Object.entries(value).map(([key, child]) =>
+    Array.isArray(value) ? unordered(child) : `${key}: ${unordered(child)}`,
   );
   return `{${parts.sort().join(', ')}}`;
 }

@@ -46,8 +46,8 @@ export function isServed(apiVersion: string, kind: string): 'yes' | 'no' | 'unli
 
 /** A group with a domain can have custom resources, but known kinds exist only in their known versions. */
 function isServedInDomain(apiVersion: string, group: string, kind: string): 'yes' | 'no' | 'unknown' {
-  const versions = kinds.filter((one) => one.kind === kind && one.apiVersion.startsWith(`${group}/`));
-  if (versions.length > 0) return versions.every((one) => one.apiVersion !== apiVersion) ? 'no' : 'yes';
+  const versions = kinds.filter((known) => known.kind === kind && known.apiVersion.startsWith(`${group}/`));
+  if (versions.length > 0) return versions.every((known) => known.apiVersion !== apiVersion) ? 'no' : 'yes';
   // A misspelled known kind: `Networkpolicy`.
   return kindLike(kind)?.apiVersion.startsWith(`${group}/`) ? 'no' : 'unknown';
 }
@@ -60,8 +60,8 @@ export interface KindLike {
 /** Finds the known kind that was probably meant by a misspelling such as `statefulsets` or `stateful-set`. */
 export function kindLike(kind: string): KindLike | undefined {
   const plain = kind.toLowerCase().replace(/[-_ ]/g, '');
-  const found = kinds.find((one) => {
-    const name = one.kind.toLowerCase();
+  const found = kinds.find((known) => {
+    const name = known.kind.toLowerCase();
     return name === plain || `${name}s` === plain;
   });
   return found && { apiVersion: found.apiVersion, kind: found.kind };

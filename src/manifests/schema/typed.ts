@@ -66,7 +66,7 @@ export function held(field: Field, value: YamlNode): readonly YamlNode[] {
   if (value.type !== 'map') return [];
   const values = [...value.byKey.values()].map((entry) => entry.value);
   if (field.holds === 'map') return values;
-  return values.flatMap((one) => (one.type === 'seq' ? one.items.map((item) => item.value) : []));
+  return values.flatMap((list) => (list.type === 'seq' ? list.items.map((item) => item.value) : []));
 }
 
 /** Returns `typed` if it has the given type, or else its nearest ancestor that does. */

@@ -30,21 +30,21 @@ const patches: ReadonlySet<string> = new Set(['patches', 'patchesStrategicMerge'
  * as well as kustomizations and their patches.
  */
 export function namedElsewhere(
-  one: Occurrence,
+  occurrence: Occurrence,
   same: readonly Occurrence[],
   names: Names,
 ): ManifestFile | undefined {
   const uris = new Set(same.map(({ file }) => file.uri));
   const folders = new Set([...uris].map(folderOf));
-  const word = wholeWord(one.name, '.-');
+  const word = wholeWord(occurrence.name, '.-');
   const unread = names.files.find((file) => folders.has(folderOf(file.uri)) && word.test(unreadOf(file)));
   if (unread) return unread;
   for (const kustomization of new Set([...uris].flatMap((uri) => names.kustomizations.around(uri)))) {
     const { uri, patches: patching } = kustomization;
     const file = names.files.find((other) =>
       other.uri === uri
-        ? isInKustomization(kustomization, one.kind, word)
-        : patching.has(other.uri) && isInPatch(other, one, same, word),
+        ? isInKustomization(kustomization, occurrence.kind, word)
+        : patching.has(other.uri) && isInPatch(other, occurrence, same, word),
     );
     if (file) return file;
   }
@@ -58,11 +58,11 @@ function unreadOf({ manifest }: ManifestFile): string {
   return broken.map(({ range }) => manifest.text.slice(range.start, range.end)).join('\n');
 }
 
-function isInPatch(file: ManifestFile, one: Occurrence, same: readonly Occurrence[], word: RegExp): boolean {
+function isInPatch(file: ManifestFile, occurrence: Occurrence, same: readonly Occurrence[], word: RegExp): boolean {
   // The file is a JSON patch (RFC 6902). Its target is in the kustomization.
   if (file.manifest.documents.every(({ objects }) => objects.length === 0))
     return word.test(file.manifest.text);
-  return (namesIn(file).byKey.get(keyOf(one)) ?? []).some((other) => !same.includes(other));
+  return (namesIn(file).byKey.get(keyOf(occurrence)) ?? []).some((other) => !same.includes(other));
 }
 
 function isInKustomization({ node }: WrittenKustomization, kind: NameKind, word: RegExp): boolean {

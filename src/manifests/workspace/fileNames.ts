@@ -36,7 +36,7 @@ export function namesIn(file: ManifestFile): FileNames {
     .flatMap(({ objects }) => objects)
     .flatMap((object) => mentionsIn(object, file.manifest.text))
     .map((mention): Occurrence => ({ ...mention, file }));
-  const names = { file, all, byKey: Map.groupBy(all, (one) => keyOf(one)) };
+  const names = { file, all, byKey: Map.groupBy(all, (occurrence) => keyOf(occurrence)) };
   indexed.set(file.manifest, names);
   return names;
 }

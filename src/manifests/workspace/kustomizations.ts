@@ -47,7 +47,7 @@ export class Kustomizations {
       built.set(uri, kustomization); // Prevents infinite recursion if bases form a cycle.
       for (const path of resources) {
         const other = [path, ...kustomizationNames.map((name) => `${path.replace(/\/$/, '')}/${name}`)].find(
-          (one) => byUri.has(one),
+          (candidate) => byUri.has(candidate),
         );
         const base = other === undefined ? undefined : byUri.get(other);
         if (other === undefined || !base) {
@@ -61,13 +61,13 @@ export class Kustomizations {
       return kustomization;
     };
     const all = [...byUri].map(([uri, node]) => build(uri, node));
-    for (const one of all) {
-      for (const uri of new Set([...one.resources, ...one.patches])) addTo(this.#naming, uri, one);
-      for (const uri of filesOf(one).inputs) addTo(this.#reading, uri, one);
+    for (const layer of all) {
+      for (const uri of new Set([...layer.resources, ...layer.patches])) addTo(this.#naming, uri, layer);
+      for (const uri of filesOf(layer).inputs) addTo(this.#reading, uri, layer);
       for (const key of ['configMapGenerator', 'secretGenerator'])
-        for (const { map } of mapsAt(one.node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
-      for (const base of new Set(one.bases)) addTo(this.#above, base, one);
-      if (isKustomization(one.uri)) addTo(this.#inFolder, folderOf(one.uri), one);
+        for (const { map } of mapsAt(layer.node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
+      for (const base of new Set(layer.bases)) addTo(this.#above, base, layer);
+      if (isKustomization(layer.uri)) addTo(this.#inFolder, folderOf(layer.uri), layer);
     }
   }
 
@@ -85,16 +85,16 @@ export class Kustomizations {
     if (known) return known.namespace;
     const namespaces = new Set<string | undefined>();
     const seen = new Set<string>();
-    const outwards = (one: Kustomization, inner: string | undefined): void => {
+    const outwards = (layer: Kustomization, inner: string | undefined): void => {
       // The outermost kustomization takes precedence.
-      const namespace = stringAt(one.node, 'namespace') ?? inner;
-      if (seen.has(`${one.uri} ${namespace}`)) return;
-      seen.add(`${one.uri} ${namespace}`);
-      const above = this.#above.get(one) ?? [];
+      const namespace = stringAt(layer.node, 'namespace') ?? inner;
+      if (seen.has(`${layer.uri} ${namespace}`)) return;
+      seen.add(`${layer.uri} ${namespace}`);
+      const above = this.#above.get(layer) ?? [];
       if (above.length === 0) namespaces.add(namespace);
       for (const next of above) outwards(next, namespace);
     };
-    for (const one of this.#ringsOf(uri)[0] ?? []) outwards(one, undefined);
+    for (const layer of this.#ringsOf(uri)[0] ?? []) outwards(layer, undefined);
     const namespace = namespaces.size === 1 ? [...namespaces][0] : undefined;
     this.#namespaces.set(uri, { namespace });
     return namespace;
@@ -117,14 +117,14 @@ export class Kustomizations {
 
   /** Returns the URIs of the top-level kustomizations that use a file, except components. */
   outermost(uri: string): readonly string[] {
-    const itself = this.#inFolder.get(folderOf(uri))?.filter((one) => one.uri === uri);
+    const itself = this.#inFolder.get(folderOf(uri))?.filter((layer) => layer.uri === uri);
     const found = new Set(
       [itself, this.#naming.get(uri), this.#reading.get(uri)].flatMap((users) => users ?? []),
     );
-    for (const one of found) for (const above of this.#above.get(one) ?? []) found.add(above);
+    for (const layer of found) for (const above of this.#above.get(layer) ?? []) found.add(above);
     return [...found]
-      .filter((one) => !this.#above.has(one) && stringAt(one.node, 'kind') !== 'Component')
-      .map((one) => one.uri)
+      .filter((layer) => !this.#above.has(layer) && stringAt(layer.node, 'kind') !== 'Component')
+      .map((layer) => layer.uri)
       .filter(isKustomization);
   }
 
@@ -136,9 +136,9 @@ export class Kustomizations {
     let ring = this.#naming.get(uri) ?? [];
     while (ring.length > 0) {
       rings.push(ring);
-      for (const one of ring) seen.add(one);
-      const above = new Set(ring.flatMap((one) => this.#above.get(one) ?? []));
-      ring = [...above].filter((one) => !seen.has(one));
+      for (const layer of ring) seen.add(layer);
+      const above = new Set(ring.flatMap((layer) => this.#above.get(layer) ?? []));
+      ring = [...above].filter((layer) => !seen.has(layer));
     }
     this.#rings.set(uri, rings);
     return rings;

@@ -44,18 +44,18 @@ export class Names {
   /** Returns the names in a file. Host names are included only if they match an object. */
   in(uri: string): readonly Occurrence[] {
     const names = this.#files.find(({ file }) => file.uri === uri);
-    return names?.all.filter((one) => this.#isName(one)) ?? [];
+    return names?.all.filter((occurrence) => this.#isName(occurrence)) ?? [];
   }
 
   /** Returns the innermost name at an offset. Prefers a definition to a reference with the same range. */
   at(uri: string, offset: number): Occurrence | undefined {
-    const found = this.in(uri).filter((one) => {
-      const { start, end } = placeOf(one);
+    const found = this.in(uri).filter((occurrence) => {
+      const { start, end } = placeOf(occurrence);
       return start <= offset && offset <= end;
     });
-    const size = (one: Occurrence): number => {
-      const { start, end } = placeOf(one);
-      return (end - start) * 2 + (one.role === 'definition' ? 0 : 1);
+    const size = (occurrence: Occurrence): number => {
+      const { start, end } = placeOf(occurrence);
+      return (end - start) * 2 + (occurrence.role === 'definition' ? 0 : 1);
     };
     return found.sort((a, b) => size(a) - size(b))[0];
   }
@@ -64,21 +64,21 @@ export class Names {
   defined(kind: NameKind, { file, namespace, of, pod }: NameContext): readonly Occurrence[] {
     const byName = new Map<string, Occurrence[]>();
     for (const { all } of this.#files) {
-      for (const one of all) {
-        if (one.kind !== kind || one.role !== 'definition') continue;
-        if (pod && one.pod !== pod) continue;
-        if (of !== undefined && one.of !== of) continue;
-        if (!isClusterWide(kind) && !mayShareNamespace(one.namespace, namespace)) continue;
-        addTo(byName, one.name, one);
+      for (const occurrence of all) {
+        if (occurrence.kind !== kind || occurrence.role !== 'definition') continue;
+        if (pod && occurrence.pod !== pod) continue;
+        if (of !== undefined && occurrence.of !== of) continue;
+        if (!isClusterWide(kind) && !mayShareNamespace(occurrence.namespace, namespace)) continue;
+        addTo(byName, occurrence.name, occurrence);
       }
     }
     return [...byName.values()].flatMap((same) => this.#closest(file, same));
   }
 
   /** Returns the definitions that a reference may point to, or that share a definition's name. */
-  definitions(one: Occurrence): readonly Occurrence[] {
-    return memo(this.#definitionsByOccurrence, one, () =>
-      this.#isName(one) ? this.#findDefinitions(one) : [],
+  definitions(occurrence: Occurrence): readonly Occurrence[] {
+    return memo(this.#definitionsByOccurrence, occurrence, () =>
+      this.#isName(occurrence) ? this.#findDefinitions(occurrence) : [],
     );
   }
 
@@ -86,11 +86,11 @@ export class Names {
    * Returns all occurrences that refer to the same thing, including the given occurrence. If the name has no definition, only occurrences
    * in the same namespace or folder count.
    */
-  same(one: Occurrence): readonly Occurrence[] {
-    const all = this.#ofKey(keyOf(one)).filter((other) => this.#isName(other));
-    const definitions = new Set(this.definitions(one));
+  same(occurrence: Occurrence): readonly Occurrence[] {
+    const all = this.#ofKey(keyOf(occurrence)).filter((other) => this.#isName(other));
+    const definitions = new Set(this.definitions(occurrence));
     if (definitions.size === 0) {
-      return all.filter((other) => this.definitions(other).length === 0 && isNearby(one, other));
+      return all.filter((other) => this.definitions(other).length === 0 && isNearby(occurrence, other));
     }
     // Most occurrences share the same list of definitions, so compare each list only once.
     const groups = Map.groupBy(all, (other) => this.definitions(other));
@@ -115,23 +115,23 @@ export class Names {
     return memo(this.#definitions, key, () => this.#ofKey(key).filter(({ role }) => role === 'definition'));
   }
 
-  #findDefinitions(one: Occurrence): readonly Occurrence[] {
-    const candidates = this.#definitionsOf(keyOf(one));
-    switch (one.kind) {
+  #findDefinitions(occurrence: Occurrence): readonly Occurrence[] {
+    const candidates = this.#definitionsOf(keyOf(occurrence));
+    switch (occurrence.kind) {
       case 'volume':
       case 'container':
       case 'port':
-        if (one.pod) return this.#inPod(one.pod, keyOf(one));
-        return this.#amongSelected(one, candidates);
+        if (occurrence.pod) return this.#inPod(occurrence.pod, keyOf(occurrence));
+        return this.#amongSelected(occurrence, candidates);
       case 'labelKey':
       case 'labelValue':
-        if (one.role === 'definition') return [one];
-        return this.#amongSelected(one, candidates);
+        if (occurrence.role === 'definition') return [occurrence];
+        return this.#amongSelected(occurrence, candidates);
       case 'SecretKey':
       case 'ConfigMapKey':
-        return this.#keys(one, candidates);
+        return this.#keys(occurrence, candidates);
       default:
-        return this.#nearest(one, one);
+        return this.#nearest(occurrence, occurrence);
     }
   }
 
@@ -145,13 +145,13 @@ export class Names {
     candidates: readonly Occurrence[],
   ): readonly Occurrence[] {
     return candidates.filter(({ object }) =>
-      selecting.some((one) => this.#selectedBy(one, file).has(object)),
+      selecting.some((selector) => this.#selectedBy(selector, file).has(object)),
     );
   }
 
-  #keys(one: Occurrence, candidates: readonly Occurrence[]): readonly Occurrence[] {
-    const kind = one.kind === 'SecretKey' ? 'Secret' : 'ConfigMap';
-    const holders = this.#nearest(one, { kind, name: one.of ?? '' });
+  #keys(occurrence: Occurrence, candidates: readonly Occurrence[]): readonly Occurrence[] {
+    const kind = occurrence.kind === 'SecretKey' ? 'Secret' : 'ConfigMap';
+    const holders = this.#nearest(occurrence, { kind, name: occurrence.of ?? '' });
     return candidates.filter((key) =>
       holders.some(({ object, namespace }) => object === key.object && namespace === key.namespace),
     );
@@ -166,7 +166,7 @@ export class Names {
     const found = this.#labelled(pairs).filter(({ object }) => {
       const workload = workloadOf(object);
       if (!workload || !matches(workload.labels)) return false;
-      return !namespaces || namespaces.some((one) => mayShareNamespace(one, object.namespace));
+      return !namespaces || namespaces.some((namespace) => mayShareNamespace(namespace, object.namespace));
     });
     const folder = folderOf(file.uri);
     const sure = found.filter(
@@ -197,19 +197,19 @@ export class Names {
   }
 
   /** Returns whether a possible host name matches a Service. */
-  #isName(one: Occurrence): boolean {
-    const { host } = one;
+  #isName(occurrence: Occurrence): boolean {
+    const { host } = occurrence;
     if (!host) return true;
-    const cacheKey = JSON.stringify([one.name, one.namespace, one.file.uri, host]);
-    return memo(this.#hosts, cacheKey, () => this.#isHost(one, host));
+    const cacheKey = JSON.stringify([occurrence.name, occurrence.namespace, occurrence.file.uri, host]);
+    return memo(this.#hosts, cacheKey, () => this.#isHost(occurrence, host));
   }
 
-  #isHost(one: Occurrence, host: HostCondition): boolean {
+  #isHost(occurrence: Occurrence, host: HostCondition): boolean {
     if ('set' in host) {
-      const sets = this.#nearest(one, { kind: 'StatefulSet', name: host.set });
+      const sets = this.#nearest(occurrence, { kind: 'StatefulSet', name: host.set });
       return sets.some(({ object }) => setOf(object)?.serviceName?.value === host.service);
     }
-    return this.#nearest(one, { kind: 'Service', name: one.name }).some(
+    return this.#nearest(occurrence, { kind: 'Service', name: occurrence.name }).some(
       ({ object }) =>
         host.port === undefined ||
         mapsAt(object.node, 'spec', 'ports').some(({ map }) => scalarAt(map, 'port')?.value === host.port),
@@ -227,9 +227,9 @@ export class Names {
       if (isClusterWide(named.kind)) return this.#closest(file, candidates);
       const found = this.#closest(
         file,
-        candidates.filter((one) => mayShareNamespace(one.namespace, namespace)),
+        candidates.filter((definition) => mayShareNamespace(definition.namespace, namespace)),
       );
-      const equal = found.filter((one) => one.namespace === namespace);
+      const equal = found.filter((definition) => definition.namespace === namespace);
       return equal.length > 0 ? equal : found;
     });
   }
@@ -239,13 +239,13 @@ export class Names {
   }
 }
 
-function isNearby(one: Occurrence, other: Occurrence): boolean {
-  if (one.pod ?? other.pod) return one.pod === other.pod;
+function isNearby(occurrence: Occurrence, other: Occurrence): boolean {
+  if (occurrence.pod ?? other.pod) return occurrence.pod === other.pod;
   // A label or port that has no definition matches only within the same object.
-  if (one.selecting ?? other.selecting) return one.object === other.object;
-  if (isClusterWide(one.kind)) return true;
-  if (one.namespace !== undefined && one.namespace === other.namespace) return true;
+  if (occurrence.selecting ?? other.selecting) return occurrence.object === other.object;
+  if (isClusterWide(occurrence.kind)) return true;
+  if (occurrence.namespace !== undefined && occurrence.namespace === other.namespace) return true;
   return (
-    mayShareNamespace(one.namespace, other.namespace) && folderOf(one.file.uri) === folderOf(other.file.uri)
+    mayShareNamespace(occurrence.namespace, other.namespace) && folderOf(occurrence.file.uri) === folderOf(other.file.uri)
   );
 }

@@ -71,7 +71,7 @@ export function isDefined(scope: Scope, named: NamedObject): boolean {
   if (isBuiltIn(kind, name) || scope.named(kind, namespace, name).length > 0) return true;
   const others = scope.anywhere(kind, name);
   return (
-    others.some((one) => isClusterWide(kind) || scope.namespaceOf(one) === namespace) ||
+    others.some((other) => isClusterWide(kind) || scope.namespaceOf(other) === namespace) ||
     isCreated(scope, named)
   );
 }

@@ -237,7 +237,7 @@ export class Scope {
     const asked = [kind, name, namespace, from].join(' ');
     return memo(this.#named, asked, () => {
       const own = this.#namespaceIn(from, namespace);
-      return this.anywhere(kind, name).filter((one) => mayShareNamespace(this.namespaceOf(one), own));
+      return this.anywhere(kind, name).filter((located) => mayShareNamespace(this.namespaceOf(located), own));
     });
   }
 

@@ -176,7 +176,7 @@ export function* walk(node: YamlNode): Generator<YamlNode> {
 
 /** Returns the scalars that `walk` yields. */
 export function scalarsIn(node: YamlNode | undefined): ScalarNode[] {
-  return node ? [...walk(node)].filter((one) => one.type === 'scalar') : [];
+  return node ? [...walk(node)].filter((inner) => inner.type === 'scalar') : [];
 }
 
 export function isNull(node: YamlNode): boolean {

@@ -55,7 +55,7 @@ export function hasProposed(root: YamlNode, { path, value }: Proposal): boolean 
   const current = valueAt(root, path);
   if (!Array.isArray(value) || !Array.isArray(current))
     return value !== undefined && isSameJson(current, value);
-  return value.every((item) => current.some((one) => isSameJson(one, item)));
+  return value.every((item) => current.some((existing) => isSameJson(existing, item)));
 }
 
 /** Returns the keys at the end of a path, after its last list item. */

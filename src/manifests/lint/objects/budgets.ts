@@ -32,9 +32,9 @@ export function budgetedSet({
 }: Pick<RuleContext, 'object' | 'scope' | 'file'>): SetView | undefined {
   let found: SetView | undefined;
   const own = scope.namespaceOf({ object, file });
-  for (const one of scope.selected(selectorOf(object))) {
-    const { object: other } = one;
-    if (!mayShareNamespace(scope.namespaceOf(one), own)) continue;
+  for (const selected of scope.selected(selectorOf(object))) {
+    const { object: other } = selected;
+    if (!mayShareNamespace(scope.namespaceOf(selected), own)) continue;
     if (found || other.kind !== 'StatefulSet') return undefined;
     found = setOf(other);
   }
@@ -48,5 +48,5 @@ export function scaled(portion: Portion, count: number): number {
 
 /** Returns whether the set's pods are members of a quorum. */
 export function votes(set: SetView): boolean {
-  return [...known({ set })].some((one) => isVoter(serverIn(one)));
+  return [...known({ set })].some((member) => isVoter(serverIn(member)));
 }

@@ -174,7 +174,7 @@ function* notDropped(podSpec: MapNode): Generator<Violation> {
 
 function* mayBeRoot(podSpec: MapNode): Generator<Violation> {
   const pod = mapAt(podSpec, 'securityContext');
-  for (const context of [pod, ...[...containers(podSpec)].map((one) => mapAt(one, 'securityContext'))]) {
+  for (const context of [pod, ...[...containers(podSpec)].map((container) => mapAt(container, 'securityContext'))]) {
     const user = scalarAt(context, 'runAsUser');
     if (user?.value === 0) yield { node: user, text: 'runAsUser: 0' };
     const nonRoot = scalarAt(context, 'runAsNonRoot');

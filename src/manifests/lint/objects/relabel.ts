@@ -18,18 +18,18 @@ export function matching(
   const wanted = mapAt(map, key);
   if (!wanted || wanted.entries.length === 0) return putIn(text, map, [key], toJs(own));
   const keys = [...wanted.byKey.keys()];
-  const kept = keys.filter((one) => labels.has(one));
-  const target = new Map(kept.map((one) => [one, labels.get(one) ?? '']));
-  if (kept.length === 0) for (const [one, value] of labelsIn(own)) target.set(one, value);
-  const steps: EditStep[] = [...target].map(([one, value]) => (now, root) => {
+  const kept = keys.filter((label) => labels.has(label));
+  const target = new Map(kept.map((label) => [label, labels.get(label) ?? '']));
+  if (kept.length === 0) for (const [label, value] of labelsIn(own)) target.set(label, value);
+  const steps: EditStep[] = [...target].map(([label, value]) => (now, root) => {
     const holder = sameAs(root, map);
-    if (!holder || labelsIn(mapAt(holder, key)).get(one) === value) return [];
-    return putIn(now, holder, [key, one], value);
+    if (!holder || labelsIn(mapAt(holder, key)).get(label) === value) return [];
+    return putIn(now, holder, [key, label], value);
   });
-  for (const one of keys.filter((name) => !labels.has(name))) {
+  for (const label of keys.filter((name) => !labels.has(name))) {
     steps.push((now, root) => {
       const held = mapAt(sameAs(root, map), key);
-      return held ? removeKey(now, held, one) : [];
+      return held ? removeKey(now, held, label) : [];
     });
   }
   return inSteps(text, object, steps);

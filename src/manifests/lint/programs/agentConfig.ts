@@ -71,13 +71,13 @@ export function hasLongFingerprint(config: AgentConfig): boolean {
 
 /** Returns the hosts to which the agent connects with TLS on Elasticsearch's port. */
 export function tlsHosts(config: AgentConfig, { env }: ContainerView): readonly string[] {
-  const value = (name: string): string | undefined => env.findLast((one) => one.name === name)?.value?.text;
-  const urls = [...config, ...env.map((one) => one.value?.text ?? '')].flatMap((text) =>
+  const value = (name: string): string | undefined => env.findLast((entry) => entry.name === name)?.value?.text;
+  const urls = [...config, ...env.map((entry) => entry.value?.text ?? '')].flatMap((text) =>
     [...text.matchAll(/https:\/\/([\w.-]+):9200\b/g)].map(([, host]) => host),
   );
   const variable = value('FLUENT_ELASTICSEARCH_SCHEME') === 'https' && value('FLUENT_ELASTICSEARCH_HOST');
   // With several hosts, it is unclear which one uses TLS.
   const [host, other] = config.filter((line) => line.startsWith('host '));
   const setting = !other && has(config, /^(?:scheme https|tls (?:on|true))$/) && host?.slice('host '.length);
-  return [...new Set([...urls, variable, setting])].filter((one) => typeof one === 'string');
+  return [...new Set([...urls, variable, setting])].filter((name) => typeof name === 'string');
 }

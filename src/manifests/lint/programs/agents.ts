@@ -148,7 +148,7 @@ export function appendTo(
 }
 
 export function freeVolumeName(name: string, { volumes, claimTemplates }: SetView): string {
-  const taken = new Set([...volumes, ...claimTemplates].map((one) => one.name));
+  const taken = new Set([...volumes, ...claimTemplates].map((volume) => volume.name));
   for (let i = 1; ; i++) {
     const free = i === 1 ? name : `${name}-${i}`;
     if (!taken.has(free)) return free;

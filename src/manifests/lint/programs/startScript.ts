@@ -70,7 +70,7 @@ export function startScriptRuns({ node }: ContainerView, server: RegExp): boolea
 /** Finds a variable or its `_FILE` variant. Like the start scripts, ignores empty variables. */
 export function variable({ env }: ContainerView, ...names: readonly string[]): EnvView | undefined {
   return env.find(
-    ({ name, value }) => names.some((one) => name === one || name === `${one}_FILE`) && value?.value !== '',
+    ({ name, value }) => names.some((wanted) => name === wanted || name === `${wanted}_FILE`) && value?.value !== '',
   );
 }
 
@@ -216,7 +216,7 @@ function folderPath(path: string): string {
 
 /** Returns the value of a variable, unless it comes from a reference. */
 export function literal({ env }: ContainerView, name: string): string | undefined {
-  const node = env.findLast((one) => one.name === name)?.value;
+  const node = env.findLast((entry) => entry.name === name)?.value;
   const value = node ? toJs(node) : undefined;
   return typeof value === 'string' ? value : undefined;
 }

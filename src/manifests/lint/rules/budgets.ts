@@ -165,9 +165,9 @@ export const quorumEven: Rule = {
     const node = scalarAt(set?.spec, 'replicas');
     const replicas = set && replicasOf(set);
     if (!node || replicas === undefined || replicas < 2 || replicas % 2 === 1) return;
-    for (const one of known(context)) {
-      if (!isVoter(serverIn(one)) || staysAlone(one.set)) continue;
-      const members = membersOf(one.set);
+    for (const member of known(context)) {
+      if (!isVoter(serverIn(member)) || staysAlone(member.set)) continue;
+      const members = membersOf(member.set);
       // member-list-mismatch reports this, with other advice.
       if (members?.type === 'listed' && members.count !== replicas) return;
       // A list of the members would have to change, too. Scaling down can lose the quorum.
@@ -182,7 +182,7 @@ export const quorumEven: Rule = {
           : l10n.t(
               'Use an odd number of {1} members: {0} are no more fault-tolerant than {2}.',
               replicas,
-              one.facts.title,
+              member.facts.title,
               replicas - 1,
             ),
         { fixes },

@@ -31,19 +31,19 @@ export const claimSharedByReplicas: Rule = {
       )
         continue;
       if (set.claimTemplates.some((template) => template.name === name)) continue;
-      const writers = set.containers.filter((one) =>
-        [...writableMounts(one)].some((mount) => mount.name === name),
+      const writers = set.containers.filter((container) =>
+        [...writableMounts(container)].some((mount) => mount.name === name),
       );
       if (writers.length === 0) continue;
       const found = context.scope.closest(
         context.scope.named('PersistentVolumeClaim', set.namespace, claim.value),
       );
       const modes = found.flatMap(({ object }) => accessModesOf(object.node));
-      const database = writers.some((one) => databases.has(one));
+      const database = writers.some((container) => databases.has(container));
       if (!database && modes.includes('ReadWriteMany')) continue;
       yield problemAt(claim, l10n.t('All replicas write to the same claim. Use a claim template.'), {
         ...(database || modes.length > 0 ? {} : { severity: 'info' }),
-        related: found.map((one) => relatedObject(one, l10n.t('The claim ({0})', modes.join(', ')))),
+        related: found.map((located) => relatedObject(located, l10n.t('The claim ({0})', modes.join(', ')))),
       });
     }
   },

@@ -313,7 +313,7 @@ function addToSecret(
 ): readonly TextEdit[] | undefined {
   const { text } = file.manifest;
   const secrets = scope.named('Secret', object.namespace, name);
-  const existing = secrets.find((one) => one.file.uri === file.uri)?.object;
+  const existing = secrets.find((secret) => secret.file.uri === file.uri)?.object;
   if (!existing) {
     if (secrets.length > 0) return undefined;
     const metadata = { name, ...(object.namespace === undefined ? {} : { namespace: object.namespace }) };

@@ -326,7 +326,7 @@ export const duplicateKey: Rule = {
             const { text } = context.file.manifest;
             // Several repeated keys are probably two list items without a dash between them.
             safe ??=
-              same.length > map.duplicates.length && new Set(same.map((one) => textOf(text, one))).size === 1;
+              same.length > map.duplicates.length && new Set(same.map((other) => textOf(text, other))).size === 1;
             return [{ title: l10n.t('Remove this "{0}"', key), edits: removeKey(text, map, key), safe }];
           },
         };

@@ -14,9 +14,9 @@ export const hostNetworkPortDuplicate: Rule = {
   *check(context) {
     for (const pod of podsOf(context)) {
       if (!isTrue(pod.node, 'hostNetwork')) continue;
-      for (const together of [pod.containers, ...pod.initContainers.map((one) => [one])]) {
+      for (const together of [pod.containers, ...pod.initContainers.map((container) => [container])]) {
         const taken = new Map<string, boolean>();
-        for (const { key, port, node, explicit } of together.flatMap((one) => hostPortsOf(one, true))) {
+        for (const { key, port, node, explicit } of together.flatMap((container) => hostPortsOf(container, true))) {
           const before = taken.get(key);
           // If both ports are set with `hostPort`, `host-port-duplicate` reports them.
           if (before !== undefined && !(before && explicit)) {
@@ -39,9 +39,9 @@ export const hostPortDuplicate: Rule = {
   kinds: 'any',
   *check(context) {
     for (const pod of podsOf(context)) {
-      for (const together of [pod.containers, ...pod.initContainers.map((one) => [one])]) {
+      for (const together of [pod.containers, ...pod.initContainers.map((container) => [container])]) {
         const taken = new Set<string>();
-        for (const { key, port, node } of together.flatMap((one) => hostPortsOf(one, false))) {
+        for (const { key, port, node } of together.flatMap((container) => hostPortsOf(container, false))) {
           if (taken.has(key)) {
             yield problemAt(node, l10n.t('Duplicate hostPort {0}.', port));
           }

@@ -166,7 +166,7 @@ export const imageUnreadable: Rule = {
         .map((piece) => piece.trim())
         .join('');
       const lower = meant.replace(/^[^:@]*/, (path) => path.toLowerCase());
-      const better = [meant, lower].find((one) => isImageName(one));
+      const better = [meant, lower].find((name) => isImageName(name));
       yield problemAt(image, l10n.t('Invalid image name "{0}".', text), {
         fixes: () => changeMaybe(image, better),
       });
@@ -187,5 +187,5 @@ function isImageName(image: string): boolean {
       ? parts.slice(1)
       : parts;
   if (rest.length < parts.length && !host.test(first)) return false;
-  return rest.every((one) => part.test(one));
+  return rest.every((name) => part.test(name));
 }

@@ -223,7 +223,7 @@ export const peersUnpublished: Rule = {
       const replicas = scalarAt(set.spec, 'replicas')?.value;
       if (typeof replicas !== 'number' || replicas < 2) continue;
       const member = [...known({ set })].find(
-        (one) => one.facts.peers && one.container.node.byKey.has('readinessProbe') && !staysAlone(set),
+        (server) => server.facts.peers && server.container.node.byKey.has('readinessProbe') && !staysAlone(set),
       );
       if (!member) continue;
       const node = scalarAt(spec, 'publishNotReadyAddresses') ?? spec;

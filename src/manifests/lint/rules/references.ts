@@ -49,8 +49,8 @@ export const keyMissing: Rule = {
           key,
           l10n.t('No key "{0}" in {1} "{2}". Pods can\'t start without it.', key.value, kind, name),
           {
-            related: found.map((one) =>
-              relatedObject(one, l10n.t('Available keys: {0}', [...known].slice(0, 10).join(', '))),
+            related: found.map((other) =>
+              relatedObject(other, l10n.t('Available keys: {0}', [...known].slice(0, 10).join(', '))),
             ),
             fixes: () => [...keyFixes(context, named, key, key.text, known, found)],
           },
@@ -146,10 +146,10 @@ function missing(
   return problemAt(scalarAt(holder, field) ?? holder, `${message} ${advice(reference, meant)}`.trimEnd(), {
     ...(live?.complete || meant || astray || isNeeded ? { severity: 'warning' } : {}),
     inputs: [`${kind}:metadata.name`, `${kind}:metadata.namespace`],
-    related: (meant ? [meant] : others).map((one) =>
+    related: (meant ? [meant] : others).map((other) =>
       relatedObject(
-        one,
-        l10n.t('{0} "{1}" in namespace {2}', kind, one.object.name ?? '', one.object.namespace ?? 'default'),
+        other,
+        l10n.t('{0} "{1}" in namespace {2}', kind, other.object.name ?? '', other.object.namespace ?? 'default'),
       ),
     ),
     fixes: () => [...referenceFixes(context, named, meant, live?.items ?? [])],

@@ -98,7 +98,7 @@ function resourceMeant(word: string, groups: readonly string[]): string | undefi
   const known = groups.flatMap((group) => resourcesOfGroup.get(group) ?? []);
   const meant =
     [low, `${low}s`, `${low}es`, low.replace(/y$/, 'ies'), shortNames.get(low)].find(
-      (one) => one !== undefined && known.includes(one),
+      (name) => name !== undefined && known.includes(name),
     ) ?? nearest(low, known);
   return meant === undefined ? undefined : meant + word.slice(resource.length);
 }
@@ -118,7 +118,7 @@ export const agentRightsMissing: Rule = {
   *check(context) {
     const { set } = context;
     if (!set?.podSpec || isFalse(set.podSpec, 'automountServiceAccountToken')) return;
-    const agent = agentsOf(set).find((one) => one.agent.rights)?.agent;
+    const agent = agentsOf(set).find((found) => found.agent.rights)?.agent;
     if (!agent) return;
     const name = accountOf(set);
     const { scope } = context;
@@ -168,6 +168,6 @@ function* fixes({ file, document, facts, scope }: RuleContext, set: SetView, age
   const use = current === undefined ? putIn(text, podSpec, [written], name, beforeContainers(set)) : [];
   yield {
     title: l10n.t('Create a ClusterRole for ServiceAccount "{0}"', name),
-    edits: [...[...account, ...role].flatMap((one) => insertDocumentBefore(text, document, one)), ...use],
+    edits: [...[...account, ...role].flatMap((object) => insertDocumentBefore(text, document, object)), ...use],
   };
 }

@@ -138,13 +138,13 @@ export const masterLabelGone: Rule = {
     }
     const keys = context
       .typed('NodeSelectorRequirement')
-      .map((one) => ({ one, key: scalarAt(one.node, 'key') }));
+      .map((part) => ({ part, key: scalarAt(part.node, 'key') }));
     const twins = new Set<MapNode | undefined>();
-    for (const { one, key } of keys) if (key?.value === now) twins.add(within(one, 'NodeAffinity')?.node);
-    for (const { one, key } of keys) {
-      if (key?.value !== old || twins.has(within(one, 'NodeAffinity')?.node)) continue;
+    for (const { part, key } of keys) if (key?.value === now) twins.add(within(part, 'NodeAffinity')?.node);
+    for (const { part, key } of keys) {
+      if (key?.value !== old || twins.has(within(part, 'NodeAffinity')?.node)) continue;
       yield problemAt(key, l10n.t('Kubernetes 1.24 removed this label. Use {0}.', now), {
-        severity: within(one, 'PreferredSchedulingTerm') ? 'hint' : 'warning',
+        severity: within(part, 'PreferredSchedulingTerm') ? 'hint' : 'warning',
         fixes: () => [{ title: l10n.t('Change to "{0}"', now), edits: setScalar(key, now) }],
       });
     }

@@ -288,7 +288,7 @@ function keyFixes(
   missing: readonly string[],
   keys: readonly string[],
 ): readonly Fix[] {
-  const [one] = missing;
+  const [first] = missing;
   const fixes: Fix[] = [];
   for (const field of ['data', 'stringData']) {
     const map = mapAt(node, field);
@@ -304,8 +304,8 @@ function keyFixes(
     }
   }
   const plain = mapAt(node, 'stringData');
-  if (fixes.length === 0 && one !== undefined && plain && missing.length < 2) {
-    fixes.push({ title: l10n.t('Add {0}', one), edits: insertKey(text, plain, one, '') });
+  if (fixes.length === 0 && first !== undefined && plain && missing.length < 2) {
+    fixes.push({ title: l10n.t('Add {0}', first), edits: insertKey(text, plain, first, '') });
   }
   return missing.length === 1 || fixes.length > 0 ? fixes : [];
 }

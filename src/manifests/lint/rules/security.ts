@@ -41,9 +41,9 @@ interface Enforced {
 function profileOf({ scope, object, facts }: RuleContext): Enforced | undefined {
   const name = object.namespace ?? facts?.namespace;
   if (name === undefined) return undefined;
-  const found = scope.closest(scope.anywhere('Namespace', name)).map((one) => ({
-    node: scalarAt(one.object.node, 'metadata', 'labels', label),
-    uri: one.file.uri,
+  const found = scope.closest(scope.anywhere('Namespace', name)).map((namespace) => ({
+    node: scalarAt(namespace.object.node, 'metadata', 'labels', label),
+    uri: namespace.file.uri,
   }));
   const [first] = found;
   const profile = first?.node?.value;

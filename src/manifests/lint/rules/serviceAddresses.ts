@@ -43,13 +43,13 @@ function* invalidAddresses({ clusterIPs }: ServiceParts): Generator<LintProblem>
 }
 
 function* differentLists({ node, clusterIPs }: ServiceParts, text: string): Generator<LintProblem> {
-  const one = textIn(node, 'clusterIP');
+  const clusterIP = textIn(node, 'clusterIP');
   const [first, , third] = textsIn(node, 'clusterIPs');
-  if (first && one !== undefined && one !== first.value) {
+  if (first && clusterIP !== undefined && clusterIP !== first.value) {
     const message =
-      one === ''
+      clusterIP === ''
         ? l10n.t('clusterIPs requires clusterIP.')
-        : l10n.t('clusterIPs must start with {0}, the value of clusterIP.', one);
+        : l10n.t('clusterIPs must start with {0}, the value of clusterIP.', clusterIP);
     const many = given(node, 'clusterIPs') ?? first;
     yield problemAt(many, message, { fixes: () => [without(text, node, 'clusterIPs')] });
   }

@@ -72,14 +72,14 @@ export const startOrder: Rule = {
     const { spec } = set;
     const policy = scalarAt(spec, 'podManagementPolicy');
     const parallel = policy?.value === 'Parallel';
-    for (const one of known(context)) {
-      if (parallel ? one.facts.order !== 'one-by-one' : !needsOthers(one)) continue;
-      const { title } = one.facts;
+    for (const member of known(context)) {
+      if (parallel ? member.facts.order !== 'one-by-one' : !needsOthers(member)) continue;
+      const { title } = member.facts;
       const place = policy ?? scalarAt(spec, 'replicas') ?? spec;
       const value = parallel ? 'OrderedReady' : 'Parallel';
       yield {
         // The first pod waits for listed members that are never created.
-        ...(!parallel && waitsForMembers(one) ? { severity: 'warning' as const } : {}),
+        ...(!parallel && waitsForMembers(member) ? { severity: 'warning' as const } : {}),
         range: tokenOf(place),
         path: `${pathOf(spec)}.podManagementPolicy`,
         message: parallel
@@ -103,9 +103,9 @@ export const startOrder: Rule = {
 const healthyTogether = new Set(['etcd', 'elasticsearch', 'opensearch']);
 
 /** Returns whether the readiness probe can succeed only after other members have started. */
-function needsOthers(one: SystemContainer): boolean {
-  const { container, facts } = one;
-  if (['zookeeper', 'etcd'].includes(facts.system) && probesQuorum(one)) return listsOthers(one);
+function needsOthers(member: SystemContainer): boolean {
+  const { container, facts } = member;
+  if (['zookeeper', 'etcd'].includes(facts.system) && probesQuorum(member)) return listsOthers(member);
   const path = scalarAt(container.node, 'readinessProbe', 'httpGet', 'path')?.text ?? '';
   return (
     healthyTogether.has(facts.system) &&

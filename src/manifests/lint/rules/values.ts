@@ -60,7 +60,7 @@ export const valueUnknown: Rule = {
       for (const [name, choice] of Object.entries(enums[type] ?? {})) {
         const value = node.byKey.get(name)?.value;
         const nodes = value?.type === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
-        for (const one of nodes) if (one.type === 'scalar') yield* unknown(one, choice);
+        for (const item of nodes) if (item.type === 'scalar') yield* unknown(item, choice);
       }
     }
   },
@@ -71,7 +71,7 @@ function* unknown(node: ScalarNode, { values, notEmpty, later }: EnumValues): Ge
   if (typeof value !== 'string' || (value === '' && !notEmpty)) return;
   const since = later?.[value];
   if (since !== undefined) {
-    const known = values.filter((one) => (later?.[one] ?? 0) < since).join(', ');
+    const known = values.filter((valid) => (later?.[valid] ?? 0) < since).join(', ');
     yield {
       ...problemAt(node, l10n.t('Unsupported value "{0}". Valid values: {1}.', value, known)),
       until: since - 1,
@@ -92,7 +92,7 @@ function* unknown(node: ScalarNode, { values, notEmpty, later }: EnumValues): Ge
 
 function meantBy(value: string, values: readonly string[]): string | undefined {
   const plain = (text: string): string => text.toLowerCase().replace(/[-_ ]/g, '');
-  const same = values.find((one) => plain(one) === plain(value));
+  const same = values.find((valid) => plain(valid) === plain(value));
   if (same !== undefined) return same;
   const long = synonyms[value];
   return long !== undefined && values.includes(long)
@@ -104,7 +104,7 @@ function meantBy(value: string, values: readonly string[]): string | undefined {
 
 /** Completes a prefix if exactly one value starts with it. For example, `Rolling` becomes `RollingUpdate`. */
 function completed(text: string, values: readonly string[]): string | undefined {
-  const longer = values.filter((one) => text.length > 3 && one.startsWith(text));
+  const longer = values.filter((valid) => text.length > 3 && valid.startsWith(text));
   return longer.length === 1 ? longer[0] : undefined;
 }
 

@@ -177,7 +177,7 @@ export const unique: Checker<Unique> = function* (constraint, part, context) {
   const { text } = context.file.manifest;
   const items = [list]
     .flat()
-    .flatMap((one) => seqAt(part.node, one)?.items ?? [])
+    .flatMap((field) => seqAt(part.node, field)?.items ?? [])
     .map(({ value }) => value);
   const all = (): ReadonlySet<string> =>
     textsUnder(
@@ -300,7 +300,7 @@ function conflicts({ value, unset }: Other, values: true | FieldValues): boolean
 
 /** Returns the entries of `values` that match the field's value or, if the field is missing, its default. */
 function current({ value, unset }: Other, values: FieldValues): FieldValues {
-  return values.filter((one) => (value ? hasOne(value, [one]) : one === unset));
+  return values.filter((candidate) => (value ? hasOne(value, [candidate]) : candidate === unset));
 }
 
 /**

@@ -97,11 +97,11 @@ function textsOf({ type, node }: Typed, path: string): readonly { node: ScalarNo
     : /^(?:string|intOrString)$/.test(field.type)
       ? 'number'
       : '';
-  return (key.length > 0 ? [value] : held(field, value)).flatMap((one) =>
-    one.type === 'scalar' &&
-    (typeof one.value === 'string' || typeof one.value === 'number') &&
-    typeof one.value !== wrong
-      ? [{ node: one, text: jsonNumber(one.value) }]
+  return (key.length > 0 ? [value] : held(field, value)).flatMap((item) =>
+    item.type === 'scalar' &&
+    (typeof item.value === 'string' || typeof item.value === 'number') &&
+    typeof item.value !== wrong
+      ? [{ node: item, text: jsonNumber(item.value) }]
       : [],
   );
 }
@@ -117,7 +117,7 @@ function nearestValid(
   if (typeof value === 'object') return nearest(text.toLowerCase(), value);
   if (meant) return value;
   if (check === labelKeyFault) return asLabelKey(text);
-  const name = names.find((one) => one === check);
+  const name = names.find((nameCheck) => nameCheck === check);
   return name && asName(text, name);
 }
 

@@ -130,9 +130,9 @@ function namesBelow(type: string): ReadonlySet<string> {
   let level = new Set([type]);
   const seen = new Set<string>();
   for (let depth = 0; depth < maxDepth; depth++) {
-    const fields = [...level].flatMap((one) => [...(fieldsOf(one)?.values() ?? [])]);
+    const fields = [...level].flatMap((inner) => [...(fieldsOf(inner)?.values() ?? [])]);
     level = new Set(fields.map((field) => field.type));
-    for (const one of level) for (const name of fieldsOf(one)?.keys() ?? []) seen.add(name);
+    for (const inner of level) for (const name of fieldsOf(inner)?.keys() ?? []) seen.add(name);
   }
   reached.set(type, (names = seen));
   return names;
@@ -179,7 +179,7 @@ function candidateOf(
   field: Field,
   value: YamlNode | undefined,
 ): Candidate {
-  const maps = value ? held(field, value).filter((one) => one.type === 'map') : [];
+  const maps = value ? held(field, value).filter((node) => node.type === 'map') : [];
   const [only] = maps;
   const at = `${path === '' ? '' : `${path}.`}${name}`;
   if (field.holds === 'one')

@@ -78,7 +78,7 @@ export const podReferenceConstraints: readonly Constraint[] = [
     type: 'VolumeDevice',
     fields: ['name'],
     format: (name, part) => {
-      const volume = volumesOf(part).find((one) => textIn(one, 'name') === name);
+      const volume = volumesOf(part).find((candidate) => textIn(candidate, 'name') === name);
       return !volume || canBeDevice(volume)
         ? undefined
         : l10n.t('only a persistentVolumeClaim or an ephemeral volume can be used as a block device');

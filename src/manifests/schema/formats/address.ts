@@ -127,8 +127,8 @@ function isLinkLocalIPv6([a = 0, b = 0]: readonly number[]): boolean {
  * versions accept: leading zeros, IPv4 written as IPv6, and host bits in a range.
  */
 export function strictSince(text: string): Version | undefined {
-  const parsed = text.split(',').map((one) => addressOf(one.trim()) ?? rangeOf(one.trim()));
-  return parsed.every(Boolean) && parsed.some((one) => one?.fault) ? 36 : undefined;
+  const parsed = text.split(',').map((item) => addressOf(item.trim()) ?? rangeOf(item.trim()));
+  return parsed.every(Boolean) && parsed.some((item) => item?.fault) ? 36 : undefined;
 }
 
 /** Like `validation.IsValidIPForLegacyField`, which is strict since Kubernetes 1.36. */

@@ -9,10 +9,10 @@ export function collectObjects(into: Collector): void {
   const metadata = mapAt(node, 'metadata');
   if (isKnown(apiVersion, kind)) into.field(metadata, 'name', { kind, role: 'definition' });
   else into.field(metadata, 'namespace', { kind: 'Namespace', role: 'reference', namespace: undefined });
-  for (const one of namedObjects(into.object, (type) => into.typed(type))) {
-    into.field(one.holder, one.field, { kind: one.kind, role: 'reference', namespace: one.namespace });
-    for (const map of one.keys) {
-      into.field(map, 'key', { kind: `${one.kind}Key`, role: 'reference', of: one.name });
+  for (const named of namedObjects(into.object, (type) => into.typed(type))) {
+    into.field(named.holder, named.field, { kind: named.kind, role: 'reference', namespace: named.namespace });
+    for (const map of named.keys) {
+      into.field(map, 'key', { kind: `${named.kind}Key`, role: 'reference', of: named.name });
     }
   }
 }

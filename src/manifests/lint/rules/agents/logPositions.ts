@@ -25,7 +25,7 @@ export const logPositionsLost: Rule = {
     if (!set) return;
     for (const { container, agent } of agentsOf(set)) {
       if (agent.reads !== 'logs') continue;
-      const known = positionsOf(container, agent).filter((one) => !isOverridden(container, one));
+      const known = positionsOf(container, agent).filter((positions) => !isOverridden(container, positions));
       const lost = known.filter(({ mount }) => !persists(set, mount));
       if (lost.length === 0 && container.mounts.some((mount) => persists(set, mount))) continue;
       const image = container.node.byKey.get('image')?.value ?? container.node;
@@ -67,7 +67,7 @@ function positionsOf(container: ContainerView, agent: Agent): readonly Positions
     if (entry && (given(entry.node, 'valueFrom') || value?.includes('$('))) return [];
     const directory = normalize(`/var/log/${value ?? ''}`);
     const mount = container.mounts
-      .filter((one) => isWithin(directory, mountPath(one)))
+      .filter((candidate) => isWithin(directory, mountPath(candidate)))
       .sort((a, b) => mountPath(b).length - mountPath(a).length)[0];
     return [{ variable, value, directory, mount }];
   });
@@ -82,7 +82,7 @@ function isOverridden(container: ContainerView, { value }: Positions): boolean {
 /** Returns whether the mount is writable and its volume outlives the pod. */
 function persists(set: SetView, mount: MountView | undefined): boolean {
   if (!mount || isTrue(mount.node, 'readOnly')) return false;
-  const volume = set.volumes.find((one) => one.name === mount.name?.value)?.node;
+  const volume = set.volumes.find((candidate) => candidate.name === mount.name?.value)?.node;
   const temporary = ['emptyDir', 'configMap', 'secret', 'projected', 'downwardAPI', 'image', 'ephemeral'];
   return volume?.entries.some(({ key }) => key !== 'name' && !temporary.includes(key)) ?? false;
 }

@@ -49,7 +49,7 @@ export const nodeLogsNotMounted: Rule = {
 
 function* missingLogs(context: RuleContext, set: SetView, container: ContainerView): Generator<LintProblem> {
   const mounted = container.mounts.flatMap(({ name }) => {
-    const volume = set.volumes.find((one) => one.name !== undefined && one.name === name?.value);
+    const volume = set.volumes.find((source) => source.name !== undefined && source.name === name?.value);
     return scalarAt(volume?.node, 'hostPath', 'path') ?? [];
   });
   if (mounted.some(({ text }) => isWithin('/var/log/pods', text))) return;
@@ -178,12 +178,12 @@ export const elasticsearchWithoutTls: Rule = {
 function plainElasticsearch(scope: Scope, set: SetView, host: string): Located | undefined {
   const [name = '', namespace = set.namespace, zone = 'svc'] = host.split('.');
   const [service, other] = scope.closest(
-    scope.anywhere('Service', name).filter((one) => mayShareNamespace(scope.namespaceOf(one), namespace)),
+    scope.anywhere('Service', name).filter((located) => mayShareNamespace(scope.namespaceOf(located), namespace)),
   );
   if (!service || other || zone !== 'svc') return undefined;
   const servers = scope
     .labelled(labelsIn(mapAt(service.object.node, 'spec', 'selector')))
-    .filter((one) => mayShareNamespace(scope.namespaceOf(one), namespace));
+    .filter((located) => mayShareNamespace(scope.namespaceOf(located), namespace));
   return servers.every(({ workload }) => turnsOffTls(workload.podSpec)) ? servers[0] : undefined;
 }
 
@@ -234,11 +234,11 @@ export const tolerationMasterOnly: Rule = {
   *check(context) {
     for (const { node } of context.typed('PodSpec')) {
       const all = mapsAt(node, 'tolerations').map(({ map }) => map);
-      const old = all.find((one) => stringAt(one, 'key') === oldTaint);
+      const old = all.find((toleration) => stringAt(toleration, 'key') === oldTaint);
       const key = scalarAt(old, 'key');
       if (!old || !key) continue;
       // A toleration without a key matches all taints.
-      if (all.some((one) => [newTaint, undefined, ''].includes(stringAt(one, 'key')))) continue;
+      if (all.some((toleration) => [newTaint, undefined, ''].includes(stringAt(toleration, 'key')))) continue;
       yield problemAt(key, l10n.t('Kubernetes 1.25 removed this taint. Use {0}.', newTaint), {
         tags: ['deprecated'],
         fixes: () => {

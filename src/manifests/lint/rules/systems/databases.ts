@@ -104,10 +104,10 @@ export const postgresDataPath: Rule = {
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
     const { text } = context.file.manifest;
-    for (const one of known(context, 'postgres')) {
-      const { container, set } = one;
+    for (const server of known(context, 'postgres')) {
+      const { container, set } = server;
       const major = majorOf(container.image ?? '');
-      const wrong = wrongPostgresMount(one);
+      const wrong = wrongPostgresMount(server);
       if (major === undefined || !wrong) continue;
       const { variables, isComplete } = environmentOf(context, container);
       const directory = variables.get('PGDATA');

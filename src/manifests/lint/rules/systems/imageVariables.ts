@@ -22,7 +22,7 @@ export const envAndFile: Rule = {
       for (const { node, name } of filled) {
         if (!name?.endsWith('_FILE')) continue;
         const plain = name.slice(0, -'_FILE'.length);
-        const other = filled.find((one) => one.name === plain);
+        const other = filled.find((variable) => variable.name === plain);
         if (!other || !facts.initEnv.includes(plain)) continue;
         const { text } = context.file.manifest;
         yield problemAt(

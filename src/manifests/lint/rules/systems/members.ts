@@ -21,17 +21,17 @@ export const elasticsearchMmap: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    for (const one of known(context, 'elasticsearch', 'opensearch')) {
-      const image = scalarAt(one.container.node, 'image');
-      if (!image || isConfigured(one)) continue;
+    for (const member of known(context, 'elasticsearch', 'opensearch')) {
+      const image = scalarAt(member.container.node, 'image');
+      if (!image || isConfigured(member)) continue;
       const name = 'node.store.allow_mmap';
       yield problemAt(
         image,
-        l10n.t('{0} requires nodes with vm.max_map_count of at least 262144.', one.facts.title),
+        l10n.t('{0} requires nodes with vm.max_map_count of at least 262144.', member.facts.title),
         {
           fixes: () => {
             const source = { title: l10n.t('Set {0} to {1}', name, 'false'), from: { value: 'false' } };
-            return [addVariable(context.file.manifest.text, one.container, name, source)];
+            return [addVariable(context.file.manifest.text, member.container, name, source)];
           },
         },
       );
@@ -81,15 +81,15 @@ export const zookeeperSameId: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    for (const one of known(context, 'zookeeper')) {
-      if (!isEnsemble(one)) continue;
-      const id = one.container.env.find(({ name }) => name === 'ZOO_MY_ID');
+    for (const member of known(context, 'zookeeper')) {
+      if (!isEnsemble(member)) continue;
+      const id = member.container.env.find(({ name }) => name === 'ZOO_MY_ID');
       // Only a literal value is the same for all pods.
-      if (id ? !id.value || id.value.text.includes('$(') : !lacks(context, one.container, 'ZOO_MY_ID'))
+      if (id ? !id.value || id.value.text.includes('$(') : !lacks(context, member.container, 'ZOO_MY_ID'))
         continue;
       yield id?.value
         ? problemAt(id.value, l10n.t('Duplicate server ID: all pods have {0}.', id.value.text))
-        : problemOfEnv(one.container, l10n.t('Missing ZOO_MY_ID: all pods have ID 1.'));
+        : problemOfEnv(member.container, l10n.t('Missing ZOO_MY_ID: all pods have ID 1.'));
     }
   },
 };

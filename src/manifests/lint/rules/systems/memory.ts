@@ -72,8 +72,8 @@ export const redisMaxmemoryMissing: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    for (const one of known(context, 'redis', 'valkey')) {
-      const { container, facts } = one;
+    for (const member of known(context, 'redis', 'valkey')) {
+      const { container, facts } = member;
       const { node } = container;
       const limit = memoryLimit(container);
       const list = ['args', 'command'].map((key) => seqAt(node, key)).find(Boolean);
@@ -81,7 +81,7 @@ export const redisMaxmemoryMissing: Rule = {
       const server = /^(?:redis|valkey)-server$/;
       const runsServer =
         startScriptRuns(container, server) || (first?.type === 'scalar' && server.test(first.text));
-      const maxmemory = runsServer ? maxmemoryOf(serverIn(one)) : undefined;
+      const maxmemory = runsServer ? maxmemoryOf(serverIn(member)) : undefined;
       if (!limit || maxmemory === undefined || maxmemory <= limit.mebibytes * (1 - BESIDE_HEAP)) continue;
       if (maxmemory < Infinity) {
         yield problemAt(

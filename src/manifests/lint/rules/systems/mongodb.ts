@@ -61,11 +61,11 @@ export const mongoKeyFileMode: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const one of known(context, 'mongodb')) {
-      const path = /--keyFile[= ]+(\/\S+)/.exec(commandLine(one.container))?.[1];
-      const found = path === undefined ? undefined : secretAt(one, path);
+    for (const member of known(context, 'mongodb')) {
+      const path = /--keyFile[= ]+(\/\S+)/.exec(commandLine(member.container))?.[1];
+      const found = path === undefined ? undefined : secretAt(member, path);
       if (!found || path === undefined) continue;
-      const group = at(one.set.podSpec, 'securityContext', 'fsGroup') !== undefined;
+      const group = at(member.set.podSpec, 'securityContext', 'fsGroup') !== undefined;
       const mode = scalarAt(found.volume, 'secret', 'defaultMode')?.value;
       const readable = typeof mode === 'number' ? (mode & 0o77) !== 0 : mode === undefined;
       if (!group && !readable) continue;
@@ -73,7 +73,7 @@ export const mongoKeyFileMode: Rule = {
         ? l10n.t('mongod rejects this key file: fsGroup makes it readable by the group.')
         : l10n.t('mongod rejects this key file: other users can read it.');
       yield problemAt(scalarAt(found.mount, 'name') ?? found.mount, message, {
-        fixes: () => copyKey(context.file.manifest.text, one, found.mount, path),
+        fixes: () => copyKey(context.file.manifest.text, member, found.mount, path),
       });
     }
   },

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { eolOf, scalarText, sequencesAtKey } from '../yaml/edits.ts';
+import { eolOf, insertAt, lineStart, scalarText, sequencesAtKey } from '../yaml/edits.ts';
 import { documentAt } from '../yaml/locate.ts';
 import { mapAt, stringAt } from '../yaml/nodes.ts';
 import { enums } from '../schema/enums.ts';
@@ -132,8 +132,7 @@ async function references(cursor: Cursor, request: CompletionRequest): Promise<r
   if (!place || fieldsOf(place.type)) return [];
   const { field, owner } = place;
   const writing = writingAt(cursor, request);
-  const map = cursor.expects === 'key' && !cursor.colon && place.holds === 'map';
-  if (field.holds === 'map') return labels(cursor, place, { map, writing, request });
+  if (field.holds === 'map') return labels(cursor, place, writing, request);
   if (cursor.expects === 'key') return [];
   const context = { cursor, sources: request, writing };
   const values = await (valuesOf(`${owner}.${field.name}`, context) ?? valuesOf(holderOf(cursor), context));
@@ -169,13 +168,11 @@ function writingAt({ document, object: steps }: Cursor, { file: { manifest } }: 
 /** Completes a new label, or the value of an existing one. */
 async function labels(
   cursor: Cursor,
-  { owner, field }: SchemaPlace,
-  {
-    map,
-    writing,
-    request,
-  }: { readonly map: boolean; readonly writing: Writing; readonly request: CompletionRequest },
+  { owner, field, holds }: SchemaPlace,
+  writing: Writing,
+  request: CompletionRequest,
 ): Promise<readonly Completion[]> {
+  const map = cursor.expects === 'key' && !cursor.colon && holds === 'map';
   const path = map ? cursor.path : cursor.path.slice(0, -1);
   const place = labelPlace(owner, field.name, path);
   if (!place || (!map && cursor.expects === 'key')) return [];
@@ -201,10 +198,7 @@ async function labels(
       }));
   }
   const own = pairs.filter(({ key, value }) => key === cursor.path.at(-1) && value !== '');
-  return own.map(({ value, from }, i) => ({
-    ...named(cursor, { value, from }, i, 'string'),
-    sort: sorted(i),
-  }));
+  return own.map((label, i) => named(cursor, label, i, 'string'));
 }
 
 function pair(cursor: Cursor, key: string, value: string): Omit<Completion, 'sort'> {
@@ -256,10 +250,6 @@ function isSetByServer(type: string, field: Field): boolean {
     : field.name === 'status' && field.type.endsWith('Status');
 }
 
-const scalars: ReadonlySet<string> = new Set(
-  'string bytes boolean int32 int64 double quantity intOrString time any'.split(' '),
-);
-
 interface Layout {
   readonly eol: string;
   /** Whether a list's dashes line up with the parent key. */
@@ -290,8 +280,7 @@ function fieldKeys(cursor: Cursor, type: string, layout: Layout, lead = ''): rea
 
 /** Returns the snippet that inserts a key and places the cursor where the value goes. */
 function body({ name, holds, type }: Field, cursor: Cursor, column: number, { eol, atKey }: Layout): string {
-  const scalar = holds === 'one' && scalars.has(type);
-  if (scalar) return `${name}: $0`;
+  if (holds === 'one' && !fieldsOf(type)) return `${name}: $0`;
   if (cursor.flow) return holds === 'list' ? `${name}: [$0]` : `${name}: {$0}`;
   if (holds === 'list') return `${name}:${eol}${' '.repeat(atKey ? column : column + 2)}- $0`;
   return `${name}:${eol}${' '.repeat(column + 2)}$0`;
@@ -315,9 +304,10 @@ function kindValues(text: string, cursor: Cursor, eol: string): readonly Complet
 }
 
 function versionAbove(text: string, { range, column }: Cursor, apiVersion: string, eol: string): TextEdit {
-  const line = Math.max(text.lastIndexOf('\n', range.start - 1), text.lastIndexOf('\r', range.start - 1)) + 1;
-  const at = line + column;
-  return { range: { start: at, end: at }, text: `apiVersion: ${apiVersion}${eol}${' '.repeat(column)}` };
+  return insertAt(
+    lineStart(text, range.start) + column,
+    `apiVersion: ${apiVersion}${eol}${' '.repeat(column)}`,
+  );
 }
 
 /** Returns the API versions of the document's kind. Without a kind, returns all API versions. */

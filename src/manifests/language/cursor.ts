@@ -147,8 +147,8 @@ function onKey(here: Here): Cursor | undefined {
   if (climbed.bracket !== undefined) return inBrackets(here, climbed);
   const place = { expects: 'key', range: line.keyRange, colon: true, column: line.column } as const;
   const found = complete(here, climbed, place);
-  const others = [...(found?.keys ?? [])].filter(([key]) => key !== line.key);
-  return found && { ...found, keys: new Map(others) };
+  const others = [...found.keys].filter(([key]) => key !== line.key);
+  return { ...found, keys: new Map(others) };
 }
 
 function onValue(here: Here): Cursor | undefined {
@@ -181,7 +181,7 @@ function inFlow(here: Here, climbed: Climbed, start: number): Cursor | undefined
   if (!place) return undefined;
   const { steps, keys, ...rest } = place;
   const found = complete(here, { ...climbed, path: [...climbed.path, ...steps] }, { ...rest, column: 0 });
-  return found && { ...found, keys, flow: true };
+  return { ...found, keys, flow: true };
 }
 
 function complete(

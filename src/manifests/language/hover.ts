@@ -54,7 +54,7 @@ const explanations: Readonly<
   'updateStrategy.rollingUpdate': update,
   'updateStrategy.rollingUpdate.partition': update,
   persistentVolumeClaimRetentionPolicy: (numbers, set) =>
-    both(whenDeleted(numbers, set), whenScaled(numbers, set)),
+    [whenDeleted(numbers, set), whenScaled(numbers, set)].filter(Boolean).join('\n\n') || undefined,
   'persistentVolumeClaimRetentionPolicy.whenDeleted': whenDeleted,
   'persistentVolumeClaimRetentionPolicy.whenScaled': whenScaled,
   serviceName: dnsNames,
@@ -66,10 +66,6 @@ function explainStatefulSet(set: SetView, field: string, domain: string): string
   if (!explain || !numbers) return undefined;
   if (numbers.replicas <= 0) return l10n.t('No pods run, because replicas is 0.');
   return explain(numbers, set, domain);
-}
-
-function both(a: string | undefined, b: string | undefined): string | undefined {
-  return [a, b].filter((text) => text !== undefined).join('\n\n') || undefined;
 }
 
 function order({ replicas, parallel, minReady: seconds, first, last }: Numbers): string {
@@ -254,7 +250,8 @@ function effectOf(object: KubeObject, path: Path, node: YamlNode, domain: string
   }
   if (tolerations >= 0 && node.type === 'seq') {
     const each = node.items.map((item) => explainToleration(item.value, object.kind));
-    return each.flatMap((text) => (text === undefined ? [] : `- ${text}`)).join('\n') || undefined;
+    const bullets = each.filter((text) => text !== undefined).map((text) => `- ${text}`);
+    return bullets.join('\n') || undefined;
   }
   const set = path[0] === 'spec' ? setOf(object) : undefined;
   if (!set) return undefined;
@@ -302,10 +299,10 @@ function explainDaemonSet({ spec }: SetView, field: string): string | undefined 
 
 function explainToleration(node: YamlNode | undefined, kind: string): string | undefined {
   const toleration: Toleration = {
-    ...part('key', stringAt(node, 'key')),
-    ...part('operator', stringAt(node, 'operator')),
-    ...part('value', stringAt(node, 'value')),
-    ...part('effect', stringAt(node, 'effect')),
+    key: stringAt(node, 'key'),
+    operator: stringAt(node, 'operator'),
+    value: stringAt(node, 'value'),
+    effect: stringAt(node, 'effect'),
   };
   if (node?.type !== 'map' || node.entries.length === 0) return undefined;
   const sentences = [where(toleration, kind)];
@@ -327,10 +324,6 @@ function explainToleration(node: YamlNode | undefined, kind: string): string | u
  */
 function isSame(own: Toleration, written: Toleration): boolean {
   return own.key === written.key && own.effect === written.effect && written.operator === 'Exists';
-}
-
-function part<K extends string>(key: K, value: string | undefined): Partial<Record<K, string>> {
-  return value === undefined ? {} : ({ [key]: value } as Partial<Record<K, string>>);
 }
 
 function where(toleration: Toleration, kind: string): string {

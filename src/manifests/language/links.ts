@@ -11,7 +11,8 @@ export interface NameLink {
 export function linksIn(names: Names, uri: string): readonly NameLink[] {
   const links: NameLink[] = [];
   for (const occurrence of names.in(uri)) {
-    const linked = kindNamed(occurrence.kind) || occurrence.kind === 'SecretKey' || occurrence.kind === 'ConfigMapKey';
+    const linked =
+      kindNamed(occurrence.kind) || occurrence.kind === 'SecretKey' || occurrence.kind === 'ConfigMapKey';
     if (!linked || occurrence.role === 'definition') continue;
     const target = names.definitions(occurrence).find(({ object }) => object !== occurrence.object);
     if (target) links.push({ range: placeOf(occurrence), target });

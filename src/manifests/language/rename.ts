@@ -18,6 +18,8 @@ import type { ManifestFile } from '../workspace/file.ts';
 import { Names } from '../workspace/names.ts';
 import type { NameKind, Occurrence } from '../workspace/occurrence.ts';
 import { placesByOffset } from '../workspace/sharing.ts';
+import { fileName } from './sources.ts';
+import { memo } from '../../base/memo.ts';
 
 /** The edits to apply to each file, keyed by URI. */
 export type Renaming = ReadonlyMap<string, readonly TextEdit[]>;
@@ -31,27 +33,38 @@ export function renameable(names: Names, uri: string, offset: number): Occurrenc
   const target = names.at(uri, offset);
   if (!target) throw renameError(l10n.t("The cursor isn't on a name that can be renamed."));
   const same = names.same(target);
-  if (isBuiltIn(target.kind, target.name) && !same.some(({ role }) => role === 'definition'))
-    throw renameError(l10n.t('{0} "{1}" exists in every cluster and can\'t be renamed.', target.kind, target.name));
+  const definitions = same.filter(({ role }) => role === 'definition');
+  if (isBuiltIn(target.kind, target.name) && definitions.length === 0)
+    throw renameError(
+      l10n.t('{0} "{1}" exists in every cluster and can\'t be renamed.', target.kind, target.name),
+    );
   // An undefined volume, port or label is probably a typo.
-  if ((target.pod ?? target.selecting) && !same.some(({ role }) => role === 'definition')) {
+  if ((target.pod ?? target.selecting) && definitions.length === 0) {
     throw renameError(l10n.t('"{0}" isn\'t defined anywhere.', target.name));
   }
-  const spaces = new Set(same.filter(({ role }) => role === 'definition').map(({ namespace }) => namespace));
+  const spaces = new Set(definitions.map(({ namespace }) => namespace));
   if (!/^label|^port$/.test(target.kind) && spaces.size > 1) {
     const message = l10n.t('Ambiguous name "{0}": it may exist in several namespaces.', target.name);
     throw renameError(message, l10n.t("Add metadata.namespace to the objects that don't have it."));
   }
   for (const { file, object } of same) {
     if (file.manifest.templated || object.document.error) {
-      const message = l10n.t('"{0}" is also used in {1}, which isn\'t valid YAML.', target.name, baseOf(file));
+      const message = l10n.t(
+        '"{0}" is also used in {1}, which isn\'t valid YAML.',
+        target.name,
+        fileName(file.uri),
+      );
       throw renameError(message, l10n.t('Fix the file or change the name manually.'));
     }
   }
   const unread = namedElsewhere(target, same, names);
   if (unread) {
     throw renameError(
-      l10n.t('{0} also seems to use "{1}", but can\'t be updated automatically.', baseOf(unread), target.name),
+      l10n.t(
+        '{0} also seems to use "{1}", but can\'t be updated automatically.',
+        fileName(unread.uri),
+        target.name,
+      ),
       l10n.t('Change the name manually in all files.'),
     );
   }
@@ -90,8 +103,7 @@ export function rename(files: readonly ManifestFile[], uri: string, offset: numb
   const edits = new Map<string, Map<number, TextEdit>>();
   for (const occurrence of same) {
     const { file, range } = occurrence;
-    let own = edits.get(file.uri);
-    if (!own) edits.set(file.uri, (own = new Map<number, TextEdit>()));
+    const own = memo(edits, file.uri, () => new Map());
     for (const edit of editsOf(occurrence, name)) own.set(range.start, edit);
   }
   const renaming = new Map([...edits].map(([file, own]) => [file, [...own.values()]]));
@@ -124,7 +136,12 @@ function editsOf({ file, range, written, part }: Occurrence, name: string): read
 
 function assertUnused(names: Names, same: readonly Occurrence[], name: string): void {
   for (const occurrence of same) {
-    if (occurrence.kind === 'labelKey' || occurrence.kind === 'labelValue' || (occurrence.kind === 'port' && !occurrence.pod)) continue;
+    if (
+      occurrence.kind === 'labelKey' ||
+      occurrence.kind === 'labelValue' ||
+      (occurrence.kind === 'port' && !occurrence.pod)
+    )
+      continue;
     const existing = names.defined(occurrence.kind, occurrence).find((other) => other.name === name);
     if (existing) throw inUse(name, existing);
   }
@@ -136,7 +153,7 @@ function inUse(name: string, { object, file }: Occurrence): UserError {
     name,
     object.kind,
     object.name ?? '',
-    baseOf(file),
+    fileName(file.uri),
   );
   return renameError(message, l10n.t('Choose another name.'));
 }
@@ -161,11 +178,14 @@ function assertSameMeaning(
   const place = placeIn(first, movedStart(first, renaming));
   const renamed = names
     .in(first.file.uri)
-    .find((occurrence) => occurrence.kind === first.kind && occurrence.name === name && placeIn(occurrence, occurrence.range.start) === place);
+    .find(
+      (occurrence) =>
+        occurrence.kind === first.kind && occurrence.name === name && placeIn(occurrence) === place,
+    );
   const found = renamed ? names.same(renamed) : [];
-  const other = found.find((occurrence) => !expected.has(placeIn(occurrence, occurrence.range.start)));
+  const other = found.find((occurrence) => !expected.has(placeIn(occurrence)));
   if (other) throw inUse(name, other);
-  if (new Set(found.map((occurrence) => placeIn(occurrence, occurrence.range.start))).size < expected.size) {
+  if (new Set(found.map((occurrence) => placeIn(occurrence))).size < expected.size) {
     throw renameError(
       l10n.t('With the name "{0}", some references would point to another object.', name),
       l10n.t('Choose another name.'),
@@ -173,7 +193,7 @@ function assertSameMeaning(
   }
 }
 
-function placeIn({ file, role }: Occurrence, start: number): string {
+function placeIn({ file, role, range }: Occurrence, start = range.start): string {
   return `${role} ${start} ${file.uri}`;
 }
 
@@ -187,8 +207,4 @@ function movedStart({ file, range }: Occurrence, renaming: Renaming): number {
     }
   }
   return start;
-}
-
-function baseOf({ uri }: ManifestFile): string {
-  return decodeURIComponent(uri.slice(uri.lastIndexOf('/') + 1));
 }

@@ -1,8 +1,7 @@
 import type { MapNode } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
 import type { ManifestFile } from '../workspace/file.ts';
-import { isClusterWide } from '../workspace/occurrence.ts';
-import { mayShareNamespace, type Scope } from '../workspace/scope.ts';
+import type { Scope } from '../workspace/scope.ts';
 import type { TextEdit, TextRange } from '../../base/text.ts';
 
 /** Names in a connected cluster. The methods return undefined if the names aren't available. */
@@ -43,27 +42,6 @@ export function distinct(values: Iterable<SuggestedValue>): readonly SuggestedVa
 
 export function fileName(uri: string): string {
   return decodeURIComponent(uri.slice(uri.lastIndexOf('/') + 1));
-}
-
-/** Returns the names of objects that the current object can refer to. Names from manifests come first. */
-export async function named(
-  kind: string,
-  { scope, cluster }: Sources,
-  { namespace }: Pick<Writing, 'namespace'>,
-  fromCluster: string,
-): Promise<readonly SuggestedValue[]> {
-  const values: SuggestedValue[] = [];
-  for (const { object, file } of scope.all(kind)) {
-    if (
-      object.name !== undefined &&
-      (isClusterWide(kind) || mayShareNamespace(object.namespace, namespace))
-    ) {
-      values.push({ value: object.name, from: fileName(file.uri) });
-    }
-  }
-  for (const value of (await cluster?.names(kind, namespace)) ?? [])
-    values.push({ value, from: fromCluster });
-  return distinct(values);
 }
 
 export type CompletionKind = 'field' | 'enum' | 'reference' | 'value' | 'object';

@@ -1,5 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { at, mapAt, mapsAt, scalarAt, stringAt, type MapNode, type Path } from '../yaml/nodes.ts';
+import {
+  at,
+  mapAt,
+  mapsAt,
+  scalarAt,
+  stringAt,
+  type MapNode,
+  type Path,
+  type YamlNode,
+} from '../yaml/nodes.ts';
 import { containersOf, setOf } from '../yaml/objects.ts';
 import { objectType, placeAt } from '../schema/places.ts';
 import { builtIn, kindOf, references, type Reference } from '../schema/references.ts';
@@ -9,8 +18,9 @@ import { keysIn } from '../workspace/references.ts';
 import { labelsIn, workloadOf } from '../workspace/workloads.ts';
 import type { Cursor } from './cursor.ts';
 import { unquoted } from './lines.ts';
-import { distinct, fileName, named, type Sources, type SuggestedValue, type Writing } from './sources.ts';
+import { distinct, fileName, type Sources, type SuggestedValue, type Writing } from './sources.ts';
 import { mayShareNamespace } from '../workspace/scope.ts';
+import { memo } from '../../base/memo.ts';
 
 export interface Pair {
   readonly key: string;
@@ -83,9 +93,8 @@ export async function nodeLabels({
 }: Sources): Promise<ReadonlyMap<string, ReadonlySet<string>>> {
   const labels = new Map<string, Set<string>>();
   const add = (key: string, values: Iterable<string>): void => {
-    const known = labels.get(key) ?? new Set<string>();
+    const known = memo(labels, key, () => new Set());
     for (const value of values) known.add(value);
-    labels.set(key, known);
   };
   for (const [key, values] of (await cluster?.nodeLabels()) ?? []) add(key, values);
   for (const [key, values] of wellKnown) add(key, values);
@@ -122,41 +131,40 @@ type Source = (context: Context) => Promise<readonly SuggestedValue[]> | readonl
 const inCluster = (): string => l10n.t('cluster');
 
 // Maps `Type.field` to a function that suggests values. Enums and object references are handled elsewhere.
-const table: readonly (readonly [Source, string])[] = [
-  [volumes, 'VolumeMount.name VolumeDevice.name'],
-  [ownPorts, 'HTTPGetAction.port TCPSocketAction.port'],
-  [targetPorts, 'ServicePort.targetPort'],
-  [
-    nodeLabelKeys,
-    'NodeSelectorRequirement.key TopologySpreadConstraint.topologyKey PodAffinityTerm.topologyKey',
-  ],
-  [nodeLabelValues, 'NodeSelectorRequirement.values'],
-];
-
-const byField: ReadonlyMap<string, Source> = new Map(
-  table.flatMap(([source, fields]) =>
-    fields.split(/\s+/).map((field): readonly [string, Source] => [field, source]),
-  ),
-);
+const byField: Readonly<Record<string, Source>> = {
+  'VolumeMount.name': volumes,
+  'VolumeDevice.name': volumes,
+  'HTTPGetAction.port': ownPorts,
+  'TCPSocketAction.port': ownPorts,
+  'ServicePort.targetPort': targetPorts,
+  'NodeSelectorRequirement.key': nodeLabelKeys,
+  'TopologySpreadConstraint.topologyKey': nodeLabelKeys,
+  'PodAffinityTerm.topologyKey': nodeLabelKeys,
+  'NodeSelectorRequirement.values': nodeLabelValues,
+};
 
 /** Returns the known values of `Type.field`, or undefined if it doesn't refer to anything. */
-export function valuesOf(
-  field: string,
-  context: Context,
-): Promise<readonly SuggestedValue[]> | readonly SuggestedValue[] | undefined {
+export function valuesOf(field: string, context: Context): ReturnType<Source> | undefined {
   const reference = references[field];
   if (reference) return objects(reference, context);
-  return byField.get(field)?.(context) ?? (field.endsWith('.key') ? keys(context) : undefined);
+  return byField[field]?.(context) ?? (field.endsWith('.key') ? keys(context) : undefined);
 }
 
+/** Returns the names of the objects that a reference can point to. Names from manifests come first. */
 async function objects(
   reference: Reference,
   { cursor, sources, writing }: Context,
 ): Promise<readonly SuggestedValue[]> {
   const kind = kindOf(reference, unquoted(cursor.keys.get('kind') ?? ''));
   if (kind === undefined) return [];
-  const found = await named(kind, sources, writing, inCluster());
-  if (!isClusterWide(kind)) return found;
+  const found: SuggestedValue[] = [];
+  for (const { object, file } of sources.scope.all(kind)) {
+    if (isClusterWide(kind) || mayShareNamespace(object.namespace, writing.namespace))
+      found.push({ value: object.name ?? '', from: fileName(file.uri) });
+  }
+  for (const value of (await sources.cluster?.names(kind, writing.namespace)) ?? [])
+    found.push({ value, from: inCluster() });
+  if (!isClusterWide(kind)) return distinct(found);
   const inEveryCluster = (builtIn[kind] ?? []).map((value) => ({ value }));
   return distinct([...found, ...used(kind, sources, writing), ...inEveryCluster]);
 }
@@ -166,14 +174,10 @@ function* used(kind: string, { scope }: Sources, writing: Writing): Generator<Su
   for (const { object, file } of scope.objects()) {
     if (object === writing.object) continue;
     for (const mention of mentionsIn(object, file.manifest.text)) {
-      if (mention.kind === kind && mention.role === 'reference') yield { value: mention.name, from: fileName(file.uri) };
+      if (mention.kind === kind && mention.role === 'reference')
+        yield { value: mention.name, from: fileName(file.uri) };
     }
   }
-}
-
-/** Returns the map that is `up` levels above the cursor. */
-function around({ cursor, writing }: Context, up: number): MapNode | undefined {
-  return mapAt(writing.node, ...cursor.path.slice(0, cursor.path.length - up));
 }
 
 function volumes({ writing, cursor }: Context): readonly SuggestedValue[] {
@@ -201,10 +205,14 @@ function keys(context: Context): Promise<readonly SuggestedValue[]> | undefined 
   const { path, apiVersion, kind, keys: siblings } = context.cursor;
   const up = path.at(-3) === 'items' ? 3 : 1;
   const type = placeAt(objectType(apiVersion, kind) ?? '', path.slice(0, -up))?.type;
-  const row = Object.entries(references).find(([field, reference]) => reference.keys && field.startsWith(`${type}.`));
+  const row = Object.entries(references).find(
+    ([field, reference]) => reference.keys && field.startsWith(`${type}.`),
+  );
   if (!row) return undefined;
   const field = row[0].slice(row[0].indexOf('.') + 1);
-  const name = unquoted(siblings.get(field) ?? '') || (stringAt(around(context, up), field) ?? '');
+  const name =
+    unquoted(siblings.get(field) ?? '') ||
+    (stringAt(context.writing.node, ...path.slice(0, -up), field) ?? '');
   return keysNamed(row[1].kind === 'Secret' ? 'Secret' : 'ConfigMap', name, context);
 }
 
@@ -229,17 +237,14 @@ function ownPorts({ cursor, writing }: Context): readonly SuggestedValue[] {
   return start < 0 ? [] : portsIn(container);
 }
 
-function portsIn(container: ReturnType<typeof at>, from?: string): readonly SuggestedValue[] {
-  const ports = mapsAt(container, 'ports').flatMap(({ map }) => {
+function portsIn(container: YamlNode | undefined, from?: string): readonly SuggestedValue[] {
+  const ports = mapsAt(container, 'ports').flatMap(({ map }): SuggestedValue[] => {
     const number = scalarAt(map, 'containerPort')?.value;
     const text = typeof number === 'number' ? String(number) : undefined;
     const name = stringAt(map, 'name');
     const origin = [text, from].filter((part) => part !== undefined).join(' · ');
-    return name !== undefined
-      ? [{ value: name, from: origin }]
-      : text !== undefined
-        ? [{ value: text, from }]
-        : [];
+    if (name !== undefined) return [{ value: name, from: origin }];
+    return text === undefined ? [] : [{ value: text, from }];
   });
   return distinct(ports);
 }

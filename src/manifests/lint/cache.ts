@@ -1,8 +1,10 @@
-import { movedRange, type Manifest } from '../yaml/parse.ts';
+import { movedRange, type ManifestDocument } from '../yaml/parse.ts';
 import type { Version } from '../schema/versions.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import type { ObjectContext } from './context.ts';
 import type { LintProblem, Related, Rule } from './rule.ts';
+import { memo } from '../../base/memo.ts';
+import { addTo } from '../../base/multiMap.ts';
 
 /** The maximum number of problems that a rule reports for one object. */
 const maxProblems = 100;
@@ -27,60 +29,39 @@ interface CachedDocument {
   readonly objects: Map<number, CachedObject>;
 }
 
-/** The cached documents, keyed by their text. */
-type Documents = Map<string, CachedDocument[]>;
-
 /** Caches the problems of one file. After a keystroke, only the changed document is checked again. */
 export class LintCache {
-  #documents: Documents = new Map();
+  /** The cached documents, keyed by their text. */
+  #documents = new Map<string, CachedDocument[]>();
   #version: Version | undefined;
   #isPatch = false;
 
-  /** Starts checking a version of the file. A document stays in the cache only if this run requests it. */
-  startRun(file: ManifestFile, version: Version | undefined, isPatch: boolean): CacheRun {
-    if (version !== this.#version || isPatch !== this.#isPatch) this.#documents = new Map();
+  /**
+   * Starts checking a version of the file. Returns a function that looks up the cache of a document. Call it
+   * in file order. A document stays in the cache only if this run requests it.
+   */
+  startRun({ manifest, uri }: ManifestFile, version: Version | undefined, isPatch: boolean) {
+    const previous = version === this.#version && isPatch === this.#isPatch ? this.#documents : undefined;
+    this.#documents = new Map();
     this.#version = version;
     this.#isPatch = isPatch;
-    const run = new CacheRun(file, this.#documents);
-    this.#documents = run.documents;
-    return run;
+    return ({ range: { start, end } }: ManifestDocument): DocumentCache => {
+      const text = manifest.text.slice(start, end);
+      const cached = previous?.get(text)?.shift() ?? { start, uri, objects: new Map<number, CachedObject>() };
+      addTo(this.#documents, text, cached);
+      return new DocumentCache(cached, start - cached.start);
+    };
   }
 }
 
-export class CacheRun {
-  readonly documents: Documents = new Map();
-  readonly #file: ManifestFile;
-  readonly #previous: Documents;
-
-  constructor(file: ManifestFile, previous: Documents) {
-    this.#file = file;
-    this.#previous = previous;
-  }
-
-  /** Returns a document's cache. Callers must request documents in file order. */
-  document(document: Manifest['documents'][number]): DocumentCache {
-    const { manifest, uri } = this.#file;
-    const { start, end } = document.range;
-    const text = manifest.text.slice(start, end);
-    const found = this.#previous.get(text)?.shift();
-    const cached = found ?? { start, uri, objects: new Map<number, CachedObject>() };
-    const identical = this.documents.get(text);
-    if (identical) identical.push(cached);
-    else this.documents.set(text, [cached]);
-    return new DocumentCache(cached, start - cached.start, found !== undefined);
-  }
-}
-
-export class DocumentCache {
+class DocumentCache {
   readonly #cached: CachedDocument;
   /** The number of characters by which the document has moved. */
   readonly #shift: number;
-  readonly #wasKnown: boolean;
 
-  constructor(cached: CachedDocument, shift: number, wasKnown: boolean) {
+  constructor(cached: CachedDocument, shift: number) {
     this.#cached = cached;
     this.#shift = shift;
-    this.#wasKnown = wasKnown;
   }
 
   /** Reports the problems of the object at `index`. Reruns only the rules whose results may differ. */
@@ -91,8 +72,7 @@ export class DocumentCache {
     isOff: (rule: Rule) => boolean,
     report: (rule: Rule, problem: LintProblem) => void,
   ): void {
-    const cached = this.#cached.objects.get(index) ?? { problems: [] };
-    this.#cached.objects.set(index, cached);
+    const cached = memo(this.#cached.objects, index, () => ({ problems: [] }));
     let checked = 0;
     const check = (rule: Rule | undefined, n: number): void => {
       if (!rule || isOff(rule)) return;
@@ -116,7 +96,7 @@ export class DocumentCache {
     context.usedOutside = false;
     const problems = problemsOf(rule, context);
     // Ranges in the cache are based on the document's original offset, so don't cache the problems of a document that has moved.
-    if (!context.usedOutside && (!this.#wasKnown || this.#shift === 0)) cached.problems[n] = problems;
+    if (!context.usedOutside && this.#shift === 0) cached.problems[n] = problems;
     return problems;
   }
 

@@ -4,7 +4,7 @@ import { setOf, type SetView } from '../yaml/objects.ts';
 import type { KubeObject, Manifest, ManifestDocument } from '../yaml/parse.ts';
 import { missingFields, validatedParts, type Missing } from '../schema/gaps.ts';
 import { given } from '../schema/given.ts';
-import { typedOf, type Typed, type TypedObject } from '../schema/typed.ts';
+import { groupByType, typedOf, type Typed } from '../schema/typed.ts';
 import { newestVersion, type Version } from '../schema/versions.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import type { Scope } from '../workspace/scope.ts';
@@ -36,10 +36,11 @@ export class ObjectContext implements RuleContext {
   readonly set: SetView | undefined;
   readonly partial: boolean;
   readonly file: ManifestFile;
+  readonly text: string;
   readonly version: Version;
   readonly missingFields: readonly Missing[];
-  readonly #parts: TypedObject;
-  readonly #hasHidden: boolean;
+  readonly parts: readonly Typed[];
+  readonly typed: RuleContext['typed'];
   readonly #scope: Scope;
   readonly #options: Environment;
 
@@ -51,24 +52,18 @@ export class ObjectContext implements RuleContext {
       scope.kustomizations.listsAsPatch(file.uri) ||
       (!options.isRendered && (set?.partial ?? isPartialWorkload(object)));
     this.set = this.partial ? undefined : set;
-    this.file = { uri: file.uri, manifest: this.#tracked(file.manifest) };
+    this.file = file;
+    this.text = file.manifest.text;
     this.version = options.version ?? newestVersion;
-    const parts = typedOf(object);
-    this.missingFields = missingFields(parts, this.version);
-    this.#parts = this.missingFields.length === 0 ? parts : validatedParts(parts, this.missingFields);
-    this.#hasHidden = this.#parts.byType.get('Volume')?.some(isHidden) ?? false;
+    const written = typedOf(object);
+    this.missingFields = missingFields(written, this.version);
+    const parts = this.missingFields.length === 0 ? written : validatedParts(written, this.missingFields);
+    const hasHidden = parts.byType.get('Volume')?.some(isHidden);
+    const { all, byType } = hasHidden ? groupByType(parts.all.filter((part) => !isHidden(part))) : parts;
+    this.parts = all;
+    this.typed = (type) => byType.get(type) ?? none;
     this.#scope = scope;
     this.#options = options;
-  }
-
-  readonly typed = (type: string): readonly Typed[] => {
-    const parts = this.#parts.byType.get(type) ?? none;
-    return this.#hasHidden ? parts.filter((part) => !isHidden(part)) : parts;
-  };
-
-  get parts(): readonly Typed[] {
-    const { all } = this.#parts;
-    return this.#hasHidden ? all.filter((part) => !isHidden(part)) : all;
   }
 
   /**
@@ -80,22 +75,6 @@ export class ObjectContext implements RuleContext {
       const range = 'gate' in gap ? undefined : owner.node.byKey.get(field)?.value.range;
       return range !== undefined && range.start <= start && start < range.end;
     });
-  }
-
-  /** Tracks access to other documents. The text isn't tracked, because rules only use it for edits. */
-  #tracked(manifest: Manifest): Manifest {
-    const track = (): void => void (this.usedOutside = true);
-    return {
-      text: manifest.text,
-      get documents() {
-        track();
-        return manifest.documents;
-      },
-      get templated() {
-        track();
-        return manifest.templated;
-      },
-    };
   }
 
   get scope(): Scope {

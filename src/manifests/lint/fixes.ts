@@ -1,16 +1,36 @@
 import * as l10n from '@vscode/l10n';
-import { insertKey, putIn, removeItem, removeKey, setScalar } from '../yaml/edits.ts';
-import type { JsonValue, MapNode, ScalarNode, YamlNode } from '../yaml/nodes.ts';
+import { putIn, removeItem, removeKey, setKey, setScalar, type Position } from '../yaml/edits.ts';
+import type { JsonValue, MapNode, ScalarNode, YamlNode, MapEntry } from '../yaml/nodes.ts';
 import type { Scalar } from '../yaml/scalars.ts';
 import { textsIn } from '../schema/given.ts';
 import type { Fix } from './rule.ts';
+import type { TextRange, TextEdit } from '../../base/text.ts';
 
-export function changeTo(node: ScalarNode, value: Scalar): Fix {
-  return { title: l10n.t('Change to "{0}"', String(value)), edits: setScalar(node, value) };
+export function changeTo(node: ScalarNode, value: Scalar, title?: string): Fix {
+  return { title: title ?? l10n.t('Change to "{0}"', String(value)), edits: setScalar(node, value) };
 }
 
 export function changeMaybe(node: ScalarNode, value: Scalar | undefined): readonly Fix[] {
   return value === undefined ? [] : [changeTo(node, value)];
+}
+
+/** Replaces a key or other text as it is written, without adding quotes. */
+export function replaceWith(range: TextRange, text: string, title = l10n.t('Change to "{0}"', text)): Fix {
+  return { title, edits: [{ range, text }] };
+}
+
+export function changeKey(text: string, entry: MapEntry, key: string): Fix {
+  return { title: l10n.t('Change to "{0}"', key), edits: setKey(text, entry, key) };
+}
+
+export function setField(text: string, map: MapNode, key: string, value: Scalar, position?: Position): Fix {
+  const title = l10n.t('Set {0} to {1}', key, String(value));
+  return { title, edits: putIn(text, map, [key], value, position) };
+}
+
+/** Returns no fix if there are no edits. */
+export function fixIfPossible(title: string, edits: readonly TextEdit[]): Fix[] {
+  return edits.length === 0 ? [] : [{ title, edits }];
 }
 
 export function without(text: string, map: MapNode, key: string): Fix {
@@ -18,24 +38,26 @@ export function without(text: string, map: MapNode, key: string): Fix {
 }
 
 /** Removes a list item. Returns no fix if the node isn't a list item, or if it is an alias. */
-export function withoutItem(text: string, node: YamlNode): readonly Fix[] {
+export function withoutItem(
+  text: string,
+  node: YamlNode,
+  title = l10n.t('Remove this item'),
+): readonly Fix[] {
   const { parent } = node;
   if (parent?.node.type !== 'seq') return [];
-  const edits = removeItem(text, parent.node, Number(parent.step));
-  return edits.length === 0 ? [] : [{ title: l10n.t('Remove this item'), edits }];
+  return fixIfPossible(title, removeItem(text, parent.node, Number(parent.step)));
 }
 
 export function withKey(text: string, map: MapNode, key: string, value: JsonValue): Fix {
-  const edits = map.byKey.has(key)
-    ? putIn(text, map, [key], value)
-    : insertKey(text, map, key, value, { after: 'name' });
+  const edits = putIn(text, map, [key], value, { after: 'name' });
   const shown = JSON.stringify(value);
   const title = shown.length > 40 ? l10n.t('Add {0}', key) : l10n.t('Set {0} to {1}', key, shown);
   return { title, edits };
 }
 
-/** Makes a name unique by appending a number: `web` → `web-2`. */
+/** Appends a number to a name if it is taken: `web` → `web-2`. */
 export function freeName(name: string, taken: ReadonlySet<string>, maxLength = 63): string {
+  if (!taken.has(name)) return name;
   for (let i = 2; ; i++) {
     const suffix = `-${i}`;
     const free = name.slice(0, maxLength - suffix.length) + suffix;
@@ -45,11 +67,6 @@ export function freeName(name: string, taken: ReadonlySet<string>, maxLength = 6
 
 export function textsUnder(maps: Iterable<MapNode>, key: string): ReadonlySet<string> {
   return new Set([...maps].flatMap((map) => textsIn(map, key).map((node) => node.value)));
-}
-
-/** Replaces a scalar's value with the value of another scalar. */
-export function scalarText(node: ScalarNode, source: ScalarNode, title: string): Fix {
-  return { title, edits: setScalar(node, source.value) };
 }
 
 /** Returns the most similar candidate, if at most a third of the characters differ. */

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { LineMap, type TextEdit } from '../../base/text.ts';
-import { columnOf, eolOf, lineEnd, lineStart } from '../yaml/edits.ts';
+import { columnOf, eolOf, insertAt, lineEnd, lineStart } from '../yaml/edits.ts';
 import { nodeAt } from '../yaml/locate.ts';
 import type { Manifest, ManifestDocument } from '../yaml/parse.ts';
 import type { Finding, Fix } from './rule.ts';
+import { memo } from '../../base/memo.ts';
 
 const comment = /#[ \t]*kubesets-ignore:[ \t]*([\w-]+(?:[ \t]*,[ \t]*[\w-]+)*)/;
 
@@ -22,10 +23,8 @@ export function ignores(manifest: Manifest): Ignored {
   const byDocument = new Map<ManifestDocument, ReadonlySet<string>>();
   return (document, code, offset) => {
     const { line } = lines.positionAt(offset);
-    let here = byLine.get(line);
-    if (!here) byLine.set(line, (here = new Set(codesAround(text, lines, line))));
-    let top = byDocument.get(document);
-    if (!top) byDocument.set(document, (top = new Set(topComments(text, document))));
+    const here = memo(byLine, line, () => new Set(codesAround(text, lines, line)));
+    const top = memo(byDocument, document, () => new Set(topComments(text, document)));
     return here.has(code) || top.has(code);
   };
 }
@@ -38,12 +37,7 @@ function codesAround(text: string, lines: LineMap, line: number): readonly strin
 }
 
 function codesIn(line: string): readonly string[] {
-  return (
-    comment
-      .exec(line)?.[1]
-      ?.split(',')
-      .map((code) => code.trim()) ?? []
-  );
+  return comment.exec(line)?.[1]?.match(/[\w-]+/g) ?? [];
 }
 
 function topComments(text: string, document: ManifestDocument): readonly string[] {
@@ -67,13 +61,13 @@ export function ignoreFixes(manifest: Manifest, { code, document, range }: Findi
   // In a multi-line scalar, a comment would become part of the text.
   if (node?.type !== 'scalar' || end >= node.range.end) {
     const start = lineStart(text, range.start);
-    const edit = addCode(text, start, end, code) ?? insert(end, ` # kubesets-ignore: ${code}`);
+    const edit = addCode(text, start, end, code) ?? insertAt(end, ` # kubesets-ignore: ${code}`);
     fixes.push({ title: l10n.t('Ignore {0} for this line', code), edits: [edit] });
   }
   const top = own.root.range.start;
   const indent = ' '.repeat(columnOf(text, top));
   const edit =
-    addCode(text, own.lead, top, code) ?? insert(top, `# kubesets-ignore: ${code}${eolOf(text)}${indent}`);
+    addCode(text, own.lead, top, code) ?? insertAt(top, `# kubesets-ignore: ${code}${eolOf(text)}${indent}`);
   const title =
     documents.length === 1
       ? l10n.t('Ignore {0} in this file', code)
@@ -84,9 +78,5 @@ export function ignoreFixes(manifest: Manifest, { code, document, range }: Findi
 /** Looks for an ignore comment between `start` and `end`, and appends the rule code to it. */
 function addCode(text: string, start: number, end: number, code: string): TextEdit | undefined {
   const found = comment.exec(text.slice(start, end));
-  return found ? insert(start + found.index + found[0].length, `, ${code}`) : undefined;
-}
-
-function insert(offset: number, text: string): TextEdit {
-  return { range: { start: offset, end: offset }, text };
+  return found ? insertAt(start + found.index + found[0].length, `, ${code}`) : undefined;
 }

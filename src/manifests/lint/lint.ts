@@ -10,7 +10,14 @@ import { Scope } from '../workspace/scope.ts';
 import { LintCache } from './cache.ts';
 import { ObjectContext, type Environment } from './context.ts';
 import { ignores } from './ignore.ts';
-import { withDoubt, type Finding, type LintProblem, type Rule, type SeveritySetting } from './rule.ts';
+import {
+  withDoubt,
+  type Finding,
+  type LintProblem,
+  type Rule,
+  type RuleInfo,
+  type SeveritySetting,
+} from './rule.ts';
 import { rules } from './rules.ts';
 import { syntaxProblems, yamlSyntax } from './syntax.ts';
 import { typeProblems, untyped } from './typeMeta.ts';
@@ -34,19 +41,12 @@ export function lint(
   const { manifest } = file;
   if (manifest.templated || !isForKubernetes(manifest)) return [];
   const around = new Scope(file, scope);
-  const cache = (options.cache ?? new LintCache()).startRun(
-    file,
-    options.version,
-    around.kustomizations.listsAsPatch(file.uri),
-  );
+  const { cache = new LintCache() } = options;
+  const cacheOf = cache.startRun(file, options.version, around.kustomizations.listsAsPatch(file.uri));
   const unknowns = new Unknowns(file.uri, around, options.isChartOutput);
   const isOff = (rule: Rule): boolean => options.severities?.[rule.code] === 'off';
   const found: Finding[] = [];
-  const add = (
-    rule: Pick<Rule, 'code' | 'severity' | 'basis'>,
-    document: ManifestDocument,
-    problem: LintProblem,
-  ): void => {
+  const add = (rule: RuleInfo, document: ManifestDocument, problem: LintProblem): void => {
     const setting = options.severities?.[rule.code] ?? problem.severity ?? rule.severity;
     if (setting === 'off') return;
     const { code, basis } = rule;
@@ -58,7 +58,7 @@ export function lint(
     // After a syntax error, other findings would be unreliable.
     if (document.error || isEncryptedData(document)) continue;
     for (const [rule, problem] of typeProblems(manifest.text, document)) add(rule, document, problem);
-    const cached = cache.document(document);
+    const cached = cacheOf(document);
     for (const [i, object] of document.objects.entries()) {
       if (found.length >= (options.maxFindings ?? Infinity)) break;
       // Custom resources aren't checked.

@@ -98,8 +98,7 @@ export function hostPortsOf(container: Typed, hostNetwork: boolean): readonly Ho
 /** Returns the pod's only container, or else the first one with ports. Ignores init containers. */
 export function mainContainers({ containers }: SetView): readonly ContainerView[] {
   const main = containers.filter(({ init }) => !init);
-  const [only] = main;
-  if (only && main.length === 1) return [only];
+  if (main.length === 1) return main;
   return main.filter(({ ports }) => ports.length > 0).slice(0, 1);
 }
 
@@ -111,14 +110,7 @@ export function probesOf(container: MapNode): readonly { readonly name: string; 
 }
 
 /** Returns the name or number of the first TCP port, for use in a probe. */
-export function portOf({ node }: ContainerView): string | number | undefined {
-  for (const { map } of mapsAt(node, 'ports')) {
-    const protocol = stringAt(map, 'protocol');
-    if (protocol !== undefined && protocol !== 'TCP') continue;
-    const name = stringAt(map, 'name');
-    const number = at(map, 'containerPort');
-    if (name !== undefined) return name;
-    if (number?.type === 'scalar' && typeof number.value === 'number') return number.value;
-  }
-  return undefined;
+export function portOf({ ports }: ContainerView): string | number | undefined {
+  const tcp = ports.filter(({ protocol = 'TCP' }) => protocol === 'TCP');
+  return tcp.flatMap(({ name, port }) => name ?? port ?? [])[0];
 }

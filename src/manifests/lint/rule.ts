@@ -7,7 +7,15 @@ import type { Version, Versioned } from '../schema/versions.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import type { Located, Scope } from '../workspace/scope.ts';
 import type { ClusterFacts } from './facts.ts';
-import { mapAt, pathOf, scalarAt, tokenOf, type MapNode, type YamlNode } from '../yaml/nodes.ts';
+import {
+  mapAt,
+  pathOf,
+  scalarAt,
+  tokenOf,
+  type MapNode,
+  type YamlNode,
+  type MapEntry,
+} from '../yaml/nodes.ts';
 
 export type Severity = 'error' | 'warning' | 'info' | 'hint';
 /** A value of the setting `kubesets.lint.severity`. */
@@ -60,7 +68,10 @@ export interface Finding extends LintProblem {
 }
 
 export interface RuleContext {
-  readonly file: ManifestFile;
+  /** Hides the other documents: rules must read them through `scope`, so that the cache notices. */
+  readonly file: Pick<ManifestFile, 'uri'>;
+  /** The text of the whole file, for edits. */
+  readonly text: string;
   readonly document: ManifestDocument;
   readonly object: KubeObject;
   /** The object as a StatefulSet or DaemonSet. Undefined for other kinds and for partial objects. */
@@ -92,10 +103,21 @@ export interface Rule {
   check(context: RuleContext): Iterable<LintProblem>;
 }
 
-type More = Pick<LintProblem, 'severity' | 'related' | 'tags' | 'inputs' | 'fixes' | 'since' | 'until'>;
+export type RuleInfo = Pick<Rule, 'code' | 'severity' | 'basis'>;
+
+/** Creates a rule about something that the API server rejects, which is always an error. */
+export function apiRule(code: string, kinds: Rule['kinds'], check: Rule['check']): Rule {
+  return { code, severity: 'error', basis: 'api', kinds, check };
+}
+
+type More = Partial<Omit<LintProblem, 'message'>>;
 
 export function problemAt(node: YamlNode, message: string, more: More = {}): LintProblem {
   return { range: tokenOf(node), path: pathOf(node), message, ...more };
+}
+
+export function problemAtKey(map: MapNode, entry: MapEntry, message: string, more: More = {}): LintProblem {
+  return { range: entry.keyRange, path: pathOf(map, entry.key), message, ...more };
 }
 
 /** Returns the path of a field, which may be missing, for {@link LintProblem.inputs}. */
@@ -103,7 +125,7 @@ export function inputAt(map: MapNode, field: string): string {
   return [pathOf(map), field].filter(Boolean).join('.');
 }
 
-export function relatedAt({ uri }: ManifestFile, node: YamlNode, message: string): Related {
+export function relatedAt({ uri }: RuleContext['file'], node: YamlNode, message: string): Related {
   return { uri, range: tokenOf(node), message };
 }
 
@@ -116,8 +138,7 @@ export function relatedObject({ object, file }: Located, message: string): Relat
 export function problemWithout(map: MapNode, field: string, message: string, more: More = {}): LintProblem {
   let place = map;
   for (const key of field.split('.')) place = mapAt(place, key) ?? place;
-  const path = pathOf(map);
-  return { range: tokenOf(place), path: path === '' ? field : `${path}.${field}`, message, ...more };
+  return problemAt(place, message, { path: inputAt(map, field), ...more });
 }
 
 /**

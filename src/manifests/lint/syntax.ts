@@ -2,15 +2,11 @@ import * as l10n from '@vscode/l10n';
 import type { YamlProblem } from '../yaml/compose.ts';
 import { movedEdits } from '../yaml/edits.ts';
 import { type ManifestDocument, parse } from '../yaml/parse.ts';
-import type { Fix, LintProblem, Rule } from './rule.ts';
+import type { Fix, LintProblem, RuleInfo } from './rule.ts';
 import { type TextEdit, type TextRange, applyEdits } from '../../base/text.ts';
 
 /** A rule for whole documents instead of objects. */
-export const yamlSyntax: Omit<Rule, 'check' | 'kinds'> = {
-  code: 'yaml-syntax',
-  severity: 'error',
-  basis: 'api',
-};
+export const yamlSyntax: RuleInfo = { code: 'yaml-syntax', severity: 'error', basis: 'api' };
 
 /** Yields the syntax errors of a document. `text` is the whole file. */
 export function* syntaxProblems(document: ManifestDocument, text: string): Generator<LintProblem> {

@@ -1,14 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit } from '../../base/text.ts';
-import { setScalar, columnOf, eolOf, markedStart } from '../yaml/edits.ts';
+import { setScalar, columnOf, eolOf, insertAt, markedStart } from '../yaml/edits.ts';
 import { mapAt, tokenOf, type MapEntry, type MapNode, type ScalarNode } from '../yaml/nodes.ts';
 import type { KubeObject, ManifestDocument } from '../yaml/parse.ts';
 import { hasPlaceholder } from '../yaml/placeholders.ts';
-import { isKnown, kinds } from '../schema/kinds.ts';
-import { isServed, kindLike, type KindLike } from '../schema/served.ts';
-import { nearest } from './fixes.ts';
-import type { Fix, LintProblem, Rule } from './rule.ts';
+import { isKnown, kindNamed, kinds, type KnownKind } from '../schema/kinds.ts';
+import { isServed, kindLike } from '../schema/served.ts';
+import { changeKey, changeTo, nearest } from './fixes.ts';
+import { problemAtKey, type Fix, type LintProblem, type Rule } from './rule.ts';
 import { apiVersionMissing, kindMissing, kindUnknown } from './rules/types.ts';
+import { filledAt } from '../schema/given.ts';
 
 // Checks `apiVersion` and `kind`. Other rules only run for objects with a known type.
 
@@ -55,52 +56,32 @@ function isPatchList(root: MapNode): boolean {
 
 /** Returns a field's value as text, matching the key case-insensitively. */
 function wordOf(root: MapNode, field: TypeField): string | undefined {
-  const value = entryLike(root, field)?.value;
-  return value?.type === 'scalar' && typeof value.value === 'string' && value.value !== ''
-    ? value.value
-    : undefined;
+  return filledAt(entryLike(root, field)?.value)?.value;
 }
 
 function entryLike(root: MapNode, field: TypeField): MapEntry | undefined {
-  const exact = root.byKey.get(field);
-  if (exact) return exact;
-  return root.entries.find((entry) => entry.key.toLowerCase() === field.toLowerCase());
+  return (
+    root.byKey.get(field) ?? root.entries.find((entry) => entry.key.toLowerCase() === field.toLowerCase())
+  );
 }
 
 function* missingType(text: string, document: ManifestDocument, field: TypeField): Generator<LintProblem> {
   const root = untyped(document);
-  if (!root) return;
+  if (!root || filledAt(root, field)) return;
   const entry = entryLike(root, field);
-  const value = entry?.value;
-  if (
-    entry?.key === field &&
-    value?.type === 'scalar' &&
-    typeof value.value === 'string' &&
-    value.value !== ''
-  )
-    return;
   const known = kindLike(wordOf(root, 'kind') ?? '');
   if (!entry || entry.key === field) {
     const message = l10n.t('{0} is required.', field);
     const fixes = () =>
-      field === 'apiVersion' && known ? [versionFix(text, root, entry, known.apiVersion)].flat() : [];
+      field === 'apiVersion' && known ? versionFix(text, root, entry, known.apiVersion) : [];
     const range = entry ? tokenOf(entry.value) : tokenOf(root);
     yield { range, path: field, message, fixes };
     return;
   }
-  const quote = /^['"]/.exec(text.slice(entry.keyRange.start))?.[0] ?? '';
-  yield {
-    range: entry.keyRange,
+  yield problemAtKey(root, entry, l10n.t('Unknown field "{0}". Did you mean "{1}"?', entry.key, field), {
     path: field,
-    message: l10n.t('Unknown field "{0}". Did you mean "{1}"?', entry.key, field),
-    fixes: () => [
-      {
-        title: l10n.t('Change to "{0}"', field),
-        edits: [{ range: entry.keyRange, text: `${quote}${field}${quote}` }],
-        safe: true,
-      },
-    ],
-  };
+    fixes: () => [{ ...changeKey(text, entry, field), safe: true }],
+  });
 }
 
 function versionFix(
@@ -110,11 +91,8 @@ function versionFix(
   apiVersion: string,
 ): readonly Fix[] {
   const title = l10n.t('Set apiVersion to {0}', apiVersion);
-  if (entry) {
-    if (entry.value.type !== 'scalar' || entry.alias) return [];
-    return [{ title, edits: setScalar(entry.value, apiVersion) }];
-  }
-  return [{ title, edits: atTop(text, root, 'apiVersion', apiVersion) }];
+  if (!entry) return [{ title, edits: atTop(text, root, 'apiVersion', apiVersion) }];
+  return entry.value.type === 'scalar' && !entry.alias ? [changeTo(entry.value, apiVersion, title)] : [];
 }
 
 function atTop(text: string, root: MapNode, key: string, value: string): readonly TextEdit[] {
@@ -123,7 +101,7 @@ function atTop(text: string, root: MapNode, key: string, value: string): readonl
   const start = markedStart(text, first.keyRange.start);
   const quoted = text.charAt(start) === '"' ? `"${key}": "${value}"` : `${key}: ${value}`;
   const between = root.flow ? ', ' : eolOf(text) + ' '.repeat(columnOf(text, start));
-  return [{ range: { start, end: start }, text: quoted + between }];
+  return [insertAt(start, quoted + between)];
 }
 
 function* unknownType({ apiVersion, kind, node }: KubeObject): Generator<LintProblem> {
@@ -150,14 +128,14 @@ function* unknownType({ apiVersion, kind, node }: KubeObject): Generator<LintPro
   };
 }
 
-function unknownMessage(apiVersion: string, kind: string, meant: KindLike | undefined): string {
+function unknownMessage(apiVersion: string, kind: string, meant: KnownKind | undefined): string {
   if (!meant) return l10n.t('Unknown kind "{0}" in {1}.', kind, apiVersion);
   return meant.kind === kind
     ? l10n.t('Unknown kind "{0}" in {1}. Use {2}.', kind, apiVersion, meant.apiVersion)
     : l10n.t('Unknown kind "{0}". Did you mean "{1}"?', kind, meant.kind);
 }
 
-function typeFix(version: ScalarNode, kind: ScalarNode, meant: KindLike): readonly Fix[] {
+function typeFix(version: ScalarNode, kind: ScalarNode, meant: KnownKind): readonly Fix[] {
   const edits = [
     ...(meant.kind === kind.value ? [] : setScalar(kind, meant.kind)),
     ...(meant.apiVersion === version.value ? [] : setScalar(version, meant.apiVersion)),
@@ -167,12 +145,9 @@ function typeFix(version: ScalarNode, kind: ScalarNode, meant: KindLike): readon
   return edits.length === 0 ? [] : [{ title, edits, safe }];
 }
 
-function kindNear(kind: string): KindLike | undefined {
-  const near = nearest(
-    kind,
-    kinds.map((known) => known.kind),
-  );
-  return near === undefined ? undefined : kindLike(near);
+function kindNear(kind: string): KnownKind | undefined {
+  const names = kinds.map((known) => known.kind);
+  return kindNamed(nearest(kind, names) ?? '');
 }
 
 function scalarOf(node: MapNode, key: TypeField): ScalarNode | undefined {

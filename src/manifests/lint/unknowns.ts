@@ -84,7 +84,7 @@ function isInOtherContainer(problem: LintProblem, placeholder: Placeholder): boo
 /** The rules about values for which nobody writes a word in capitals by mistake. In a name, people do. */
 const MARKER_RULES = new Set(['wrong-type', 'not-base64', 'quantity-invalid', 'image-unreadable']);
 
-/** Returns a doubt if a finding is about a word such as `CA_BUNDLE`, which is probably a marker for sed. */
+/** Returns an uncertainty if a finding is about a word such as `CA_BUNDLE`, probably a marker for sed. */
 export function markerDoubt({ code, path, range }: Finding, text: string): string | undefined {
   if (!MARKER_RULES.has(code) && !/\.(?:namespace|nodeName|storageClassName)$/.test(path)) return undefined;
   const words = text.slice(range.start, range.end).split(/\W/);

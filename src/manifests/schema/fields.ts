@@ -38,8 +38,8 @@ export function fieldsOf(type: string): ReadonlyMap<string, Field> | undefined {
       holds: holding[holds] ?? 'one',
       type: of,
       required: required === '!',
-      ...(since === undefined ? {} : { since: Number(since) }),
-      ...(until === undefined ? {} : { until: Number(until) }),
+      since: since ? Number(since) : undefined,
+      until: until ? Number(until) : undefined,
     });
   }
   parsed.set(type, fields);

@@ -74,7 +74,9 @@ export function validatedParts(parts: TypedObject, missing: readonly Missing[]):
     const owner = part.owner && copies.get(part.owner);
     const isBelow = missing.some((entry) => entry.owner === part.owner && entry.field === part.field);
     if (isBelow || (part.owner && !owner)) continue;
-    const ignored = missing.flatMap((entry) => (entry.owner === part && 'gate' in entry.gap ? [entry.field] : []));
+    const ignored = missing
+      .filter((entry) => entry.owner === part && 'gate' in entry.gap)
+      .map(({ field }) => field);
     // Drop the whole volume if the API server ignores its source.
     if (part.type === 'Volume' && ignored.length > 0) continue;
     const { node } = part;

@@ -1,4 +1,12 @@
-import { at, scalarAt, type MapNode, type Path, type ScalarNode, type YamlNode } from '../yaml/nodes.ts';
+import {
+  at,
+  itemsOrSelf,
+  scalarAt,
+  type MapNode,
+  type Path,
+  type ScalarNode,
+  type YamlNode,
+} from '../yaml/nodes.ts';
 
 // These functions treat `null` as a missing field, as the API server does.
 
@@ -13,6 +21,14 @@ export function textIn(node: YamlNode | undefined, ...path: Path): string | unde
   const found = given(node, ...path);
   if (!found) return '';
   return found.type === 'scalar' && typeof found.value === 'string' ? found.value : undefined;
+}
+
+export type StringNode = ScalarNode & { readonly value: string };
+
+/** Returns the node at `path` if it is a string that isn't empty. */
+export function filledAt(node: YamlNode | undefined, ...path: Path): StringNode | undefined {
+  const found = at(node, ...path);
+  return found && isText(found) && found.value !== '' ? found : undefined;
 }
 
 /** Returns the value of an integer field: `unset` if it is missing, and undefined if it isn't an integer. */
@@ -38,12 +54,10 @@ export function lengthIn(map: MapNode, key: string): number | undefined {
 }
 
 /** Returns the strings in a list, or the value of a string field. Skips values of other types. */
-export function textsIn(map: MapNode, key: string): readonly (ScalarNode & { readonly value: string })[] {
-  const found = given(map, key);
-  const nodes = found?.type === 'seq' ? found.items.map((item) => item.value) : found ? [found] : [];
-  return nodes.filter((node) => isText(node));
+export function textsIn(map: MapNode, key: string): readonly StringNode[] {
+  return itemsOrSelf(at(map, key)).filter(isText);
 }
 
-function isText(node: YamlNode): node is ScalarNode & { readonly value: string } {
+function isText(node: YamlNode): node is StringNode {
   return node.type === 'scalar' && typeof node.value === 'string';
 }

@@ -155,8 +155,8 @@ function rejectsForClaim({ path, before, after }: YamlDifference, old: MapNode):
       return false;
     case 'resources': {
       if (path[2] !== 'requests' || path[3] !== 'storage') return true;
-      const was = before?.type === 'scalar' ? quantityOf(before) : undefined;
-      const is = after?.type === 'scalar' ? quantityOf(after) : undefined;
+      const was = quantityOf(before);
+      const is = quantityOf(after);
       return was !== undefined && is !== undefined && is < was;
     }
     default:

@@ -44,12 +44,11 @@ export const kinds: readonly KnownKind[] = [
   known('storage.k8s.io/v1', 'VolumeAttributesClass', false, false),
 ];
 
-const byName = new Map(kinds.map((entry) => [`${entry.apiVersion}|${entry.kind}`, entry]));
-
 const byKind = new Map(kinds.map((entry) => [entry.kind, entry]));
 
 export function knownKind(apiVersion: string, kind: string): KnownKind | undefined {
-  return byName.get(`${apiVersion}|${kind}`);
+  const found = byKind.get(kind);
+  return found?.apiVersion === apiVersion ? found : undefined;
 }
 
 /** Looks up a kind by name, regardless of its API version. */
@@ -101,12 +100,6 @@ export function isKnown(apiVersion: string, kind: string): boolean {
 }
 
 /** Returns whether the linter validates objects of a type. */
-export function isValidated({
-  apiVersion,
-  kind,
-}: {
-  readonly apiVersion: string;
-  readonly kind: string;
-}): boolean {
+export function isValidated({ apiVersion, kind }: Pick<KnownKind, 'apiVersion' | 'kind'>): boolean {
   return isKnown(apiVersion, kind) && kindNamed(kind)?.validated !== false;
 }

@@ -1,6 +1,6 @@
 import type { Path } from '../yaml/nodes.ts';
 import { fieldsOf, type Field } from './fields.ts';
-import { knownKind, kinds } from './kinds.ts';
+import { kindNamed, knownKind } from './kinds.ts';
 import { requiredFields } from './required.ts';
 
 export interface SchemaPlace {
@@ -20,10 +20,8 @@ const root = (kind: string): SchemaPlace => ({
 });
 
 /** Returns the type of an object, even if its `apiVersion` is missing. */
-export function objectType(apiVersion: string | undefined, kind: string | undefined): string | undefined {
-  const known = kind === undefined ? undefined : knownKind(apiVersion ?? '', kind);
-  if (known) return known.kind;
-  return apiVersion === undefined ? kinds.find((entry) => entry.kind === kind)?.kind : undefined;
+export function objectType(apiVersion: string | undefined, kind = ''): string | undefined {
+  return (apiVersion === undefined ? kindNamed(kind) : knownKind(apiVersion, kind))?.kind;
 }
 
 /** Returns the schema at `path` below an object; undefined for unknown fields. */

@@ -2,7 +2,6 @@ import { parseQuantity } from '../../domain/quantity.ts';
 import { toJs, type JsonValue, type MapNode, type Path, type YamlNode } from '../yaml/nodes.ts';
 import { storedDefault } from './defaults.ts';
 import { fieldsOf, type Field } from './fields.ts';
-import { jsonNumber } from './formats/quantity.ts';
 
 export interface YamlDifference {
   /** The path of the difference, relative to the compared maps. */
@@ -46,7 +45,8 @@ function* inside(
   else {
     const itemField: Field = { ...field, holds: 'one' };
     for (const [step, old, now] of parts) {
-      if (textOf(itemField, old) !== textOf(itemField, now)) yield* inside(itemField, old, now, after, [...path, step]);
+      if (textOf(itemField, old) !== textOf(itemField, now))
+        yield* inside(itemField, old, now, after, [...path, step]);
     }
   }
 }
@@ -79,7 +79,7 @@ function textOf(field: Field | undefined, node: YamlNode | undefined): string {
   if (node.type === 'scalar') {
     if (node.value === null || node.value === '') return '';
     const quantity = field?.type === 'quantity' && typeof node.value !== 'boolean';
-    const amount = quantity ? parseQuantity(jsonNumber(node.value)) : undefined;
+    const amount = quantity ? parseQuantity(String(node.value)) : undefined;
     return amount === undefined ? JSON.stringify(node.value) : amount.toString();
   }
   if (!field) return JSON.stringify(toJs(node));

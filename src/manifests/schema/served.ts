@@ -1,4 +1,4 @@
-import { kinds } from './kinds.ts';
+import { kindNamed, kinds, type KnownKind } from './kinds.ts';
 
 /** The kinds of the groups without a domain, by API version. Only Kubernetes can define them. */
 const builtIn: Readonly<Record<string, readonly string[]>> = {
@@ -46,23 +46,14 @@ export function isServed(apiVersion: string, kind: string): 'yes' | 'no' | 'unli
 
 /** A group with a domain can have custom resources, but known kinds exist only in their known versions. */
 function isServedInDomain(apiVersion: string, group: string, kind: string): 'yes' | 'no' | 'unknown' {
-  const versions = kinds.filter((known) => known.kind === kind && known.apiVersion.startsWith(`${group}/`));
-  if (versions.length > 0) return versions.every((known) => known.apiVersion !== apiVersion) ? 'no' : 'yes';
+  const known = kindNamed(kind);
+  if (known?.apiVersion.startsWith(`${group}/`)) return known.apiVersion === apiVersion ? 'yes' : 'no';
   // A misspelled known kind: `Networkpolicy`.
   return kindLike(kind)?.apiVersion.startsWith(`${group}/`) ? 'no' : 'unknown';
 }
 
-export interface KindLike {
-  readonly apiVersion: string;
-  readonly kind: string;
-}
-
 /** Finds the known kind that was probably meant by a misspelling such as `statefulsets` or `stateful-set`. */
-export function kindLike(kind: string): KindLike | undefined {
+export function kindLike(kind: string): KnownKind | undefined {
   const plain = kind.toLowerCase().replace(/[-_ ]/g, '');
-  const found = kinds.find((known) => {
-    const name = known.kind.toLowerCase();
-    return name === plain || `${name}s` === plain;
-  });
-  return found && { apiVersion: found.apiVersion, kind: found.kind };
+  return kinds.find((known) => [known.kind, `${known.kind}s`].some((name) => name.toLowerCase() === plain));
 }

@@ -1,5 +1,5 @@
-import { mapsAt, type MapNode, type ScalarNode } from '../yaml/nodes.ts';
-import { lengthIn, textIn, textsIn } from './given.ts';
+import { mapsAt, type MapNode } from '../yaml/nodes.ts';
+import { lengthIn, textIn, textsIn, type StringNode } from './given.ts';
 import type { Typed } from './typed.ts';
 
 /** The spec of a Service, with the API server's defaults applied. */
@@ -9,7 +9,7 @@ export interface ServiceParts {
   readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer' | 'ExternalName' | '';
   readonly ports: readonly MapNode[];
   /** The addresses in `clusterIPs`. Falls back to `clusterIP` if that list is missing. */
-  readonly clusterIPs: readonly (ScalarNode & { readonly value: string })[];
+  readonly clusterIPs: readonly StringNode[];
   readonly headless: boolean;
 }
 

@@ -2,7 +2,6 @@ import { memo } from '../../base/memo.ts';
 import type { TextRange } from '../../base/text.ts';
 import {
   pathOf,
-  stepsOf,
   stringAt,
   tokenOf,
   walk,
@@ -13,6 +12,7 @@ import {
 import type { KubeObject } from '../yaml/parse.ts';
 import { hasPlaceholder, replacePlaceholders } from '../yaml/placeholders.ts';
 import { isValidated } from './kinds.ts';
+import { stepsWithin } from '../yaml/locate.ts';
 
 /** A value or key that another tool may replace before the object is applied. */
 export interface Placeholder {
@@ -40,7 +40,9 @@ const secretReference = /^ENC\[|^ref\+\w+:\/\/|<path:[^<>#]+#/;
 
 /** Returns the ranges of the placeholders that can't be ordinary text of their field, in source order. */
 export function unknownValues(object: KubeObject): readonly TextRange[] {
-  return placeholdersIn(object).flatMap(({ range, mayBeText }) => (mayBeText ? [] : range));
+  return placeholdersIn(object)
+    .filter(({ mayBeText }) => !mayBeText)
+    .map(({ range }) => range);
 }
 
 /** Returns the key under which SOPS describes how it has encrypted an object. */
@@ -102,7 +104,7 @@ function isFreeText(object: KubeObject, field: string): boolean {
 }
 
 function fieldOf(object: KubeObject, node: YamlNode): string {
-  const steps = stepsOf(node).slice(stepsOf(object.node).length);
+  const steps = stepsWithin(object, node);
   const field = steps.filter((step) => typeof step === 'string').join('.');
   return field.endsWith('.env.value') ? `${field}.${stringAt(node.parent?.node, 'name') ?? ''}` : field;
 }

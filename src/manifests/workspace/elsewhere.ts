@@ -58,7 +58,12 @@ function unreadOf({ manifest }: ManifestFile): string {
   return broken.map(({ range }) => manifest.text.slice(range.start, range.end)).join('\n');
 }
 
-function isInPatch(file: ManifestFile, occurrence: Occurrence, same: readonly Occurrence[], word: RegExp): boolean {
+function isInPatch(
+  file: ManifestFile,
+  occurrence: Occurrence,
+  same: readonly Occurrence[],
+  word: RegExp,
+): boolean {
   // The file is a JSON patch (RFC 6902). Its target is in the kustomization.
   if (file.manifest.documents.every(({ objects }) => objects.length === 0))
     return word.test(file.manifest.text);
@@ -87,13 +92,8 @@ function isInItem(item: YamlNode, kind: NameKind, word: RegExp): boolean {
 }
 
 function isBelow(value: YamlNode, word: RegExp): boolean {
-  for (const node of walk(value)) {
-    if (node.type === 'scalar' ? word.test(node.text) : node.type === 'map' && hasKey(node, word))
-      return true;
-  }
-  return false;
-}
-
-function hasKey(node: Extract<YamlNode, { type: 'map' }>, word: RegExp): boolean {
-  return node.entries.some(({ key }) => word.test(key));
+  return [...walk(value)].some((node) => {
+    if (node.type === 'map') return node.entries.some(({ key }) => word.test(key));
+    return node.type === 'scalar' && word.test(node.text);
+  });
 }

@@ -31,13 +31,13 @@ export class Kustomizations {
   readonly #inFolder = new Map<string, Kustomization[]>();
   /** For each kustomization, the kustomizations that include it. */
   readonly #above = new Map<Kustomization, Kustomization[]>();
-  readonly #namespaces = new Map<string, { readonly namespace: string | undefined }>();
-  readonly #rings = new Map<string, readonly (readonly Kustomization[])[]>();
+  readonly #namespaces = new Map<string, string | undefined>();
+  readonly #levels = new Map<string, readonly (readonly Kustomization[])[]>();
 
   constructor(found: readonly WrittenKustomization[]) {
-    const byUri = new Map(found.map(({ uri, node }) => [uri, node]));
+    const byUri = new Map(found.map((written) => [written.uri, written]));
     const built = new Map<string, Kustomization>();
-    const build = (uri: string, node: YamlNode): Kustomization => {
+    const build = ({ uri, node }: WrittenKustomization): Kustomization => {
       const known = built.get(uri);
       if (known) return known;
       const applied = new Set<string>();
@@ -46,22 +46,15 @@ export class Kustomizations {
       const kustomization = { node, uri, applied, resources, patches, bases };
       built.set(uri, kustomization); // Prevents infinite recursion if bases form a cycle.
       for (const path of resources) {
-        const other = [path, ...kustomizationNames.map((name) => `${path.replace(/\/$/, '')}/${name}`)].find(
-          (candidate) => byUri.has(candidate),
-        );
-        const base = other === undefined ? undefined : byUri.get(other);
-        if (other === undefined || !base) {
-          applied.add(path);
-          continue;
-        }
-        const below = build(other, base);
-        bases.push(below);
-        for (const file of below.applied) applied.add(file);
+        const candidates = [path, ...kustomizationNames.map((name) => `${path.replace(/\/$/, '')}/${name}`)];
+        const written = candidates.map((candidate) => byUri.get(candidate)).find(Boolean);
+        const base = written && build(written);
+        if (base) bases.push(base);
+        for (const file of base?.applied ?? [path]) applied.add(file);
       }
       return kustomization;
     };
-    const all = [...byUri].map(([uri, node]) => build(uri, node));
-    for (const layer of all) {
+    for (const layer of [...byUri.values()].map(build)) {
       for (const uri of new Set([...layer.resources, ...layer.patches])) addTo(this.#naming, uri, layer);
       for (const uri of filesOf(layer).inputs) addTo(this.#reading, uri, layer);
       for (const key of ['configMapGenerator', 'secretGenerator'])
@@ -76,13 +69,12 @@ export class Kustomizations {
    * file is applied at that level.
    */
   beside(uri: string): readonly ((other: string) => boolean)[] {
-    return this.#ringsOf(uri).map((ring) => (other) => ring.some(({ applied }) => applied.has(other)));
+    return this.#levelsAround(uri).map((level) => (other) => level.some(({ applied }) => applied.has(other)));
   }
 
   /** Returns the namespace that kustomizations set for a file, if they set exactly one. */
   namespaceOf(uri: string): string | undefined {
-    const known = this.#namespaces.get(uri);
-    if (known) return known.namespace;
+    if (this.#namespaces.has(uri)) return this.#namespaces.get(uri);
     const namespaces = new Set<string | undefined>();
     const seen = new Set<string>();
     const outwards = (layer: Kustomization, inner: string | undefined): void => {
@@ -94,9 +86,9 @@ export class Kustomizations {
       if (above.length === 0) namespaces.add(namespace);
       for (const next of above) outwards(next, namespace);
     };
-    for (const layer of this.#ringsOf(uri)[0] ?? []) outwards(layer, undefined);
+    for (const layer of this.#levelsAround(uri)[0] ?? []) outwards(layer, undefined);
     const namespace = namespaces.size === 1 ? [...namespaces][0] : undefined;
-    this.#namespaces.set(uri, { namespace });
+    this.#namespaces.set(uri, namespace);
     return namespace;
   }
 
@@ -112,7 +104,7 @@ export class Kustomizations {
 
   /** Returns the kustomizations that apply or patch the file, the innermost first. */
   around(uri: string): readonly Omit<Kustomization, 'bases'>[] {
-    return this.#ringsOf(uri).flat();
+    return this.#levelsAround(uri).flat();
   }
 
   /** Returns the URIs of the top-level kustomizations that use a file, except components. */
@@ -128,20 +120,20 @@ export class Kustomizations {
       .filter(isKustomization);
   }
 
-  #ringsOf(uri: string): readonly (readonly Kustomization[])[] {
-    const known = this.#rings.get(uri);
+  #levelsAround(uri: string): readonly (readonly Kustomization[])[] {
+    const known = this.#levels.get(uri);
     if (known) return known;
-    const rings: Kustomization[][] = [];
+    const levels: Kustomization[][] = [];
     const seen = new Set<Kustomization>();
-    let ring = this.#naming.get(uri) ?? [];
-    while (ring.length > 0) {
-      rings.push(ring);
-      for (const layer of ring) seen.add(layer);
-      const above = new Set(ring.flatMap((layer) => this.#above.get(layer) ?? []));
-      ring = [...above].filter((layer) => !seen.has(layer));
+    let level = this.#naming.get(uri) ?? [];
+    while (level.length > 0) {
+      levels.push(level);
+      for (const layer of level) seen.add(layer);
+      const above = new Set(level.flatMap((layer) => this.#above.get(layer) ?? []));
+      level = [...above].filter((layer) => !seen.has(layer));
     }
-    this.#rings.set(uri, rings);
-    return rings;
+    this.#levels.set(uri, levels);
+    return levels;
   }
 }
 

@@ -72,7 +72,7 @@ export class Names {
         addTo(byName, occurrence.name, occurrence);
       }
     }
-    return [...byName.values()].flatMap((same) => this.#closest(file, same));
+    return [...byName.values()].flatMap((same) => closest(same, file.uri, this.kustomizations));
   }
 
   /** Returns the definitions that a reference may point to, or that share a definition's name. */
@@ -175,7 +175,7 @@ export class Names {
         namespaces?.includes(object.namespace) &&
         folderOf(other.uri) === folder,
     );
-    return [...this.#closest(file, found), ...sure].map(({ object }) => object);
+    return [...closest(found, file.uri, this.kustomizations), ...sure].map(({ object }) => object);
   }
 
   /**
@@ -224,18 +224,12 @@ export class Names {
     const key = keyOf(named);
     return memo(this.#near, JSON.stringify([key, namespace, file.uri]), () => {
       const candidates = this.#definitionsOf(key);
-      if (isClusterWide(named.kind)) return this.#closest(file, candidates);
-      const found = this.#closest(
-        file,
-        candidates.filter((definition) => mayShareNamespace(definition.namespace, namespace)),
-      );
+      if (isClusterWide(named.kind)) return closest(candidates, file.uri, this.kustomizations);
+      const possible = candidates.filter((definition) => mayShareNamespace(definition.namespace, namespace));
+      const found = closest(possible, file.uri, this.kustomizations);
       const equal = found.filter((definition) => definition.namespace === namespace);
       return equal.length > 0 ? equal : found;
     });
-  }
-
-  #closest<T extends { readonly file: ManifestFile }>(file: ManifestFile, found: readonly T[]): readonly T[] {
-    return closest(found, file.uri, this.kustomizations);
   }
 }
 
@@ -246,6 +240,7 @@ function isNearby(occurrence: Occurrence, other: Occurrence): boolean {
   if (isClusterWide(occurrence.kind)) return true;
   if (occurrence.namespace !== undefined && occurrence.namespace === other.namespace) return true;
   return (
-    mayShareNamespace(occurrence.namespace, other.namespace) && folderOf(occurrence.file.uri) === folderOf(other.file.uri)
+    mayShareNamespace(occurrence.namespace, other.namespace) &&
+    folderOf(occurrence.file.uri) === folderOf(other.file.uri)
   );
 }

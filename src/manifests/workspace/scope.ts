@@ -1,7 +1,7 @@
 import { memo } from '../../base/memo.ts';
 import { addTo } from '../../base/multiMap.ts';
 import { isKustomization } from '../yaml/kustomization.ts';
-import { mapAt, stringAt, walk, type MapNode, type YamlNode } from '../yaml/nodes.ts';
+import { mapAt, stringAt, walk, type MapNode } from '../yaml/nodes.ts';
 import { setOf, type SetView } from '../yaml/objects.ts';
 import type { KubeObject, Manifest, ManifestDocument } from '../yaml/parse.ts';
 import type { ManifestFile } from './file.ts';
@@ -22,41 +22,14 @@ export interface LocatedSet {
   readonly file: ManifestFile;
 }
 
-interface Contents {
-  readonly objects: readonly KubeObject[];
-  readonly claimNames: ReadonlySet<string>;
-}
-
-const contents = new WeakMap<Manifest, Contents>();
-
-function contentsOf(manifest: Manifest): Contents {
-  const known = contents.get(manifest);
-  if (known) return known;
-  const objects: KubeObject[] = [];
-  const claimNames = new Set<string>();
-  for (const document of manifest.documents) {
-    objects.push(...document.objects);
-    for (const name of claimNamesIn(document)) claimNames.add(name);
-  }
-  const computed = { objects, claimNames };
-  contents.set(manifest, computed);
-  return computed;
-}
+const objectsIn = ({ documents }: Manifest) => documents.flatMap(({ objects }) => objects);
 
 const claims = new WeakMap<ManifestDocument, readonly string[]>();
 
 function claimNamesIn(document: ManifestDocument): readonly string[] {
-  const known = claims.get(document);
-  if (known) return known;
-  const names: string[] = [];
-  if (document.root && document.objects.length > 0) {
-    for (const node of walk(document.root)) {
-      const name = node.type === 'map' ? stringAt(node, 'claimName') : undefined;
-      if (name !== undefined) names.push(name);
-    }
-  }
-  claims.set(document, names);
-  return names;
+  const { root, objects } = document;
+  if (!root || objects.length === 0) return [];
+  return memo(claims, document, () => [...walk(root)].flatMap((node) => stringAt(node, 'claimName') ?? []));
 }
 
 /** Returns the keys by which an object can be found; see {@link Scope.by}. */
@@ -70,7 +43,7 @@ class Index {
   /** StatefulSets by their `serviceName`. */
   readonly byService = new Map<string, LocatedSet[]>();
   readonly claimNames = new Map<string, { readonly file: ManifestFile }[]>();
-  readonly writtenKustomizations: WrittenKustomization[] = [];
+  readonly writtenKustomizations: readonly WrittenKustomization[];
   readonly manifests = new Map<string, Manifest>();
   readonly byFolder = new Map<string, string[]>();
   readonly #positions = new Map<string, Map<KeysOf, ReadonlyMap<string, readonly number[]>>>();
@@ -82,35 +55,29 @@ class Index {
 
   constructor(files: readonly ManifestFile[]) {
     for (const file of files) {
-      const { objects, claimNames } = contentsOf(file.manifest);
+      const claimNames = new Set(file.manifest.documents.flatMap(claimNamesIn));
       this.manifests.set(file.uri, file.manifest);
       addTo(this.byFolder, folderOf(file.uri), file.uri);
       for (const name of claimNames) addTo(this.claimNames, name, { file });
-      for (const object of objects) this.#add({ object, file });
-      const kustomization = kustomizationIn(file);
-      if (kustomization) this.writtenKustomizations.push({ uri: file.uri, node: kustomization });
+      for (const object of objectsIn(file.manifest)) this.#add({ object, file });
     }
+    this.writtenKustomizations = files.flatMap((file) => kustomizationIn(file) ?? []);
   }
 
   by(kind: string, keysOf: KeysOf, keys: readonly string[]): readonly Located[] {
     const all = this.byKind.get(kind);
     if (!all) return [];
-    const positions = this.#positionsOf(kind, keysOf, all);
+    const positions = this.#positionsOf(kind, keysOf);
     return [...new Set(keys.flatMap((key) => positions.get(key) ?? []))]
       .sort((a, b) => a - b)
       .map((position) => all[position] as Located);
   }
 
-  #positionsOf(
-    kind: string,
-    keysOf: KeysOf,
-    all: readonly Located[],
-  ): ReadonlyMap<string, readonly number[]> {
-    const known = this.#positions.get(kind) ?? new Map<KeysOf, ReadonlyMap<string, readonly number[]>>();
-    this.#positions.set(kind, known);
+  #positionsOf(kind: string, keysOf: KeysOf): ReadonlyMap<string, readonly number[]> {
+    const known = memo(this.#positions, kind, () => new Map());
     return memo(known, keysOf, () => {
       const built = new Map<string, number[]>();
-      all.forEach(({ object }, position) => {
+      this.byKind.get(kind)?.forEach(({ object }, position) => {
         for (const key of keysOf(object)) if (key !== undefined) addTo(built, key, position);
       });
       return built;
@@ -133,11 +100,10 @@ class Index {
 }
 
 /** Finds a kustomization by its kind, or by its file name, because `kind` is optional. */
-function kustomizationIn({ uri, manifest }: ManifestFile): YamlNode | undefined {
-  const object = contentsOf(manifest).objects.find(
-    ({ kind }) => kind === 'Kustomization' || kind === 'Component',
-  );
-  return object?.node ?? (isKustomization(uri) ? manifest.documents[0]?.root : undefined);
+function kustomizationIn({ uri, manifest }: ManifestFile): WrittenKustomization | undefined {
+  const object = objectsIn(manifest).find(({ kind }) => kind === 'Kustomization' || kind === 'Component');
+  const node = object?.node ?? (isKustomization(uri) ? manifest.documents[0]?.root : undefined);
+  return node && { uri, node };
 }
 
 interface Indexed {
@@ -241,6 +207,11 @@ export class Scope {
     });
   }
 
+  /** Returns the closest of the objects with this kind and name that can be in `namespace`. */
+  resolve(kind: string, namespace: string | undefined, name: string, from = this.#uri): readonly Located[] {
+    return this.closest(this.named(kind, namespace, name, from), from);
+  }
+
   /** Returns the objects with this kind and name in all namespaces. */
   anywhere(kind: string, name: string): readonly Located[] {
     const key = `${kind}/${name}`;
@@ -248,7 +219,7 @@ export class Scope {
   }
 
   /** Returns the namespace that kustomizations set for an object, or else its own. */
-  namespaceOf({ object, file }: Located): string | undefined {
+  namespaceOf({ object, file }: { object: KubeObject; file: Pick<ManifestFile, 'uri'> }): string | undefined {
     return this.#namespaceIn(file.uri, object.namespace);
   }
 
@@ -299,7 +270,7 @@ export class Scope {
       if (found.length > MAX_TOGETHER) break;
       const manifest = this.#own.manifests.get(uri) ?? this.#all.manifests.get(uri);
       if (!manifest) continue;
-      for (const object of contentsOf(manifest).objects) found.push({ object, file: { uri, manifest } });
+      for (const object of objectsIn(manifest)) found.push({ object, file: { uri, manifest } });
     }
     return (this.#together = found);
   }
@@ -342,12 +313,7 @@ export function closest<T extends { readonly file: ManifestFile }>(
 }
 
 export function kustomizationsIn(files: readonly ManifestFile[]): Kustomizations {
-  return kustomizationsOf(
-    files.flatMap((file) => {
-      const node = kustomizationIn(file);
-      return node ? [{ uri: file.uri, node }] : [];
-    }),
-  );
+  return kustomizationsOf(files.flatMap((file) => kustomizationIn(file) ?? []));
 }
 
 export function folderOf(uri: string): string {

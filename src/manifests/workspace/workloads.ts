@@ -11,7 +11,8 @@ export interface Workload {
   readonly podSpec: MapNode | undefined;
 }
 
-const templates: Readonly<Record<string, Path>> = {
+/** The path of the pod template, by kind. */
+export const templatePaths: Readonly<Record<string, Path>> = {
   StatefulSet: ['spec', 'template'],
   DaemonSet: ['spec', 'template'],
   Deployment: ['spec', 'template'],
@@ -25,7 +26,7 @@ const templates: Readonly<Record<string, Path>> = {
 const computed = new WeakMap<KubeObject, Workload>();
 
 export function workloadOf(object: KubeObject): Workload | undefined {
-  const path = Object.hasOwn(templates, object.kind) ? templates[object.kind] : undefined;
+  const path = Object.hasOwn(templatePaths, object.kind) ? templatePaths[object.kind] : undefined;
   if (!path) return undefined;
   return memo(computed, object, () => {
     const template = at(object.node, ...path);

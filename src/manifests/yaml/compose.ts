@@ -98,11 +98,6 @@ interface Frame {
   key: { readonly text: string | undefined; readonly range: TextRange; readonly merge: boolean } | undefined;
 }
 
-interface Arrival {
-  readonly value: YamlNode;
-  readonly alias?: TextRange;
-}
-
 const maxHeight = 500;
 const mostProblems = 100;
 const flowStyle: number = COLLECTION_STYLE.FLOW;
@@ -164,10 +159,10 @@ export class Composer {
     return { node: frame.node, step: frame.key?.text ?? '' };
   }
 
-  /** Skips the `:`, `-` or `,` before a value. */
+  /** Skips the `:`, `-` or `,` before a value. Does nothing before a key. */
   #toValue(): void {
     const frame = this.#frames.at(-1);
-    if (!frame) return;
+    if (!frame || (frame.node.type === 'map' && !frame.key)) return;
     const next = skipTrivia(this.#text, this.#cursor);
     const c = this.#text.charAt(next);
     const introduces =
@@ -176,7 +171,7 @@ export class Composer {
   }
 
   #scalar(event: ScalarEvent): void {
-    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.type === 'seq') this.#toValue();
+    this.#toValue();
     const style = styles[event.style] ?? 'plain';
     this.#cursor = Math.max(this.#cursor, event.tagEnd, event.anchorEnd);
     const { start, end } = this.#extent(event, style);
@@ -202,7 +197,7 @@ export class Composer {
       style,
     };
     if (event.anchorStart >= 0) this.#anchors.set(this.#text.slice(event.anchorStart, event.anchorEnd), node);
-    this.#arrive({ value: node }, style === 'plain' && event.tagStart < 0);
+    this.#attach({ value: node }, style === 'plain' && event.tagStart < 0);
   }
 
   #extent(event: ScalarEvent, style: ScalarStyle): { start: number; end: number } {
@@ -220,7 +215,7 @@ export class Composer {
   }
 
   #alias(event: AliasEvent): void {
-    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.type === 'seq') this.#toValue();
+    this.#toValue();
     const name = this.#text.slice(event.anchorStart, event.anchorEnd);
     const range = this.#range(event.anchorStart - 1, event.anchorEnd);
     this.#cursor = event.anchorEnd;
@@ -230,15 +225,15 @@ export class Composer {
       // Limit the expansion of aliases to the document's length.
       if (this.#repeated > this.#text.length)
         throw new TooComplex('its aliases repeat too much', event.anchorStart - 1);
-      return this.#arrive({ value: target, alias: range }, false);
+      return this.#attach({ value: target, alias: range }, false);
     }
     this.#report(target ? 'alias-in-itself' : 'unknown-alias', range);
     const nothing = { type: 'scalar', height: 1, size: 1, value: null, text: '', style: 'plain' } as const;
-    this.#arrive({ value: { ...nothing, range, parent: this.#parent() } }, false);
+    this.#attach({ value: { ...nothing, range, parent: this.#parent() } }, false);
   }
 
   #open(event: OpenEvent): void {
-    if (this.#frames.at(-1)?.key || this.#frames.at(-1)?.node.type === 'seq') this.#toValue();
+    this.#toValue();
     const anchor = event.anchorStart < 0 ? undefined : this.#text.slice(event.anchorStart, event.anchorEnd);
     if (anchor !== undefined) this.#anchors.set(anchor, 'open');
     const flow = event.style === flowStyle;
@@ -266,37 +261,37 @@ export class Composer {
     }
     node.range = { start: node.range.start, end: this.#base + this.#cursor };
     if (anchor !== undefined) this.#anchors.set(anchor, node);
-    this.#arrive({ value: node }, false);
+    this.#attach({ value: node }, false);
   }
 
   /** Adds a complete node to its parent. Only a `plain` (unquoted) scalar can be the merge key `<<`. */
-  #arrive(arrival: Arrival, plain: boolean): void {
+  #attach(child: SeqItem, plain: boolean): void {
     const frame = this.#frames.at(-1);
     if (!frame) {
-      this.root = arrival.value;
+      this.root = child.value;
       return;
     }
     if (frame.node.type === 'map' && !frame.key) {
-      frame.key = this.#key(arrival, plain);
+      frame.key = this.#key(child, plain);
       if (frame.key.range.start === frame.node.range.start) frame.bare = true;
       return;
     }
     const { node, key } = frame;
-    const { height, size, range } = arrival.value;
+    const { height, size, range } = child.value;
     if (height >= maxHeight)
-      throw new TooComplex('it is nested too deeply', (arrival.alias ?? range).start - this.#base);
+      throw new TooComplex('it is nested too deeply', (child.alias ?? range).start - this.#base);
     node.height = Math.max(node.height, height + 1);
     node.size += size;
-    if (node.type === 'seq') node.items.push(arrival);
+    if (node.type === 'seq') node.items.push(child);
     else if (key) {
       frame.key = undefined;
-      if (key.merge) this.#merge(node, arrival, key.range);
+      if (key.merge) this.#merge(node, child, key.range);
       else if (key.text !== undefined)
-        put(node, frame.keys, { key: key.text, keyRange: key.range, ...arrival });
+        put(node, frame.keys, { key: key.text, keyRange: key.range, ...child });
     }
   }
 
-  #key({ value, alias }: Arrival, plain: boolean): NonNullable<Frame['key']> {
+  #key({ value, alias }: SeqItem, plain: boolean): NonNullable<Frame['key']> {
     const range = alias ?? value.range;
     if (value.type !== 'scalar') {
       this.#report('bad-key', { start: range.start, end: Math.min(range.end, range.start + 1) });
@@ -312,7 +307,7 @@ export class Composer {
    * Applies a merge key (`<<`). If it lists several maps, earlier maps take precedence. Keys written after `<<` override all merged keys
    * (goyaml.v2 `merge`).
    */
-  #merge(into: OpenMap, { value, alias }: Arrival, keyRange: TextRange): void {
+  #merge(into: OpenMap, { value, alias }: SeqItem, keyRange: TextRange): void {
     const sources = value.type === 'seq' ? value.items.map((item) => item.value).reverse() : [value];
     for (const source of sources) {
       if (source.type !== 'map') {

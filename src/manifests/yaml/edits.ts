@@ -10,6 +10,8 @@ import {
   type SeqNode,
   type YamlNode,
   isNull,
+  seqAt,
+  stepsOf,
   walk,
   type SeqItem,
 } from './nodes.ts';
@@ -23,10 +25,8 @@ function replace(start: number, end: number, text: string): TextEdit {
   return { range: { start, end }, text };
 }
 
-function rootOf(node: YamlNode): YamlNode {
-  let root = node;
-  while (root.parent) root = root.parent.node;
-  return root;
+export function insertAt(offset: number, text: string): TextEdit {
+  return replace(offset, offset, text);
 }
 
 /** Replaces a scalar's value and keeps its quotes. */
@@ -61,32 +61,44 @@ export function insertKey(
   value: JsonValue,
   position: Position = {},
 ): TextEdit[] {
-  const style = styleOf(text, rootOf(map));
+  const style = styleOf(text, map);
   const last = map.entries.findLast((entry) => entry.key === position.after) ?? map.entries.at(-1);
   if (map.flow)
     return insertIntoFlow(text, map, last, flowText({ [key]: value }).slice(1, -1), { [key]: value }, style);
   if (!last) return [];
   const column = keyColumn(text, last.keyRange.start);
   const at = lineEnd(text, endOf(last));
-  return [replace(at, at, style.eol + ' '.repeat(column) + blockText({ [key]: value }, column, style))];
+  return [insertAt(at, style.eol + ' '.repeat(column) + blockText({ [key]: value }, column, style))];
 }
 
 /** Appends items to a sequence, matching the sequence's style. */
 export function insertItem(text: string, seq: SeqNode, ...values: JsonValue[]): TextEdit[] {
-  const style = styleOf(text, rootOf(seq));
+  const style = styleOf(text, seq);
   const last = seq.items.at(-1);
   if (seq.flow)
     return insertIntoFlow(text, seq, last, values.map((value) => flowText(value)).join(', '), values, style);
   if (!last) return [];
   const column = columnOf(text, seq.range.start);
   const at = lineEnd(text, endOf(last));
-  return [replace(at, at, style.eol + ' '.repeat(column) + blockText(values, column, style))];
+  return [insertAt(at, style.eol + ' '.repeat(column) + blockText(values, column, style))];
+}
+
+/** Appends an item to the list `key` of a map. Creates the list at `position` if necessary. */
+export function appendTo(
+  text: string,
+  map: MapNode,
+  key: string,
+  item: JsonValue,
+  position?: Position,
+): TextEdit[] {
+  const list = seqAt(map, key);
+  return list ? insertItem(text, list, item) : putIn(text, map, [key], [item], position);
 }
 
 function insertIntoFlow(
   text: string,
   node: MapNode | SeqNode,
-  last: MapEntry | SeqNode['items'][number] | undefined,
+  last: MapEntry | SeqItem | undefined,
   piece: string,
   whole: JsonValue,
   style: Style,
@@ -135,7 +147,7 @@ export function putIn(
 function replaceValue(text: string, map: MapNode, entry: MapEntry, value: JsonValue): TextEdit[] {
   const whole = typeof value === 'object' && value !== null;
   if (entry.value.type === 'scalar' && !entry.alias && !whole) return setScalar(entry.value, value);
-  if (whole && !inFlow(map)) return [nestUnder(text, entry, value, styleOf(text, rootOf(map)))];
+  if (whole && !inFlow(map)) return [nestUnder(text, entry, value, styleOf(text, map))];
   const from = skipTrivia(text, entry.keyRange.end) + 1;
   return [replace(from, endOf(entry), ` ${whole ? flowText(value) : scalarText(value, inFlow(map))}`)];
 }
@@ -161,7 +173,7 @@ export function removeItem(text: string, seq: SeqNode, index: number): TextEdit[
   return [removeLines(text, dash, Math.max(endOf(item), dash + 1))];
 }
 
-function startOf(held: MapEntry | SeqNode['items'][number]): number {
+function startOf(held: MapEntry | SeqItem): number {
   return 'keyRange' in held ? held.keyRange.start : (held.alias ?? held.value.range).start;
 }
 
@@ -171,11 +183,7 @@ function replaceWhole(text: string, node: MapNode | SeqNode, nothing: string): T
   return replace(skipTrivia(text, entry.keyRange.end) + 1, node.range.end, ` ${nothing}`);
 }
 
-function removeFromFlow(
-  all: readonly (MapEntry | SeqNode['items'][number])[],
-  index: number,
-  start: number,
-): TextEdit {
+function removeFromFlow(all: readonly (MapEntry | SeqItem)[], index: number, start: number): TextEdit {
   const held = all[index];
   const next = all[index + 1];
   const before = all[index - 1];
@@ -216,10 +224,10 @@ export function insertDocumentBefore(text: string, document: ManifestDocument, v
   const eol = eolOf(text);
   const added = blockText(value, 0, document.root ? styleOf(text, document.root) : { eol, atKey: true });
   const after = markerEnd(text, document);
-  if (after !== undefined) return [replace(after, after, `${added}${eol}---${eol}`)];
+  if (after !== undefined) return [insertAt(after, `${added}${eol}---${eol}`)];
   const start = document.range.start + (text.charAt(document.range.start) === '\uFEFF' ? 1 : 0);
   const explicit = text.startsWith('---', start);
-  return [replace(start, start, explicit ? `---${eol}${added}${eol}` : `${added}${eol}---${eol}`)];
+  return [insertAt(start, explicit ? `---${eol}${added}${eol}` : `${added}${eol}---${eol}`)];
 }
 
 export function insertDocumentAfter(text: string, document: ManifestDocument, value: JsonValue): TextEdit[] {
@@ -227,7 +235,7 @@ export function insertDocumentAfter(text: string, document: ManifestDocument, va
   const added = blockText(value, 0, document.root ? styleOf(text, document.root) : { eol, atKey: true });
   const { end } = document.range;
   const lead = /[\r\n]$/.test(text.slice(0, end)) ? '' : eol;
-  return [replace(end, end, `${lead}---${eol}${added}${eol}`)];
+  return [insertAt(end, `${lead}---${eol}${added}${eol}`)];
 }
 
 /**
@@ -282,7 +290,7 @@ export function lineEnd(text: string, offset: number): number {
   return at;
 }
 
-function nextLine(text: string, offset: number): number {
+export function nextLine(text: string, offset: number): number {
   const end = lineEnd(text, offset);
   return end + (text.startsWith('\r\n', end) ? 2 : end < text.length ? 1 : 0);
 }
@@ -335,8 +343,10 @@ export interface Style {
   readonly atKey: boolean;
 }
 
-export function styleOf(text: string, root: YamlNode): Style {
-  return { eol: eolOf(text), atKey: sequencesAtKey(text, root) };
+/** Returns the style of the document that contains `node`. */
+export function styleOf(text: string, node: YamlNode): Style {
+  if (node.parent) return styleOf(text, node.parent.node);
+  return { eol: eolOf(text), atKey: sequencesAtKey(text, node) };
 }
 
 /** Formats a value in block style. Every line except the first is indented to `column`. */
@@ -361,4 +371,17 @@ export function removing(path: Path, key: string): EditStep {
     const map = mapAt(root, ...path);
     return map ? removeKey(text, map, key) : [];
   };
+}
+
+/** Returns a step that edits a map of the original object. Finds it again, because each step re-parses. */
+export function editing(map: MapNode | undefined, edit: EditStep): EditStep {
+  return (text, root) => {
+    const current = map && mapAt(root, ...stepsOf(map).slice(stepsOf(root).length));
+    return current ? edit(text, current) : [];
+  };
+}
+
+/** Returns a step that appends an item to the list `key` of a map of the original object. */
+export function appending(map: MapNode | undefined, key: string, item: JsonValue): EditStep {
+  return editing(map, (text, current) => appendTo(text, current, key, item));
 }

@@ -8,7 +8,6 @@ import {
   type MapNode,
   type Path,
   type SeqNode,
-  type PathStep,
   type YamlNode,
 } from './nodes.ts';
 import type { KubeObject, Manifest, ManifestDocument } from './parse.ts';
@@ -43,16 +42,13 @@ export function nodeAt(manifest: Manifest, offset: number): NodeAtOffset | undef
   if (!document?.root) return undefined;
   let node = document.root;
   let onKey = false;
-  for (;;) {
+  while (!onKey) {
     const next = below(node, offset);
     if (!next) break;
-    node = next.node;
-    onKey = next.onKey;
-    if (onKey) break;
+    ({ node, onKey } = next);
   }
-  const found = node;
-  const object = document.objects.findLast((candidate) => isWithin(found, candidate.node));
-  return { document, ...(object ? { object } : {}), node, path: pathOf(node), onKey };
+  const object = document.objects.findLast((candidate) => isWithin(node, candidate.node));
+  return { document, object, node, path: pathOf(node), onKey };
 }
 
 function below(node: YamlNode, offset: number): { node: YamlNode; onKey: boolean } | undefined {
@@ -126,15 +122,11 @@ function step(node: YamlNode, path: string): Walked | undefined {
 function itemOf(seq: SeqNode, inside: string): YamlNode | undefined {
   if (/^\d+$/.test(inside)) return at(seq, Number(inside));
   // Server-side apply identifies an item by its keys: name="x", or port=80,protocol="TCP".
-  const wanted = [...inside.matchAll(/(?<![\w-])([\w-]+)=("(?:[^"\\]|\\.)*"|[^,]*)/g)].map(
-    ([, key, value]) => ({
-      key: key as PathStep,
-      value: (value ?? '').replace(/^"(.*)"$/, '$1'),
-    }),
-  );
+  const wanted = [...inside.matchAll(/(?<![\w-])([\w-]+)=("(?:[^"\\]|\\.)*"|[^,]*)/g)];
   if (wanted.length === 0) return undefined;
   const matches = ({ map }: { map: MapNode }): boolean =>
-    wanted.every(({ key, value }) => {
+    wanted.every(([, key = '', quoted = '']) => {
+      const value = quoted.replace(/^"(.*)"$/, '$1');
       const have = at(map, key);
       // A missing key counts as a match, because its default isn't known here.
       return have === undefined || (have.type === 'scalar' && String(have.value) === value);

@@ -111,6 +111,17 @@ export function mapsAt(
   return maps;
 }
 
+/** Returns the scalars in the sequence at `path`, skipping other items. */
+export function scalarsAt(node: YamlNode | undefined, ...path: Path): readonly ScalarNode[] {
+  return itemsOrSelf(seqAt(node, ...path)).filter((item) => item.type === 'scalar');
+}
+
+/** Returns the items of a sequence, or any other node as the only item. */
+export function itemsOrSelf(node: YamlNode | undefined): readonly YamlNode[] {
+  if (node?.type === 'seq') return node.items.map((item) => item.value);
+  return node ? [node] : [];
+}
+
 export function entryOf(node: YamlNode): MapEntry | undefined {
   if (node.parent?.node.type !== 'map') return undefined;
   return node.parent.node.entries.find((entry) => entry.value === node && !entry.alias);
@@ -144,8 +155,9 @@ export function formatPath(path: Path): string {
   return text;
 }
 
-export function pathOf(node: YamlNode): string {
-  return formatPath(stepsOf(node));
+/** Returns the path of a node, or of the field at `below`, which may be missing. */
+export function pathOf(node: YamlNode, ...below: Path): string {
+  return formatPath([...stepsOf(node), ...below]);
 }
 
 /** Converts a node to JSON. Aliased values are shared, not copied. */

@@ -1,5 +1,6 @@
 import { mapAt, mapsAt, scalarAt, stringAt, type MapNode, type ScalarNode, type YamlNode } from './nodes.ts';
 import type { KubeObject } from './parse.ts';
+import { memo } from '../../base/memo.ts';
 
 /** The parts of a StatefulSet or DaemonSet in a manifest. Missing or invalid parts are undefined or empty. */
 export interface SetView {
@@ -69,9 +70,8 @@ const views = new WeakMap<KubeObject, SetView>();
 export function setOf(object: KubeObject): SetView | undefined {
   if (object.kind !== 'StatefulSet' && object.kind !== 'DaemonSet') return undefined;
   if (!/^(?:apps|extensions)\//.test(object.apiVersion)) return undefined;
-  let view = views.get(object);
-  if (!view) views.set(object, (view = viewOf(object, object.kind)));
-  return view;
+  const { kind } = object;
+  return memo(views, object, () => viewOf(object, kind));
 }
 
 function viewOf(object: KubeObject, kind: SetView['kind']): SetView {
@@ -79,7 +79,6 @@ function viewOf(object: KubeObject, kind: SetView['kind']): SetView {
   const template = mapAt(spec, 'template');
   const podSpec = mapAt(template, 'spec');
   const selector = mapAt(spec, 'selector');
-  const templateLabels = mapAt(template, 'metadata', 'labels');
   const containers = containersOf(podSpec);
   return {
     kind,
@@ -89,7 +88,7 @@ function viewOf(object: KubeObject, kind: SetView['kind']): SetView {
     spec,
     podSpec,
     selector,
-    templateLabels,
+    templateLabels: mapAt(template, 'metadata', 'labels'),
     serviceName: scalarAt(spec, 'serviceName'),
     containers,
     volumes: volumesOf(podSpec),
@@ -111,9 +110,8 @@ export function containersOf(podSpec: YamlNode | undefined): readonly ContainerV
 }
 
 function containerOf(node: MapNode, init: boolean): ContainerView {
-  const mount = (device: boolean) => {
-    return ({ map }: { map: MapNode }): MountView => ({ node: map, device, name: scalarAt(map, 'name') });
-  };
+  const mounts = (key: string, device: boolean): MountView[] =>
+    mapsAt(node, key).map(({ map }) => ({ node: map, device, name: scalarAt(map, 'name') }));
   return {
     node,
     init,
@@ -121,10 +119,7 @@ function containerOf(node: MapNode, init: boolean): ContainerView {
     image: stringAt(node, 'image'),
     ports: mapsAt(node, 'ports').map(({ map }) => portOf(map)),
     env: mapsAt(node, 'env').map(({ map }) => envOf(map)),
-    mounts: [
-      ...mapsAt(node, 'volumeMounts').map(mount(false)),
-      ...mapsAt(node, 'volumeDevices').map(mount(true)),
-    ],
+    mounts: [...mounts('volumeMounts', false), ...mounts('volumeDevices', true)],
   };
 }
 

@@ -119,8 +119,8 @@ export interface ManifestDocument {
   readonly error?: SyntaxProblem;
   /** Evidence that the document is a template. */
   readonly template?: TemplateSign;
-  /** Absent if the document certainly has no placeholders, which saves searching its values. */
-  readonly mayHavePlaceholders?: true;
+  /** False if the document certainly has no placeholders, which saves searching its values. */
+  readonly mayHavePlaceholders?: boolean;
   /** Constructs that YAML parsers accept but Kubernetes rejects. */
   readonly problems: readonly YamlProblem[];
   readonly root?: YamlNode;
@@ -139,26 +139,14 @@ export interface Manifest {
  * have moved.
  */
 export function parse(text: string, before?: Manifest): Manifest {
-  const known = before && new KnownDocuments(before);
+  const known =
+    before && Map.groupBy(before.documents, ({ range }) => before.text.slice(range.start, range.end));
   const documents = splitDocuments(text).map((piece, index) => {
-    const same = known?.take(text.slice(piece.start, piece.end));
+    const same = known?.get(text.slice(piece.start, piece.end))?.shift();
     return same ? moveDocument(same, piece, index) : parseDocument(text, piece, index);
   });
   const templated = documents.some(({ template }) => template);
   return { text, documents, templated };
-}
-
-class KnownDocuments {
-  readonly #byText: Map<string, ManifestDocument[]>;
-
-  constructor({ text, documents }: Manifest) {
-    this.#byText = Map.groupBy(documents, ({ range }) => text.slice(range.start, range.end));
-  }
-
-  /** Finds a document with this text, removes it from the cache and returns it. */
-  take(text: string): ManifestDocument | undefined {
-    return this.#byText.get(text)?.shift();
-  }
 }
 
 function moveDocument(document: ManifestDocument, piece: DocumentRange, index: number): ManifestDocument {
@@ -171,8 +159,8 @@ function moveDocument(document: ManifestDocument, piece: DocumentRange, index: n
     range: { start: piece.start, end: piece.end },
     lead: piece.lead,
     problems: problems.map((problem) => ({ ...problem, range: movedRange(problem.range, by) })),
-    ...(error ? { error: { ...error, range: movedRange(error.range, by) } } : {}),
-    ...(root ? { root: by === 0 ? root : new Mover(by).node(root) } : {}),
+    error: error && { ...error, range: movedRange(error.range, by) },
+    root: root && by !== 0 ? new Mover(by).node(root) : root,
   });
 }
 
@@ -203,17 +191,13 @@ function parseDocument(file: string, piece: DocumentRange, index: number): Manif
     composed = compose(text, piece.start);
   } catch (thrown) {
     if (thrown instanceof TooComplex) {
-      const found = tokenAt(text, thrown.offset, { start: 0, end: text.length });
+      const found = tokenAt(text, thrown.offset);
       const token = { start: found.start, end: Math.min(found.end, found.start + 60) };
-      const tooLong = {
-        reason: thrown.message,
-        range: movedRange(token, piece.start),
-        tooComplex: true,
-      } as const;
-      return complete({ index, range, lead: piece.lead, problems: [], error: tooLong });
+      error = { reason: thrown.message, range: movedRange(token, piece.start), tooComplex: true };
+      return complete({ index, range, lead: piece.lead, problems: [], error });
     }
     const at = syntaxError(thrown);
-    const recovered = recover(text, at, (patched) => tryCompose(patched, piece.start));
+    const recovered = recover(text, at, piece.start);
     error = { reason: at.reason, range: faultAt(text, at, recovered.offset, piece.start) };
     composed = { root: recovered.value, problems: [] };
     template = templateSign(file, { range, fault: error.range }, (line) => isYaml(line.trim()));
@@ -223,18 +207,11 @@ function parseDocument(file: string, piece: DocumentRange, index: number): Manif
   if (hasStatements(file, { start: piece.lead, end: piece.end }, composed.root)) template = 'line';
   if (mayHavePlaceholders && isInvalid && isYaml(withoutPlaceholders(text)))
     template ??= error ? 'fault' : 'line';
-  return complete({
-    index,
-    range,
-    lead: piece.lead,
-    problems: composed.problems,
-    ...(error ? { error } : {}),
-    ...(template ? { template } : {}),
-    ...(mayHavePlaceholders ? { mayHavePlaceholders } : {}),
-    ...(composed.root ? { root: composed.root } : {}),
-  });
+  const { problems, root } = composed;
+  return complete({ index, range, lead: piece.lead, problems, error, template, mayHavePlaceholders, root });
 }
 
+/** Returns the parsed value, or the offset of the syntax error. */
 function tryCompose(text: string, base: number): { value: YamlNode | undefined } | number {
   try {
     return { value: compose(text, base).root };
@@ -252,8 +229,8 @@ function isYaml(text: string): boolean {
   try {
     return compose(text, 0).problems.length === 0;
   } catch (thrown) {
-    if (!(thrown instanceof TooComplex)) syntaxError(thrown);
-    return false;
+    if (thrown instanceof TooComplex || thrown instanceof YAMLException) return false;
+    throw thrown;
   }
 }
 
@@ -272,12 +249,11 @@ function syntaxError(thrown: unknown): SyntaxFault {
  * not where the mistake is.
  */
 function faultAt(text: string, fault: SyntaxFault, offset: number, base: number): TextRange {
-  const within = { start: 0, end: text.length };
   const flow = /\bflow (?:collection|sequence|mapping)\b/.test(fault.reason);
   const open = flow ? openBracket(text, fault.offset) : undefined;
   if (open !== undefined) return { start: base + open, end: base + open + 1 };
   const tabs = /\b(?:tab|indentation)\b/.test(fault.reason) ? tabsAt(text, offset) : undefined;
-  return movedRange(tabs ?? tokenAt(text, offset, within), base);
+  return movedRange(tabs ?? tokenAt(text, offset), base);
 }
 
 /** Returns the tabs that indent the line at `offset`. At the end of a line, checks the next line, too. */
@@ -306,12 +282,12 @@ function openBracket(text: string, offset: number): number | undefined {
 }
 
 /** Returns the token at `offset`. In whitespace, returns the previous token. */
-function tokenAt(text: string, offset: number, within: TextRange): TextRange {
-  let start = Math.max(within.start, Math.min(offset, within.end));
-  while (start > within.start && (start >= within.end || /\s/.test(text.charAt(start)))) start--;
-  while (start > within.start && !/\s/.test(text.charAt(start - 1))) start--;
-  let end = Math.min(start + 1, within.end);
-  while (end < within.end && !/\s/.test(text.charAt(end))) end++;
+function tokenAt(text: string, offset: number): TextRange {
+  let start = Math.max(0, Math.min(offset, text.length));
+  while (start > 0 && (start >= text.length || /\s/.test(text.charAt(start)))) start--;
+  while (start > 0 && !/\s/.test(text.charAt(start - 1))) start--;
+  let end = Math.min(start + 1, text.length);
+  while (end < text.length && !/\s/.test(text.charAt(end))) end++;
   return { start, end };
 }
 
@@ -321,10 +297,7 @@ function objectsOf(root: YamlNode, document: ManifestDocument): KubeObject[] {
   // Like kubectl, treat an object as a list if its kind ends in `List` and it has `items` (meta.IsListType).
   const items = object.kind.endsWith('List') ? seqAt(root, 'items') : undefined;
   if (!items) return [object];
-  return items.items.flatMap((item) => {
-    const inner = item.alias ? undefined : objectOf(item.value, document);
-    return inner ? [inner] : [];
-  });
+  return items.items.filter(({ alias }) => !alias).flatMap(({ value }) => objectOf(value, document) ?? []);
 }
 
 function objectOf(node: YamlNode, document: ManifestDocument): KubeObject | undefined {
@@ -343,18 +316,12 @@ function objectOf(node: YamlNode, document: ManifestDocument): KubeObject | unde
   };
 }
 
-/** Returns the parsed value, or the offset of the syntax error. */
-type Read<T> = (text: string) => { readonly value: T } | number;
-
 /**
  * Recovers from a syntax error by blanking the invalid line, the line before it, or both. Offsets stay the same. Also returns the error's
  * likely `offset`, because parsers report a missing colon one line too late.
  */
-function recover<T>(
-  text: string,
-  fault: { readonly offset: number; readonly reason: string },
-  read: Read<T>,
-): { value: T | undefined; offset: number } {
+function recover(text: string, fault: SyntaxFault, base: number): { value?: YamlNode; offset: number } {
+  const read = (patched: string) => tryCompose(patched, base);
   const line = lineAt(text, fault.offset);
   if (!line) return { value: undefined, offset: fault.offset };
   const before = line.start > 0 ? lineAt(text, line.start - 1) : undefined;

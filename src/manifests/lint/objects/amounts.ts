@@ -11,8 +11,8 @@ export interface ResourceAmount {
 
 /** Returns the valid quantities in `field`, keyed by resource name. */
 export function amountsOf(
-  resources: MapNode,
-  field: 'limits' | 'requests' | 'overhead',
+  resources: MapNode | undefined,
+  field: 'limits' | 'requests',
 ): ReadonlyMap<string, ResourceAmount> {
   const amounts = new Map<string, ResourceAmount>();
   for (const name of mapAt(resources, field)?.byKey.keys() ?? []) {

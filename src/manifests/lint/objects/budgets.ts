@@ -2,19 +2,19 @@ import { mapAt, type MapNode } from '../../yaml/nodes.ts';
 import { setOf, type SetView } from '../../yaml/objects.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import type { Portion } from '../../schema/formats/percent.ts';
-import { mayShareNamespace, type KeysOf, type Located } from '../../workspace/scope.ts';
+import { mayShareNamespace, type KeysOf, type LocatedSet } from '../../workspace/scope.ts';
 import { labelsIn, selects } from '../../workspace/workloads.ts';
 import { isVoter } from '../../../systems/members.ts';
 import { known, serverIn } from '../programs/startScript.ts';
 import type { RuleContext } from '../rule.ts';
 
-export function* budgetsOf({ scope }: Pick<RuleContext, 'scope'>, set: SetView): Generator<Located> {
+export function hasBudget({ scope }: RuleContext, set: SetView): boolean {
   const labels = labelsIn(set.templateLabels);
   const pairs = [...labels].map(([key, value]) => `${key}=${value}`);
-  for (const found of scope.by('PodDisruptionBudget', selectedPair, '', ...pairs)) {
-    if (!mayShareNamespace(found.object.namespace, set.namespace)) continue;
-    if (selects(selectorOf(found.object), labels)) yield found;
-  }
+  const budgets = scope.by('PodDisruptionBudget', selectedPair, '', ...pairs);
+  return budgets.some(
+    ({ object }) => mayShareNamespace(object.namespace, set.namespace) && selects(selectorOf(object), labels),
+  );
 }
 
 const selectorOf = ({ node }: KubeObject): MapNode | undefined => mapAt(node, 'spec', 'selector');
@@ -25,18 +25,14 @@ const selectedPair: KeysOf = (budget) => {
 };
 
 /** Returns the StatefulSet that a budget protects, unless the budget also selects other pods. */
-export function budgetedSet({
-  object,
-  scope,
-  file,
-}: Pick<RuleContext, 'object' | 'scope' | 'file'>): SetView | undefined {
-  let found: SetView | undefined;
+export function budgetedSet({ object, scope, file }: RuleContext): LocatedSet | undefined {
   const own = scope.namespaceOf({ object, file });
-  for (const selected of scope.selected(selectorOf(object))) {
-    const { object: other } = selected;
-    if (!mayShareNamespace(scope.namespaceOf(selected), own)) continue;
-    if (found || other.kind !== 'StatefulSet') return undefined;
-    found = setOf(other);
+  let found: LocatedSet | undefined;
+  for (const other of scope.selected(selectorOf(object))) {
+    if (!mayShareNamespace(scope.namespaceOf(other), own)) continue;
+    if (found || other.object.kind !== 'StatefulSet') return undefined;
+    const set = setOf(other.object);
+    found = set && { set, file: other.file };
   }
   return found;
 }

@@ -18,7 +18,7 @@ export function fileSystemOf(scope: Scope, set: SetView, volume: string): string
   const claimName = stringAt(source, 'persistentVolumeClaim', 'claimName') ?? '';
   const claim =
     set.claimTemplates.find(({ name }) => name === volume)?.node ??
-    scope.closest(scope.named('PersistentVolumeClaim', set.namespace, claimName))[0]?.object.node;
+    scope.resolve('PersistentVolumeClaim', set.namespace, claimName)[0]?.object.node;
   const name = stringAt(claim, 'spec', 'storageClassName') ?? '';
   const storageClass = scope.closest(scope.anywhere('StorageClass', name))[0]?.object.node;
   const isDirectory =

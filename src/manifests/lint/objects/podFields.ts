@@ -1,9 +1,9 @@
 import type { TextEdit } from '../../../base/text.ts';
-import { insertKey, blockText, columnOf, lineStart, styleOf } from '../../yaml/edits.ts';
-import { at, seqAt, type JsonValue, type MapNode, type YamlNode } from '../../yaml/nodes.ts';
+import { insertKey, blockText, columnOf, insertAt, lineStart, styleOf } from '../../yaml/edits.ts';
+import { at, seqAt, type JsonValue, type MapNode } from '../../yaml/nodes.ts';
 
 // Maps common environment variable names to the pod fields that usually supply their values.
-const fields: ReadonlyMap<string, string> = new Map([
+export const podFields: ReadonlyMap<string, string> = new Map([
   ['POD_NAME', 'metadata.name'],
   ['HOSTNAME', 'metadata.name'],
   ['POD_NAMESPACE', 'metadata.namespace'],
@@ -16,10 +16,6 @@ const fields: ReadonlyMap<string, string> = new Map([
   ['POD_SERVICE_ACCOUNT', 'spec.serviceAccountName'],
 ]);
 
-export function podFieldOf(name: string): string | undefined {
-  return fields.get(name);
-}
-
 /** Inserts a variable at the top of `env`, if possible, so that the others can refer to it. */
 export function withPodField(text: string, container: MapNode, name: string, fieldPath: string): TextEdit[] {
   const item: JsonValue = { name, valueFrom: { fieldRef: { fieldPath } } };
@@ -28,11 +24,7 @@ export function withPodField(text: string, container: MapNode, name: string, fie
   const start = lineStart(text, list.range.start);
   if (list.flow || text.slice(start, list.range.start).trim() !== '') return [];
   const column = columnOf(text, list.range.start);
-  const style = styleOf(text, rootOf(list));
+  const style = styleOf(text, list);
   const added = ' '.repeat(column) + blockText([item], column, style) + style.eol;
-  return [{ range: { start, end: start }, text: added }];
-}
-
-function rootOf(node: YamlNode): YamlNode {
-  return node.parent ? rootOf(node.parent.node) : node;
+  return [insertAt(start, added)];
 }

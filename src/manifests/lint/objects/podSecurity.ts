@@ -3,18 +3,17 @@ import {
   mapAt,
   mapsAt,
   scalarAt,
+  scalarsAt,
   seqAt,
   stringAt,
   type MapNode,
   type YamlNode,
-  at,
-  stepsOf,
   type JsonValue,
 } from '../../yaml/nodes.ts';
 import { given, isFalse, isTrue } from '../../schema/given.ts';
 import type { Version } from '../../schema/versions.ts';
 import type { TextEdit } from '../../../base/text.ts';
-import { putIn, insertItem, inSteps, type EditStep } from '../../yaml/edits.ts';
+import { editing, putIn, insertItem, inSteps } from '../../yaml/edits.ts';
 import type { RuleContext } from '../rule.ts';
 
 /** The Pod Security Standards that restrict pods. */
@@ -29,10 +28,9 @@ export interface Violation {
   readonly text: string;
 }
 
-function* containers(podSpec: MapNode): Generator<MapNode> {
-  for (const list of ['containers', 'initContainers', 'ephemeralContainers']) {
-    for (const { map } of mapsAt(podSpec, list)) yield map;
-  }
+function containers(podSpec: MapNode): readonly MapNode[] {
+  const lists = ['containers', 'initContainers', 'ephemeralContainers'];
+  return lists.flatMap((list) => mapsAt(podSpec, list).map(({ map }) => map));
 }
 
 const safeSysctls = new Set([
@@ -122,8 +120,7 @@ function* otherHosts(container: MapNode): Generator<Violation> {
 }
 
 function added(context: MapNode | undefined) {
-  const items = seqAt(context, 'capabilities', 'add')?.items ?? [];
-  return items.flatMap(({ value }) => (value.type === 'scalar' && value.value !== null ? [value] : []));
+  return scalarsAt(context, 'capabilities', 'add').filter(({ value }) => value !== null);
 }
 
 const restrictedVolumes =
@@ -160,8 +157,7 @@ function* notDropped(podSpec: MapNode): Generator<Violation> {
       if (escalation && escalation.value !== null) yield { node: escalation, text };
       else yield { node: container, missing: ['securityContext', 'allowPrivilegeEscalation'], text };
     }
-    const dropped = seqAt(context, 'capabilities', 'drop')?.items ?? [];
-    if (!dropped.some(({ value }) => value.type === 'scalar' && value.value === 'ALL')) {
+    if (!scalarsAt(context, 'capabilities', 'drop').some(({ value }) => value === 'ALL')) {
       const path = ['securityContext', 'capabilities', 'drop'];
       yield { node: container, missing: path, text: 'capabilities.drop: ["ALL"]' };
     }
@@ -174,7 +170,10 @@ function* notDropped(podSpec: MapNode): Generator<Violation> {
 
 function* mayBeRoot(podSpec: MapNode): Generator<Violation> {
   const pod = mapAt(podSpec, 'securityContext');
-  for (const context of [pod, ...[...containers(podSpec)].map((container) => mapAt(container, 'securityContext'))]) {
+  for (const context of [
+    pod,
+    ...containers(podSpec).map((container) => mapAt(container, 'securityContext')),
+  ]) {
     const user = scalarAt(context, 'runAsUser');
     if (user?.value === 0) yield { node: user, text: 'runAsUser: 0' };
     const nonRoot = scalarAt(context, 'runAsNonRoot');
@@ -195,33 +194,15 @@ const values: Readonly<Record<string, JsonValue>> = {
 };
 
 /** Returns edits that set the missing fields in `found` to secure values. */
-export function hardened(
-  { file, object }: Pick<RuleContext, 'file' | 'object'>,
-  found: readonly Violation[],
-): readonly TextEdit[] {
-  const depth = stepsOf(object.node).length;
-  const steps = found.flatMap(({ node, missing }): EditStep[] => {
-    const last = missing?.at(-1);
-    const value = last === undefined ? undefined : values[last];
-    if (!missing || value === undefined) return [];
-    // Each step changes the text and its nodes, so find the map again by its path.
-    const path = stepsOf(node).slice(depth);
-    return [
-      (text, root) => {
-        const holder = at(root, ...path);
-        return holder?.type === 'map' ? write(text, holder, missing, value) : [];
-      },
-    ];
+export function hardened({ text, object }: RuleContext, found: readonly Violation[]): readonly TextEdit[] {
+  const steps = found.flatMap(({ node, missing = [] }) => {
+    const value = values[missing.at(-1) ?? ''];
+    return value === undefined ? [] : editing(mapAt(node), (now, map) => write(now, map, missing, value));
   });
-  return inSteps(file.manifest.text, object, steps);
+  return inSteps(text, object, steps);
 }
 
-function write(
-  text: string,
-  holder: MapNode,
-  path: readonly string[],
-  value: JsonValue,
-): readonly TextEdit[] {
+function write(text: string, holder: MapNode, path: readonly string[], value: JsonValue): TextEdit[] {
   const list = seqAt(holder, ...path);
   if (list && list.items.length > 0 && Array.isArray(value))
     return insertItem(text, list, value[0] as JsonValue);

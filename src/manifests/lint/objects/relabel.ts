@@ -1,10 +1,9 @@
 import type { TextEdit } from '../../../base/text.ts';
-import { insertKey, putIn, removeKey, inSteps, type EditStep } from '../../yaml/edits.ts';
-import { at, mapAt, toJs, type MapNode } from '../../yaml/nodes.ts';
+import { editing, putIn, inSteps, removing } from '../../yaml/edits.ts';
+import { mapAt, toJs, type MapNode } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import { labelValueFault } from '../../schema/formats/labels.ts';
 import { labelsIn } from '../../workspace/workloads.ts';
-import { sameAs } from './variables.ts';
 
 /** Corrects or removes the entries of `map[key]` that differ from `labels`. Copies `own` if none remain. */
 export function matching(
@@ -21,18 +20,14 @@ export function matching(
   const kept = keys.filter((label) => labels.has(label));
   const target = new Map(kept.map((label) => [label, labels.get(label) ?? '']));
   if (kept.length === 0) for (const [label, value] of labelsIn(own)) target.set(label, value);
-  const steps: EditStep[] = [...target].map(([label, value]) => (now, root) => {
-    const holder = sameAs(root, map);
-    if (!holder || labelsIn(mapAt(holder, key)).get(label) === value) return [];
-    return putIn(now, holder, [key, label], value);
-  });
-  for (const label of keys.filter((name) => !labels.has(name))) {
-    steps.push((now, root) => {
-      const held = mapAt(sameAs(root, map), key);
-      return held ? removeKey(now, held, label) : [];
-    });
-  }
-  return inSteps(text, object, steps);
+  const corrections = [...target].map(([label, value]) =>
+    editing(map, (now, holder) =>
+      labelsIn(mapAt(holder, key)).get(label) === value ? [] : putIn(now, holder, [key, label], value),
+    ),
+  );
+  const unknown = keys.filter((label) => !labels.has(label));
+  const removals = unknown.map((label) => editing(map, removing([key], label)));
+  return inSteps(text, object, [...corrections, ...removals]);
 }
 
 /**
@@ -47,7 +42,5 @@ export function selectByTemplate(text: string, spec: MapNode): TextEdit[] {
   const lasting = labels.filter(([key]) => !/version|revision|chart|hash/.test(key));
   if (lasting.length === 0) return [];
   const matchLabels = Object.fromEntries(lasting);
-  return at(spec, 'selector')
-    ? putIn(text, spec, ['selector'], { matchLabels })
-    : insertKey(text, spec, 'selector', { matchLabels }, { after: 'serviceName' });
+  return putIn(text, spec, ['selector'], { matchLabels }, { after: 'serviceName' });
 }

@@ -57,17 +57,11 @@ export function governedBy({ object, scope, file }: RuleContext): readonly Locat
     const together = sets.filter((set) => scope.isTogether(set));
     return (together.length > 0 ? together : sets).filter(({ set, file: other }) => {
       const place = [set.namespace, other.uri].join(' ');
-      const is =
-        meant.get(place) ??
-        isMeant(object, scope.closest(scope.named('Service', set.namespace, name, other.uri), other.uri));
-      meant.set(place, is);
-      return is;
+      return memo(meant, place, () =>
+        scope.resolve('Service', set.namespace, name, other.uri).some((service) => service.object === object),
+      );
     });
   });
-}
-
-function isMeant(object: KubeObject, services: readonly Located[]): boolean {
-  return services.some((service) => service.object === object);
 }
 
 export const selectorOf = ({ node }: KubeObject) => labelsIn(mapAt(node, 'spec', 'selector'));
@@ -98,9 +92,9 @@ export function ownService({ scope, object }: RuleContext): Located | undefined 
 const hosts = new WeakMap<KubeObject, readonly Mention[]>();
 
 /** Returns the names of Services in an object's variables, arguments and configuration files. */
-export function hostsIn({ object, file }: Located): readonly Mention[] {
+export function hostsIn(object: KubeObject, text: string): readonly Mention[] {
   return memo(hosts, object, () => {
-    const collector = new Collector(object, file.manifest.text);
+    const collector = new Collector(object, text);
     collectHosts(collector);
     return collector.mentions.filter(({ kind }) => kind === 'Service');
   });
@@ -109,7 +103,8 @@ export function hostsIn({ object, file }: Located): readonly Mention[] {
 const usedHosts = new WeakMap<Scope, ReadonlyMap<string, readonly Mention[]>>();
 
 export function usesOfHost(scope: Scope, service: string): readonly Mention[] {
-  const all = memo(usedHosts, scope, () => Map.groupBy(scope.together.flatMap(hostsIn), ({ name }) => name));
+  const find = () => scope.together.flatMap(({ object, file }) => hostsIn(object, file.manifest.text));
+  const all = memo(usedHosts, scope, () => Map.groupBy(find(), ({ name }) => name));
   return all.get(service) ?? [];
 }
 

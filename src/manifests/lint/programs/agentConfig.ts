@@ -17,7 +17,7 @@ export function configOf(scope: Scope, set: SetView, container: ContainerView): 
     .filter(({ name }) => container.mounts.some((mount) => mount.name?.value === name))
     .flatMap(({ node }) => stringAt(node, 'configMap', 'name') ?? [])
     .flatMap((name) => {
-      const [only, other] = scope.closest(scope.named('ConfigMap', set.namespace, name));
+      const [only, other] = scope.resolve('ConfigMap', set.namespace, name);
       const data = other ? undefined : mapAt(only?.object.node, 'data');
       return (data?.entries ?? []).map(({ key }) => ({ key, lines: linesOf(stringAt(data, key) ?? '') }));
     });
@@ -71,7 +71,8 @@ export function hasLongFingerprint(config: AgentConfig): boolean {
 
 /** Returns the hosts to which the agent connects with TLS on Elasticsearch's port. */
 export function tlsHosts(config: AgentConfig, { env }: ContainerView): readonly string[] {
-  const value = (name: string): string | undefined => env.findLast((entry) => entry.name === name)?.value?.text;
+  const value = (name: string): string | undefined =>
+    env.findLast((entry) => entry.name === name)?.value?.text;
   const urls = [...config, ...env.map((entry) => entry.value?.text ?? '')].flatMap((text) =>
     [...text.matchAll(/https:\/\/([\w.-]+):9200\b/g)].map(([, host]) => host),
   );

@@ -1,9 +1,10 @@
-import { trimEnd, type TextEdit } from '../../../base/text.ts';
-import { stringAt, mapAt, seqAt, type JsonValue, type MapNode } from '../../yaml/nodes.ts';
+import { trimEnd } from '../../../base/text.ts';
+import { stringAt } from '../../yaml/nodes.ts';
 import type { ContainerView, MountView, SetView } from '../../yaml/objects.ts';
 import { given } from '../../schema/given.ts';
 import { imageOf } from '../../../systems/images.ts';
-import { insertItem, putIn } from '../../yaml/edits.ts';
+import type { Position } from '../../yaml/edits.ts';
+import { freeName } from '../fixes.ts';
 
 /** Facts about a node agent's image, from its project's manifests and start scripts (2026-11-23). */
 export interface Agent {
@@ -82,9 +83,7 @@ export function agentOf({ image, init }: ContainerView): Agent | undefined {
   return image === undefined || init ? undefined : agents.get(imageOf(image).repository);
 }
 
-export function agentsOf(
-  set: SetView,
-): readonly { readonly container: ContainerView; readonly agent: Agent }[] {
+export function agentsOf(set: SetView): readonly { container: ContainerView; agent: Agent }[] {
   return set.containers.flatMap((container) => {
     const agent = agentOf(container);
     return agent ? [{ container, agent }] : [];
@@ -127,30 +126,11 @@ export function isWithin(path: string, folder: string): boolean {
 }
 
 /** Returns the position at which to insert a pod spec field so that it comes before `containers`. */
-export function beforeContainers(set: SetView): { readonly after?: string } {
+export function beforeContainers(set: SetView): Position {
   const keys = set.podSpec?.entries.map((entry) => entry.key) ?? [];
-  const before = keys[keys.indexOf('containers') - 1];
-  return before === undefined ? {} : { after: before };
-}
-
-/** Appends an item to the list at `[...path, key]` in `map`. Creates the list if necessary. */
-export function appendTo(
-  text: string,
-  map: MapNode,
-  path: readonly string[],
-  key: string,
-  item: JsonValue,
-): TextEdit[] {
-  const holder = mapAt(map, ...path);
-  if (!holder) return [];
-  const list = seqAt(holder, key);
-  return list ? insertItem(text, list, item) : putIn(text, holder, [key], [item]);
+  return { after: keys[keys.indexOf('containers') - 1] };
 }
 
 export function freeVolumeName(name: string, { volumes, claimTemplates }: SetView): string {
-  const taken = new Set([...volumes, ...claimTemplates].map((volume) => volume.name));
-  for (let i = 1; ; i++) {
-    const free = i === 1 ? name : `${name}-${i}`;
-    if (!taken.has(free)) return free;
-  }
+  return freeName(name, new Set([...volumes, ...claimTemplates].flatMap((volume) => volume.name ?? [])));
 }

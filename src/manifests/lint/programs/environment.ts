@@ -11,7 +11,7 @@ export interface Variable {
   readonly value: () => string | undefined;
 }
 
-/** Returns the data of a ConfigMap or Secret. Empty if the manifests leave a doubt about its keys. */
+/** Returns the data of a ConfigMap or Secret. Empty if the manifests don't determine its keys. */
 export function dataOf(
   { scope, object }: RuleContext,
   kind: string,

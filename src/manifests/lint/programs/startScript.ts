@@ -1,7 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import { trimEnd, wholeWord } from '../../../base/text.ts';
-import { insertItem, insertKey, putIn } from '../../yaml/edits.ts';
-import { at, scalarAt, scalarsIn, seqAt, stringAt, toJs, type JsonValue } from '../../yaml/nodes.ts';
+import { appendTo } from '../../yaml/edits.ts';
+import {
+  at,
+  scalarAt,
+  scalarsIn,
+  seqAt,
+  stringAt,
+  toJs,
+  type JsonValue,
+  type MapNode,
+} from '../../yaml/nodes.ts';
 import type { ContainerView, EnvView, SetView } from '../../yaml/objects.ts';
 import { argumentsOf } from '../../../systems/flags.ts';
 import { imageFacts, type ImageFacts } from '../../../systems/images.ts';
@@ -39,6 +48,16 @@ export function startWords({ node }: ContainerView) {
   return ['command', 'args'].flatMap((key) => scalarsIn(at(node, key)));
 }
 
+/** Returns the command of a container's readiness probe as one line. */
+export function readinessScript({ node }: ContainerView): string {
+  const words = scalarsIn(at(node, 'readinessProbe', 'exec'));
+  return words.map(({ text }) => text).join(' ');
+}
+
+export function runAsUser({ podSpec }: SetView, { node }: ContainerView) {
+  return scalarAt(node, 'securityContext', 'runAsUser') ?? scalarAt(podSpec, 'securityContext', 'runAsUser');
+}
+
 /** Returns whether Confluent's start script runs, and no earlier command can change the variable. */
 export function runsConfluentScript(container: ContainerView, name: string): boolean {
   const line = commandLine(container);
@@ -58,19 +77,16 @@ export function commandLine(container: ContainerView): string {
  * initialization if the first argument names another program.
  */
 export function startScriptRuns({ node }: ContainerView, server: RegExp): boolean {
-  const command = seqAt(node, 'command')?.items ?? [];
-  if (command.length > 0) return false;
-  const first = seqAt(node, 'args')?.items[0]?.value;
-  return (
-    first === undefined ||
-    (first.type === 'scalar' && (first.text.startsWith('-') || server.test(first.text)))
-  );
+  if (at(seqAt(node, 'command'), 0)) return false;
+  const first = at(seqAt(node, 'args'), 0);
+  return !first || (first.type === 'scalar' && (first.text.startsWith('-') || server.test(first.text)));
 }
 
 /** Finds a variable or its `_FILE` variant. Like the start scripts, ignores empty variables. */
 export function variable({ env }: ContainerView, ...names: readonly string[]): EnvView | undefined {
   return env.find(
-    ({ name, value }) => names.some((wanted) => name === wanted || name === `${wanted}_FILE`) && value?.value !== '',
+    ({ name, value }) =>
+      names.some((wanted) => name === wanted || name === `${wanted}_FILE`) && value?.value !== '',
   );
 }
 
@@ -136,11 +152,6 @@ export function knowsVariables({ node }: ContainerView): boolean {
   return from === undefined || (from.type === 'seq' && from.items.length === 0);
 }
 
-export interface VariableSource {
-  readonly title: string;
-  readonly from: { readonly [key: string]: JsonValue };
-}
-
 /** Adds a variable from a suitable key. Secrets that the container already uses take precedence. */
 export function secretFixes(
   context: RuleContext,
@@ -152,7 +163,7 @@ export function secretFixes(
   const taken = new Set(used.map(({ name, key }) => `${name}/${key}`));
   const names = new Set(used.map(({ name }) => name));
   for (const { object } of context.scope.all('Secret')) {
-    if (object.name !== undefined && object.document.objects.length > 0) names.add(object.name);
+    if (object.name !== undefined) names.add(object.name);
   }
   for (const name of names) {
     const keys = [...dataOf(context, 'Secret', name).keys()].filter(
@@ -161,40 +172,25 @@ export function secretFixes(
     const key = keys.find((key) => /root/i.test(key) === variableName.includes('ROOT')) ?? keys[0];
     if (key === undefined) continue;
     const title = l10n.t('Add {0} from key "{1}" of Secret "{2}"', variableName, key, name);
-    const from = { valueFrom: { secretKeyRef: { name, key } } };
-    return [addVariable(context.file.manifest.text, container, variableName, { title, from })];
+    const item = { name: variableName, valueFrom: { secretKeyRef: { name, key } } };
+    return [addVariable(context.text, container, item, title)];
   }
   return [];
 }
 
-export function addVariable(
-  text: string,
-  { node }: ContainerView,
-  name: string,
-  source: VariableSource,
-): Fix {
-  const item = { name, ...source.from };
-  const list = seqAt(node, 'env');
-  const edits = list
-    ? insertItem(text, list, item)
-    : at(node, 'env')
-      ? putIn(text, node, ['env'], [item])
-      : insertKey(text, node, 'env', [item], { after: at(node, 'args') ? 'args' : 'image' });
-  return { title: source.title, edits };
+export function addVariable(text: string, { node }: ContainerView, item: JsonValue, title: string): Fix {
+  return { title, edits: appendTo(text, node, 'env', item, { after: at(node, 'args') ? 'args' : 'image' }) };
 }
 
 export interface ClaimMount {
-  readonly node: ContainerView['mounts'][number]['node'];
+  readonly node: MapNode;
   readonly name: string;
   /** The path without a trailing slash. */
   readonly path: string;
   readonly subPath: boolean;
 }
 
-export function claimMounts({
-  set,
-  container,
-}: Pick<SystemContainer, 'set' | 'container'>): readonly ClaimMount[] {
+export function claimMounts(set: SetView, container: ContainerView): readonly ClaimMount[] {
   const claims = new Set<string | undefined>(set.claimTemplates.map(({ name }) => name));
   for (const { node, name } of set.volumes) {
     if (at(node, 'persistentVolumeClaim') || at(node, 'ephemeral')) claims.add(name);
@@ -216,9 +212,7 @@ function folderPath(path: string): string {
 
 /** Returns the value of a variable, unless it comes from a reference. */
 export function literal({ env }: ContainerView, name: string): string | undefined {
-  const node = env.findLast((entry) => entry.name === name)?.value;
-  const value = node ? toJs(node) : undefined;
-  return typeof value === 'string' ? value : undefined;
+  return stringAt(env.findLast((entry) => entry.name === name)?.value);
 }
 
 /** Reports a missing variable. With `envFrom`, it is a warning: the live source may have more keys. */

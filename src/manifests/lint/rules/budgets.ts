@@ -1,14 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { insertDocumentAfter, putIn, removing, setScalar, inSteps } from '../../yaml/edits.ts';
-import { type JsonValue, mapAt, type MapNode, scalarAt, toJs, tokenOf } from '../../yaml/nodes.ts';
+import { insertDocumentAfter, putIn, removing, inSteps } from '../../yaml/edits.ts';
+import { type JsonValue, mapAt, scalarAt, toJs, type ScalarNode } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
 import { type Portion, portionOf } from '../../schema/formats/percent.ts';
-import { budgetedSet, budgetsOf, scaled, votes } from '../objects/budgets.ts';
+import { budgetedSet, hasBudget, scaled, votes } from '../objects/budgets.ts';
 import { imageFacts } from '../../../systems/images.ts';
 import { isVoter } from '../../../systems/members.ts';
 import { staysAlone, autoscalerOf, membersOf, replicasOf } from '../objects/sets.ts';
-import { problemAt, relatedObject, type Fix, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, relatedAt, relatedObject, type Fix, type Rule, type RuleContext } from '../rule.ts';
 import { serverIn, known } from '../programs/startScript.ts';
+import { changeTo } from '../fixes.ts';
 
 export const budgetBlocksEvictions: Rule = {
   code: 'budget-blocks-evictions',
@@ -21,37 +22,34 @@ export const budgetBlocksEvictions: Rule = {
     const maxUnavailable = scalarAt(spec, 'maxUnavailable');
     const fixes = (): readonly Fix[] => fixesOf(context);
     const most = portionOf(maxUnavailable);
-    if (maxUnavailable && most && amount(most) === 0) {
-      yield problemAt(maxUnavailable, l10n.t("Prevents all evictions: nodes can't be drained."), { fixes });
-      return;
-    }
     const least = portionOf(minAvailable);
-    if (!minAvailable || !least) return;
-    if ('percent' in least && least.percent >= 100) {
-      yield problemAt(minAvailable, l10n.t("Prevents all evictions: nodes can't be drained."), { fixes });
-      return;
+
+    function* requiresAllReplicas(context: RuleContext, node: ScalarNode, least: Portion) {
+      const found = budgetedSet(context);
+      if (!found) return;
+      const replicas = replicasOf(found.set) ?? 0;
+      if (replicas < 1 || scaled(least, replicas) < replicas) return;
+      const { name = '', spec, object } = found.set;
+      const place = scalarAt(spec, 'replicas') ?? scalarAt(object.node, 'metadata', 'name');
+      const message = l10n.t(
+        'Prevents all evictions from StatefulSet "{0}" (replicas: {1}).',
+        name,
+        replicas,
+      );
+      yield problemAt(node, message, {
+        fixes: () => fixesOf(context),
+        // Protecting a single pod can be intentional.
+        severity: replicas === 1 ? 'info' : 'warning',
+        related: place ? [relatedAt(found.file, place, l10n.t('The number of replicas'))] : [],
+      });
     }
-    const set = budgetedSet(context);
-    const replicas = set && replicasOf(set);
-    if (
-      !set ||
-      replicas === undefined ||
-      replicas < 1 ||
-      amount(least) === 0 ||
-      scaled(least, replicas) < replicas
-    )
-      return;
-    const message = l10n.t(
-      'Prevents all evictions from StatefulSet "{0}" (replicas: {1}).',
-      set.name ?? '',
-      replicas,
-    );
-    yield problemAt(minAvailable, message, {
-      fixes: () => fixesOf(context),
-      // Protecting a single pod can be intentional.
-      ...(replicas === 1 ? { severity: 'info' as const } : {}),
-      related: related(context, set.object.node),
-    });
+
+    const allowsNone = most && amount(most) === 0;
+    const requiresAll = least && 'percent' in least && least.percent >= 100;
+    const blocking = allowsNone ? maxUnavailable : requiresAll && minAvailable;
+    if (blocking)
+      yield problemAt(blocking, l10n.t("Prevents all evictions: nodes can't be drained."), { fixes });
+    else if (minAvailable && least) yield* requiresAllReplicas(context, minAvailable, least);
   },
 };
 
@@ -59,16 +57,8 @@ function amount(portion: Portion): number {
   return 'count' in portion ? portion.count : portion.percent;
 }
 
-function related({ scope }: RuleContext, node: MapNode) {
-  const name = scalarAt(node, 'metadata', 'name');
-  const sets = scope.anywhere('StatefulSet', name?.text ?? '');
-  const file = sets.find(({ object }) => object.node === node)?.file;
-  const place = scalarAt(node, 'spec', 'replicas') ?? name ?? node;
-  return file ? [{ uri: file.uri, range: tokenOf(place), message: l10n.t('The number of replicas') }] : [];
-}
-
-function fixesOf({ object, file }: RuleContext): readonly Fix[] {
-  const edits = inSteps(file.manifest.text, object, [
+function fixesOf({ object, text }: RuleContext): readonly Fix[] {
+  const edits = inSteps(text, object, [
     (text, root) => putIn(text, root, ['spec', 'maxUnavailable'], 1, { after: 'minAvailable' }),
     removing(['spec'], 'minAvailable'),
   ]);
@@ -85,27 +75,20 @@ export const budgetBreaksQuorum: Rule = {
     const maxUnavailable = scalarAt(object.node, 'spec', 'maxUnavailable');
     const node = maxUnavailable ?? scalarAt(object.node, 'spec', 'minAvailable');
     const portion = portionOf(node);
-    const set = node && portion ? budgetedSet(context) : undefined;
+    const set = node && portion ? budgetedSet(context)?.set : undefined;
     const replicas = set && replicasOf(set);
     if (!node || !portion || !set || replicas === undefined || replicas < 3 || !votes(set)) return;
     const tolerated = Math.floor((replicas - 1) / 2);
     const allowed =
       node === maxUnavailable ? scaled(portion, replicas) : replicas - scaled(portion, replicas);
     if (allowed <= tolerated) return;
-    yield problemAt(
-      node,
-      l10n.t(
-        'Evictions can break the quorum: {0} of {1} members can be evicted at once.',
-        Math.min(allowed, replicas),
-        replicas,
-      ),
-      {
-        fixes: () => {
-          const value = node === maxUnavailable ? tolerated : replicas - tolerated;
-          return [{ title: l10n.t('Change to {0}', value), edits: setScalar(node, value) }];
-        },
-      },
+    const value = node === maxUnavailable ? tolerated : replicas - tolerated;
+    const message = l10n.t(
+      'Evictions can break the quorum: {0} of {1} members can be evicted at once.',
+      Math.min(allowed, replicas),
+      replicas,
     );
+    yield problemAt(node, message, { fixes: () => [changeTo(node, value, l10n.t('Change to {0}', value))] });
   },
 };
 
@@ -115,29 +98,21 @@ export const budgetMissing: Rule = {
   basis: 'policy',
   kinds: ['StatefulSet'],
   *check(context) {
-    const { set, file, object } = context;
+    const { set, text, object } = context;
     const node = scalarAt(set?.spec, 'replicas');
     if (!set || !node || (replicasOf(set) ?? 0) < 2 || !set.selector) return;
     // A PodDisruptionBudget doesn't help independent databases, because they can't replace each other.
-    if (staysAlone(set)) return;
-    for (const _ of budgetsOf(context, set)) return;
-    yield problemAt(
-      node,
-      votes(set)
-        ? l10n.t('Missing PodDisruptionBudget. Draining nodes can evict the majority of the pods.')
-        : l10n.t('Missing PodDisruptionBudget. Draining nodes can evict several pods at once.'),
-      {
-        fixes: () =>
-          object.document.objects.length === 1
-            ? [
-                {
-                  title: l10n.t('Add a PodDisruptionBudget'),
-                  edits: insertDocumentAfter(file.manifest.text, object.document, budgetFor(set)),
-                },
-              ]
-            : [],
+    if (staysAlone(set) || hasBudget(context, set)) return;
+    const message = votes(set)
+      ? l10n.t('Missing PodDisruptionBudget. Draining nodes can evict the majority of the pods.')
+      : l10n.t('Missing PodDisruptionBudget. Draining nodes can evict several pods at once.');
+    yield problemAt(node, message, {
+      fixes: () => {
+        if (object.document.objects.length !== 1) return [];
+        const edits = insertDocumentAfter(text, object.document, budgetFor(set));
+        return [{ title: l10n.t('Add a PodDisruptionBudget'), edits }];
       },
-    );
+    });
   },
 };
 
@@ -174,9 +149,8 @@ export const quorumEven: Rule = {
       const fixes = () =>
         members?.type === 'listed'
           ? []
-          : [{ title: l10n.t('Change to {0} replicas', replicas + 1), edits: setScalar(node, replicas + 1) }];
-      yield problemAt(
-        node,
+          : [changeTo(node, replicas + 1, l10n.t('Change to {0} replicas', replicas + 1))];
+      const message =
         replicas === 2
           ? l10n.t('With 2 members, the quorum is lost if either one fails. Use 3.')
           : l10n.t(
@@ -184,9 +158,8 @@ export const quorumEven: Rule = {
               replicas,
               member.facts.title,
               replicas - 1,
-            ),
-        { fixes },
-      );
+            );
+      yield problemAt(node, message, { fixes });
       return;
     }
   },
@@ -202,15 +175,10 @@ export const replicasBesideAutoscaler: Rule = {
     const node = scalarAt(context.set?.spec, 'replicas');
     const found = node && node.value !== 0 ? autoscalerOf(context) : undefined;
     if (!node || !found) return;
-    yield problemAt(
-      node,
-      l10n.t(
-        'Conflicts with HorizontalPodAutoscaler "{0}": each apply resets the number of pods.',
-        found.object.name ?? '',
-      ),
-      {
-        related: [relatedObject(found, l10n.t('The autoscaler'))],
-      },
+    const message = l10n.t(
+      'Conflicts with HorizontalPodAutoscaler "{0}": each apply resets the number of pods.',
+      found.object.name ?? '',
     );
+    yield problemAt(node, message, { related: [relatedObject(found, l10n.t('The autoscaler'))] });
   },
 };

@@ -1,17 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import { nano } from '../../../domain/quantity.ts';
-import { removeDocument, removeItem, setScalar } from '../../yaml/edits.ts';
+import { removeDocument, removeItem } from '../../yaml/edits.ts';
 import { type MapNode, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
 import { setOf } from '../../yaml/objects.ts';
-import type { KubeObject } from '../../yaml/parse.ts';
 import { quantityOf } from '../../schema/formats/quantity.ts';
 import { isClaimOfSet, type LocatedSet, mayShareNamespace } from '../../workspace/scope.ts';
-import type { ManifestFile } from '../../workspace/file.ts';
-import { accessModesOf, databasesOf, writableMounts } from '../objects/claims.ts';
-import { changeTo, withoutItem } from '../fixes.ts';
-import { problemAt, relatedAt, relatedObject, type Fix, type Rule, type RuleContext } from '../rule.ts';
+import { accessModesOf, writableMounts } from '../objects/claims.ts';
+import { changeMaybe, changeTo, withoutItem } from '../fixes.ts';
+import { problemAt, relatedAt, relatedObject, type Rule, type RuleContext } from '../rule.ts';
 import { neighbors } from '../objects/neighbors.ts';
 import { replicasOf } from '../objects/sets.ts';
+import { isTrue } from '../../schema/given.ts';
+import { known } from '../programs/startScript.ts';
+import type { TextEdit } from '../../../base/text.ts';
 
 export const claimSharedByReplicas: Rule = {
   code: 'claim-shared-by-replicas',
@@ -21,23 +22,16 @@ export const claimSharedByReplicas: Rule = {
   *check(context) {
     const { set } = context;
     if (!set || (replicasOf(set) ?? 1) < 2) return;
-    const databases = new Set([...databasesOf(set)].map(({ container }) => container));
+    const databases = new Set([...known(context)].map(({ container }) => container));
     for (const { name, node } of set.volumes) {
       const claim = scalarAt(node, 'persistentVolumeClaim', 'claimName');
-      if (
-        !claim ||
-        typeof claim.value !== 'string' ||
-        scalarAt(node, 'persistentVolumeClaim', 'readOnly')?.value === true
-      )
-        continue;
+      if (typeof claim?.value !== 'string' || isTrue(node, 'persistentVolumeClaim', 'readOnly')) continue;
       if (set.claimTemplates.some((template) => template.name === name)) continue;
       const writers = set.containers.filter((container) =>
         [...writableMounts(container)].some((mount) => mount.name === name),
       );
       if (writers.length === 0) continue;
-      const found = context.scope.closest(
-        context.scope.named('PersistentVolumeClaim', set.namespace, claim.value),
-      );
+      const found = context.scope.resolve('PersistentVolumeClaim', set.namespace, claim.value);
       const modes = found.flatMap(({ object }) => accessModesOf(object.node));
       const database = writers.some((container) => databases.has(container));
       if (!database && modes.includes('ReadWriteMany')) continue;
@@ -54,7 +48,7 @@ export const claimTemplateDuplicate: Rule = {
   severity: 'warning',
   basis: 'runtime',
   kinds: ['StatefulSet'],
-  *check({ set, file }) {
+  *check({ set, file, text }) {
     const last = new Map<string, MapNode>();
     for (const { name, node } of set?.claimTemplates ?? []) {
       if (name === undefined || name === '') continue;
@@ -66,7 +60,7 @@ export const claimTemplateDuplicate: Rule = {
         related: [
           relatedAt(file, scalarAt(node, 'metadata', 'name') ?? node, l10n.t('This claim template is used.')),
         ],
-        fixes: () => withoutItem(file.manifest.text, before),
+        fixes: () => withoutItem(text, before),
       });
     }
   },
@@ -78,7 +72,7 @@ export const claimUnused: Rule = {
   basis: 'runtime',
   kinds: ['PersistentVolumeClaim'],
   *check(context) {
-    const { object, scope, file } = context;
+    const { object, scope } = context;
     const name = scalarAt(object.node, 'metadata', 'name');
     if (!name || object.name === undefined || scope.mountsClaim(object.name)) return;
     if (isClaimOfSet(scope, object)) return;
@@ -95,7 +89,10 @@ export const claimUnused: Rule = {
     yield problemAt(name, message, {
       tags: ['unnecessary'],
       related: [relatedObject({ ...meant, object: meant.set.object }, naming)],
-      fixes: () => [...fixes(file, object, example)],
+      fixes: () => [
+        { title: l10n.t('Remove the claim'), edits: removeObject(context) },
+        changeTo(name, example, l10n.t('Rename to "{0}" so that the first pod uses it', example)),
+      ],
     });
   },
 };
@@ -118,19 +115,11 @@ function setFor(context: RuleContext): LocatedSet | undefined {
   return sets.every(({ set }) => set.name === sets[0]?.set.name) ? sets[0] : undefined;
 }
 
-function* fixes({ manifest }: ManifestFile, object: KubeObject, example: string): Generator<Fix> {
+function removeObject({ text, object, document }: RuleContext): readonly TextEdit[] {
   const list = object.node.parent;
-  const remove =
-    list?.node.type === 'seq' && typeof list.step === 'number'
-      ? removeItem(manifest.text, list.node, list.step)
-      : removeDocument(object.document);
-  yield { title: l10n.t('Remove the claim'), edits: remove };
-  const name = scalarAt(object.node, 'metadata', 'name');
-  if (name)
-    yield {
-      title: l10n.t('Rename to "{0}" so that the first pod uses it', example),
-      edits: setScalar(name, example),
-    };
+  return list?.node.type === 'seq'
+    ? removeItem(text, list.node, Number(list.step))
+    : removeDocument(document);
 }
 
 const mebibyte = 1_048_576n * nano;
@@ -166,7 +155,7 @@ function* bytes(node: ScalarNode | undefined) {
   const meant =
     number === '' ? undefined : unit === 'm' || Number(number) >= 64 ? `${number}Mi` : `${number}Gi`;
   yield problemAt(node, messageOf(node.text, amount, unit), {
-    fixes: () => (meant === undefined ? [] : [changeTo(node, meant)]),
+    fixes: () => changeMaybe(node, meant),
   });
 }
 

@@ -9,17 +9,11 @@ import {
   unique,
 } from '../schemaChecks/constraints.ts';
 import { format } from '../schemaChecks/formats.ts';
-import type { Rule } from '../rule.ts';
+import { apiRule, type Rule } from '../rule.ts';
 
 // One rule for each form of constraint in schema/constraints.
 
-const rule = (code: string, check: Rule['check']): Rule => ({
-  code,
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  check,
-});
+const rule = (code: string, check: Rule['check']): Rule => apiRule(code, 'any', check);
 
 export const oneOfFields = rule('one-of-fields', checkOf('oneOf', oneOf));
 export const requiredWithField = rule('required-with-field', checkOf('requires', requires));

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { putIn } from '../../yaml/edits.ts';
 import { scalarsIn, type MapNode, mapsAt, scalarAt, type ScalarNode, stringAt } from '../../yaml/nodes.ts';
 import { given } from '../../schema/given.ts';
-import { problemAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
+import { problemAt, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
+import { setField } from '../fixes.ts';
 
 export const hostNetworkDns: Rule = {
   code: 'host-network-dns',
@@ -27,21 +27,18 @@ export const hostNetworkDns: Rule = {
 
 /** `service` is the scalar that mentions a Service. */
 function dnsProblem(
-  { file }: RuleContext,
+  { file, text }: RuleContext,
   podSpec: MapNode,
   host: ScalarNode,
   service: ScalarNode | undefined,
 ): LintProblem {
   const policy = 'ClusterFirstWithHostNet';
   const message = l10n.t("Service names don't resolve with hostNetwork. Set dnsPolicy to {0}.", policy);
-  const fix = (): Fix => ({
-    title: l10n.t('Set {0} to {1}', 'dnsPolicy', policy),
-    edits: putIn(file.manifest.text, podSpec, ['dnsPolicy'], policy, { after: 'hostNetwork' }),
-  });
-  if (!service) return problemAt(host, message, { severity: 'hint', fixes: () => [fix()] });
+  const fixes = () => [setField(text, podSpec, 'dnsPolicy', policy, { after: 'hostNetwork' })];
+  if (!service) return problemAt(host, message, { severity: 'hint', fixes });
   return problemAt(host, message, {
     related: [{ uri: file.uri, range: service.range, message: l10n.t('The Service name is used here.') }],
-    fixes: () => [fix()],
+    fixes,
   });
 }
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit, TextRange } from '../../../base/text.ts';
-import { insertDocumentBefore, insertKey, putIn, removeKey, inSteps, setScalar } from '../../yaml/edits.ts';
+import { editing, insertDocumentBefore, insertKey, putIn, removeKey, inSteps } from '../../yaml/edits.ts';
 import {
   at,
   mapAt,
@@ -15,14 +15,21 @@ import {
 } from '../../yaml/nodes.ts';
 import { imageFacts } from '../../../systems/images.ts';
 import { subdomainFault } from '../../schema/formats/names.ts';
-import { lengthIn, textsIn } from '../../schema/given.ts';
+import { filledAt, given, lengthIn, textsIn } from '../../schema/given.ts';
 import { isCredential, passwordInUrl } from '../programs/credentials.ts';
 import { importsOf } from '../programs/environment.ts';
-import { changeMaybe, without, withoutItem, nearest } from '../fixes.ts';
-import { podFieldOf, withPodField } from '../objects/podFields.ts';
+import {
+  changeMaybe,
+  changeTo,
+  fixIfPossible,
+  without,
+  withoutItem,
+  nearest,
+  replaceWith,
+} from '../fixes.ts';
+import { podFields, withPodField } from '../objects/podFields.ts';
 import { podsOf, probesOf } from '../pods.ts';
-import { problemAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
-import { sameAs } from '../objects/variables.ts';
+import { problemAt, relatedAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
 
 export const envDuplicate: Rule = {
   code: 'env-duplicate',
@@ -33,22 +40,17 @@ export const envDuplicate: Rule = {
     for (const { node } of [...context.typed('Container'), ...context.typed('EphemeralContainer')]) {
       const last = new Map<string, { readonly name: ScalarNode; readonly map: MapNode }>();
       for (const { map } of mapsAt(node, 'env')) {
-        const name = scalarAt(map, 'name');
-        if (!name || typeof name.value !== 'string' || name.value === '') continue;
+        const name = filledAt(map, 'name');
+        if (!name) continue;
         const before = last.get(name.value);
         last.set(name.value, { name, map });
         if (!before || before.map === map || stringAt(map, 'value')?.includes(`$(${name.value})`)) continue;
-        yield problemAt(
-          before.name,
-          l10n.t('Duplicate variable "{0}". The last value is used.', name.value),
-          {
-            tags: ['unnecessary'],
-            related: [
-              { uri: context.file.uri, range: tokenOf(name), message: l10n.t('This value is used.') },
-            ],
-            fixes: () => withoutItem(context.file.manifest.text, before.map),
-          },
-        );
+        const message = l10n.t('Duplicate variable "{0}". The last value is used.', name.value);
+        yield problemAt(before.name, message, {
+          tags: ['unnecessary'],
+          related: [relatedAt(context.file, name, l10n.t('This value is used.'))],
+          fixes: () => withoutItem(context.text, before.map),
+        });
       }
     }
   },
@@ -95,9 +97,8 @@ function isImported(context: RuleContext, container: MapNode, variable: string):
 function namesIn({ value }: ScalarNode): readonly string[] {
   if (typeof value !== 'string' || !value.includes('$(')) return [];
   const found = value.matchAll(/(?<!\$)(\$+)\(([A-Z_][A-Z0-9_]*)\)/g);
-  return [
-    ...new Set([...found].flatMap(([, dollars = '', name = '']) => (dollars.length % 2 === 1 ? [name] : []))),
-  ];
+  const references = [...found].filter(([, dollars = '']) => dollars.length % 2 === 1);
+  return [...new Set(references.map(([, , name = '']) => name))];
 }
 
 /** Returns whether a name looks like a variable that Kubernetes injects for a Service. */
@@ -115,7 +116,7 @@ function* undefinedIn(
   node: ScalarNode,
   environment: Environment,
 ): Generator<LintProblem> {
-  const { text } = context.file.manifest;
+  const { text } = context;
   for (const name of namesIn(node)) {
     if (environment.defined.has(name)) continue;
     const item = variableOf(environment.container, name);
@@ -139,18 +140,13 @@ function* referenceFixes(
   name: string,
   { container, defined }: Environment,
 ): Generator<Fix> {
-  const field = podFieldOf(name);
-  const edits = field === undefined ? [] : withPodField(text, container, name, field);
-  if (edits.length > 0) {
-    yield { title: l10n.t("Set {0} from the pod's {1}", name, field ?? ''), edits };
+  const field = podFields.get(name);
+  if (field !== undefined) {
+    const title = l10n.t("Set {0} from the pod's {1}", name, field);
+    yield* fixIfPossible(title, withPodField(text, container, name, field));
   }
   const meant = nearest(name, defined);
-  if (meant === undefined) return;
-  const to = `$(${meant})`;
-  yield {
-    title: l10n.t('Change to "{0}"', to),
-    edits: [{ range, text: to }],
-  };
+  if (meant !== undefined) yield replaceWith(range, `$(${meant})`);
 }
 
 /** The kubelet expands only literals in probes (`ExpandContainerCommandOnlyStatic`), and none in hooks. */
@@ -213,7 +209,7 @@ function* unexpanded(container: MapNode, exec: MapNode, isHook: boolean): Genera
     const script = word.text.replace(/(?<!\$)\$\(([A-Z_][A-Z0-9_]*)\)/g, '"$$$1"');
     const title = l10n.t('Change to "{0}"', `$${name}`);
     yield problemAt(word, message, {
-      fixes: () => (canFix ? [{ title, edits: setScalar(word, script) }] : []),
+      fixes: () => (canFix ? [changeTo(word, script, title)] : []),
     });
   }
 }
@@ -277,21 +273,15 @@ export const passwordInEnv: Rule = {
 
 /** Moves the value to the workload's Secret in the same file. */
 function moveToSecret(context: RuleContext, item: MapNode, variable: string, value: string): Fix[] {
-  const { object, file } = context;
+  const { object, text } = context;
   const name = `${object.name ?? ''}-credentials`;
   const key = keyOf(variable);
   if (object.name === undefined || subdomainFault(name) !== undefined || key === '') return [];
   const add = addToSecret(context, name, key, value);
-  const refer = inSteps(file.manifest.text, object, [
-    (now, root) => {
-      const same = sameAs(root, item);
-      const from = { secretKeyRef: { name, key } };
-      return same ? insertKey(now, same, 'valueFrom', from, { after: 'name' }) : [];
-    },
-    (now, root) => {
-      const same = sameAs(root, item);
-      return same ? removeKey(now, same, 'value') : [];
-    },
+  const from = { secretKeyRef: { name, key } };
+  const refer = inSteps(text, object, [
+    editing(item, (now, map) => insertKey(now, map, 'valueFrom', from, { after: 'name' })),
+    editing(item, (now, map) => removeKey(now, map, 'value')),
   ]);
   if (!add || refer.length === 0) return [];
   const title = l10n.t('Move to Secret "{0}" (don\'t commit it)', name);
@@ -306,12 +296,11 @@ function keyOf(variable: string): string {
 
 /** Adds the value to the Secret. Returns undefined if the key already has a different value. */
 function addToSecret(
-  { object, file, scope, document }: RuleContext,
+  { object, file, text, scope, document }: RuleContext,
   name: string,
   key: string,
   value: string,
 ): readonly TextEdit[] | undefined {
-  const { text } = file.manifest;
   const secrets = scope.named('Secret', object.namespace, name);
   const existing = secrets.find((secret) => secret.file.uri === file.uri)?.object;
   if (!existing) {
@@ -339,7 +328,7 @@ export const commandOneWord: Rule = {
         if (!line || lengthIn(node, 'command') !== 1 || !/^[\w.-]*(?:\/[\w.-]+)*[ \t]+\S/.test(line.value))
           continue;
         yield problemAt(line, l10n.t('No program named "{0}". Split the command into items.', line.value), {
-          fixes: () => commandFixes(context.file.manifest.text, node, line.value.trim()),
+          fixes: () => commandFixes(context.text, node, line.value.trim()),
         });
       }
     }
@@ -367,34 +356,20 @@ export const rootRefused: Rule = {
   basis: 'runtime',
   kinds: 'any',
   *check(context) {
-    const { text } = context.file.manifest;
+    const { text } = context;
     for (const pod of podsOf(context)) {
       const reported = new Set<ScalarNode>();
       for (const { node } of [...pod.containers, ...pod.initContainers]) {
-        const own = mapAt(node, 'securityContext');
-        const shared = mapAt(pod.node, 'securityContext');
-        const [user, holder] = first('runAsUser', own, shared);
-        const [nonRoot] = first('runAsNonRoot', own, shared);
+        const settings = [mapAt(node, 'securityContext'), mapAt(pod.node, 'securityContext')];
+        const holderOf = (key: string) => settings.find((map) => given(map, key)?.type === 'scalar');
+        const holder = holderOf('runAsUser');
+        const user = scalarAt(holder, 'runAsUser');
+        const nonRoot = scalarAt(holderOf('runAsNonRoot'), 'runAsNonRoot');
         if (user?.value !== 0 || nonRoot?.value !== true || !holder || reported.has(user)) continue;
         reported.add(user);
-        yield problemAt(
-          user,
-          l10n.t("{0} can't be combined with {1}.", 'runAsUser: 0', 'runAsNonRoot: true'),
-          {
-            fixes: () => [without(text, holder, 'runAsUser')],
-          },
-        );
+        const message = l10n.t("{0} can't be combined with {1}.", 'runAsUser: 0', 'runAsNonRoot: true');
+        yield problemAt(user, message, { fixes: () => [without(text, holder, 'runAsUser')] });
       }
     }
   },
 };
-
-type Holder = ReturnType<typeof mapAt>;
-
-function first(key: string, ...holders: readonly Holder[]): readonly [ScalarNode | undefined, Holder] {
-  for (const holder of holders) {
-    const node = scalarAt(holder, key);
-    if (node && node.value !== null) return [node, holder];
-  }
-  return [undefined, undefined];
-}

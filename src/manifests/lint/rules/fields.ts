@@ -1,24 +1,23 @@
 import * as l10n from '@vscode/l10n';
 import { memo } from '../../../base/memo.ts';
-import { eolOf, lineStart, removeKey } from '../../yaml/edits.ts';
+import { eolOf, insertAt, lineStart, removeKey } from '../../yaml/edits.ts';
 import {
   at,
   formatPath,
   mapAt,
+  pathOf,
   type MapEntry,
   type MapNode,
-  type Path,
   stepsOf,
-  tokenOf,
   walk,
 } from '../../yaml/nodes.ts';
-import { fieldsOf } from '../../schema/fields.ts';
+import { fieldsOf, type Field } from '../../schema/fields.ts';
 import { given } from '../../schema/given.ts';
 import { mayBeImmutable } from '../../schema/immutable.ts';
 import { requiredFields } from '../../schema/required.ts';
 import { versionText } from '../../schema/versions.ts';
 import { decodedOf, type UnknownField } from '../schemaChecks/decode.ts';
-import { isTypo, without } from '../fixes.ts';
+import { changeKey, isTypo, without } from '../fixes.ts';
 import {
   type FieldLocation,
   locationOf,
@@ -28,15 +27,24 @@ import {
   otherKinds,
 } from '../schemaChecks/misplaced.ts';
 import { moveKey } from '../schemaChecks/move.ts';
-import { problemAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
+import {
+  apiRule,
+  problemAt,
+  problemAtKey,
+  type Fix,
+  type LintProblem,
+  type Rule,
+  type RuleContext,
+} from '../rule.ts';
 import { missingRequired } from '../schemaChecks/required.ts';
+import { templatePaths } from '../../workspace/workloads.ts';
 
 export const fieldIgnored: Rule = {
   code: 'field-ignored',
   severity: 'warning',
   basis: 'runtime',
   kinds: 'any',
-  *check({ missingFields, version, file }) {
+  *check({ missingFields, version, text }) {
     for (const { owner, field, gap } of missingFields) {
       const value = given(owner.node, field);
       if (!value || !('gate' in gap)) continue;
@@ -47,7 +55,7 @@ export const fieldIgnored: Rule = {
         versionText(version),
       );
       yield problemAt(value, message, {
-        fixes: () => [without(file.manifest.text, owner.node, field)],
+        fixes: () => [without(text, owner.node, field)],
         tags: ['unnecessary'],
         // This field is the volume's source. Without it, the volume would be empty.
         ...(owner.type === 'Volume' ? { severity: 'error' } : {}),
@@ -56,68 +64,51 @@ export const fieldIgnored: Rule = {
   },
 };
 
-export const fieldRequired: Rule = {
-  code: 'field-required',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    if (!context.partial) {
-      for (const typed of context.parts) {
-        const names = requiredFields[typed.type];
-        if (names) yield* missingRequired(context, typed, names);
-      }
-      yield* emptyItems(context);
+export const fieldRequired = apiRule('field-required', 'any', function* (context) {
+  if (!context.partial) {
+    for (const typed of context.parts) {
+      const names = requiredFields[typed.type];
+      if (names) yield* missingRequired(context, typed, names);
     }
-    yield* withoutContainers(context);
-  },
-};
+    yield* emptyItems(context);
+  }
+  yield* withoutContainers(context);
+});
 
 /** Reports empty items (`- `) in lists whose items have required fields. */
 function* emptyItems(context: RuleContext): Generator<LintProblem> {
   for (const { type, node } of context.parts) {
-    for (const [name, of] of listsOf(type)) {
+    for (const { name, type: of } of listsOf(type)) {
       const value = node.byKey.get(name)?.value;
       if (value?.type !== 'seq') continue;
       for (const [i, { value: item }] of value.items.entries()) {
         if (item.type !== 'scalar' || item.value !== null) continue;
         const [first = ''] = requiredFields[of] ?? [];
-        yield {
-          range: tokenOf(item.range.end > item.range.start ? item : value),
-          path: formatPath([...stepsOf(value), i, first]),
-          message: l10n.t('Empty list item.'),
-        };
+        yield problemAt(item.range.end > item.range.start ? item : value, l10n.t('Empty list item.'), {
+          path: pathOf(value, i, first),
+        });
       }
     }
   }
 }
 
-const lists = new Map<string, ReadonlyMap<string, string>>();
+const lists = new Map<string, readonly Field[]>();
 
-/** Returns the list fields of `type` whose items have required fields, with the type of the items. */
-function listsOf(type: string): ReadonlyMap<string, string> {
+/** Returns the list fields of `type` whose items have required fields. */
+function listsOf(type: string): readonly Field[] {
   return memo(lists, type, () => {
-    const all = [...(fieldsOf(type) ?? [])].filter(([, { holds, type: of }]) => {
-      return holds === 'list' && of in requiredFields;
-    });
-    return new Map(all.map(([name, field]) => [name, field.type]));
+    const all = [...(fieldsOf(type)?.values() ?? [])];
+    return all.filter((field) => field.holds === 'list' && field.type in requiredFields);
   });
 }
-
-const podSpecs: Readonly<Record<string, Path>> = {
-  Pod: ['spec'],
-  CronJob: ['spec', 'jobTemplate', 'spec', 'template', 'spec'],
-};
-for (const kind of ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet', 'Job'])
-  (podSpecs as Record<string, Path>)[kind] = ['spec', 'template', 'spec'];
 
 /** Reports a missing `containers` field, or its outermost missing parent. */
 function* withoutContainers(context: RuleContext): Generator<LintProblem> {
   const { object, partial } = context;
-  const path = podSpecs[object.kind];
+  const path = templatePaths[object.kind];
   if (!path || (partial && (!isBare(context) || context.scope.kustomizations.listsAsPatch(context.file.uri))))
     return;
-  const whole = [...path, 'containers'];
+  const whole = [...path, 'spec', 'containers'];
   for (const [i, step] of whole.entries()) {
     const above = at(object.node, ...whole.slice(0, i));
     if (above?.type !== 'map') return;
@@ -129,8 +120,8 @@ function* withoutContainers(context: RuleContext): Generator<LintProblem> {
         ? l10n.t('A pod requires containers.')
         : l10n.t('Missing {0}, which contains the containers.', String(step));
     const written = above.byKey.get(String(step))?.value;
-    const place = formatPath([...stepsOf(object.node), ...whole]);
-    yield { range: tokenOf(written ?? above), path: place, message };
+    const place = pathOf(object.node, ...whole);
+    yield problemAt(written ?? above, message, { path: place });
     return;
   }
 }
@@ -145,66 +136,40 @@ function isBare(context: RuleContext): boolean {
   return !/patch|overlay|kustom/i.test(context.file.uri);
 }
 
-export const fieldUnsupported: Rule = {
-  code: 'field-unsupported',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check({ missingFields, version, file }) {
+export const fieldUnsupported = apiRule(
+  'field-unsupported',
+  'any',
+  function* ({ missingFields, version, text }) {
     for (const { owner, field, gap } of missingFields) {
       const entry = owner.node.byKey.get(field);
       if (!entry || 'gate' in gap) continue;
       const target = versionText(version);
-      yield {
-        range: entry.keyRange,
-        path: formatPath([...stepsOf(owner.node), field]),
-        message:
-          'since' in gap
-            ? l10n.t(
-                '{0} requires Kubernetes {1}. The target version is {2}.',
-                field,
-                versionText(gap.since),
-                target,
-              )
-            : l10n.t(
-                '{0} was removed in Kubernetes {1}. The target version is {2}.',
-                field,
-                versionText(gap.removed),
-                target,
-              ),
-        fixes: () => [without(file.manifest.text, owner.node, field)],
-      };
+      const limit = versionText('since' in gap ? gap.since : gap.removed);
+      const message =
+        'since' in gap
+          ? l10n.t('{0} requires Kubernetes {1}. The target version is {2}.', field, limit, target)
+          : l10n.t('{0} was removed in Kubernetes {1}. The target version is {2}.', field, limit, target);
+      yield problemAtKey(owner.node, entry, message, { fixes: () => [without(text, owner.node, field)] });
     }
   },
-};
+);
 
-export const misplacedField: Rule = {
-  code: 'misplaced-field',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    for (const unknown of decodedOf(context.object).unknown) {
-      const { typed, entry } = unknown;
-      const location = isMisplaced(unknown) ? locationOf(typed, entry) : undefined;
-      if (!location) continue;
-      yield {
-        range: entry.keyRange,
-        path: formatPath([...stepsOf(typed.node), entry.key]),
-        message: l10n.t('Misplaced field "{0}". Move it to {1}.', entry.key, location.path),
-        fixes: () => [...fixes(context, unknown, location)],
-      };
-    }
-  },
-};
+export const misplacedField = apiRule('misplaced-field', 'any', function* (context) {
+  for (const unknown of decodedOf(context.object).unknown) {
+    const { typed, entry } = unknown;
+    const location = isMisplaced(unknown) ? locationOf(typed, entry) : undefined;
+    if (!location) continue;
+    const message = l10n.t('Misplaced field "{0}". Move it to {1}.', entry.key, location.path);
+    yield problemAtKey(typed.node, entry, message, { fixes: () => [...fixes(context, unknown, location)] });
+  }
+});
 
 function* fixes(
-  { file, object }: RuleContext,
+  { text, object }: RuleContext,
   unknown: UnknownField,
   location: FieldLocation,
 ): Generator<Fix> {
   const { typed, entry } = unknown;
-  const { text } = file.manifest;
   if (!typed.node.entries.includes(entry)) return;
   const edits = location.steps ? moveKey(text, object, typed.node, entry, location.steps) : [];
   if (edits.length > 0) yield { title: l10n.t('Move to {0}', location.path), edits };
@@ -223,43 +188,22 @@ const likelyKinds = [
   'Pod',
 ];
 
-export const unknownField: Rule = {
-  code: 'unknown-field',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    const { object } = context;
-    for (const unknown of decodedOf(object).unknown) {
-      if (isMisplaced(unknown)) continue;
-      yield problem(unknown, context);
-    }
-  },
-};
-
-function meant({ typed, entry }: UnknownField): string | undefined {
-  return meantField(typed.type, entry.key) ?? longerField(typed.type, entry.key);
-}
+export const unknownField = apiRule('unknown-field', 'any', function* (context) {
+  const { object } = context;
+  for (const unknown of decodedOf(object).unknown) {
+    if (isMisplaced(unknown)) continue;
+    const { typed, entry } = unknown;
+    const name = meantField(typed.type, entry.key) ?? longerField(typed.type, entry.key);
+    const [other] = name === undefined ? otherKinds(typed, entry.key, likelyKinds) : [];
+    yield problemAtKey(typed.node, entry, messageOf(entry.key, name, object.kind, other), {
+      fixes: () => [...fixesOfUnknownField(context, unknown, name)],
+    });
+  }
+});
 
 /** Returns whether an unknown field would be valid elsewhere in the object. */
-export function isMisplaced(unknown: UnknownField): boolean {
-  const { typed, entry } = unknown;
-  const near = meantField(typed.type, entry.key);
-  if (near !== undefined) return false;
-  return locationOf(typed, entry) !== undefined;
-}
-
-function problem(unknown: UnknownField, context: RuleContext): LintProblem {
-  const { kind } = context.object;
-  const { typed, entry } = unknown;
-  const name = meant(unknown);
-  const others = name === undefined ? otherKinds(typed, entry.key, likelyKinds) : [];
-  return {
-    range: entry.keyRange,
-    path: formatPath([...stepsOf(typed.node), entry.key]),
-    message: messageOf(entry.key, name, kind, others[0]),
-    fixes: () => [...fixesOfUnknownField(context, unknown, name)],
-  };
+function isMisplaced({ typed, entry }: UnknownField): boolean {
+  return meantField(typed.type, entry.key) === undefined && locationOf(typed, entry) !== undefined;
 }
 
 function messageOf(key: string, name: string | undefined, kind: string, other: string | undefined): string {
@@ -270,22 +214,12 @@ function messageOf(key: string, name: string | undefined, kind: string, other: s
   return l10n.t('Unknown field "{0}".', key);
 }
 
-function* fixesOfUnknownField(
-  context: RuleContext,
-  unknown: UnknownField,
-  name: string | undefined,
-): Generator<Fix> {
-  const { text } = context.file.manifest;
+function* fixesOfUnknownField(context: RuleContext, unknown: UnknownField, name?: string): Generator<Fix> {
+  const { text } = context;
   const { typed, entry } = unknown;
-  const own = typed.node.entries.includes(entry);
-  if (!own) return;
-  const rename = name !== undefined && !given(typed.node, name) && !typed.node.byKey.has(name);
-  if (rename) {
-    const quote = /^['"]/.exec(text.slice(entry.keyRange.start))?.[0] ?? '';
-    const edits = [{ range: entry.keyRange, text: `${quote}${name}${quote}` }];
-    const safe = isSafeToRename(context, unknown, name);
-    yield { title: l10n.t('Change to "{0}"', name), edits, safe };
-  }
+  if (!typed.node.entries.includes(entry)) return;
+  if (name !== undefined && !typed.node.byKey.has(name))
+    yield { ...changeKey(text, entry, name), safe: isSafeToRename(context, unknown, name) };
   yield without(text, typed.node, entry.key);
 }
 
@@ -307,7 +241,7 @@ export const duplicateKey: Rule = {
       if (map.type !== 'map' || map.duplicates.length === 0) continue;
       const byKey = Map.groupBy(map.entries, ({ key }) => key);
       if (map === context.object.node && isSeveralObjects(map)) {
-        yield* missingSeparators(context.file.manifest.text, map);
+        yield* missingSeparators(context.text, map);
         continue;
       }
       let safe: boolean | undefined;
@@ -317,16 +251,17 @@ export const duplicateKey: Rule = {
         const [first] = same;
         yield {
           range: entry.keyRange,
-          path: formatPath([...stepsOf(map), key]),
+          path: pathOf(map, key),
           message: l10n.t('Duplicate key "{0}". kubectl only keeps the last one.', entry.key),
           related: first
             ? [{ uri: context.file.uri, range: first.keyRange, message: l10n.t('This key is ignored.') }]
             : [],
           fixes: () => {
-            const { text } = context.file.manifest;
+            const { text } = context;
             // Several repeated keys are probably two list items without a dash between them.
             safe ??=
-              same.length > map.duplicates.length && new Set(same.map((other) => textOf(text, other))).size === 1;
+              same.length > map.duplicates.length &&
+              new Set(same.map((other) => textOf(text, other))).size === 1;
             return [{ title: l10n.t('Remove this "{0}"', key), edits: removeKey(text, map, key), safe }];
           },
         };
@@ -343,8 +278,7 @@ function isSeveralObjects({ flow, parent, duplicates }: MapNode): boolean {
 
 function* missingSeparators(text: string, { duplicates }: MapNode): Generator<LintProblem> {
   for (const { key, keyRange } of duplicates.filter((entry) => entry.key === duplicates[0]?.key)) {
-    const start = lineStart(text, keyRange.start);
-    const edits = [{ range: { start, end: start }, text: `---${eolOf(text)}` }];
+    const edits = [insertAt(lineStart(text, keyRange.start), `---${eolOf(text)}`)];
     yield {
       range: keyRange,
       path: key,

@@ -1,10 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { at, mapsAt, pathOf, scalarAt, type ScalarNode, tokenOf } from '../../yaml/nodes.ts';
-import { integerIn, isTrue, textIn } from '../../schema/given.ts';
-import type { ManifestFile } from '../../workspace/file.ts';
+import { at, mapsAt, pathOf, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
+import { filledAt, integerIn, isTrue, textIn } from '../../schema/given.ts';
 import { withKey, withoutItem } from '../fixes.ts';
 import { hostPortsOf, podsOf } from '../pods.ts';
-import { problemAt, type LintProblem, type Rule } from '../rule.ts';
+import { apiRule, problemAt, relatedAt, type Rule } from '../rule.ts';
 
 export const hostNetworkPortDuplicate: Rule = {
   code: 'host-network-port-duplicate',
@@ -16,14 +15,14 @@ export const hostNetworkPortDuplicate: Rule = {
       if (!isTrue(pod.node, 'hostNetwork')) continue;
       for (const together of [pod.containers, ...pod.initContainers.map((container) => [container])]) {
         const taken = new Map<string, boolean>();
-        for (const { key, port, node, explicit } of together.flatMap((container) => hostPortsOf(container, true))) {
+        for (const { key, port, node, explicit } of together.flatMap((container) =>
+          hostPortsOf(container, true),
+        )) {
           const before = taken.get(key);
           // If both ports are set with `hostPort`, `host-port-duplicate` reports them.
           if (before !== undefined && !(before && explicit)) {
-            yield problemAt(
-              node,
-              l10n.t('Duplicate port {0} with hostNetwork: true. Pods will be rejected.', port),
-            );
+            const message = l10n.t('Duplicate port {0} with hostNetwork: true. Pods will be rejected.', port);
+            yield problemAt(node, message);
           }
           taken.set(key, explicit || before === true);
         }
@@ -32,67 +31,49 @@ export const hostNetworkPortDuplicate: Rule = {
   },
 };
 
-export const hostPortDuplicate: Rule = {
-  code: 'host-port-duplicate',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    for (const pod of podsOf(context)) {
-      for (const together of [pod.containers, ...pod.initContainers.map((container) => [container])]) {
-        const taken = new Set<string>();
-        for (const { key, port, node } of together.flatMap((container) => hostPortsOf(container, false))) {
-          if (taken.has(key)) {
-            yield problemAt(node, l10n.t('Duplicate hostPort {0}.', port));
-          }
-          taken.add(key);
+export const hostPortDuplicate = apiRule('host-port-duplicate', 'any', function* (context) {
+  for (const pod of podsOf(context)) {
+    for (const together of [pod.containers, ...pod.initContainers.map((container) => [container])]) {
+      const taken = new Set<string>();
+      for (const { key, port, node } of together.flatMap((container) => hostPortsOf(container, false))) {
+        if (taken.has(key)) {
+          yield problemAt(node, l10n.t('Duplicate hostPort {0}.', port));
         }
+        taken.add(key);
       }
     }
-  },
-};
+  }
+});
 
 const path = ['securityContext', 'windowsOptions', 'hostProcess'] as const;
 
-export const hostProcess: Rule = {
-  code: 'host-process',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    if (context.partial) return;
-    for (const pod of podsOf(context)) {
-      const ofPod = scalarAt(pod.node, ...path);
-      const own = pod.all.map(({ node }) => scalarAt(node, ...path));
-      const isHost = own.map((node) => (typeof node?.value === 'boolean' ? node : ofPod)?.value === true);
-      for (const node of own) {
-        if (
-          typeof ofPod?.value !== 'boolean' ||
-          typeof node?.value !== 'boolean' ||
-          node.value === ofPod.value
-        )
-          continue;
-        yield problemAt(node, l10n.t("Conflicts with the pod's hostProcess: {0}.", ofPod.text));
-      }
-      if (!isHost.includes(true)) continue;
-      const first = own.find((node) => node?.value === true) ?? ofPod;
-      if (!first) continue;
-      if (isHost.includes(false)) {
-        yield problemAt(first, l10n.t('All containers of the pod must have hostProcess: true.'));
-      }
-      if (!isTrue(pod.node, 'hostNetwork')) {
-        const { text } = context.file.manifest;
-        const written = at(pod.node, 'hostNetwork');
-        const message = l10n.t('hostProcess: true requires hostNetwork: true.');
-        yield {
-          ...problemAt(written ?? first, message),
-          path: `${pathOf(pod.node)}.hostNetwork`,
-          fixes: () => [withKey(text, pod.node, 'hostNetwork', true)],
-        };
-      }
+export const hostProcess = apiRule('host-process', 'any', function* (context) {
+  if (context.partial) return;
+  for (const pod of podsOf(context)) {
+    const ofPod = scalarAt(pod.node, ...path);
+    const own = pod.all.map(({ node }) => scalarAt(node, ...path));
+    const isHost = own.map((node) => (typeof node?.value === 'boolean' ? node : ofPod)?.value === true);
+    for (const node of own) {
+      if (typeof ofPod?.value !== 'boolean' || node?.value !== !ofPod.value) continue;
+      yield problemAt(node, l10n.t("Conflicts with the pod's hostProcess: {0}.", ofPod.text));
     }
-  },
-};
+    if (!isHost.includes(true)) continue;
+    const first = own.find((node) => node?.value === true) ?? ofPod;
+    if (!first) continue;
+    if (isHost.includes(false)) {
+      yield problemAt(first, l10n.t('All containers of the pod must have hostProcess: true.'));
+    }
+    if (!isTrue(pod.node, 'hostNetwork')) {
+      const { text } = context;
+      const written = at(pod.node, 'hostNetwork');
+      const message = l10n.t('hostProcess: true requires hostNetwork: true.');
+      yield problemAt(written ?? first, message, {
+        path: `${pathOf(pod.node)}.hostNetwork`,
+        fixes: () => [withKey(text, pod.node, 'hostNetwork', true)],
+      });
+    }
+  }
+});
 
 /** Reports the duplicates that the API server only warns about (`pkg/api/pod/warnings.go`). */
 export const portRepeated: Rule = {
@@ -101,11 +82,11 @@ export const portRepeated: Rule = {
   basis: 'runtime',
   kinds: 'any',
   *check(context) {
-    const { file } = context;
+    const first = (node: ScalarNode) => [relatedAt(context.file, node, l10n.t('First defined here'))];
     for (const pod of podsOf(context)) {
       const names = new Map<string, { readonly node: ScalarNode; readonly container: unknown }>();
       // With `hostNetwork`, duplicate ports are reported by `host-network-port-duplicate`.
-      const hostNetwork = scalarAt(pod.node, 'hostNetwork')?.value === true;
+      const hostNetwork = isTrue(pod.node, 'hostNetwork');
       for (const container of pod.containers) {
         const numbers = new Map<string, ScalarNode>();
         for (const { map } of mapsAt(container.node, 'ports')) {
@@ -115,34 +96,24 @@ export const portRepeated: Rule = {
           const before = numbers.get(key);
           if (number && port && before && !hostNetwork) {
             const message = l10n.t('Duplicate port {0}.', key.split('/').slice(0, 2).join('/'));
-            yield {
-              ...duplicate(file, number, before, message),
-              fixes: () => withoutItem(file.manifest.text, map),
-            };
+            yield problemAt(number, message, {
+              related: first(before),
+              fixes: () => withoutItem(context.text, map),
+            });
           } else if (number) numbers.set(key, number);
-          const name = scalarAt(map, 'name');
-          if (!name || typeof name.value !== 'string' || name.value === '') continue;
+          const name = filledAt(map, 'name');
+          if (!name) continue;
           const other = names.get(name.value);
           if (!other) names.set(name.value, { node: name, container });
           else if (other.container !== container) {
-            yield {
-              ...duplicate(
-                file,
-                name,
-                other.node,
-                l10n.t('Duplicate port name "{0}" in the pod. Services use the first one.', name.value),
-              ),
-              severity: 'hint',
-            };
+            const message = l10n.t(
+              'Duplicate port name "{0}" in the pod. Services use the first one.',
+              name.value,
+            );
+            yield problemAt(name, message, { related: first(other.node), severity: 'hint' });
           }
         }
       }
     }
   },
 };
-
-function duplicate(file: ManifestFile, node: ScalarNode, before: ScalarNode, message: string): LintProblem {
-  return problemAt(node, message, {
-    related: [{ uri: file.uri, range: tokenOf(before), message: l10n.t('First defined here') }],
-  });
-}

@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { setScalar } from '../../yaml/edits.ts';
 import { at, type MapNode, mapsAt, scalarAt, stringAt } from '../../yaml/nodes.ts';
 import { isInPod } from '../../schema/typed.ts';
-import { changeMaybe } from '../fixes.ts';
+import { changeMaybe, changeTo } from '../fixes.ts';
 import { type PodParts, podsOf, volumesOf } from '../pods.ts';
 import { isWithin } from '../programs/agents.ts';
 import { imageOf, imageFacts, type ImageFacts } from '../../../systems/images.ts';
@@ -87,12 +86,12 @@ export const imageMoved: Rule = {
       if (!move || (move.pinned && (tag === undefined || tag === 'latest'))) continue;
       const { to, severity } = move;
       yield problemAt(image, move.message(), {
-        ...(severity ? { severity } : {}),
+        severity,
         fixes: () => {
           if (to === undefined) return [];
           const name = to + repository.slice(move.from.length);
           const value = `${name}${tag === undefined ? '' : `:${tag}`}${digest === undefined ? '' : `@${digest}`}`;
-          return [{ title: l10n.t('Change to "{0}"', value), edits: setScalar(image, value) }];
+          return [changeTo(image, value)];
         },
       });
     }
@@ -112,13 +111,11 @@ export const imageUntagged: Rule = {
         const facts = imageFacts(text);
         if (!facts || digest !== undefined || tag !== 'latest' || !keepsData(pod, container.node, facts))
           continue;
-        yield problemAt(
-          image,
-          l10n.t(
-            "The image version isn't pinned. A restart can upgrade {0} and break its data. Pin the version that you use.",
-            facts.title,
-          ),
+        const message = l10n.t(
+          "The image version isn't pinned. A restart can upgrade {0} and break its data. Pin the version that you use.",
+          facts.title,
         );
+        yield problemAt(image, message);
       }
     }
   },

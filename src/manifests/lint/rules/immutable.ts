@@ -1,17 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit } from '../../../base/text.ts';
 import { putIn, removeKey, setScalar } from '../../yaml/edits.ts';
-import { type MapNode, toJs, tokenOf } from '../../yaml/nodes.ts';
+import { toJs } from '../../yaml/nodes.ts';
 import { type ImmutableChange, immutableChanges } from '../../schema/immutable.ts';
 import { placeholdersIn } from '../../schema/unknownValues.ts';
-import type { Fix, Rule } from '../rule.ts';
+import { problemAt, type Fix, type Rule } from '../rule.ts';
+import { fixIfPossible } from '../fixes.ts';
 
 export const immutableField: Rule = {
   code: 'immutable-field',
   severity: 'warning',
   basis: 'runtime',
   kinds: 'any',
-  *check({ object, before, file }) {
+  *check({ object, before, text }) {
     if (!before) return;
     for (const change of immutableChanges(before, object)) {
       if (placeholdersIn(before).some(({ node, mayBeText }) => node === change.before && !mayBeText))
@@ -19,12 +20,10 @@ export const immutableField: Rule = {
       const name = object.name ?? '';
       const field = String(change.path.findLast((step) => typeof step === 'string'));
       const problem = l10n.t('{0} can\'t be changed once {1} "{2}" exists.', field, object.kind, name);
-      yield {
-        range: tokenOf(change.after ?? change.within),
+      yield problemAt(change.after ?? change.within, `${problem} ${advice(object.kind, change, name)}`, {
         path: change.field,
-        message: `${problem} ${advice(object.kind, change, name)}`,
-        fixes: () => restore(file.manifest.text, change),
-      };
+        fixes: () => restore(text, change),
+      });
     }
   },
 };
@@ -58,13 +57,11 @@ function advice(kind: string, { path }: ImmutableChange, name: string): string {
 }
 
 function restore(text: string, change: ImmutableChange): Fix[] {
-  const edits = restoreEdits(text, change);
-  if (edits.length === 0) return [];
   const title =
     change.before?.type === 'scalar'
       ? l10n.t('Restore "{0}"', change.before.text)
       : l10n.t('Restore the previous value');
-  return [{ title, edits }];
+  return fixIfPossible(title, restoreEdits(text, change));
 }
 
 function restoreEdits(text: string, { before, after, within, path }: ImmutableChange): TextEdit[] {
@@ -73,5 +70,5 @@ function restoreEdits(text: string, { before, after, within, path }: ImmutableCh
   if (within.type !== 'map' || typeof key !== 'string') return [];
   if (!before) return removeKey(text, within, key);
   if (after) return [];
-  return putIn(text, within satisfies MapNode, [key], toJs(before));
+  return putIn(text, within, [key], toJs(before));
 }

@@ -3,35 +3,28 @@ import { putIn } from '../../yaml/edits.ts';
 import { mapAt, type MapNode, scalarAt, seqAt, stringAt, type YamlNode } from '../../yaml/nodes.ts';
 import { given, isTrue, textIn } from '../../schema/given.ts';
 import { labelsIn, selects } from '../../workspace/workloads.ts';
-import { without } from '../fixes.ts';
-import { isPatch, problemAt, problemWithout, type LintProblem, type Rule } from '../rule.ts';
+import { fixIfPossible, without } from '../fixes.ts';
+import { apiRule, isPatch, problemAt, problemWithout, type LintProblem } from '../rule.ts';
 
-export const jobPolicyInvalid: Rule = {
-  code: 'job-policy-invalid',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['Job', 'CronJob'],
-  *check(context) {
-    for (const { node } of context.typed('PodFailurePolicyOnExitCodesRequirement')) {
-      const list = seqAt(node, 'values');
-      const codes = list?.items.map(({ value }) => (value.type === 'scalar' ? value.value : undefined)) ?? [];
-      if (!list || !codes.every((code) => typeof code === 'number')) continue;
-      const failures = textIn(node, 'operator') === 'In' ? codes.filter((code) => code !== 0) : codes;
-      const valid = [...new Set(failures)].sort((a, b) => a - b);
-      if (valid.join() === codes.join()) continue;
-      const message =
-        failures.length < codes.length
-          ? l10n.t('Exit code 0 means success and can\'t be used with operator "In".')
-          : l10n.t('Exit codes must be unique and in ascending order.');
-      yield problemAt(list, message, {
-        fixes: () => {
-          const edits = valid.length > 0 ? putIn(context.file.manifest.text, node, ['values'], valid) : [];
-          return edits.length > 0 ? [{ title: l10n.t('Change to "{0}"', valid.join(', ')), edits }] : [];
-        },
-      });
-    }
-  },
-};
+export const jobPolicyInvalid = apiRule('job-policy-invalid', ['Job', 'CronJob'], function* (context) {
+  for (const { node } of context.typed('PodFailurePolicyOnExitCodesRequirement')) {
+    const list = seqAt(node, 'values');
+    const codes = list?.items.map(({ value }) => (value.type === 'scalar' ? value.value : undefined)) ?? [];
+    if (!list || !codes.every((code) => typeof code === 'number')) continue;
+    const failures = textIn(node, 'operator') === 'In' ? codes.filter((code) => code !== 0) : codes;
+    const valid = [...new Set(failures)].sort((a, b) => a - b);
+    if (valid.join() === codes.join()) continue;
+    const message =
+      failures.length < codes.length
+        ? l10n.t('Exit code 0 means success and can\'t be used with operator "In".')
+        : l10n.t('Exit codes must be unique and in ascending order.');
+    const title = l10n.t('Change to "{0}"', valid.join(', '));
+    yield problemAt(list, message, {
+      fixes: () =>
+        valid.length > 0 ? fixIfPossible(title, putIn(context.text, node, ['values'], valid)) : [],
+    });
+  }
+});
 
 /** Returns the labels that Kubernetes adds to a job's pods (`generateSelector`), with a made-up UID. */
 function generatedLabels(name: string | undefined): ReadonlyMap<string, string> {
@@ -43,20 +36,14 @@ function generatedLabels(name: string | undefined): ReadonlyMap<string, string> 
   );
 }
 
-export const jobSelector: Rule = {
-  code: 'job-selector',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['Job', 'CronJob'],
-  *check(context) {
-    const { text } = context.file.manifest;
-    for (const { node, owner } of context.typed('JobSpec')) {
-      if (owner?.type === 'JobTemplateSpec') yield* ofCronJob(text, node);
-      else if (isTrue(node, 'manualSelector')) yield* manual(node, isPatch(context));
-      else yield* generated(text, node, stringAt(context.object.node, 'metadata', 'name'));
-    }
-  },
-};
+export const jobSelector = apiRule('job-selector', ['Job', 'CronJob'], function* (context) {
+  const { text } = context;
+  for (const { node, owner } of context.typed('JobSpec')) {
+    if (owner?.type === 'JobTemplateSpec') yield* ofCronJob(text, node);
+    else if (isTrue(node, 'manualSelector')) yield* manual(node, isPatch(context));
+    else yield* generated(text, node, stringAt(context.object.node, 'metadata', 'name'));
+  }
+});
 
 function* ofCronJob(text: string, spec: MapNode): Generator<LintProblem> {
   const written = isTrue(spec, 'manualSelector') ? given(spec, 'manualSelector') : undefined;
@@ -76,7 +63,7 @@ function* manual(spec: MapNode, partial: boolean): Generator<LintProblem> {
     yield problemWithout(spec, 'selector', message);
   } else if (selector.type === 'map' && !selects(selector, labelsIn(templateLabels(spec)))) {
     const message = l10n.t("The selector doesn't match the labels of the template.");
-    yield { ...problemAt(selector, message), path: 'spec.template.metadata.labels' };
+    yield problemAt(selector, message, { path: 'spec.template.metadata.labels' });
   }
 }
 

@@ -1,52 +1,33 @@
 import * as l10n from '@vscode/l10n';
-import type { TextEdit } from '../../../base/text.ts';
-import { insertItem, insertKey, putIn } from '../../yaml/edits.ts';
-import {
-  at,
-  type JsonValue,
-  type MapNode,
-  mapsAt,
-  pathOf,
-  scalarAt,
-  type ScalarNode,
-  seqAt,
-  stringAt,
-} from '../../yaml/nodes.ts';
+import { appendTo } from '../../yaml/edits.ts';
+import { type JsonValue, type MapNode, mapsAt, pathOf, type ScalarNode, stringAt } from '../../yaml/nodes.ts';
 import { labelFault } from '../../schema/formats/names.ts';
-import { textsIn } from '../../schema/given.ts';
+import { filledAt, textsIn } from '../../schema/given.ts';
 import { within } from '../../schema/typed.ts';
 import { changeTo, nearest } from '../fixes.ts';
 import { type PodParts, podsOf, volumesOf } from '../pods.ts';
-import { problemAt, type Fix, type Rule } from '../rule.ts';
+import { apiRule, problemAt, type Fix } from '../rule.ts';
 
-export const mountWithoutVolume: Rule = {
-  code: 'mount-without-volume',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    if (context.partial) return;
-    for (const pod of podsOf(context)) {
-      const mounts = pod.all.flatMap((container) => [
-        ...mapsAt(container.node, 'volumeMounts').map(({ map }) => ({ map, device: false })),
-        ...mapsAt(container.node, 'volumeDevices').map(({ map }) => ({ map, device: true })),
-      ]);
-      if (mounts.length === 0) continue;
-      const known = new Set([...pod.claimTemplates, ...volumesOf(pod).keys()]);
-      const set = within(pod.spec, 'StatefulSetSpec')?.node;
-      const elsewhere = misplacedNames(pod, set);
-      for (const { map, device } of mounts) {
-        const name = scalarAt(map, 'name');
-        if (typeof name?.value !== 'string' || name.value === '' || known.has(name.value)) continue;
-        if (elsewhere.has(name.value)) continue;
-        const { value } = name;
-        yield problemAt(name, l10n.t('Unknown volume "{0}".', value), {
-          fixes: () => [...fixes(context.file.manifest.text, pod, set, device, name, known)],
-        });
-      }
+export const mountWithoutVolume = apiRule('mount-without-volume', 'any', function* (context) {
+  if (context.partial) return;
+  for (const pod of podsOf(context)) {
+    const mounts = pod.all.flatMap((container) => [
+      ...mapsAt(container.node, 'volumeMounts').map(({ map }) => ({ map, device: false })),
+      ...mapsAt(container.node, 'volumeDevices').map(({ map }) => ({ map, device: true })),
+    ]);
+    if (mounts.length === 0) continue;
+    const known = new Set([...pod.claimTemplates, ...volumesOf(pod).keys()]);
+    const set = within(pod.spec, 'StatefulSetSpec')?.node;
+    const elsewhere = misplacedNames(pod, set);
+    for (const { map, device } of mounts) {
+      const name = filledAt(map, 'name');
+      if (!name || known.has(name.value) || elsewhere.has(name.value)) continue;
+      yield problemAt(name, l10n.t('Unknown volume "{0}".', name.value), {
+        fixes: () => [...fixes(context.text, pod, set, device, name, known)],
+      });
     }
-  },
-};
+  }
+});
 
 /** Returns the volume that isn't mounted, if there is exactly one. */
 function onlyUnmounted({ all }: PodParts, known: ReadonlySet<string>): string | undefined {
@@ -88,13 +69,13 @@ function* fixes(
   if (set) {
     yield {
       title: l10n.t('Add claim template "{0}"', name),
-      edits: addTo(text, set, 'volumeClaimTemplates', claimTemplate(name, device)),
+      edits: appendTo(text, set, 'volumeClaimTemplates', claimTemplate(name, device)),
     };
   }
   if (!device) {
     yield {
       title: l10n.t('Add emptyDir volume "{0}" (deleted with the pod)', name),
-      edits: addTo(text, pod.node, 'volumes', { name, emptyDir: {} }),
+      edits: appendTo(text, pod.node, 'volumes', { name, emptyDir: {} }),
     };
   }
 }
@@ -110,12 +91,6 @@ function claimTemplate(name: string, block: boolean): JsonValue {
   };
 }
 
-function addTo(text: string, map: MapNode, key: string, item: JsonValue): TextEdit[] {
-  const list = seqAt(map, key);
-  if (list) return insertItem(text, list, item);
-  return at(map, key) ? putIn(text, map, [key], [item]) : insertKey(text, map, key, [item]);
-}
-
 /** The types that create files in a projected volume, and the fields that contain the file paths. */
 const parts = [
   'KeyToPath',
@@ -125,27 +100,20 @@ const parts = [
 ];
 const fields = ['path', 'credentialBundlePath', 'keyPath', 'certificateChainPath'];
 
-export const projectedPathClash: Rule = {
-  code: 'projected-path-clash',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    for (const volume of context.typed('ProjectedVolumeSource')) {
-      const taken = new Set<string>();
-      const files = parts
-        .flatMap((type) => context.typed(type))
-        .filter((part) => within(part, 'ProjectedVolumeSource') === volume);
-      for (const path of files.flatMap(({ node }) => fields.flatMap((field) => textsIn(node, field)))) {
-        if (path.value !== '' && taken.has(path.value)) {
-          yield {
-            ...problemAt(path, l10n.t('Duplicate path "{0}" in the volume.', path.value)),
-            // The API server reports this problem at the volume's source.
-            path: pathOf(volume.node),
-          };
-        }
-        taken.add(path.value);
+export const projectedPathClash = apiRule('projected-path-clash', 'any', function* (context) {
+  for (const volume of context.typed('ProjectedVolumeSource')) {
+    const taken = new Set<string>();
+    const files = parts
+      .flatMap((type) => context.typed(type))
+      .filter((part) => within(part, 'ProjectedVolumeSource') === volume);
+    for (const path of files.flatMap(({ node }) => fields.flatMap((field) => textsIn(node, field)))) {
+      if (path.value !== '' && taken.has(path.value)) {
+        yield problemAt(path, l10n.t('Duplicate path "{0}" in the volume.', path.value), {
+          // The API server reports this problem at the volume's source.
+          path: pathOf(volume.node),
+        });
       }
+      taken.add(path.value);
     }
-  },
-};
+  }
+});

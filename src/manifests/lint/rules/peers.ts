@@ -1,27 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit, TextRange } from '../../../base/text.ts';
-import { putIn } from '../../yaml/edits.ts';
-import {
-  formatPath,
-  mapAt,
-  mapsAt,
-  pathOf,
-  scalarAt,
-  type ScalarNode,
-  seqAt,
-  stepsOf,
-  tokenOf,
-} from '../../yaml/nodes.ts';
+import { mapAt, mapsAt, pathOf, scalarAt, scalarsAt, type ScalarNode } from '../../yaml/nodes.ts';
 import { setOf, type SetView } from '../../yaml/objects.ts';
 import type { Mention } from '../../workspace/occurrence.ts';
 import { mayShareNamespace } from '../../workspace/scope.ts';
 import { staysAlone, autoscalerOf, replicasOf } from '../objects/sets.ts';
-import { isSlip, nearest } from '../fixes.ts';
-import type { LintProblem, Rule, RuleContext } from '../rule.ts';
+import { isSlip, nearest, setField } from '../fixes.ts';
+import { problemAt, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
 import { isVariant, neighbors } from '../objects/neighbors.ts';
 import { governedBy, hostsIn, isHeadless, selectorOf } from '../objects/services.ts';
 import { known, literal, type SystemContainer } from '../programs/startScript.ts';
 import { waitsForMembers } from './updates.ts';
+import { isTrue } from '../../schema/given.ts';
 
 // <set>-<ordinal>.<service>, optionally followed by .<namespace>, .svc and the cluster's domain.
 const host =
@@ -37,7 +27,7 @@ export const peerHostUnknown: Rule = {
       if (typeof node.value !== 'string' || !/-\d+\.[a-z0-9]/.test(node.value)) continue;
       yield* hostProblems(context, node, node.value);
     }
-    for (const mention of hostsIn(context)) {
+    for (const mention of hostsIn(context.object, context.text)) {
       const { written, range, name } = mention;
       const meant = serviceMeant(context, mention);
       if (!('type' in written)) continue;
@@ -54,8 +44,7 @@ function* wrongNamespace(
   node: ScalarNode,
 ): Generator<LintProblem> {
   const written = `${name}.${namespace}`;
-  if ((host && 'set' in host) || !context.file.manifest.text.startsWith(`${written}.svc`, range.start))
-    return;
+  if ((host && 'set' in host) || !context.text.startsWith(`${written}.svc`, range.start)) return;
   const { scope, facts } = context;
   const [service, other] = scope.anywhere('Service', name);
   if (!service || other || !scope.isTogether(service) || selectorOf(service.object).size === 0) return;
@@ -100,9 +89,7 @@ function* texts(context: RuleContext): Generator<ScalarNode> {
     if (value) yield value;
   }
   for (const { node } of context.typed('Container')) {
-    for (const key of ['command', 'args']) {
-      for (const { value } of seqAt(node, key)?.items ?? []) if (value.type === 'scalar') yield value;
-    }
+    for (const key of ['command', 'args']) yield* scalarsAt(node, key);
   }
   if (context.object.kind !== 'ConfigMap') return;
   for (const { value } of mapAt(context.object.node, 'data')?.byKey.values() ?? []) {
@@ -119,7 +106,7 @@ interface Host {
 }
 
 function* hostProblems(context: RuleContext, node: ScalarNode, value: string): Generator<LintProblem> {
-  const { text } = context.file.manifest;
+  const { text } = context;
   const mistakes = new Map<string, { written: string; edits: [TextEdit, ...TextEdit[]] }>();
   let missing: LintProblem | undefined;
   let from = node.range.start;
@@ -151,10 +138,8 @@ function hostFault(context: RuleContext, host: Host): Fault | undefined {
   const own = named[0] && setOf(named[0].object);
   if (own) return own.partial ? undefined : faultInSet(context, own, host);
   const governed = scope.closest([...scope.governed(host.service)]);
-  const name = nearest(
-    host.set,
-    governed.flatMap(({ set }) => set.name ?? []),
-  );
+  const names = governed.flatMap(({ set }) => set.name ?? []);
+  const name = nearest(host.set, names);
   if (!isSlip(host.set, name)) return undefined;
   return { meant: `${name}-${host.ordinal}.${host.service}${host.rest}` };
 }
@@ -216,31 +201,24 @@ export const peersUnpublished: Rule = {
   basis: 'runtime',
   kinds: ['Service'],
   *check(context) {
-    const { object, file } = context;
+    const { object, text } = context;
     const spec = mapAt(object.node, 'spec');
-    if (!spec || !isHeadless(object) || scalarAt(spec, 'publishNotReadyAddresses')?.value === true) return;
+    if (!spec || !isHeadless(object) || isTrue(spec, 'publishNotReadyAddresses')) return;
     for (const { set } of governedBy(context)) {
       const replicas = scalarAt(set.spec, 'replicas')?.value;
       if (typeof replicas !== 'number' || replicas < 2) continue;
       const member = [...known({ set })].find(
-        (server) => server.facts.peers && server.container.node.byKey.has('readinessProbe') && !staysAlone(set),
+        (server) =>
+          server.facts.peers && server.container.node.byKey.has('readinessProbe') && !staysAlone(set),
       );
       if (!member) continue;
-      const node = scalarAt(spec, 'publishNotReadyAddresses') ?? spec;
-      yield {
-        ...(isDeadlocked(member) ? {} : { severity: 'info' as const }),
-        range: tokenOf(node),
-        path: formatPath([...stepsOf(spec), 'publishNotReadyAddresses']),
-        message: l10n.t("{0} pods can't find each other until they are ready.", member.facts.title),
-        fixes: () => [
-          {
-            title: l10n.t('Set {0} to {1}', 'publishNotReadyAddresses', 'true'),
-            edits: putIn(file.manifest.text, spec, ['publishNotReadyAddresses'], true, {
-              after: 'clusterIP',
-            }),
-          },
-        ],
-      };
+      const field = 'publishNotReadyAddresses';
+      const message = l10n.t("{0} pods can't find each other until they are ready.", member.facts.title);
+      yield problemAt(scalarAt(spec, field) ?? spec, message, {
+        severity: isDeadlocked(member) ? 'warning' : 'info',
+        path: pathOf(spec, field),
+        fixes: () => [setField(text, spec, field, true, { after: 'clusterIP' })],
+      });
       return;
     }
   },

@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { mapAt, type MapNode, type ScalarNode, stringAt } from '../../yaml/nodes.ts';
-import { given, textsIn } from '../../schema/given.ts';
+import { mapAt, type MapNode, stringAt } from '../../yaml/nodes.ts';
+import { given, textsIn, type StringNode } from '../../schema/given.ts';
 import { isInPod } from '../../schema/typed.ts';
 import { textsUnder, without } from '../fixes.ts';
 import { type PodParts, podsOf } from '../pods.ts';
-import { problemAt, type Rule } from '../rule.ts';
+import { apiRule, problemAt } from '../rule.ts';
+import { relativePathFault } from '../../schema/formats/paths.ts';
 
 const appArmor = 'container.apparmor.security.beta.kubernetes.io/';
 const seccompPod = 'seccomp.security.alpha.kubernetes.io/pod';
@@ -12,33 +13,23 @@ const seccompContainer = 'container.seccomp.security.alpha.kubernetes.io/';
 const mirror = 'kubernetes.io/config.mirror';
 const deletionCost = 'controller.kubernetes.io/pod-deletion-cost';
 
-export const podAnnotationInvalid: Rule = {
-  code: 'pod-annotation-invalid',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    for (const pod of podsOf(context)) {
-      const annotations = mapAt(pod.spec.owner?.node, 'metadata', 'annotations');
-      if (!annotations || context.partial) continue;
-      for (const key of annotations.byKey.keys()) {
-        for (const value of textsIn(annotations, key)) {
-          const message = faultOf(pod, key, value);
-          if (message === undefined) continue;
-          yield problemAt(value, message, {
-            fixes: () => [without(context.file.manifest.text, annotations, key)],
-          });
-        }
+export const podAnnotationInvalid = apiRule('pod-annotation-invalid', 'any', function* (context) {
+  for (const pod of podsOf(context)) {
+    const annotations = mapAt(pod.spec.owner?.node, 'metadata', 'annotations');
+    if (!annotations || context.partial) continue;
+    for (const key of annotations.byKey.keys()) {
+      for (const value of textsIn(annotations, key)) {
+        const message = faultOf(pod, key, value);
+        if (message === undefined) continue;
+        yield problemAt(value, message, {
+          fixes: () => [without(context.text, annotations, key)],
+        });
       }
     }
-  },
-};
+  }
+});
 
-function faultOf(
-  pod: PodParts,
-  key: string,
-  { value }: ScalarNode & { readonly value: string },
-): string | undefined {
+function faultOf(pod: PodParts, key: string, { value }: StringNode): string | undefined {
   if (key.startsWith(appArmor)) return appArmorFault(pod, key.slice(appArmor.length), value);
   if (key === seccompPod || key.startsWith(seccompContainer)) return seccompFault(pod, key, value);
   if (key === deletionCost && !isCost(value))
@@ -63,8 +54,7 @@ function seccompField(pod: PodParts, key: string): MapNode | undefined {
 
 function isSeccomp(profile: string): boolean {
   if (profile === 'runtime/default' || profile === 'docker/default' || profile === 'unconfined') return true;
-  const file = profile.startsWith('localhost/') ? profile.slice('localhost/'.length) : undefined;
-  return file !== undefined && !file.startsWith('/') && !file.split('/').includes('..');
+  return profile.startsWith('localhost/') && !relativePathFault(profile.slice('localhost/'.length));
 }
 
 /** Rejects a plus sign and leading zeros, like `GetDeletionCostFromPodAnnotations`. */

@@ -4,7 +4,7 @@ import { scalarAt } from '../../yaml/nodes.ts';
 import { integerIn, isTrue, textIn } from '../../schema/given.ts';
 import { changeMaybe, changeTo, without } from '../fixes.ts';
 import { podsOf } from '../pods.ts';
-import { problemAt, type Rule, type RuleContext } from '../rule.ts';
+import { apiRule, problemAt, type Rule, type RuleContext } from '../rule.ts';
 
 const largest = 1_000_000_000;
 
@@ -13,12 +13,10 @@ const builtIn: ReadonlyMap<string, number> = new Map([
   ['system-node-critical', 2_000_001_000],
 ]);
 
-export const priorityClassInvalid: Rule = {
-  code: 'priority-class-invalid',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['PriorityClass'],
-  *check({ object }) {
+export const priorityClassInvalid = apiRule(
+  'priority-class-invalid',
+  ['PriorityClass'],
+  function* ({ object }) {
     const { node } = object;
     const name = scalarAt(node, 'metadata', 'name');
     const value = scalarAt(node, 'value');
@@ -35,7 +33,7 @@ export const priorityClassInvalid: Rule = {
       });
     }
   },
-};
+);
 
 export const priorityNumber: Rule = {
   code: 'priority-number',
@@ -51,13 +49,11 @@ export const priorityNumber: Rule = {
       if (!written || written.value === null || priority === undefined || name === undefined) continue;
       const values = valuesOf(context, name);
       if (values === undefined || values.includes(priority)) continue;
-      yield problemAt(
-        written,
+      const message =
         name === ''
           ? l10n.t('priority {0} requires a priorityClassName. Pods will be rejected.', priority)
-          : l10n.t('priority {1} differs from PriorityClass "{0}". Pods will be rejected.', name, priority),
-        { fixes: () => [without(context.file.manifest.text, node, 'priority')] },
-      );
+          : l10n.t('priority {1} differs from PriorityClass "{0}". Pods will be rejected.', name, priority);
+      yield problemAt(written, message, { fixes: () => [without(context.text, node, 'priority')] });
     }
   },
 };
@@ -73,4 +69,4 @@ function valuesOf({ scope }: RuleContext, name: string): readonly number[] | und
   return values.length === 0 ? undefined : values;
 }
 
-const isDefault: KeysOf = ({ node }) => [String(scalarAt(node, 'globalDefault')?.value === true)];
+const isDefault: KeysOf = ({ node }) => [String(isTrue(node, 'globalDefault'))];

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { insertKey, putIn } from '../../yaml/edits.ts';
-import { at, type JsonValue, type MapNode, mapsAt, scalarAt, seqAt, stringAt } from '../../yaml/nodes.ts';
+import { putIn } from '../../yaml/edits.ts';
+import { type JsonValue, mapsAt, scalarAt, scalarsAt, stringAt } from '../../yaml/nodes.ts';
 import type { ContainerView } from '../../yaml/objects.ts';
 import { defaults } from '../../schema/defaults.ts';
-import { given, integerIn } from '../../schema/given.ts';
-import { changeMaybe, nearest } from '../fixes.ts';
+import { filledAt, given, integerIn } from '../../schema/given.ts';
+import { changeMaybe, nearest, setField } from '../fixes.ts';
 import { imageFacts } from '../../../systems/images.ts';
 import { problemAt, problemWithout, type Rule } from '../rule.ts';
 import { mainContainers, portOf, probesOf } from '../pods.ts';
@@ -14,27 +14,20 @@ export const readinessProbeMissing: Rule = {
   severity: 'hint',
   basis: 'policy',
   kinds: ['StatefulSet', 'DaemonSet'],
-  *check({ set, file }) {
+  *check({ set, text }) {
     if (!set) return;
     for (const container of mainContainers(set)) {
       const { node } = container;
       if (given(node, 'readinessProbe') || container.ports.length === 0) continue;
-      yield problemWithout(
-        node,
-        'readinessProbe',
-        l10n.t('Missing readiness probe. The pod counts as ready as soon as its process runs.'),
-        {
-          fixes: () => {
-            const probe = probeFor(container);
-            if (!probe) return [];
-            const { text } = file.manifest;
-            const edits = at(node, 'readinessProbe')
-              ? putIn(text, node, ['readinessProbe'], probe)
-              : insertKey(text, node, 'readinessProbe', probe, { after: 'ports' });
-            return [{ title: l10n.t('Add a readiness probe'), edits }];
-          },
+      const message = l10n.t('Missing readiness probe. The pod counts as ready as soon as its process runs.');
+      yield problemWithout(node, 'readinessProbe', message, {
+        fixes: () => {
+          const probe = probeFor(container);
+          if (!probe) return [];
+          const edits = putIn(text, node, ['readinessProbe'], probe, { after: 'ports' });
+          return [{ title: l10n.t('Add a readiness probe'), edits }];
         },
-      );
+      });
     }
   },
 };
@@ -62,10 +55,9 @@ export const probePortUnknown: Rule = {
       const names = new Set(mapsAt(node, 'ports').map(({ map }) => stringAt(map, 'name')));
       for (const { node: probe } of probes) {
         for (const handler of ['httpGet', 'tcpSocket']) {
-          const port = scalarAt(probe, handler, 'port');
+          const port = filledAt(probe, handler, 'port');
           // Quoted numbers are reported by `invalid-format`.
-          if (!port || typeof port.value !== 'string' || !/[a-z]/.test(port.value) || names.has(port.value))
-            continue;
+          if (!port || !/[a-z]/.test(port.value) || names.has(port.value)) continue;
           const candidates = [...names].filter((name) => name !== undefined);
           const meant =
             nearest(port.value, candidates) ?? (candidates.length === 1 ? candidates[0] : undefined);
@@ -87,33 +79,19 @@ export const probeTimeoutShort: Rule = {
   severity: 'warning',
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
-  *check({ set, file }) {
+  *check({ set, text }) {
     for (const container of set?.containers ?? []) {
       for (const { node } of probesOf(container.node)) {
-        const client = slowClientIn(node);
+        const [client] = scalarsAt(node, 'exec', 'command').flatMap(
+          (word) => slow.exec(word.text)?.[1] ?? [],
+        );
         const seconds = integerIn(node, 'timeoutSeconds', defaults.Probe.timeoutSeconds);
         if (client === undefined || seconds === undefined || seconds > 1) continue;
-        yield problemAt(
-          scalarAt(node, 'timeoutSeconds') ?? node,
-          l10n.t('Probe timeout is too short: {0} takes more than a second to start.', client),
-          {
-            fixes: () => [
-              {
-                title: l10n.t('Set timeoutSeconds to {0}', 10),
-                edits: putIn(file.manifest.text, node, ['timeoutSeconds'], 10, { after: 'exec' }),
-              },
-            ],
-          },
-        );
+        const message = l10n.t('Probe timeout is too short: {0} takes more than a second to start.', client);
+        yield problemAt(scalarAt(node, 'timeoutSeconds') ?? node, message, {
+          fixes: () => [setField(text, node, 'timeoutSeconds', 10, { after: 'exec' })],
+        });
       }
     }
   },
 };
-
-function slowClientIn(probe: MapNode): string | undefined {
-  for (const { value } of seqAt(probe, 'exec', 'command')?.items ?? []) {
-    const client = value.type === 'scalar' ? slow.exec(value.text)?.[1] : undefined;
-    if (client !== undefined) return client;
-  }
-  return undefined;
-}

@@ -23,6 +23,7 @@ import {
 import { mayMean, neighbors } from '../objects/neighbors.ts';
 import { namesInCluster, requiredObjects } from '../objects/references.ts';
 import { headlessService, ownService, usesOfHost } from '../objects/services.ts';
+import { filledAt } from '../../schema/given.ts';
 
 export const keyMissing: Rule = {
   code: 'key-missing',
@@ -33,7 +34,7 @@ export const keyMissing: Rule = {
     for (const named of requiredObjects(context)) {
       const { kind, name, namespace, keys: holders } = named;
       if (holders.length === 0) continue;
-      const found = context.scope.closest(context.scope.named(kind, namespace, name));
+      const found = context.scope.resolve(kind, namespace, name);
       const keys = found.map(({ object }) => keysIn(object));
       if (keys.includes(undefined)) continue;
       const known = new Set(
@@ -43,18 +44,20 @@ export const keyMissing: Rule = {
       // A distant object that has none of the keys probably belongs to another application.
       const isDistant = found.some((source) => !context.scope.isTogether(source));
       if (isDistant && !keysUsed(context, named).some((key) => nearest(key, known))) continue;
-      for (const key of holders.map((map) => scalarAt(map, 'key'))) {
-        if (typeof key?.value !== 'string' || key.value === '' || known.has(key.value)) continue;
-        yield problemAt(
-          key,
-          l10n.t('No key "{0}" in {1} "{2}". Pods can\'t start without it.', key.value, kind, name),
-          {
-            related: found.map((other) =>
-              relatedObject(other, l10n.t('Available keys: {0}', [...known].slice(0, 10).join(', '))),
-            ),
-            fixes: () => [...keyFixes(context, named, key, key.text, known, found)],
-          },
+      for (const key of holders.map((map) => filledAt(map, 'key'))) {
+        if (!key || known.has(key.value)) continue;
+        const message = l10n.t(
+          'No key "{0}" in {1} "{2}". Pods can\'t start without it.',
+          key.value,
+          kind,
+          name,
         );
+        yield problemAt(key, message, {
+          related: found.map((other) =>
+            relatedObject(other, l10n.t('Available keys: {0}', [...known].slice(0, 10).join(', '))),
+          ),
+          fixes: () => [...keyFixes(context, key, known, found)],
+        });
       }
     }
   },
@@ -68,22 +71,22 @@ function keysInCluster({ facts, scope }: RuleContext, named: NamedObject): reado
 }
 
 function* keyFixes(
-  { file }: RuleContext,
-  { kind }: NamedObject,
+  { file, text }: RuleContext,
   node: ScalarNode,
-  key: string,
   known: ReadonlySet<string>,
   found: readonly Located[],
 ): Generator<Fix> {
+  const key = node.text;
   const meant = known.size === 1 ? [...known][0] : nearest(key, known);
   const choices = meant === undefined ? [...known].slice(0, 5) : [meant];
   for (const choice of choices) yield changeTo(node, choice);
   const [own] = found;
   if (!own || own.file.uri !== file.uri) return;
+  const { kind, name = '' } = own.object;
   const part = kind === 'ConfigMap' || !mapAt(own.object.node, 'stringData') ? 'data' : 'stringData';
   yield {
-    title: l10n.t('Add empty key "{0}" to {1} "{2}"', key, kind, own.object.name ?? ''),
-    edits: putIn(file.manifest.text, own.object.node, [part, key], ''),
+    title: l10n.t('Add empty key "{0}" to {1} "{2}"', key, kind, name),
+    edits: putIn(text, own.object.node, [part, key], ''),
   };
 }
 
@@ -149,7 +152,12 @@ function missing(
     related: (meant ? [meant] : others).map((other) =>
       relatedObject(
         other,
-        l10n.t('{0} "{1}" in namespace {2}', kind, other.object.name ?? '', other.object.namespace ?? 'default'),
+        l10n.t(
+          '{0} "{1}" in namespace {2}',
+          kind,
+          other.object.name ?? '',
+          other.object.namespace ?? 'default',
+        ),
       ),
     ),
     fixes: () => [...referenceFixes(context, named, meant, live?.items ?? [])],
@@ -217,7 +225,6 @@ function* referenceFixes(
   live: readonly string[],
 ): Generator<Fix> {
   const { kind, name, holder, field } = named;
-  const { manifest } = context.file;
   const node = scalarAt(holder, field);
   const near = meant?.object.name ?? nearest(name, live);
   if (node && near !== undefined) yield changeTo(node, near);
@@ -228,7 +235,7 @@ function* referenceFixes(
   if (!created) return;
   yield {
     title: l10n.t('Create {0} "{1}"', kind, name),
-    edits: insertDocumentBefore(manifest.text, context.document, created),
+    edits: insertDocumentBefore(context.text, context.document, created),
   };
 }
 

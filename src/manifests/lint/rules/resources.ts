@@ -1,64 +1,58 @@
 import * as l10n from '@vscode/l10n';
 import { nano, type Nanos, parseQuantity } from '../../../domain/quantity.ts';
 import { putIn } from '../../yaml/edits.ts';
-import { mapAt, type MapEntry, type MapNode, pathOf } from '../../yaml/nodes.ts';
+import { mapAt, type MapEntry, type MapNode, pathOf, type ScalarNode } from '../../yaml/nodes.ts';
 import { labelKeyFault } from '../../schema/formats/labels.ts';
 import { given } from '../../schema/given.ts';
-import { isInPod } from '../../schema/typed.ts';
+import { isInPod, type Typed } from '../../schema/typed.ts';
 import { amountsOf, isExtended, isHugePages, isNative, isShared } from '../objects/amounts.ts';
-import { scalarText, without, nearest } from '../fixes.ts';
+import { changeTo, without, nearest, replaceWith } from '../fixes.ts';
 import { isSidecar, type PodParts, podsOf } from '../pods.ts';
-import { problemAt, problemWithout, type Fix, type LintProblem, type Rule } from '../rule.ts';
+import { apiRule, problemAt, problemWithout, type Fix, type LintProblem } from '../rule.ts';
 
-export const podResources: Rule = {
-  code: 'pod-resources',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    const { text } = context.file.manifest;
-    for (const pod of podsOf(context)) {
-      const own = mapAt(pod.node, 'resources');
-      if (!own) continue;
-      const claims = given(own, 'claims');
-      if (claims) {
-        yield problemAt(claims, l10n.t("Pod-level resources can't contain claims."), {
-          fixes: () => [without(text, own, 'claims')],
-        });
-      }
-      const limits = amountsOf(own, 'limits');
-      yield* overLimits(pod, limits);
-      for (const field of ['requests', 'limits'] as const) {
-        for (const { name, node, amount } of amountsOf(own, field).values()) {
-          // Except for huge pages, the total of the container limits can exceed the pod limit.
-          if (field === 'limits' && !isHugePages(name)) continue;
-          if (togetherOf(pod, field, name) > amount) yield tooLittle(node, name);
-        }
-      }
-      // A pod's request defaults to the sum of its containers' requests.
-      const requests = amountsOf(own, 'requests');
-      for (const { name, node, amount } of isInPod(pod.spec) ? limits.values() : []) {
-        if (requests.has(name) || isHugePages(name)) continue;
-        if (togetherOf(pod, 'requests', name) > amount) yield tooLittle(node, name);
+export const podResources = apiRule('pod-resources', 'any', function* (context) {
+  const { text } = context;
+  for (const pod of podsOf(context)) {
+    const own = mapAt(pod.node, 'resources');
+    if (!own) continue;
+    const claims = given(own, 'claims');
+    if (claims) {
+      yield problemAt(claims, l10n.t("Pod-level resources can't contain claims."), {
+        fixes: () => [without(text, own, 'claims')],
+      });
+    }
+    const limits = amountsOf(own, 'limits');
+    yield* overLimits(pod, limits);
+    for (const field of ['requests', 'limits'] as const) {
+      for (const { name, node, amount } of amountsOf(own, field).values()) {
+        // Except for huge pages, the total of the container limits can exceed the pod limit.
+        if (field === 'limits' && !isHugePages(name)) continue;
+        if (togetherOf(pod, field, name) > amount) yield tooLittle(node, name);
       }
     }
-  },
-};
+    // A pod's request defaults to the sum of its containers' requests.
+    const requests = amountsOf(own, 'requests');
+    for (const { name, node, amount } of isInPod(pod.spec) ? limits.values() : []) {
+      if (requests.has(name) || isHugePages(name)) continue;
+      if (togetherOf(pod, 'requests', name) > amount) yield tooLittle(node, name);
+    }
+  }
+});
 
 function* overLimits(pod: PodParts, limits: ReturnType<typeof amountsOf>): Generator<LintProblem> {
   for (const container of pod.containers) {
     const resources = mapAt(container.node, 'resources');
-    for (const { name, node, amount } of resources ? amountsOf(resources, 'limits').values() : []) {
+    for (const { name, node, amount } of amountsOf(resources, 'limits').values()) {
       const most = limits.get(name);
       if (!most || amount <= most.amount) continue;
       const message = l10n.t('{1} limit {0} exceeds the pod limit {2}.', node.text, name, most.node.text);
-      const fixes = () => [scalarText(node, most.node, l10n.t('Lower to the pod limit'))];
+      const fixes = () => [changeTo(node, most.node.value, l10n.t('Lower to the pod limit'))];
       yield problemAt(node, message, { fixes });
     }
   }
 }
 
-function tooLittle(node: Parameters<typeof problemAt>[0], name: string): LintProblem {
+function tooLittle(node: ScalarNode, name: string): LintProblem {
   return problemAt(node, l10n.t('Must be at least the combined {0} of all containers.', name));
 }
 
@@ -67,12 +61,11 @@ function tooLittle(node: Parameters<typeof problemAt>[0], name: string): LintPro
  * `AggregateContainerRequests`).
  */
 function togetherOf(pod: PodParts, field: 'requests' | 'limits', name: string): Nanos {
-  const amount = (container: PodParts['all'][number]): Nanos => {
+  const amount = (container: Typed): Nanos => {
     const resources = mapAt(container.node, 'resources');
-    const own = resources && amountsOf(resources, field).get(name);
+    const own = amountsOf(resources, field).get(name);
     // Missing requests default to the limits, but only in pods, not in templates.
-    const limit =
-      resources && pod.spec.owner?.type === 'Pod' ? amountsOf(resources, 'limits').get(name) : undefined;
+    const limit = isInPod(pod.spec) ? amountsOf(resources, 'limits').get(name) : undefined;
     return (own ?? limit)?.amount ?? 0n;
   };
   let sidecars = 0n;
@@ -87,54 +80,44 @@ function togetherOf(pod: PodParts, field: 'requests' | 'limits', name: string): 
   return running > most ? running : most;
 }
 
-export const requestOverLimit: Rule = {
-  code: 'request-over-limit',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    for (const { node } of context.typed('ResourceRequirements')) {
-      const limits = amountsOf(node, 'limits');
-      for (const request of amountsOf(node, 'requests').values()) {
-        const limit = limits.get(request.name);
-        if (!limit || !isShared(request.name) || request.amount <= limit.amount) continue;
-        yield problemAt(
-          request.node,
-          l10n.t('{1} request {0} exceeds the limit {2}.', request.node.text, request.name, limit.node.text),
-          {
-            fixes: () => [
-              scalarText(request.node, limit.node, l10n.t('Lower the request to the limit')),
-              scalarText(limit.node, request.node, l10n.t('Raise the limit to the request')),
-            ],
-          },
-        );
-      }
+export const requestOverLimit = apiRule('request-over-limit', 'any', function* (context) {
+  for (const { node } of context.typed('ResourceRequirements')) {
+    const limits = amountsOf(node, 'limits');
+    for (const request of amountsOf(node, 'requests').values()) {
+      const limit = limits.get(request.name);
+      if (!limit || !isShared(request.name) || request.amount <= limit.amount) continue;
+      const message = l10n.t(
+        '{1} request {0} exceeds the limit {2}.',
+        request.node.text,
+        request.name,
+        limit.node.text,
+      );
+      yield problemAt(request.node, message, {
+        fixes: () => [
+          changeTo(request.node, limit.node.value, l10n.t('Lower the request to the limit')),
+          changeTo(limit.node, request.node.value, l10n.t('Raise the limit to the request')),
+        ],
+      });
     }
-  },
-};
+  }
+});
 
-export const resourceFraction: Rule = {
-  code: 'resource-fraction',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    for (const { node } of context.typed('ResourceRequirements')) {
-      const names = new Set<string>();
-      for (const field of ['limits', 'requests'] as const) {
-        for (const { name, node: value, amount } of amountsOf(node, field).values()) {
-          names.add(name);
-          const fault = faultOf(name, amount);
-          if (fault !== undefined) yield problemAt(value, fault);
-        }
-      }
-      const huge = [...names].find(isHugePages);
-      if (huge !== undefined && !names.has('cpu') && !names.has('memory') && !context.partial) {
-        yield problemAt(node, l10n.t('{0} also requires cpu or memory.', huge));
+export const resourceFraction = apiRule('resource-fraction', 'any', function* (context) {
+  for (const { node } of context.typed('ResourceRequirements')) {
+    const names = new Set<string>();
+    for (const field of ['limits', 'requests'] as const) {
+      for (const { name, node: value, amount } of amountsOf(node, field).values()) {
+        names.add(name);
+        const fault = faultOf(name, amount);
+        if (fault !== undefined) yield problemAt(value, fault);
       }
     }
-  },
-};
+    const huge = [...names].find(isHugePages);
+    if (huge !== undefined && !names.has('cpu') && !names.has('memory') && !context.partial) {
+      yield problemAt(node, l10n.t('{0} also requires cpu or memory.', huge));
+    }
+  }
+});
 
 function faultOf(name: string, amount: Nanos): string | undefined {
   if (isExtended(name) && amount % nano !== 0n) return l10n.t('{0} must be a whole number.', name);
@@ -160,19 +143,13 @@ const corrections: Readonly<Record<string, string>> = {
   disk: 'ephemeral-storage',
 };
 
-export const resourceNameUnknown: Rule = {
-  code: 'resource-name-unknown',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    for (const { node, owner } of context.typed('ResourceRequirements')) {
-      const ofPod = owner?.type === 'PodSpec';
-      for (const field of ['limits', 'requests']) yield* unknownIn(node, field, ofPod);
-    }
-    for (const { node } of context.typed('PodSpec')) yield* unknownIn(node, 'overhead', false);
-  },
-};
+export const resourceNameUnknown = apiRule('resource-name-unknown', 'any', function* (context) {
+  for (const { node, owner } of context.typed('ResourceRequirements')) {
+    const ofPod = owner?.type === 'PodSpec';
+    for (const field of ['limits', 'requests']) yield* unknownIn(node, field, ofPod);
+  }
+  for (const { node } of context.typed('PodSpec')) yield* unknownIn(node, 'overhead', false);
+});
 
 function* unknownIn(owner: MapNode, field: string, ofPod: boolean): Generator<LintProblem> {
   const known: readonly string[] = ofPod ? ofPods : ofContainers;
@@ -198,40 +175,29 @@ function fixes(entry: MapEntry, taken: readonly string[], known: readonly string
   const word = entry.key.toLowerCase();
   const meant = corrections[word] ?? nearest(word, known);
   if (meant === undefined || taken.includes(meant) || !known.includes(meant)) return [];
-  return [
-    {
-      title: l10n.t('Change to "{0}"', meant),
-      edits: [{ range: entry.keyRange, text: meant }],
-    },
-  ];
+  return [replaceWith(entry.keyRange, meant)];
 }
 
-export const resourceNotShared: Rule = {
-  code: 'resource-not-shared',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    for (const { node } of context.typed('ResourceRequirements')) {
-      const limits = amountsOf(node, 'limits');
-      for (const { name, node: request, amount } of amountsOf(node, 'requests').values()) {
-        if (isShared(name)) continue;
-        const limit = limits.get(name);
-        if (limit && limit.amount !== amount) {
-          yield problemAt(request, l10n.t('{0} request must equal the limit {1}.', name, limit.node.text), {
-            fixes: () => [scalarText(request, limit.node, l10n.t('Set the request equal to the limit'))],
-          });
-        } else if (!limit && !context.partial && !node.byKey.get('limits')?.alias) {
-          yield problemWithout(node, 'limits', l10n.t('{0} requires a limit.', name), {
-            fixes: () => [
-              {
-                title: l10n.t('Add limit {0}', request.text),
-                edits: putIn(context.file.manifest.text, node, ['limits', name], request.value),
-              },
-            ],
-          });
-        }
+export const resourceNotShared = apiRule('resource-not-shared', 'any', function* (context) {
+  for (const { node } of context.typed('ResourceRequirements')) {
+    const limits = amountsOf(node, 'limits');
+    for (const { name, node: request, amount } of amountsOf(node, 'requests').values()) {
+      if (isShared(name)) continue;
+      const limit = limits.get(name);
+      if (limit && limit.amount !== amount) {
+        yield problemAt(request, l10n.t('{0} request must equal the limit {1}.', name, limit.node.text), {
+          fixes: () => [changeTo(request, limit.node.value, l10n.t('Set the request equal to the limit'))],
+        });
+      } else if (!limit && !context.partial && !node.byKey.get('limits')?.alias) {
+        yield problemWithout(node, 'limits', l10n.t('{0} requires a limit.', name), {
+          fixes: () => [
+            {
+              title: l10n.t('Add limit {0}', request.text),
+              edits: putIn(context.text, node, ['limits', name], request.value),
+            },
+          ],
+        });
       }
     }
-  },
-};
+  }
+});

@@ -3,7 +3,7 @@ import { insertDocumentBefore, putIn } from '../../yaml/edits.ts';
 import { type MapNode, mapsAt, scalarAt, stringAt } from '../../yaml/nodes.ts';
 import { setOf, type SetView } from '../../yaml/objects.ts';
 import { groupOfResource, resourcesOfGroup } from '../../schema/apiGroups.ts';
-import { isFalse, lengthIn, textsIn } from '../../schema/given.ts';
+import { filledAt, isFalse, lengthIn, textsIn } from '../../schema/given.ts';
 import type { KeysOf, Scope } from '../../workspace/scope.ts';
 import { clusterRights, serviceAccount } from '../programs/accounts.ts';
 import { type Agent, agentsOf, beforeContainers } from '../programs/agents.ts';
@@ -139,11 +139,8 @@ export const agentRightsMissing: Rule = {
 
 /** Returns the name of the set's ServiceAccount unless it is the default one. */
 function accountOf({ podSpec }: SetView): string | undefined {
-  for (const key of ['serviceAccountName', 'serviceAccount']) {
-    const name = stringAt(podSpec, key);
-    if (name !== undefined && name !== '') return name === 'default' ? undefined : name;
-  }
-  return undefined;
+  const name = (filledAt(podSpec, 'serviceAccountName') ?? filledAt(podSpec, 'serviceAccount'))?.value;
+  return name === 'default' ? undefined : name;
 }
 
 function isBound(scope: Scope, account: string): boolean {
@@ -155,9 +152,8 @@ const accountsIn: KeysOf = ({ node }) =>
     stringAt(map, 'kind') === 'ServiceAccount' ? stringAt(map, 'name') : undefined,
   );
 
-function* fixes({ file, document, facts, scope }: RuleContext, set: SetView, agent: Agent): Generator<Fix> {
+function* fixes({ text, document, facts, scope }: RuleContext, set: SetView, agent: Agent): Generator<Fix> {
   const { podSpec, namespace } = set;
-  const { text } = file.manifest;
   const current = accountOf(set);
   const name = current ?? set.name;
   if (!podSpec || name === undefined || !agent.rights) return;
@@ -168,6 +164,9 @@ function* fixes({ file, document, facts, scope }: RuleContext, set: SetView, age
   const use = current === undefined ? putIn(text, podSpec, [written], name, beforeContainers(set)) : [];
   yield {
     title: l10n.t('Create a ClusterRole for ServiceAccount "{0}"', name),
-    edits: [...[...account, ...role].flatMap((object) => insertDocumentBefore(text, document, object)), ...use],
+    edits: [
+      ...[...account, ...role].flatMap((object) => insertDocumentBefore(text, document, object)),
+      ...use,
+    ],
   };
 }

@@ -1,32 +1,22 @@
 import * as l10n from '@vscode/l10n';
-import { putIn, setScalar } from '../../yaml/edits.ts';
-import {
-  formatPath,
-  mapAt,
-  type MapNode,
-  scalarAt,
-  seqAt,
-  stepsOf,
-  toJs,
-  tokenOf,
-} from '../../yaml/nodes.ts';
+import { putIn } from '../../yaml/edits.ts';
+import { mapAt, pathOf, scalarAt, seqAt, stringAt, toJs, type ScalarNode } from '../../yaml/nodes.ts';
 import { within } from '../../schema/typed.ts';
-import { problemAt, type Fix, type LintProblem, type Rule } from '../rule.ts';
+import { problemAt, problemAtKey, type LintProblem, type Rule } from '../rule.ts';
+import { changeTo, replaceWith } from '../fixes.ts';
 
 export const membersNotSpread: Rule = {
   code: 'members-not-spread',
   severity: 'hint',
   basis: 'policy',
   kinds: ['StatefulSet'],
-  *check({ set, file }) {
+  *check({ set, text }) {
     const { podSpec, spec: own } = set ?? {};
     const replicas = scalarAt(own, 'replicas');
     if (!set || !podSpec || typeof replicas?.value !== 'number' || replicas.value < 2) return;
     if (mapAt(podSpec, 'affinity', 'podAntiAffinity') ?? seqAt(podSpec, 'topologySpreadConstraints')) return;
-    yield {
-      range: tokenOf(replicas),
-      path: formatPath([...stepsOf(podSpec), 'affinity']),
-      message: l10n.t('All {0} replicas can run on the same node.', replicas.value),
+    yield problemAt(replicas, l10n.t('All {0} replicas can run on the same node.', replicas.value), {
+      path: pathOf(podSpec, 'affinity'),
       fixes: () => {
         const labels = mapAt(set.selector, 'matchLabels') ?? set.templateLabels;
         if (!labels || labels.entries.length === 0) return [];
@@ -38,14 +28,10 @@ export const membersNotSpread: Rule = {
           },
         };
         const path = ['affinity', 'podAntiAffinity', 'preferredDuringSchedulingIgnoredDuringExecution'];
-        return [
-          {
-            title: l10n.t('Prefer different nodes'),
-            edits: putIn(file.manifest.text, podSpec, path, [term]),
-          },
-        ];
+        const edits = putIn(text, podSpec, path, [term]);
+        return [{ title: l10n.t('Prefer different nodes'), edits }];
       },
-    };
+    });
   },
 };
 
@@ -66,20 +52,13 @@ export const labelDeprecated: Rule = {
   *check(context) {
     for (const { node } of context.typed('PodSpec')) {
       const selector = mapAt(node, 'nodeSelector');
-      for (const { key, keyRange } of selector?.entries ?? []) {
-        const meant = successors.get(key);
+      for (const entry of selector?.entries ?? []) {
+        const meant = successors.get(entry.key);
         if (!selector || meant === undefined) continue;
-        const fixes = (): readonly Fix[] =>
-          selector.byKey.has(meant)
-            ? []
-            : [
-                {
-                  title: l10n.t('Change to "{0}"', meant),
-                  edits: [{ range: keyRange, text: meant }],
-                },
-              ];
-        const path = formatPath([...stepsOf(selector), key]);
-        yield { range: keyRange, path, message: messageFor(key, meant), tags: ['deprecated'], fixes };
+        yield problemAtKey(selector, entry, messageFor(entry.key, meant), {
+          tags: ['deprecated'],
+          fixes: () => (selector.byKey.has(meant) ? [] : [replaceWith(entry.keyRange, meant)]),
+        });
       }
     }
     for (const [type, field] of places) {
@@ -94,12 +73,12 @@ const places = [
   ['TopologySpreadConstraint', 'topologyKey'],
 ] as const;
 
-function* inField(node: ReturnType<typeof scalarAt>): Generator<LintProblem> {
+function* inField(node: ScalarNode | undefined): Generator<LintProblem> {
   const meant = node && typeof node.value === 'string' ? successors.get(node.value) : undefined;
   if (!node || meant === undefined) return;
   yield problemAt(node, messageFor(node.text, meant), {
     tags: ['deprecated'],
-    fixes: () => [{ title: l10n.t('Change to "{0}"', meant), edits: setScalar(node, meant) }],
+    fixes: () => [changeTo(node, meant)],
   });
 }
 
@@ -121,31 +100,19 @@ export const masterLabelGone: Rule = {
       const selector = mapAt(node, 'nodeSelector');
       const entry = selector?.entries.find(({ key }) => key === old);
       if (!selector || !entry) continue;
-      yield {
-        range: entry.keyRange,
-        path: formatPath([...stepsOf(selector), old]),
-        message: l10n.t('Kubernetes 1.24 removed this label. Use {0}.', now),
-        fixes: () =>
-          selector.byKey.has(now)
-            ? []
-            : [
-                {
-                  title: l10n.t('Change to "{0}"', now),
-                  edits: [{ range: entry.keyRange, text: now }],
-                },
-              ],
-      };
+      yield problemAtKey(selector, entry, l10n.t('Kubernetes 1.24 removed this label. Use {0}.', now), {
+        fixes: () => (selector.byKey.has(now) ? [] : [replaceWith(entry.keyRange, now)]),
+      });
     }
-    const keys = context
-      .typed('NodeSelectorRequirement')
-      .map((part) => ({ part, key: scalarAt(part.node, 'key') }));
-    const twins = new Set<MapNode | undefined>();
-    for (const { part, key } of keys) if (key?.value === now) twins.add(within(part, 'NodeAffinity')?.node);
-    for (const { part, key } of keys) {
-      if (key?.value !== old || twins.has(within(part, 'NodeAffinity')?.node)) continue;
+    const withKey = (key: string) =>
+      context.typed('NodeSelectorRequirement').filter(({ node }) => stringAt(node, 'key') === key);
+    const updated = new Set(withKey(now).map((part) => within(part, 'NodeAffinity')));
+    for (const part of withKey(old)) {
+      const key = scalarAt(part.node, 'key');
+      if (!key || updated.has(within(part, 'NodeAffinity'))) continue;
       yield problemAt(key, l10n.t('Kubernetes 1.24 removed this label. Use {0}.', now), {
         severity: within(part, 'PreferredSchedulingTerm') ? 'hint' : 'warning',
-        fixes: () => [{ title: l10n.t('Change to "{0}"', now), edits: setScalar(key, now) }],
+        fixes: () => [changeTo(key, now)],
       });
     }
   },

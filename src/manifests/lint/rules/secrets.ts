@@ -1,7 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { trimEnd } from '../../../base/text.ts';
 import { insertKey, putIn, removeKey, setScalar, inSteps } from '../../yaml/edits.ts';
-import { formatPath, mapAt, type MapNode, mapsAt, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
+import {
+  at,
+  formatPath,
+  mapAt,
+  type MapNode,
+  mapsAt,
+  scalarAt,
+  tokenOf,
+  type ScalarNode,
+  type YamlNode,
+} from '../../yaml/nodes.ts';
 import { dataFields } from '../../schema/constraints/config.ts';
 import {
   base64Stop,
@@ -10,21 +20,19 @@ import {
   decodeText,
   encodeBase64,
 } from '../../schema/formats/base64.ts';
-import { given } from '../../schema/given.ts';
-import { without } from '../fixes.ts';
-import { isPatch, problemAt, type Fix, type Rule, type RuleContext } from '../rule.ts';
+import { given, textIn } from '../../schema/given.ts';
+import { changeTo, fixIfPossible, replaceWith, without } from '../fixes.ts';
+import { apiRule, isPatch, problemAt, type Fix, type Rule, type RuleContext } from '../rule.ts';
 
 const keys: Readonly<Record<string, string>> = {
   'kubernetes.io/dockerconfigjson': '.dockerconfigjson',
   'kubernetes.io/dockercfg': '.dockercfg',
 };
 
-export const dockerConfigInvalid: Rule = {
-  code: 'docker-config-invalid',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['Secret'],
-  *check({ object: { node } }) {
+export const dockerConfigInvalid = apiRule(
+  'docker-config-invalid',
+  ['Secret'],
+  function* ({ object: { node } }) {
     const type = scalarAt(node, 'type')?.value;
     const key = typeof type === 'string' && Object.hasOwn(keys, type) ? keys[type] : undefined;
     if (key === undefined) return;
@@ -38,7 +46,7 @@ export const dockerConfigInvalid: Rule = {
     if (text !== undefined && isObject(text)) return;
     yield problemAt(written, l10n.t('{0} must be a JSON object.', key));
   },
-};
+);
 
 function isObject(text: string): boolean {
   try {
@@ -50,26 +58,20 @@ function isObject(text: string): boolean {
   }
 }
 
-export const notBase64: Rule = {
-  code: 'not-base64',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['Secret', 'ConfigMap'],
-  *check(context) {
-    const field = context.object.kind === 'Secret' ? 'data' : 'binaryData';
-    const data = given(context.object.node, field);
-    if (data?.type !== 'map') return;
-    for (const [key, { value: node }] of data.byKey) {
-      if (node.type !== 'scalar' || typeof node.value !== 'string') continue;
-      const { value } = node;
-      const stop = base64Stop(value);
-      if (stop === undefined) continue;
-      yield problemAt(node, l10n.t('Invalid base64 in "{0}": {1}.', key, reason(value, stop)), {
-        fixes: () => base64Fixes(context, data, key, node, value),
-      });
-    }
-  },
-};
+export const notBase64 = apiRule('not-base64', ['Secret', 'ConfigMap'], function* (context) {
+  const field = context.object.kind === 'Secret' ? 'data' : 'binaryData';
+  const data = given(context.object.node, field);
+  if (data?.type !== 'map') return;
+  for (const [key, { value: node }] of data.byKey) {
+    if (node.type !== 'scalar' || typeof node.value !== 'string') continue;
+    const { value } = node;
+    const stop = base64Stop(value);
+    if (stop === undefined) continue;
+    yield problemAt(node, l10n.t('Invalid base64 in "{0}": {1}.', key, reason(value, stop)), {
+      fixes: () => [...base64Fixes(context, data, key, node)],
+    });
+  }
+});
 
 function reason(value: string, stop: number): string {
   const char = value.charAt(stop);
@@ -78,14 +80,9 @@ function reason(value: string, stop: number): string {
   return l10n.t('unexpected "{0}" at position {1}', char, stop + 1);
 }
 
-function base64Fixes(
-  { file, object }: RuleContext,
-  data: MapNode,
-  key: string,
-  node: ScalarNode,
-  value: string,
-): readonly Fix[] {
-  const { text } = file.manifest;
+function* base64Fixes({ text, object }: RuleContext, data: MapNode, key: string, node: ScalarNode) {
+  if (data.entries.length === 0) return;
+  const value = String(node.value);
   const secret = object.kind === 'Secret';
   const plain = secret ? 'stringData' : 'data';
   const field = secret ? 'data' : 'binaryData';
@@ -103,23 +100,11 @@ function base64Fixes(
         : insertKey(now, root, plain, { [key]: value }),
   ]);
   const repaired = repair(value);
-  const taken = mapAt(object.node, plain)?.byKey.has(key) ?? false;
-  return [
-    ...(repaired === undefined && secret ? asText(object.node, data) : []),
-    ...(repaired === undefined
-      ? []
-      : [
-          {
-            title: l10n.t('Change to standard base64'),
-            edits: setScalar(node, repaired),
-          },
-        ]),
-    ...(taken ? [] : [{ title: l10n.t('Move to {0} as plain text', plain), edits: move }]),
-    {
-      title: l10n.t('Encode as base64'),
-      edits: setScalar({ ...node, style: 'plain' }, encodeBase64(value)),
-    },
-  ].filter(({ edits }) => edits.length > 0 && data.entries.length > 0);
+  if (repaired !== undefined) yield changeTo(node, repaired, l10n.t('Change to standard base64'));
+  else if (secret) yield* asText(object.node, data);
+  if (!at(mapAt(object.node, plain), key))
+    yield* fixIfPossible(l10n.t('Move to {0} as plain text', plain), move);
+  yield changeTo({ ...node, style: 'plain' }, encodeBase64(value), l10n.t('Encode as base64'));
 }
 
 /**
@@ -133,9 +118,7 @@ function asText(secret: MapNode, data: MapNode): readonly Fix[] {
     ({ value }) => value.type === 'scalar' && typeof value.value === 'string' && !isEncodedText(value.value),
   );
   if (!texts) return [];
-  return [
-    { title: l10n.t('Rename data to stringData'), edits: [{ range: entry.keyRange, text: 'stringData' }] },
-  ];
+  return [replaceWith(entry.keyRange, 'stringData', l10n.t('Rename data to stringData'))];
 }
 
 function isEncodedText(value: string): boolean {
@@ -205,14 +188,13 @@ export const secretKeyTwice: Rule = {
   severity: 'info',
   basis: 'runtime',
   kinds: ['Secret'],
-  *check({ object, file }) {
+  *check({ object, file, text }) {
     const data = given(object.node, 'data');
     const plain = given(object.node, 'stringData');
     if (data?.type !== 'map' || plain?.type !== 'map') return;
     for (const [key, { keyRange }] of data.byKey) {
       const other = plain.byKey.get(key);
       if (!other) continue;
-      const { text } = file.manifest;
       yield {
         range: keyRange,
         path: formatPath(['data', key]),
@@ -240,42 +222,32 @@ const types: Readonly<
 const tokenType = 'kubernetes.io/service-account-token';
 const account = 'kubernetes.io/service-account.name';
 
-export const secretKeysMissing: Rule = {
-  code: 'secret-keys-missing',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['Secret'],
-  *check(context) {
-    const { object, file } = context;
-    const { node } = object;
-    const type = scalarAt(node, 'type');
-    if (typeof type?.value !== 'string' || isPatch(context)) return;
-    if (type.value === tokenType) {
-      const name = given(node, 'metadata', 'annotations', account);
-      if (name && !(name.type === 'scalar' && name.value === '')) return;
-      const message = l10n.t('This type requires the annotation {0}.', account);
-      yield { ...problemAt(type, message), path: `metadata.annotations[${account}]` };
-      return;
-    }
-    const required = Object.hasOwn(types, type.value) ? types[type.value] : undefined;
-    if (!required) return;
-    const missing = required.keys.filter((key) => !has(node, key, required.filled === true));
-    if (missing.length === 0 || (required.any && missing.length < required.keys.length)) return;
-    const list = missing.join(required.any ? l10n.t(' or ') : l10n.t(' and '));
-    yield {
-      ...problemAt(type, l10n.t('Type {0} requires {1}.', type.value, list)),
-      path: `data[${missing[0] ?? ''}]`,
-      fixes: () => keyFixes(file.manifest.text, node, missing, required.keys),
-    };
-  },
-};
+export const secretKeysMissing = apiRule('secret-keys-missing', ['Secret'], function* (context) {
+  const { object, text } = context;
+  const { node } = object;
+  const type = scalarAt(node, 'type');
+  if (typeof type?.value !== 'string' || isPatch(context)) return;
+  if (type.value === tokenType) {
+    if (textIn(node, 'metadata', 'annotations', account) !== '') return;
+    const message = l10n.t('This type requires the annotation {0}.', account);
+    yield problemAt(type, message, { path: `metadata.annotations[${account}]` });
+    return;
+  }
+  const required = Object.hasOwn(types, type.value) ? types[type.value] : undefined;
+  if (!required) return;
+  const missing = required.keys.filter((key) => !has(node, key, required.filled === true));
+  if (missing.length === 0 || (required.any && missing.length < required.keys.length)) return;
+  const list = missing.join(required.any ? l10n.t(' or ') : l10n.t(' and '));
+  yield problemAt(type, l10n.t('Type {0} requires {1}.', type.value, list), {
+    path: `data[${missing[0] ?? ''}]`,
+    fixes: () => keyFixes(text, node, missing, required.keys),
+  });
+});
 
 function has(node: MapNode, key: string, filled: boolean): boolean {
   return ['data', 'stringData'].some((field) => {
-    const entry = mapAt(node, field)?.byKey.get(key);
-    if (!entry) return false;
-    const empty = entry.value.type === 'scalar' && (entry.value.value === null || entry.value.value === '');
-    return !(filled && empty);
+    const value = at(node, field, key);
+    return value !== undefined && !(filled && textIn(value) === '');
   });
 }
 
@@ -296,18 +268,14 @@ function keyFixes(
     for (const entry of others) {
       const meant = missing.find((key) => isSimilar(key, entry.key));
       if (meant === undefined || map?.flow) continue;
-      const edits = [{ range: entry.keyRange, text: meant }];
-      fixes.push({
-        title: l10n.t('Rename {0} to {1}', entry.key, meant),
-        edits,
-      });
+      fixes.push(replaceWith(entry.keyRange, meant, l10n.t('Rename {0} to {1}', entry.key, meant)));
     }
   }
   const plain = mapAt(node, 'stringData');
   if (fixes.length === 0 && first !== undefined && plain && missing.length < 2) {
     fixes.push({ title: l10n.t('Add {0}', first), edits: insertKey(text, plain, first, '') });
   }
-  return missing.length === 1 || fixes.length > 0 ? fixes : [];
+  return fixes;
 }
 
 function isSimilar(a: string, b: string): boolean {
@@ -319,42 +287,33 @@ function isSimilar(a: string, b: string): boolean {
 const limit = 1024 * 1024;
 const binary = new Set(['Secret/data', 'ConfigMap/binaryData']);
 
-export const configTooLarge: Rule = {
-  code: 'config-too-large',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['ConfigMap', 'Secret'],
-  *check({ object }) {
-    let size = 0;
-    let largest = object.node as Parameters<typeof problemAt>[0];
-    let most = 0;
-    for (const field of dataFields[object.kind] ?? []) {
-      const data = given(object.node, field);
-      if (data?.type !== 'map') continue;
-      // Skip counting bytes if the data is far below the limit, as it usually is.
-      if (3 * (data.range.end - data.range.start) <= limit / 2) continue;
-      const encoded = binary.has(`${object.kind}/${field}`);
-      for (const { value } of data.byKey.values()) {
-        if (value.type !== 'scalar' || typeof value.value !== 'string') continue;
-        const own = encoded ? decodedSize(value.value) : bytesOf(value.value);
-        size += own;
-        if (own > most) [most, largest] = [own, value];
-      }
+export const configTooLarge = apiRule('config-too-large', ['ConfigMap', 'Secret'], function* ({ object }) {
+  let size = 0;
+  let largest: YamlNode = object.node;
+  let most = 0;
+  for (const field of dataFields[object.kind] ?? []) {
+    const data = given(object.node, field);
+    if (data?.type !== 'map') continue;
+    // Skip counting bytes if the data is far below the limit, as it usually is.
+    if (3 * (data.range.end - data.range.start) <= limit / 2) continue;
+    const encoded = binary.has(`${object.kind}/${field}`);
+    for (const { value } of data.byKey.values()) {
+      if (value.type !== 'scalar' || typeof value.value !== 'string') continue;
+      const own = encoded ? decodedSize(value.value) : bytesOf(value.value);
+      size += own;
+      if (own > most) [most, largest] = [own, value];
     }
-    if (size <= limit) return;
-    const message = l10n.t(
-      'Too large: {1} bytes of data. The maximum for a {0} is 1048576.',
-      object.kind,
-      size,
-    );
-    const problem = problemAt(largest, message);
-    // Mark at most 80 characters, because the data can be a megabyte long.
-    yield {
-      ...problem,
-      range: { start: problem.range.start, end: Math.min(problem.range.end, problem.range.start + 80) },
-    };
-  },
-};
+  }
+  if (size <= limit) return;
+  const message = l10n.t(
+    'Too large: {1} bytes of data. The maximum for a {0} is 1048576.',
+    object.kind,
+    size,
+  );
+  const { start, end } = tokenOf(largest);
+  // Mark at most 80 characters, because the data can be a megabyte long.
+  yield problemAt(largest, message, { range: { start, end: Math.min(end, start + 80) } });
+});
 
 /** Returns the size in UTF-8 bytes. For short strings, the length serves as an estimate. */
 function bytesOf(text: string): number {

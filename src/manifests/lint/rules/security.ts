@@ -1,16 +1,17 @@
 import * as l10n from '@vscode/l10n';
-import { removeKey, setScalar } from '../../yaml/edits.ts';
 import { mapAt, type MapNode, pathOf, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
 import { given } from '../../schema/given.ts';
 import { hardened, type Profile, type Violation, violations } from '../objects/podSecurity.ts';
 import {
   problemAt,
   problemWithout,
+  relatedAt,
   type Fix,
   type LintProblem,
   type Rule,
   type RuleContext,
 } from '../rule.ts';
+import { changeTo, replaceWith, without } from '../fixes.ts';
 
 const label = 'pod-security.kubernetes.io/enforce';
 
@@ -24,9 +25,8 @@ export const podSecurityRefused: Rule = {
     const enforced = profileOf(context);
     if (!enforced) return;
     for (const { node } of context.typed('PodSpec')) {
-      const found = violations(node, enforced.profile, context.version);
-      const [first] = found;
-      if (first) yield problemOf(context, node, [first, ...found.slice(1)], enforced);
+      const [first, ...others] = violations(node, enforced.profile, context.version);
+      if (first) yield problemOf(context, node, [first, ...others], enforced);
     }
   },
 };
@@ -59,7 +59,7 @@ function problemOf(
   { profile, node: enforced, uri }: Enforced,
 ): LintProblem {
   const { file } = context;
-  const [first] = found;
+  const [first, ...others] = found;
   const texts = [
     ...new Set(found.map(({ text, missing }) => (missing ? l10n.t('missing {0}', text) : text))),
   ];
@@ -71,20 +71,13 @@ function problemOf(
       all.push({ title: l10n.t('Add the missing settings'), edits: hardened(context, found) });
     }
     if (uri === file.uri) {
-      all.push({
-        title: l10n.t('Change the namespace to "{0}"', allowed),
-        edits: setScalar(enforced, allowed),
-      });
+      all.push(changeTo(enforced, allowed, l10n.t('Change the namespace to "{0}"', allowed)));
     }
     return all;
   };
   const related = [
     { uri, range: enforced.range, message: l10n.t('The Pod Security profile of the namespace') },
-    ...found
-      .slice(1)
-      .flatMap(({ node, text, missing }) =>
-        missing ? [] : [{ uri: file.uri, range: problemAt(node, '').range, message: text }],
-      ),
+    ...others.filter(({ missing }) => !missing).map(({ node, text }) => relatedAt(file, node, text)),
   ];
   if (!first.missing || first.node.type !== 'map') return problemAt(first.node, message, { related, fixes });
   const holder = mapAt(first.node, 'securityContext') ?? first.node;
@@ -98,7 +91,7 @@ export const serviceAccountDeprecated: Rule = {
   basis: 'policy',
   kinds: 'any',
   *check(context) {
-    const { text } = context.file.manifest;
+    const { text } = context;
     for (const { node } of context.typed('PodSpec')) {
       const entry = node.entries.find(({ key }) => key === 'serviceAccount');
       const value = scalarAt(node, 'serviceAccount');
@@ -111,20 +104,11 @@ export const serviceAccountDeprecated: Rule = {
           ? l10n.t('serviceAccount is ignored: serviceAccountName takes precedence.')
           : l10n.t('serviceAccount is deprecated. Use serviceAccountName.'),
         tags: ['deprecated'],
-        fixes: () =>
-          node.byKey.has('serviceAccountName') && !name
-            ? []
-            : [
-                name
-                  ? {
-                      title: l10n.t('Remove serviceAccount'),
-                      edits: removeKey(text, node, 'serviceAccount'),
-                    }
-                  : {
-                      title: l10n.t('Rename to serviceAccountName'),
-                      edits: [{ range: entry.keyRange, text: 'serviceAccountName' }],
-                    },
-              ],
+        fixes: () => {
+          if (name) return [without(text, node, 'serviceAccount')];
+          if (node.byKey.has('serviceAccountName')) return [];
+          return [replaceWith(entry.keyRange, 'serviceAccountName', l10n.t('Rename to serviceAccountName'))];
+        },
       };
     }
   },

@@ -1,16 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { putIn, inSteps } from '../../yaml/edits.ts';
 import {
-  formatPath,
   mapAt,
   type MapNode,
   mapsAt,
   pathOf,
   scalarAt,
-  seqAt,
-  stepsOf,
+  scalarsAt,
   toJs,
-  tokenOf,
   type YamlNode,
 } from '../../yaml/nodes.ts';
 import { hasPlaceholder } from '../../yaml/placeholders.ts';
@@ -18,8 +15,9 @@ import { given, textsIn } from '../../schema/given.ts';
 import { type Typed, within } from '../../schema/typed.ts';
 import { mayShareNamespace } from '../../workspace/scope.ts';
 import { labelsIn, selects, type Workload, workloadOf } from '../../workspace/workloads.ts';
-import { textsUnder, withoutItem, nearest } from '../fixes.ts';
+import { fixIfPossible, textsUnder, withoutItem, nearest } from '../fixes.ts';
 import {
+  apiRule,
   problemAt,
   problemWithout,
   relatedAt,
@@ -32,20 +30,12 @@ import {
 import { servicesFor } from '../objects/services.ts';
 import { matching, selectByTemplate } from '../objects/relabel.ts';
 
-export const selectorMismatch: Rule = {
-  code: 'selector-mismatch',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'],
-  *check(context) {
-    if (context.partial) return;
-    for (const type of ['StatefulSetSpec', 'DaemonSetSpec', 'DeploymentSpec', 'ReplicaSetSpec']) {
-      for (const { node } of context.typed(type)) {
-        yield* mismatch(context, node);
-      }
-    }
-  },
-};
+const controllers = ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'];
+
+export const selectorMismatch = apiRule('selector-mismatch', controllers, function* (context) {
+  if (context.partial) return;
+  for (const { node } of context.typed(`${context.object.kind}Spec`)) yield* mismatch(context, node);
+});
 
 function* mismatch(context: RuleContext, spec: MapNode): Generator<LintProblem> {
   const selector = mapAt(spec, 'selector');
@@ -61,15 +51,14 @@ function* mismatch(context: RuleContext, spec: MapNode): Generator<LintProblem> 
   const [key = '', value] = certain ?? unmet[0] ?? [];
   const written = scalarAt(own, key);
   const place = scalarAt(selector, 'matchLabels', key);
-  yield {
-    ...problemAt(written ?? own ?? template, messageOf(key, value, written?.text)),
+  yield problemAt(written ?? own ?? template, messageOf(key, value, written?.text), {
     // Without an unmet label, an expression doesn't match.
     inputs: value === undefined ? ['template.metadata.labels'] : [],
     // The API server reports the mismatch at the labels, even if the selector is wrong.
     path: `${pathOf(template)}.metadata.labels`,
-    related: place ? [{ uri: context.file.uri, range: tokenOf(place), message: l10n.t('The selector') }] : [],
+    related: place ? [relatedAt(context.file, place, l10n.t('The selector'))] : [],
     fixes: () => [...fixes(context, spec, unmet)],
-  };
+  });
 }
 
 function messageOf(key: string, wanted: string | undefined, found: string | undefined): string {
@@ -80,11 +69,10 @@ function messageOf(key: string, wanted: string | undefined, found: string | unde
 }
 
 function* fixes(
-  { file, object }: RuleContext,
+  { text, object }: RuleContext,
   spec: MapNode,
   unmet: readonly (readonly [string, string])[],
 ): Generator<Fix> {
-  const { text } = file.manifest;
   const labels = new Map([...labelsIn(mapAt(spec, 'template', 'metadata', 'labels')), ...unmet]);
   if (selects(mapAt(spec, 'selector'), labels)) {
     const relabel = unmet.map(([key, value]) => (now: string, root: MapNode) => {
@@ -98,30 +86,23 @@ function* fixes(
     yield { title: l10n.t('Change the selector to match the template (new workloads only)'), edits };
 }
 
-export const selectorMissing: Rule = {
-  code: 'selector-missing',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'],
-  *check(context) {
-    const { partial, file } = context;
-    if (partial) return;
-    for (const type of ['StatefulSetSpec', 'DaemonSetSpec', 'DeploymentSpec', 'ReplicaSetSpec']) {
-      for (const { node } of context.typed(type)) {
-        const selector = given(node, 'selector');
-        const fixes = (): readonly Fix[] => fixesOf(file.manifest.text, node);
-        if (!selector) {
-          const found = problemWithout(node, 'selector', l10n.t('{0} is required.', 'selector'), { fixes });
-          // For a DaemonSet, the API server reports the mismatch at the template's labels.
-          const path = type === 'DaemonSetSpec' ? `${pathOf(node)}.template.metadata.labels` : found.path;
-          yield { ...found, path };
-        } else if (selector.type === 'map' && isEmpty(selector)) {
-          yield problemAt(selector, l10n.t('Empty selector: it would match all pods.'), { fixes });
-        }
-      }
+export const selectorMissing = apiRule('selector-missing', controllers, function* (context) {
+  const { partial, text } = context;
+  if (partial) return;
+  const type = `${context.object.kind}Spec`;
+  for (const { node } of context.typed(type)) {
+    const selector = given(node, 'selector');
+    const fixes = () => fixIfPossible(l10n.t("Use the template's labels"), selectByTemplate(text, node));
+    if (!selector) {
+      const found = problemWithout(node, 'selector', l10n.t('{0} is required.', 'selector'), { fixes });
+      // For a DaemonSet, the API server reports the mismatch at the template's labels.
+      const path = type === 'DaemonSetSpec' ? `${pathOf(node)}.template.metadata.labels` : found.path;
+      yield { ...found, path };
+    } else if (selector.type === 'map' && isEmpty(selector)) {
+      yield problemAt(selector, l10n.t('Empty selector: it would match all pods.'), { fixes });
     }
-  },
-};
+  }
+});
 
 /** Returns whether a selector has no conditions. Unknown keys are reported by other rules. */
 function isEmpty(selector: MapNode): boolean {
@@ -130,12 +111,6 @@ function isEmpty(selector: MapNode): boolean {
     if (value.type === 'scalar') return value.value === null;
     return value.type === 'map' ? value.byKey.size === 0 : value.items.length === 0;
   });
-}
-
-function fixesOf(text: string, spec: MapNode): readonly Fix[] {
-  const edits = selectByTemplate(text, spec);
-  if (edits.length === 0) return [];
-  return [{ title: l10n.t("Use the template's labels"), edits }];
 }
 
 export const matchLabelKeysRepeated: Rule = {
@@ -156,11 +131,8 @@ export const matchLabelKeysRepeated: Rule = {
         ]);
         for (const key of textsIn(part.node, 'matchLabelKeys')) {
           if (!taken.has(key.value) || !labels.has(key.value)) continue;
-          yield problemAt(
-            key,
-            l10n.t('"{0}" is already in labelSelector. Pods will be rejected.', key.value),
-            { fixes: () => withoutItem(context.file.manifest.text, key) },
-          );
+          const message = l10n.t('"{0}" is already in labelSelector. Pods will be rejected.', key.value);
+          yield problemAt(key, message, { fixes: () => withoutItem(context.text, key) });
         }
       }
     }
@@ -171,7 +143,7 @@ export const selectorsOverlap: Rule = {
   code: 'selectors-overlap',
   severity: 'hint',
   basis: 'runtime',
-  kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'],
+  kinds: controllers,
   *check({ object, scope, file }) {
     const workload = workloadOf(object);
     const label = workload && firstRequirement(workload.selector);
@@ -213,7 +185,7 @@ export const spreadSelectorMismatch: Rule = {
   code: 'spread-selector-mismatch',
   severity: 'warning',
   basis: 'runtime',
-  kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'],
+  kinds: controllers,
   *check(context) {
     const workload = workloadOf(context.object);
     if (!workload || workload.labels.size === 0 || context.partial) return;
@@ -227,7 +199,7 @@ export const spreadSelectorMismatch: Rule = {
 };
 
 function* spreadProblems(
-  { file, scope, object }: RuleContext,
+  { file, text, scope, object }: RuleContext,
   workload: Workload,
   { node }: Typed,
   affinity: boolean,
@@ -237,28 +209,22 @@ function* spreadProblems(
   if (affinity && (!selector || node.byKey.has('namespaces') || !looksOwn(selector, workload))) return;
   if (scope.selected(selector).length > 0) return;
   const requirement = firstRequirement(selector) ?? node;
-  yield {
-    range: tokenOf(requirement),
-    path: selector ? pathOf(requirement) : formatPath([...stepsOf(node), 'labelSelector']),
-    message: selector
-      ? l10n.t("The selector doesn't match these pods, so they aren't spread.")
-      : l10n.t("No labelSelector: pods aren't spread."),
+  const message = selector
+    ? l10n.t("The selector doesn't match these pods, so they aren't spread.")
+    : l10n.t("No labelSelector: pods aren't spread.");
+  yield problemAt(requirement, message, {
+    path: selector ? pathOf(requirement) : pathOf(node, 'labelSelector'),
     related: [relatedAt(file, workload.labelsNode ?? node, l10n.t('Labels of the pods'))],
     fixes: () => {
       const labels = mapAt(workload.selector, 'matchLabels') ?? workload.labelsNode;
       if (!labels || labels.entries.length === 0) return [];
-      const { text } = file.manifest;
-      return [
-        {
-          title: l10n.t('Select these pods'),
-          edits:
-            selector && !selector.byKey.has('matchExpressions')
-              ? matching(text, object, selector, 'matchLabels', workload.labels, labels)
-              : putIn(text, node, ['labelSelector'], { matchLabels: toJs(labels) }),
-        },
-      ];
+      const edits =
+        selector && !selector.byKey.has('matchExpressions')
+          ? matching(text, object, selector, 'matchLabels', workload.labels, labels)
+          : putIn(text, node, ['labelSelector'], { matchLabels: toJs(labels) });
+      return [{ title: l10n.t('Select these pods'), edits }];
     },
-  };
+  });
 }
 
 /** Returns whether the selector nearly matches a label of the workload's own pods. */
@@ -275,9 +241,7 @@ function looksOwn(selector: YamlNode, { labels }: Workload): boolean {
   for (const { map } of mapsAt(selector, 'matchExpressions')) {
     const key = scalarAt(map, 'key')?.text ?? '';
     if (scalarAt(map, 'operator')?.text !== 'In') continue;
-    for (const { value } of seqAt(map, 'values')?.items ?? []) {
-      if (value.type === 'scalar' && isOwn(key, value.text)) return true;
-    }
+    if (scalarsAt(map, 'values').some(({ text }) => isOwn(key, text))) return true;
   }
   return false;
 }

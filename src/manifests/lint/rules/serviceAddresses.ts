@@ -1,27 +1,21 @@
 import * as l10n from '@vscode/l10n';
-import { insertDocumentAfter, putIn, inSteps, removing } from '../../yaml/edits.ts';
-import { entryOf, type JsonValue, type MapNode, scalarAt, toJs } from '../../yaml/nodes.ts';
+import { insertDocumentAfter, inSteps, removing } from '../../yaml/edits.ts';
+import { entryOf, mapAt, mapsAt, type JsonValue, type MapNode, scalarAt, toJs } from '../../yaml/nodes.ts';
 import { addressFault, addressOf, strictSince } from '../../schema/formats/address.ts';
 import { given, textIn, textsIn } from '../../schema/given.ts';
 import { type ServiceParts, servicesOf } from '../../schema/service.ts';
-import { changeMaybe, without, withoutItem } from '../fixes.ts';
-import { problemAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
+import { changeMaybe, fixIfPossible, setField, without, withoutItem } from '../fixes.ts';
+import { apiRule, problemAt, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
 
-export const clusterIpInvalid: Rule = {
-  code: 'cluster-ip-invalid',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['Service'],
-  *check(context) {
-    for (const service of servicesOf(context)) {
-      if (service.type === 'ExternalName') continue;
-      const invalid = [...invalidAddresses(service)];
-      yield* invalid;
-      yield* differentLists(service, context.file.manifest.text);
-      if (invalid.length === 0) yield* wrongFamilies(service);
-    }
-  },
-};
+export const clusterIpInvalid = apiRule('cluster-ip-invalid', ['Service'], function* (context) {
+  for (const service of servicesOf(context)) {
+    if (service.type === 'ExternalName') continue;
+    const invalid = [...invalidAddresses(service)];
+    yield* invalid;
+    yield* differentLists(service, context.text);
+    if (invalid.length === 0) yield* wrongFamilies(service);
+  }
+});
 
 function* invalidAddresses({ clusterIPs }: ServiceParts): Generator<LintProblem> {
   for (const [i, node] of clusterIPs.entries()) {
@@ -34,10 +28,9 @@ function* invalidAddresses({ clusterIPs }: ServiceParts): Generator<LintProblem>
     const fault = addressFault(value);
     if (fault === undefined) continue;
     const meant = value.toLowerCase() === 'none' ? 'None' : undefined;
-    const since = strictSince(value);
     yield problemAt(node, l10n.t('Invalid cluster IP "{0}": {1}.', value, fault), {
       fixes: () => changeMaybe(node, meant),
-      ...(since !== undefined && { since }),
+      since: strictSince(value),
     });
   }
 }
@@ -73,42 +66,29 @@ function* wrongFamilies({ node, clusterIPs, headless }: ServiceParts): Generator
   }
 }
 
-export const ipFamiliesInvalid: Rule = {
-  code: 'ip-families-invalid',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['Service'],
-  *check(context) {
-    const { text } = context.file.manifest;
-    for (const { node, type, clusterIPs, headless } of servicesOf(context)) {
-      if (type === 'ExternalName') continue;
-      yield* duplicateFamilies(text, node);
-      const families = new Set(textsIn(node, 'ipFamilies').map(({ value }) => value));
-      const policy = scalarAt(node, 'ipFamilyPolicy');
-      const policyText = policy?.value ?? '';
-      // A headless Service without a selector has two IP families by default.
-      const single =
-        policyText === 'SingleStack' || (policyText === '' && !(headless && isEmpty(node, 'selector')));
-      if (!single || (families.size !== 2 && clusterIPs.length !== 2)) continue;
-      const place =
-        policyText === ''
-          ? (given(node, families.size === 2 ? 'ipFamilies' : 'clusterIPs') ?? node)
-          : (policy ?? node);
-      const message = l10n.t('Two IP families require ipFamilyPolicy: PreferDualStack or RequireDualStack.');
-      const edits = () => putIn(text, node, ['ipFamilyPolicy'], 'PreferDualStack');
-      yield {
-        ...problemAt(place, message),
-        path: 'spec.ipFamilyPolicy',
-        fixes: () => [
-          {
-            title: l10n.t('Set {0} to {1}', 'ipFamilyPolicy', 'PreferDualStack'),
-            edits: edits(),
-          },
-        ],
-      };
-    }
-  },
-};
+export const ipFamiliesInvalid = apiRule('ip-families-invalid', ['Service'], function* (context) {
+  const { text } = context;
+  for (const { node, type, clusterIPs, headless } of servicesOf(context)) {
+    if (type === 'ExternalName') continue;
+    yield* duplicateFamilies(text, node);
+    const families = new Set(textsIn(node, 'ipFamilies').map(({ value }) => value));
+    const policy = scalarAt(node, 'ipFamilyPolicy');
+    const policyText = policy?.value ?? '';
+    // A headless Service without a selector has two IP families by default.
+    const isDualByDefault = headless && !mapAt(node, 'selector')?.byKey.size;
+    const single = policyText === 'SingleStack' || (policyText === '' && !isDualByDefault);
+    if (!single || (families.size !== 2 && clusterIPs.length !== 2)) continue;
+    const place =
+      policyText === ''
+        ? (given(node, families.size === 2 ? 'ipFamilies' : 'clusterIPs') ?? node)
+        : (policy ?? node);
+    const message = l10n.t('Two IP families require ipFamilyPolicy: PreferDualStack or RequireDualStack.');
+    yield problemAt(place, message, {
+      path: 'spec.ipFamilyPolicy',
+      fixes: () => [setField(text, node, 'ipFamilyPolicy', 'PreferDualStack')],
+    });
+  }
+});
 
 function* duplicateFamilies(text: string, spec: MapNode): Generator<LintProblem> {
   const seen = new Set<string>();
@@ -122,25 +102,14 @@ function* duplicateFamilies(text: string, spec: MapNode): Generator<LintProblem>
   }
 }
 
-function isEmpty(spec: MapNode, key: string): boolean {
-  const found = given(spec, key);
-  return found?.type !== 'map' || found.byKey.size === 0;
-}
-
-export const serviceHeadlessExposed: Rule = {
-  code: 'service-headless-exposed',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['Service'],
-  *check(context) {
-    for (const { node, type, headless, clusterIPs } of servicesOf(context)) {
-      const [none] = clusterIPs;
-      if (!headless || !none || (type !== 'NodePort' && type !== 'LoadBalancer')) continue;
-      const message = l10n.t("A headless Service can't have type {0}.", type);
-      yield problemAt(none, message, { fixes: () => fixes(context, node) });
-    }
-  },
-};
+export const serviceHeadlessExposed = apiRule('service-headless-exposed', ['Service'], function* (context) {
+  for (const { node, type, headless, clusterIPs } of servicesOf(context)) {
+    const [none] = clusterIPs;
+    if (!headless || !none || (type !== 'NodePort' && type !== 'LoadBalancer')) continue;
+    const message = l10n.t("A headless Service can't have type {0}.", type);
+    yield problemAt(none, message, { fixes: () => [...fixes(context, node)] });
+  }
+});
 
 /** Fields that a headless Service can't have. */
 const notHeadless = [
@@ -153,28 +122,18 @@ const notHeadless = [
   'allocateLoadBalancerNodePorts',
 ];
 
-function fixes({ file, object, document }: RuleContext, spec: MapNode): readonly Fix[] {
-  const { text } = file.manifest;
+function* fixes({ text, object, document }: RuleContext, spec: MapNode): Generator<Fix> {
   const drop = (key: string) => removing(['spec'], key);
-  const dropNodePort = (index: number) => removing(['spec', 'ports', index], 'nodePort');
-  const count = spec.byKey.get('ports')?.value;
-  const ports = count?.type === 'seq' ? count.items.map((_, i) => dropNodePort(i)) : [];
+  const ports = mapsAt(spec, 'ports').map(({ index }) => removing(['spec', 'ports', index], 'nodePort'));
   const headless = inSteps(text, object, [...notHeadless.map(drop), ...ports]);
   const own = inSteps(text, object, ['clusterIP', 'clusterIPs'].map(drop));
   const client = clientService(object.node, spec);
-  const alone = document.objects.length === 1 && client !== undefined;
-  return [
-    ...(alone
-      ? [
-          {
-            title: l10n.t('Split into a headless Service and one for clients'),
-            edits: [...headless, ...insertDocumentAfter(text, document, client)],
-          },
-        ]
-      : []),
-    { title: l10n.t('Keep it headless'), edits: headless },
-    { title: l10n.t('Assign a cluster IP'), edits: own },
-  ].filter(({ edits }) => edits.length > 0);
+  if (document.objects.length === 1 && client !== undefined) {
+    const edits = [...headless, ...insertDocumentAfter(text, document, client)];
+    yield { title: l10n.t('Split into a headless Service and one for clients'), edits };
+  }
+  yield* fixIfPossible(l10n.t('Keep it headless'), headless);
+  yield* fixIfPossible(l10n.t('Assign a cluster IP'), own);
 }
 
 /** Returns a copy of a headless Service. The copy has a different name and gets a cluster IP. */

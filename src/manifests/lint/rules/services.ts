@@ -3,21 +3,19 @@ import { memo } from '../../../base/memo.ts';
 import { insertDocumentBefore, insertKey, putIn, removing, setScalar, inSteps } from '../../yaml/edits.ts';
 import {
   at,
-  formatPath,
   mapAt,
   type MapNode,
   mapsAt,
+  pathOf,
   scalarAt,
   type ScalarNode,
-  stepsOf,
   stringAt,
-  tokenOf,
 } from '../../yaml/nodes.ts';
 import { type LocatedSet, type LocatedWorkload, mayShareNamespace } from '../../workspace/scope.ts';
 import { hasAll, labelsIn, selects, workloadOf } from '../../workspace/workloads.ts';
 import { changeTo, nearest } from '../fixes.ts';
 import { matching } from '../objects/relabel.ts';
-import type { SetView } from '../../yaml/objects.ts';
+import { containersOf, type SetView } from '../../yaml/objects.ts';
 import {
   problemAt,
   relatedAt,
@@ -39,6 +37,7 @@ import {
   servicesFor,
   usesOfHost,
 } from '../objects/services.ts';
+import { filledAt, textIn } from '../../schema/given.ts';
 
 export const serviceNameMissing: Rule = {
   code: 'service-name-missing',
@@ -46,18 +45,16 @@ export const serviceNameMissing: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    const { set, document, file } = context;
+    const { set, document, text } = context;
     const spec = set?.spec;
     const written = spec?.byKey.get('serviceName')?.value;
-    if (!set || !spec || (written && (written.type !== 'scalar' || (written.value ?? '') !== ''))) return;
-    yield {
-      range: tokenOf(written ?? spec),
-      path: formatPath([...stepsOf(spec), 'serviceName']),
-      message: l10n.t("No serviceName: pods have no DNS names. This field can't be added later."),
+    if (!set || !spec || textIn(written) !== '') return;
+    const message = l10n.t("No serviceName: pods have no DNS names. This field can't be added later.");
+    yield problemAt(written ?? spec, message, {
+      path: pathOf(spec, 'serviceName'),
       fixes: () => {
         const name = ownService(context)?.object.name ?? set.name;
         if (written || name === undefined || !isLabel(name)) return [];
-        const { text } = file.manifest;
         const add = insertKey(text, spec, 'serviceName', name, { after: 'replicas' });
         if (context.scope.named('Service', set.namespace, name).length > 0) {
           return [{ title: l10n.t('Use Service "{0}"', name), edits: add }];
@@ -65,7 +62,7 @@ export const serviceNameMissing: Rule = {
         const create = insertDocumentBefore(text, document, headlessService(set, name));
         return [{ title: l10n.t('Create headless Service "{0}"', name), edits: [...create, ...add] }];
       },
-    };
+    });
   },
 };
 
@@ -75,7 +72,7 @@ export const serviceNotHeadless: Rule = {
   basis: 'runtime',
   kinds: ['Service'],
   *check(context) {
-    const { object, file } = context;
+    const { object, text } = context;
     const spec = mapAt(object.node, 'spec');
     if (!spec || isHeadless(object) || !mapAt(spec, 'selector')) return;
     const [governed] = governedBy(context);
@@ -100,7 +97,7 @@ export const serviceNotHeadless: Rule = {
       fixes: () => {
         // Clients outside the cluster would lose their access.
         if (isExposed) return [];
-        const edits = inSteps(file.manifest.text, object, [
+        const edits = inSteps(text, object, [
           (text, root) =>
             putIn(text, root, ['spec', 'clusterIP'], 'None', { after: spec.entries[0]?.key ?? '' }),
           removing(['spec'], 'clusterIPs'),
@@ -123,7 +120,7 @@ export const serviceSelectorMismatch: Rule = {
   basis: 'runtime',
   kinds: ['Service'],
   *check(context) {
-    const { object, file } = context;
+    const { object, text } = context;
     const spec = mapAt(object.node, 'spec');
     if (!spec || stringAt(spec, 'type') === 'ExternalName') return;
     const selector = mapAt(spec, 'selector');
@@ -131,42 +128,31 @@ export const serviceSelectorMismatch: Rule = {
     const governed = comparable(governedBy(context));
     const missed = governed.byLabels.find(({ labels }) => wanted.size === 0 || !hasAll(labels, wanted));
     if (!missed) return;
-    const { labels } = missed;
+    const { labels, set } = missed;
     const wrong = [...wanted].find(([key, value]) => labels.get(key) !== value)?.[0];
     const node = (wrong === undefined ? undefined : at(selector, wrong)) ?? selector ?? spec;
-    const name = missed.set.name ?? '';
-    yield {
-      range: tokenOf(node),
-      path: formatPath([...stepsOf(spec), 'selector']),
+    const name = set.name ?? '';
+    const message =
+      wrong === undefined
+        ? l10n.t('No selector: pods of StatefulSet "{0}" have no DNS names.', name)
+        : l10n.t(
+            'Pods of StatefulSet "{0}" aren\'t selected: they don\'t have {1}.',
+            name,
+            `${wrong}=${wanted.get(wrong) ?? ''}`,
+          );
+    yield problemAt(node, message, {
+      path: pathOf(spec, 'selector'),
       // Without a selector, the endpoints could be managed by something else.
       ...(wanted.size === 0 && !isHeadless(object) ? { severity: 'info' } : {}),
-      message:
-        wrong === undefined
-          ? l10n.t('No selector: pods of StatefulSet "{0}" have no DNS names.', name)
-          : l10n.t(
-              'Pods of StatefulSet "{0}" aren\'t selected: they don\'t have {1}.',
-              name,
-              `${wrong}=${wanted.get(wrong) ?? ''}`,
-            ),
-      related: [
-        relatedAt(
-          missed.file,
-          missed.set.templateLabels ?? missed.set.object.node,
-          l10n.t('Labels of the pods'),
-        ),
-      ],
+      related: [relatedAt(missed.file, set.templateLabels ?? set.object.node, l10n.t('Labels of the pods'))],
       fixes: () => {
         if (governed.count > 1) return [];
-        const own = mapAt(missed.set.selector, 'matchLabels') ?? missed.set.templateLabels;
+        const own = mapAt(set.selector, 'matchLabels') ?? set.templateLabels;
         if (!own || own.entries.length === 0) return [];
-        return [
-          {
-            title: l10n.t('Select the pods of {0} "{1}"', 'StatefulSet', name),
-            edits: matching(file.manifest.text, object, spec, 'selector', labels, own),
-          },
-        ];
+        const edits = matching(text, object, spec, 'selector', labels, own);
+        return [{ title: l10n.t('Select the pods of {0} "{1}"', 'StatefulSet', name), edits }];
       },
-    };
+    });
   },
 };
 
@@ -273,22 +259,18 @@ export const targetPortUnknown: Rule = {
   kinds: ['Service'],
   *check(context) {
     const { object } = context;
-    const targets = mapsAt(object.node, 'spec', 'ports').flatMap(({ map }) => {
-      const target = scalarAt(map, 'targetPort');
-      return target && typeof target.value === 'string' && target.value !== '' ? [target] : [];
-    });
+    const targets = mapsAt(object.node, 'spec', 'ports').flatMap(
+      ({ map }) => filledAt(map, 'targetPort') ?? [],
+    );
     if (targets.length === 0) return;
     const pods = selectedBy(context);
-    if (pods.length === 0) return;
-    const names = new Set(pods.flatMap(({ workload }) => [...portNames(workload.podSpec)]));
+    if (!pods[0]) return;
+    const { kind, name = '' } = pods[0].object;
+    const containers = pods.flatMap(({ workload }) => containersOf(workload.podSpec));
+    const names = new Set(containers.flatMap(({ ports }) => ports.flatMap((port) => port.name ?? [])));
     for (const target of targets) {
       if (names.has(target.text)) continue;
-      const message = l10n.t(
-        'No port named "{0}" in {1} "{2}".',
-        target.text,
-        pods[0]?.object.kind ?? '',
-        pods[0]?.object.name ?? '',
-      );
+      const message = l10n.t('No port named "{0}" in {1} "{2}".', target.text, kind, name);
       yield problemAt(target, message, {
         related: pods.slice(0, 3).map((pod) => relatedObject(pod, l10n.t('The Service selects these pods.'))),
         fixes: () => portFixes(target, names),
@@ -308,17 +290,6 @@ function selectedBy({ object, scope }: RuleContext): readonly LocatedWorkload[] 
     );
   const together = selected.filter((pods) => scope.isTogether(pods));
   return together.length > 0 ? together : scope.closest(selected);
-}
-
-function* portNames(podSpec: LocatedWorkload['workload']['podSpec']): Generator<string> {
-  for (const field of ['containers', 'initContainers']) {
-    for (const { map } of mapsAt(podSpec, field)) {
-      for (const port of mapsAt(map, 'ports')) {
-        const name = stringAt(port.map, 'name');
-        if (name !== undefined) yield name;
-      }
-    }
-  }
 }
 
 function portFixes(target: ScalarNode, names: ReadonlySet<string>): Fix[] {

@@ -1,6 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import { putIn, removeItem, setScalar } from '../../yaml/edits.ts';
-import { at, mapAt, mapsAt, pathOf, scalarAt, scalarsIn, tokenOf } from '../../yaml/nodes.ts';
+import { putIn, removeItem } from '../../yaml/edits.ts';
+import {
+  at,
+  mapAt,
+  mapsAt,
+  pathOf,
+  scalarAt,
+  scalarsAt,
+  scalarsIn,
+  seqAt,
+  type MapNode,
+} from '../../yaml/nodes.ts';
 import { defaults } from '../../schema/defaults.ts';
 import { integerIn } from '../../schema/given.ts';
 import { labelsIn, selects } from '../../workspace/workloads.ts';
@@ -8,7 +18,7 @@ import { changeTo, without } from '../fixes.ts';
 import { imageFacts } from '../../../systems/images.ts';
 import { problemAt, type Rule } from '../rule.ts';
 import { autoscalerOf, membersOf, replicasOf } from '../objects/sets.ts';
-import { known, type SystemContainer } from '../programs/startScript.ts';
+import { known, readinessScript, type SystemContainer } from '../programs/startScript.ts';
 
 /** Pods with an ordinal below `start` + `partition` keep the old revision (`stateful_set_control.go`). */
 export const partitionHoldsBack: Rule = {
@@ -26,15 +36,10 @@ export const partitionHoldsBack: Rule = {
     if (replicas === undefined || replicas === 0 || autoscalerOf(context)) return;
     if (integerIn(set.spec, 'replicas', -1) === -1 && partition > 1) return;
     const all = partition >= replicas;
-    yield problemAt(
-      node,
-      all
-        ? l10n.t('Excludes all pods from updates. Use a value below {0}.', replicas)
-        : l10n.t('Excludes {0} of {1} pods from updates.', partition, replicas),
-      {
-        fixes: () => [{ title: l10n.t('Change to "{0}"', '0'), edits: setScalar(node, 0) }],
-      },
-    );
+    const message = all
+      ? l10n.t('Excludes all pods from updates. Use a value below {0}.', replicas)
+      : l10n.t('Excludes {0} of {1} pods from updates.', partition, replicas);
+    yield problemAt(node, message, { fixes: () => [changeTo(node, 0)] });
   },
 };
 
@@ -43,7 +48,7 @@ export const rollingUpdateIgnored: Rule = {
   severity: 'hint',
   basis: 'runtime',
   kinds: ['DaemonSet'],
-  *check({ set, file }) {
+  *check({ set, text }) {
     const strategy = mapAt(set?.spec, 'updateStrategy');
     const type = scalarAt(strategy, 'type');
     const block = mapAt(strategy, 'rollingUpdate');
@@ -51,11 +56,8 @@ export const rollingUpdateIgnored: Rule = {
     yield problemAt(block, l10n.t('rollingUpdate is ignored with type: OnDelete.'), {
       tags: ['unnecessary'],
       fixes: () => [
-        without(file.manifest.text, strategy, 'rollingUpdate'),
-        {
-          title: l10n.t('Change the type to "{0}"', 'RollingUpdate'),
-          edits: setScalar(type, 'RollingUpdate'),
-        },
+        without(text, strategy, 'rollingUpdate'),
+        changeTo(type, 'RollingUpdate', l10n.t('Change the type to "{0}"', 'RollingUpdate')),
       ],
     });
   },
@@ -77,23 +79,22 @@ export const startOrder: Rule = {
       const { title } = member.facts;
       const place = policy ?? scalarAt(spec, 'replicas') ?? spec;
       const value = parallel ? 'OrderedReady' : 'Parallel';
-      yield {
+      const message = parallel
+        ? l10n.t('{0} members must join one at a time. Use OrderedReady.', title)
+        : l10n.t("{0} members can't become ready one at a time. Use Parallel.", title);
+      yield problemAt(place, message, {
         // The first pod waits for listed members that are never created.
         ...(!parallel && waitsForMembers(member) ? { severity: 'warning' as const } : {}),
-        range: tokenOf(place),
         path: `${pathOf(spec)}.podManagementPolicy`,
-        message: parallel
-          ? l10n.t('{0} members must join one at a time. Use OrderedReady.', title)
-          : l10n.t("{0} members can't become ready one at a time. Use Parallel.", title),
         fixes: () => [
           {
             title: l10n.t('Set podManagementPolicy to {0} (new workloads only)', value),
-            edits: putIn(context.file.manifest.text, spec, ['podManagementPolicy'], value, {
+            edits: putIn(context.text, spec, ['podManagementPolicy'], value, {
               after: 'replicas',
             }),
           },
         ],
-      };
+      });
       return;
     }
   },
@@ -129,9 +130,7 @@ function listsOthers({ set, container, facts }: SystemContainer): boolean {
 
 /** ZooKeeper reports its mode, and etcd its health, only while it is part of a quorum. */
 function probesQuorum({ container }: SystemContainer): boolean {
-  const script = scalarsIn(at(container.node, 'readinessProbe', 'exec'))
-    .map(({ text }) => text)
-    .join(' ');
+  const script = readinessScript(container);
   const checksMode =
     /\b(?:srvr|stat|mntr)\b/.test(script) && /Mode|leader|follower|zk_server_state/.test(script);
   return script.includes('endpoint health') || checksMode || script.includes('zkServer.sh status');
@@ -169,21 +168,14 @@ export const graceZero: Rule = {
     const node = scalarAt(set?.podSpec, 'terminationGracePeriodSeconds');
     if (!set || node?.value !== 0) return;
     const grace = Math.max(30, ...set.containers.map(({ image }) => imageFacts(image)?.grace ?? 0));
-    yield problemAt(
-      node,
+    const message =
       set.kind === 'StatefulSet'
         ? l10n.t('Pods are killed immediately. The old pod and its replacement may write to the same volume.')
-        : l10n.t('Pods are killed immediately.'),
-      {
-        ...(set.kind === 'DaemonSet' ? { severity: 'hint' as const } : {}),
-        fixes: () => [
-          {
-            title: l10n.t('Change to {0} seconds', grace),
-            edits: setScalar(node, grace),
-          },
-        ],
-      },
-    );
+        : l10n.t('Pods are killed immediately.');
+    yield problemAt(node, message, {
+      ...(set.kind === 'DaemonSet' ? { severity: 'hint' as const } : {}),
+      fixes: () => [changeTo(node, grace, l10n.t('Change to {0} seconds', grace))],
+    });
   },
 };
 
@@ -194,36 +186,27 @@ export const surgeBlocked: Rule = {
   severity: 'warning',
   basis: 'runtime',
   kinds: ['DaemonSet'],
-  *check({ set, file }) {
+  *check({ set, file, text }) {
     const surge = scalarAt(set?.spec, 'updateStrategy', 'rollingUpdate', 'maxSurge');
     if (!set?.podSpec || !surge || surge.value === null || /^0+%?$/.test(surge.text)) return;
     const labels = labelsIn(set.templateLabels);
-    const terms = mapAt(set.podSpec, 'affinity', 'podAntiAffinity')?.byKey.get(required)?.value;
+    const terms = at(set.podSpec, 'affinity', 'podAntiAffinity', required);
+    if (terms?.type !== 'seq') return;
     for (const { map, index } of mapsAt(terms)) {
       const key = scalarAt(map, 'topologyKey');
       if (!key || !selects(mapAt(map, 'labelSelector'), labels) || isForOthers(map, set.namespace)) continue;
       const message = l10n.t('Blocks updates: maxSurge requires two pods on the same node.');
       yield problemAt(key, message, {
         related: [{ uri: file.uri, range: surge.range, message: l10n.t('maxSurge is set here.') }],
-        fixes: () => {
-          const { text } = file.manifest;
-          if (terms?.type !== 'seq') return [];
-          return [
-            {
-              title: l10n.t('Remove the anti-affinity'),
-              edits: removeItem(text, terms, index),
-            },
-          ];
-        },
+        fixes: () => [{ title: l10n.t('Remove the anti-affinity'), edits: removeItem(text, terms, index) }],
       });
     }
   },
 };
 
 /** Returns whether an affinity term selects pods in other namespaces. */
-function isForOthers(term: Parameters<typeof mapAt>[0], own: string | undefined): boolean {
+function isForOthers(term: MapNode, own: string | undefined): boolean {
   if (mapAt(term, 'namespaceSelector')) return true;
-  const items = term?.type === 'map' ? term.byKey.get('namespaces')?.value : undefined;
-  if (items?.type !== 'seq' || items.items.length === 0) return false;
-  return !items.items.some(({ value }) => value.type === 'scalar' && value.text === own);
+  if (!seqAt(term, 'namespaces')?.items.length) return false;
+  return !scalarsAt(term, 'namespaces').some(({ text }) => text === own);
 }

@@ -1,43 +1,31 @@
 import * as l10n from '@vscode/l10n';
-import { mapAt, type ScalarNode, type YamlNode } from '../../yaml/nodes.ts';
+import { at, itemsOrSelf, mapAt, type ScalarNode, type YamlNode } from '../../yaml/nodes.ts';
 import type { InRange } from '../../schema/constraints/constraint.ts';
 import { type EnumValues, enums } from '../../schema/enums.ts';
 import { meantQuantity } from '../../schema/formats/quantity.ts';
 import { given } from '../../schema/given.ts';
 import { type NumberRange, ranges } from '../../schema/ranges.ts';
 import { checkOf } from '../schemaChecks/constraints.ts';
-import { boundsOf, decodedOf, type Mismatch, type Expected } from '../schemaChecks/decode.ts';
+import { decodedOf, type Mismatch, type Expected } from '../schemaChecks/decode.ts';
 import { fitFixes } from '../schemaChecks/fit.ts';
-import { changeMaybe, changeTo, isTypo, nearest, without } from '../fixes.ts';
-import { problemAt, type Fix, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
+import { changeMaybe, changeTo, isTypo, nearest, replaceWith, without } from '../fixes.ts';
+import { apiRule, problemAt, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
 
-export const valueQuoted: Rule = {
-  code: 'value-quoted',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check({ object }) {
-    for (const { node, expected, field } of decodedOf(object).mismatches) {
-      if (node.type !== 'scalar' || typeof node.value !== 'string') continue;
-      if (!isQuotedFor(node.value, node.style, expected)) continue;
-      const message =
-        expected === 'bool'
-          ? l10n.t('Must be true or false: remove the quotes.')
-          : l10n.t('Must be a number: remove the quotes.');
-      const plain = expected === 'bool' ? String(/^(?:true|yes|on)$/i.test(node.value)) : node.value;
-      yield problemAt(node, message, {
-        fixes: () => [
-          {
-            title: l10n.t('Remove the quotes'),
-            edits: [{ range: node.range, text: plain }],
-            // YAML reads a number with a leading 0 as octal. That is meant for file modes, and only for them.
-            safe: /^0\d/.test(plain) === /mode$/i.test(field.name),
-          },
-        ],
-      });
-    }
-  },
-};
+export const valueQuoted = apiRule('value-quoted', 'any', function* ({ object }) {
+  for (const { node, expected, field } of decodedOf(object).mismatches) {
+    if (node.type !== 'scalar' || typeof node.value !== 'string') continue;
+    if (!isQuotedFor(node.value, node.style, expected)) continue;
+    const message =
+      expected === 'bool'
+        ? l10n.t('Must be true or false: remove the quotes.')
+        : l10n.t('Must be a number: remove the quotes.');
+    const plain = expected === 'bool' ? String(/^(?:true|yes|on)$/i.test(node.value)) : node.value;
+    // YAML reads a number with a leading 0 as octal. That is meant for file modes, and only for them.
+    const safe = /^0\d/.test(plain) === /mode$/i.test(field.name);
+    const fixes = () => [{ ...replaceWith(node.range, plain, l10n.t('Remove the quotes')), safe }];
+    yield problemAt(node, message, { fixes });
+  }
+});
 
 const synonyms: Readonly<Record<string, string>> = {
   RWO: 'ReadWriteOnce',
@@ -50,21 +38,14 @@ const synonyms: Readonly<Record<string, string>> = {
   File: 'Filesystem',
 };
 
-export const valueUnknown: Rule = {
-  code: 'value-unknown',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    for (const { type, node } of context.parts) {
-      for (const [name, choice] of Object.entries(enums[type] ?? {})) {
-        const value = node.byKey.get(name)?.value;
-        const nodes = value?.type === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
-        for (const item of nodes) if (item.type === 'scalar') yield* unknown(item, choice);
-      }
+export const valueUnknown = apiRule('value-unknown', 'any', function* (context) {
+  for (const { type, node } of context.parts) {
+    for (const [name, choice] of Object.entries(enums[type] ?? {})) {
+      for (const item of itemsOrSelf(at(node, name)))
+        if (item.type === 'scalar') yield* unknown(item, choice);
     }
-  },
-};
+  }
+});
 
 function* unknown(node: ScalarNode, { values, notEmpty, later }: EnumValues): Generator<LintProblem> {
   const { value } = node;
@@ -72,10 +53,9 @@ function* unknown(node: ScalarNode, { values, notEmpty, later }: EnumValues): Ge
   const since = later?.[value];
   if (since !== undefined) {
     const known = values.filter((valid) => (later?.[valid] ?? 0) < since).join(', ');
-    yield {
-      ...problemAt(node, l10n.t('Unsupported value "{0}". Valid values: {1}.', value, known)),
+    yield problemAt(node, l10n.t('Unsupported value "{0}". Valid values: {1}.', value, known), {
       until: since - 1,
-    };
+    });
   }
   if (values.includes(value)) return;
   const meant = meantBy(value, values);
@@ -95,11 +75,8 @@ function meantBy(value: string, values: readonly string[]): string | undefined {
   const same = values.find((valid) => plain(valid) === plain(value));
   if (same !== undefined) return same;
   const long = synonyms[value];
-  return long !== undefined && values.includes(long)
-    ? long
-    : value === ''
-      ? undefined
-      : (nearest(value, values) ?? completed(value, values));
+  if (long !== undefined && values.includes(long)) return long;
+  return value === '' ? undefined : (nearest(value, values) ?? completed(value, values));
 }
 
 /** Completes a prefix if exactly one value starts with it. For example, `Rolling` becomes `RollingUpdate`. */
@@ -108,53 +85,41 @@ function completed(text: string, values: readonly string[]): string | undefined 
   return longer.length === 1 ? longer[0] : undefined;
 }
 
-export const valueUnquoted: Rule = {
-  code: 'value-unquoted',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check({ object }) {
-    for (const { node, expected, field } of decodedOf(object).mismatches) {
-      if (expected !== 'text' || node.type !== 'scalar') continue;
-      // `.nan` and `.inf` are reported by `yaml-syntax`.
-      if (typeof node.value === 'number' && !Number.isFinite(node.value)) continue;
-      const message =
-        typeof node.value === 'number'
-          ? l10n.t('Must be a string: quote this number.')
-          : l10n.t(
-              'Must be a string: YAML reads {0} as the boolean {1}. Quote it.',
-              node.text,
-              String(node.value),
-            );
-      yield problemAt(node, message, {
-        fixes: () => {
-          const edits = [{ range: node.range, text: `"${node.text}"` }];
-          // The data of a Secret must also be valid base64.
-          const isValid = field.type !== 'bytes' || node.text.length % 4 === 0;
-          return node.style === 'plain' && isValid
-            ? [{ title: l10n.t('Quote it'), edits, safe: field.type !== 'bytes' }]
-            : [];
-        },
-      });
-    }
-  },
-};
+export const valueUnquoted = apiRule('value-unquoted', 'any', function* ({ object }) {
+  for (const { node, expected, field } of decodedOf(object).mismatches) {
+    if (expected !== 'text' || node.type !== 'scalar') continue;
+    // `.nan` and `.inf` are reported by `yaml-syntax`.
+    if (typeof node.value === 'number' && !Number.isFinite(node.value)) continue;
+    const message =
+      typeof node.value === 'number'
+        ? l10n.t('Must be a string: quote this number.')
+        : l10n.t(
+            'Must be a string: YAML reads {0} as the boolean {1}. Quote it.',
+            node.text,
+            String(node.value),
+          );
+    yield problemAt(node, message, {
+      fixes: () => {
+        const edits = [{ range: node.range, text: `"${node.text}"` }];
+        // The data of a Secret must also be valid base64.
+        const isValid = field.type !== 'bytes' || node.text.length % 4 === 0;
+        return node.style === 'plain' && isValid
+          ? [{ title: l10n.t('Quote it'), edits, safe: field.type !== 'bytes' }]
+          : [];
+      },
+    });
+  }
+});
 
-export const wrongType: Rule = {
-  code: 'wrong-type',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    for (const mismatch of decodedOf(context.object).mismatches) {
-      if (!isWrongType(mismatch)) continue;
-      const { node, expected } = mismatch;
-      yield problemAt(node, l10n.t('Must be {0}, not {1}.', expectedText(expected), actualText(node)), {
-        fixes: () => fitFixes(context.file.manifest.text, mismatch),
-      });
-    }
-  },
-};
+export const wrongType = apiRule('wrong-type', 'any', function* (context) {
+  for (const mismatch of decodedOf(context.object).mismatches) {
+    if (!isWrongType(mismatch)) continue;
+    const { node, expected } = mismatch;
+    yield problemAt(node, l10n.t('Must be {0}, not {1}.', expectedText(expected), actualText(node)), {
+      fixes: () => fitFixes(context.text, mismatch),
+    });
+  }
+});
 
 /** Excludes what other rules report: quoting, quantities, times and number ranges. */
 function isWrongType({ node, expected }: Mismatch): boolean {
@@ -165,7 +130,7 @@ function isWrongType({ node, expected }: Mismatch): boolean {
 }
 
 /** Returns whether a quoted value would be valid without its quotes. */
-export function isQuotedFor(value: string, style: string, expected: Expected): boolean {
+function isQuotedFor(value: string, style: string, expected: Expected): boolean {
   if (style !== 'single' && style !== 'double') return false;
   if (expected === 'bool') return /^(?:true|false|yes|no|on|off)$/i.test(value);
   return (expected === 'integer' || expected === 'number') && /^-?(?:0|[1-9]\d{0,17})$/.test(value);
@@ -206,67 +171,48 @@ function shortened(text: string): string {
   return line.length > 40 ? `${line.slice(0, 39)}…` : line;
 }
 
-export const quantityInvalid: Rule = {
-  code: 'quantity-invalid',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check({ object }) {
-    for (const { node, expected } of decodedOf(object).mismatches) {
-      if (expected !== 'quantity' || node.type !== 'scalar') continue;
-      const meant = meantQuantity(node.text);
-      const message =
-        meant === undefined
-          ? l10n.t('Invalid quantity "{0}". Use a number with a unit, such as 500m or 1Gi.', node.text)
-          : l10n.t('Invalid quantity "{0}". Use {1}.', node.text, meant);
-      yield problemAt(node, message, { fixes: () => changeMaybe(node, meant) });
-    }
-  },
-};
+export const quantityInvalid = apiRule('quantity-invalid', 'any', function* ({ object }) {
+  for (const { node, expected } of decodedOf(object).mismatches) {
+    if (expected !== 'quantity' || node.type !== 'scalar') continue;
+    const meant = meantQuantity(node.text);
+    const message =
+      meant === undefined
+        ? l10n.t('Invalid quantity "{0}". Use a number with a unit, such as 500m or 1Gi.', node.text)
+        : l10n.t('Invalid quantity "{0}". Use {1}.', node.text, meant);
+    yield problemAt(node, message, { fixes: () => changeMaybe(node, meant) });
+  }
+});
 
-export const timeInvalid: Rule = {
-  code: 'time-invalid',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    const { object } = context;
-    for (const { node, expected, typed, field } of decodedOf(object).mismatches) {
-      if (expected !== 'time' || node.type !== 'scalar') continue;
-      const message = l10n.t('Invalid time {0}. Use a format such as 2026-01-31T12:00:00Z.', node.text);
-      const own = typed.node === mapAt(object.node, 'metadata');
-      yield problemAt(node, message, {
-        fixes: () => (own ? [without(context.file.manifest.text, typed.node, field.name)] : []),
-      });
-    }
-  },
-};
+export const timeInvalid = apiRule('time-invalid', 'any', function* (context) {
+  const { object } = context;
+  for (const { node, expected, typed, field } of decodedOf(object).mismatches) {
+    if (expected !== 'time' || node.type !== 'scalar') continue;
+    const message = l10n.t('Invalid time {0}. Use a format such as 2026-01-31T12:00:00Z.', node.text);
+    const own = typed.node === mapAt(object.node, 'metadata');
+    yield problemAt(node, message, {
+      fixes: () => (own ? [without(context.text, typed.node, field.name)] : []),
+    });
+  }
+});
 
 const outOfRangeUnderCondition = checkOf('range', function* ({ field, range }: InRange, { node }) {
   yield* problemsOf(given(node, field), range);
 });
 
-export const numberOutOfRange: Rule = {
-  code: 'number-out-of-range',
-  severity: 'error',
-  basis: 'api',
-  kinds: 'any',
-  *check(context) {
-    yield* undecodable(context);
-    yield* outOfRange(context);
-    yield* outOfRangeUnderCondition(context);
-  },
-};
+export const numberOutOfRange = apiRule('number-out-of-range', 'any', function* (context) {
+  yield* undecodable(context);
+  yield* outOfRange(context);
+  yield* outOfRangeUnderCondition(context);
+});
 
 /** Reports numbers that don't fit the field's Go type. */
 function* undecodable({ object }: RuleContext): Generator<LintProblem> {
-  for (const mismatch of decodedOf(object).mismatches) {
-    const { node, expected } = mismatch;
+  for (const { node, expected, field } of decodedOf(object).mismatches) {
     if (node.type !== 'scalar' || typeof node.value !== 'number') continue;
     if (expected !== 'integer' && expected !== 'intOrString') continue;
-    const bounds = boundsOf(mismatch);
-    const message = bounds
-      ? l10n.t('Must be between {0} and {1}.', ...bounds)
+    const limit = field.type === 'int64' ? 2n ** 63n : 2n ** 31n;
+    const message = Number.isInteger(node.value)
+      ? l10n.t('Must be between {0} and {1}.', String(-limit), String(limit - 1n))
       : l10n.t('Must be an integer.');
     yield problemAt(node, message);
   }
@@ -281,11 +227,10 @@ function* outOfRange({ parts }: RuleContext): Generator<LintProblem> {
 
 /** Reports out-of-range numbers. `value` can be a single number or a list. */
 function* problemsOf(value: YamlNode | undefined, range: NumberRange): Generator<LintProblem> {
-  const nodes = value?.type === 'seq' ? value.items.map((item) => item.value) : value ? [value] : [];
-  for (const node of nodes) {
+  for (const node of itemsOrSelf(value)) {
     if (node.type !== 'scalar') continue;
     const { since, earlier } = range;
-    if (isOutside(node, range)) yield { ...problemOf(node, range), ...(since !== undefined && { since }) };
+    if (isOutside(node, range)) yield { ...problemOf(node, range), since };
     else if (earlier && isOutside(node, earlier)) yield { ...problemOf(node, earlier), until: earlier.until };
   }
 }

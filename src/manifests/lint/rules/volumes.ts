@@ -3,10 +3,10 @@ import { cleanPath } from '../../../systems/mounts.ts';
 import { putIn } from '../../yaml/edits.ts';
 import { scalarAt } from '../../yaml/nodes.ts';
 import { quantityOf } from '../../schema/formats/quantity.ts';
-import { given } from '../../schema/given.ts';
+import { filledAt, given } from '../../schema/given.ts';
 import { writableMounts } from '../objects/claims.ts';
-import { changeTo, without, withoutItem } from '../fixes.ts';
-import { problemAt, relatedAt, type Rule } from '../rule.ts';
+import { changeTo, replaceWith, without, withoutItem } from '../fixes.ts';
+import { apiRule, problemAt, relatedAt, type Rule } from '../rule.ts';
 
 const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 
@@ -26,33 +26,25 @@ export const storageClassAnnotation: Rule = {
   },
 };
 
-export const volumeCapacityInvalid: Rule = {
-  code: 'volume-capacity-invalid',
-  severity: 'error',
-  basis: 'api',
-  kinds: ['PersistentVolume'],
-  *check(context) {
-    const { text } = context.file.manifest;
+export const volumeCapacityInvalid = apiRule(
+  'volume-capacity-invalid',
+  ['PersistentVolume'],
+  function* (context) {
+    const { text } = context;
     for (const { node } of context.typed('PersistentVolumeSpec')) {
       const capacity = given(node, 'capacity');
       if (capacity?.type !== 'map') continue; // reported as a missing field
       for (const [key, { value, keyRange: range }] of capacity.byKey) {
-        const amount = value.type === 'scalar' ? quantityOf(value) : undefined;
+        const amount = quantityOf(value);
         if (key !== 'storage') {
           const rename = !capacity.byKey.has('storage') && !capacity.flow;
-          yield {
-            ...problemAt(value, l10n.t('Unknown capacity key "{0}". Use "storage".', key)),
+          yield problemAt(value, l10n.t('Unknown capacity key "{0}". Use "storage".', key), {
             range,
             fixes: () =>
               rename
-                ? [
-                    {
-                      title: l10n.t('Rename to "{0}"', 'storage'),
-                      edits: [{ range, text: 'storage' }],
-                    },
-                  ]
+                ? [replaceWith(range, 'storage', l10n.t('Rename to "{0}"', 'storage'))]
                 : [without(text, capacity, key)],
-          };
+          });
         } else if (amount !== undefined && amount <= 0n && value.type === 'scalar') {
           yield problemAt(value, l10n.t('Must be greater than 0.'), {
             fixes: () => (value.text.startsWith('-') ? [changeTo(value, value.text.slice(1))] : []),
@@ -61,7 +53,7 @@ export const volumeCapacityInvalid: Rule = {
       }
     }
   },
-};
+);
 
 /** Writing to these directories can compromise or break the node. */
 const systemPaths =
@@ -72,7 +64,7 @@ export const hostpathWritable: Rule = {
   severity: 'hint',
   basis: 'policy',
   kinds: ['DaemonSet'],
-  *check({ set, file }) {
+  *check({ set, text }) {
     for (const container of set?.containers ?? []) {
       // A read-only mount doesn't restrict a privileged container.
       if (container.init || scalarAt(container.node, 'securityContext', 'privileged')?.value) continue;
@@ -84,7 +76,7 @@ export const hostpathWritable: Rule = {
           fixes: () => [
             {
               title: l10n.t('Mount read-only'),
-              edits: putIn(file.manifest.text, node, ['readOnly'], true, { after: 'mountPath' }),
+              edits: putIn(text, node, ['readOnly'], true, { after: 'mountPath' }),
             },
           ],
         });
@@ -98,23 +90,20 @@ export const volumeHidden: Rule = {
   severity: 'hint',
   basis: 'runtime',
   kinds: ['StatefulSet'],
-  *check({ set, file }) {
+  *check({ set, file, text }) {
     if (!set) return;
     const templates = new Map(set.claimTemplates.map((template) => [template.name, template.node]));
     for (const { name, node } of set.volumes) {
       const template = name === undefined ? undefined : templates.get(name);
       if (!template) continue;
-      yield problemAt(
-        scalarAt(node, 'name') ?? node,
-        l10n.t('Ignored volume: claim template "{0}" has the same name.', name ?? ''),
-        {
-          tags: ['unnecessary'],
-          related: [
-            relatedAt(file, scalarAt(template, 'metadata', 'name') ?? template, l10n.t('The claim template')),
-          ],
-          fixes: () => withoutItem(file.manifest.text, node),
-        },
-      );
+      const message = l10n.t('Ignored volume: claim template "{0}" has the same name.', name ?? '');
+      yield problemAt(scalarAt(node, 'name') ?? node, message, {
+        tags: ['unnecessary'],
+        related: [
+          relatedAt(file, scalarAt(template, 'metadata', 'name') ?? template, l10n.t('The claim template')),
+        ],
+        fixes: () => withoutItem(text, node),
+      });
     }
   },
 };
@@ -126,9 +115,8 @@ export const mountPathRelative: Rule = {
   kinds: 'any',
   *check(context) {
     for (const { node } of context.typed('VolumeMount')) {
-      const path = scalarAt(node, 'mountPath');
-      if (!path || typeof path.value !== 'string' || !/^[\w.-]/.test(path.value) || /[\\:$]/.test(path.value))
-        continue;
+      const path = filledAt(node, 'mountPath');
+      if (!path || !/^[\w.-]/.test(path.value) || /[\\:$]/.test(path.value)) continue;
       const absolute = `/${path.value.replace(/^(?:\.\/)+/, '')}`;
       yield problemAt(path, l10n.t('Relative path: the volume is mounted at {0}.', absolute), {
         fixes: () => (path.value === '.' || path.value === '..' ? [] : [changeTo(path, absolute)]),

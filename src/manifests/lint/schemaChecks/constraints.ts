@@ -76,7 +76,7 @@ export const oneOf: Checker<OneOf> = function* (constraint, { node }, context) {
     const message = l10n.t('One of {0} is required.', listed(fields));
     yield reports === 'fields' ? problemWithout(node, fields[0] ?? '', message) : problemAt(node, message);
   } else if (second !== undefined && !several) {
-    const { text } = context.file.manifest;
+    const { text } = context;
     const place = (reports === undefined ? undefined : given(node, second)) ?? node;
     yield problemAt(place, l10n.t('Only one of {0} can be set.', listed(found)), {
       fixes: () => found.map((field) => without(text, node, field)),
@@ -88,7 +88,7 @@ export const requires: Checker<Requires> = function* (constraint, part, context)
   const { field, is, requires: others, reports, fix } = constraint;
   const { node } = part;
   if (field !== undefined && !applies(node, field, is)) return;
-  const { text } = context.file.manifest;
+  const { text } = context;
   for (const [path, wanted] of Object.entries(others)) {
     if (field === undefined && wanted === true) {
       yield* missingRequired(context, part, [path], fix);
@@ -134,7 +134,7 @@ export const forbids: Checker<Forbids> = function* (constraint, part, context) {
   const { node } = part;
   const own = given(node, field);
   if (!own || !(empty || applies(node, field, is))) return;
-  const { text } = context.file.manifest;
+  const { text } = context;
   for (const [path, values] of Object.entries(others)) {
     const other = resolve(part, path);
     if (!other || !conflicts(other, values) || (!other.value && isPatch(context))) continue;
@@ -165,7 +165,7 @@ export const notAllowed: Checker<NotAllowed> = function* ({ notAllowed: fields }
         ? l10n.t("{0} isn't allowed in a {1}.", field, context.object.kind)
         : l10n.t("{0} isn't allowed in {1}.", field, holder);
     yield problemAt(value, message, {
-      fixes: () => [without(context.file.manifest.text, node, field)],
+      fixes: () => [without(context.text, node, field)],
     });
   }
 };
@@ -174,16 +174,12 @@ export const unique: Checker<Unique> = function* (constraint, part, context) {
   const { list, uniqueBy, rename, reports, items: counts } = constraint;
   const type = fieldsOf(part.type)?.get([list].flat()[0] ?? '')?.type ?? '';
   const taken = new Set<string>();
-  const { text } = context.file.manifest;
+  const { text } = context;
   const items = [list]
     .flat()
     .flatMap((field) => seqAt(part.node, field)?.items ?? [])
     .map(({ value }) => value);
-  const all = (): ReadonlySet<string> =>
-    textsUnder(
-      items.filter((item) => item.type === 'map'),
-      uniqueBy[0] ?? '',
-    );
+  const maps = items.filter((item) => item.type === 'map');
   for (const item of items) {
     const keys = uniqueBy.length === 0 ? [item] : uniqueBy.map((key) => scalarAt(item, key));
     const values = keys.map((key, i) => {
@@ -200,7 +196,7 @@ export const unique: Checker<Unique> = function* (constraint, part, context) {
         fixes: () => [
           ...(rename === undefined || key.type !== 'scalar'
             ? []
-            : [changeTo(key, freeName(id, all(), rename))]),
+            : [changeTo(key, freeName(id, new Set([id, ...textsUnder(maps, uniqueBy[0] ?? '')]), rename))]),
           ...withoutItem(text, item),
         ],
       });
@@ -236,9 +232,7 @@ export const atMost: Checker<AtMost> = function* ({ field, atMost: limit }, part
   yield problemAt(number, message, {
     fixes: () => [
       changeTo(number, most),
-      ...(other?.path.length === 1
-        ? [withKey(context.file.manifest.text, other.node, other.name, value)]
-        : []),
+      ...(other?.path.length === 1 ? [withKey(context.text, other.node, other.name, value)] : []),
     ],
   });
 };

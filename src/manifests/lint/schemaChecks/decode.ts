@@ -1,9 +1,8 @@
 import { memo } from '../../../base/memo.ts';
 import { isQuantity } from '../../../domain/quantity.ts';
-import { type MapEntry, type MapNode, type ScalarNode, type YamlNode, isNull } from '../../yaml/nodes.ts';
+import { type MapEntry, type ScalarNode, type YamlNode, isNull } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import { fieldsOf, type Field } from '../../schema/fields.ts';
-import { jsonNumber } from '../../schema/formats/quantity.ts';
 import { typedOf, type Typed } from '../../schema/typed.ts';
 
 // Finds what the API server's strict decoder rejects (sigs.k8s.io/json with the types of k8s.io/api). Keys are case-sensitive, `null` is
@@ -48,7 +47,7 @@ function decode(all: readonly Typed[]): Decoded {
         continue;
       }
       if (isValidScalar(field, entry.value)) continue;
-      for (const [node, expected] of mismatchesOf(field, entry.value)) {
+      for (const [node, expected] of mismatchesOf(field.type, field.holds, entry.value)) {
         if (!mismatches.has(node)) mismatches.set(node, { node, expected, field, typed });
       }
     }
@@ -68,40 +67,18 @@ function isDirective(key: string): boolean {
   return /^\$(?:patch|retainKeys|(?:setElementOrder|deleteFromPrimitiveList)\/.*)$/.test(key);
 }
 
-function* mismatchesOf(field: Field, value: YamlNode): Generator<readonly [YamlNode, Expected]> {
-  if (isNull(value) || field.type === 'any') return;
-  if (field.holds === 'one') {
-    const expected = expectedOf(field.type, value);
-    if (expected) yield [value, expected];
-  } else if (field.holds === 'list') {
-    yield* mismatchedItems(field.type, value);
-  } else if (value.type !== 'map') {
-    yield [value, 'map'];
+function* mismatchesOf(type: string, holds: Field['holds'], node: YamlNode): Generator<[YamlNode, Expected]> {
+  if (isNull(node) || type === 'any') return;
+  if (holds === 'one') {
+    const expected = expectedOf(type, node);
+    if (expected) yield [node, expected];
+  } else if (holds === 'list') {
+    if (node.type !== 'seq') yield [node, 'list'];
+    else for (const { value } of node.items) yield* mismatchesOf(type, 'one', value);
   } else {
-    yield* mismatchedValues(field, value);
-  }
-}
-
-function* mismatchedItems(type: string, value: YamlNode): Generator<readonly [YamlNode, Expected]> {
-  if (value.type !== 'seq') {
-    yield [value, 'list'];
-    return;
-  }
-  for (const item of value.items) {
-    const expected = isNull(item.value) ? undefined : expectedOf(type, item.value);
-    if (expected) yield [item.value, expected];
-  }
-}
-
-function* mismatchedValues(field: Field, map: MapNode): Generator<readonly [YamlNode, Expected]> {
-  for (const { value } of map.byKey.values()) {
-    if (isNull(value)) continue;
-    if (field.holds === 'lists') {
-      yield* mismatchedItems(field.type, value);
-      continue;
-    }
-    const expected = expectedOf(field.type, value);
-    if (expected) yield [value, expected];
+    const inner = holds === 'lists' ? 'list' : 'one';
+    if (node.type !== 'map') yield [node, 'map'];
+    else for (const { value } of node.byKey.values()) yield* mismatchesOf(type, inner, value);
   }
 }
 
@@ -133,7 +110,7 @@ const scalars: Readonly<Record<string, ScalarCheck>> = {
   },
   quantity: {
     expected: 'quantity',
-    fits: ({ value }) => value !== null && typeof value !== 'boolean' && isQuantity(jsonNumber(value)),
+    fits: ({ value }) => value !== null && typeof value !== 'boolean' && isQuantity(String(value)),
   },
   time: { expected: 'time', fits: ({ value }) => typeof value === 'string' && isTime(value) },
 };
@@ -146,14 +123,4 @@ function isWithin(value: unknown, limit: number): boolean {
 function isTime(value: string): boolean {
   const form = /^\d{4}-\d\d-\d\d[T]\d{1,2}:\d\d:\d\d(?:[.,]\d+)?(?:Z|[-+]\d\d:\d\d)$/;
   return form.test(value) && !Number.isNaN(Date.parse(value.replace(/[.,]\d+/, '')));
-}
-
-/** For an out-of-range integer, returns the minimum and maximum that its type allows. */
-export function boundsOf({ node, expected, field }: Mismatch): readonly [string, string] | undefined {
-  if (expected !== 'integer' && expected !== 'intOrString') return undefined;
-  if (node.type !== 'scalar' || typeof node.value !== 'number' || !Number.isInteger(node.value))
-    return undefined;
-  return field.type === 'int64'
-    ? ['-9223372036854775808', '9223372036854775807']
-    : ['-2147483648', '2147483647'];
 }

@@ -1,6 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit } from '../../../base/text.ts';
-import { putIn, endOf, flowText, inFlow, keyColumn, lineEnd, lineStart } from '../../yaml/edits.ts';
+import {
+  putIn,
+  endOf,
+  flowText,
+  inFlow,
+  insertAt,
+  keyColumn,
+  lineEnd,
+  lineStart,
+  nextLine,
+} from '../../yaml/edits.ts';
 import {
   entryOf,
   stringAt,
@@ -14,6 +24,7 @@ import {
 import { fieldsOf } from '../../schema/fields.ts';
 import type { Mismatch } from './decode.ts';
 import type { Fix } from '../rule.ts';
+import { fixIfPossible, replaceWith } from '../fixes.ts';
 
 /** For each type, the field that is probably meant if a manifest has a scalar instead of a map. */
 const mainFields: Readonly<Record<string, string>> = {
@@ -50,15 +61,12 @@ export function fitFixes(text: string, mismatch: Mismatch): readonly Fix[] {
 function scalarFixes(text: string, node: ScalarNode, { expected, field, typed }: Mismatch): readonly Fix[] {
   if (expected === 'list' && !fieldsOf(field.type)) {
     if (/\s/.test(node.text) || node.text.startsWith('[')) return [];
-    const edits = [{ range: node.range, text: `[${flowText(node.text)}]` }];
-    return [{ title: l10n.t('Convert to a list'), edits }];
+    return [replaceWith(node.range, `[${flowText(node.text)}]`, l10n.t('Convert to a list'))];
   }
   if (expected === 'map') return namedFix(text, node, mainFields[field.type], typed.node);
   if (expected !== 'integer' || typeof node.value !== 'string') return [];
   const seconds = /Seconds$/.test(field.name) ? secondsOf(node.value) : undefined;
-  if (seconds === undefined) return [];
-  const edits = [{ range: node.range, text: String(seconds) }];
-  return [{ title: l10n.t('Change to "{0}"', seconds), edits, safe: true }];
+  return seconds === undefined ? [] : [{ ...replaceWith(node.range, String(seconds)), safe: true }];
 }
 
 /** Converts `30s`, `2m` or `1h` to seconds. */
@@ -72,16 +80,14 @@ function namedFix(text: string, node: ScalarNode, name: string | undefined, owne
   if (name === undefined || node.value === null || node.text === '') return [];
   const title = l10n.t('Change to {0}: {1}', name, node.text);
   const { parent } = node;
-  if (parent?.node.type === 'seq' && !inFlow(node)) {
-    const { start } = node.range;
-    return [{ title, edits: [{ range: { start, end: start }, text: `${name}: ` }] }];
-  }
+  if (parent?.node.type === 'seq' && !inFlow(node))
+    return [{ title, edits: [insertAt(node.range.start, `${name}: `)] }];
   const entry = entryOf(node);
   const edits: readonly TextEdit[] =
     entry && parent?.node === owner
       ? putIn(text, owner, [entry.key], { [name]: node.value })
       : [{ range: node.range, text: flowText({ [name]: node.value }) }];
-  return edits.length === 0 ? [] : [{ title, edits }];
+  return fixIfPossible(title, edits);
 }
 
 function mapToList(text: string, map: MapNode, { field, typed }: Mismatch): readonly Fix[] {
@@ -89,8 +95,10 @@ function mapToList(text: string, map: MapNode, { field, typed }: Mismatch): read
   const keys = [...map.byKey.keys()];
   if (!fields || keys.length === 0 || map.duplicates.length > 0) return [];
   if (keys.every((key) => fields.has(key))) {
-    const edits = map.flow ? bracketed(map) : dashed(text, map);
-    return edits.length === 0 ? [] : [{ title: l10n.t('Convert to a list'), edits }];
+    const edits = map.flow
+      ? [insertAt(map.range.start, '['), insertAt(map.range.end, ']')]
+      : dashed(text, map);
+    return fixIfPossible(l10n.t('Convert to a list'), edits);
   }
   // `env: {A: 1}` becomes `env: [{name: A, value: "1"}]`.
   if (field.type !== 'EnvVar' || hasComment(text, map)) return [];
@@ -100,15 +108,7 @@ function mapToList(text: string, map: MapNode, { field, typed }: Mismatch): read
     items.push(value.value === null ? { name } : { name, value: value.text });
   }
   const edits = putIn(text, typed.node, [field.name], items);
-  return edits.length === 0 ? [] : [{ title: l10n.t('Convert to a list of names and values'), edits }];
-}
-
-function bracketed(map: MapNode): readonly TextEdit[] {
-  const { start, end } = map.range;
-  return [
-    { range: { start, end: start }, text: '[' },
-    { range: { start: end, end }, text: ']' },
-  ];
+  return fixIfPossible(l10n.t('Convert to a list of names and values'), edits);
 }
 
 /** Adds `- ` before the first key of a block map, and indents the other lines by two spaces. */
@@ -117,21 +117,16 @@ function dashed(text: string, map: MapNode): readonly TextEdit[] {
   const last = map.entries.at(-1);
   if (!first || !last) return [];
   const start = first.keyRange.start;
-  const edits: TextEdit[] = [{ range: { start, end: start }, text: '- ' }];
+  const edits = [insertAt(start, '- ')];
   const column = keyColumn(text, start);
   if (text.slice(lineStart(text, start), start).trim() !== '') return [];
-  for (let at = nextStart(text, start); at < endOf(last); at = nextStart(text, at)) {
+  for (let at = nextLine(text, start); at < endOf(last); at = nextLine(text, at)) {
     const line = text.slice(at, lineEnd(text, at));
     if (line.trim() === '') continue;
     if (line.search(/\S/) < column) return [];
-    edits.push({ range: { start: at, end: at }, text: '  ' });
+    edits.push(insertAt(at, '  '));
   }
   return edits;
-}
-
-function nextStart(text: string, at: number): number {
-  const end = lineEnd(text, at);
-  return end + (text.startsWith('\r\n', end) ? 2 : 1);
 }
 
 /** Merges a list of maps into a map, if their keys are unique. */
@@ -149,7 +144,7 @@ function listToMap(text: string, seq: SeqNode, { field, typed }: Mismatch): read
   if (Object.keys(whole).length === 0 || (fields && Object.keys(whole).some((key) => !fields.has(key))))
     return [];
   const edits = putIn(text, typed.node, [field.name], whole);
-  return edits.length === 0 ? [] : [{ title: l10n.t('Convert to a map'), edits }];
+  return fixIfPossible(l10n.t('Convert to a map'), edits);
 }
 
 /** An item such as `{name: a, value: b}` stands for the entry `a: b`. */

@@ -12,6 +12,7 @@ import { fieldsOf, type Field } from '../../schema/fields.ts';
 import { held, type Typed } from '../../schema/typed.ts';
 import { decodedOf } from './decode.ts';
 import { nearest } from '../fixes.ts';
+import { memo } from '../../../base/memo.ts';
 
 export interface FieldLocation {
   /** The path from the document's root. If a list has several items, `[]` replaces the index. */
@@ -98,9 +99,7 @@ const locations = new WeakMap<MapEntry, { readonly location: FieldLocation | und
  * the object.
  */
 export function locationOf(typed: Typed, entry: MapEntry): FieldLocation | undefined {
-  let known = locations.get(entry);
-  if (!known) locations.set(entry, (known = { location: findLocation(typed, entry.key) }));
-  return known.location;
+  return memo(locations, entry, () => ({ location: findLocation(typed, entry.key) })).location;
 }
 
 function findLocation(typed: Typed, key: string): FieldLocation | undefined {
@@ -125,8 +124,6 @@ const reached = new Map<string, ReadonlySet<string>>();
 
 /** Returns the names of all fields inside a type, down to the maximum depth. */
 function namesBelow(type: string): ReadonlySet<string> {
-  let names = reached.get(type);
-  if (names) return names;
   let level = new Set([type]);
   const seen = new Set<string>();
   for (let depth = 0; depth < maxDepth; depth++) {
@@ -134,14 +131,13 @@ function namesBelow(type: string): ReadonlySet<string> {
     level = new Set(fields.map((field) => field.type));
     for (const inner of level) for (const name of fieldsOf(inner)?.keys() ?? []) seen.add(name);
   }
-  reached.set(type, (names = seen));
-  return names;
+  return seen;
 }
 
 /** Finds the nearest map below `typed` that can have the field. Prefers maps that exist. */
 function below(typed: Typed, key: string): FieldLocation | undefined {
   const amount = /^(?:cpu|memory|storage|ephemeral-storage)$/.test(key);
-  if (!amount && !namesBelow(typed.type).has(key)) return undefined;
+  if (!amount && !memo(reached, typed.type, () => namesBelow(typed.type)).has(key)) return undefined;
   const steps = stepsOf(typed.node);
   const start = { type: typed.type, node: typed.node, steps, path: formatPath(steps) };
   for (const written of [true, false]) {

@@ -1,8 +1,9 @@
 import type { TextEdit } from '../../../base/text.ts';
-import { putIn, removeKey, inSteps, scalarText } from '../../yaml/edits.ts';
-import { at, stepsOf, toJs, walk, type MapEntry, type MapNode, type Path } from '../../yaml/nodes.ts';
+import { putIn, inSteps, removing } from '../../yaml/edits.ts';
+import { at, scalarsIn, stepsOf, toJs, type MapEntry, type MapNode, type Path } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import { given } from '../../schema/given.ts';
+import { stepsWithin } from '../../yaml/locate.ts';
 
 /**
  * Moves a key to the map at `target`, a path from the document's root, and creates any missing maps. Returns no edits if the key already
@@ -15,18 +16,13 @@ export function moveKey(
   entry: MapEntry,
   target: Path,
 ): readonly TextEdit[] {
-  const base = stepsOf(object.node).length;
-  const from = stepsOf(map).slice(base);
-  const to = target.slice(base);
+  const to = target.slice(stepsOf(object.node).length);
   if (!map.entries.includes(entry) || entry.alias || !isPlainData(text, entry)) return [];
   const value = toJs(entry.value);
   const there = given(object.node, ...to);
   if (there && (there.type !== 'map' || there.byKey.has(entry.key))) return [];
   return inSteps(text, object, [
-    (now, root) => {
-      const holder = at(root, ...from);
-      return holder?.type === 'map' ? removeKey(now, holder, entry.key) : [];
-    },
+    removing(stepsWithin(object, map), entry.key),
     (now, root) => {
       const depth = deepest(root, to);
       const holder = at(root, ...to.slice(0, depth));
@@ -51,14 +47,8 @@ function deepest(root: MapNode, path: Path): number {
 function isPlainData(text: string, entry: MapEntry): boolean {
   const { start, end } = entry.value.range;
   if (entry.value.type !== 'scalar' && /[#&*!]/.test(text.slice(start, end))) return false;
-  for (const node of walk(entry.value)) {
-    // Moving `0644` would change it to 420.
-    if (
-      node.type === 'scalar' &&
-      typeof node.value === 'number' &&
-      scalarText(node.value, false) !== node.text
-    )
-      return false;
-  }
-  return true;
+  // Moving `0644` would change it to 420.
+  return scalarsIn(entry.value).every(
+    (node) => typeof node.value !== 'number' || String(node.value) === node.text,
+  );
 }

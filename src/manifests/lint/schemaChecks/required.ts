@@ -11,7 +11,7 @@ import {
 } from '../../yaml/nodes.ts';
 import { given, integerIn, textsIn } from '../../schema/given.ts';
 import type { Typed } from '../../schema/typed.ts';
-import { withKey, freeName, textsUnder } from '../fixes.ts';
+import { fixIfPossible, withKey, freeName, textsUnder } from '../fixes.ts';
 import { isMisspelled } from './misplaced.ts';
 import {
   inputAt,
@@ -53,19 +53,14 @@ function isEmpty(value: YamlNode): boolean {
   return value.type === 'seq' ? value.items.length === 0 : value.byKey.size === 0;
 }
 
-function suggested(
-  context: RuleContext,
-  part: Typed,
-  field: string,
-  suggest: Suggest | undefined,
-): readonly Fix[] {
+function suggested(context: RuleContext, part: Typed, field: string, suggest?: Suggest): readonly Fix[] {
   const value = suggest?.(part, context);
   if (value === undefined) return [];
-  const { text } = context.file.manifest;
+  const { text } = context;
   const path = field.split('.');
   const fix = withKey(text, part.node, path.at(-1) ?? '', value);
   const edits = path.length === 1 ? fix.edits : putIn(text, part.node, path, value);
-  return edits.length === 0 ? [] : [{ ...fix, edits }];
+  return fixIfPossible(fix.title, edits);
 }
 
 type Suggest = (part: Typed, context: RuleContext) => JsonValue | undefined;
@@ -84,12 +79,8 @@ const suggestions: Readonly<Record<string, Suggest>> = {
     return group === undefined || others.length > 0 ? undefined : [group];
   },
   'ServicePort.name': ({ node, owner }) => {
-    const taken = textsUnder(
-      mapsAt(owner?.node, 'ports').map(({ map }) => map),
-      'name',
-    );
-    const name = portName(node);
-    return taken.has(name) ? freeName(name, taken) : name;
+    const ports = mapsAt(owner?.node, 'ports').map(({ map }) => map);
+    return freeName(portName(node), textsUnder(ports, 'name'));
   },
   'ServiceSpec.ports': ({ node }, context) => {
     const ports = portsOfPods(context, node);
@@ -127,10 +118,8 @@ function portName(port: MapNode): string {
 }
 
 function portsOfPods({ scope, object }: RuleContext, service: MapNode): { name: string; port: number }[] {
-  const wanted = labelsIn(mapAt(service, 'selector'));
-  if (wanted.size === 0) return [];
   const found = new Map<number, string>();
-  const selected = scope.labelled(wanted);
+  const selected = scope.labelled(labelsIn(mapAt(service, 'selector')));
   for (const kind of ['StatefulSet', 'DaemonSet', 'Deployment']) {
     for (const { object: other, workload } of selected) {
       if (other.kind !== kind || other.namespace !== object.namespace) continue;

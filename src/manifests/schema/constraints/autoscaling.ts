@@ -91,7 +91,7 @@ export const autoscalingConstraints: readonly Constraint[] = [
     {
       type: 'MetricSpec',
       field,
-      forbids: { type: metrics.flatMap(([other]) => (other === type ? [] : [other])) },
+      forbids: { type: metrics.map(([other]) => other).filter((other) => other !== type) },
     },
   ]),
   {

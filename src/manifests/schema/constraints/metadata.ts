@@ -35,7 +35,7 @@ export const metadataConstraints: readonly Constraint[] = [
     keys: true,
     format: labelKeyFault,
     empty: true,
-    ...(when && { when }),
+    when,
   })),
   { type: 'LabelSelectorRequirement', fields: ['key'], format: labelKeyFault },
   {
@@ -52,7 +52,7 @@ export const metadataConstraints: readonly Constraint[] = [
     fields: [field],
     format: labelValueFault,
     nearest: asLabelValue,
-    ...(when && { when }),
+    when,
   })),
   { type: 'LabelSelectorRequirement', fields: ['values'], format: labelValueFault, nearest: asLabelValue },
 ];

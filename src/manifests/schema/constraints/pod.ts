@@ -20,9 +20,8 @@ export function isReplaced(volume: YamlNode, spec: Typed): boolean {
 }
 
 function volumesOf(part: Typed): readonly MapNode[] {
-  const spec = within(part, 'PodSpec');
-  if (!spec) return [];
-  return mapsAt(spec.node, 'volumes').flatMap(({ map }) => (isReplaced(map, spec) ? [] : [map]));
+  const volumes = mapsAt(within(part, 'PodSpec')?.node, 'volumes').map(({ map }) => map);
+  return volumes.filter((volume) => !isReplaced(volume, part));
 }
 
 /** A volume without a source is also an `emptyDir`. */
@@ -54,7 +53,8 @@ function repeatedClaimFault(name: string, { node, owner }: Typed): string | unde
   const claims = mapsAt(owner?.node, 'claims').map(({ map }) => map);
   const requests = claims
     .slice(0, claims.indexOf(node))
-    .flatMap((claim) => (textIn(claim, 'name') === name ? [textIn(claim, 'request')] : []));
+    .filter((claim) => textIn(claim, 'name') === name)
+    .map((claim) => textIn(claim, 'request'));
   const own = textIn(node, 'request');
   return requests.length > 0 && (own === '' || requests.includes('') || requests.includes(own))
     ? l10n.t('the container already uses this claim')

@@ -19,11 +19,9 @@ export function base64Stop(text: string): number | undefined {
 
 function paddingStop(text: string, start: number, inGroup: number): number | undefined {
   if (inGroup < 2) return start;
-  const [, rest = ''] =
-    inGroup === 2
-      ? (/^=[\r\n]*=([^]*)$/.exec(text.slice(start)) ?? [, undefined])
-      : [, text.slice(start + 1)];
-  if (inGroup === 2 && !/^=[\r\n]*=/.test(text.slice(start))) return start + 1;
+  const padding = inGroup === 2 ? /^=[\r\n]*=/.exec(text.slice(start))?.[0] : '=';
+  if (padding === undefined) return start + 1;
+  const rest = text.slice(start + padding.length);
   const more = rest.search(/[^\r\n]/);
   return more < 0 ? undefined : text.length - rest.length + more;
 }

@@ -1,16 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { type Nanos, powers, parseQuantity } from '../../../domain/quantity.ts';
-import type { ScalarNode } from '../../yaml/nodes.ts';
+import type { YamlNode } from '../../yaml/nodes.ts';
 
 /** Parses the quantity in a scalar. Returns undefined if it is invalid or `null`. */
-export function quantityOf(node: ScalarNode | undefined): Nanos | undefined {
-  if (!node || node.value === null || typeof node.value === 'boolean') return undefined;
-  return parseQuantity(jsonNumber(node.value));
-}
-
-/** Formats a number the way Go's JSON encoder does. This is the text that the API server parses as a quantity. */
-export function jsonNumber(value: string | number): string {
-  return typeof value === 'string' ? value : String(value);
+export function quantityOf(node: YamlNode | undefined): Nanos | undefined {
+  if (node?.type !== 'scalar' || node.value === null || typeof node.value === 'boolean') return undefined;
+  return parseQuantity(String(node.value));
 }
 
 /** Returns the quantity that was probably meant: `500MB` → `500M`, `1ki` → `1Ki`, `2 cores` → `2`. */

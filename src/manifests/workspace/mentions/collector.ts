@@ -1,5 +1,5 @@
 import type { TextRange } from '../../../base/text.ts';
-import type { MapEntry, MapNode, ScalarNode, SeqItem, SeqNode } from '../../yaml/nodes.ts';
+import type { MapEntry, MapNode, SeqItem, SeqNode } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import { successorOf } from '../../schema/kinds.ts';
 import { typedOf, type Typed, type TypedObject } from '../../schema/typed.ts';
@@ -8,6 +8,8 @@ import type { Mention } from '../occurrence.ts';
 /** The meaning of a name, without its position. */
 export type Meaning = Pick<Mention, 'kind' | 'role'> &
   Partial<Pick<Mention, 'namespace' | 'pod' | 'of' | 'selecting' | 'host'>>;
+
+export const namespaceReference: Meaning = { kind: 'Namespace', role: 'reference', namespace: undefined };
 
 export class Collector {
   readonly object: KubeObject;
@@ -39,38 +41,25 @@ export class Collector {
 
   item({ value, alias }: SeqItem, meaning: Meaning): void {
     if (value.type !== 'scalar' || typeof value.value !== 'string' || value.value === '') return;
-    this.#add(value, value.value, this.#inner(value.range, value.value), alias, meaning);
+    const name = value.value;
+    this.#add({ written: value, name, range: this.#inner(value.range, name), alias }, meaning);
   }
 
   key(map: MapNode, entry: MapEntry, meaning: Meaning): void {
     // For a key that was merged with `<<`, use the position of its definition.
     const alias = map.entries.includes(entry) ? undefined : entry.alias;
-    this.#add(entry, entry.key, this.#inner(entry.keyRange, entry.key), alias, meaning);
+    const name = entry.key;
+    this.#add({ written: entry, name, range: this.#inner(entry.keyRange, name), alias }, meaning);
   }
 
   /** Adds a name that is a substring of a scalar. `start` is an offset in the file. */
-  part(node: ScalarNode, alias: TextRange | undefined, start: number, name: string, meaning: Meaning): void {
-    this.#add(node, name, { start, end: start + name.length }, alias, meaning, true);
+  part({ value, alias }: SeqItem, start: number, name: string, meaning: Meaning): void {
+    const range = { start, end: start + name.length };
+    if (value.type === 'scalar') this.#add({ written: value, name, range, alias, part: true }, meaning);
   }
 
-  #add(
-    written: Mention['written'],
-    name: string,
-    range: TextRange,
-    alias: TextRange | undefined,
-    meaning: Meaning,
-    part?: true,
-  ): void {
-    this.mentions.push({
-      namespace: this.object.namespace,
-      ...meaning,
-      name,
-      object: this.object,
-      range,
-      written,
-      ...(alias ? { alias } : {}),
-      ...(part ? { part } : {}),
-    });
+  #add(place: Pick<Mention, 'written' | 'name' | 'range' | 'alias' | 'part'>, meaning: Meaning): void {
+    this.mentions.push({ object: this.object, namespace: this.object.namespace, ...meaning, ...place });
   }
 
   /** Returns the range without quotes, unless the text contains escapes. */

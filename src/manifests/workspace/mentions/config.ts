@@ -1,7 +1,7 @@
 import { mapAt, mapsAt, seqAt, stringAt, type MapNode } from '../../yaml/nodes.ts';
 import { within, type Typed } from '../../schema/typed.ts';
 import { makersOfSecrets } from '../references.ts';
-import type { Collector, Meaning } from './collector.ts';
+import { namespaceReference, type Collector, type Meaning } from './collector.ts';
 
 type ConfigKind = 'Secret' | 'ConfigMap';
 
@@ -46,7 +46,7 @@ function collectGenerated(into: Collector): void {
   const { kind, node } = into.object;
   if (kind === 'Kustomization') {
     const namespace = stringAt(node, 'namespace');
-    into.field(node, 'namespace', { kind: 'Namespace', role: 'reference', namespace: undefined });
+    into.field(node, 'namespace', namespaceReference);
     for (const [list, generated] of generators) {
       for (const { map } of mapsAt(node, list)) {
         const own = stringAt(map, 'namespace') ?? namespace;
@@ -65,12 +65,10 @@ function collectLiterals(into: Collector, generator: MapNode, meaning: Meaning):
   const of = stringAt(generator, 'name');
   if (of === undefined) return;
   for (const list of ['literals', 'files']) {
-    for (const { value, alias } of seqAt(generator, list)?.items ?? []) {
-      if (value.type !== 'scalar') continue;
-      const [, quote = '', key] =
-        /^(["']?)([-\w.]+)=/.exec(into.text.slice(value.range.start, value.range.end)) ?? [];
-      if (key !== undefined)
-        into.part(value, alias, value.range.start + quote.length, key, { ...meaning, of });
+    for (const item of seqAt(generator, list)?.items ?? []) {
+      const { start, end } = item.value.range;
+      const [, quote = '', key] = /^(["']?)([-\w.]+)=/.exec(into.text.slice(start, end)) ?? [];
+      if (key !== undefined) into.part(item, start + quote.length, key, { ...meaning, of });
     }
   }
 }

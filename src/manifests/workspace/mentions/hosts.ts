@@ -1,7 +1,6 @@
-import { mapAt, seqAt, stringAt, type ScalarNode, type SeqItem } from '../../yaml/nodes.ts';
+import { mapAt, seqAt, stringAt, type SeqItem } from '../../yaml/nodes.ts';
 import { setOf } from '../../yaml/objects.ts';
-import type { HostCondition } from '../occurrence.ts';
-import type { Collector } from './collector.ts';
+import { namespaceReference, type Collector, type Meaning } from './collector.ts';
 
 // Matches DNS labels separated by dots. The first label can be a variable, and a port can follow the last label.
 const run =
@@ -40,7 +39,7 @@ function wholeText(into: Collector, { value, alias }: SeqItem): void {
   if (value.type !== 'scalar' || !/^[a-z](?:[-a-z0-9]*[a-z0-9])?$/.test(value.text)) return;
   const start = into.text.indexOf(value.text, value.range.start);
   if (start >= 0 && start + value.text.length <= value.range.end)
-    service(into, value, alias, { text: value.text, start }, { port: undefined });
+    into.part({ value, alias }, start, value.text, { ...service, host: { port: undefined } });
 }
 
 /** Finds host names in a string. With `allowShort`, a single label counts in a URL or with a port. */
@@ -60,10 +59,10 @@ function inText(into: Collector, { value, alias }: SeqItem, allowShort: boolean)
       const [first] = labels;
       const bare = host.includes(match.index) && /^(?:[/?"'\s]|$)/.test(behind || next);
       const port = match[4] === undefined ? undefined : Number(match[4]);
-      if (labels.length > 1) dotted(into, value, alias, labels);
+      if (labels.length > 1) dotted(into, { value, alias }, labels);
       // `mongodb:27017`, `http://mongodb/`
-      else if (allowShort && first && (bare || port !== undefined))
-        service(into, value, alias, first, { port });
+      else if (allowShort && first?.text && (bare || port !== undefined))
+        into.part({ value, alias }, first.start, first.text, { ...service, host: { port } });
     }
   }
 }
@@ -84,28 +83,21 @@ function labelsOf(match: RegExpExecArray, start: number, behind: string): readon
 }
 
 /** Adds the names in `db-0.db`, `db.shop.svc` or `db-0.db.shop.svc.cluster.local`. */
-function dotted(into: Collector, node: ScalarNode, alias: SeqItem['alias'], labels: readonly Label[]): void {
+function dotted(into: Collector, item: SeqItem, labels: readonly Label[]): void {
   const host = partsOf(labels);
   const named = host?.named;
   if (!host || named?.text === undefined) return;
   const { pod, space } = host;
-  const set = setNameOf(pod);
+  const set = /^(.+)-\d+$/.exec(pod?.text ?? '')?.[1];
   if (host.short && set === undefined && !isOwnPod(into, pod, named.text)) return;
   const condition = set === undefined ? undefined : { set, service: named.text };
   const namespace = space?.text ?? into.object.namespace;
-  service(into, node, alias, named, condition, namespace);
+  into.part(item, named.start, named.text, { ...service, namespace, host: condition });
   if (pod && condition) {
     const meaning = { kind: 'StatefulSet', role: 'reference', namespace, host: condition } as const;
-    into.part(node, alias, pod.start, condition.set, meaning);
+    into.part(item, pod.start, condition.set, meaning);
   }
-  if (space?.text !== undefined) {
-    const meaning = { kind: 'Namespace', role: 'reference', namespace: undefined } as const;
-    into.part(node, alias, space.start, space.text, meaning);
-  }
-}
-
-function setNameOf(pod: Label | undefined): string | undefined {
-  return /^(.+)-\d+$/.exec(pod?.text ?? '')?.[1];
+  if (space?.text !== undefined) into.part(item, space.start, space.text, namespaceReference);
 }
 
 interface HostParts {
@@ -132,19 +124,4 @@ function isOwnPod({ object }: Collector, pod: Label | undefined, name: string): 
   return pod?.text === undefined && setOf(object)?.serviceName?.value === name;
 }
 
-function service(
-  into: Collector,
-  node: ScalarNode,
-  alias: SeqItem['alias'],
-  { text, start }: Label,
-  host?: HostCondition,
-  namespace = into.object.namespace,
-): void {
-  if (text === undefined) return;
-  into.part(node, alias, start, text, {
-    kind: 'Service',
-    role: 'reference',
-    namespace,
-    ...(host ? { host } : {}),
-  });
-}
+const service: Meaning = { kind: 'Service', role: 'reference' };

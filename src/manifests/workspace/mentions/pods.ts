@@ -1,15 +1,10 @@
-import { mapAt, mapsAt, type MapNode } from '../../yaml/nodes.ts';
-import { within, type Typed } from '../../schema/typed.ts';
-import type { NameKind } from '../occurrence.ts';
+import { mapAt, mapsAt } from '../../yaml/nodes.ts';
+import { within } from '../../schema/typed.ts';
+import type { NameKind, Mention } from '../occurrence.ts';
 import type { Collector } from './collector.ts';
 
 // Names that have a meaning only inside their pod.
-const fields: readonly (readonly [
-  type: string,
-  field: string,
-  kind: NameKind,
-  role: 'definition' | 'reference',
-])[] = [
+const fields: readonly (readonly [type: string, field: string, kind: NameKind, role: Mention['role']])[] = [
   ['Volume', 'name', 'volume', 'definition'],
   ['VolumeMount', 'name', 'volume', 'reference'],
   ['VolumeDevice', 'name', 'volume', 'reference'],
@@ -27,13 +22,13 @@ const defaultContainer = 'kubectl.kubernetes.io/default-container';
 export function collectPods(into: Collector): void {
   for (const [type, field, kind, role] of fields) {
     for (const part of into.typed(type)) {
-      const pod = podOf(part);
+      const pod = within(part, 'PodSpec')?.node;
       if (pod) into.field(part.node, field, { kind, role, pod });
     }
   }
   for (const { node } of into.typed('StatefulSetSpec')) {
     const pod = mapAt(node, 'template', 'spec');
-    for (const { map } of pod ? mapsAt(node, 'volumeClaimTemplates') : []) {
+    for (const { map } of mapsAt(node, 'volumeClaimTemplates')) {
       if (pod) into.field(mapAt(map, 'metadata'), 'name', { kind: 'volume', role: 'definition', pod });
     }
   }
@@ -42,8 +37,4 @@ export function collectPods(into: Collector): void {
     const annotations = mapAt(node, 'metadata', 'annotations');
     if (pod) into.field(annotations, defaultContainer, { kind: 'container', role: 'reference', pod });
   }
-}
-
-function podOf(part: Typed): MapNode | undefined {
-  return within(part, 'PodSpec')?.node;
 }

@@ -1,19 +1,18 @@
 import * as l10n from '@vscode/l10n';
-import { putIn, type EditStep, inSteps } from '../../../yaml/edits.ts';
-import { mapsAt, pathOf, stringAt, tokenOf } from '../../../yaml/nodes.ts';
+import { appendTo, appending, editing, putIn, type EditStep, inSteps } from '../../../yaml/edits.ts';
+import { mapsAt, stringAt } from '../../../yaml/nodes.ts';
 import type { ContainerView, MountView, SetView } from '../../../yaml/objects.ts';
 import { given, isTrue } from '../../../schema/given.ts';
 import {
   type Agent,
   agentsOf,
   isWithin,
-  appendTo,
   freeVolumeName,
   mountPath,
   normalize,
   replacesFluentdConfig,
 } from '../../programs/agents.ts';
-import type { Fix, Rule, RuleContext } from '../../rule.ts';
+import { problemAt, type Fix, type Rule, type RuleContext } from '../../rule.ts';
 
 export const logPositionsLost: Rule = {
   code: 'log-positions-lost',
@@ -29,11 +28,7 @@ export const logPositionsLost: Rule = {
       const lost = known.filter(({ mount }) => !persists(set, mount));
       if (lost.length === 0 && container.mounts.some((mount) => persists(set, mount))) continue;
       const image = container.node.byKey.get('image')?.value ?? container.node;
-      const problem = {
-        range: tokenOf(image),
-        path: pathOf(image),
-        fixes: () => stateFixes(context, set, container, agent),
-      };
+      const fixes = () => stateFixes(context, set, container, agent);
       const readOnly = lost.find(({ mount }) => mount && isTrue(mount.node, 'readOnly'));
       if (readOnly) {
         const message = l10n.t(
@@ -41,10 +36,10 @@ export const logPositionsLost: Rule = {
           readOnly.directory,
           readOnly.variable,
         );
-        yield { ...problem, message, severity: 'warning' };
+        yield problemAt(image, message, { fixes, severity: 'warning' });
       } else {
         const message = l10n.t('{0} loses its log positions when its pod is re-created.', agent.name);
-        yield { ...problem, message };
+        yield problemAt(image, message, { fixes });
       }
     }
   },
@@ -92,27 +87,20 @@ function persists(set: SetView, mount: MountView | undefined): boolean {
  * unknown or used by a temporary or read-only volume.
  */
 function stateFixes(
-  { file, object }: RuleContext,
+  { text, object }: RuleContext,
   set: SetView,
   container: ContainerView,
   agent: Agent,
 ): readonly Fix[] {
   const { state } = agent;
   if (state === undefined) return [];
-  const index = set.containers.indexOf(container);
-  const inContainer =
-    (step: EditStep): EditStep =>
-    (text, root) => {
-      const now = mapsAt(root, 'spec', 'template', 'spec', 'containers')[index]?.map;
-      return now ? step(text, now) : [];
-    };
   const positions = positionsOf(container, agent);
   const kept = positions.find(({ value, mount }) => value !== undefined && persists(set, mount));
   const variables = positions
     .filter(({ mount }) => !persists(set, mount))
-    .map(({ variable }) => inContainer(setVariable(variable, kept?.value ?? '../lib/fluentd')));
+    .map(({ variable }) => editing(container.node, setVariable(variable, kept?.value ?? '../lib/fluentd')));
   const fix = (title: string, steps: readonly EditStep[]): readonly Fix[] => [
-    { title, edits: inSteps(file.manifest.text, object, steps) },
+    { title, edits: inSteps(text, object, steps) },
   ];
   if (kept || container.mounts.some((mount) => mountPath(mount) === state && persists(set, mount)))
     return fix(l10n.t('Store log positions in {0}', kept?.directory ?? state), variables);
@@ -120,8 +108,8 @@ function stateFixes(
   const name = freeVolumeName('state', set);
   const volume = { name, hostPath: { path: `/var/lib/${agent.name}`, type: 'DirectoryOrCreate' } };
   return fix(l10n.t('Store log positions in /var/lib/{0} on the node', agent.name), [
-    (text, root) => appendTo(text, root, ['spec', 'template', 'spec'], 'volumes', volume),
-    inContainer((text, now) => appendTo(text, now, [], 'volumeMounts', { name, mountPath: state })),
+    appending(set.podSpec, 'volumes', volume),
+    appending(container.node, 'volumeMounts', { name, mountPath: state }),
     ...variables,
   ]);
 }
@@ -131,6 +119,6 @@ function setVariable(name: string, value: string): EditStep {
     const existing = mapsAt(container, 'env').findLast(({ map }) => stringAt(map, 'name') === name);
     return existing
       ? putIn(text, existing.map, ['value'], value)
-      : appendTo(text, container, [], 'env', { name, value });
+      : appendTo(text, container, 'env', { name, value });
   };
 }

@@ -1,29 +1,20 @@
 import * as l10n from '@vscode/l10n';
-import { insertItem, putIn, inSteps } from '../../../yaml/edits.ts';
+import { appendTo, appending, putIn, inSteps } from '../../../yaml/edits.ts';
 import {
   type JsonValue,
   mapAt,
   type MapNode,
   mapsAt,
   scalarAt,
-  seqAt,
   stringAt,
   toJs,
   type YamlNode,
 } from '../../../yaml/nodes.ts';
 import { containersOf, type ContainerView, type SetView } from '../../../yaml/objects.ts';
 import { given } from '../../../schema/given.ts';
-import {
-  agentsOf,
-  agentOf,
-  isWithin,
-  appendTo,
-  freeVolumeName,
-  waitsForElasticsearch,
-} from '../../programs/agents.ts';
+import { agentsOf, agentOf, isWithin, freeVolumeName, waitsForElasticsearch } from '../../programs/agents.ts';
 import { configOf, hasLongFingerprint, printsAllLogs, tlsHosts } from '../../programs/agentConfig.ts';
 import { imageFacts, versionOf } from '../../../../systems/images.ts';
-import { labelsIn } from '../../../workspace/workloads.ts';
 import { mayShareNamespace, type Located, type Scope } from '../../../workspace/scope.ts';
 import { without } from '../../fixes.ts';
 import {
@@ -34,6 +25,7 @@ import {
   type Rule,
   type RuleContext,
 } from '../../rule.ts';
+import { selectorOf } from '../../objects/services.ts';
 
 export const nodeLogsNotMounted: Rule = {
   code: 'node-logs-not-mounted',
@@ -74,18 +66,12 @@ function* missingLogs(context: RuleContext, set: SetView, container: ContainerVi
   }
 }
 
-function mountLogs({ file, object }: RuleContext, set: SetView, container: ContainerView, path: string): Fix {
+function mountLogs({ text, object }: RuleContext, set: SetView, container: ContainerView, path: string): Fix {
   const name = freeVolumeName('log', set);
   const existing = set.volumes.find(({ hostPath }) => hostPath === path)?.name;
-  const volume: JsonValue = { name, hostPath: { path } };
-  const index = set.containers.indexOf(container);
-  const edits = inSteps(file.manifest.text, object, [
-    (text, root) => (existing ? [] : appendTo(text, root, ['spec', 'template', 'spec'], 'volumes', volume)),
-    (text, root) => {
-      const now = mapsAt(root, 'spec', 'template', 'spec', 'containers')[index]?.map;
-      const mount = { name: existing ?? name, mountPath: path, readOnly: true };
-      return now ? appendTo(text, now, [], 'volumeMounts', mount) : [];
-    },
+  const edits = inSteps(text, object, [
+    ...(existing ? [] : [appending(set.podSpec, 'volumes', { name, hostPath: { path } })]),
+    appending(container.node, 'volumeMounts', { name: existing ?? name, mountPath: path, readOnly: true }),
   ]);
   return { title: l10n.t('Mount {0} of the node (read-only)', path), edits };
 }
@@ -124,10 +110,10 @@ export const shortLogsHeldBack: Rule = {
       const [major, minor = 0] = versionOf(container.image ?? '') ?? [];
       if (agent.name !== 'filebeat' || major !== 9 || minor >= 5) continue;
       if (!hasLongFingerprint(configOf(scope, set, container))) continue;
-      yield problemAt(
-        imageNode(container),
-        l10n.t('Logs under 1,024 bytes are held back. Set prospector.scanner.fingerprint.length to 64.'),
+      const message = l10n.t(
+        'Logs under 1,024 bytes are held back. Set prospector.scanner.fingerprint.length to 64.',
       );
+      yield problemAt(imageNode(container), message);
     }
   },
 };
@@ -137,7 +123,7 @@ export const livenessNeedsElasticsearch: Rule = {
   severity: 'warning',
   basis: 'runtime',
   kinds: ['DaemonSet'],
-  *check({ set, file }) {
+  *check({ set, text }) {
     const metrics = 24231;
     for (const container of set?.containers.filter(waitsForElasticsearch) ?? []) {
       const probe = mapAt(container.node, 'livenessProbe');
@@ -145,7 +131,7 @@ export const livenessNeedsElasticsearch: Rule = {
       const number = container.ports.find(({ name }) => name !== undefined && name === port)?.port ?? port;
       if (!probe || number !== metrics) continue;
       yield problemAt(probe, l10n.t('Fails until Elasticsearch is reachable, so Fluentd keeps restarting.'), {
-        fixes: () => [without(file.manifest.text, container.node, 'livenessProbe')],
+        fixes: () => [without(text, container.node, 'livenessProbe')],
       });
     }
   },
@@ -162,13 +148,10 @@ export const elasticsearchWithoutTls: Rule = {
       for (const host of tlsHosts(configOf(scope, set, container), container)) {
         const server = plainElasticsearch(scope, set, host);
         if (!server) continue;
-        yield problemAt(
-          imageNode(container),
-          l10n.t('Elasticsearch has TLS turned off. Use http for {0}.', host),
-          {
-            related: [relatedObject(server, l10n.t('TLS is turned off here.'))],
-          },
-        );
+        const message = l10n.t('Elasticsearch has TLS turned off. Use http for {0}.', host);
+        yield problemAt(imageNode(container), message, {
+          related: [relatedObject(server, l10n.t('TLS is turned off here.'))],
+        });
       }
     }
   },
@@ -177,13 +160,10 @@ export const elasticsearchWithoutTls: Rule = {
 /** Returns the workload behind the Service `host` if it is an Elasticsearch without TLS for clients. */
 function plainElasticsearch(scope: Scope, set: SetView, host: string): Located | undefined {
   const [name = '', namespace = set.namespace, zone = 'svc'] = host.split('.');
-  const [service, other] = scope.closest(
-    scope.anywhere('Service', name).filter((located) => mayShareNamespace(scope.namespaceOf(located), namespace)),
-  );
+  const inNamespace = (located: Located) => mayShareNamespace(scope.namespaceOf(located), namespace);
+  const [service, other] = scope.closest(scope.anywhere('Service', name).filter(inNamespace));
   if (!service || other || zone !== 'svc') return undefined;
-  const servers = scope
-    .labelled(labelsIn(mapAt(service.object.node, 'spec', 'selector')))
-    .filter((located) => mayShareNamespace(scope.namespaceOf(located), namespace));
+  const servers = scope.labelled(selectorOf(service.object)).filter(inNamespace);
   return servers.every(({ workload }) => turnsOffTls(workload.podSpec)) ? servers[0] : undefined;
 }
 
@@ -205,7 +185,7 @@ export const toleratesEviction: Rule = {
       const toleration = mapsAt(node, 'tolerations').find(({ map }) => toleratesAll(map))?.map;
       const operator = scalarAt(toleration, 'operator');
       if (!toleration || !operator) continue;
-      const { text } = context.file.manifest;
+      const { text } = context;
       yield problemAt(operator, l10n.t('Tolerates all taints: pods stay on unreachable nodes.'), {
         fixes: () => [
           {
@@ -242,10 +222,8 @@ export const tolerationMasterOnly: Rule = {
       yield problemAt(key, l10n.t('Kubernetes 1.25 removed this taint. Use {0}.', newTaint), {
         tags: ['deprecated'],
         fixes: () => {
-          const list = seqAt(node, 'tolerations');
           const value = toJs(old) as { readonly [field: string]: JsonValue };
-          if (!list) return [];
-          const edits = insertItem(context.file.manifest.text, list, { ...value, key: newTaint });
+          const edits = appendTo(context.text, node, 'tolerations', { ...value, key: newTaint });
           return [{ title: l10n.t('Also tolerate {0}', newTaint), edits }];
         },
       });

@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { storageOf, type DataLocation } from '../../../../systems/dataLocation.ts';
 import { contains, isPersistent } from '../../../../systems/mounts.ts';
-import { putIn, setScalar, type EditStep, inSteps } from '../../../yaml/edits.ts';
+import { appendTo, appending, putIn, inSteps } from '../../../yaml/edits.ts';
 import { at, type JsonValue, mapAt, mapsAt, scalarAt, stringAt, toJs } from '../../../yaml/nodes.ts';
 import { setOf, type ContainerView, type SetView } from '../../../yaml/objects.ts';
-import { beforeContainers, appendTo, freeVolumeName } from '../../programs/agents.ts';
+import { beforeContainers, freeVolumeName } from '../../programs/agents.ts';
 import { fileSystemOf } from '../../objects/disks.ts';
 import { failsOnLostAndFound, imageUser } from '../../../../systems/newVolumes.ts';
 import { serverOf } from '../../../../systems/server.ts';
-import { changeTo } from '../../fixes.ts';
+import { changeTo, fixIfPossible } from '../../fixes.ts';
 import { imageFacts, type ImageFacts, versionOf } from '../../../../systems/images.ts';
 import {
   problemAt,
@@ -16,11 +16,10 @@ import {
   type Fix,
   type Rule,
   type RuleContext,
-  type Severity,
+  type LintProblem,
 } from '../../rule.ts';
-import { claimMounts, commandLine, known, type ClaimMount } from '../../programs/startScript.ts';
+import { claimMounts, commandLine, known, runAsUser, type ClaimMount } from '../../programs/startScript.ts';
 import { dataOf, importsOf } from '../../programs/environment.ts';
-import { sameAs } from '../../objects/variables.ts';
 import { wrongPostgresMount } from './databases.ts';
 
 export const databaseVersionChanged: Rule = {
@@ -41,7 +40,7 @@ export const databaseVersionChanged: Rule = {
       const { severity, message } = versionChange(facts, from, to);
       yield problemAt(image, message, {
         severity,
-        fixes: () => [{ title: l10n.t('Restore "{0}"', previous), edits: setScalar(image, previous) }],
+        fixes: () => [changeTo(image, previous, l10n.t('Restore "{0}"', previous))],
       });
     }
   },
@@ -54,7 +53,7 @@ function versionChange(
   { system, title }: ImageFacts,
   from: number,
   to: number,
-): { readonly severity: Severity; readonly message: string } {
+): Pick<LintProblem, 'severity' | 'message'> {
   if (system === 'postgres') {
     return {
       severity: 'warning',
@@ -82,7 +81,7 @@ export const dataAtVolumeRoot: Rule = {
     const { set } = context;
     if (!set || set.containers.some((container) => /lost\W{1,3}found/.test(commandLine(container)))) return;
     for (const [container, { path, facts, unresolved }] of locateData(set)) {
-      const mount = claimMounts({ set, container }).find((candidate) => candidate.path === path);
+      const mount = claimMounts(set, container).find((candidate) => candidate.path === path);
       const server = mount && !mount.subPath && !unresolved && serverOf(toJs(container.node));
       if (!server || !failsOnLostAndFound(server) || mayConfigureDirectory(context, container)) continue;
       if (!fileSystemOf(context.scope, set, mount.name)?.startsWith('ext')) continue;
@@ -114,11 +113,7 @@ function mayConfigureDirectory(context: RuleContext, container: ContainerView): 
 const directorySetting = /^PGDATA$|KAFKA_LOG_DIR|log\.dir|lost\+found/;
 
 /** Unlike a subdirectory, this fix leaves existing data in reach. `rmdir` keeps recovered files. */
-function removeLostAndFound(
-  { file, object }: RuleContext,
-  container: ContainerView,
-  { name }: ClaimMount,
-): Fix {
+function removeLostAndFound({ text, set }: RuleContext, container: ContainerView, { name }: ClaimMount): Fix {
   const securityContext = mapAt(container.node, 'securityContext');
   const init = {
     name: 'remove-lost-found',
@@ -129,16 +124,12 @@ function removeLostAndFound(
   };
   return {
     title: l10n.t('Remove lost+found in an init container (keeps existing data)'),
-    edits: appendTo(file.manifest.text, object.node, ['spec', 'template', 'spec'], 'initContainers', init),
+    edits: set?.podSpec ? appendTo(text, set.podSpec, 'initContainers', init) : [],
   };
 }
 
-function locateData({
-  podSpec,
-  claimTemplates,
-  containers,
-  object,
-}: SetView): Map<ContainerView, DataLocation> {
+function locateData(set: SetView): Map<ContainerView, DataLocation> {
+  const { podSpec, claimTemplates, containers, object } = set;
   const templates = claimTemplates.flatMap(({ name }) => name ?? []);
   const storage = storageOf(podSpec && toJs(podSpec), templates, {
     name: `${object.name}-0`,
@@ -169,21 +160,19 @@ export const fsGroupMissing: Rule = {
     for (const container of set.containers) {
       const { user, gid } = identityOf(set, container);
       if (container.init || typeof user !== 'number' || user === 0 || gid === undefined) continue;
-      const claims = claimMounts({ set, container }).filter((mount) => needsOwner(set, mount));
+      const claims = claimMounts(set, container).filter((mount) => needsOwner(set, mount));
       if (!claims.some(({ name }) => fileSystemOf(context.scope, set, name))) continue;
       const message = l10n.t("User {0} can't write to a new volume. Set fsGroup.", user);
-      const fixes = (): readonly Fix[] => [
-        {
-          title: l10n.t('Set fsGroup to {0}', gid),
-          edits: putIn(
-            context.file.manifest.text,
-            podSpec,
-            ['securityContext', 'fsGroup'],
-            gid,
-            beforeContainers(set),
-          ),
-        },
-      ];
+      const fixes = (): readonly Fix[] => {
+        const edits = putIn(
+          context.text,
+          podSpec,
+          ['securityContext', 'fsGroup'],
+          gid,
+          beforeContainers(set),
+        );
+        return [{ title: l10n.t('Set fsGroup to {0}', gid), edits }];
+      };
       const securityContext = mapAt(podSpec, 'securityContext');
       yield securityContext
         ? problemWithout(securityContext, 'fsGroup', message, { fixes })
@@ -197,10 +186,6 @@ function identityOf(set: SetView, container: ContainerView) {
   const variables = container.env.map(({ name }) => name);
   const own = imageUser(container.image ?? '', variables);
   return { user: runAsUser(set, container)?.value ?? own, gid: imageFacts(container.image)?.gid ?? own };
-}
-
-function runAsUser({ podSpec }: SetView, { node }: ContainerView) {
-  return scalarAt(node, 'securityContext', 'runAsUser') ?? scalarAt(podSpec, 'securityContext', 'runAsUser');
 }
 
 /** Returns false if the mount is read-only, or if an init container may change the volume's owner. */
@@ -223,10 +208,8 @@ export const hostpathInSet: Rule = {
     for (const { mount, storage } of locateData(set).values()) {
       const path = scalarAt(set.volumes.find(({ name }) => name === mount?.volume)?.node, 'hostPath', 'path');
       if (!path || storage !== 'hostPath') continue;
-      yield problemAt(
-        path,
-        l10n.t("Data in {0} isn't available on other nodes. Move it to a claim.", path.text),
-      );
+      const message = l10n.t("Data in {0} isn't available on other nodes. Move it to a claim.", path.text);
+      yield problemAt(path, message);
     }
   },
 };
@@ -250,8 +233,7 @@ export const dataNotKept: Rule = {
     if (!set || hasStrayMounts(context)) return;
     for (const [container, data] of locateData(set)) {
       // `postgres-data-path` has the better fix.
-      if (isPersistent(data) || (imageFacts(container.image) && wrongPostgresMount({ set, container })))
-        continue;
+      if (isPersistent(data) || (imageFacts(container.image) && wrongPostgresMount(set, container))) continue;
       const { facts, path, isCertain } = data;
       const folder = imageFacts(container.image)?.dataPaths.find((usual) => contains(usual, path)) ?? path;
       const message = isCertain
@@ -302,7 +284,7 @@ const otherPurpose = /backup|dump|log|init|conf|cert|tls|ssl|secret|script|plugi
 
 /** Mounts an unused claim at `folder`, or moves the container's only claim there, or else adds a claim. */
 function claimFixes(
-  { object, file }: RuleContext,
+  { object, text }: RuleContext,
   set: SetView,
   container: ContainerView,
   folder: string,
@@ -314,16 +296,15 @@ function claimFixes(
     ...set.claimTemplates,
     ...set.volumes.filter(({ node }) => at(node, 'persistentVolumeClaim')),
   ];
-  const unused = claims.flatMap(({ name }) => (name && !mounted.has(name) ? name : []));
+  const unused = claims.map(({ name = '' }) => name).filter((name) => name && !mounted.has(name));
   if (unused.length > 0)
     return unused.map((name) => ({
       title: l10n.t('Mount claim "{0}" at {1}', name, folder),
-      edits: appendTo(file.manifest.text, container.node, [], 'volumeMounts', { name, mountPath: folder }),
+      edits: appendTo(text, container.node, 'volumeMounts', { name, mountPath: folder }),
     }));
-  const [claim, other] = claimMounts({ set, container }).filter(({ path }) => !otherPurpose.test(path));
+  const [claim, other] = claimMounts(set, container).filter(({ path }) => !otherPurpose.test(path));
   const astray = scalarAt(claim?.node, 'mountPath');
-  if (astray)
-    return other ? [] : [{ ...changeTo(astray, folder), title: l10n.t('Mount the claim at {0}', folder) }];
+  if (astray) return other ? [] : [changeTo(astray, folder, l10n.t('Mount the claim at {0}', folder))];
   const name = freeVolumeName('data', set);
   const template: JsonValue = {
     metadata: { name },
@@ -332,17 +313,10 @@ function claimFixes(
   const server = serverOf(toJs(container.node));
   const isDataRoot = locateData(set).get(container)?.path === folder;
   const subPath = isDataRoot && server && failsOnLostAndFound(server) && { subPath: 'data' };
-  const steps: EditStep[] = [
-    (text, root) => {
-      const now = sameAs(root, container.node);
-      return now ? appendTo(text, now, [], 'volumeMounts', { name, mountPath: folder, ...subPath }) : [];
-    },
-    (text, root) => {
-      const spec = mapAt(root, 'spec');
-      return spec ? appendTo(text, spec, [], 'volumeClaimTemplates', template) : [];
-    },
+  const steps = [
+    appending(container.node, 'volumeMounts', { name, mountPath: folder, ...subPath }),
+    appending(set.spec, 'volumeClaimTemplates', template),
   ];
   const title = l10n.t('Add claim template "{0}" at {1} (new workloads only)', name, folder);
-  const edits = inSteps(file.manifest.text, object, steps);
-  return edits.length > 0 ? [{ title, edits }] : [];
+  return fixIfPossible(title, inSteps(text, object, steps));
 }

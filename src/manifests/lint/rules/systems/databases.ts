@@ -1,15 +1,14 @@
 import * as l10n from '@vscode/l10n';
-import { setScalar, inSteps } from '../../../yaml/edits.ts';
+import { appendTo, editing, setScalar, inSteps } from '../../../yaml/edits.ts';
 import { scalarAt } from '../../../yaml/nodes.ts';
-import type { ContainerView } from '../../../yaml/objects.ts';
-import { withoutItem } from '../../fixes.ts';
+import type { ContainerView, SetView } from '../../../yaml/objects.ts';
+import { changeTo, withoutItem } from '../../fixes.ts';
 import { versionOf } from '../../../../systems/images.ts';
 import { contains } from '../../../../systems/mounts.ts';
 import { problemAt, type Fix, type Rule, type RuleContext } from '../../rule.ts';
 import {
   claimMounts,
   known,
-  type SystemContainer,
   lacks,
   secretFixes,
   problemOfEnv,
@@ -17,7 +16,6 @@ import {
   variable,
 } from '../../programs/startScript.ts';
 import { environmentOf } from '../../programs/environment.ts';
-import { withVariable } from '../../objects/variables.ts';
 
 // The entrypoint treats any non-empty value as set, even "no".
 const passwordOption = /_(?:ROOT|EMPTY)_PASSWORD/;
@@ -81,14 +79,11 @@ export const mysqlUserRoot: Rule = {
       const user = environmentOf(context, container).variables.get('MYSQL_USER');
       if (user?.value() !== 'root') continue;
       const item = variable(container, 'MYSQL_USER');
-      yield problemAt(
-        item?.value ?? user.node,
-        l10n.t("MYSQL_USER can't be root: that user always exists."),
-        {
-          severity: item?.value ? 'error' : 'warning',
-          fixes: () => (item ? withoutItem(context.file.manifest.text, item.node) : []),
-        },
-      );
+      const message = l10n.t("MYSQL_USER can't be root: that user always exists.");
+      yield problemAt(item?.value ?? user.node, message, {
+        severity: item?.value ? 'error' : 'warning',
+        fixes: () => (item ? withoutItem(context.text, item.node) : []),
+      });
     }
   },
 };
@@ -103,22 +98,22 @@ export const postgresDataPath: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    const { text } = context.file.manifest;
-    for (const server of known(context, 'postgres')) {
-      const { container, set } = server;
+    const { text } = context;
+    for (const { container, set } of known(context, 'postgres')) {
       const major = majorOf(container.image ?? '');
-      const wrong = wrongPostgresMount(server);
+      const wrong = wrongPostgresMount(set, container);
       if (major === undefined || !wrong) continue;
       const { variables, isComplete } = environmentOf(context, container);
       const directory = variables.get('PGDATA');
       if (directory?.isImported && (major >= 18 || !contains(old, directory.value() ?? ''))) continue;
       const fixes = (): readonly Fix[] => {
         if (major >= 18) {
-          return [{ title: l10n.t('Change to "{0}"', root), edits: setScalar(wrong, root) }];
+          return [changeTo(wrong, root)];
         }
+        const item = { name: 'PGDATA', value: `${old}/pgdata` };
         const edits = inSteps(text, set.object, [
           () => setScalar(wrong, old),
-          (now, object) => withVariable(now, object, container.node, 'PGDATA', `${old}/pgdata`),
+          editing(container.node, (now, map) => appendTo(now, map, 'env', item, { after: 'image' })),
         ]);
         return [{ title: l10n.t('Mount the volume at {0} and set PGDATA', old), edits }];
       };
@@ -141,11 +136,11 @@ function majorOf(image: string): number | undefined {
   return /(?:^|\/)postgres(?::latest|:alpine)?$/.test(image) ? 18 : undefined;
 }
 
-export function wrongPostgresMount({ set, container }: Pick<SystemContainer, 'set' | 'container'>) {
+export function wrongPostgresMount(set: SetView, container: ContainerView) {
   const major = majorOf(container.image ?? '');
   if (major === undefined || !startScriptRuns(container, /^postgres$/) || variable(container, 'PGDATA'))
     return undefined;
-  const mounts = claimMounts({ set, container });
+  const mounts = claimMounts(set, container);
   const expected = major >= 18 ? root : old;
   if (mounts.some(({ path }) => path === expected)) return undefined;
   const wrong = mounts.find(({ path }) => path === (major >= 18 ? old : root));
@@ -175,10 +170,7 @@ export const postgresTrustsAll: Rule = {
       const method = container.env.find(({ name }) => name === 'POSTGRES_HOST_AUTH_METHOD');
       if (method?.value?.value !== 'trust') continue;
       yield problemAt(method.value, l10n.t('No password required: anyone can connect as superuser.'), {
-        fixes: () =>
-          variable(container, 'POSTGRES_PASSWORD')
-            ? withoutItem(context.file.manifest.text, method.node)
-            : [],
+        fixes: () => (variable(container, 'POSTGRES_PASSWORD') ? withoutItem(context.text, method.node) : []),
       });
     }
   },

@@ -1,13 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import type { TextEdit } from '../../../../base/text.ts';
 import { clashingServiceLink } from '../../../../systems/settings.ts';
-import { putIn, removeKey, setScalar } from '../../../yaml/edits.ts';
-import { at, type MapNode, pathOf, scalarAt, seqAt, stringAt, tokenOf } from '../../../yaml/nodes.ts';
+import { at, type MapNode, pathOf, scalarAt, seqAt, stringAt } from '../../../yaml/nodes.ts';
 import { beforeContainers } from '../../programs/agents.ts';
-import { withoutItem } from '../../fixes.ts';
+import { changeTo, replaceWith, setField, without, withoutItem } from '../../fixes.ts';
 import { environmentOf } from '../../programs/environment.ts';
 import { problemAt, relatedObject, type Fix, type Rule } from '../../rule.ts';
 import { known, ignoredVariables, runsConfluentScript, startScriptRuns } from '../../programs/startScript.ts';
+import { isHeadless } from '../../objects/services.ts';
 
 /** See `file_env` in the entrypoints. */
 export const envAndFile: Rule = {
@@ -24,17 +23,14 @@ export const envAndFile: Rule = {
         const plain = name.slice(0, -'_FILE'.length);
         const other = filled.find((variable) => variable.name === plain);
         if (!other || !facts.initEnv.includes(plain)) continue;
-        const { text } = context.file.manifest;
-        yield problemAt(
-          node.byKey.get('name')?.value ?? node,
-          l10n.t("{0} can't be combined with {1}.", name, plain),
-          {
-            fixes: () => [
-              ...withoutItem(text, node).map((fix) => ({ ...fix, title: l10n.t('Remove {0}', name) })),
-              ...withoutItem(text, other.node).map((fix) => ({ ...fix, title: l10n.t('Remove {0}', plain) })),
-            ],
-          },
-        );
+        const { text } = context;
+        const message = l10n.t("{0} can't be combined with {1}.", name, plain);
+        yield problemAt(node.byKey.get('name')?.value ?? node, message, {
+          fixes: () => [
+            ...withoutItem(text, node, l10n.t('Remove {0}', name)),
+            ...withoutItem(text, other.node, l10n.t('Remove {0}', plain)),
+          ],
+        });
       }
     }
   },
@@ -50,16 +46,13 @@ export const envNotOfImage: Rule = {
       const ignored = ignoredVariables(context, container);
       // More than a few come from one mistake: the manifest was written for another image.
       for (const { node, name, meant } of ignored.length > 3 ? ignored.slice(0, 1) : ignored) {
-        const title = l10n.t('Change to "{0}"', meant);
-        yield problemAt(
-          node,
+        const message =
           meant === ''
             ? l10n.t('This image ignores {0}.', name)
-            : l10n.t('This image ignores {0}. Use {1}.', name, meant),
-          {
-            fixes: () => (meant && node.type === 'scalar' ? [{ title, edits: setScalar(node, meant) }] : []),
-          },
-        );
+            : l10n.t('This image ignores {0}. Use {1}.', name, meant);
+        yield problemAt(node, message, {
+          fixes: () => (meant && node.type === 'scalar' ? [changeTo(node, meant)] : []),
+        });
       }
     }
   },
@@ -87,12 +80,14 @@ export const commandSkipsStartScript: Rule = {
       const { variables } = environmentOf(context, container);
       const ignored = facts.initEnv.find((name) => variables.has(name) || variables.has(`${name}_FILE`));
       if (!ignored) continue;
-      yield {
-        range: tokenOf(first),
+      const message = l10n.t(
+        "command replaces the image's entrypoint, so {0} has no effect. Use args.",
+        ignored,
+      );
+      yield problemAt(first, message, {
         path: pathOf(command),
-        message: l10n.t("command replaces the image's entrypoint, so {0} has no effect. Use args.", ignored),
-        fixes: () => argsFixes(context.file.manifest.text, container.node, command.items.length),
-      };
+        fixes: () => argsFixes(context.text, container.node, command.items.length),
+      });
     }
   },
 };
@@ -100,13 +95,9 @@ export const commandSkipsStartScript: Rule = {
 function argsFixes(text: string, container: MapNode, length: number): readonly Fix[] {
   const entry = container.entries.find(({ key }) => key === 'command');
   if (!entry) return [];
-  if (!at(container, 'args')) {
-    const edits: TextEdit[] = [{ range: entry.keyRange, text: 'args' }];
-    return [{ title: l10n.t('Change to "{0}"', 'args'), edits }];
-  }
+  if (!at(container, 'args')) return [replaceWith(entry.keyRange, 'args')];
   // Without `command`, the entrypoint starts the server with the options in `args`.
-  if (length > 1) return [];
-  return [{ title: l10n.t('Remove {0}', 'command'), edits: removeKey(text, container, 'command') }];
+  return length > 1 ? [] : [without(text, container, 'command')];
 }
 
 export const serviceLinksClash: Rule = {
@@ -125,32 +116,18 @@ export const serviceLinksClash: Rule = {
       if (!isComplete || !runsConfluentScript(container, name)) continue;
       if (variables.has(name) || (link.unless && variables.has(link.unless))) continue;
       const clash = context.scope
-        .closest(context.scope.named('Service', set.namespace, link.service))
+        .resolve('Service', set.namespace, link.service)
         .find(
-          ({ object }) =>
-            stringAt(object.node, 'spec', 'clusterIP') !== 'None' &&
-            stringAt(object.node, 'spec', 'type') !== 'ExternalName',
+          ({ object }) => !isHeadless(object) && stringAt(object.node, 'spec', 'type') !== 'ExternalName',
         );
       if (!clash) continue;
       const { podSpec } = set;
-      yield {
-        range: tokenOf(scalarAt(container.node, 'image') ?? container.node),
+      const message = l10n.t('Service "{0}" sets {1}, which makes the container exit.', link.service, name);
+      yield problemAt(scalarAt(container.node, 'image') ?? container.node, message, {
         path: `${pathOf(podSpec)}.enableServiceLinks`,
-        message: l10n.t('Service "{0}" sets {1}, which makes the container exit.', link.service, name),
         related: [relatedObject(clash, l10n.t('This Service adds the variable.'))],
-        fixes: () => [
-          {
-            title: l10n.t('Set {0} to {1}', 'enableServiceLinks', 'false'),
-            edits: putIn(
-              context.file.manifest.text,
-              podSpec,
-              ['enableServiceLinks'],
-              false,
-              beforeContainers(set),
-            ),
-          },
-        ],
-      };
+        fixes: () => [setField(context.text, podSpec, 'enableServiceLinks', false, beforeContainers(set))],
+      });
     }
   },
 };

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { putIn, removeKey, setScalar, inSteps } from '../../../yaml/edits.ts';
+import { editing, putIn, removeKey, inSteps } from '../../../yaml/edits.ts';
 import { at, mapAt, scalarsIn, scalarAt, type ScalarNode, stringAt } from '../../../yaml/nodes.ts';
 import { membersOf, replicasOf, staysAlone } from '../../objects/sets.ts';
 import { listMismatchText, zookeeperReadiness } from '../../../../systems/members.ts';
@@ -12,8 +12,9 @@ import {
   lacks,
   literal,
   problemOfEnv,
+  readinessScript,
 } from '../../programs/startScript.ts';
-import { sameAs } from '../../objects/variables.ts';
+import { changeTo } from '../../fixes.ts';
 
 export const elasticsearchMmap: Rule = {
   code: 'elasticsearch-mmap',
@@ -24,29 +25,23 @@ export const elasticsearchMmap: Rule = {
     for (const member of known(context, 'elasticsearch', 'opensearch')) {
       const image = scalarAt(member.container.node, 'image');
       if (!image || isConfigured(member)) continue;
-      const name = 'node.store.allow_mmap';
-      yield problemAt(
-        image,
-        l10n.t('{0} requires nodes with vm.max_map_count of at least 262144.', member.facts.title),
-        {
-          fixes: () => {
-            const source = { title: l10n.t('Set {0} to {1}', name, 'false'), from: { value: 'false' } };
-            return [addVariable(context.file.manifest.text, member.container, name, source)];
-          },
-        },
+      const item = { name: 'node.store.allow_mmap', value: 'false' };
+      const title = l10n.t('Set {0} to {1}', item.name, item.value);
+      const message = l10n.t(
+        '{0} requires nodes with vm.max_map_count of at least 262144.',
+        member.facts.title,
       );
+      yield problemAt(image, message, {
+        fixes: () => [addVariable(context.text, member.container, item, title)],
+      });
     }
   },
 };
 
 /** Returns whether the pod configures memory mapping, or could configure it in a file. */
 function isConfigured({ set, container }: SystemContainer): boolean {
-  if (
-    container.mounts.some(({ node }) =>
-      /elasticsearch\.yml$|\/config\/?$/.test(scalarAt(node, 'mountPath')?.text ?? ''),
-    )
-  )
-    return true;
+  const paths = container.mounts.map(({ node }) => scalarAt(node, 'mountPath')?.text ?? '');
+  if (paths.some((path) => /elasticsearch\.yml$|\/config\/?$/.test(path))) return true;
   if (!set.podSpec || at(container.node, 'envFrom')) return true;
   // A single node skips the check ("Bootstrap Checks" in Elasticsearch's guide).
   return scalarsIn(set.podSpec).some(({ text }) => /max_map_count|allow_mmap|single-node/.test(text));
@@ -62,17 +57,17 @@ export const elasticsearchSingleNode: Rule = {
       const type = container.env.find(({ name }) => name === 'discovery.type');
       const replicas = scalarAt(set.spec, 'replicas');
       if (type?.value?.value !== 'single-node' || !replicas || (replicasOf(set) ?? 1) < 2) continue;
-      yield problemAt(
-        type.value,
-        l10n.t('Creates {0} separate clusters, because discovery.type is single-node.', replicas.text),
-        { fixes: () => [setReplicas(replicas, 1)] },
+      const message = l10n.t(
+        'Creates {0} separate clusters, because discovery.type is single-node.',
+        replicas.text,
       );
+      yield problemAt(type.value, message, { fixes: () => [setReplicas(replicas, 1)] });
     }
   },
 };
 
 function setReplicas(replicas: ScalarNode, count: number): Fix {
-  return { title: l10n.t('Set {0} to {1}', 'replicas', count), edits: setScalar(replicas, count) };
+  return changeTo(replicas, count, l10n.t('Set {0} to {1}', 'replicas', count));
 }
 
 export const zookeeperSameId: Rule = {
@@ -114,15 +109,12 @@ export const membersNotJoined: Rule = {
     const members = membersOf(set);
     // elasticsearch-single-node reports the variable.
     if (!members || !staysAlone(set) || members.server.env.has('discovery.type')) return;
-    yield problemAt(
-      node,
-      l10n.t(
-        "Creates {0} separate servers, because {1} replication isn't configured.",
-        replicas,
-        members.server.facts.title,
-      ),
-      { fixes: () => [setReplicas(node, 1)] },
+    const message = l10n.t(
+      "Creates {0} separate servers, because {1} replication isn't configured.",
+      replicas,
+      members.server.facts.title,
     );
+    yield problemAt(node, message, { fixes: () => [setReplicas(node, 1)] });
   },
 };
 
@@ -155,9 +147,7 @@ export const zookeeperReadyWithoutQuorum: Rule = {
     for (const { set, container } of known(context, 'zookeeper')) {
       const probe = mapAt(container.node, 'readinessProbe');
       if (!probe || (replicasOf(set) ?? 1) < 2 || membersOf(set)?.type !== 'listed') continue;
-      const script = scalarsIn(at(probe, 'exec'))
-        .map(({ text }) => text)
-        .join(' ');
+      const script = readinessScript(container);
       const asksRuok = /\bruok\b/.test(script) && !/\b(?:srvr|stat|mntr|isro)\b/.test(script);
       const handler = ['httpGet', 'tcpSocket'].find((key) => at(probe, key)) ?? (asksRuok && 'exec');
       // With OrderedReady, the first member must become ready without the others.
@@ -165,18 +155,16 @@ export const zookeeperReadyWithoutQuorum: Rule = {
       const fixes = (): readonly Fix[] => {
         // Other images and ports need another command.
         if (!/;(?:[\d.]+:)?2181\b/.test(literal(container, 'ZOO_SERVERS') ?? '')) return [];
-        const edits = inSteps(context.file.manifest.text, set.object, [
-          (now, object) => putIn(now, sameAs(object, probe) ?? probe, ['exec'], servesClients),
-          (now, object) =>
-            handler === 'exec' ? [] : removeKey(now, sameAs(object, probe) ?? probe, handler),
+        const edits = inSteps(context.text, set.object, [
+          editing(probe, (now, map) => putIn(now, map, ['exec'], servesClients)),
+          editing(probe, (now, map) => (handler === 'exec' ? [] : removeKey(now, map, handler))),
         ]);
         return [{ title: l10n.t('Check that the member serves clients'), edits }];
       };
-      yield problemAt(
-        probe,
-        l10n.t("Ready even without a quorum: a rolling update doesn't wait for members to rejoin."),
-        { fixes },
+      const message = l10n.t(
+        "Ready even without a quorum: a rolling update doesn't wait for members to rejoin.",
       );
+      yield problemAt(probe, message, { fixes });
     }
   },
 };

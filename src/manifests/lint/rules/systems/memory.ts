@@ -2,19 +2,19 @@ import * as l10n from '@vscode/l10n';
 import { imageFacts } from '../../../../systems/images.ts';
 import { heapOf, maxmemoryOf } from '../../../../systems/memory.ts';
 import { serverOf } from '../../../../systems/server.ts';
-import { insertItem, insertKey, setScalar } from '../../../yaml/edits.ts';
+import { insertItem, insertKey } from '../../../yaml/edits.ts';
 import { at, mapAt, seqAt, toJs } from '../../../yaml/nodes.ts';
 import type { ContainerView } from '../../../yaml/objects.ts';
 import { amountsOf, type ResourceAmount } from '../../objects/amounts.ts';
 import { addVariable, known, knowsVariables, serverIn, startScriptRuns } from '../../programs/startScript.ts';
 import { problemAt, type Fix, type Rule } from '../../rule.ts';
+import { changeTo } from '../../fixes.ts';
 
 /** The minimum share of memory that a server needs beside its heap, for threads, code and buffers. */
 const BESIDE_HEAP = 0.1;
 
 function memoryLimit({ node }: ContainerView): (ResourceAmount & { readonly mebibytes: number }) | undefined {
-  const resources = mapAt(node, 'resources');
-  const limit = resources && amountsOf(resources, 'limits').get('memory');
+  const limit = amountsOf(mapAt(node, 'resources'), 'limits').get('memory');
   const mebibytes = Number((limit?.amount ?? 0n) / 10n ** 9n / 2n ** 20n);
   // Other rules report smaller limits, which are mistakes in the unit.
   return limit && mebibytes >= 16 ? { ...limit, mebibytes } : undefined;
@@ -44,24 +44,19 @@ export const heapExceedsLimit: Rule = {
         const value = setting.format(Math.floor(limit.mebibytes / 2));
         const title = l10n.t('Set {0} to {1}', setting.variable, value);
         if (variable === undefined)
-          return [
-            addVariable(context.file.manifest.text, container, setting.variable, { title, from: { value } }),
-          ];
+          return [addVariable(context.text, container, { name: setting.variable, value }, title)];
         const node = container.env.findLast(({ name }) => name === variable)?.value;
         // Other options in the variable must not get lost.
         const isOnlyHeap = variable === setting.variable && !/-(?!Xm[sx])/.test(node?.text ?? '');
-        return node && isOnlyHeap ? [{ title, edits: setScalar(node, value) }] : [];
+        return node && isOnlyHeap ? [changeTo(node, value, title)] : [];
       };
-      yield problemAt(
-        limit.node,
-        l10n.t(
-          'The memory limit of {0} is too small for a heap of {1}Mi: {2} is OOMKilled under load. Use at most half of the limit for the heap.',
-          limit.node.text,
-          Math.round(heap.mebibytes),
-          server.facts.title,
-        ),
-        { fixes },
+      const message = l10n.t(
+        'The memory limit of {0} is too small for a heap of {1}Mi: {2} is OOMKilled under load. Use at most half of the limit for the heap.',
+        limit.node.text,
+        Math.round(heap.mebibytes),
+        server.facts.title,
       );
+      yield problemAt(limit.node, message, { fixes });
     }
   },
 };
@@ -84,31 +79,28 @@ export const redisMaxmemoryMissing: Rule = {
       const maxmemory = runsServer ? maxmemoryOf(serverIn(member)) : undefined;
       if (!limit || maxmemory === undefined || maxmemory <= limit.mebibytes * (1 - BESIDE_HEAP)) continue;
       if (maxmemory < Infinity) {
-        yield problemAt(
-          limit.node,
-          l10n.t(
-            'The memory limit of {0} is too small for a maxmemory of {1}Mi: {2} is OOMKilled before it is full.',
-            limit.node.text,
-            Math.round(maxmemory),
-            facts.title,
-          ),
-          { severity: 'warning' },
+        const message = l10n.t(
+          'The memory limit of {0} is too small for a maxmemory of {1}Mi: {2} is OOMKilled before it is full.',
+          limit.node.text,
+          Math.round(maxmemory),
+          facts.title,
         );
+        yield problemAt(limit.node, message, { severity: 'warning' });
         continue;
       }
       const fixes = (): readonly Fix[] => {
-        const { text } = context.file.manifest;
+        const { text } = context;
         const option = ['--maxmemory', `${Math.floor(limit.mebibytes / 2)}mb`];
         const edits = list
           ? insertItem(text, list, ...option)
           : insertKey(text, node, 'args', option, { after: 'image' });
         return [{ title: l10n.t('Add {0}', option.join(' ')), edits }];
       };
-      yield problemAt(
-        limit.node,
-        l10n.t('No maxmemory: at this limit, {0} is OOMKilled instead of rejecting writes.', facts.title),
-        { fixes },
+      const message = l10n.t(
+        'No maxmemory: at this limit, {0} is OOMKilled instead of rejecting writes.',
+        facts.title,
       );
+      yield problemAt(limit.node, message, { fixes });
     }
   },
 };

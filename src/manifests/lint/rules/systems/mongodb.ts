@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { flagsIn } from '../../../../systems/flags.ts';
-import { type TextEdit, trimEnd } from '../../../../base/text.ts';
-import { insertItem, putIn, setScalar, inSteps } from '../../../yaml/edits.ts';
+import { appending, editing, setScalar, inSteps } from '../../../yaml/edits.ts';
 import {
   at,
   scalarsIn,
@@ -14,7 +13,7 @@ import {
   stringAt,
 } from '../../../yaml/nodes.ts';
 import type { ContainerView } from '../../../yaml/objects.ts';
-import { freeName, textsUnder } from '../../fixes.ts';
+import { freeName } from '../../fixes.ts';
 import { environmentOf } from '../../programs/environment.ts';
 import { problemAt, type Fix, type Rule, type RuleContext } from '../../rule.ts';
 import {
@@ -26,8 +25,10 @@ import {
   problemOfEnv,
   secretFixes,
   addVariable,
+  runAsUser,
 } from '../../programs/startScript.ts';
-import { sameAs } from '../../objects/variables.ts';
+import { textsIn } from '../../../schema/given.ts';
+import { isWithin } from '../../programs/agents.ts';
 
 const authenticationFlag = /^(?:--(?:keyFile|clusterAuthMode|transitionToAuth|config|noauth)|-f)$/;
 
@@ -41,7 +42,7 @@ export const mongoKeyFileMissing: Rule = {
     for (const { container } of known(context, 'mongodb')) {
       if (!startScriptRuns(container, /^mongod$/)) continue;
       const { variables } = environmentOf(context, container);
-      const names = [...variables].flatMap(([name, { value }]) => (value() === '' ? [] : name));
+      const names = [...variables].filter(([, { value }]) => value() !== '').map(([name]) => name);
       if (names.filter((name) => /^MONGO_INITDB_ROOT_(?:USERNAME|PASSWORD)/.test(name)).length < 2) continue;
       const option = replSetOption(container);
       if (!option || flagsIn(commandLine(container)).some((flag) => authenticationFlag.test(flag))) continue;
@@ -73,7 +74,7 @@ export const mongoKeyFileMode: Rule = {
         ? l10n.t('mongod rejects this key file: fsGroup makes it readable by the group.')
         : l10n.t('mongod rejects this key file: other users can read it.');
       yield problemAt(scalarAt(found.mount, 'name') ?? found.mount, message, {
-        fixes: () => copyKey(context.file.manifest.text, member, found.mount, path),
+        fixes: () => copyKey(context.text, member, found.mount, path),
       });
     }
   },
@@ -90,20 +91,12 @@ function copyKey(
   const folder = stringAt(mount, 'mountPath');
   const { podSpec } = set;
   if (!podSpec || secret === undefined || folder === undefined || at(mount, 'subPath')) return [];
-  const taken = textsUnder(
-    [...set.volumes, ...set.containers].map(({ node }) => node),
-    'name',
-  );
-  const free = (name: string): string => (taken.has(name) ? freeName(name, taken) : name);
-  const copy = free(`${secret}-copy`);
-  const init = free('copy-key');
-  const user =
-    scalarAt(container.node, 'securityContext', 'runAsUser') ??
-    scalarAt(podSpec, 'securityContext', 'runAsUser');
+  const taken = new Set([...set.volumes, ...set.containers].flatMap(({ name }) => name ?? []));
+  const copy = freeName(`${secret}-copy`, taken);
   // If `runAsUser` is set, that user already owns the copy.
-  const owner = user ? '' : ` && chown ${facts.uid}:${facts.gid} ${path}`;
+  const owner = runAsUser(set, container) ? '' : ` && chown ${facts.uid}:${facts.gid} ${path}`;
   const initContainer: JsonValue = {
-    name: init,
+    name: freeName('copy-key', taken),
     image: container.image ?? '',
     command: ['sh', '-c', `cp -RfL /key-secret/. ${folder} && chmod 400 ${path}${owner}`],
     volumeMounts: [
@@ -112,20 +105,11 @@ function copyKey(
     ],
   };
   const edits = inSteps(text, set.object, [
-    (_, root) => {
-      const name = scalarAt(sameAs(root, mount), 'name');
-      return name ? setScalar(name, copy) : [];
-    },
-    (now, root) => addTo(now, sameAs(root, podSpec), 'volumes', { name: copy, emptyDir: {} }),
-    (now, root) => addTo(now, sameAs(root, podSpec), 'initContainers', initContainer),
+    editing(mount, (_, map) => textsIn(map, 'name').flatMap((name) => setScalar(name, copy))),
+    appending(podSpec, 'volumes', { name: copy, emptyDir: {} }),
+    appending(podSpec, 'initContainers', initContainer),
   ]);
   return [{ title: l10n.t('Use an init container to copy the key with mode 0400'), edits }];
-}
-
-function addTo(text: string, map: MapNode | undefined, key: string, item: JsonValue): readonly TextEdit[] {
-  const list = seqAt(map, key);
-  if (list) return insertItem(text, list, item);
-  return map ? putIn(text, map, [key], [item]) : [];
 }
 
 /** If a file is mounted from a Secret, returns the mount and the volume. */
@@ -135,20 +119,11 @@ function secretAt(
 ): { readonly mount: MapNode; readonly volume: MapNode } | undefined {
   for (const { node, name } of container.mounts) {
     const written = stringAt(node, 'mountPath');
-    if (written === undefined) continue;
-    const mountPath = trimEnd(written, '/');
-    if (path !== mountPath && !path.startsWith(`${mountPath}/`)) continue;
-    const volume = mapsAt(set.podSpec, 'volumes').find(
-      ({ map }) => stringAt(map, 'name') === name?.value,
-    )?.map;
+    if (written === undefined || !isWithin(path, written)) continue;
+    const volume = set.volumes.find((candidate) => candidate.name === name?.value)?.node;
+    if (!volume || !at(volume, 'secret')) continue;
     // An item can override the volume's file mode.
-    if (
-      volume &&
-      at(volume, 'secret') &&
-      !mapsAt(volume, 'secret', 'items').some(({ map }) => at(map, 'mode'))
-    ) {
-      return { mount: node, volume };
-    }
+    if (!mapsAt(volume, 'secret', 'items').some(({ map }) => at(map, 'mode'))) return { mount: node, volume };
   }
   return undefined;
 }
@@ -162,8 +137,8 @@ function* mongoProblems(context: RuleContext, given: string, missing: string) {
       const fixes = (): readonly Fix[] => {
         const found = secretFixes(context, container, missing);
         if (found.length > 0 || missing.endsWith('PASSWORD')) return found;
-        const root = { title: l10n.t('Add {0} with the value "root"', missing), from: { value: 'root' } };
-        return [addVariable(context.file.manifest.text, container, missing, root)];
+        const title = l10n.t('Add {0} with the value "root"', missing);
+        return [addVariable(context.text, container, { name: missing, value: 'root' }, title)];
       };
       const message = l10n.t('{0} requires {1}. Otherwise, the container exits.', name, missing);
       yield problemOfEnv(container, message, fixes, node);

@@ -8,14 +8,15 @@ import {
   requiredKafkaVariables,
   unsupportedNames,
 } from '../../../../systems/settings.ts';
-import { insertItem, setScalar } from '../../../yaml/edits.ts';
-import { at, scalarAt, scalarsIn, stringAt, toJs, type ScalarNode } from '../../../yaml/nodes.ts';
+import { insertItem } from '../../../yaml/edits.ts';
+import { at, scalarsIn, stringAt, toJs, type ScalarNode } from '../../../yaml/nodes.ts';
 import type { ContainerView } from '../../../yaml/objects.ts';
-import { withoutItem } from '../../fixes.ts';
+import { changeTo, withoutItem } from '../../fixes.ts';
 import { probesOf } from '../../pods.ts';
 import { dataOf, environmentOf } from '../../programs/environment.ts';
 import { known, lacks, problemOfEnv, runsConfluentScript, startWords } from '../../programs/startScript.ts';
 import { problemAt, type Fix, type Rule, type RuleContext } from '../../rule.ts';
+import { isTrue } from '../../../schema/given.ts';
 
 function unsupportedText(name: string, image: string, meant: string): string {
   return meant === ''
@@ -34,7 +35,7 @@ export const settingNotOfVersion: Rule = {
       if (unsupportedNames(image).length === 0) continue;
       const probes = probesOf(container.node).map(({ node }) => scalarsIn(at(node, 'exec')));
       for (const words of [startWords(container), ...probes])
-        yield* commandProblems(context.file.manifest.text, image, words);
+        yield* commandProblems(context.text, image, words);
       if (!init) yield* variableProblems(context, container);
     }
   },
@@ -51,7 +52,7 @@ function* commandProblems(text: string, image: string, words: readonly ScalarNod
     const fixes = (): readonly Fix[] => {
       if (/\s/.test(word.text)) return [];
       const renamed = name.startsWith('-') ? word.text.replace(name, meant) : meant;
-      if (meant) return [{ title: l10n.t('Change to "{0}"', meant), edits: setScalar(word, renamed) }];
+      if (meant) return [changeTo(word, renamed, l10n.t('Change to "{0}"', meant))];
       const hasSeparateValue = words[words.indexOf(word) + 1]?.text.startsWith('-') === false;
       return hasSeparateValue ? [] : withoutItem(text, word);
     };
@@ -101,7 +102,7 @@ export const listensOnLocalhost: Rule = {
       .filter(({ init, node }) => !init || at(node, 'restartPolicy'))
       .filter(({ image = '' }) => !/exporter|mongo-k8s-sidecar|zookeeper/.test(image));
     const server = container && systemFacts(container.image ?? '') && serverOf(toJs(container.node));
-    if (!server || other || scalarAt(podSpec, 'hostNetwork')?.value === true) return;
+    if (!server || other || isTrue(podSpec, 'hostNetwork')) return;
     const { variables, isComplete } = environmentOf(context, container);
     // Addresses aren't secret, and reading a Secret would make this rule run on every keystroke.
     const secrets = new Set(container.env.filter(({ secret }) => secret).map(({ name }) => name));
@@ -150,6 +151,6 @@ function localhostProblem(context: RuleContext, container: ContainerView, name: 
     name === '--bind_ip_all'
       ? l10n.t("Listens only on localhost: command replaces the image's entrypoint. Add {0}.", name)
       : l10n.t('Reachable only on localhost. Set {0} to an address that other pods can reach.', name),
-    { fixes: () => (canAdd ? [{ title, edits: insertItem(context.file.manifest.text, list, name) }] : []) },
+    { fixes: () => (canAdd ? [{ title, edits: insertItem(context.text, list, name) }] : []) },
   );
 }

@@ -1,8 +1,10 @@
-import { movedRange, type Manifest } from '../yaml/parse.ts';
+import { movedRange, type ManifestDocument } from '../yaml/parse.ts';
 import type { Version } from '../schema/versions.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import type { ObjectContext } from './context.ts';
 import type { LintProblem, Related, Rule } from './rule.ts';
+import { memo } from '../../base/memo.ts';
+import { addTo } from '../../base/multiMap.ts';
 
 /** The maximum number of problems that a rule reports for one object. */
 const maxProblems = 100;
@@ -14,7 +16,7 @@ function problemsOf(rule: Rule, context: ObjectContext): readonly LintProblem[] 
 }
 
 interface CachedObject {
-  /** The cached problems, indexed by rule. An entry is undefined if the rule hasn't run or depends on something outside the document. */
+  /** The problems by rule index. Undefined if the rule hasn't run, or reads outside the document. */
   readonly problems: (readonly LintProblem[] | undefined)[];
   /** The indexes of rules that found problems or must run again. Undefined until all rules have run. */
   relevant?: readonly number[];
@@ -27,63 +29,42 @@ interface CachedDocument {
   readonly objects: Map<number, CachedObject>;
 }
 
-/** The cached documents, keyed by their text. */
-type Documents = Map<string, CachedDocument[]>;
-
 /** Caches the problems of one file. After a keystroke, only the changed document is checked again. */
 export class LintCache {
-  #documents: Documents = new Map();
+  /** The cached documents, keyed by their text. */
+  #documents = new Map<string, CachedDocument[]>();
   #version: Version | undefined;
   #isPatch = false;
 
-  /** Starts checking a version of the file. A document stays in the cache only if this run requests it. */
-  startRun(file: ManifestFile, version: Version | undefined, isPatch: boolean): CacheRun {
-    if (version !== this.#version || isPatch !== this.#isPatch) this.#documents = new Map();
+  /**
+   * Starts checking a version of the file. Returns a function that looks up the cache of a document. Call it
+   * in file order. A document stays in the cache only if this run requests it.
+   */
+  startRun({ manifest, uri }: ManifestFile, version: Version | undefined, isPatch: boolean) {
+    const previous = version === this.#version && isPatch === this.#isPatch ? this.#documents : undefined;
+    this.#documents = new Map();
     this.#version = version;
     this.#isPatch = isPatch;
-    const run = new CacheRun(file, this.#documents);
-    this.#documents = run.documents;
-    return run;
+    return ({ range: { start, end } }: ManifestDocument): DocumentCache => {
+      const text = manifest.text.slice(start, end);
+      const cached = previous?.get(text)?.shift() ?? { start, uri, objects: new Map<number, CachedObject>() };
+      addTo(this.#documents, text, cached);
+      return new DocumentCache(cached, start - cached.start);
+    };
   }
 }
 
-export class CacheRun {
-  readonly documents: Documents = new Map();
-  readonly #file: ManifestFile;
-  readonly #previous: Documents;
-
-  constructor(file: ManifestFile, previous: Documents) {
-    this.#file = file;
-    this.#previous = previous;
-  }
-
-  /** Returns a document's cache. Callers must request documents in file order. */
-  document(document: Manifest['documents'][number]): DocumentCache {
-    const { manifest, uri } = this.#file;
-    const { start, end } = document.range;
-    const text = manifest.text.slice(start, end);
-    const found = this.#previous.get(text)?.shift();
-    const cached = found ?? { start, uri, objects: new Map<number, CachedObject>() };
-    const identical = this.documents.get(text);
-    if (identical) identical.push(cached);
-    else this.documents.set(text, [cached]);
-    return new DocumentCache(cached, start - cached.start, found !== undefined);
-  }
-}
-
-export class DocumentCache {
+class DocumentCache {
   readonly #cached: CachedDocument;
   /** The number of characters by which the document has moved. */
   readonly #shift: number;
-  readonly #wasKnown: boolean;
 
-  constructor(cached: CachedDocument, shift: number, wasKnown: boolean) {
+  constructor(cached: CachedDocument, shift: number) {
     this.#cached = cached;
     this.#shift = shift;
-    this.#wasKnown = wasKnown;
   }
 
-  /** Reports problems for the object at `index` in this document. Reruns only the rules whose results may have changed. */
+  /** Reports the problems of the object at `index`. Reruns only the rules whose results may differ. */
   check(
     rules: readonly Rule[],
     index: number,
@@ -91,8 +72,7 @@ export class DocumentCache {
     isOff: (rule: Rule) => boolean,
     report: (rule: Rule, problem: LintProblem) => void,
   ): void {
-    const cached = this.#cached.objects.get(index) ?? { problems: [] };
-    this.#cached.objects.set(index, cached);
+    const cached = memo(this.#cached.objects, index, () => ({ problems: [] }));
     let checked = 0;
     const check = (rule: Rule | undefined, n: number): void => {
       if (!rule || isOff(rule)) return;
@@ -116,7 +96,7 @@ export class DocumentCache {
     context.usedOutside = false;
     const problems = problemsOf(rule, context);
     // Ranges in the cache are based on the document's original offset, so don't cache the problems of a document that has moved.
-    if (!context.usedOutside && (!this.#wasKnown || this.#shift === 0)) cached.problems[n] = problems;
+    if (!context.usedOutside && this.#shift === 0) cached.problems[n] = problems;
     return problems;
   }
 
@@ -125,7 +105,7 @@ export class DocumentCache {
     return {
       ...rest,
       range: movedRange(range, this.#shift),
-      ...(related ? { related: related.map((one) => this.#relatedMoved(one)) } : {}),
+      ...(related ? { related: related.map((link) => this.#relatedMoved(link)) } : {}),
       ...(fixes ? { fixes: currentFixes } : {}),
     };
   }

@@ -2,15 +2,11 @@ import * as l10n from '@vscode/l10n';
 import type { YamlProblem } from '../yaml/compose.ts';
 import { movedEdits } from '../yaml/edits.ts';
 import { type ManifestDocument, parse } from '../yaml/parse.ts';
-import type { Fix, LintProblem, Rule } from './rule.ts';
+import type { Fix, LintProblem, RuleInfo } from './rule.ts';
 import { type TextEdit, type TextRange, applyEdits } from '../../base/text.ts';
 
 /** A rule for whole documents instead of objects. */
-export const yamlSyntax: Omit<Rule, 'check' | 'kinds'> = {
-  code: 'yaml-syntax',
-  severity: 'error',
-  basis: 'api',
-};
+export const yamlSyntax: RuleInfo = { code: 'yaml-syntax', severity: 'error', basis: 'api' };
 
 /** Yields the syntax errors of a document. `text` is the whole file. */
 export function* syntaxProblems(document: ManifestDocument, text: string): Generator<LintProblem> {
@@ -91,7 +87,7 @@ function linesOf(text: string): readonly Indented[] {
   }));
 }
 
-/** Returns the column where the line's text starts. For a list item, also returns the column after the dashes. */
+/** Returns the column of the line's text and, for a list item, the column after the dashes. */
 function columnsOf({ indent, rest }: Indented): readonly number[] {
   const dashes = /^(?:- +)+/.exec(rest)?.[0] ?? '';
   return dashes === '' ? [indent.length] : [indent.length, indent.length + dashes.length];

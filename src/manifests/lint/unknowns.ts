@@ -8,7 +8,7 @@ import type { KeysOf, Scope } from '../workspace/scope.ts';
 import type { Finding, LintProblem } from './rule.ts';
 import { overlaps, parsingRules, ruleInputs } from './ruleInputs.ts';
 
-/** The values that are unknown while one file is checked. Rules read placeholders as text, and the linter drops what depends on them. */
+/** The unknown values of one file. Rules read placeholders as text, and dependent findings are dropped. */
 export class Unknowns {
   readonly #uri: string;
   readonly #scope: Scope;
@@ -32,14 +32,14 @@ export class Unknowns {
     return this.#placeholders(object).some(isAffectedBy) || inputs.some((input) => this.#isNearby(input));
   }
 
-  /** Returns whether a field such as `Secret:metadata.name` is unknown in an object that the file may refer to. */
+  /** Returns whether a field such as `Secret:metadata.name` is unknown in a nearby object. */
   #isNearby(input: string): boolean {
     if (!input.includes(':')) return false;
     return memo(this.#nearby, input, () => {
       const [kind = '', field = ''] = input.split(':');
       const found = this.#scope
         .by(kind, unknownKey, UNKNOWN)
-        .filter(({ object }) => this.#placeholders(object).some((one) => hides(one, field)));
+        .filter(({ object }) => this.#placeholders(object).some((value) => hides(value, field)));
       return this.#scope.closest(found).length > 0;
     });
   }
@@ -50,11 +50,11 @@ export class Unknowns {
   }
 
   #pointsTo({ range, path, related = [] }: LintProblem, placeholder: Placeholder): boolean {
-    const places = [range, ...related.filter(({ uri }) => uri === this.#uri).map((one) => one.range)];
+    const places = [range, ...related.filter(({ uri }) => uri === this.#uri).map((link) => link.range)];
     const { node } = placeholder;
     // The range of a block scalar's placeholder is its key.
     const own = node.type === 'scalar' ? [placeholder.range, node.range] : [placeholder.range];
-    if (places.some((place) => own.some((one) => startsIn(place, one)))) return true;
+    if (places.some((place) => own.some((ownRange) => startsIn(place, ownRange)))) return true;
     // A missing field may be inside an unknown value, or have an unknown key.
     return (
       path.startsWith(`${placeholder.path}.`) && (node.type === 'scalar' || startsIn(range, tokenOf(node)))
@@ -84,7 +84,7 @@ function isInOtherContainer(problem: LintProblem, placeholder: Placeholder): boo
 /** The rules about values for which nobody writes a word in capitals by mistake. In a name, people do. */
 const MARKER_RULES = new Set(['wrong-type', 'not-base64', 'quantity-invalid', 'image-unreadable']);
 
-/** Returns a doubt if a finding is about a word such as `CA_BUNDLE`, which is probably a marker for sed. */
+/** Returns an uncertainty if a finding is about a word such as `CA_BUNDLE`, probably a marker for sed. */
 export function markerDoubt({ code, path, range }: Finding, text: string): string | undefined {
   if (!MARKER_RULES.has(code) && !/\.(?:namespace|nodeName|storageClassName)$/.test(path)) return undefined;
   const words = text.slice(range.start, range.end).split(/\W/);

@@ -8,7 +8,7 @@ export interface Field {
   readonly type: ScalarType | (string & {});
   /** Whether the API reference marks the field as required. The API server doesn't always enforce this. */
   readonly required: boolean;
-  /** The first and last minor versions that support the field. Undefined if the field exists in every version of the type. */
+  /** The first and last minor versions with the field. Undefined if every version of the type has it. */
   readonly since?: number;
   readonly until?: number;
 }
@@ -38,8 +38,8 @@ export function fieldsOf(type: string): ReadonlyMap<string, Field> | undefined {
       holds: holding[holds] ?? 'one',
       type: of,
       required: required === '!',
-      ...(since === undefined ? {} : { since: Number(since) }),
-      ...(until === undefined ? {} : { until: Number(until) }),
+      since: since ? Number(since) : undefined,
+      until: until ? Number(until) : undefined,
     });
   }
   parsed.set(type, fields);

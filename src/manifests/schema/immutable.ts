@@ -9,7 +9,7 @@ export interface ImmutableChange extends YamlDifference {
   readonly field: string;
 }
 
-/** Returns whether the API server rejects a change. `before` and `after` are the root nodes of the old and new object. */
+/** Returns whether the API server rejects a change. `before` and `after` are the object's roots. */
 type Rejects = (change: YamlDifference, before: MapNode, after: MapNode) => boolean;
 
 const top = ({ path }: YamlDifference): string => path.slice(0, 2).join('.');
@@ -155,8 +155,8 @@ function rejectsForClaim({ path, before, after }: YamlDifference, old: MapNode):
       return false;
     case 'resources': {
       if (path[2] !== 'requests' || path[3] !== 'storage') return true;
-      const was = before?.type === 'scalar' ? quantityOf(before) : undefined;
-      const is = after?.type === 'scalar' ? quantityOf(after) : undefined;
+      const was = quantityOf(before);
+      const is = quantityOf(after);
       return was !== undefined && is !== undefined && is < was;
     }
     default:
@@ -173,5 +173,5 @@ function rejectsForConfig({ path, before, after }: YamlDifference, old: MapNode,
   const other = mapAt(after ? old : now, part === 'stringData' ? 'data' : 'stringData');
   const whole = after ?? before;
   const keys = key === undefined && whole?.type === 'map' ? [...whole.byKey.keys()] : [String(key)];
-  return keys.some((one) => other?.byKey.has(one) !== true);
+  return keys.some((name) => other?.byKey.has(name) !== true);
 }

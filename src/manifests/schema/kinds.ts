@@ -2,7 +2,7 @@ export interface KnownKind {
   readonly apiVersion: string;
   readonly kind: string;
   readonly namespaced: boolean;
-  /** Whether the linter validates objects of this kind. If false, the linter only follows their references. */
+  /** If false, the linter only follows the references of these objects. */
   readonly validated: boolean;
 }
 
@@ -44,12 +44,11 @@ export const kinds: readonly KnownKind[] = [
   known('storage.k8s.io/v1', 'VolumeAttributesClass', false, false),
 ];
 
-const byName = new Map(kinds.map((one) => [`${one.apiVersion}|${one.kind}`, one]));
-
-const byKind = new Map(kinds.map((one) => [one.kind, one]));
+const byKind = new Map(kinds.map((entry) => [entry.kind, entry]));
 
 export function knownKind(apiVersion: string, kind: string): KnownKind | undefined {
-  return byName.get(`${apiVersion}|${kind}`);
+  const found = byKind.get(kind);
+  return found?.apiVersion === apiVersion ? found : undefined;
 }
 
 /** Looks up a kind by name, regardless of its API version. */
@@ -64,7 +63,7 @@ const roles = {
   ClusterRoleBinding: 'rbac.authorization.k8s.io/v1',
 };
 
-/** Maps each removed API version and kind to its successor, or to '' if there is none. See the Kubernetes deprecation guide. */
+/** The successors of removed API versions by kind, or '' for none (Kubernetes deprecation guide). */
 const removed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'extensions/v1beta1': {
     DaemonSet: 'apps/v1',
@@ -89,7 +88,7 @@ const removed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'rbac.authorization.k8s.io/v1beta1': roles,
 };
 
-/** Returns the successor of a removed version. Returns '' if there is no successor, and undefined if the version never existed. */
+/** Returns the successor of a removed version: '' for none, and undefined if the version never existed. */
 export function successorOf(apiVersion: string, kind: string): string | undefined {
   const versions = Object.hasOwn(removed, apiVersion) ? removed[apiVersion] : undefined;
   return versions && Object.hasOwn(versions, kind) ? versions[kind] : undefined;
@@ -101,12 +100,6 @@ export function isKnown(apiVersion: string, kind: string): boolean {
 }
 
 /** Returns whether the linter validates objects of a type. */
-export function isValidated({
-  apiVersion,
-  kind,
-}: {
-  readonly apiVersion: string;
-  readonly kind: string;
-}): boolean {
+export function isValidated({ apiVersion, kind }: Pick<KnownKind, 'apiVersion' | 'kind'>): boolean {
   return isKnown(apiVersion, kind) && kindNamed(kind)?.validated !== false;
 }

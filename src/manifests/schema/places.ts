@@ -1,12 +1,12 @@
 import type { Path } from '../yaml/nodes.ts';
 import { fieldsOf, type Field } from './fields.ts';
-import { knownKind, kinds } from './kinds.ts';
+import { kindNamed, knownKind } from './kinds.ts';
 import { requiredFields } from './required.ts';
 
 export interface SchemaPlace {
   readonly type: string;
   readonly holds: Field['holds'];
-  /** The field that contains the value. For an item in a list or map, the field that contains that list or map. */
+  /** The field that contains the value, directly or in a list or map. */
   readonly field: Field;
   /** The type that declares the field, such as `Container`. */
   readonly owner: string;
@@ -20,10 +20,8 @@ const root = (kind: string): SchemaPlace => ({
 });
 
 /** Returns the type of an object, even if its `apiVersion` is missing. */
-export function objectType(apiVersion: string | undefined, kind: string | undefined): string | undefined {
-  const known = kind === undefined ? undefined : knownKind(apiVersion ?? '', kind);
-  if (known) return known.kind;
-  return apiVersion === undefined ? kinds.find((one) => one.kind === kind)?.kind : undefined;
+export function objectType(apiVersion: string | undefined, kind = ''): string | undefined {
+  return (apiVersion === undefined ? kindNamed(kind) : knownKind(apiVersion, kind))?.kind;
 }
 
 /** Returns the schema at `path` below an object; undefined for unknown fields. */

@@ -31,13 +31,13 @@ export class Kustomizations {
   readonly #inFolder = new Map<string, Kustomization[]>();
   /** For each kustomization, the kustomizations that include it. */
   readonly #above = new Map<Kustomization, Kustomization[]>();
-  readonly #namespaces = new Map<string, { readonly namespace: string | undefined }>();
-  readonly #rings = new Map<string, readonly (readonly Kustomization[])[]>();
+  readonly #namespaces = new Map<string, string | undefined>();
+  readonly #levels = new Map<string, readonly (readonly Kustomization[])[]>();
 
   constructor(found: readonly WrittenKustomization[]) {
-    const byUri = new Map(found.map(({ uri, node }) => [uri, node]));
+    const byUri = new Map(found.map((written) => [written.uri, written]));
     const built = new Map<string, Kustomization>();
-    const build = (uri: string, node: YamlNode): Kustomization => {
+    const build = ({ uri, node }: WrittenKustomization): Kustomization => {
       const known = built.get(uri);
       if (known) return known;
       const applied = new Set<string>();
@@ -46,28 +46,21 @@ export class Kustomizations {
       const kustomization = { node, uri, applied, resources, patches, bases };
       built.set(uri, kustomization); // Prevents infinite recursion if bases form a cycle.
       for (const path of resources) {
-        const other = [path, ...kustomizationNames.map((name) => `${path.replace(/\/$/, '')}/${name}`)].find(
-          (one) => byUri.has(one),
-        );
-        const base = other === undefined ? undefined : byUri.get(other);
-        if (other === undefined || !base) {
-          applied.add(path);
-          continue;
-        }
-        const below = build(other, base);
-        bases.push(below);
-        for (const file of below.applied) applied.add(file);
+        const candidates = [path, ...kustomizationNames.map((name) => `${path.replace(/\/$/, '')}/${name}`)];
+        const written = candidates.map((candidate) => byUri.get(candidate)).find(Boolean);
+        const base = written && build(written);
+        if (base) bases.push(base);
+        for (const file of base?.applied ?? [path]) applied.add(file);
       }
       return kustomization;
     };
-    const all = [...byUri].map(([uri, node]) => build(uri, node));
-    for (const one of all) {
-      for (const uri of new Set([...one.resources, ...one.patches])) addTo(this.#naming, uri, one);
-      for (const uri of filesOf(one).inputs) addTo(this.#reading, uri, one);
+    for (const layer of [...byUri.values()].map(build)) {
+      for (const uri of new Set([...layer.resources, ...layer.patches])) addTo(this.#naming, uri, layer);
+      for (const uri of filesOf(layer).inputs) addTo(this.#reading, uri, layer);
       for (const key of ['configMapGenerator', 'secretGenerator'])
-        for (const { map } of mapsAt(one.node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
-      for (const base of new Set(one.bases)) addTo(this.#above, base, one);
-      if (isKustomization(one.uri)) addTo(this.#inFolder, folderOf(one.uri), one);
+        for (const { map } of mapsAt(layer.node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
+      for (const base of new Set(layer.bases)) addTo(this.#above, base, layer);
+      if (isKustomization(layer.uri)) addTo(this.#inFolder, folderOf(layer.uri), layer);
     }
   }
 
@@ -76,27 +69,26 @@ export class Kustomizations {
    * file is applied at that level.
    */
   beside(uri: string): readonly ((other: string) => boolean)[] {
-    return this.#ringsOf(uri).map((ring) => (other) => ring.some(({ applied }) => applied.has(other)));
+    return this.#levelsAround(uri).map((level) => (other) => level.some(({ applied }) => applied.has(other)));
   }
 
-  /** Returns the namespace that kustomizations set for a file. Returns undefined if they set none or several. */
+  /** Returns the namespace that kustomizations set for a file, if they set exactly one. */
   namespaceOf(uri: string): string | undefined {
-    const known = this.#namespaces.get(uri);
-    if (known) return known.namespace;
+    if (this.#namespaces.has(uri)) return this.#namespaces.get(uri);
     const namespaces = new Set<string | undefined>();
     const seen = new Set<string>();
-    const outwards = (one: Kustomization, inner: string | undefined): void => {
+    const outwards = (layer: Kustomization, inner: string | undefined): void => {
       // The outermost kustomization takes precedence.
-      const namespace = stringAt(one.node, 'namespace') ?? inner;
-      if (seen.has(`${one.uri} ${namespace}`)) return;
-      seen.add(`${one.uri} ${namespace}`);
-      const above = this.#above.get(one) ?? [];
+      const namespace = stringAt(layer.node, 'namespace') ?? inner;
+      if (seen.has(`${layer.uri} ${namespace}`)) return;
+      seen.add(`${layer.uri} ${namespace}`);
+      const above = this.#above.get(layer) ?? [];
       if (above.length === 0) namespaces.add(namespace);
       for (const next of above) outwards(next, namespace);
     };
-    for (const one of this.#ringsOf(uri)[0] ?? []) outwards(one, undefined);
+    for (const layer of this.#levelsAround(uri)[0] ?? []) outwards(layer, undefined);
     const namespace = namespaces.size === 1 ? [...namespaces][0] : undefined;
-    this.#namespaces.set(uri, { namespace });
+    this.#namespaces.set(uri, namespace);
     return namespace;
   }
 
@@ -104,7 +96,7 @@ export class Kustomizations {
     return this.#naming.get(uri)?.some(({ patches }) => patches.has(uri)) ?? false;
   }
 
-  /** Returns whether the file is a patch. A file next to a kustomization also counts as a patch, unless it is listed as a resource. */
+  /** A file next to a kustomization also counts as a patch, unless it is listed as a resource. */
   isPatch(uri: string): boolean {
     if (this.listsAsPatch(uri)) return true;
     return (this.#inFolder.get(folderOf(uri)) ?? []).some(({ resources }) => !resources.has(uri));
@@ -112,42 +104,42 @@ export class Kustomizations {
 
   /** Returns the kustomizations that apply or patch the file, the innermost first. */
   around(uri: string): readonly Omit<Kustomization, 'bases'>[] {
-    return this.#ringsOf(uri).flat();
+    return this.#levelsAround(uri).flat();
   }
 
-  /** Returns the URIs of the kustomizations that use a file, and that no other one includes. Leaves out components. */
+  /** Returns the URIs of the top-level kustomizations that use a file, except components. */
   outermost(uri: string): readonly string[] {
-    const itself = this.#inFolder.get(folderOf(uri))?.filter((one) => one.uri === uri);
+    const itself = this.#inFolder.get(folderOf(uri))?.filter((layer) => layer.uri === uri);
     const found = new Set(
       [itself, this.#naming.get(uri), this.#reading.get(uri)].flatMap((users) => users ?? []),
     );
-    for (const one of found) for (const above of this.#above.get(one) ?? []) found.add(above);
+    for (const layer of found) for (const above of this.#above.get(layer) ?? []) found.add(above);
     return [...found]
-      .filter((one) => !this.#above.has(one) && stringAt(one.node, 'kind') !== 'Component')
-      .map((one) => one.uri)
+      .filter((layer) => !this.#above.has(layer) && stringAt(layer.node, 'kind') !== 'Component')
+      .map((layer) => layer.uri)
       .filter(isKustomization);
   }
 
-  #ringsOf(uri: string): readonly (readonly Kustomization[])[] {
-    const known = this.#rings.get(uri);
+  #levelsAround(uri: string): readonly (readonly Kustomization[])[] {
+    const known = this.#levels.get(uri);
     if (known) return known;
-    const rings: Kustomization[][] = [];
+    const levels: Kustomization[][] = [];
     const seen = new Set<Kustomization>();
-    let ring = this.#naming.get(uri) ?? [];
-    while (ring.length > 0) {
-      rings.push(ring);
-      for (const one of ring) seen.add(one);
-      const above = new Set(ring.flatMap((one) => this.#above.get(one) ?? []));
-      ring = [...above].filter((one) => !seen.has(one));
+    let level = this.#naming.get(uri) ?? [];
+    while (level.length > 0) {
+      levels.push(level);
+      for (const layer of level) seen.add(layer);
+      const above = new Set(level.flatMap((layer) => this.#above.get(layer) ?? []));
+      level = [...above].filter((layer) => !seen.has(layer));
     }
-    this.#rings.set(uri, rings);
-    return rings;
+    this.#levels.set(uri, levels);
+    return levels;
   }
 }
 
 let last: { readonly nodes: ReadonlyMap<string, YamlNode>; readonly relations: Kustomizations } | undefined;
 
-/** Reuses the last result. Each open file has its own list of other files, but they all have the same kustomizations. */
+/** Reuses the last result, because the scopes of all open files have the same kustomizations. */
 export function kustomizationsOf(found: readonly WrittenKustomization[]): Kustomizations {
   const known = last;
   if (known?.nodes.size === found.length && found.every(({ uri, node }) => known.nodes.get(uri) === node))
@@ -186,7 +178,7 @@ function inputsOf({ node, uri }: WrittenKustomization): readonly string[] {
   return paths.flatMap(({ text }) => uriOfPath(text.slice(text.indexOf('=') + 1), uri) ?? []);
 }
 
-/** Returns the URIs of the files in these lists. An item is a path or a map with a `path`. Skips inline patches. */
+/** Returns the URIs in these lists, whose items are paths or have a `path`. Skips inline patches. */
 function filesIn({ node, uri }: WrittenKustomization, keys: readonly string[]): string[] {
   const folder = folderOf(uri);
   return keys

@@ -8,7 +8,6 @@ import {
   type MapNode,
   type Path,
   type SeqNode,
-  type PathStep,
   type YamlNode,
 } from './nodes.ts';
 import type { KubeObject, Manifest, ManifestDocument } from './parse.ts';
@@ -37,22 +36,19 @@ export function documentAt({ documents }: Manifest, offset: number): ManifestDoc
   return documents[low];
 }
 
-/** Returns the innermost node at `offset`, along with its path and the enclosing object. Returns undefined between documents. */
+/** Returns the innermost node at `offset` with its path and object, or undefined between documents. */
 export function nodeAt(manifest: Manifest, offset: number): NodeAtOffset | undefined {
   const document = documentAt(manifest, offset);
   if (!document?.root) return undefined;
   let node = document.root;
   let onKey = false;
-  for (;;) {
+  while (!onKey) {
     const next = below(node, offset);
     if (!next) break;
-    node = next.node;
-    onKey = next.onKey;
-    if (onKey) break;
+    ({ node, onKey } = next);
   }
-  const found = node;
-  const object = document.objects.findLast((candidate) => isWithin(found, candidate.node));
-  return { document, ...(object ? { object } : {}), node, path: pathOf(node), onKey };
+  const object = document.objects.findLast((candidate) => isWithin(node, candidate.node));
+  return { document, object, node, path: pathOf(node), onKey };
 }
 
 function below(node: YamlNode, offset: number): { node: YamlNode; onKey: boolean } | undefined {
@@ -96,7 +92,7 @@ export function rangeOf(object: KubeObject, serverPath: string): TextRange {
   return object.node.byKey.get('kind')?.value.range ?? tokenOf(node);
 }
 
-/** Adjusts the volume index in a path, because the API server puts a StatefulSet's claim templates ahead of the pod template's volumes. */
+/** Adjusts a volume index: the API server lists a StatefulSet's claim templates before its volumes. */
 function shiftVolumes(object: KubeObject, path: string): string {
   if (object.kind !== 'StatefulSet') return path;
   const claims = mapsAt(object.node, 'spec', 'volumeClaimTemplates').length;
@@ -126,15 +122,11 @@ function step(node: YamlNode, path: string): Walked | undefined {
 function itemOf(seq: SeqNode, inside: string): YamlNode | undefined {
   if (/^\d+$/.test(inside)) return at(seq, Number(inside));
   // Server-side apply identifies an item by its keys: name="x", or port=80,protocol="TCP".
-  const wanted = [...inside.matchAll(/(?<![\w-])([\w-]+)=("(?:[^"\\]|\\.)*"|[^,]*)/g)].map(
-    ([, key, value]) => ({
-      key: key as PathStep,
-      value: (value ?? '').replace(/^"(.*)"$/, '$1'),
-    }),
-  );
+  const wanted = [...inside.matchAll(/(?<![\w-])([\w-]+)=("(?:[^"\\]|\\.)*"|[^,]*)/g)];
   if (wanted.length === 0) return undefined;
   const matches = ({ map }: { map: MapNode }): boolean =>
-    wanted.every(({ key, value }) => {
+    wanted.every(([, key = '', quoted = '']) => {
+      const value = quoted.replace(/^"(.*)"$/, '$1');
       const have = at(map, key);
       // A missing key counts as a match, because its default isn't known here.
       return have === undefined || (have.type === 'scalar' && String(have.value) === value);

@@ -8,13 +8,13 @@ export type Path = readonly PathStep[];
 export type ScalarStyle = 'plain' | 'single' | 'double' | 'literal' | 'folded';
 
 interface NodeBase {
-  /** The range in the file, in UTF-16 units. Includes quotes and the `|` of block scalars, but not anchors or tags. */
+  /** The range in the file, in UTF-16 units. Includes quotes and `|`, but not anchors or tags. */
   readonly range: TextRange;
-  /** The containing node, or undefined for a document's root. For an aliased node, this is the node that contains the anchor. */
+  /** Undefined for a document's root. For an aliased node, the parent of its anchor. */
   readonly parent: Parent | undefined;
   /** The nesting depth of this node's content, with aliases expanded. */
   readonly height: number;
-  /** The size of this node's content, with aliases expanded. Each node counts as 1, plus 1 for every 16 characters of text. */
+  /** The number of nodes, plus 1 for every 16 characters of text, with aliases expanded. */
   readonly size: number;
 }
 
@@ -111,12 +111,23 @@ export function mapsAt(
   return maps;
 }
 
+/** Returns the scalars in the sequence at `path`, skipping other items. */
+export function scalarsAt(node: YamlNode | undefined, ...path: Path): readonly ScalarNode[] {
+  return itemsOrSelf(seqAt(node, ...path)).filter((item) => item.type === 'scalar');
+}
+
+/** Returns the items of a sequence, or any other node as the only item. */
+export function itemsOrSelf(node: YamlNode | undefined): readonly YamlNode[] {
+  if (node?.type === 'seq') return node.items.map((item) => item.value);
+  return node ? [node] : [];
+}
+
 export function entryOf(node: YamlNode): MapEntry | undefined {
   if (node.parent?.node.type !== 'map') return undefined;
   return node.parent.node.entries.find((entry) => entry.value === node && !entry.alias);
 }
 
-/** Returns the range to highlight for a node. For a scalar, this is the value. For other nodes, it is the key or the first character. */
+/** Returns the range to highlight: a scalar's value, or else the node's key or first character. */
 export function tokenOf(node: YamlNode): TextRange {
   if (node.type === 'scalar' && node.style !== 'literal' && node.style !== 'folded') {
     if (node.range.end > node.range.start) return node.range;
@@ -144,8 +155,9 @@ export function formatPath(path: Path): string {
   return text;
 }
 
-export function pathOf(node: YamlNode): string {
-  return formatPath(stepsOf(node));
+/** Returns the path of a node, or of the field at `below`, which may be missing. */
+export function pathOf(node: YamlNode, ...below: Path): string {
+  return formatPath([...stepsOf(node), ...below]);
 }
 
 /** Converts a node to JSON. Aliased values are shared, not copied. */
@@ -176,7 +188,7 @@ export function* walk(node: YamlNode): Generator<YamlNode> {
 
 /** Returns the scalars that `walk` yields. */
 export function scalarsIn(node: YamlNode | undefined): ScalarNode[] {
-  return node ? [...walk(node)].filter((one) => one.type === 'scalar') : [];
+  return node ? [...walk(node)].filter((inner) => inner.type === 'scalar') : [];
 }
 
 export function isNull(node: YamlNode): boolean {

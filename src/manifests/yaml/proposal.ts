@@ -3,7 +3,7 @@ import { isSameJson } from '../../base/json.ts';
 import { insertItem, putIn } from './edits.ts';
 import { at, mapsAt, stringAt, toJs, tokenOf, type JsonValue, type YamlNode } from './nodes.ts';
 
-/** A key, an index, or the name of a list item. Names work in every version of an object, because patches reorder lists. */
+/** A key, an index, or the name of a list item. Names still work after a patch reorders the list. */
 export type FieldStep = string | number | { readonly name: string };
 
 /** A field that the user should change. */
@@ -55,7 +55,7 @@ export function hasProposed(root: YamlNode, { path, value }: Proposal): boolean 
   const current = valueAt(root, path);
   if (!Array.isArray(value) || !Array.isArray(current))
     return value !== undefined && isSameJson(current, value);
-  return value.every((item) => current.some((one) => isSameJson(one, item)));
+  return value.every((item) => current.some((existing) => isSameJson(existing, item)));
 }
 
 /** Returns the keys at the end of a path, after its last list item. */

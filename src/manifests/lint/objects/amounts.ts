@@ -11,8 +11,8 @@ export interface ResourceAmount {
 
 /** Returns the valid quantities in `field`, keyed by resource name. */
 export function amountsOf(
-  resources: MapNode,
-  field: 'limits' | 'requests' | 'overhead',
+  resources: MapNode | undefined,
+  field: 'limits' | 'requests',
 ): ReadonlyMap<string, ResourceAmount> {
   const amounts = new Map<string, ResourceAmount>();
   for (const name of mapAt(resources, field)?.byKey.keys() ?? []) {
@@ -28,7 +28,7 @@ export function isHugePages(name: string): boolean {
   return name.startsWith('hugepages-');
 }
 
-/** Returns whether Kubernetes itself defines a resource. Such resources have either no prefix or a `kubernetes.io` prefix. */
+/** Returns whether Kubernetes itself defines a resource. */
 export function isNative(name: string): boolean {
   return !name.includes('/') || name.includes('kubernetes.io/');
 }

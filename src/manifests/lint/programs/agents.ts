@@ -1,19 +1,20 @@
-import { trimEnd, type TextEdit } from '../../../base/text.ts';
-import { stringAt, mapAt, seqAt, type JsonValue, type MapNode } from '../../yaml/nodes.ts';
+import { trimEnd } from '../../../base/text.ts';
+import { stringAt } from '../../yaml/nodes.ts';
 import type { ContainerView, MountView, SetView } from '../../yaml/objects.ts';
 import { given } from '../../schema/given.ts';
 import { imageOf } from '../../../systems/images.ts';
-import { insertItem, putIn } from '../../yaml/edits.ts';
+import type { Position } from '../../yaml/edits.ts';
+import { freeName } from '../fixes.ts';
 
-/** Facts about a node agent's image. They come from each project's manifests and start scripts, as of 2026-11-23. */
+/** Facts about a node agent's image, from its project's manifests and start scripts (2026-11-23). */
 export interface Agent {
   readonly name: string;
   readonly reads: 'logs' | 'metrics';
   /** The ClusterRole rules that the agent requires. Undefined if they depend on its configuration. */
   readonly rights?: readonly Rights[];
-  /** The container directory where the agent stores position files. These files record how far it has read each log. */
+  /** The container directory for position files, which record how far the agent has read each log. */
   readonly state?: string;
-  /** The variables that must point to `state`, relative to /var/log. Without them, Fluentd stores its position files in /var/log. */
+  /** The variables that must point to `state`. They are relative to /var/log, Fluentd's default. */
   readonly positionVariables?: readonly string[];
 }
 
@@ -82,16 +83,14 @@ export function agentOf({ image, init }: ContainerView): Agent | undefined {
   return image === undefined || init ? undefined : agents.get(imageOf(image).repository);
 }
 
-export function agentsOf(
-  set: SetView,
-): readonly { readonly container: ContainerView; readonly agent: Agent }[] {
+export function agentsOf(set: SetView): readonly { container: ContainerView; agent: Agent }[] {
   return set.containers.flatMap((container) => {
     const agent = agentOf(container);
     return agent ? [{ container, agent }] : [];
   });
 }
 
-/** Returns whether the container may use its own configuration instead of these files in the image's /fluentd/etc. */
+/** Returns whether the container may replace these files in the image's /fluentd/etc. */
 export function replacesFluentdConfig(
   { node, env, mounts }: ContainerView,
   ...files: readonly string[]
@@ -101,7 +100,7 @@ export function replacesFluentdConfig(
   return mounts.some((mount) => files.some((file) => isWithin(`/fluentd/etc/${file}`, mountPath(mount))));
 }
 
-/** Returns whether Fluentd opens its metrics port only after Elasticsearch has answered, as the image's configuration does. */
+/** With the image's configuration, Fluentd opens its metrics port only after Elasticsearch has answered. */
 export function waitsForElasticsearch(container: ContainerView): boolean {
   const isVariant = /fluent\/fluentd-kubernetes-daemonset:[\w.-]*elasticsearch/.test(container.image ?? '');
   return isVariant && !replacesFluentdConfig(container, 'fluent.conf');
@@ -127,30 +126,11 @@ export function isWithin(path: string, folder: string): boolean {
 }
 
 /** Returns the position at which to insert a pod spec field so that it comes before `containers`. */
-export function beforeContainers(set: SetView): { readonly after?: string } {
+export function beforeContainers(set: SetView): Position {
   const keys = set.podSpec?.entries.map((entry) => entry.key) ?? [];
-  const before = keys[keys.indexOf('containers') - 1];
-  return before === undefined ? {} : { after: before };
-}
-
-/** Appends an item to the list at `[...path, key]` in `map`. Creates the list if necessary. */
-export function appendTo(
-  text: string,
-  map: MapNode,
-  path: readonly string[],
-  key: string,
-  item: JsonValue,
-): TextEdit[] {
-  const holder = mapAt(map, ...path);
-  if (!holder) return [];
-  const list = seqAt(holder, key);
-  return list ? insertItem(text, list, item) : putIn(text, holder, [key], [item]);
+  return { after: keys[keys.indexOf('containers') - 1] };
 }
 
 export function freeVolumeName(name: string, { volumes, claimTemplates }: SetView): string {
-  const taken = new Set([...volumes, ...claimTemplates].map((one) => one.name));
-  for (let i = 1; ; i++) {
-    const free = i === 1 ? name : `${name}-${i}`;
-    if (!taken.has(free)) return free;
-  }
+  return freeName(name, new Set([...volumes, ...claimTemplates].flatMap((volume) => volume.name ?? [])));
 }

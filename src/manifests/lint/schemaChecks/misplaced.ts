@@ -12,6 +12,7 @@ import { fieldsOf, type Field } from '../../schema/fields.ts';
 import { held, type Typed } from '../../schema/typed.ts';
 import { decodedOf } from './decode.ts';
 import { nearest } from '../fixes.ts';
+import { memo } from '../../../base/memo.ts';
 
 export interface FieldLocation {
   /** The path from the document's root. If a list has several items, `[]` replaces the index. */
@@ -98,9 +99,7 @@ const locations = new WeakMap<MapEntry, { readonly location: FieldLocation | und
  * the object.
  */
 export function locationOf(typed: Typed, entry: MapEntry): FieldLocation | undefined {
-  let known = locations.get(entry);
-  if (!known) locations.set(entry, (known = { location: findLocation(typed, entry.key) }));
-  return known.location;
+  return memo(locations, entry, () => ({ location: findLocation(typed, entry.key) })).location;
 }
 
 function findLocation(typed: Typed, key: string): FieldLocation | undefined {
@@ -115,7 +114,7 @@ function findLocation(typed: Typed, key: string): FieldLocation | undefined {
 interface Candidate {
   readonly type: string;
   readonly node: MapNode | undefined;
-  /** The path as a list of steps. Undefined if the path is ambiguous, which happens when a list or map along it has several items. */
+  /** Undefined if the path is ambiguous, because a list or map along it has several items. */
   readonly steps: Path | undefined;
   readonly path: string;
 }
@@ -125,23 +124,20 @@ const reached = new Map<string, ReadonlySet<string>>();
 
 /** Returns the names of all fields inside a type, down to the maximum depth. */
 function namesBelow(type: string): ReadonlySet<string> {
-  let names = reached.get(type);
-  if (names) return names;
   let level = new Set([type]);
   const seen = new Set<string>();
   for (let depth = 0; depth < maxDepth; depth++) {
-    const fields = [...level].flatMap((one) => [...(fieldsOf(one)?.values() ?? [])]);
+    const fields = [...level].flatMap((inner) => [...(fieldsOf(inner)?.values() ?? [])]);
     level = new Set(fields.map((field) => field.type));
-    for (const one of level) for (const name of fieldsOf(one)?.keys() ?? []) seen.add(name);
+    for (const inner of level) for (const name of fieldsOf(inner)?.keys() ?? []) seen.add(name);
   }
-  reached.set(type, (names = seen));
-  return names;
+  return seen;
 }
 
-/** Finds the nearest map below `typed` that can have the field. Existing maps take precedence over missing ones. */
+/** Finds the nearest map below `typed` that can have the field. Prefers maps that exist. */
 function below(typed: Typed, key: string): FieldLocation | undefined {
   const amount = /^(?:cpu|memory|storage|ephemeral-storage)$/.test(key);
-  if (!amount && !namesBelow(typed.type).has(key)) return undefined;
+  if (!amount && !memo(reached, typed.type, () => namesBelow(typed.type)).has(key)) return undefined;
   const steps = stepsOf(typed.node);
   const start = { type: typed.type, node: typed.node, steps, path: formatPath(steps) };
   for (const written of [true, false]) {
@@ -179,7 +175,7 @@ function candidateOf(
   field: Field,
   value: YamlNode | undefined,
 ): Candidate {
-  const maps = value ? held(field, value).filter((one) => one.type === 'map') : [];
+  const maps = value ? held(field, value).filter((node) => node.type === 'map') : [];
   const [only] = maps;
   const at = `${path === '' ? '' : `${path}.`}${name}`;
   if (field.holds === 'one')
@@ -201,7 +197,7 @@ function elsewhere(typed: Typed, key: string): FieldLocation | undefined {
   return undefined;
 }
 
-/** Returns the other kinds that allow this field at this position. For example, a DaemonSet has no `replicas`, but a StatefulSet does. */
+/** Returns the kinds that allow this field here, such as StatefulSet for a DaemonSet's `replicas`. */
 export function otherKinds(typed: Typed, key: string, kinds: readonly string[]): readonly string[] {
   if (typed.owner?.owner) return [];
   return kinds.filter((kind) => {

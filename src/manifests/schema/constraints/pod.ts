@@ -20,9 +20,8 @@ export function isReplaced(volume: YamlNode, spec: Typed): boolean {
 }
 
 function volumesOf(part: Typed): readonly MapNode[] {
-  const spec = within(part, 'PodSpec');
-  if (!spec) return [];
-  return mapsAt(spec.node, 'volumes').flatMap(({ map }) => (isReplaced(map, spec) ? [] : [map]));
+  const volumes = mapsAt(within(part, 'PodSpec')?.node, 'volumes').map(({ map }) => map);
+  return volumes.filter((volume) => !isReplaced(volume, part));
 }
 
 /** A volume without a source is also an `emptyDir`. */
@@ -41,7 +40,7 @@ const canBeDevice = (volume: MapNode): boolean =>
 const claimsOf = (part: Typed): readonly string[] =>
   mapsAt(within(part, 'PodSpec')?.node, 'resourceClaims').map(({ map }) => textIn(map, 'name') ?? '');
 
-/** Returns a check that rejects a value if an item in the container's `volumeDevices` already uses it for `field`. */
+/** Returns a check that rejects values that the container's `volumeDevices` use for `field`. */
 const notOfDevice =
   (field: string) =>
   (text: string, { owner }: Typed): string | undefined =>
@@ -49,12 +48,13 @@ const notOfDevice =
       ? l10n.t("it's also in volumeDevices")
       : undefined;
 
-/** Rejects a duplicate use of a resource claim. A container can use either the whole claim once, or each request in the claim once. */
+/** A container can use a whole resource claim once, or each of its requests once. */
 function repeatedClaimFault(name: string, { node, owner }: Typed): string | undefined {
   const claims = mapsAt(owner?.node, 'claims').map(({ map }) => map);
   const requests = claims
     .slice(0, claims.indexOf(node))
-    .flatMap((claim) => (textIn(claim, 'name') === name ? [textIn(claim, 'request')] : []));
+    .filter((claim) => textIn(claim, 'name') === name)
+    .map((claim) => textIn(claim, 'request'));
   const own = textIn(node, 'request');
   return requests.length > 0 && (own === '' || requests.includes('') || requests.includes(own))
     ? l10n.t('the container already uses this claim')
@@ -78,7 +78,7 @@ export const podReferenceConstraints: readonly Constraint[] = [
     type: 'VolumeDevice',
     fields: ['name'],
     format: (name, part) => {
-      const volume = volumesOf(part).find((one) => textIn(one, 'name') === name);
+      const volume = volumesOf(part).find((candidate) => textIn(candidate, 'name') === name);
       return !volume || canBeDevice(volume)
         ? undefined
         : l10n.t('only a persistentVolumeClaim or an ephemeral volume can be used as a block device');

@@ -104,7 +104,7 @@ export function maskedText({ bytes, length }: AddressRange): string | undefined 
   return `${bytes.map((byte, i) => byte & maskAt(i, length)).join('.')}/${length}`;
 }
 
-/** Classifies a special address, such as a loopback address. Service endpoints can't use these addresses (`ValidateEndpointIP`). */
+/** Classifies the addresses that Service endpoints can't use (`ValidateEndpointIP`). */
 export function specialAddress({ bytes }: Address): 'unspecified' | 'loopback' | 'link-local' | undefined {
   const lead = bytes.slice(0, -1);
   const last = bytes.at(-1) ?? 0;
@@ -127,8 +127,8 @@ function isLinkLocalIPv6([a = 0, b = 0]: readonly number[]): boolean {
  * versions accept: leading zeros, IPv4 written as IPv6, and host bits in a range.
  */
 export function strictSince(text: string): Version | undefined {
-  const parsed = text.split(',').map((one) => addressOf(one.trim()) ?? rangeOf(one.trim()));
-  return parsed.every(Boolean) && parsed.some((one) => one?.fault) ? 36 : undefined;
+  const parsed = text.split(',').map((item) => addressOf(item.trim()) ?? rangeOf(item.trim()));
+  return parsed.every(Boolean) && parsed.some((item) => item?.fault) ? 36 : undefined;
 }
 
 /** Like `validation.IsValidIPForLegacyField`, which is strict since Kubernetes 1.36. */

@@ -70,7 +70,7 @@ export interface Decision {
   readonly choices: readonly (Choice & { readonly instead?: Question })[];
 }
 
-/** Returns the cluster of the selected objects. @throws UserError (`invalid`) if they are in different clusters */
+/** Returns the cluster of the selected objects. @throws UserError (`invalid`) if there are several */
 export function targetOf([first, ...others]: readonly [ClusterRef, ...ClusterRef[]]): ClusterRef {
   if (others.every(({ context, clusterId }) => context === first.context && clusterId === first.clusterId))
     return clusterRef(first);
@@ -91,8 +91,8 @@ interface Asked {
 let runs = 0;
 
 /**
- * Plans an operation, lets the user choose a variant, shows the plan, and runs it after the user has confirmed it. Asks again if the plan has changed by then. Returns the
- * plan that ran, without asking if it has no steps.
+ * Plans an operation, shows the plan, and runs it once it is confirmed. Asks again if it has changed by then.
+ * Returns the plan that ran. A plan without steps needs no confirmation.
  * @throws UserError if the plan is refused or a step fails, or `cancelled`
  */
 export async function confirmPlan(deps: ConfirmDeps, first: Question): Promise<Plan> {
@@ -179,7 +179,7 @@ async function decided(deps: ConfirmDeps, asked: Asked, decision: Decision | und
   return instead ? { ...asked, ...(await planned(deps, { ...instead, target: asked.cluster })) } : asked;
 }
 
-/** Offers to keep the volumes of claims that disappear, or may disappear, although the user didn't ask to delete them. */
+/** Offers to keep the volumes of claims that may be deleted as a side effect. */
 function retainDecision({ question, plan }: Asked): Decision | undefined {
   const { operation, action } = question;
   const isMeant = operation.type === 'delete' && operation.keep === 'nothing';
@@ -357,7 +357,7 @@ async function assertRetry(
   const [{ error }] = failures as [Failure];
   const objects = new Set(plan.steps.map(({ object }) => objectLabel(object)));
   if (objects.size === 1 && done === 0) throw new UserError(error);
-  const lines = failures.map((one) => `${objectLabel(one.object)}: ${one.error.message}`);
+  const lines = failures.map((failure) => `${objectLabel(failure.object)}: ${failure.error.message}`);
   const progress = vscode.l10n.t('Completed {0} of {1} steps.', done, plan.steps.length);
   if (question.canRetry && done > 0) {
     const actions = [vscode.l10n.t('Try Again')];
@@ -366,7 +366,9 @@ async function assertRetry(
     throw cancelled();
   }
   // Show a remedy only if it applies to all failures.
-  const remedy = failures.every((one) => one.error.remedy === error.remedy) ? error.remedy : undefined;
+  const remedy = failures.every((failure) => failure.error.remedy === error.remedy)
+    ? error.remedy
+    : undefined;
   throw new UserError({
     ...error,
     message: lines.join(' '),

@@ -20,10 +20,7 @@ export class DeniedPermissions implements Disposable {
     this.#onChange = onChange;
   }
 
-  /**
-   * Returns the denied permissions by namespace. Those for nodes use the empty string as their key.
-   * Omits namespaces in which everything is allowed.
-   */
+  /** Returns the denied permissions of each namespace that has any. Those for nodes have the key ''. */
   of(session: Session): Readonly<Record<string, readonly string[]>> {
     return Object.fromEntries(
       [...(this.#denied.get(session) ?? [])].filter(([, denied]) => denied.length > 0),
@@ -74,12 +71,12 @@ async function deniedIn(
   );
 }
 
-/** Returns whether a rule grants a permission. A rule that is limited to certain resource names counts, too. */
+/** Returns whether a rule grants a permission, even if only for certain resource names. */
 function allows(rule: Json<V1ResourceRule>, permission: string): boolean {
   const [verb = '', type = '', subresource] = permission.split(/[ /]/);
   const [resource = '', ...group] = type.split('.');
   const has = (list: readonly string[] | undefined, ...wanted: readonly string[]): boolean =>
-    list?.some((one) => one === '*' || wanted.includes(one)) === true;
+    list?.some((entry) => entry === '*' || wanted.includes(entry)) === true;
   const resources =
     subresource === undefined ? [resource] : [`${resource}/${subresource}`, `*/${subresource}`];
   return has(rule.verbs, verb) && has(rule.apiGroups, group.join('.')) && has(rule.resources, ...resources);

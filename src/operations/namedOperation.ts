@@ -11,7 +11,7 @@ export interface NamedOperation {
   readonly replicas?: string | undefined;
 }
 
-/** Returns a function that creates the operation for a namespace. @throws UserError if there is no such operation */
+/** Returns a function that creates the operation in a namespace. @throws UserError if it is invalid */
 export function namedOperation(named: NamedOperation): (namespace: string) => Operation {
   const { verb, kind, name, replicas = '' } = named;
   if (verb === 'delete') return deletion(named);

@@ -3,10 +3,10 @@ import type { Named, NamedSet } from '../plans/model/refs.ts';
 import type { EditedRef } from './edit/protocol.ts';
 import type { SavedSet } from '../plans/model/savedSet.ts';
 
-/** A change that the user has asked for. It names no cluster, so all its objects are in the cluster of the request. */
+/** A change that the user has asked for. All its objects are in the cluster of the request. */
 export type Operation = (
   | { readonly type: 'scale'; readonly set: NamedSet; readonly replicas: number }
-  /** Makes the changes from `base`, the set as the user first saw it, to `edited`. `problems` are as for `apply`. */
+  /** Makes the user's changes from `base` to `edited`. `problems` are as for `apply`. */
   | {
       readonly type: 'edit';
       readonly set: NamedSet | EditedRef;
@@ -25,10 +25,10 @@ export type Operation = (
   | { readonly type: 'drill'; readonly set: NamedSet; readonly pod?: Named }
   /** Adds an ephemeral container that sees the processes and volumes of `container`. */
   | { readonly type: 'debug'; readonly pod: Named; readonly container: string; readonly image: string }
-  /** Stops the containers of a pod, and adds an ephemeral one that is like `container`. Continues a repair that has begun. */
+  /** Stops a pod's containers, and adds an ephemeral copy of `container`. Continues an earlier repair. */
   | { readonly type: 'repair'; readonly pod: Named; readonly container: string }
   | { readonly type: 'finishRepair'; readonly pod: Named }
-  /** Creates the Job `job`, whose pod mounts an unused claim. `user` defaults to that of the claim's StatefulSet. */
+  /** Creates a Job that mounts an unused claim. `user` defaults to that of the claim's StatefulSet. */
   | {
       readonly type: 'browse';
       readonly claim: Named;
@@ -60,7 +60,7 @@ export type Operation = (
       readonly type: 'delete';
       readonly objects: readonly ManifestObject[];
       readonly namespace: string;
-      /** `data` skips the objects whose deletion would delete data. `pods` deletes only sets, and nothing that they own. */
+      /** `data` skips each object that takes data with it. `pods` deletes sets without dependents. */
       readonly keep: 'data' | 'pods' | 'nothing';
     }
   | { readonly type: 'cordon'; readonly nodes: readonly Named[]; readonly unschedulable: boolean }

@@ -26,11 +26,11 @@ export interface PlannedCluster extends ClusterRef {
 }
 
 export const planRequests = {
-  /** Changes nothing. @throws UserError (`forbidden`) in a read-only context, (`conflict`) if an object was replaced or deleted */
+  /** Changes nothing. @throws UserError (`forbidden`) if read-only, (`conflict`) if an object is gone */
   plan: request<PlanRequest, { plan: Plan; cluster: PlannedCluster }>('plan/make'),
   /** Plans again, and runs the steps if the plan is still the confirmed one. */
   run: request<RunRequest, RunResult>('plan/run'),
-  /** Reads a set, for the questions that precede a plan. @throws UserError (`conflict`) if it was replaced or deleted */
+  /** Reads a set for the questions before a plan. @throws UserError (`conflict`) if it is gone */
   readSet: request<{ set: SetRef }, Json<V1StatefulSet>>('set/read'),
 };
 

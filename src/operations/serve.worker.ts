@@ -19,7 +19,7 @@ import { runPlan, type Runner } from '../plans/run.worker.ts';
 import type { RunResult } from '../plans/plan.ts';
 import { makePlan } from './planners.worker.ts';
 
-/** Serves the plans of all operations. The steps never come from the other thread: the worker runs only what it has just planned. */
+/** Serves all plans. The worker runs only steps that it has just planned, never any from the other thread. */
 export function servePlans(services: ViewServices, forwards: ForwardList): void {
   const { router, sessions } = services;
   const open = async ({ target, operation }: PlanRequest): Promise<Session> => {

@@ -25,7 +25,7 @@ export interface Plan {
   readonly effects: readonly DescribedEffect[];
   /** Sorted by level. */
   readonly risks: readonly DescribedRisk[];
-  /** The claims of deleted pods that stay, and the objects that a deletion skips to keep data. Omits what somebody else may delete. */
+  /** The claims of deleted pods, and the objects that a deletion skips, unless others may delete them. */
   readonly kept: readonly ObjectRef[];
   /** The objects that the steps leave out on purpose. Others may delete those that aren't in `kept`. */
   readonly skipped?: readonly ObjectRef[] | undefined;
@@ -33,7 +33,7 @@ export interface Plan {
   readonly permissions: readonly Permission[];
   /** Empty if kubectl can't do the same safely. */
   readonly kubectl: readonly KubectlCommand[];
-  /** For manifests, the server's verdict on each object. */
+  /** For manifests, the result of each object's dry run. */
   readonly outcomes?: readonly ApplyOutcome[] | undefined;
   /** For debugging and repairs, the name of the container that the plan adds or reuses. */
   readonly debugContainer?: string | undefined;

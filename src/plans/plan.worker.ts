@@ -123,7 +123,7 @@ export async function assess(
   };
 }
 
-/** Returns the steps that retain the volumes which Kubernetes will delete after these steps, and those which others may delete. */
+/** Returns the steps that retain the volumes which Kubernetes will delete, or others may delete. */
 async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<readonly Step[]> {
   const prediction = await assess(snapshot, steps);
   const reclaimed = prediction.effects.flatMap(

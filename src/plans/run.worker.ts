@@ -25,7 +25,7 @@ export interface Runner extends StepRunner {
 const FRESH_MS = 1_000;
 
 /**
- * Runs the steps of a confirmed plan in order. After a failure, it continues with the steps of other groups, unless the connection is lost.
+ * Runs a confirmed plan. After a failure, continues with other groups, unless the connection is lost.
  * @throws UserError (`cancelled`)
  */
 export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<RunResult> {
@@ -80,7 +80,7 @@ function assertComesBack({ name, uid }: StepObject, prediction: Prediction, conf
   );
 }
 
-/** @throws UserError (`conflict`) if the steps would now delete data that the confirmed plan didn't list, or a claim that is in use */
+/** @throws UserError (`conflict`) if the steps would now delete unconfirmed data, or a claim in use */
 function assertNoMoreLoss(prediction: Prediction, confirmed: Plan): void {
   const remedy = l10n.t('Run the command again to see what it will do now.');
   // The garbage collector may not have reached everything that earlier steps have deleted.
@@ -93,7 +93,10 @@ function assertNoMoreLoss(prediction: Prediction, confirmed: Plan): void {
   const keyOf = (effect: Effect): string =>
     `${effect.cause === 'owner' ? nameKey(effect) : effect.uid} ${effect.losesData}`;
   const known = new Set(
-    confirmed.effects.flatMap((one) => [`${one.uid} ${one.losesData}`, `${nameKey(one)} ${one.losesData}`]),
+    confirmed.effects.flatMap((effect) => [
+      `${effect.uid} ${effect.losesData}`,
+      `${nameKey(effect)} ${effect.losesData}`,
+    ]),
   );
   const added = prediction.effects.filter(
     (effect) =>

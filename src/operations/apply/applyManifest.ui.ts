@@ -89,7 +89,7 @@ function assertUnedited(manifests: readonly OpenManifest[]): void {
   );
 }
 
-/** Returns the arguments with which kubectl reads the manifests, or undefined if some objects aren't in a saved file. */
+/** Returns kubectl's arguments for the manifests, or undefined unless all are saved files. */
 function filesOf(manifests: readonly OpenManifest[]): readonly string[] | undefined {
   // kubectl can't apply a kustomization together with other manifests.
   const folder = manifests.length === 1 ? manifests[0]?.folder : undefined;

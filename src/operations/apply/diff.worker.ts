@@ -11,12 +11,7 @@ import { LAST_APPLIED } from '../../plans/steps/helpers/clientSideFields.worker.
 import type { Comparison } from './protocol.ts';
 import { SERVER_METADATA, merged } from '../../plans/model/mergePatch.ts';
 
-/**
- * Compares each live object with the result of a server-side dry run.
- * If the manifest changes a field that another manager owns, the outcome is `conflict`.
- * The comparison then shows the result of taking over that field.
- * @throws like `tryAll`
- */
+/** Compares each live object with the result of a server-side dry run. @throws like `tryAll` */
 export async function diffAll(
   client: Client,
   objects: readonly ManifestObject[],
@@ -38,7 +33,7 @@ function compared({ outcome, before, after }: Attempt, mask: Mask): Comparison {
   };
 }
 
-/** Shows the object as written in the manifest. The server can't validate an object until its namespace and kind exist. */
+/** Shows the object as written, because the server can't validate it until its namespace and kind exist. */
 function unvalidated(object: ManifestObject, mask: Mask): Comparison {
   try {
     const written = load(object.text, { schema: YAML11_SCHEMA, json: true });
@@ -66,7 +61,7 @@ function secretMask(): Mask {
 /** Masks a secret value. Within one comparison, equal values get the same mask. */
 type Mask = (value: string, encoding: 'base64' | 'utf8') => string;
 
-/** Formats an object as YAML for a comparison. Omits the status and server-managed fields, and masks Secret values. */
+/** Formats an object as YAML, without its status and server-managed fields. Masks Secret values. */
 export function diffText(object: RawObject, mask: Mask): string {
   const { apiVersion, kind, metadata, status: _status, ...rest } = object;
   const shown = { apiVersion, kind, metadata: cleanMetadata(metadata ?? {}), ...rest };

@@ -64,7 +64,7 @@ export class DiffDocuments implements Disposable {
   }
 }
 
-/** Both sides of a diff have the same path, because editors display the path. Only the URI's query differs. */
+/** The two sides of a diff differ only in their query, because editors display the path. */
 function uriOf({ kind, namespace, name }: Difference['object'], id: readonly number[]): vscode.Uri {
   return vscode.Uri.from({
     scheme: diffScheme,

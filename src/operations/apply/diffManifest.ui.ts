@@ -21,7 +21,7 @@ export interface DiffDeps {
   ): void;
 }
 
-/** Shows the server's errors in the manifests. `outcomes` has one entry per object, in the order of the manifests. */
+/** Shows the server's errors in the manifests. `outcomes` has one entry per object, in order. */
 export function showFindings(
   deps: DiffDeps,
   manifests: readonly OpenManifest[],

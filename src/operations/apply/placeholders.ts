@@ -16,9 +16,9 @@ const nameFields = new Set(['apiVersion', 'kind', 'metadata', 'metadata.name', '
 export function assertNoPlaceholders({ documents }: Manifest, needs: Needs): void {
   for (const object of documents.flatMap(({ objects }) => objects)) {
     const unknown = placeholdersIn(object).find(
-      (one) =>
-        (!one.mayBeText || hasUndefinedVariable(one, object)) &&
-        (needs === 'values' || nameFields.has(one.field)),
+      (placeholder) =>
+        (!placeholder.mayBeText || hasUndefinedVariable(placeholder, object)) &&
+        (needs === 'values' || nameFields.has(placeholder.field)),
     );
     if (!unknown) continue;
     if (sopsKey(object) || unknown.text.startsWith('ENC[')) {
@@ -39,7 +39,7 @@ export function assertNoPlaceholders({ documents }: Manifest, needs: Needs): voi
   }
 }
 
-/** Returns whether a short value outside scripts and configuration files has a `${NAME}` that the object doesn't define. */
+/** Returns whether a value, other than a script or configuration file, has an undefined `${NAME}`. */
 function hasUndefinedVariable({ text, field }: Placeholder, { node }: KubeObject): boolean {
   if (/\s/.test(text) || /^data\.|\.annotations\.|\.(?:command|args)$/.test(field)) return false;
   const name = /(?<!\$)\$\{([A-Z][A-Z\d_]*)[:}]/.exec(text)?.[1];

@@ -55,7 +55,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     return { steps: [], outcomes };
   const steps: Step[] = [];
   const documents = new Map<string, ManifestObject>();
-  for (const planned of applyOrder(all.map((one) => ({ ...one, kind: one.object.kind })))) {
+  for (const planned of applyOrder(all.map((trial) => ({ ...trial, kind: trial.object.kind })))) {
     const more = await stepsOf(snapshot, planned, namespace);
     const [{ object }] = more as [Step];
     const earlier = documents.get(nameKey(object));

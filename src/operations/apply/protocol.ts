@@ -3,18 +3,12 @@ import { request } from '../../rpc/messages.ts';
 import type { Where } from '../../state/protocol.ts';
 import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 
-/**
- * An object before and after a document is applied, as YAML.
- * The status and server-managed fields are omitted, and Secret values are masked.
- */
+/** An object before and after an apply, as YAML without server-managed fields. Secret values are masked. */
 export interface Comparison {
   readonly outcome: ApplyOutcome;
   /** The object in the cluster. Absent if it doesn't exist yet. */
   readonly live?: string;
-  /**
-   * The object after the apply. Absent if the server rejects the document.
-   * For a `conflict`, this is the result of taking over the conflicting fields.
-   */
+  /** The object after the apply, with any conflicting fields taken over. Absent if it is rejected. */
   readonly after?: string;
 }
 

@@ -7,11 +7,11 @@ import type {
 } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 
-/** The window keeps the Job's deadline this far ahead. So the Job ends soon after the window, even if its pod has never started. */
+/** The window keeps the Job's deadline this far ahead, so the Job ends with it even if no pod started. */
 export const LEASE_SECONDS = 45;
 export const MAX_HOURS = 8;
 
-/** The pod template of the StatefulSet that a claim was created for, and the name of the claim's volume in it. */
+/** The pod template of a claim's StatefulSet, and the name of the claim's volume in it. */
 export interface Origin {
   readonly spec: Json<V1PodSpec>;
   readonly volume: string;
@@ -48,7 +48,7 @@ export function identityOf(origin: Origin | undefined): Json<V1PodSecurityContex
   };
 }
 
-/** Returns a pod that only mounts a claim. It meets the Pod Security level `restricted`, unless the user is root. */
+/** Returns a pod that only mounts a claim. Unless it runs as root, it meets Pod Security's `restricted`. */
 export function helperPod(options: HelperOptions): Json<V1PodTemplateSpec> {
   const { claim, image, user, origin, tolerations, resources, readOnly } = options;
   const { imagePullSecrets, nodeSelector } = origin?.spec ?? {};
@@ -102,7 +102,7 @@ export function helperPod(options: HelperOptions): Json<V1PodTemplateSpec> {
   };
 }
 
-/** Kubernetes deletes this Job and its pod when they end. A bare pod would stay, and block the deletion of its claim. */
+/** Kubernetes deletes an ended Job with its pod. A bare pod would stay, and block its claim's deletion. */
 export function helperJob(name: string, template: Json<V1PodTemplateSpec>): Json<V1Job> {
   return {
     apiVersion: 'batch/v1',

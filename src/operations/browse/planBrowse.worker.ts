@@ -67,18 +67,18 @@ function originOf({ items }: Snapshot, claim: string): Origin | undefined {
   return undefined;
 }
 
-/** Returns the taints of the only node that can reach a claim's volume, without those for its conditions or a cordon. */
+/** Returns the custom taints of the only node that can reach a claim's volume. */
 async function taintsAround(snapshot: Snapshot, claim: Item): Promise<Taint[]> {
   await snapshot.loadVolumes([claim]);
   const terms = new Model(snapshot).volumeTermsOf(claim);
   if (!terms) return [];
   await snapshot.loadNodes();
-  const [node, ...others] = [...snapshot.nodes.values()].filter((one) => one && canReach(one, terms));
+  const [node, ...others] = [...snapshot.nodes.values()].filter((node) => node && canReach(node, terms));
   if (!node || others.length > 0) return [];
   return node.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
 }
 
-/** Returns the pod after a dry run, or its rejection. The dry run of a Job doesn't enforce Pod Security or the quotas of pods. */
+/** Returns the pod after a dry run, or its rejection. A Job's dry run skips Pod Security and pod quotas. */
 async function admit(
   { dryRun, signal }: Snapshot,
   namespace: string,

@@ -20,7 +20,7 @@ interface Explained<T> {
   readonly notes: readonly string[];
 }
 
-/** Keeps the container running for shells. Without the trap, process 1 would ignore the stop signal and delay the pod's deletion. */
+/** Keeps the container running. Without the trap, process 1 would ignore signals and delay a deletion. */
 export const IDLE = ['/bin/sh', '-c', 'trap exit TERM INT QUIT; sleep 2147483647 & wait'];
 
 /** The folder for volumes that can't have the same path as in the target. */
@@ -48,7 +48,9 @@ export function debugContainerFor(
 ): { readonly container: Json<V1EphemeralContainer>; readonly risks: readonly Risk[] } {
   const { name = '', volumeMounts = [], volumeDevices } = target;
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
-  const status = [...containerStatuses, ...initContainerStatuses].find((one) => one.name === name);
+  const status = [...containerStatuses, ...initContainerStatuses].find(
+    (container) => container.name === name,
+  );
   const processes = processesOf(name, status, now);
   const mounts = mountsOf(volumeMounts);
   const security = securityOf(pod, target, status);
@@ -70,7 +72,7 @@ export function debugContainerFor(
   };
 }
 
-/** The runtime can join only a running container. When that ends, the kernel kills everything in its process namespace. */
+/** Only a running container can be joined. Its end kills everything in its process namespace. */
 function processesOf(name: string, status: Status, now: number): Explained<string | undefined> {
   const running = status?.state?.running;
   const hasJustRestarted =

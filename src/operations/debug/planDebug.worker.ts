@@ -15,7 +15,7 @@ import { debugContainerFor } from './debugContainer.ts';
 
 type Pod = Json<V1Pod>;
 
-/** Plans to add a debug container. The draft has no steps if the pod already has an equal one that hasn't ended. */
+/** Plans to add a debug container. There are no steps if an equal one exists and hasn't ended. */
 export async function planDebug(snapshot: Snapshot, operation: OperationOf<'debug'>): Promise<Draft> {
   const found = await findTarget(snapshot, operation);
   if ('refusal' in found) return refused('no-debugging', found.refusal);
@@ -23,7 +23,7 @@ export async function planDebug(snapshot: Snapshot, operation: OperationOf<'debu
   const object = stepObject(item);
   const { container, risks } = debugContainerFor(pod, target, operation.image, snapshot.date);
   const name = ephemeralName(pod, 'debug', container);
-  if (pod.spec?.ephemeralContainers?.some((one) => one.name === name))
+  if (pod.spec?.ephemeralContainers?.some((existing) => existing.name === name))
     return { steps: [], debugContainer: name };
   const step = { type: 'addDebugContainer', object, container: { name, ...container } } as const;
   const rejection = (await trySteps(snapshot, [step])).risks?.find(isRefusal);
@@ -85,6 +85,6 @@ export function ephemeralName({ status }: Pod, prefix: string, definition: objec
     ) ?? [];
   for (let count = 1; ; count++) {
     const name = `${prefix}-${hash}-${count}`;
-    if (!ended.some((one) => one.name === name)) return name;
+    if (!ended.some((container) => container.name === name)) return name;
   }
 }

@@ -4,7 +4,7 @@ import type { PodRef } from '../../state/objects/refs.ts';
 import { confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import { debugRequests } from './protocol.ts';
 
-/** Adds a debug container for the container `name` after a plan, or reuses an earlier one. Returns its name once it runs. */
+/** Adds or reuses a debug container for the container `name`. Returns its name once it runs. */
 export async function startDebugger(
   deps: ConfirmDeps,
   pod: PodRef,

@@ -21,7 +21,7 @@ export async function deleteManifest(deps: ConfirmDeps, ...args: readonly unknow
   await deleteObjects(deps, where, { objects, namespace: where.namespace });
 }
 
-/** Deletes the selected sets and retained volume claims. The user chooses whether to keep the claims or pods of a set. */
+/** Deletes the selected sets and retained claims. The user can keep a set's claims or pods. */
 export async function deleteRows(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
   const rows = rowsOf(args[0], args[1]);
   const claims = rows.flatMap((row) =>
@@ -109,7 +109,7 @@ function mayOthersDelete({ risks }: Plan): boolean {
   return risks.some(({ code }) => code === 'claims-at-risk' || code === 'unknown-controller');
 }
 
-/** Returns the label of the deletion that skips data. It promises to keep the claims only if the plan does. */
+/** Labels the deletion that skips data. Promises to keep the claims only if the plan does. */
 function keepingLabel(plan: Plan): string {
   return keepsClaims(plan) ? vscode.l10n.t('Delete, Keep Claims') : vscode.l10n.t('Delete');
 }

@@ -16,7 +16,7 @@ import { retainedOwners, type RetainClaimsStep } from '../../plans/steps/retainC
 import type { Step } from '../../plans/steps/table.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
-/** Plans to delete objects in the order of their dependencies, and the claims that their StatefulSets have created at any ordinal. */
+/** Plans to delete objects in dependency order, with their StatefulSets' claims at any ordinal. */
 export async function planDelete(snapshot: Snapshot, operation: OperationOf<'delete'>): Promise<Draft> {
   const { found, sets, risks } = await findObjects(snapshot, operation);
   const all = [...snapshot.items.values()];
@@ -79,7 +79,7 @@ function deletion(item: Item): DeleteStep {
   return { type: 'delete', object: { ...stepObject(item), generation: undefined } };
 }
 
-/** Returns the step that detaches a set's claims, if it owns any or its controller could make it their owner. */
+/** Returns the step that detaches a set's claims, if it owns any or may come to own them. */
 function retention(
   { items }: ClusterState,
   set: SetItem,
@@ -98,7 +98,7 @@ function retention(
     : [];
 }
 
-/** Tries the objects in turn, and skips each whose deletion would delete data in any way. The claims of a set are detached instead. */
+/** Skips each object whose deletion would delete data in any way. A set's claims are detached instead. */
 function keepingData(state: ClusterState, objects: readonly Item[]): Pick<Draft, 'steps' | 'kept'> {
   const retentions: Step[] = [];
   const deletions: Step[] = [];
@@ -124,7 +124,7 @@ function keepingData(state: ClusterState, objects: readonly Item[]): Pick<Draft,
   };
 }
 
-/** Returns the data that the steps delete, except what can't be kept: ephemeral volumes, and claims that are already being deleted. */
+/** Returns the data that the steps delete, except ephemeral and terminating claims, which can't be kept. */
 function lostData(state: ClusterState, steps: readonly Step[]): readonly Item[] {
   const { fates } = simulate(state, steps).model;
   const ephemeral = new Set([...fates.keys()].filter(isPod).flatMap((pod) => pod.ephemeralClaims));

@@ -25,7 +25,7 @@ function textsIn(value: unknown, path: Text['path'], outer: Text['owner'] = {}):
   return Object.entries(map).flatMap(([key, field]) => textsIn(field, [...path, key], owner));
 }
 
-/** Goes to the option that the error names, or else to the container's only ConfigMap, or to the container. */
+/** Goes to the option in the error, or else to the container's only ConfigMap, or to the container. */
 export async function configurationFix(located: LocatedContainer, context: FixContext): Promise<Fix> {
   const { container, path } = located;
   const { snapshot, set, spec, cause } = context;

@@ -10,7 +10,7 @@ export function memoryLimitFix({ container, path: base }: LocatedContainer, { po
   const path = [...base, 'resources', 'limits', 'memory'];
   const written = container.resources?.limits?.['memory'];
   // A LimitRange can add the limit, and the pod can have an older template.
-  const running = containersIn(pod?.spec).find((one) => one.container.name === container.name)?.container;
+  const running = containersIn(pod?.spec).find((other) => other.container.name === container.name)?.container;
   const limit = running?.resources?.limits?.['memory'] ?? written ?? '';
   const amount = parseQuantity(limit);
   if (!amount) {
@@ -63,14 +63,15 @@ export function imageFix(
   const path = [...base, 'image'];
   const [latest, previous] = revisionsOf(set, snapshot.items.values()).map(
     ({ template }) =>
-      containersIn(template.spec).find((one) => one.container.name === container.name)?.container.image,
+      containersIn(template.spec).find((other) => other.container.name === container.name)?.container.image,
   );
   const { currentRevision, updateRevision } = set.raw.status ?? {};
   const isRolledOut = set.kind === 'StatefulSet' && currentRevision === updateRevision;
   const isRunning = snapshot
     .podsOf(set)
     .some(
-      (pod) => pod.isReady && containersIn(pod.spec).some((one) => one.container.image === container.image),
+      (pod) =>
+        pod.isReady && containersIn(pod.spec).some((other) => other.container.image === container.image),
     );
   // An image that has run has the right name, and it may have upgraded the data.
   if (isRolledOut || isRunning || latest !== container.image || previous === undefined || previous === latest)

@@ -28,7 +28,7 @@ interface Deps {
   readonly log: vscode.LogOutputChannel;
 }
 
-/** *Edit Workload* opens a set's source in the workspace, or else the live set. A page can add a ConfigMap. */
+/** *Edit Workload* opens a set's source, or else the live set. A page can pass a ConfigMap instead. */
 export async function editWorkload(deps: Deps, arg?: unknown, configMap?: unknown): Promise<void> {
   const set = await selectedSet(deps.worker, arg, vscode.l10n.t('Edit Workload'));
   await (typeof configMap === 'string' ? openConfigMap(deps, set, configMap) : open(deps, set));

@@ -48,7 +48,7 @@ const proposers: Readonly<Record<FixType, Proposer>> = {
 };
 
 /**
- * Returns the field whose change may remove a cause. It has a value only if the cluster suggests one. Changes nothing.
+ * Returns the field whose change may remove a cause, with a value if the cluster suggests one. Only reads.
  * @throws UserError if the server can't be reached
  */
 export async function proposeFix(snapshot: Snapshot, set: SetItem, problem: Problem): Promise<Fix> {
@@ -67,15 +67,15 @@ async function wholePod({ client, items, signal }: Snapshot, uid = ''): Promise<
   return raw && (itemOf(types.Pod, raw) as PodItem);
 }
 
-/** Finds the container that the cause names, or else the only one that can have it. The template lacks containers that a webhook adds. */
+/** Finds the template's container that the cause names, or else the only one that can have the cause. */
 function ofContainer(
   propose: (container: LocatedContainer, context: FixContext) => Fix | Promise<Fix>,
   canHaveCause: (container: LocatedContainer, context: FixContext) => boolean = () => true,
 ): Proposer {
   return (context) => {
     const { object } = context.cause;
-    const [first, ...others] = containersIn(context.spec).filter((one) =>
-      object?.kind === 'Container' ? one.container.name === object.name : canHaveCause(one, context),
+    const [first, ...others] = containersIn(context.spec).filter((located) =>
+      object?.kind === 'Container' ? located.container.name === object.name : canHaveCause(located, context),
     );
     return first && others.length === 0 ? propose(first, context) : undefined;
   };

@@ -10,7 +10,7 @@ export interface LiveEdit {
   readonly id: string;
   readonly set: EditedRef;
   readonly contextLabel: string;
-  /** The YAML from which the user's changes count. Only the user's own text ever replaces it, so Undo can't revert the changes of others. */
+  /** The YAML before the user's changes. Only their text replaces it, so Undo can't revert other changes. */
   readonly base: string;
   /** The saved text. */
   readonly text: string;

@@ -11,11 +11,11 @@ interface Versions<T = unknown> {
 interface Merge<T> {
   /** Has the live value wherever there is a conflict. */
   readonly result: T;
-  /** The fields that both sides have changed in different ways, such as `spec.template.spec.containers[db].image`. */
+  /** The paths of the fields that both sides have changed in different ways. */
   readonly conflicts: readonly string[];
 }
 
-/** Adds the user's changes to the live object. Lists whose items have unique names are merged by name. Other lists are single values. */
+/** Adds the user's changes to the live object. Merges lists only if their items have unique names. */
 export function mergeChanges<T>(versions: Versions<T>): Merge<T> {
   const conflicts: string[] = [];
   return { result: mergeValue(versions, '', conflicts) as T, conflicts };

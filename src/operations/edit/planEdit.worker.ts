@@ -23,8 +23,8 @@ import { editable } from './editable.ts';
 import { mergeChanges } from './mergeChanges.ts';
 
 /**
- * Plans to make the user's changes to the live set or ConfigMap, and to delete the pods that would keep them from taking effect. It is refused with the
- * code `edit-conflict` if someone else has changed the same field. It has no steps if nothing would change.
+ * Plans the user's changes to a live set or ConfigMap, and deletes the pods that would block them. Refuses
+ * with `edit-conflict` if someone else has changed the same field. Has no steps if nothing would change.
  */
 export async function planEdit(snapshot: Snapshot, operation: OperationOf<'edit'>): Promise<Draft> {
   const set = await snapshot.existing(types[operation.set.kind], operation.set);

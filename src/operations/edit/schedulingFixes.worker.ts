@@ -17,7 +17,7 @@ import type { Fix } from './protocol.ts';
 /** The pods of each node take one request. */
 const MAX_NODES = 20;
 
-/** The resources whose requests can be lower than their limits, each with the smallest request worth proposing. */
+/** The smallest request worth proposing, for each resource whose request can be below its limit. */
 const SMALLEST_REQUESTS = new Map([
   ['cpu', '10m'],
   ['memory', '16Mi'],
@@ -101,7 +101,7 @@ async function nodesOf(snapshot: Snapshot): Promise<readonly Node[]> {
   return [...snapshot.nodes.values()].flatMap((node) => node ?? []);
 }
 
-/** Kubernetes, cloud providers and autoscalers set these taints on nodes that can't or shouldn't take ordinary pods. */
+/** Kubernetes, cloud providers and autoscalers set these taints to keep ordinary pods away. */
 const RESERVED_TAINT =
   /^node\.|^node-role\.kubernetes\.io\/(?:control-plane|master)$|^ToBeDeleted|^karpenter\.sh\/|not-ready$/;
 

@@ -4,7 +4,7 @@ import type { ClusterRef } from '../../state/objects/refs.ts';
 import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 
-/** Formats kubectl commands for the user's default shell. Each command runs only if the previous one succeeds. */
+/** Formats kubectl commands for the user's shell. Each runs only if the previous one succeeds. */
 export function kubectlText(
   commands: readonly KubectlCommand[],
   { context }: ClusterRef,
@@ -64,12 +64,12 @@ export function quoteForPosix(text: string): string {
   return PLAIN.test(text) ? text : `'${text.replace(/['\\]/g, "'\\$&'")}'`;
 }
 
-/** Quotes an argument if necessary. Options that contain a dot or colon need quotes, because PowerShell would split them there. */
+/** Quotes an argument if necessary. PowerShell would split an unquoted option at a dot or colon. */
 export function quoteForPowerShell(text: string): string {
   return PLAIN.test(text) && !/^-.*[.:]/.test(text) ? text : powerShellLiteral(text);
 }
 
-/** Returns a single-quoted string. Curly quotes are escaped, too, because PowerShell treats them like straight quotes. */
+/** Returns a single-quoted string. PowerShell treats curly quotes like straight ones. */
 function powerShellLiteral(text: string): string {
   return `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
 }

@@ -27,7 +27,7 @@ export async function planCordon(
   };
 }
 
-/** Reads the namespaces in which a scale-down will delete claims. It may be waiting for a pod that needs the node. */
+/** Reads the namespaces in which a scale-down will delete claims. It may be waiting for the node. */
 async function loadShrinkingSets(snapshot: Snapshot): Promise<void> {
   const isShrinking = ({ spec, status }: AnySet): boolean =>
     spec?.persistentVolumeClaimRetentionPolicy?.whenScaled === 'Delete' &&
@@ -36,7 +36,7 @@ async function loadShrinkingSets(snapshot: Snapshot): Promise<void> {
   await inParallel(sets, ({ namespace = '' }) => snapshot.loadNamespace(namespace));
 }
 
-/** Plans to evict the pods of a node. DaemonSet pods and static pods stay, as with `kubectl drain --ignore-daemonsets`. */
+/** Plans to evict a node's pods, except DaemonSet and static pods (`kubectl drain --ignore-daemonsets`). */
 export async function planDrain(snapshot: Snapshot, { node }: OperationOf<'drain'>): Promise<Draft> {
   const { client, signal } = snapshot;
   const { core } = await typedClients(client, { signal, accept: METADATA_LIST });
@@ -57,7 +57,7 @@ export async function planDrain(snapshot: Snapshot, { node }: OperationOf<'drain
 
 const UNCHECKED = '';
 
-/** Tries an eviction in a dry run, which also asks admission webhooks. Returns why the server doesn't allow it, or `UNCHECKED`. */
+/** Returns why the server or a webhook rejects the dry run of an eviction, or `UNCHECKED`. */
 async function evictionProblem(
   { client, signal }: Snapshot,
   { namespace = '', name }: Item,

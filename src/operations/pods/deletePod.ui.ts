@@ -8,7 +8,7 @@ export async function deletePod(deps: ConfirmDeps, ...args: readonly unknown[]):
   await confirmPlan(deps, question(await podsOf(deps, args, vscode.l10n.t('Delete Pod'))));
 }
 
-/** *Force Delete Pod* removes pods from the API server without waiting for their nodes. Offers a normal deletion if a node is ready. */
+/** *Force Delete Pod* doesn't wait for the pods' nodes. Offers a normal deletion if a node is ready. */
 export async function forceDeletePod(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
   const pods = await podsOf(deps, args, vscode.l10n.t('Force Delete Pod'));
   const normal = question(pods);

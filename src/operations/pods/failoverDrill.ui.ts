@@ -59,7 +59,7 @@ export async function failoverDrill(deps: ConfirmDeps, arg?: unknown): Promise<v
   }
 }
 
-/** Returns the report as Markdown. All names are formatted as code, so that they can't become links, images or HTML. */
+/** Returns the report as Markdown. Names are code, so that they can't become links, images or HTML. */
 export function report(set: SetRef, recoveries: readonly Recovery[], date: Date): string {
   const columns = [
     vscode.l10n.t('Pod'),
@@ -79,7 +79,7 @@ export function report(set: SetRef, recoveries: readonly Recovery[], date: Date)
     '',
     row(columns),
     row(columns.map(() => '---')),
-    ...recoveries.map((one) => row(cells(one))),
+    ...recoveries.map((recovery) => row(cells(recovery))),
     '',
     vscode.l10n.t(
       'In the Volumes column, "same as before" means that the new pod has the same claims and PersistentVolumes. The drill doesn\'t read their data.',

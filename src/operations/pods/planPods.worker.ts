@@ -18,7 +18,7 @@ export async function planDeletePods(
   { pods, force }: OperationOf<'deletePods'>,
 ): Promise<Draft> {
   const found = await Promise.all(pods.map((pod) => snapshot.existing(types.Pod, pod)));
-  // With OrderedReady, the lowest missing ordinal blocks the others. In another order, the controller would race the deletions.
+  // With OrderedReady, the lowest missing ordinal blocks the others. Other orders race the controller.
   found.sort((a, b) => compareNames(a.name, b.name));
   return {
     steps: found.map((pod) => ({ type: 'deletePod', object: stepObject(pod), group: pod.uid, force })),

@@ -83,7 +83,7 @@ function unstoppableInit(pod: Pod, now: number): string | undefined {
   );
 }
 
-/** Finds a scale-down or rollout that would delete the stopped pod. With OrderedReady, a rollout waits for that pod instead. */
+/** Finds a scale-down or rollout that would delete the stopped pod. An OrderedReady rollout would wait. */
 function comingReplacement(snapshot: Snapshot, pod: PodItem): string | undefined {
   const set = snapshot.items.get(controllerOf(pod)?.uid ?? '');
   if (!set || !isSet(set)) return undefined;

@@ -15,7 +15,7 @@ type Mount = Json<V1VolumeMount>;
 
 const MAX_COMMAND_LENGTH = 200;
 
-/** Returns an idle ephemeral container, without a name, that has the image, user, environment and volumes of `target`. */
+/** Returns an idle, unnamed container with the image, user, environment and volumes of `target`. */
 export function repairContainerFor(target: Json<V1Container>): Json<V1EphemeralContainer> {
   const {
     name = '',
@@ -54,7 +54,7 @@ function subPathOf({ subPath, subPathExpr }: Mount): string {
   return subPath || subPathExpr || '';
 }
 
-/** Ephemeral containers can't use `subPath` (`validateEphemeralContainers`), so such volumes are mounted in full elsewhere. */
+/** Mounts volumes with a `subPath` in full elsewhere, because `validateEphemeralContainers` forbids it. */
 function withoutSubPaths(mounts: readonly Mount[]): Mount[] {
   const moved = [...Map.groupBy(mounts.filter(subPathOf), ({ name }) => name)].map(([name, parts]) => ({
     name,
@@ -64,7 +64,7 @@ function withoutSubPaths(mounts: readonly Mount[]): Mount[] {
   return [...mounts.filter((mount) => !subPathOf(mount)), ...moved];
 }
 
-/** Returns where the files of a mount are in the repair container. A shell expands the variables of `subPathExpr`. */
+/** Returns a mount's folder in the repair container. A shell expands the variables of `subPathExpr`. */
 function folderOf(mount: Mount): string {
   const subPath = subPathOf(mount).replace(/\$\((\w+)\)/g, '${$1}');
   return subPath ? `${OTHER_VOLUMES}/${mount.name}/${subPath}` : (mount.mountPath ?? '');

@@ -5,7 +5,7 @@ import { trimStatefulSet } from '../../state/objects/trim.ts';
 import { assertPossible, confirmPlan, type ConfirmDeps } from '../confirm.ui.ts';
 import { planRequests } from '../protocol.ts';
 
-/** *Hold Rollout* keeps the remaining pods at their current revision. If no rollout is in progress, it holds all pods. */
+/** *Hold Rollout* keeps the remaining pods at their revision. Without a rollout, it holds all pods. */
 export async function holdRollout(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const set = await selectedSet(deps.worker, arg, vscode.l10n.t('Hold Rollout'), 'StatefulSet');
   await confirmPlan(deps, {

@@ -15,7 +15,7 @@ import { unlistedRevisions } from './planRollout.worker.ts';
 import { rolloutRequests, type RevisionSummary } from './protocol.ts';
 import { describeChanges } from '../../plans/model/changeText.ts';
 
-/** Lists a set's revisions, newest first. The newest revision is the current one. @throws UserError if they can't be listed */
+/** Lists a set's revisions, the newest (current) one first. @throws UserError if they can't be listed */
 export async function listRevisions(
   client: Client,
   ref: SetRef,

@@ -231,7 +231,7 @@ function* claimsInSamePlace(
   const places = claims.flatMap((claim) => placeOf(claim) ?? []);
   const isInSamePlace = (other: Item): boolean => places.some((place) => isSameJson(place, placeOf(other)));
   const others = [...templates.keys()]
-    .flatMap((one) => model.named(types.Claim, set.namespace, one) ?? [])
+    .flatMap((claim) => model.named(types.Claim, set.namespace, claim) ?? [])
     .filter((other) => isInSamePlace(other) && !claims.some(({ uid }) => uid === other.uid));
   if (others.length > 0) yield { code: 'same-place', pod: name, objects: others };
 }

@@ -63,8 +63,8 @@ export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'
     });
   }
   if (bytes(size) === current) return { steps };
-  const volumeClaimTemplates = templates.map((one) =>
-    one.metadata?.name === template ? merged(one, sizePatch(size)) : one,
+  const volumeClaimTemplates = templates.map((claim) =>
+    claim.metadata?.name === template ? merged(claim, sizePatch(size)) : claim,
   );
   return { steps: [...steps, recreation(snapshot, set, { volumeClaimTemplates })] };
 }
@@ -73,7 +73,7 @@ function requested({ spec }: Claim): bigint {
   return bytes(spec?.resources?.requests?.storage);
 }
 
-/** Returns the size in the server's canonical form. Adds the name of the storage class to an error, because the server omits it. */
+/** Returns the size in canonical form. Adds the storage class to an error, because the server omits it. */
 async function tryResize({ client, signal }: Snapshot, claim: Item, size: string): Promise<string> {
   try {
     return await resize(dryRun(client), claim, size, signal);
@@ -126,7 +126,7 @@ export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<D
   };
 }
 
-/** Plans to undo what an interrupted re-creation has changed. Its risk says if the saved definition is still needed. */
+/** Plans to undo an interrupted re-creation. It has a risk if the saved definition is still needed. */
 export async function planDiscard(snapshot: Snapshot, saved: SavedSet): Promise<Draft> {
   const live = await liveSet(snapshot, saved);
   if (!live || live.isTerminating || (saved.heldTemplate && isHalfDone(live.raw, saved)))
@@ -144,7 +144,7 @@ async function liveSet(
   return live as SetItem | undefined;
 }
 
-/** Returns the earlier retention policy if the only change since is the one to `Retain` with which a re-creation begins. */
+/** Returns the saved retention policy if our own change to `Retain` is the only one since. */
 function ownPolicyChange({ raw }: SetItem, saved: SavedSet): object | undefined {
   const definition = definitionOf(saved);
   const ignored = { ...immutablePart({}), persistentVolumeClaimRetentionPolicy: undefined };

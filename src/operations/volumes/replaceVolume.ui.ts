@@ -16,7 +16,7 @@ interface Member {
   readonly ordinal: number;
 }
 
-/** *Replace Volume* gives a pod of a StatefulSet a new, empty claim. After an interruption, the user can run it again to continue. */
+/** *Replace Volume* gives a StatefulSet's pod a new, empty claim. Safe to repeat after an interruption. */
 export async function replaceVolume(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const title = vscode.l10n.t('Replace Volume');
   const row = rowOf(arg);

@@ -14,7 +14,7 @@ export interface RecreateDeps extends ConfirmDeps {
   readonly log: vscode.LogOutputChannel;
 }
 
-/** Like `confirmPlan`, for plans that can re-create a set. Offers to resume a re-creation that it leaves unfinished. */
+/** Like `confirmPlan`, but offers to resume a re-creation that the plan leaves unfinished. */
 export async function confirmRecreation(deps: RecreateDeps, question: Question): Promise<Plan> {
   const known = deps.savedSets.unfinished.map(({ set }) => set.uid);
   try {
@@ -68,7 +68,7 @@ async function resume(deps: RecreateDeps, saved: SavedSet): Promise<void> {
     void notify('information', vscode.l10n.t('StatefulSet {0} exists again. Nothing was changed.', name));
 }
 
-/** Undoes the interrupted change if the set still exists. Otherwise, or if that is unknown, hands the definition to the user. */
+/** Undoes the interrupted change if the set is known to exist. Otherwise, opens its definition. */
 async function discard(deps: RecreateDeps, saved: SavedSet): Promise<void> {
   const { name } = saved.set;
   const message = (place: string): string =>

@@ -3,7 +3,7 @@ import type { SavedSet } from '../../plans/model/savedSet.ts';
 
 const KEY = 'replacements';
 
-/** Remembers sets until their re-creation is complete, so that an interrupted one can be resumed in any window. */
+/** Remembers sets during their re-creation, so that any window can resume it after an interruption. */
 export class SavedSets {
   readonly #memento: vscode.Memento;
 
@@ -16,7 +16,7 @@ export class SavedSets {
   }
 
   async update({ saved, isDone }: { readonly saved: SavedSet; readonly isDone: boolean }): Promise<void> {
-    const others = this.unfinished.filter((one) => one.set.uid !== saved.set.uid);
+    const others = this.unfinished.filter((other) => other.set.uid !== saved.set.uid);
     await this.#memento.update(KEY, isDone ? others : [...others, saved]);
   }
 }

@@ -20,14 +20,14 @@ const MAX_HEADLINE_LENGTH = 140;
 const MAX_PLACE_NAME_LENGTH = 50;
 const MAX_NAMES = 3;
 
-/** Returns the worst consequence of a dangerous plan, or undefined for any other. Every risk to data is dangerous. */
+/** Returns the worst consequence of a dangerous plan, or undefined for any other plan. */
 export function headlineOf(plan: Plan): string | undefined {
   const [worst] = plan.risks.filter(isDangerous).sort((a, b) => a.rank - b.rank);
   if (worst) return worst.headline ?? l10n.t('Data is at risk.');
   return endedPodsText(plan);
 }
 
-/** Says that a plan deletes pods for good, other than by scaling. That is no risk, because the user has asked for it, but Enter must not confirm it. */
+/** Describes pods that are deleted for good on request. That isn't a risk, but Enter must not confirm it. */
 function endedPodsText({ effects, risks }: Plan): string | undefined {
   const pods = effects.filter(({ kind }) => kind === 'Pod');
   const newNames = new Set(pods.flatMap(({ action, name }) => (action === 'create' ? name : [])));
@@ -45,7 +45,7 @@ function isDangerous({ headline, level }: DescribedRisk): boolean {
   return headline !== undefined || level === 'data';
 }
 
-/** Returns the namespace of a plan's steps. With none or several, it is undefined, and the effects name their namespaces. */
+/** Returns the namespace of a plan's steps, or undefined if there are none or several. */
 export function namespaceOf({ steps }: Plan): string | undefined {
   const [namespace, ...others] = new Set(steps.flatMap(({ object }) => object.namespace ?? []));
   return others.length === 0 ? namespace : undefined;
@@ -59,7 +59,7 @@ export function placeOf(plan: Plan, label: string): string {
   return l10n.t('{0} (namespace {1})', cluster, shortened(namespace, MAX_PLACE_NAME_LENGTH));
 }
 
-/** Returns the title of a dialog: the question, the extras, and the worst consequence if the plan is dangerous. */
+/** Returns the question with its extras, and the worst consequence if the plan is dangerous. */
 export function dialogTitle(question: string, plan: Plan): string {
   const start = questionWith(plan.extras, shortened(question, MAX_QUESTION_LENGTH));
   const headline = headlineOf(plan);
@@ -137,7 +137,7 @@ function lineLength(lineCount: number): number {
   return Math.min(MAX_LINE_LENGTH, Math.floor(MAX_TEXT_LENGTH / lineCount));
 }
 
-/** Cuts out the middle, because texts end with a count, a remedy or the cluster. Keeps words whole if it can. */
+/** Cuts words from the middle, because texts end with a count, a remedy or the cluster. */
 function shortened(text: string, length: number): string {
   const line = visible(text);
   if (line.length <= length) return line;

@@ -28,7 +28,7 @@ export function refusalOf({ risks }: Pick<Plan, 'risks'>): DescribedRisk | undef
   return risks.find(({ level }) => level === 'refusal');
 }
 
-/** Returns a plan in paragraphs, for a language model: data first, then availability, then the effects and the other risks. */
+/** Returns a plan in paragraphs, for a language model. The most serious risks come first. */
 export function summaryOf(plan: Plan): readonly (readonly string[])[] {
   const risks = (level: DescribedRisk['level']): readonly string[] =>
     plan.risks.filter((risk) => risk.level === level).map(({ message }) => message);
@@ -64,7 +64,7 @@ interface SummaryOptions {
   readonly knownPaths?: readonly string[];
 }
 
-/** Summarizes the effects, with one line for each action and each distinct change. `added` has the re-created and the new objects. */
+/** Returns one line for each action and each distinct change. `added` includes re-created objects. */
 export function effectLines(
   { effects, kept, steps, risks }: Plan,
   { maxNames, maxLength = 2_000, knownPaths = [] }: SummaryOptions = {},
@@ -75,7 +75,10 @@ export function effectLines(
   const isLost = ({ kind, cause, losesData }: DescribedEffect): boolean =>
     cause === 'reclaim' || (losesData && kind === 'PersistentVolumeClaim');
   const shown = effects.filter(
-    (one) => !isDerived(one) && !isLost(one) && (named.has(one.uid) || !emptied.has(one.namespace ?? '')),
+    (effect) =>
+      !isDerived(effect) &&
+      !isLost(effect) &&
+      (named.has(effect.uid) || !emptied.has(effect.namespace ?? '')),
   );
   const isChange = ({ action, kind }: DescribedEffect): boolean =>
     action === 'update' || (action === 'recreate' && kind !== 'Pod');

@@ -5,5 +5,5 @@ export type ApplyOutcome =
   | { readonly type: 'created' | 'configured' | 'unchanged'; readonly warnings: readonly string[] }
   | { readonly type: 'conflict'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
   | { readonly type: 'failed'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
-  /** The document can't be validated, because it needs an object that doesn't exist yet, such as its namespace. */
+  /** The document can't be validated, because its namespace or kind doesn't exist yet. */
   | { readonly type: 'deferred' };

@@ -73,7 +73,7 @@ function fieldText({ path, from, to, isReordered }: FieldChange): string {
   return from === '' ? l10n.t('{0} {1} added', name, to) : l10n.t('{0} {1} → {2}', name, from, to);
 }
 
-/** Lists up to `most` names or ranges, and counts the rest. Four or more consecutive ordinals become a range: `db-0 to db-9`. */
+/** Lists up to `most` names or ranges, such as `db-0 to db-9`, and counts the rest. */
 export function namesText(names: readonly string[], most = MAX_NAMES): string {
   const runs: string[][] = [];
   for (const name of names.toSorted(compareNames)) {

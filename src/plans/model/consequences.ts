@@ -1,7 +1,7 @@
 import type { Change } from './diff.ts';
 import type { ObjectRef } from './refs.ts';
 
-/** Something that will have happened to an object when the controllers have reacted. A created object has no `uid`. */
+/** What happens to an object once the controllers have reacted. A created object has no `uid`. */
 export interface Effect extends ObjectRef {
   /** `recreate` means that a successor replaces a pod or StatefulSet. */
   readonly action: 'create' | 'update' | 'recreate' | 'delete';
@@ -16,7 +16,7 @@ export interface Effect extends ObjectRef {
   readonly node?: string;
   /** The changed fields. For a pod, those of its template. */
   readonly changes?: readonly Change[];
-  /** For a deleted pod, why its successor won't start. For a created pod, why it won't start itself. For data, what delays its loss. */
+  /** Why a new pod, or a deleted pod's successor, won't start. For data, what delays its loss. */
   readonly obstacle?: Obstacle;
 }
 

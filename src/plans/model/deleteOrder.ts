@@ -21,12 +21,12 @@ function step(kind: string): number {
   return at < 0 ? OTHERS : at;
 }
 
-/** Sorts objects for deletion. Each object comes before its dependencies, and namespaces come last. Ties are in reverse manifest order. */
+/** Sorts each object before its dependencies. Ties are in reverse manifest order. */
 export function deleteOrder<T extends { readonly kind: string }>(objects: readonly T[]): readonly T[] {
   return objects.toReversed().sort((a, b) => step(a.kind) - step(b.kind));
 }
 
-/** Sorts objects for creation. Each object comes after its dependencies, and webhooks come last. Ties stay in manifest order. */
+/** Sorts each object after its dependencies, and webhooks last. Ties stay in manifest order. */
 export function applyOrder<T extends { readonly kind: string }>(objects: readonly T[]): readonly T[] {
   return deleteOrder(objects).toReversed();
 }

@@ -58,7 +58,7 @@ interface ListItem {
   readonly metadata?: { readonly name?: unknown };
 }
 
-/** Returns the items of a list by their names, or undefined if the value isn't a list of items with unique names. */
+/** Returns the items of a list by name, or undefined unless all have unique names. */
 export function itemsByName(list: unknown): ReadonlyMap<string, unknown> | undefined {
   if (!Array.isArray(list)) return undefined;
   const items = list as readonly (ListItem | null)[];

@@ -14,7 +14,7 @@ export type Inquiry =
   /** None of the nodes that were read can take a pod. Which others are there? */
   | { readonly type: 'nodes' };
 
-/** The answer to an inquiry. It is empty if nothing stands in the way. */
+/** The server's answer to a check. It is empty if nothing stands in the way. */
 export interface Verdict {
   readonly obstacle?: Reason;
   /** The object as the server would store it. */

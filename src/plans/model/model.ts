@@ -43,7 +43,7 @@ export interface ClusterState {
   readonly nodes: ReadonlyMap<string, Node | undefined>;
   readonly hasAllNodes: boolean;
   readonly unchecked: readonly Unchecked[];
-  /** By the key of their inquiry. */
+  /** By the key of their check. */
   readonly verdicts: ReadonlyMap<string, Verdict>;
   /** The minor version of Kubernetes, or 0 if it wasn't read. */
   readonly minorVersion: number;
@@ -52,7 +52,7 @@ export interface ClusterState {
 }
 
 export function isUnchecked({ unchecked }: ClusterState, { resource }: Type, namespace?: string): boolean {
-  return unchecked.some((one) => one.resource === resource && one.namespace === namespace);
+  return unchecked.some((kind) => kind.resource === resource && kind.namespace === namespace);
 }
 
 /** What a simulation did to an object. */
@@ -60,7 +60,7 @@ export interface Fate {
   isCreated?: true;
   isDeleted?: true;
   isGone?: true;
-  /** True if something of this happened only after `recover`. */
+  /** True if any of this happened only after `recover`. */
   isDelayed?: true;
   cause?: DeletionCause | undefined;
   changes?: readonly Change[];
@@ -97,10 +97,10 @@ export class Model {
   readonly drained = new Set<string | undefined>();
   /** The new pods that can't start. */
   readonly blockages = new Map<PodItem, Blockage>();
-  /** What the simulation has asked, by key. */
+  /** The checks that the simulation needs, by key. */
   readonly inquiries = new Map<string, Inquiry>();
   readonly quotas: Quotas;
-  /** True once unready pods and failed nodes are assumed to have recovered, and finalizers to have been removed. */
+  /** True once all pods and nodes are assumed to be ready, and all finalizers to be removed. */
   isRecovered = false;
   /** True if all new pods are assumed to be admitted, and to start. */
   ignoresObstacles = false;
@@ -129,7 +129,7 @@ export class Model {
     }
   }
 
-  /** Returns the server's verdict, or undefined if there is none yet. `predict` then gets it, and simulates again. */
+  /** Returns the result of a check. If there is none yet, `predict` gets it and simulates again. */
   ask(inquiry: Inquiry, key = JSON.stringify(inquiry)): Verdict | undefined {
     if (!this.inquiries.has(key)) this.inquiries.set(key, inquiry);
     return this.state.verdicts.get(key);
@@ -184,7 +184,7 @@ export class Model {
     return this.named(types.Volume, undefined, volumeOf(claim) ?? '');
   }
 
-  /** Returns where a claim's volume can be used. A volume that wasn't read is assumed to be reachable from all nodes. */
+  /** Returns where a claim's volume can be used. An unread volume counts as reachable everywhere. */
   volumeTermsOf(claim: Item): VolumeTerms {
     const volume = this.boundVolume(claim);
     return volume && volumeTermsOf(volume.raw);
@@ -202,7 +202,7 @@ export class Model {
     return node !== undefined && !isNodeReady(node);
   }
 
-  /** Returns whether a pod's node can't stop or start it. A node that lacks only a network still runs pods with hostNetwork. */
+  /** Returns whether a pod's node can't stop or start it. With hostNetwork, it needs no pod network. */
   isStuck({ node, spec: { hostNetwork } }: PodItem): boolean {
     return this.hasFailed(node) && !(hostNetwork && networkFault(this.state.nodes.get(node ?? '')));
   }
@@ -228,7 +228,7 @@ export class Model {
     return Object.assign(fate, more, this.isRecovered ? { isDelayed: true } : {});
   }
 
-  /** Creates an object. A pod becomes ready in {@link startPods}. `usage` overrides what it takes of quotas. */
+  /** Creates an object. A pod becomes ready in {@link startPods}. `usage` overrides its quota usage. */
   create(type: Type, raw: RawObject, more: Fate = {}, usage?: Usage): Item {
     const item = itemOf(type, { ...raw, metadata: { ...raw.metadata, uid: `created-${this.version}` } });
     this.#index(item);
@@ -273,7 +273,7 @@ export class Model {
     if (item.isTerminating) this.#terminating.add(item);
   }
 
-  /** Marks an object for deletion, with everything that depends on it. The objects disappear in {@link finishDeletions}. */
+  /** Marks an object and its dependents for deletion. They disappear in {@link finishDeletions}. */
   delete(item: Item, cause?: DeletionCause): void {
     if (this.fates.get(item)?.isDeleted) return;
     this.note(item, { isDeleted: true, cause: item.isTerminating ? 'terminating' : cause });
@@ -285,7 +285,7 @@ export class Model {
     this.#deleteContents(item);
   }
 
-  /** Like {@link delete}. Controllers other than those of sets aren't simulated, and are assumed to create a successor. */
+  /** Like {@link delete}, but assumes that a controller which isn't simulated creates a successor. */
   deletePod(pod: PodItem): void {
     this.delete(pod);
     const controller = controllerOf(pod);
@@ -304,7 +304,7 @@ export class Model {
     this.endNow([...this.#terminating]);
   }
 
-  /** Removes those of these terminating objects that nothing holds. Returns whether all are gone. */
+  /** Removes these terminating objects, unless something holds them. Returns whether all are gone. */
   endNow(items: readonly Item[]): boolean {
     return items.filter((item) => !this.#tryToRemove(item)).length === 0;
   }
@@ -350,7 +350,7 @@ export class Model {
   /** If claims can't be listed, those that pods name are assumed to exist. */
   #assumeClaims(pod: PodItem): void {
     const { namespace } = pod;
-    for (const name of pod.claims.filter((one) => !this.named(types.Claim, namespace, one))) {
+    for (const name of pod.claims.filter((claim) => !this.named(types.Claim, namespace, claim))) {
       const ownerReferences = pod.ephemeralClaims.includes(name) ? [{ ...pod, controller: true }] : [];
       const metadata = { namespace, name, uid: `assumed-${namespace}/${name}`, ownerReferences };
       this.#index(itemOf(types.Claim, { metadata, spec: { volumeName: '' } }));
@@ -427,7 +427,9 @@ export class Model {
       const { namespace, name = '' } = (item.raw as Json<V1PersistentVolume>).spec?.claimRef ?? {};
       return volumeOf(this.named(types.Claim, namespace, name)) === item.name;
     }
-    return !isPod(item) && this.dependentsOf(item).some((one) => isPod(one) && one.isTerminating);
+    return (
+      !isPod(item) && this.dependentsOf(item).some((dependent) => isPod(dependent) && dependent.isTerminating)
+    );
   }
 
   #block(blocker: Blocker): void {

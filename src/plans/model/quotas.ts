@@ -9,7 +9,7 @@ type Quota = Json<V1ResourceQuota>;
 
 const NOTHING: Usage = new Map();
 
-/** Adds up what a simulation uses of the ResourceQuotas. A dry run can't, because the server checks each one against today's usage. */
+/** Adds up a simulation's use of ResourceQuotas. Dry runs can't: each sees only the current usage. */
 export class Quotas {
   /** The objects as they were read, by UID. */
   readonly #initial: ReadonlyMap<string, Item>;
@@ -26,7 +26,7 @@ export class Quotas {
     }
   }
 
-  /** Returns the resources for which the server would reject a new or changed object. `known` overrides its computed usage. */
+  /** Returns the resources whose quota an object would exceed. `known` overrides its computed usage. */
   exceededBy(item: Item, known = NOTHING): readonly string[] {
     return this.#applyingTo(item).flatMap(([quota, used]) => {
       const hard = parseUsage((quota.raw as Quota).spec?.hard);
@@ -77,7 +77,7 @@ function isInScope({ spec = {} }: Quota, item: Item): boolean {
   return requirements.every((requirement) => isPod(item) && matchesScope(requirement, item));
 }
 
-/** Follows `podMatchesScopeFunc` in pkg/quota/v1/evaluator/core. The scopes for pod affinity and volume attributes match nothing. */
+/** Follows `podMatchesScopeFunc` in pkg/quota/v1/evaluator/core, except affinity and volume attributes. */
 function matchesScope(requirement: Json<V1ScopedResourceSelectorRequirement>, pod: PodItem): boolean {
   const { scopeName, operator = '', values } = requirement;
   const { activeDeadlineSeconds, priorityClassName } = pod.spec;

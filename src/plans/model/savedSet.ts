@@ -18,5 +18,5 @@ export function definitionOf({ manifest }: SavedSet): Json<V1StatefulSet> {
   return JSON.parse(manifest) as Json<V1StatefulSet>;
 }
 
-/** Immutable fields that can be changed by re-creating the StatefulSet, which then adopts the existing pods. */
+/** Immutable fields that can change if the StatefulSet is re-created and adopts its pods. */
 export const REPLACEABLE = ['serviceName', 'podManagementPolicy', 'volumeClaimTemplates'] as const;

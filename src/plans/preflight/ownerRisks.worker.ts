@@ -14,7 +14,7 @@ import type { Step } from '../steps/table.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { affects } from '../model/diff.ts';
 
-/** Finds the objects that the garbage collector deletes after they are written, because none of their owners exists. */
+/** Finds the written objects that the garbage collector would delete, because all their owners are gone. */
 export async function ownerRisks(snapshot: Snapshot, prediction: Prediction): Promise<readonly Risk[]> {
   const { steps } = prediction;
   // A re-created set gets a new UID.

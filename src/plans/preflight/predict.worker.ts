@@ -23,10 +23,10 @@ export async function predict(
   for (;;) {
     const outcome = simulate(snapshot, steps);
     const { loads } = snapshot;
-    for (const one of [outcome, outcome.unblocked ?? []].flat()) {
+    for (const variant of [outcome, outcome.unblocked ?? []].flat()) {
       await Promise.all([
-        loadAffected(snapshot, one),
-        !isPreview && !skipsDependents && loadDependents(snapshot, one.model, steps),
+        loadAffected(snapshot, variant),
+        !isPreview && !skipsDependents && loadDependents(snapshot, variant.model, steps),
       ]);
     }
     if (snapshot.loads !== loads) continue;
@@ -72,9 +72,9 @@ function namespaceOf(item: Item): string | undefined {
 /** The kinds that pods and claims are known to own. */
 const OWNED_BY_PODS = [types.Secret, types.ConfigMap, types.Service, types.VolumeSnapshot];
 
-/** Searches all kinds only if a step deletes an object of the user's choice. That takes a request for each kind. */
+/** Searching all kinds takes a request for each, so it happens only for a `delete` step. */
 async function loadDependents(snapshot: Snapshot, model: Model, steps: readonly Step[]): Promise<void> {
-  // The dependents of a cluster-scoped object can be anywhere. Volumes aren't worth a search of the whole cluster.
+  // A cluster-scoped object can have dependents anywhere. Volumes aren't worth that search.
   const scopes = new Set(
     model.deleted.flatMap((item) => {
       if (hasType(item, types.Namespace)) return [item.name, undefined];

@@ -44,13 +44,13 @@ const NAMESPACED = [
 
 /** The maximum number of objects of one kind that are searched for dependents. */
 const MAX_DEPENDENTS = 10_000;
-/** The time limit (ms) for listing a kind that may depend on an aggregated API or a conversion webhook, which may never answer. */
+/** The time limit (ms) for lists that an aggregated API or a conversion webhook may never answer. */
 const EXTENSION_TIMEOUT = 8_000;
 /** Up to this number of nodes or volumes are read one by one instead of listing all. */
 const FEW = 5;
 const PARALLEL_REQUESTS = 16;
 
-/** The objects that one plan is based on. Each is read from the server once, when the prediction first needs it. */
+/** The objects that a plan is based on. Each is read once, when the prediction first needs it. */
 export class Snapshot implements ClusterState {
   readonly client: Client;
   readonly signal: AbortSignal | undefined;
@@ -70,7 +70,7 @@ export class Snapshot implements ClusterState {
   readonly #namespaces = new Set<string>();
   readonly #readSecrets: boolean;
 
-  /** Without `readSecrets`, Secrets stay unchecked, because even their metadata can have a copy of their contents. */
+  /** Without `readSecrets`, Secrets stay unchecked: even their metadata can have their contents. */
   constructor(client: Client, signal?: AbortSignal, readSecrets = true) {
     this.#readSecrets = readSecrets;
     this.client = client;
@@ -84,7 +84,7 @@ export class Snapshot implements ClusterState {
     return this.#loads.size;
   }
 
-  /** Reads a set and its namespace. @throws UserError (`conflict` or `not-found`) if it was replaced or deleted */
+  /** Reads a set and its namespace. @throws UserError (`conflict`, `not-found`) if it is gone */
   async set(wanted: NamedSet): Promise<SetItem> {
     return (await this.existing(types[wanted.kind], wanted)) as SetItem;
   }
@@ -103,8 +103,8 @@ export class Snapshot implements ClusterState {
       const { client, signal } = this;
       for (const part of [ref.name, ref.namespace]) if (part !== undefined) assertPathSegment(part);
       const type = { ...ref, resource: ref.resource ?? (await resourceOf(client, ref, signal)).name };
-      const isWhole = [...NAMESPACED, types.Volume, types.Node, types.ConfigMap].some((one) =>
-        hasType(ref, one),
+      const isWhole = [...NAMESPACED, types.Volume, types.Node, types.ConfigMap].some((whole) =>
+        hasType(ref, whole),
       );
       const path = apiPath(type.apiVersion, type.resource, ref);
       const raw = await getObject(client, path, signal, isWhole ? undefined : METADATA);
@@ -132,7 +132,7 @@ export class Snapshot implements ClusterState {
   podsOf({ uid }: Item): readonly PodItem[] {
     return [...this.items.values()]
       .filter(isPod)
-      .filter(({ owners }) => owners.some((one) => one.uid === uid));
+      .filter(({ owners }) => owners.some((owner) => owner.uid === uid));
   }
 
   async loadNamespace(namespace: string): Promise<void> {
@@ -146,7 +146,7 @@ export class Snapshot implements ClusterState {
     );
   }
 
-  /** Reads the pods and claims again. They decide which data is lost, and can have changed while the other objects were read. */
+  /** Pods and claims decide which data is lost, and may have changed while other objects were read. */
   async reloadPodsAndClaims(): Promise<void> {
     const lists = [...this.#namespaces].flatMap((namespace) =>
       [types.Pod, types.Claim].map((type) => ({ type, namespace })),
@@ -161,7 +161,7 @@ export class Snapshot implements ClusterState {
     });
   }
 
-  /** Reads the metadata of everything that the garbage collector could delete, in one namespace or in the whole cluster. */
+  /** Reads the metadata of all that the garbage collector could delete, in a namespace or everywhere. */
   async loadDependents(namespace: string | undefined): Promise<void> {
     await this.#once(`dependents ${namespace}`, async () => {
       const { resources } = await this.#once('resources', async () => {
@@ -171,7 +171,7 @@ export class Snapshot implements ClusterState {
       });
       const isNeeded = (type: Type & { namespaced: boolean }): boolean =>
         type.kind !== 'Event' &&
-        (namespace === undefined || (type.namespaced && !NAMESPACED.some((one) => hasType(type, one))));
+        (namespace === undefined || (type.namespaced && !NAMESPACED.some((loaded) => hasType(type, loaded))));
       await inParallel(resources.filter(isNeeded), (type) => this.loadMetadata(type, namespace));
     });
   }
@@ -191,7 +191,7 @@ export class Snapshot implements ClusterState {
     });
   }
 
-  /** Reads the kinds through which the garbage collector can get from a pod to a claim. Call it again to follow longer chains. */
+  /** Reads the kinds in the owner chains from claims to pods. Each call follows one more link. */
   async loadOwnersOfClaims(namespace: string): Promise<void> {
     const chain = new Set(
       [...this.items.values()].filter((item) => item.namespace === namespace && isClaim(item)),
@@ -212,7 +212,7 @@ export class Snapshot implements ClusterState {
   }
 
   /**
-   * Returns whether a ConfigMap or Secret has a key. Reads its contents only if `managedFields` doesn't list the key.
+   * Returns whether a ConfigMap or Secret has a key. Reads the contents only if `managedFields` lacks it.
    * @throws UserError if it can't be read
    */
   async hasKey(object: ObjectRef & Type, key: string): Promise<boolean> {
@@ -350,7 +350,7 @@ export class Snapshot implements ClusterState {
     return page?.objects ?? [];
   }
 
-  /** Notes a request that the server rejects or doesn't answer, and returns undefined for it. A kind that no longer exists has no objects. */
+  /** Records a failed request in `unchecked`, and returns undefined. A removed kind counts as empty. */
   async #orUnchecked<T>(
     type: Type,
     namespace: string | undefined,
@@ -373,15 +373,15 @@ function keysIn(object: unknown, maps: readonly string[]): readonly string[] {
   return maps.flatMap((map) => Object.keys((object as Record<string, object> | undefined)?.[map] ?? {}));
 }
 
-/** Only the oldest built-in groups, such as `apps`, have no dot. They answer unless the connection is lost. */
+/** Only the oldest built-in groups, such as `apps`, have no dot. The API server serves them itself. */
 function isExtension({ apiVersion }: Type): boolean {
   return apiVersion.includes('.');
 }
 
-export async function inParallel<T>(all: readonly T[], run: (one: T) => Promise<unknown>): Promise<void> {
+export async function inParallel<T>(all: readonly T[], run: (value: T) => Promise<unknown>): Promise<void> {
   const queue = all.values();
   const work = async (): Promise<void> => {
-    for (const one of queue) await run(one);
+    for (const value of queue) await run(value);
   };
   await Promise.all(Array.from({ length: PARALLEL_REQUESTS }, work));
 }

@@ -29,14 +29,14 @@ export async function trySteps(snapshot: Snapshot, steps: readonly Step[]): Prom
   return combined(drafts);
 }
 
-/** With `isAdmissionRemoved`, an earlier step deletes a webhook or policy, which may be the one that rejects this step. */
+/** With `isAdmissionRemoved`, an earlier step deletes a webhook or policy, so a rejection proves nothing. */
 async function tryStep(snapshot: Snapshot, step: Step, isAdmissionRemoved: boolean): Promise<Draft> {
   const handler = handlerOf(step);
   try {
     const mutation = await handler.dryRun?.(step, snapshot.dryRun, snapshot.signal);
     return { steps: [mutation ? { ...step, mutation } : step] };
   } catch (error) {
-    // The object has just changed. The step notices that itself, because it names its object by UID and generation.
+    // The object has just changed. The step detects that when it runs, by UID and generation.
     if (hasCode(error, 'conflict', 'not-found')) return { steps: [step] };
     if (!isRejection(error)) throw error;
     if (isAdmissionRemoved || error.message.includes('does not support dry run'))
@@ -50,7 +50,7 @@ async function tryStep(snapshot: Snapshot, step: Step, isAdmissionRemoved: boole
   }
 }
 
-/** Returns whether validation or admission has rejected a write. Any other error says nothing about the write. */
+/** Returns whether validation or admission has rejected a write. */
 export function isRejection(error: unknown): error is UserError {
   if (!(error instanceof UserError)) return false;
   if (error.reason === 'Mutated') return true;
@@ -60,7 +60,7 @@ export function isRejection(error: unknown): error is UserError {
 
 export function permissionsOf(steps: readonly Step[]): readonly Permission[] {
   const all = steps.flatMap((step) => handlerOf(step).permissions(step));
-  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
+  return [...new Map(all.map((permission) => [JSON.stringify(permission), permission])).values()];
 }
 
 export async function denied(
@@ -68,8 +68,11 @@ export async function denied(
   permissions: readonly Permission[],
 ): Promise<readonly Risk[]> {
   const missing = new Set<Permission>();
-  await inParallel(permissions, async (one) => (await isAllowed(snapshot, one)) || missing.add(one));
-  const texts = new Set(permissions.filter((one) => missing.has(one)).map(permissionText));
+  await inParallel(
+    permissions,
+    async (permission) => (await isAllowed(snapshot, permission)) || missing.add(permission),
+  );
+  const texts = new Set(permissions.filter((permission) => missing.has(permission)).map(permissionText));
   if (texts.size === 0) return [];
   return [{ code: 'forbidden', level: 'refusal', message: deniedText([...texts].join(', ')) }];
 }

@@ -20,8 +20,7 @@ type InquiryOf<T extends Inquiry['type']> = Inquiry & { readonly type: T };
 const UNCHECKED: Verdict = { isUnchecked: true };
 
 /**
- * Asks the server what a simulation must know. Changes nothing. If `steps` would change the answer, or the server gives none, the verdict
- * is unchecked.
+ * Changes nothing. The result is unchecked if `steps` would change it, or the server gives no answer.
  * @throws UserError if the server can't be reached
  */
 export async function verdictOn(
@@ -71,7 +70,7 @@ function providesStorage(object: StepObject): boolean {
   return hasType(object, types.StorageClass) || (hasType(object, types.Volume) && object.uid === undefined);
 }
 
-/** Returns the verb and the resource if an authorizer has denied a request. Admission uses the same status. */
+/** Returns the verb and resource that an authorizer has denied. Admission uses the same status. */
 function missingPermission(error: unknown): string | undefined {
   const message = error instanceof ApiError ? (error.body?.message ?? '') : '';
   return /" cannot (\w+) resource "([\w/]+)"/.exec(message)?.slice(1).join(' ');
@@ -94,7 +93,7 @@ async function askAdmission(
     if (!(error instanceof ApiError) || missingPermission(error)) throw error;
     if (error.reason !== 'AlreadyExists') return rejectionOf(snapshot, error, namespace);
   }
-  // Admission has accepted the object, because it runs before the name is checked. Another name shows what it adds, such as limits.
+  // Admission runs before the name check, so it has passed. Another name shows what it adds.
   try {
     return { admitted: await create(`${name}999`) };
   } catch (error) {
@@ -133,7 +132,7 @@ function amountsOf(text = ''): Readonly<Record<string, string>> {
   return Object.fromEntries(text.split(',').map((pair) => pair.split('=') as [string, string]));
 }
 
-/** Without a provisioner, a claim needs an available volume of its class. Its size and labels aren't compared. */
+/** Without a provisioner, a claim needs an available volume of its class. Ignores size and labels. */
 async function checkStorageClass(
   { client, signal }: Snapshot,
   { name }: InquiryOf<'storageClass'>,
@@ -152,7 +151,7 @@ async function checkStorageClass(
   };
 }
 
-/** Reads the names of the objects into the snapshot, and checks the key. The simulation knows whether the object exists by then. */
+/** Loads the objects' names, and checks the key. The simulation decides whether the object exists. */
 async function checkReference(
   snapshot: Snapshot,
   { namespace, reference }: InquiryOf<'reference'>,
@@ -170,7 +169,9 @@ async function checkReference(
     return key === undefined || key in { ...data, ...binaryData, ...stringData } ? {} : keyMissing;
   }
   await snapshot.loadMetadata(type, namespace);
-  const gap = snapshot.unchecked.find((one) => one.resource === type.resource && one.namespace === namespace);
+  const gap = snapshot.unchecked.find(
+    (list) => list.resource === type.resource && list.namespace === namespace,
+  );
   if (gap) return { ...UNCHECKED, missingPermission: gap.isForbidden ? `list ${type.resource}` : undefined };
   // The controller of a custom resource, such as a Certificate or an ExternalSecret, may create it.
   const exists = [...snapshot.items.values()].some(

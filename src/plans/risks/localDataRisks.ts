@@ -44,7 +44,7 @@ function statefulSetsOf({ rollouts }: Outcome): readonly Rollout[] {
   return rollouts.filter(({ set }) => set.kind === 'StatefulSet');
 }
 
-/** Returns the deleted pods that may have data, by the name to show: that of their controller, or else their own. */
+/** Groups the deleted pods that may have data by their controller's name, or else by their own. */
 function podsWithState(outcome: Outcome): readonly (readonly [name: string, pods: readonly Leaving[]])[] {
   const ofSets = new Set(outcome.rollouts.flatMap(({ initialPods }) => initialPods));
   const others = deletedBy(outcome)
@@ -147,7 +147,7 @@ export function* hostPaths(outcome: Outcome): Iterable<Risk> {
 export function* lostResizes(outcome: Outcome): Iterable<Risk> {
   const resized = outcome.rollouts
     .flatMap((rollout) => leavingPods(outcome, rollout))
-    // Admission can also change resources, but does so for the successor, too. Only a later change increases the generation.
+    // Only a resize increases the generation. Changes by admission apply to the successor, too.
     .filter(({ pod }) => pod.generation > 1);
   for (const all of Map.groupBy(resized, (leaving) => JSON.stringify(revertedAmounts(leaving))).values()) {
     const changes = revertedAmounts(all[0] as Leaving);

@@ -72,7 +72,9 @@ export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
     ({ uid, isTerminating }) => !isTerminating && !gone.has(uid),
   );
   for (const object of objects) {
-    const users = workloads.filter((one) => one.namespace === object.namespace && refersTo(one, object));
+    const users = workloads.filter(
+      (workload) => workload.namespace === object.namespace && refersTo(workload, object),
+    );
     if (users.length === 0) continue;
     if (gone.has(object.uid))
       yield { code: 'object-in-use', kind: object.kind, name: object.name, objects: users };
@@ -108,7 +110,7 @@ function relabeledWorkloads(model: Model): readonly Item[] {
   });
 }
 
-/** Returns the labels that a pod has once it is updated. Labels that aren't from the template are assumed to come back. */
+/** Returns a pod's labels after its update. Labels that aren't from the template are assumed to return. */
 function updatedLabels(model: Model, pod: Item, relabeled: readonly Item[]): Labels {
   const workload = relabeled.find(
     ({ namespace, raw }) => namespace === pod.namespace && selects((raw as AnySet).spec?.selector, pod),
@@ -129,7 +131,7 @@ function matches(selector: Labels, labels: Labels): boolean {
   return entries.length > 0 && entries.every(([key, value]) => labels[key] === value);
 }
 
-/** Finds the Services that stop selecting pods, because the labels of the pods or their own selector change. */
+/** Finds the Services that stop selecting pods, because labels or their selector change. */
 export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
   const isService = (item: Item): boolean => hasType(item, types.Service);
   const relabeled = relabeledWorkloads(model);
@@ -151,14 +153,15 @@ export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
     const dropped = pods.filter((pod) => matches(before, pod.labels) && !staysSelected(pod));
     if (dropped.length === 0 || Object.keys(after).length === 0) continue;
     const hasOthers =
-      pods.some(staysSelected) || created.filter(isNear).some((one) => matches(after, templateLabelsOf(one)));
+      pods.some(staysSelected) ||
+      created.filter(isNear).some((workload) => matches(after, templateLabelsOf(workload)));
     // A new selector that finds other pods is meant to do so.
     if (hasOthers && !isSameJson(before, after)) continue;
     yield { code: 'no-endpoints', service: service.name, objects: dropped, hasOthers };
   }
 }
 
-/** If no node has room for a pod, the scheduler evicts pods with a lower priority. Only the pods that were read are checked for data. */
+/** On full nodes, the scheduler evicts pods with a lower priority. Checks only the pods that were read. */
 export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
   const priorityOf = ({ spec }: PodItem): number => spec.priority ?? 0;
   const needsRoom = ({ action, changes = [] }: Effect): boolean =>

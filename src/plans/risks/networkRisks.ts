@@ -33,7 +33,7 @@ export function* networkRisks({ model, rollouts }: Prediction): Iterable<Risk> {
   }
 }
 
-/** Returns the nodes that a change of the template or of the node excludes. This also works if the pods weren't read. */
+/** Returns the nodes that a change of the template or of a node excludes. Needs no pods. */
 function newlyExcluded(model: Model, set: SetItem): readonly string[] {
   const placementOf = ({ raw }: SetItem) => placementSpec(raw.spec?.template?.spec);
   const [before, after] = [placementOf(set), placementOf((model.find(set) ?? set) as SetItem)];

@@ -278,7 +278,7 @@ function* budgets({ model, steps }: Prediction): Iterable<Risk> {
   }
 }
 
-/** Counts the pods that should exist after the change. A StatefulSet counts with its replicas, even if the server rejects some pods. */
+/** Counts the pods that should exist after the change, including those that the server rejects. */
 function expectedPods(model: Model, pods: readonly PodItem[]): number {
   let count = 0;
   for (const [uid, own] of Map.groupBy(pods, (pod) => controllerOf(model.find(pod) ?? pod)?.uid)) {
@@ -310,7 +310,7 @@ function* primaries({ model, steps, rollouts }: Prediction): Iterable<Risk> {
   if (pods.length > 0) yield { code: 'primary', objects: pods };
 }
 
-/** Finds the pods that have the name of an ordinal but belong to no set, for example after their labels were changed. */
+/** Finds pods that have an ordinal's name but aren't in its set, for example after a change of labels. */
 function* takenNames({ model, rollouts }: Prediction): Iterable<Risk> {
   for (const { set } of rollouts.filter(({ set }) => set.kind === 'StatefulSet' && !set.isTerminating)) {
     const pods = model.pods.filter(
@@ -321,7 +321,7 @@ function* takenNames({ model, rollouts }: Prediction): Iterable<Risk> {
   }
 }
 
-/** Finds the nodes that lose a working pod of a DaemonSet for good, for example because they were tainted after it had started. */
+/** Finds the nodes that lose a working DaemonSet pod for good, for example because of a newer taint. */
 function* vacatedNodes({ model, rollouts }: Prediction): Iterable<Risk> {
   for (const { set, initialPods, pods, uncreated } of rollouts) {
     if (set.kind !== 'DaemonSet' || set.isTerminating) continue;

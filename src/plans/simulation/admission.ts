@@ -16,7 +16,7 @@ export interface Creation {
   readonly fate?: Fate;
 }
 
-/** Creates an object as admission would store it. Returns why it is rejected instead, by admission or by a quota. */
+/** Creates an object as admission would store it, or returns why admission or a quota rejects it. */
 export function createIfAdmitted(
   model: Model,
   creation: Creation,

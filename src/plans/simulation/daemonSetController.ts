@@ -15,7 +15,7 @@ interface NodeState {
   readonly pods: readonly PodItem[];
 }
 
-/** Does what the controller does until it has to wait for a pod (`podsShouldBeOnNode` and `rollingUpdate`). */
+/** Acts like the controller until it has to wait for a pod (`podsShouldBeOnNode` and `rollingUpdate`). */
 export function syncDaemonSet(rollout: Rollout): void {
   const { model } = rollout;
   const { type, rollingUpdate = {} } = rollout.set.raw.spec?.updateStrategy ?? {};
@@ -35,7 +35,7 @@ function hasSurge({ set }: Rollout): boolean {
   return set.kind === 'DaemonSet' && type !== 'OnDelete' && scaled(rollingUpdate?.maxSurge ?? 0, 1) > 0;
 }
 
-/** Returns the host port that keeps a successor from starting next to a pod (kubernetes/kubernetes#106417). */
+/** Returns the host port that a pod and its successor both need (kubernetes/kubernetes#106417). */
 export function contestedPort(rollout: Rollout, pod: PodItem): number | undefined {
   if (!hasSurge(rollout) || !isAvailable(pod) || revisionOf(pod) === rollout.update) return undefined;
   return sharedHostPort(rollout.template.spec, rollout.templateOf(revisionOf(pod))?.spec);
@@ -68,7 +68,7 @@ function outdatedPod({ update }: Rollout, { pods }: NodeState): PodItem | undefi
   return pods.find((pod) => !pod.isTerminating && revisionOf(pod) !== update);
 }
 
-/** Replaces old pods after deleting them. Goes on for as long as their successors become ready, which keeps large sets fast. */
+/** Deletes old pods first. Continues while their successors become ready, which keeps large sets fast. */
 function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: number): void {
   const { model } = rollout;
   const outdated = nodes.flatMap((node) => {
@@ -84,7 +84,7 @@ function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: 
   // The controller's order is random. Assume the worst: it begins with the pods that can't terminate.
   const canEnd = ({ pod }: { pod: PodItem }): number =>
     Number(pod.finalizers.length === 0 && !model.isStuck(pod));
-  // Pods on excluded nodes come last to leave the whole budget to the others, but they may already be gone by then.
+  // Pods on excluded nodes come last, to leave the budget to the others. They may really go earlier.
   const candidates = outdated
     .filter(({ pod }) => !pod.isTerminating)
     .sort((a, b) => canEnd(a) - canEnd(b) || Number(b.node.shouldRun) - Number(a.node.shouldRun));
@@ -102,7 +102,7 @@ function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: 
   }
 }
 
-/** Starts each new pod before deleting the old one. Goes on for as long as the new pods become ready, which keeps large sets fast. */
+/** Starts new pods first. Continues while they become ready, which keeps large sets fast. */
 function surge(rollout: Rollout, nodes: readonly NodeState[], maxSurge: number): void {
   const { model } = rollout;
   const outdated = nodes.flatMap((node) => {

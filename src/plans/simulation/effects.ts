@@ -29,7 +29,7 @@ import { templateChanges } from './revisions.ts';
 import type { Rollout } from './rollout.ts';
 import type { Outcome } from './simulate.worker.ts';
 
-/** Returns the effects of a simulation. Of those that an obstacle holds back, it has only the deletions of claims and data. */
+/** Returns the effects. Of those that an obstacle delays, it includes only lost claims and data. */
 export function effectsOf(outcome: Outcome): readonly Effect[] {
   const effects = differences(outcome);
   if (!outcome.unblocked) return effects;
@@ -49,7 +49,9 @@ export function effectsOf(outcome: Outcome): readonly Effect[] {
 function differences({ model, rollouts }: Outcome): readonly Effect[] {
   const fates = [...model.fates].filter(([, { isCreated, isDeleted }]) => !(isCreated && isDeleted));
   const newPods = new Map(fates.flatMap(([item, { member }]) => (member ? [[member, item] as const] : [])));
-  const rolloutOf = new Map(rollouts.flatMap((one) => one.initialPods.map((pod) => [pod, one] as const)));
+  const rolloutOf = new Map(
+    rollouts.flatMap((rollout) => rollout.initialPods.map((pod) => [pod, rollout] as const)),
+  );
   const blocked = new Map(rollouts.flatMap((rollout) => [...blockedPods(rollout)]));
   const memberOf = (item: Item): string => (isPod(item) && rolloutOf.get(item)?.memberOf(item)) || '';
   const successorOf = (item: Item): Item | undefined =>
@@ -142,7 +144,7 @@ export function hasUnknownContents(state: ClusterState, item: Item): boolean {
   );
 }
 
-/** Returns whether a claim's PersistentVolume is known to be gone. The phase alone isn't enough: it is also Lost if the volume has another claim. */
+/** Returns whether a claim's volume is known to be gone. Lost can also mean that it has another claim. */
 export function hasLostVolume(state: ClusterState, claim: Item | undefined): boolean {
   const name = volumeOf(claim);
   return (
@@ -152,7 +154,7 @@ export function hasLostVolume(state: ClusterState, claim: Item | undefined): boo
   );
 }
 
-/** Returns whether deleting an object loses data. A volume that couldn't be read is assumed to be deleted with its claim. */
+/** Returns whether deleting an object loses data. An unread volume is assumed to go with its claim. */
 function holdsData(model: Model, item: Item): boolean {
   if (hasType(item, types.Volume)) return reclaimPolicyOf(item) !== 'Retain';
   if (!isClaim(item)) return isSnapshot(item) || model.fates.get(item)?.cause === 'definition';

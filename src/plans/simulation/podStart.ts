@@ -107,12 +107,12 @@ function missingReference(rollout: Rollout, pod: PodItem): Reason | undefined {
   });
 }
 
-/** Calls `check` for all values, so that one simulation collects all their inquiries. */
+/** Calls `check` for all values, so that one simulation collects all preflight checks. */
 function firstReason<T>(values: readonly T[], check: (value: T) => Reason | undefined): Reason | undefined {
   return values.map(check).find((reason) => reason !== undefined);
 }
 
-/** Finds a pod of the set that can't pull an image of the new pod, or that shows that the new pod's revision doesn't work. */
+/** Finds a pod of the set whose failure shows that the new pod's image or revision doesn't work. */
 function failingPeer(rollout: Rollout, pod: PodItem): Blockage | undefined {
   const { servingMembers, servingRevisions } = rollout;
   // The pod replaces a working one, with a revision that works nowhere.

@@ -8,7 +8,7 @@ export type Template = Json<V1PodTemplateSpec>;
 /** A stored pod template. */
 export interface Revision {
   readonly name: string;
-  /** The value of `controller-revision-hash` on its pods: the name for a StatefulSet, and only the hash for a DaemonSet. */
+  /** The `controller-revision-hash` of its pods: the name, or for a DaemonSet only the hash. */
   readonly label: string;
   readonly number: number;
   readonly created: number;

@@ -33,7 +33,7 @@ export class Rollout {
   readonly revisions: readonly Revision[];
   /** The pods before the change. */
   readonly initialPods: readonly PodItem[];
-  /** Those of the initial pods that can't run. Only the first few, because each new pod is compared with them. */
+  /** The first few initial pods that can't run. Each new pod is compared with them. */
   readonly failingPods: readonly PodItem[];
   /** The members and the revisions of the initial pods that were ready for clients. */
   readonly servingMembers: ReadonlySet<string>;
@@ -42,7 +42,7 @@ export class Rollout {
   readonly initial: string;
   /** The label of the revision that all pods of a StatefulSet had before its update began. */
   current: string;
-  /** Why the controller couldn't create a pod when it last tried, by ordinal or node. It may have succeeded since. */
+  /** Why a pod last failed to be created, by ordinal or node. A later attempt may have succeeded. */
   readonly uncreated = new Map<number | string, Reason>();
   readonly #labels = new Map<Template, string>();
 
@@ -81,11 +81,11 @@ export class Rollout {
 
   /** Returns the template of a revision, or undefined if it couldn't be read. */
   templateOf(label: string): Template | undefined {
-    const known = [...this.#labels].find(([, one]) => one === label)?.[0];
-    return known ?? this.revisions.find((one) => one.label === label)?.template;
+    const known = [...this.#labels].find(([, other]) => other === label)?.[0];
+    return known ?? this.revisions.find((revision) => revision.label === label)?.template;
   }
 
-  /** Returns whether a pod isn't ready, or not yet for `minReadySeconds`. Some updates replace all such pods at once. */
+  /** Returns whether a pod hasn't been ready for `minReadySeconds`. Some updates replace these at once. */
   isUnproven({ isReady, readySince }: PodItem): boolean {
     const seconds = this.set.raw.spec?.minReadySeconds ?? 0;
     return !isReady || (seconds > 0 && readySince + seconds * 1000 > this.model.state.date);
@@ -96,14 +96,14 @@ export class Rollout {
     return `${nameKey(this.set)}/${this.set.kind === 'StatefulSet' ? name : node}`;
   }
 
-  /** Returns the name and the node of the pod for an ordinal or node. The server adds a random suffix to the name of a DaemonSet's pod. */
+  /** Returns the name and node of a member's pod. `*` stands for the server's random suffix. */
   podAt(position: number | string): Pick<PodItem, 'name' | 'node'> {
     return typeof position === 'string'
       ? { name: `${this.set.name}-*`, node: position }
       : { name: `${this.set.name}-${position}`, node: undefined };
   }
 
-  /** Creates the pod of a StatefulSet's ordinal or of a DaemonSet's node. Returns undefined if the server rejects it. */
+  /** Creates the pod of an ordinal or node. Returns undefined if the server rejects it. */
   createPod(position: number | string, label: string): PodItem | undefined {
     const { set, model } = this;
     const { apiVersion, kind, namespace, uid } = set;
@@ -119,7 +119,7 @@ export class Rollout {
       'controller-revision-hash': label,
     };
     const ownerReferences = [{ apiVersion, kind, name: set.name, uid, controller: true }];
-    const revision = this.revisions.find((one) => one.label === label)?.name ?? label;
+    const revision = this.revisions.find((stored) => stored.label === label)?.name ?? label;
     const result = createIfAdmitted(model, {
       key: `${nameKey(set)} pod ${label}`,
       type: types.Pod,
@@ -151,7 +151,7 @@ export class Rollout {
     }
   }
 
-  /** Returns the latest revision according to the controller. This works without permission to list revisions. */
+  /** Returns the latest revision according to the controller. Needs no permission to list revisions. */
   #reportedRevision({ raw: { metadata = {}, status = {} } }: SetItem): string | undefined {
     if (status.observedGeneration !== metadata.generation) return undefined;
     const generation = metadata.annotations?.['deprecated.daemonset.template.generation'];
@@ -164,7 +164,7 @@ export class Rollout {
   #find(template: Template): string {
     const isSame = (other: Template): boolean => templateChanges(other, template).length === 0;
     const known = [...this.#labels].find(([other]) => isSame(other))?.[1];
-    return known ?? this.revisions.find((one) => isSame(one.template))?.label ?? NEW_REVISION;
+    return known ?? this.revisions.find((revision) => isSame(revision.template))?.label ?? NEW_REVISION;
   }
 }
 

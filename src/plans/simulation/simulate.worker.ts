@@ -16,7 +16,7 @@ export interface Outcome {
   readonly model: Model;
   /** The sets that the steps affect. */
   readonly rollouts: readonly Rollout[];
-  /** If new pods have obstacles, the outcome without them. The controllers go on when an obstacle ends, which may be weeks later. */
+  /** If new pods have obstacles, the outcome once these have ended, which may be weeks later. */
   readonly unblocked?: Outcome;
 }
 
@@ -77,7 +77,7 @@ class ControllerSimulation implements Simulation, Outcome {
     return condition();
   }
 
-  /** Time passes only when the controllers have nothing left to do, and pods end before new ones are ready. */
+  /** Time passes only when the controllers are idle. Old pods end before new ones are ready. */
   #settle(): void {
     const { model } = this;
     const phases = [() => this.#sync(), () => model.finishDeletions(), () => model.startPods()];

@@ -29,15 +29,15 @@ export function syncStatefulSet(rollout: Rollout): void {
   const isInRange = ({ offset }: { offset: number }): boolean => offset >= 0 && offset < spec.replicas;
   for (const { pod, offset } of pods.filter(isInRange)) replicas[offset] = pod;
   const condemned = pods
-    .filter((one) => !isInRange(one))
+    .filter((entry) => !isInRange(entry))
     .sort((a, b) => b.offset - a.offset)
     .map(({ pod }) => pod);
   const sync = { rollout, spec, replicas, isOrdered: spec.podManagementPolicy !== 'Parallel' };
   const isUpdated = ({ pod }: { pod: PodItem }): boolean => revisionOf(pod) === rollout.update;
-  if (pods.length === spec.replicas && pods.every((one) => isUpdated(one) && isAvailable(one.pod)))
+  if (pods.length === spec.replicas && pods.every((entry) => isUpdated(entry) && isAvailable(entry.pod)))
     rollout.current = rollout.update;
   if (spec.updateStrategy === 'Recreate' && !pods.every(isUpdated)) {
-    for (const { pod } of pods.filter((one) => !isUpdated(one))) rollout.model.delete(pod, 'controller');
+    for (const { pod } of pods.filter((entry) => !isUpdated(entry))) rollout.model.delete(pod, 'controller');
     return;
   }
   if (!processReplicas(sync) || !processCondemned(sync, condemned)) return;
@@ -72,7 +72,7 @@ function processInOrder(sync: Sync): boolean {
   return false;
 }
 
-/** Returns whether a missing pod's claim still belongs to its predecessor. The controller then waits without an error (`PodClaimIsStale`). */
+/** The controller waits without an error while a claim belongs to an earlier pod (`PodClaimIsStale`). */
 function hasStaleClaim({ rollout: { model, set }, spec, replicas }: Sync, offset: number): boolean {
   if (replicas[offset] || spec.whenScaled !== 'Delete') return false;
   return spec.claimTemplates
@@ -106,7 +106,7 @@ export function lacksClaims({ set }: Rollout, { name, claims }: PodItem): boolea
   return claimTemplatesOf(set).some((template) => !claims.includes(`${template}-${name}`));
 }
 
-/** Creates the missing claims of an ordinal. Returns why some can't be created or used (`createPersistentVolumeClaims`). */
+/** Creates an ordinal's missing claims, and returns the failures (`createPersistentVolumeClaims`). */
 function createClaims({ rollout: { model, set } }: Sync, ordinal: number): readonly Reason[] {
   const { namespace } = set;
   const { volumeClaimTemplates = [], selector } = set.raw.spec ?? {};
@@ -123,7 +123,7 @@ function createClaims({ rollout: { model, set } }: Sync, ordinal: number): reado
   });
 }
 
-/** Returns undefined if the server rejects the pod or a claim, if a claim is being deleted, or if another pod has the name. */
+/** Returns undefined if the pod or a claim is rejected, a claim is terminating, or the name is taken. */
 function createPod(sync: Sync, offset: number): PodItem | undefined {
   const { rollout, spec, replicas } = sync;
   const { model, set } = rollout;
@@ -144,7 +144,7 @@ function createPod(sync: Sync, offset: number): PodItem | undefined {
   return pod;
 }
 
-/** Applies the retention policy (`updateClaimOwnerRefForSetAndPod`). The policy doesn't apply to a claim that has another controller. */
+/** Applies the retention policy to claims without another controller (`updateClaimOwnerRefForSetAndPod`). */
 function updateClaimOwners({ rollout, spec }: Sync, pod: PodItem, isCondemned: boolean): void {
   const { model, set } = rollout;
   let owner: Item | undefined = spec.whenDeleted === 'Delete' ? set : undefined;
@@ -158,7 +158,7 @@ function updateClaimOwners({ rollout, spec }: Sync, pod: PodItem, isCondemned: b
   }
 }
 
-/** Deletes the pods outside the range, the highest ordinal first. Returns whether the controller continues. */
+/** Deletes the pods outside the range, the highest first. Returns whether the controller continues. */
 function processCondemned(sync: Sync, condemned: readonly PodItem[]): boolean {
   const { model } = sync.rollout;
   for (const pod of condemned) updateClaimOwners(sync, pod, true);
@@ -202,7 +202,7 @@ function maxUnavailableOf({ rollout: { model, set }, spec }: Sync): StatefulSet[
   return spec.maxUnavailable ?? (hasDefault ? 1 : undefined);
 }
 
-/** Deletes pods, and returns whether their successors become ready without anything else. Going on at once keeps large sets fast. */
+/** Replaces pods within one sync, which keeps large sets fast. Returns whether all successors are ready. */
 function replace(sync: Sync, pods: readonly PodItem[]): boolean {
   const { rollout, spec, replicas } = sync;
   const { model } = rollout;

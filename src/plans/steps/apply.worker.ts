@@ -79,7 +79,7 @@ async function applyDocument(
   if (isDefinition(manifest)) forgetResources(client);
 }
 
-/** Only approximates the rollout of a Deployment, to find the claims that disappear with its pods. It may remove other pods than these. */
+/** Approximates a Deployment's rollout, to find the claims that go with its pods. Real pods may differ. */
 function updatePodsOf(model: Model, deployment: Item, changes: readonly Change[]): void {
   const { selector, template, replicas = 1 } = (deployment.raw as Json<V1Deployment>).spec ?? {};
   const hasNewTemplate = affects(changes, 'spec', 'template');

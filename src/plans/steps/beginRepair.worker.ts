@@ -28,10 +28,10 @@ import type { BaseStep, StepHandler, StepRunner } from './stepHandler.ts';
 
 type Pod = Json<V1Pod>;
 
-/** Stops the containers of a pod, and then starts a repair container. After an interruption at any point, it can run again. */
+/** Stops a pod's containers, and starts a repair container. Safe to repeat after an interruption. */
 export interface BeginRepairStep extends BaseStep {
   readonly type: 'beginRepair';
-  /** A container that only exits. It proves that the repair container can start, before anything is stopped. */
+  /** A container that exits at once. It proves that `container` can start, before anything is stopped. */
   readonly check: Json<V1EphemeralContainer>;
   readonly container: Json<V1EphemeralContainer>;
 }

@@ -6,7 +6,7 @@ import { kubectlPath } from './helpers/kubectl.ts';
 import { permissionOn } from './helpers/permissions.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
-/** Deletes a claim that `set` will re-create. It doesn't wait, because the claim stays until its pod is deleted. */
+/** Deletes a claim that `set` will re-create. Doesn't wait, because the claim stays as long as its pod. */
 export interface DeleteClaimStep extends BaseStep {
   readonly type: 'deleteClaim';
   readonly set: ObjectRef;

@@ -10,7 +10,7 @@ import { simulatePatch } from './patch.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 import { changedError } from '../model/errors.ts';
 
-/** Changes the fields of a set that the user has edited. Its dry run is a part of planning. After a re-creation, its object has no UID. */
+/** Patches the edited fields. Its planner does the dry run. After a re-creation, its object has no UID. */
 export interface EditSetStep extends BaseStep {
   readonly type: 'editSet';
   /** A merge patch. */

@@ -47,12 +47,12 @@ type Claim = Json<V1PersistentVolumeClaim>;
 
 export const sizePatch = (storage: string) => ({ spec: { resources: { requests: { storage } } } });
 
-/** Returns a size for comparisons, or 0 if it is missing. Strings may differ: the server rewrites 1.5Gi as 1536Mi. */
+/** Returns a comparable size, or 0. Strings can differ, because the server rewrites 1.5Gi as 1536Mi. */
 export function bytes(size: string | number | undefined): bigint {
   return parseQuantity(String(size ?? 0)) ?? 0n;
 }
 
-/** Grows a claim and waits until its volume has the new size. Reports the claim's latest event while it waits. Safe to repeat. */
+/** Grows a claim, and reports its latest event until its volume has the new size. Safe to repeat. */
 export async function growClaim(
   client: Api,
   { object, size }: Pick<GrowClaimStep, 'object' | 'size'>,

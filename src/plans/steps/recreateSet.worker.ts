@@ -100,7 +100,7 @@ export async function recreateSet(
   await savedSets.forget(saved);
 }
 
-/** Tries all writes of a re-creation, and returns what admission would change in the new set. `api` must send dry runs. */
+/** Tries all writes of a re-creation, and returns the new set's mutation. `api` must send dry runs. */
 async function tryRecreation(
   api: Api,
   { object, saved }: RecreateSetStep,
@@ -124,7 +124,7 @@ async function tryRecreation(
   return mutationOf(expected, merged(merged(expected, onCreation ?? {}), onUpdate ?? {}) as AnySet);
 }
 
-/** Validates the new set. The server checks some fields only on creation, and kubectl would have deleted the old set by then. */
+/** Validates the new set before the old one is deleted. The server checks some fields only on creation. */
 export async function tryCreation(
   client: Api,
   object: StepObject,
@@ -137,7 +137,7 @@ export async function tryCreation(
   } catch (error) {
     if (!(error instanceof UserError) || error.reason !== 'AlreadyExists') throw error;
   }
-  // Admission has accepted the set, because it runs before the name is checked. Another name shows what it changes.
+  // Admission runs before the name check, so it has passed. Another name shows what it changes.
   const metadata = { ...next.metadata, name: `${object.name.slice(0, 40)}-${saved.set.uid.slice(0, 5)}` };
   return create(dryRun(client), object, { ...next, metadata }, signal);
 }
@@ -155,7 +155,7 @@ interface Deletion {
   readonly retainingGeneration: number;
 }
 
-/** Deletes the set without its pods. If that certainly hasn't happened, restores the retention policy and forgets the set. */
+/** Deletes the set without its pods. After a definite failure, restores its policy and forgets it. */
 async function deleteOld(
   client: Client,
   object: StepObject,
@@ -230,13 +230,13 @@ async function createNew(client: Client, object: StepObject, saved: SavedSet): P
   const created = { ...object, uid: live.metadata?.uid, generation: undefined };
   if (saved.heldTemplate) {
     if (!(await untilObserved(client, created))) return false;
-    const [template, updateStrategy] = [spec.template, spec.updateStrategy].map((one) => ({
-      ...one,
+    const [template, updateStrategy] = [spec.template, spec.updateStrategy].map((field) => ({
+      ...field,
       $patch: 'replace',
     }));
     await patchSame(client, created, () => ({ spec: { template, updateStrategy } }));
   }
-  // Without its old fields, another tool's next apply could fail with conflicts, or reset the fields that its manifest omits.
+  // Otherwise, another tool's next apply could conflict, or reset the fields that its manifest omits.
   const { managedFields } = metadata;
   await patchSame(client, created, () => ({ metadata: { annotations: { [MARKER]: null }, managedFields } }));
   return true;
@@ -285,7 +285,7 @@ function create(client: Api, object: StepObject, body: AnySet, signal?: AbortSig
   return createObject(client, object, body, { query, signal });
 }
 
-/** Repeats `advance` until it returns true. The set must not stay deleted, so this can't be aborted, and survives a lost connection. */
+/** Repeats `advance` until it returns true. It can't be aborted, because the set must not stay deleted. */
 async function retrying({ clock }: Client, advance: () => Promise<boolean>): Promise<void> {
   const attempt = (): Promise<boolean> =>
     advance().catch((error: unknown) => {
@@ -351,7 +351,7 @@ function simulateRecreation({ object, saved }: RecreateSetStep, { model }: Simul
     item.raw = model.original(item)?.raw ?? item.raw;
     model.note(item, { successor: item });
     // A set doesn't adopt terminating pods.
-    for (const pod of model.dependentsOf(item).filter((one) => isPod(one) && one.isTerminating)) {
+    for (const pod of model.dependentsOf(item).filter((pod) => isPod(pod) && pod.isTerminating)) {
       model.setOwners(pod, []);
       model.follow(pod);
     }

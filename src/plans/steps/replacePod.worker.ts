@@ -110,7 +110,7 @@ export async function replacePod(
       nodes: [pod.nodeName ?? '', ready.nodeName ?? ''],
       volumes: volumes.map(({ claim, volume }) => ({
         claim,
-        isKept: volumesOf(session, ready).some((one) => one.claim === claim && one.volume === volume),
+        isKept: volumesOf(session, ready).some((next) => next.claim === claim && next.volume === volume),
       })),
     } as const;
     await untilReady(session, ready, set.minReadySeconds, signal);
@@ -172,7 +172,7 @@ class Interruption {
   }
 }
 
-/** Watches the Services that have the pod as an endpoint, and measures how long each has no ready endpoint. */
+/** Measures how long each Service of a pod has no ready endpoint. */
 async function watchEndpoints(
   { client }: Session,
   { meta }: Pod,
@@ -222,7 +222,7 @@ async function watchEndpoints(
       // Lists would miss short interruptions.
       watched.state.type === 'denied' || (watched.state.type === 'live' && watched.state.polled)
         ? null
-        : Object.fromEntries([...services].map(([name, one]) => [name, one.total(now)])),
+        : Object.fromEntries([...services].map(([name, outage]) => [name, outage.total(now)])),
     dispose: () => watched.stop(),
   };
 }

@@ -78,7 +78,7 @@ export async function retainClaims(
   return generation;
 }
 
-/** Tries the writes of {@link retainClaims}, and returns the mutation of the set. `api` must send dry runs. */
+/** Tries the writes of {@link retainClaims}, and returns the set's mutation. `api` must send dry runs. */
 export async function tryRetention(
   api: Api,
   { object, claims, keepsPods }: Omit<RetainClaimsStep, 'type'>,

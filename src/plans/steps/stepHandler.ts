@@ -6,7 +6,7 @@ import type { StepObject } from '../model/refs.ts';
 import type { SavedSet } from '../model/savedSet.ts';
 import type { KubectlCommand } from './helpers/kubectl.ts';
 
-/** The fields that all steps have. A step is one change that Kube Sets makes. Everything else is done by controllers. */
+/** A step is one change that Kube Sets makes. Controllers do everything else. */
 export interface BaseStep {
   readonly type: string;
   readonly object: StepObject;
@@ -19,7 +19,7 @@ export interface BaseStep {
 /** Everything that one kind of step does. Each has a file in this folder, and a line in table.worker.ts. */
 export interface StepHandler<S extends BaseStep> {
   readonly type: S['type'];
-  /** True if the step can take long, because it waits for controllers. Users then see its progress, and can cancel it. */
+  /** True if the step waits for controllers. Users then see its progress, and can cancel it. */
   readonly isSlow: boolean;
   /** True if a plan lists the step's permissions without asking whether the user has them. */
   readonly skipsAccessReview?: true;
@@ -40,8 +40,8 @@ export interface StepHandler<S extends BaseStep> {
   /** Makes the step's own change in the model. The simulation adds the reactions of the controllers. */
   simulate(step: S, simulation: Simulation): void;
   /**
-   * Tries all writes of the step, and returns its `mutation`. `api` sends every change as a dry run. Only a step whose planner has tried it
-   * has none.
+   * Tries all writes with `api`, which sends dry runs, and returns the step's `mutation`. Omit this only if
+   * the planner does the dry run.
    * @throws UserError if the server rejects a write
    */
   dryRun?(step: S, api: Api, signal: AbortSignal | undefined): Promise<object | void>;
@@ -54,7 +54,7 @@ export interface StepHandler<S extends BaseStep> {
 /** What steps need from a simulation. */
 export interface Simulation {
   readonly model: Model;
-  /** Lets the controllers settle. If the condition doesn't hold then, repairs what blocks them. Returns whether it holds. */
+  /** Lets the controllers settle, if necessary after `Model.recover`. Returns the condition's result. */
   waitUntil(condition: () => boolean): boolean;
 }
 
@@ -73,9 +73,9 @@ export interface StepRunner {
 export interface Recovery {
   readonly pod: string;
   readonly readyAfter: number;
-  /** How long each of the pod's Services had no ready endpoint. Null if the user isn't allowed to watch endpoints. */
+  /** How long each of the pod's Services had no ready endpoint. Null if endpoints can't be watched. */
   readonly withoutEndpoints: Readonly<Record<string, number>> | null;
-  /** The effect on port forwards to the pod: how long clients waited (ms), and how many connections were interrupted. */
+  /** How long the clients of port forwards waited, and how many connections were cut. */
   readonly forward?: { readonly waited: number; readonly cut: number };
   readonly nodes: readonly [before: string, after: string];
   readonly volumes: readonly { readonly claim: string; readonly isKept: boolean }[];

@@ -25,7 +25,7 @@ const fieldsOf = (entry: Entry | undefined): Fields => (entry?.fieldsV1 ?? {}) a
 const isClientSide = ({ manager, operation }: Entry): boolean =>
   manager === CLIENT_SIDE_MANAGER && operation === 'Update';
 
-/** Returns whether an object has fields to take over. Only the server can compare the fields of different API versions. */
+/** Returns whether an object has fields to take over. Fields of other API versions can't be compared. */
 export function hasClientSideFields(object: RawObject = {}): boolean {
   const entries = entriesOf(object).filter(({ subresource }) => subresource !== 'status');
   return (
@@ -36,7 +36,7 @@ export function hasClientSideFields(object: RawObject = {}): boolean {
   );
 }
 
-/** Returns the fields in the result of an apply that only the client-side apply manages. They include defaults. */
+/** Returns the fields, including defaults, that only the client-side apply still manages after an apply. */
 function leftovers(applied: RawObject): Fields {
   const entries = entriesOf(applied);
   const others = entries.filter((entry) => !isClientSide(entry)).map(fieldsOf);
@@ -58,7 +58,7 @@ function unshared(own: Fields, others: readonly Fields[]): Fields {
   );
 }
 
-/** Returns the `managedFields` with which the next apply of `manager` removes the leftovers in `applied`, its dry run. */
+/** Returns the `managedFields` that make the next apply remove the leftovers. `applied` is its dry run. */
 export function migratedEntries(live: RawObject, applied: RawObject, manager: string): readonly unknown[] {
   const isOurs = (entry: Entry): boolean => entry.manager === manager && entry.operation === 'Apply';
   const entries = entriesOf(live);
@@ -85,7 +85,9 @@ function without(value: unknown, fields: Fields): unknown {
     );
   if (!isMap(value)) return value;
   return Object.fromEntries(
-    Object.entries(value).flatMap(([key, child]) => rest(child, fields[`f:${key}`]).map((one) => [key, one])),
+    Object.entries(value).flatMap(([key, child]) =>
+      rest(child, fields[`f:${key}`]).map((kept) => [key, kept]),
+    ),
   );
 }
 

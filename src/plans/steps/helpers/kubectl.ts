@@ -1,7 +1,7 @@
 import { groupOf } from '../../model/item.ts';
 import type { StepObject } from '../../model/refs.ts';
 
-/** The arguments of a kubectl command, excluding the flags that select the cluster. `to` redirects the output to a file. */
+/** The arguments of kubectl, without those that select the cluster. `to` redirects the output to a file. */
 export type KubectlCommand = readonly (string | { readonly to: string })[];
 
 /** For example `statefulset/db`, or `widgets.example.com/one` for a custom resource. */
@@ -10,7 +10,7 @@ export function kubectlPath(object: StepObject): string {
   return `${group === '' || group === 'apps' ? object.kind.toLowerCase() : `${object.resource}.${group}`}/${object.name}`;
 }
 
-/** Formats a patch. Avoids double quotes if possible, because cmd.exe and Windows PowerShell don't preserve them. */
+/** Formats a patch. Avoids double quotes if possible, because cmd.exe and Windows PowerShell drop them. */
 export function specPatch(spec: object, metadata?: object): string {
   const json = JSON.stringify({ metadata, spec });
   if (/['\\]|[^ -~]/.test(json)) return json;

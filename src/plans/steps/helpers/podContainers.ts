@@ -4,7 +4,7 @@ import { hasOnlyStoppedImages, hasStoppedImage, imageAnnotation } from '../../..
 
 type Pod = Json<V1Pod>;
 
-/** Returns the containers and init containers of a pod. Those that are stopped for repair have their real images. */
+/** Returns a pod's containers and init containers, with the images that they had before a repair. */
 export function realContainers({ metadata, spec = {} }: Pod): readonly Json<V1Container>[] {
   return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map((container) =>
     hasStoppedImage(container)
@@ -20,7 +20,7 @@ export function runningContainers({ status = {} }: Pod): readonly string[] {
 }
 
 export function ephemeralState({ status }: Pod, name: string | undefined) {
-  return status?.ephemeralContainerStatuses?.find((one) => one.name === name)?.state ?? {};
+  return status?.ephemeralContainerStatuses?.find((container) => container.name === name)?.state ?? {};
 }
 
 /**

@@ -30,7 +30,7 @@ function kindsOf(object: ManifestObject): readonly string[] {
   return versions.map(({ name }) => `${String(spec?.group)}/${String(name)} ${String(spec?.names?.kind)}`);
 }
 
-/** Parses a document as the server would. An invalid one is empty: the server reports it when it is applied. */
+/** Parses a document like the server. An invalid one is empty, because applying it reports the error. */
 export function written({ text }: ManifestObject): RawObject {
   try {
     return text.trim() === '' ? {} : (load(text, { schema: YAML11_SCHEMA, json: true }) as RawObject);

@@ -25,7 +25,7 @@ export function pathOf(object: StepObject): string {
   return apiPath(object.apiVersion, object.resource, object);
 }
 
-/** Reads the object of a step. @throws UserError (`conflict`) if it was replaced or deleted, or if its generation differs */
+/** Reads a step's object. @throws UserError (`conflict`) if it is gone, or its UID or generation differs */
 export async function readSame<T extends RawObject = RawObject>(
   client: Api,
   object: StepObject,
@@ -118,7 +118,7 @@ export function tryPatch(
   });
 }
 
-/** Returns the merge patch from the expected object to the one that the server has returned, or undefined if they are the same. */
+/** Returns the merge patch from `expected` to `actual`, or undefined if they are the same. */
 export function mutationOf(expected: RawObject, actual: RawObject): object | undefined {
   if (diff(expected, actual).length === 0) return undefined;
   return difference(contentOf(expected), contentOf(actual)) as object;

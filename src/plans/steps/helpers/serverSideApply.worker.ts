@@ -53,7 +53,7 @@ export function applyCauses(error: UserError): readonly FieldCause[] {
   return [{ field: '', message: text.replace(CONVERT, '') }];
 }
 
-/** Parses messages such as `.spec.foo: field not declared in schema`. The text is either one message or a list headed `errors:`. */
+/** Parses a message like `.spec.foo: field not declared in schema`, or a list of them after `errors:`. */
 function typedCauses(text: string): readonly FieldCause[] {
   return text
     .replace(/^errors:\s*/, '')
@@ -69,7 +69,7 @@ function typedCauses(text: string): readonly FieldCause[] {
     });
 }
 
-/** Returns the index at which the line's leading field path ends. This is the first colon outside brackets and quotes. */
+/** Returns the end of a line's leading field path: the first colon outside brackets and quotes. */
 function endOfPath(line: string): number {
   if (!line.startsWith('.')) return 0;
   let depth = 0;
@@ -109,7 +109,7 @@ export const FATAL: readonly ErrorCode[] = [
   'cancelled',
 ];
 
-/** The result of a dry run. If the object has a `conflict`, the rest describes the result of taking over the fields. */
+/** The result of a dry run. With a `conflict`, it is the result of taking over the fields. */
 export interface Trial extends Attempt {
   readonly object: ManifestObject;
   /** Whether the manifest creates or changes the definition of the object's kind. */
@@ -214,7 +214,7 @@ function apply(patch: Patch, { text }: ManifestObject, query: object = {}): Retu
   return patch('application/apply-patch+yaml', text, { fieldValidation: 'Strict', ...query });
 }
 
-/** Tries an apply as if the fields of the client-side apply had been taken over. `patch` must be a dry run. */
+/** Tries an apply as if the client-side fields had been taken over. `patch` must be a dry run. */
 async function tryWithMigration(
   patch: Patch,
   object: ManifestObject,

@@ -8,7 +8,7 @@ import { trimNode } from '../../../state/objects/trim.ts';
 import type { StepObject } from '../../model/refs.ts';
 import type { StepRunner } from '../stepHandler.ts';
 
-/** Waits without a time limit, because containers may keep running on a node that is down. Reports `text`, or that the pod's node is down. */
+/** Waits without a time limit, because containers may keep running on a node that is down. */
 export async function waitForKubelet(
   { namespace = '', name }: StepObject,
   runner: StepRunner,

@@ -24,9 +24,10 @@ import { kubectlText } from './kubectl/kubectl.ui.ts';
 import { losesData, planText, refusalOf } from '../plans/dialog/planText.ts';
 import { planProgress, planRequests, type PlannedCluster } from './protocol.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
-import type { Failure, Plan, Progress, RunResult } from '../plans/plan.ts';
+import type { Failure, Plan, Progress, RunResult, StepResults } from '../plans/plan.ts';
 import { type Extra, actionWith } from '../plans/dialog/extrasText.ts';
 import { invalidError } from '../plans/model/errors.ts';
+import { sentences } from '../plans/dialog/riskType.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
@@ -45,9 +46,9 @@ export interface Question {
   /** Returns the extra that `action` already names. */
   extraInAction?(plan: Plan): Extra['type'] | undefined;
   /** The text that the user must type in a protected context. Defaults to the set or the context. */
-  readonly name?: string | undefined;
+  readonly name?: string;
   /** A line below the summary. It must say something about this case, not about the command. */
-  readonly detail?: string | undefined;
+  readonly detail?: string;
   /** The changed fields that the question already names. */
   readonly knownPaths?: readonly string[];
   /** Returns what the user must decide before the dialog, if anything. */
@@ -350,10 +351,7 @@ async function run({ worker }: ConfirmDeps, { question, plan, cluster }: Asked):
 }
 
 /** @throws UserError with the failures, unless the user wants to try again */
-async function assertRetry(
-  { question, plan }: Asked,
-  { done, failures }: { readonly done: number; readonly failures: readonly Failure[] },
-): Promise<void> {
+async function assertRetry({ question, plan }: Asked, { done, failures }: StepResults): Promise<void> {
   const [{ error }] = failures as [Failure];
   const objects = new Set(plan.steps.map(({ object }) => objectLabel(object)));
   if (objects.size === 1 && done === 0) throw new UserError(error);
@@ -366,12 +364,7 @@ async function assertRetry(
     throw cancelled();
   }
   // Show a remedy only if it applies to all failures.
-  const remedy = failures.every((failure) => failure.error.remedy === error.remedy)
-    ? error.remedy
-    : undefined;
-  throw new UserError({
-    ...error,
-    message: lines.join(' '),
-    remedy: [done > 0 && progress, remedy].filter(Boolean).join(' '),
-  });
+  const isCommon = failures.every((failure) => failure.error.remedy === error.remedy);
+  const remedy = sentences(done > 0 && progress, isCommon && error.remedy);
+  throw new UserError({ ...error, message: lines.join(' '), remedy });
 }

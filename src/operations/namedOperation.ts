@@ -8,7 +8,7 @@ export interface NamedOperation {
   readonly verb: string;
   readonly kind: string;
   readonly name: string;
-  readonly replicas?: string | undefined;
+  readonly replicas?: string;
 }
 
 /** Returns a function that creates the operation in a namespace. @throws UserError if it is invalid */

@@ -34,7 +34,7 @@ export type Operation = (
       readonly claim: Named;
       readonly job: string;
       readonly image: string;
-      readonly user?: number | undefined;
+      readonly user?: number;
     }
   | { readonly type: 'grow'; readonly set: NamedSet; readonly template: string; readonly size: string }
   /** Gives the pod with this ordinal new, empty claims. */
@@ -54,7 +54,7 @@ export type Operation = (
       /** The linter's reasons why the objects can't work. */
       readonly problems?: readonly string[];
       /** The arguments with which kubectl reads the same objects, if there are any. */
-      readonly files?: readonly string[] | undefined;
+      readonly files?: readonly string[];
     }
   | {
       readonly type: 'delete';

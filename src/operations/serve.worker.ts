@@ -18,6 +18,7 @@ import { readSet } from '../plans/steps/helpers/requests.worker.ts';
 import { runPlan, type Runner } from '../plans/run.worker.ts';
 import type { RunResult } from '../plans/plan.ts';
 import { makePlan } from './planners.worker.ts';
+import { stepObjects } from '../plans/model/refs.ts';
 
 /** Serves all plans. The worker runs only steps that it has just planned, never any from the other thread. */
 export function servePlans(services: ViewServices, forwards: ForwardList): void {
@@ -71,9 +72,7 @@ async function run(
   if (!isConfirmed(plan, confirmed) || refusalOf(plan)) return { changed: withoutContents(plan) };
   if (operation.type === 'delete') store.keepClaims(plan.kept.filter(isClaim).map(({ uid = '' }) => uid));
   // Replacing pods needs the watches of their namespace, even if the window shows another context.
-  const watched = new Set(
-    plan.steps.flatMap(({ type, object }) => (type === 'replacePod' ? object.namespace : [])),
-  );
+  const watched = new Set(stepObjects(plan.steps, 'replacePod').map(({ namespace }) => namespace));
   const keepAlives = [...watched].map((namespace) => sessions.keepAlive(session, namespace));
   const runner: Runner = {
     client,
@@ -106,7 +105,7 @@ async function run(
   let isComplete = false;
   try {
     const result = await runPlan(runner, plan);
-    isComplete = 'done' in result && result.done === plan.steps.length;
+    isComplete = result.done === plan.steps.length;
     return result;
   } finally {
     if (operation.type === 'delete') {

@@ -17,7 +17,7 @@ export interface Draft extends Pick<Plan, 'outcomes' | 'debugContainer' | 'greet
   readonly risks?: readonly Risk[];
   readonly kept?: readonly ObjectRef[];
   /** The one command that does what all `apply` or `evictPod` steps do. */
-  readonly command?: KubectlCommand | undefined;
+  readonly command?: KubectlCommand;
   /** A risk that would only repeat what the user has asked for. */
   readonly intendedRisk?: RiskCode;
   /** The rollout goes on while the dialog is open, so only a new risk to data needs a new confirmation. */

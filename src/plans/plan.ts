@@ -28,17 +28,17 @@ export interface Plan {
   /** The claims of deleted pods, and the objects that a deletion skips, unless others may delete them. */
   readonly kept: readonly ObjectRef[];
   /** The objects that the steps leave out on purpose. Others may delete those that aren't in `kept`. */
-  readonly skipped?: readonly ObjectRef[] | undefined;
+  readonly skipped?: readonly ObjectRef[];
   readonly availability: readonly Availability[];
   readonly permissions: readonly Permission[];
   /** Empty if kubectl can't do the same safely. */
   readonly kubectl: readonly KubectlCommand[];
   /** For manifests, the result of each object's dry run. */
-  readonly outcomes?: readonly ApplyOutcome[] | undefined;
+  readonly outcomes?: readonly ApplyOutcome[];
   /** For debugging and repairs, the name of the container that the plan adds or reuses. */
-  readonly debugContainer?: string | undefined;
+  readonly debugContainer?: string;
   /** For a repair, the first lines of its terminal. */
-  readonly greeting?: readonly string[] | undefined;
+  readonly greeting?: readonly string[];
   /** Equal for two plans with the same extras, effects and risks. */
   readonly fingerprint: string;
 }
@@ -48,7 +48,7 @@ export interface Progress {
   /** The number of finished steps. */
   readonly done: number;
   readonly message: string;
-  readonly recovery?: Recovery | undefined;
+  readonly recovery?: Recovery;
 }
 
 /** The parts of a plan by which the worker recognizes what the user has confirmed. */
@@ -59,6 +59,11 @@ export interface Failure {
   readonly error: ErrorData;
 }
 
+export interface StepResults {
+  /** The number of finished steps. */
+  readonly done: number;
+  readonly failures: readonly Failure[];
+}
+
 /** `changed` is the current plan if it differs from the confirmed one. Nothing was done then. */
-export type RunResult =
-  { readonly changed: Plan } | { readonly done: number; readonly failures: readonly Failure[] };
+export type RunResult = StepResults | { readonly changed: Plan };

@@ -1,6 +1,6 @@
 import { maskCredentials } from '../base/mask.ts';
 import { workloadsUsing } from '../state/session/claimUsers.ts';
-import type { Availability, Effect } from './model/consequences.ts';
+import { deletedUids, type Availability, type Effect } from './model/consequences.ts';
 import { availabilityOf, effectsOf, keptClaims } from './simulation/effects.ts';
 import { hasType, isClaim, nameKey, refOf, stepObject, types } from './model/item.ts';
 import type { Model } from './model/model.ts';
@@ -50,7 +50,7 @@ export async function completePlan(
     ...stepRisks,
     ...[...snapshot.warnings].map((text): Risk => ({ code: 'warning', warning: maskCredentials(text) })),
   ];
-  const deleted = new Set(effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
+  const deleted = deletedUids(effects);
   const kept = certainlyKept(prediction, [...(draft.kept ?? []), ...keptClaims(prediction)])
     .filter(({ uid = '' }) => !deleted.has(uid))
     .map(refOf);
@@ -72,7 +72,7 @@ export async function completePlan(
 
 export function plannedStep(step: Step): Step & PlannedStep {
   const handler = handlerOf(step);
-  return { ...step, text: handler.text(step), isSlow: handler.isSlow };
+  return { ...step, text: handler.text(step), isSlow: handler.isSlow ?? false };
 }
 
 export function withoutContents(plan: RunnablePlan): Plan {
@@ -113,28 +113,20 @@ export async function assess(
     claimUsers.push(...users.map((user) => ({ ...user, namespace })));
   }
   const change = { ...outcome, steps };
-  return {
-    ...change,
-    effects,
-    availability: availabilityOf(outcome),
-    claimUsers,
-    related,
-    externalDeletions: findExternalDeletions(change, related.operators),
-  };
+  const externalDeletions = findExternalDeletions(change, related.operators);
+  const availability = availabilityOf(outcome);
+  return { ...change, effects, availability, claimUsers, related, externalDeletions };
 }
 
 /** Returns the steps that retain the volumes which Kubernetes will delete, or others may delete. */
 async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<readonly Step[]> {
   const prediction = await assess(snapshot, steps);
-  const reclaimed = prediction.effects.flatMap(
-    ({ cause, uid = '' }) => (cause === 'reclaim' && snapshot.items.get(uid)) || [],
-  );
+  const reclaimed = prediction.effects
+    .filter(({ cause }) => cause === 'reclaim')
+    .flatMap(({ uid = '' }) => snapshot.items.get(uid) ?? []);
   const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };
-  return [...reclaimed, ...volumesAtRisk(prediction)].map((volume) => ({
-    type: 'patch',
-    object: stepObject(volume),
-    patch,
-  }));
+  const volumes = [...reclaimed, ...volumesAtRisk(prediction)];
+  return volumes.map((volume) => ({ type: 'patch', object: stepObject(volume), patch }));
 }
 
 function commandsOf(steps: readonly Step[], { command }: Draft): readonly KubectlCommand[] {
@@ -186,14 +178,8 @@ function fingerprintOf(
   const parts = [
     ...effects.filter(isDecisive).map((effect) => {
       const { action, losesData, isDelayed, revision, changes = [] } = effect;
-      return [
-        action,
-        identity(effect),
-        losesData,
-        isDelayed,
-        revision,
-        changes.map(({ path, from }) => [path, from]),
-      ];
+      const oldValues = changes.map(({ path, from }) => [path, from]);
+      return [action, identity(effect), losesData, isDelayed, revision, oldValues];
     }),
     ...risks
       .filter((risk) => (stopsRollout ? levelOf(risk) === 'data' : levelOf(risk) !== 'detail'))

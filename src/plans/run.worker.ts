@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
 import { sentence } from '../base/text.ts';
 import { objectLabel, objectsText } from './model/changeText.ts';
-import type { Effect } from './model/consequences.ts';
-import { isClaim, nameKey } from './model/item.ts';
+import { deletedUids, type Effect } from './model/consequences.ts';
+import { nameKey } from './model/item.ts';
 import type { StepObject } from './model/refs.ts';
 import type { Prediction } from './risks/prediction.ts';
 import { claimsInUse } from './risks/risks.ts';
@@ -12,12 +12,13 @@ import { FATAL } from './steps/helpers/serverSideApply.worker.ts';
 import type { StepRunner } from './steps/stepHandler.ts';
 import { handlerOf } from './steps/table.worker.ts';
 import { assess, type RunnablePlan } from './plan.worker.ts';
-import type { Failure, Plan, Progress, RunResult } from './plan.ts';
+import type { Failure, Plan, Progress, StepResults, DescribedEffect } from './plan.ts';
 import { conflictError } from './model/errors.ts';
+import { deletesClaimOrData } from './simulation/effects.ts';
 
 /** What running a plan needs from the rest of the worker. */
 export interface Runner extends StepRunner {
-  readonly readSecrets?: boolean | undefined;
+  readonly readSecrets?: boolean;
   report(progress: Omit<Progress, 'id'>): void;
 }
 
@@ -28,7 +29,7 @@ const FRESH_MS = 1_000;
  * Runs a confirmed plan. After a failure, continues with other groups, unless the connection is lost.
  * @throws UserError (`cancelled`)
  */
-export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<RunResult> {
+export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepResults> {
   const { client, signal } = runner;
   const { clock } = client;
   const failures: Failure[] = [];
@@ -44,9 +45,8 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<RunRe
       if (!canDeleteData || (!isDirect && clock.now() - predicted < FRESH_MS)) return;
       // The other steps are checked when their turn comes.
       const rest = plan.steps.slice(at, isDirect ? at + 1 : undefined);
-      const prediction = await assess(new Snapshot(client, signal, runner.readSecrets), rest, {
-        skipsDependents: isDirect,
-      });
+      const snapshot = new Snapshot(client, signal, runner.readSecrets);
+      const prediction = await assess(snapshot, rest, { skipsDependents: isDirect });
       assertNoMoreLoss(prediction, plan);
       if (step.type === 'replacePod') assertComesBack(step.object, prediction, plan);
       if (!isDirect) predicted = clock.now();
@@ -84,7 +84,7 @@ function assertComesBack({ name, uid }: StepObject, prediction: Prediction, conf
 function assertNoMoreLoss(prediction: Prediction, confirmed: Plan): void {
   const remedy = l10n.t('Run the command again to see what it will do now.');
   // The garbage collector may not have reached everything that earlier steps have deleted.
-  const leaving = new Set(confirmed.effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
+  const leaving = deletedUids(confirmed.effects);
   const inUse = [...claimsInUse(prediction)].find(
     ({ objects: [user] = [] }) => !leaving.has(user?.uid ?? ''),
   );
@@ -92,19 +92,12 @@ function assertNoMoreLoss(prediction: Prediction, confirmed: Plan): void {
   // An ephemeral claim gets a new UID with each pod.
   const keyOf = (effect: Effect): string =>
     `${effect.cause === 'owner' ? nameKey(effect) : effect.uid} ${effect.losesData}`;
-  const known = new Set(
-    confirmed.effects.flatMap((effect) => [
-      `${effect.uid} ${effect.losesData}`,
-      `${nameKey(effect)} ${effect.losesData}`,
-    ]),
-  );
-  const added = prediction.effects.filter(
-    (effect) =>
-      effect.action === 'delete' &&
-      effect.cause !== 'reclaim' &&
-      (effect.losesData || isClaim(effect)) &&
-      !known.has(keyOf(effect)),
-  );
+  const keysOf = (effect: DescribedEffect) =>
+    [effect.uid, nameKey(effect)].map((id) => `${id} ${effect.losesData}`);
+  const known = new Set(confirmed.effects.flatMap(keysOf));
+  const added = prediction.effects
+    .filter(deletesClaimOrData)
+    .filter((effect) => effect.cause !== 'reclaim' && !known.has(keyOf(effect)));
   const [first] = added;
   if (!first) return;
   const what = added.length === 1 ? objectLabel(first) : objectsText(added);

@@ -4,7 +4,7 @@ import { completeStep } from '../../host/walkthrough.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { isSetKind, shortName, type SetRef } from '../../state/objects/refs.ts';
 import { stateRequests, type Where } from '../../state/protocol.ts';
-import type { NamedSet } from '../../plans/model/refs.ts';
+import { stepObjects, type NamedSet } from '../../plans/model/refs.ts';
 import type { Question } from '../confirm.ui.ts';
 import { restart } from '../rollout/restart.ui.ts';
 import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
@@ -12,6 +12,7 @@ import { showDiff, showFindings, type DiffDeps } from './diffManifest.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import type { Plan } from '../../plans/plan.ts';
 import { conflictError } from '../../plans/model/errors.ts';
+import { hasRisk } from '../../plans/dialog/planText.ts';
 
 export interface ApplyDeps extends DiffDeps, RecreateDeps {
   /** Returns the linter's errors for objects that the server accepts, but that can't work. */
@@ -35,7 +36,7 @@ export async function applyManifest(deps: Deps, ...args: readonly unknown[]): Pr
     .map((error) => vscode.l10n.t('Pods may not start: {0}', error));
   const plan = await confirmRecreation(deps, question(deps, where, manifests, [...new Set(problems)]));
   completeStep('apply');
-  const applied = plan.steps.flatMap(({ type, object }) => (type === 'apply' ? object : []));
+  const applied = stepObjects(plan.steps, 'apply');
   if (applied.length === 0) {
     void notify(
       'information',
@@ -102,12 +103,9 @@ function filesOf(manifests: readonly OpenManifest[]): readonly string[] | undefi
 
 async function offerRestart(deps: Deps, where: Where, { risks }: Plan): Promise<void> {
   const stale = risks.filter(({ code }) => code === 'stale-environment');
-  const sets = new Map(
-    stale.flatMap(({ objects = [] }) =>
-      objects.map((set) => [set.uid, { ...set, uid: undefined } as NamedSet] as const),
-    ),
-  );
-  if (sets.size === 0 || risks.some(({ code }) => code === 'obstacle' || code === 'data-unmounted')) return;
+  const users = stale.flatMap(({ objects = [] }) => objects);
+  const sets = new Map(users.map((set) => [set.uid, { ...set, uid: undefined } as NamedSet]));
+  if (sets.size === 0 || hasRisk({ risks }, 'obstacle', 'data-unmounted')) return;
   const message = stale.map((risk) => risk.message).join(' ');
   if (await notify('information', message, vscode.l10n.t('Restart…')))
     await restart(deps, where, [...sets.values()]);

@@ -6,7 +6,7 @@ import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 import { failedOutcome, tryAll } from '../../plans/steps/helpers/serverSideApply.worker.ts';
-import type { ApplyOptions, Attempt } from '../../plans/steps/helpers/serverSideApply.worker.ts';
+import type { ApplyOptions } from '../../plans/steps/helpers/serverSideApply.worker.ts';
 import { LAST_APPLIED } from '../../plans/steps/helpers/clientSideFields.worker.ts';
 import type { Comparison } from './protocol.ts';
 import { SERVER_METADATA, merged } from '../../plans/model/mergePatch.ts';
@@ -18,19 +18,14 @@ export async function diffAll(
   options: Pick<ApplyOptions, 'defaultNamespace' | 'signal'>,
 ): Promise<readonly Comparison[]> {
   const mask = secretMask();
-  return (await tryAll(client, objects, options)).map(({ object, conflict, ...tried }) =>
-    tried.outcome.type === 'deferred'
-      ? unvalidated(object, mask)
-      : { ...compared(tried, mask), ...(conflict && tried.after ? { outcome: conflict } : {}) },
-  );
-}
-
-function compared({ outcome, before, after }: Attempt, mask: Mask): Comparison {
-  return {
-    outcome,
-    ...(before ? { live: diffText(before, mask) } : {}),
-    ...(after ? { after: diffText(after, mask) } : {}),
-  };
+  return (await tryAll(client, objects, options)).map(({ object, outcome, conflict, before, after }) => {
+    if (outcome.type === 'deferred') return unvalidated(object, mask);
+    return {
+      outcome: conflict && after ? conflict : outcome,
+      ...(before && { live: diffText(before, mask) }),
+      ...(after && { after: diffText(after, mask) }),
+    };
+  });
 }
 
 /** Shows the object as written, because the server can't validate it until its namespace and kind exist. */

@@ -69,11 +69,14 @@ async function openUri(
   if (/\.ya?ml$/i.test(uri.path) || uri.scheme === 'untitled' || !(await isFolder(uri))) {
     const document = await vscode.workspace.openTextDocument(uri);
     const manifest = parse(document.getText());
-    assertNoComponent(manifest);
-    if (
-      isKustomization(uri.path) ||
-      manifest.documents.some(({ objects }) => objects.some(isKustomizeObject))
-    )
+    const kinds = kustomizeKinds(manifest);
+    if (kinds.includes('Component')) {
+      throw invalidError(
+        vscode.l10n.t('This file is a Kustomize component.'),
+        vscode.l10n.t('Add it to "components" in a kustomization.yaml, and select that file.'),
+      );
+    }
+    if (isKustomization(uri.path) || kinds.length > 0)
       return [await buildKustomization(vscode.Uri.joinPath(uri, '..'), worker, needs)];
     assertValid(document, manifest);
     assertNoPlaceholders(manifest, needs);
@@ -99,10 +102,8 @@ async function buildKustomization(
     workspace: workspacePaths(),
     approved,
   });
-  if (built.error !== undefined) {
-    const message = vscode.l10n.t("The kustomization can't be built: {0}", built.error);
-    throw invalidError(message);
-  }
+  if (built.error !== undefined)
+    throw invalidError(vscode.l10n.t("The kustomization can't be built: {0}", built.error));
   if (built.remote.length > 0) {
     const answer = await showDialog({
       message: vscode.l10n.t(
@@ -188,17 +189,9 @@ export function assertValid(document: vscode.TextDocument, manifest: Manifest): 
   );
 }
 
-function isKustomizeObject({ apiVersion }: { readonly apiVersion: string }): boolean {
-  return apiVersion.startsWith('kustomize.config.k8s.io/');
-}
-
-function assertNoComponent({ documents }: Manifest): void {
-  const component = documents.some(({ objects }) =>
-    objects.some((object) => isKustomizeObject(object) && object.kind === 'Component'),
-  );
-  if (!component) return;
-  throw invalidError(
-    vscode.l10n.t('This file is a Kustomize component.'),
-    vscode.l10n.t('Add it to "components" in a kustomization.yaml, and select that file.'),
-  );
+function kustomizeKinds({ documents }: Manifest): readonly string[] {
+  return documents
+    .flatMap(({ objects }) => objects)
+    .filter(({ apiVersion }) => apiVersion.startsWith('kustomize.config.k8s.io/'))
+    .map(({ kind }) => kind);
 }

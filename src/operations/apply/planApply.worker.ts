@@ -42,10 +42,8 @@ interface Planned extends Trial {
 /** Plans to apply manifests with server-side apply. It has no steps if nothing would change. */
 export async function planApply(snapshot: Snapshot, operation: OperationOf<'apply'>): Promise<Draft> {
   const { objects, namespace, problems = [] } = operation;
-  const tried = await tryAll(snapshot.client, objects, {
-    defaultNamespace: namespace,
-    signal: snapshot.signal,
-  });
+  const { client, signal } = snapshot;
+  const tried = await tryAll(client, objects, { defaultNamespace: namespace, signal });
   const all: Planned[] = [];
   for (const trial of tried) all.push((await withRecreation(snapshot, trial, namespace)) ?? trial);
   const outcomes = all.map(({ outcome }) => outcome);
@@ -63,7 +61,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     if (!earlier) steps.push(...more);
     documents.set(nameKey(object), planned.object);
   }
-  const warnings = outcomes.flatMap((outcome) => ('warnings' in outcome ? outcome.warnings : []));
+  const warnings = outcomes.filter((outcome) => 'warnings' in outcome).flatMap((outcome) => outcome.warnings);
   for (const warning of warnings) snapshot.warnings.add(warning);
   const risks = [
     ...all.flatMap(conflictRisks),
@@ -98,13 +96,7 @@ async function stepsOf(
   const resource =
     isKindNew && !planned.after ? undefined : await resourceOf(snapshot.client, manifest, snapshot.signal);
   const namespace = resource?.namespaced === false ? undefined : (manifest.namespace ?? defaultNamespace);
-  const named: StepObject = {
-    apiVersion,
-    kind,
-    namespace,
-    name,
-    resource: resource?.name ?? kind.toLowerCase(),
-  };
+  const named = { apiVersion, kind, namespace, name, resource: resource?.name ?? kind.toLowerCase() };
   const live = before && stepObject(snapshot.include(named, before));
   const after = merged(planned.after ?? written(manifest), { metadata: { namespace, name } }) as RawObject;
   const current = recreation ? { ...before, spec: definitionOf(recreation.saved).spec } : before;
@@ -154,11 +146,8 @@ function applyCommand(
   // kubectl takes over the fields of a client-side apply only afterward.
   const force =
     trials.some(({ before }) => hasClientSideFields(before)) || applied.some((step) => step.force);
-  const options = [
-    '--server-side',
-    `--field-manager=${FIELD_MANAGER}`,
-    ...(force ? ['--force-conflicts'] : []),
-  ];
+  const options = ['--server-side', `--field-manager=${FIELD_MANAGER}`];
+  if (force) options.push('--force-conflicts');
   return [...(others ? [] : ['-n', namespace]), 'apply', ...options, ...files];
 }
 
@@ -179,11 +168,8 @@ async function withRecreation(
     causes.length > 0 &&
     causes.every(({ message }) => /updates to statefulset spec|immutable/i.test(message));
   if (!isImmutable || !hasType(object, types.StatefulSet)) return undefined;
-  const set = await snapshot.set({
-    kind: 'StatefulSet',
-    namespace: object.namespace ?? defaultNamespace,
-    name: object.name,
-  });
+  const { namespace = defaultNamespace, name } = object;
+  const set = await snapshot.set({ kind: 'StatefulSet', namespace, name });
   const manifest: AnySet = written(object);
   const [old, next] = [set.raw.spec ?? {}, manifest.spec ?? {}];
   if (next.selector !== undefined && !isSameJson(old.selector, next.selector)) {

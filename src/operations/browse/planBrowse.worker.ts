@@ -16,18 +16,18 @@ import { denied, permissionsOf } from '../../plans/preflight/trySteps.worker.ts'
 import { helperResources } from './helperResources.ts';
 import { helperJob, helperPod, identityOf, LEASE_SECONDS, MAX_HOURS, type Origin } from './helperPod.ts';
 import { createObject } from '../../plans/steps/helpers/requests.worker.ts';
-import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/claimTemplates.ts';
+import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/sets.ts';
 
 /** Plans a temporary pod for a claim that no pod uses. */
 export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'browse'>): Promise<Draft> {
   const { job: name, image } = operation;
   const item = await snapshot.existing(types.Claim, operation.claim);
   const { name: claim, namespace = '' } = item;
-  const pods = [...snapshot.items.values()].filter(isPod);
+  const pods = snapshot.all.filter(isPod);
   const other = pods.find((pod) => pod.claims.includes(claim) && !pod.hasEnded);
   if (other)
     return refused('no-browsing', l10n.t('Pod {0} now uses {1}. Run Browse Files again.', other.name, claim));
-  const object = { apiVersion: 'batch/v1', kind: 'Job', resource: 'jobs', namespace, name };
+  const object = { ...types.Job, namespace, name };
   // This comes first, because the next refusal makes the command ask for a user.
   const missing = await denied(snapshot, permissionsOf([{ type: 'createHelper', object, job: {} }]));
   if (missing.length > 0) return { steps: [], risks: missing };

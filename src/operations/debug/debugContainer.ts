@@ -65,9 +65,9 @@ export function debugContainerFor(
     },
     risks: [
       { code: 'permanent' },
-      ...[processes, mounts, security].flatMap(({ notes }): readonly Risk[] =>
-        notes.length > 0 ? [{ code: 'debug-access', notes }] : [],
-      ),
+      ...[processes, mounts, security]
+        .filter(({ notes }) => notes.length > 0)
+        .map(({ notes }): Risk => ({ code: 'debug-access', notes })),
     ],
   };
 }
@@ -88,6 +88,10 @@ function processesOf(name: string, status: Status, now: number): Explained<strin
   return { value: undefined, notes: [note] };
 }
 
+export function mountPathText({ mountPath = '', readOnly }: Mount): string {
+  return readOnly ? l10n.t('{0} (read-only)', mountPath) : mountPath;
+}
+
 function mountsOf(all: readonly Mount[]): Explained<Mount[]> {
   const fits = ({ subPath, subPathExpr, mountPath = '' }: Mount): boolean =>
     !subPath && !subPathExpr && !PROGRAMS.test(mountPath);
@@ -99,12 +103,7 @@ function mountsOf(all: readonly Mount[]): Explained<Mount[]> {
     mountPath: `${OTHER_VOLUMES}/${name}`,
     readOnly: true,
   }));
-  const paths = (mounts: readonly Mount[]): string =>
-    namesText(
-      mounts.map(({ mountPath = '', readOnly }) =>
-        readOnly ? l10n.t('{0} (read-only)', mountPath) : mountPath,
-      ),
-    );
+  const paths = (mounts: readonly Mount[]): string => namesText(mounts.map(mountPathText));
   // Bidirectional requires a privileged container.
   const unprivileged = (mount: Mount): Mount =>
     mount.mountPropagation === 'Bidirectional' ? { ...mount, mountPropagation: 'HostToContainer' } : mount;
@@ -136,11 +135,9 @@ function securityOf(
   const { runAsUser = uid, runAsGroup = gid, runAsNonRoot } = { ...spec?.securityContext, ...own };
   const added = own.capabilities?.add ?? [];
   const notes = [
-    ...(added.length > 0
-      ? [l10n.t('It has the same capabilities as {0}: {1}.', name, added.join(', '))]
-      : []),
-    ...(privileged ? [l10n.t("Unlike {0}, it isn't privileged.", name)] : []),
-  ];
+    added.length > 0 && l10n.t('It has the same capabilities as {0}: {1}.', name, added.join(', ')),
+    privileged === true && l10n.t("Unlike {0}, it isn't privileged.", name),
+  ].filter((note) => note !== false);
   if (runAsUser !== undefined) {
     const note = l10n.t('It runs as user {0}, like {1}.', String(runAsUser), name);
     return { value: { ...own, runAsUser, runAsGroup }, notes: [note, ...notes] };

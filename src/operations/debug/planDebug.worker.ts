@@ -46,7 +46,7 @@ export async function findTarget(
   const pod = await readSame<Pod>(snapshot.client, stepObject(item), snapshot.signal);
   const target = realContainers(pod).find(({ name }) => name === operation.container);
   if (!target) return { refusal: l10n.t('Pod {0} has no container {1}.', item.name, operation.container) };
-  await snapshot.loadNodes(item.node === undefined ? [] : [item.node]);
+  await snapshot.loadNodes([item]);
   const refusal = unsupported(snapshot, item, pod) ?? notRunning(snapshot, item, pod);
   return refusal === undefined ? { item, pod, target } : { refusal };
 }
@@ -79,10 +79,8 @@ function notRunning(snapshot: Snapshot, item: PodItem, { status }: Pod): string 
  */
 export function ephemeralName({ status }: Pod, prefix: string, definition: object): string {
   const hash = createHash('sha256').update(JSON.stringify(definition)).digest('hex').slice(0, 6);
-  const ended =
-    status?.ephemeralContainerStatuses?.filter(
-      ({ state, lastState }) => state?.terminated ?? lastState?.terminated,
-    ) ?? [];
+  const all = status?.ephemeralContainerStatuses ?? [];
+  const ended = all.filter(({ state, lastState }) => state?.terminated ?? lastState?.terminated);
   for (let count = 1; ; count++) {
     const name = `${prefix}-${hash}-${count}`;
     if (!ended.some((container) => container.name === name)) return name;

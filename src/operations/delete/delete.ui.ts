@@ -11,7 +11,7 @@ import { objectsText } from '../../plans/model/changeText.ts';
 import type { ObjectRef } from '../../plans/model/refs.ts';
 import type { OperationOf } from '../operation.ts';
 import { confirmPlan, targetOf, type ConfirmDeps, type Decision, type Question } from '../confirm.ui.ts';
-import { losesData } from '../../plans/dialog/planText.ts';
+import { losesData, hasRisk } from '../../plans/dialog/planText.ts';
 import type { Plan } from '../../plans/plan.ts';
 
 /** *Delete Manifest Objects in Order* deletes dependent objects first and waits until each is gone. */
@@ -64,34 +64,30 @@ async function deleteObjects(
     only && more.length === 0
       ? `${only.kind} ${only.name}`
       : vscode.l10n.t('{0} objects', wanted.objects.length);
-  const question = (
-    keep: OperationOf<'delete'>['keep'],
-    message: Question['message'],
-    action: Question['action'],
-  ): Question => ({
-    target,
-    operation: { type: 'delete', ...wanted, keep },
-    message,
-    action,
-  });
+  const deletion = { type: 'delete', ...wanted } as const;
   const isSelected = ({ kind, name }: ObjectRef): boolean =>
     wanted.objects.some((object) => object.kind === kind && object.name === name);
-  const all = question(
-    'nothing',
-    (place) => vscode.l10n.t('Delete {0} with all data in {1}?', what, place),
+  const all: Question = {
+    target,
+    operation: { ...deletion, keep: 'nothing' },
+    message: (place) => vscode.l10n.t('Delete {0} with all data in {1}?', what, place),
     // If the volumes are retained, "Lose Data" doesn't stand for the claims.
-    (plan) =>
+    action: (plan) =>
       !losesData(plan) && plan.steps.some(({ object }) => !isSelected(object))
         ? vscode.l10n.t('Delete with Claims')
         : vscode.l10n.t('Delete'),
-  );
-  const keepPods = question(
-    'pods',
-    (place) => vscode.l10n.t('Delete {0} without the pods in {1}?', what, place),
-    vscode.l10n.t('Delete Without Pods'),
-  );
+  };
+  const keepPods: Question = {
+    target,
+    operation: { ...deletion, keep: 'pods' },
+    message: (place) => vscode.l10n.t('Delete {0} without the pods in {1}?', what, place),
+    action: vscode.l10n.t('Delete Without Pods'),
+  };
   const keepData: Question = {
-    ...question('data', (place) => vscode.l10n.t('Delete {0} in {1}?', what, place), keepingLabel),
+    target,
+    operation: { ...deletion, keep: 'data' },
+    message: (place) => vscode.l10n.t('Delete {0} in {1}?', what, place),
+    action: keepingLabel,
     extraInAction: (plan) => (keepsClaims(plan) ? 'detachClaims' : undefined),
     // If only data is left, there is nothing to choose.
     onPlan: (plan) => (plan.steps.length === 0 && plan.kept.length > 0 ? all : undefined),
@@ -105,8 +101,8 @@ async function deleteObjects(
   });
 }
 
-function mayOthersDelete({ risks }: Plan): boolean {
-  return risks.some(({ code }) => code === 'claims-at-risk' || code === 'unknown-controller');
+function mayOthersDelete(plan: Plan): boolean {
+  return hasRisk(plan, 'claims-at-risk', 'unknown-controller');
 }
 
 /** Labels the deletion that skips data. Promises to keep the claims only if the plan does. */
@@ -121,7 +117,9 @@ function keepsClaims(plan: Plan): boolean {
 
 /** Offers the deletions that differ from `plan`, which is the one that skips data. */
 function kindOfDeletion(plan: Plan, all: Question, keepPods: Question | undefined): Decision | undefined {
-  const atRisk = plan.risks.flatMap(({ code, objects = [] }) => (code === 'claims-at-risk' ? objects : []));
+  const atRisk = plan.risks
+    .filter(({ code }) => code === 'claims-at-risk')
+    .flatMap(({ objects = [] }) => objects);
   const remaining = [...plan.kept, ...(plan.skipped ?? []), ...atRisk];
   const skipped = [...new Map(remaining.map((object) => [object.uid, object])).values()];
   const hasData = skipped.length > 0;

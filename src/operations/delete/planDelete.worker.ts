@@ -1,11 +1,19 @@
 import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
 import { written } from '../../plans/steps/helpers/provided.ts';
-import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/claimTemplates.ts';
 import { missingError } from '../../plans/model/errors.ts';
 import type { OperationOf } from '../operation.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
 import { hasUnknownContents, isSnapshot } from '../../plans/simulation/effects.ts';
-import { hasType, isClaim, isPod, isSet, itemOf, stepObject, types } from '../../plans/model/item.ts';
+import {
+  hasType,
+  isClaim,
+  isPod,
+  isSet,
+  itemOf,
+  stepObject,
+  types,
+  isOwnedBy,
+} from '../../plans/model/item.ts';
 import type { Item, SetItem } from '../../plans/model/item.ts';
 import type { ClusterState } from '../../plans/model/model.ts';
 import { predict } from '../../plans/preflight/predict.worker.ts';
@@ -15,16 +23,15 @@ import { deleteOrder } from '../../plans/model/deleteOrder.ts';
 import { retainedOwners, type RetainClaimsStep } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import { isTemplateClaim, deletesClaims } from '../../plans/model/sets.ts';
 
 /** Plans to delete objects in dependency order, with their StatefulSets' claims at any ordinal. */
 export async function planDelete(snapshot: Snapshot, operation: OperationOf<'delete'>): Promise<Draft> {
   const { found, sets, risks } = await findObjects(snapshot, operation);
-  const all = [...snapshot.items.values()];
-  const claims = all.filter(
-    (item) =>
-      isClaim(item) &&
-      sets.some((set) => set.namespace === item.namespace && isTemplateClaim(item.name, set)),
-  );
+  const { all } = snapshot;
+  const isOfSets = ({ namespace, name }: Item): boolean =>
+    sets.some((set) => set.namespace === namespace && isTemplateClaim(name, set));
+  const claims = all.filter(isClaim).filter(isOfSets);
   if (operation.keep === 'pods') {
     const steps = found
       .filter(isSet)
@@ -32,11 +39,8 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
         ...retention(snapshot, set).map((step) => ({ ...step, keepsPods: true as const })),
         { ...deletion(set), orphan: true },
       ]);
-    return {
-      steps,
-      kept: [...found.flatMap((set) => snapshot.podsOf(set)), ...claims],
-      risks: [{ code: 'orphaned' }],
-    };
+    const pods = found.flatMap((set) => snapshot.podsOf(set));
+    return { steps, kept: [...pods, ...claims], risks: [{ code: 'orphaned' }] };
   }
   const objects = deleteOrder([...new Set([...claims.toReversed(), ...found])]);
   const { model } = await predict(snapshot, objects.map(deletion));
@@ -47,32 +51,23 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
       affected.has(item.uid) || isPod(item) || 'metadata' in item.raw;
     const { nodes, hasAllNodes, unchecked, verdicts, minorVersion, date } = snapshot;
     const items = new Map([...snapshot.items].filter(([, item]) => isRelevant(item)));
-    const state = { items, nodes, hasAllNodes, unchecked, verdicts, minorVersion, date };
-    return {
-      ...keepingData(
-        state,
-        objects.filter((item) => !isClaim(item) || !item.isTerminating),
-      ),
-      risks,
-    };
+    const state: ClusterState = { items, nodes, hasAllNodes, unchecked, verdicts, minorVersion, date };
+    const candidates = objects.filter((item) => !isClaim(item) || !item.isTerminating);
+    return { ...keepingData(state, candidates), risks };
   }
   // A claim in a deleted namespace goes with it, after the other pods that may use it.
-  const emptied = new Set(objects.flatMap((item) => (hasType(item, types.Namespace) ? item.name : [])));
+  const emptied = new Set(objects.filter((item) => hasType(item, types.Namespace)).map(({ name }) => name));
   const deletions = objects
     .filter((item) => !isClaim(item) || !emptied.has(item.namespace ?? ''))
     .map(deletion);
   // A set waits for the claims that it owns, and they would wait for the pods of workloads that come later.
-  const isShared = (set: Item): boolean =>
+  const isShared = (set: SetItem): boolean =>
     all
       .filter(isPod)
-      .some(
-        (pod) =>
-          pod.namespace === set.namespace &&
-          !pod.owners.some(({ uid }) => uid === set.uid) &&
-          pod.claims.some((name) => isTemplateClaim(name, set as SetItem)),
-      );
-  const detached = objects.filter(isSet).flatMap((set) => (isShared(set) ? retention(snapshot, set) : []));
-  return { steps: [...detached, ...deletions], risks };
+      .filter((pod) => pod.namespace === set.namespace && !isOwnedBy(pod, set))
+      .some((pod) => pod.claims.some((name) => isTemplateClaim(name, set)));
+  const shared = objects.filter(isSet).filter(isShared);
+  return { steps: [...shared.flatMap((set) => retention(snapshot, set)), ...deletions], risks };
 }
 
 function deletion(item: Item): DeleteStep {
@@ -86,14 +81,11 @@ function retention(
   others: readonly Item[] = [],
 ): readonly RetainClaimsStep[] {
   const claims = others.map(({ uid }) => uid);
-  const takesClaims =
-    set.raw.spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' &&
-    claimTemplatesOf(set).length > 0;
   const isOwned = (item: Item): boolean =>
     isClaim(item) &&
     item.namespace === set.namespace &&
     retainedOwners(set, item, claims).length < item.owners.length;
-  return takesClaims || [...items.values()].some(isOwned)
+  return deletesClaims(set.raw, 'whenDeleted') || [...items.values()].some(isOwned)
     ? [{ type: 'retainClaims', object: stepObject(set), claims }]
     : [];
 }
@@ -126,15 +118,15 @@ function keepingData(state: ClusterState, objects: readonly Item[]): Pick<Draft,
 
 /** Returns the data that the steps delete, except ephemeral and terminating claims, which can't be kept. */
 function lostData(state: ClusterState, steps: readonly Step[]): readonly Item[] {
-  const { fates } = simulate(state, steps).model;
-  const ephemeral = new Set([...fates.keys()].filter(isPod).flatMap((pod) => pod.ephemeralClaims));
-  return [...fates].flatMap(([item, { isDeleted, isCreated, cause }]) => {
-    if (!isDeleted || isCreated || cause === 'terminating' || cause === 'reclaim') return [];
-    const isData = isClaim(item)
-      ? !ephemeral.has(item.name)
-      : hasType(item, types.Volume) || isSnapshot(item) || cause === 'definition';
-    return isData ? (state.items.get(item.uid) ?? item) : [];
+  const { model } = simulate(state, steps);
+  const ephemeral = new Set([...model.fates.keys()].filter(isPod).flatMap((pod) => pod.ephemeralClaims));
+  const lost = model.deleted({ exceptTerminating: true }).filter((item) => {
+    const { cause } = model.changeOf(item);
+    if (cause === 'reclaim') return false;
+    if (isClaim(item)) return !ephemeral.has(item.name);
+    return hasType(item, types.Volume) || isSnapshot(item) || cause === 'definition';
   });
+  return lost.map((item) => model.original(item) ?? item);
 }
 
 /** `sets` also has the StatefulSets that exist only in the manifest, because their claims may still exist. */
@@ -157,18 +149,10 @@ async function findObjects(
     if (object.uid !== undefined && live && live.uid !== object.uid) throw missingError(ref, live);
     if (live) found.add(live);
     if (namespace !== undefined) await snapshot.loadNamespace(namespace);
-    if (hasType(ref, types.StatefulSet))
-      sets.push(
-        (live ??
-          itemOf(types.StatefulSet, {
-            ...written(object),
-            metadata: { namespace, name: ref.name },
-          })) as SetItem,
-      );
+    if (!hasType(ref, types.StatefulSet)) continue;
+    const metadata = { namespace, name: ref.name };
+    sets.push((live ?? itemOf(types.StatefulSet, { ...written(object), metadata })) as SetItem);
   }
-  return {
-    found: [...found],
-    sets,
-    risks: unknown.length > 0 ? [{ code: 'unknown-kind', names: unknown }] : [],
-  };
+  const risks: Risk[] = unknown.length > 0 ? [{ code: 'unknown-kind', names: unknown }] : [];
+  return { found: [...found], sets, risks };
 }

@@ -1,16 +1,20 @@
 import * as l10n from '@vscode/l10n';
 import { formatQuantity, parseQuantity } from '../../domain/quantity.ts';
 import { isProbeWrong } from '../../state/causes/stages/containers.ts';
-import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { revisionsOf } from '../../plans/simulation/revisions.ts';
 import { containersIn, POD_SPEC, type FixContext, type LocatedContainer } from './fixContext.worker.ts';
 import type { Fix } from './protocol.ts';
+import { claimTemplatesOf } from '../../plans/model/sets.ts';
+
+function findContainer(spec: FixContext['spec'] | undefined, { name }: LocatedContainer['container']) {
+  return containersIn(spec).find(({ container }) => container.name === name)?.container;
+}
 
 export function memoryLimitFix({ container, path: base }: LocatedContainer, { pod }: FixContext): Fix {
   const path = [...base, 'resources', 'limits', 'memory'];
   const written = container.resources?.limits?.['memory'];
   // A LimitRange can add the limit, and the pod can have an older template.
-  const running = containersIn(pod?.spec).find((other) => other.container.name === container.name)?.container;
+  const running = findContainer(pod?.spec, container);
   const limit = running?.resources?.limits?.['memory'] ?? written ?? '';
   const amount = parseQuantity(limit);
   if (!amount) {
@@ -62,25 +66,18 @@ export function imageFix(
 ): Fix {
   const path = [...base, 'image'];
   const [latest, previous] = revisionsOf(set, snapshot.items.values()).map(
-    ({ template }) =>
-      containersIn(template.spec).find((other) => other.container.name === container.name)?.container.image,
+    ({ template }) => findContainer(template.spec, container)?.image,
   );
   const { currentRevision, updateRevision } = set.raw.status ?? {};
   const isRolledOut = set.kind === 'StatefulSet' && currentRevision === updateRevision;
-  const isRunning = snapshot
-    .podsOf(set)
-    .some(
-      (pod) =>
-        pod.isReady && containersIn(pod.spec).some((other) => other.container.image === container.image),
-    );
+  const ready = snapshot.podsOf(set).filter(({ isReady }) => isReady);
+  const running = ready.flatMap(({ spec }) => containersIn(spec));
+  const isRunning = running.some((other) => other.container.image === container.image);
   // An image that has run has the right name, and it may have upgraded the data.
   if (isRolledOut || isRunning || latest !== container.image || previous === undefined || previous === latest)
     return { path, note: cause.remedy };
-  return {
-    path,
-    value: previous,
-    note: l10n.t('That is the image of the previous revision. {0}', cause.remedy),
-  };
+  const note = l10n.t('That is the image of the previous revision. {0}', cause.remedy);
+  return { path, value: previous, note };
 }
 
 /** Any group works, because the kubelet also gives it to the pod's processes. */
@@ -88,12 +85,8 @@ const DEFAULT_GROUP = 1000;
 
 /** `fsGroup` changes only the files of volumes, and not those of a `hostPath`. */
 export function fsGroupFix({ container, path }: LocatedContainer, { set, spec, cause }: FixContext): Fix {
-  const claims = [
-    ...claimTemplateNames(set.raw.spec ?? {}),
-    ...(spec.volumes ?? []).flatMap((volume) =>
-      volume.persistentVolumeClaim || volume.ephemeral ? volume.name : [],
-    ),
-  ];
+  const volumes = (spec.volumes ?? []).filter((volume) => volume.persistentVolumeClaim ?? volume.ephemeral);
+  const claims = [...claimTemplatesOf(set), ...volumes.map(({ name }) => name)];
   const denied = `${cause.values['path'] ?? ''}/`;
   const [mount] = (container.volumeMounts ?? [])
     .map(({ name, mountPath = '' }) => ({ name, folder: mountPath.replace(/\/?$/, '/') }))

@@ -5,6 +5,7 @@ import type { SetSource } from '../../render/source/setSource.ts';
 import { managerText } from '../../state/objects/managers.ts';
 import { REPLACEABLE } from '../../plans/model/savedSet.ts';
 import type { EditableSet, Fix } from './protocol.ts';
+import { sentences } from '../../plans/dialog/riskType.ts';
 
 /** @param isProposed whether the editor has the fix's value as an unsaved change */
 export function fixText(fix: Fix, isProposed: boolean): string {
@@ -19,27 +20,22 @@ export function fixText(fix: Fix, isProposed: boolean): string {
 }
 
 function fieldText({ path }: Fix): string {
-  return (
-    lastKeys(path)
-      .filter((key) => key !== 'spec' && key !== 'template')
-      .join('.') || 'spec'
-  );
+  const keys = lastKeys(path).filter((key) => key !== 'spec' && key !== 'template');
+  return keys.join('.') || 'spec';
 }
 
 /** Says what an opened source has to do with the set, and how its changes reach the cluster. */
 export function sourceText(source: SetSource, target: EditableSet, isProposed: boolean): string {
   const { set, fix } = target;
-  const sentences = [l10n.t('Possible source of {0} ({1}).', set.name, differencesText(source))];
-  if (fix && source.hasOtherValue)
-    sentences.push(l10n.t('The cluster has another value for {0}.', fieldText(fix)));
-  if (fix) sentences.push(fixText(fix, isProposed));
-  if (source.isInBase) sentences.push(l10n.t('Other overlays may use this file, too.'));
-  if (needsLiveEdit(source, target))
-    sentences.push(
-      l10n.t('The field is immutable, so make the same change in the live workload before you deploy.'),
-    );
-  else sentences.push(deploymentText(source, target));
-  return sentences.join(' ');
+  return sentences(
+    l10n.t('Possible source of {0} ({1}).', set.name, differencesText(source)),
+    fix && source.hasOtherValue && l10n.t('The cluster has another value for {0}.', fieldText(fix)),
+    fix && fixText(fix, isProposed),
+    source.isInBase && l10n.t('Other overlays may use this file, too.'),
+    needsLiveEdit(source, target)
+      ? l10n.t('The field is immutable, so make the same change in the live workload before you deploy.')
+      : deploymentText(source, target),
+  );
 }
 
 /** Returns whether deploying the fix would fail. Only Apply Manifest re-creates a StatefulSet by itself. */

@@ -3,7 +3,6 @@ import { ifForbidden } from '../../base/errors.ts';
 import { getObject } from '../../kube/api/typedClients.ts';
 import type { FixType } from '../../state/causes/causeType.ts';
 import { namesText } from '../../plans/model/changeText.ts';
-import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
 import { itemOf, types, type PodItem, type SetItem } from '../../plans/model/item.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { pathOf } from '../../plans/steps/helpers/requests.worker.ts';
@@ -13,6 +12,7 @@ import { fsGroupFix, imageFix, memoryLimitFix, probeFieldOf, probeFix } from './
 import { containersIn, POD_SPEC, type FixContext, type LocatedContainer } from './fixContext.worker.ts';
 import type { Fix, Problem } from './protocol.ts';
 import { nodeSelectorFix, requestFix, tolerationFix } from './schedulingFixes.worker.ts';
+import { isTemplateClaim } from '../../plans/model/sets.ts';
 
 type Proposer = (context: FixContext) => Fix | undefined | Promise<Fix | undefined>;
 
@@ -87,13 +87,8 @@ async function storageClassFix({ snapshot, set, cause }: FixContext): Promise<Fi
     isTemplateClaim(cause.object?.name ?? '', set, [metadata?.name ?? '']),
   );
   if (!template) return undefined;
-  const path = [
-    'spec',
-    'volumeClaimTemplates',
-    { name: template.metadata?.name ?? '' },
-    'spec',
-    'storageClassName',
-  ];
+  const name = template.metadata?.name ?? '';
+  const path = ['spec', 'volumeClaimTemplates', { name }, 'spec', 'storageClassName'];
   const names = (await snapshot.listIfAllowed(types.StorageClass))?.map(({ name }) => name) ?? [];
   // If the template is right, only the claim is outdated.
   if (names.length === 0 || names.includes(template.spec?.storageClassName ?? ''))

@@ -17,7 +17,7 @@ export interface LiveEdit {
   /** In ms since 1970. */
   readonly savedAt: number;
   /** The ID of the edit that has the user's text from before a reload. */
-  readonly replaces?: string | undefined;
+  readonly replaces?: string;
 }
 
 /**

@@ -60,11 +60,9 @@ function mergeList(lists: Versions, path: string, conflicts: string[]): readonly
 function mergeOrder({ base, edited, live }: Versions<readonly string[]>): readonly string[] | undefined {
   const changed = [edited, live].filter((names) => !isSameJson(names, base));
   const keepsChanges = (order: readonly string[]): boolean =>
-    changed.every((names) =>
-      isSameJson(
-        names,
-        order.filter((name) => names.includes(name)),
-      ),
-    );
+    changed.every((names) => {
+      const own = order.filter((name) => names.includes(name));
+      return isSameJson(names, own);
+    });
   return [[...new Set([...live, ...edited])], [...new Set([...edited, ...live])]].find(keepsChanges);
 }

@@ -13,13 +13,13 @@ export interface Fix extends Proposal {
   /** Its quick fix takes the place of a value. */
   readonly mistake?: Cause['mistake'];
   /** The name of the ConfigMap that has the field, if the set doesn't. */
-  readonly configMap?: string | undefined;
+  readonly configMap?: string;
 }
 
 export interface Problem {
   readonly cause: Cause;
   /** The pod that has the cause. Absent for a cause of the whole set. */
-  readonly podUid?: string | undefined;
+  readonly podUid?: string;
 }
 
 /** A set, or a ConfigMap with the set from which it was opened. */
@@ -35,18 +35,18 @@ export interface EditableSet {
   /** The version of Kubernetes, such as `1.34`. */
   readonly version: string;
   readonly live: RawObject;
-  readonly manager?: Manager | undefined;
+  readonly manager?: Manager;
   /** Says why the live set can't be changed. */
-  readonly denial?: string | undefined;
-  readonly fix?: Fix | undefined;
+  readonly denial?: string;
+  readonly fix?: Fix;
 }
 
 /** A set without a UID is found by its name. */
-export type WantedSet = Omit<EditedRef, 'uid'> & { readonly uid?: string | undefined };
+export type WantedSet = Omit<EditedRef, 'uid'> & { readonly uid?: string };
 
 export const editRequests = {
   /** Changes nothing. @throws UserError if the set was replaced or deleted */
-  read: request<{ set: WantedSet; problem?: Problem | undefined }, EditableSet>('edit/read'),
+  read: request<{ set: WantedSet; problem?: Problem }, EditableSet>('edit/read'),
   /** Searches the workspace. Sends and downloads nothing. */
   sources: request<SourceSearch, readonly SetSource[]>('edit/sources'),
 };

@@ -98,7 +98,7 @@ async function unrequested({ client, signal }: Snapshot, name: string, resource:
 
 async function nodesOf(snapshot: Snapshot): Promise<readonly Node[]> {
   await snapshot.loadNodes();
-  return [...snapshot.nodes.values()].flatMap((node) => node ?? []);
+  return [...snapshot.nodes.values()].filter((node) => node !== undefined);
 }
 
 /** Kubernetes, cloud providers and autoscalers set these taints to keep ordinary pods away. */

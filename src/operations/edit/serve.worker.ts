@@ -9,10 +9,10 @@ import type { Session } from '../../state/session/session.ts';
 import { isAllowed } from '../../plans/draft.worker.ts';
 import { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { isSet, types, type Item } from '../../plans/model/item.ts';
-import { permissionOn } from '../../plans/steps/helpers/permissions.ts';
 import { proposeFix } from './fixes.worker.ts';
 import { editRequests } from './protocol.ts';
 import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
+import { permissionOn } from '../../plans/steps/helpers/requests.worker.ts';
 
 export function serveEdits({ router, sessions }: Services, env: Env): void {
   const denialOf = async ({ target: { context } }: Session, snapshot: Snapshot, set: Item) => {

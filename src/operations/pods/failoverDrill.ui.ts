@@ -90,30 +90,35 @@ export function report(set: SetRef, recoveries: readonly Recovery[], date: Date)
 
 function cells({ pod, readyAfter, withoutEndpoints, forward, nodes, volumes }: Recovery): readonly string[] {
   const [before, after] = nodes;
-  const services = Object.entries(withoutEndpoints ?? {});
-  const lost = volumes.filter(({ isKept }) => !isKept);
   return [
     code(pod),
     seconds(readyAfter),
-    services.length === 0
-      ? withoutEndpoints
-        ? vscode.l10n.t('no Service')
-        : vscode.l10n.t('unknown: no permission to watch EndpointSlices')
-      : services
-          .map(([name, ms]) => `${code(name)}: ${ms === 0 ? vscode.l10n.t('none') : seconds(ms)}`)
-          .join(', '),
-    forward
-      ? forward.cut === 1
-        ? vscode.l10n.t('unavailable for {0}, 1 connection closed', seconds(forward.waited))
-        : vscode.l10n.t('unavailable for {0}, {1} connections closed', seconds(forward.waited), forward.cut)
-      : vscode.l10n.t('none'),
+    endpointsText(withoutEndpoints),
+    forwardText(forward),
     before === after ? code(before) : `${code(before)} → ${code(after)}`,
-    volumes.length === 0
-      ? vscode.l10n.t('none')
-      : lost.length === 0
-        ? vscode.l10n.t('same as before')
-        : vscode.l10n.t('lost: {0}', lost.map(({ claim }) => code(claim)).join(', ')),
+    volumesText(volumes),
   ];
+}
+
+function endpointsText(outages: Recovery['withoutEndpoints']): string {
+  if (!outages) return vscode.l10n.t('unknown: no permission to watch EndpointSlices');
+  const services = Object.entries(outages).map(
+    ([name, ms]) => `${code(name)}: ${ms === 0 ? vscode.l10n.t('none') : seconds(ms)}`,
+  );
+  return services.join(', ') || vscode.l10n.t('no Service');
+}
+
+function forwardText(forward: Recovery['forward']): string {
+  if (!forward) return vscode.l10n.t('none');
+  return forward.cut === 1
+    ? vscode.l10n.t('unavailable for {0}, 1 connection closed', seconds(forward.waited))
+    : vscode.l10n.t('unavailable for {0}, {1} connections closed', seconds(forward.waited), forward.cut);
+}
+
+function volumesText(volumes: Recovery['volumes']): string {
+  if (volumes.length === 0) return vscode.l10n.t('none');
+  const lost = volumes.filter(({ isKept }) => !isKept).map(({ claim }) => code(claim));
+  return lost.length === 0 ? vscode.l10n.t('same as before') : vscode.l10n.t('lost: {0}', lost.join(', '));
 }
 
 function seconds(ms: number): string {

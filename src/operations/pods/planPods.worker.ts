@@ -7,11 +7,11 @@ import { placementSpec } from '../../state/objects/trim.ts';
 import { missingError } from '../../plans/model/errors.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
-import { stepObject, types, isAvailable, offsetIn } from '../../plans/model/item.ts';
-import type { PodItem, SetItem } from '../../plans/model/item.ts';
+import { stepObject, types, type PodItem, type SetItem } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
+import { offsetIn, isAvailable } from '../../plans/model/sets.ts';
 
 export async function planDeletePods(
   snapshot: Snapshot,

@@ -4,8 +4,7 @@ import type { Json } from '../../kube/api/types.ts';
 import { hasOnlyStoppedImages, repairSince } from '../../state/objects/repair.ts';
 import { time, trimStatefulSet } from '../../state/objects/trim.ts';
 import { ephemeralName, findTarget } from '../debug/planDebug.worker.ts';
-import { controllerOf, isSet, revisionOf, stepObject, types, offsetIn } from '../../plans/model/item.ts';
-import type { PodItem, SetItem } from '../../plans/model/item.ts';
+import { stepObject, types, type PodItem, type SetItem } from '../../plans/model/item.ts';
 import { Model } from '../../plans/model/model.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
@@ -16,6 +15,7 @@ import { readyRefusal, type BeginRepairStep } from '../../plans/steps/beginRepai
 import { isReadyForRepair } from '../../plans/steps/helpers/podContainers.ts';
 import { repairContainerFor, repairGreeting } from './repairContainer.ts';
 import { type Risk, isRefusal } from '../../plans/dialog/riskTypes.ts';
+import { offsetIn, revisionOf, controllingSet } from '../../plans/model/sets.ts';
 
 type Pod = Json<V1Pod>;
 
@@ -33,19 +33,16 @@ export async function planRepair(snapshot: Snapshot, operation: OperationOf<'rep
   const terminal = { debugContainer: name, greeting: repairGreeting(pod, target) };
   if (isReadyForRepair(pod, name)) return { steps: [], ...terminal };
   const hasBegun = repairSince(item.labels) !== undefined;
-  const threat = hasBegun
+  const reason = hasBegun
     ? undefined
     : (readyRefusal(pod) ?? unstoppableInit(pod, snapshot.date) ?? comingReplacement(snapshot, item));
-  if (threat !== undefined) return refused('no-repair', threat);
+  if (reason !== undefined) return refused('no-repair', reason);
 
+  const check = { name: ephemeralName(pod, 'check', container), command: ['/bin/sh', '-c', 'sleep 0'] };
   const step: BeginRepairStep = {
     type: 'beginRepair',
     object: stepObject(item),
-    check: {
-      ...container,
-      name: ephemeralName(pod, 'check', container),
-      command: ['/bin/sh', '-c', 'sleep 0'],
-    },
+    check: { ...container, ...check },
     container: { ...container, name },
   };
   const refusal = (await trySteps(snapshot, [step])).risks?.find(isRefusal);
@@ -85,8 +82,8 @@ function unstoppableInit(pod: Pod, now: number): string | undefined {
 
 /** Finds a scale-down or rollout that would delete the stopped pod. An OrderedReady rollout would wait. */
 function comingReplacement(snapshot: Snapshot, pod: PodItem): string | undefined {
-  const set = snapshot.items.get(controllerOf(pod)?.uid ?? '');
-  if (!set || !isSet(set)) return undefined;
+  const set = controllingSet(snapshot.items, pod);
+  if (!set) return undefined;
   if (set.kind === 'StatefulSet' && offsetIn(set, pod) < 0)
     return l10n.t(
       '{0} is scaling down, and would delete {1} during the repair. Scale it up first.',

@@ -9,7 +9,7 @@ import * as l10n from '@vscode/l10n';
 import { maskCredentials } from '../../base/mask.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { repairToolOf } from '../../systems/repairTools.ts';
-import { IDLE, OTHER_VOLUMES } from '../debug/debugContainer.ts';
+import { IDLE, OTHER_VOLUMES, mountPathText } from '../debug/debugContainer.ts';
 
 type Mount = Json<V1VolumeMount>;
 
@@ -17,28 +17,17 @@ const MAX_COMMAND_LENGTH = 200;
 
 /** Returns an idle, unnamed container with the image, user, environment and volumes of `target`. */
 export function repairContainerFor(target: Json<V1Container>): Json<V1EphemeralContainer> {
-  const {
-    name = '',
-    image,
-    imagePullPolicy,
-    env,
-    envFrom,
-    workingDir,
-    volumeMounts = [],
-    volumeDevices,
-    securityContext,
-  } = target;
   return {
-    image,
+    image: target.image,
     // Pulling the tag again could bring tools for another version.
-    imagePullPolicy: imagePullPolicy === 'Never' ? 'Never' : 'IfNotPresent',
+    imagePullPolicy: target.imagePullPolicy === 'Never' ? 'Never' : 'IfNotPresent',
     command: IDLE,
-    env: env?.map((variable) => withResourcesOf(name, variable)),
-    envFrom,
-    workingDir,
-    volumeMounts: withoutSubPaths(volumeMounts),
-    volumeDevices,
-    securityContext,
+    env: target.env?.map((variable) => withResourcesOf(target.name ?? '', variable)),
+    envFrom: target.envFrom,
+    workingDir: target.workingDir,
+    volumeMounts: withoutSubPaths(target.volumeMounts ?? []),
+    volumeDevices: target.volumeDevices,
+    securityContext: target.securityContext,
   };
 }
 
@@ -95,14 +84,12 @@ export function repairGreeting(
 }
 
 function mountText(mount: Mount): string {
-  const { mountPath = '', readOnly } = mount;
-  if (subPathOf(mount))
-    return l10n.t(
-      'The files of {0} are in {1}. Variables and default paths still name the old place.',
-      mountPath,
-      folderOf(mount),
-    );
-  return l10n.t('Volume: {0}', readOnly ? l10n.t('{0} (read-only)', mountPath) : mountPath);
+  if (!subPathOf(mount)) return l10n.t('Volume: {0}', mountPathText(mount));
+  return l10n.t(
+    'The files of {0} are in {1}. Variables and default paths still name the old place.',
+    mount.mountPath ?? '',
+    folderOf(mount),
+  );
 }
 
 function commandText({ command = [], args = [] }: Json<V1Container>): string {

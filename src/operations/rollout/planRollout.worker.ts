@@ -3,12 +3,13 @@ import { trimStatefulSet } from '../../state/objects/trim.ts';
 import type { OperationOf } from '../operation.ts';
 import { combined, patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
 import { membersOf, replacements } from '../pods/planPods.worker.ts';
-import { revisionOf, stepObject, types, type Item, type SetItem, offsetIn } from '../../plans/model/item.ts';
+import { stepObject, types, type Item, type SetItem } from '../../plans/model/item.ts';
 import { isUnchecked, Model } from '../../plans/model/model.ts';
 import { Rollout } from '../../plans/simulation/rollout.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
 import { isStuck, recoveryHint, replaceBroken, withUnblocking, podsInRange } from './unblocking.worker.ts';
+import { offsetIn, revisionOf } from '../../plans/model/sets.ts';
 
 export function rolloutOf(snapshot: Snapshot, set: SetItem): Rollout {
   return new Rollout(new Model(snapshot), set, set);
@@ -55,14 +56,11 @@ export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'r
     wanted === undefined ? label !== update : name === wanted,
   );
   if (!revision) {
+    if (wanted === undefined)
+      return refused('no-revision', l10n.t('{0} has no earlier revisions.', set.name));
     return refused(
       'no-revision',
-      wanted === undefined
-        ? l10n.t('{0} has no earlier revisions.', set.name)
-        : l10n.t(
-            'Revision {0} no longer exists. To keep more revisions, increase revisionHistoryLimit.',
-            wanted,
-          ),
+      l10n.t('Revision {0} no longer exists. To keep more revisions, increase revisionHistoryLimit.', wanted),
     );
   }
   if (revision.label === update)
@@ -97,12 +95,8 @@ export async function planHold(snapshot: Snapshot, operation: OperationOf<'hold'
   const last = pods.findLast((pod) => !pod.isTerminating && revisionOf(pod) !== update);
   const to = last ? offsetIn(set, last) + 1 : replicas;
   if (to <= partition) {
-    return refused(
-      'not-rolling',
-      partition > 0
-        ? l10n.t('The rollout of {0} is already on hold.', set.name)
-        : l10n.t('{0} currently has no pod.', set.name),
-    );
+    if (partition === 0) return refused('not-rolling', l10n.t('{0} currently has no pod.', set.name));
+    return refused('not-rolling', l10n.t('The rollout of {0} is already on hold.', set.name));
   }
   const objects = pods.filter((pod) => offsetIn(set, pod) < to);
   const { steps, risks = [] } = setPartition(set, to);

@@ -7,13 +7,14 @@ import { everyMemberRow } from '../../views/rows/memberRows.ts';
 import { ordinalMembersOf } from '../../views/rows/setRows.ts';
 import { sameCluster } from '../../state/session/sessions.ts';
 import type { ViewServices } from '../../views/services.ts';
-import { revisionOf, types } from '../../plans/model/item.ts';
+import { types } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import { revisionsOf, templateChanges } from '../../plans/simulation/revisions.ts';
 import { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { unlistedRevisions } from './planRollout.worker.ts';
 import { rolloutRequests, type RevisionSummary } from './protocol.ts';
 import { describeChanges } from '../../plans/model/changeText.ts';
+import { revisionOf } from '../../plans/model/sets.ts';
 
 /** Lists a set's revisions, the newest (current) one first. @throws UserError if they can't be listed */
 export async function listRevisions(
@@ -47,17 +48,12 @@ export function serveRollout({ router, sessions, rows }: ViewServices): void {
     const session = await sessions.openCurrentAndLoad([...setResources, 'pods'], signal);
     const live = sameCluster(session, set).store.set(set.uid);
     const { sources } = rows.of(session);
-    const blocked =
-      live?.kind === 'StatefulSet'
-        ? blockedRollout(live, ordinalMembersOf(live, sources).ordinals, sources.now)
-        : undefined;
-    if (!live || !blocked) return null;
+    if (live?.kind !== 'StatefulSet') return null;
+    const blocked = blockedRollout(live, ordinalMembersOf(live, sources).ordinals, sources.now);
+    if (!blocked) return null;
     const names = new Set(blocked.pods.map(({ name }) => name));
     const ordinals = everyMemberRow(live, sources).filter((row) => row.type === 'ordinal');
-    return {
-      by: blocked.by,
-      starting: blocked.starting,
-      pods: ordinals.filter(({ name }) => names.has(name)),
-    };
+    const pods = ordinals.filter(({ name }) => names.has(name));
+    return { by: blocked.by, starting: blocked.starting, pods };
   });
 }

@@ -1,18 +1,7 @@
 import { isSameJson } from '../../base/json.ts';
 import { combined, type Draft } from '../../plans/draft.worker.ts';
-import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
 import { isFailing } from '../../plans/model/failingPod.ts';
-import {
-  hasType,
-  isClaim,
-  isPod,
-  nameKey,
-  refOf,
-  revisionOf,
-  stepObject,
-  types,
-  offsetIn,
-} from '../../plans/model/item.ts';
+import { hasType, isClaim, nameKey, refOf, stepObject, types, isOwnedBy } from '../../plans/model/item.ts';
 import type { AnySet, Item, PodItem, SetItem } from '../../plans/model/item.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import { Model, volumeOf } from '../../plans/model/model.ts';
@@ -24,6 +13,7 @@ import type { Step } from '../../plans/steps/table.worker.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import { type Risk, isRefusal } from '../../plans/dialog/riskTypes.ts';
+import { offsetIn, revisionOf, isTemplateClaim } from '../../plans/model/sets.ts';
 
 /**
  * Adds the steps that delete what would keep a change of StatefulSets from taking effect: outdated pods that
@@ -59,15 +49,10 @@ async function unblock(
     model.usersOf(claim).every(({ uid, isScheduled }) => own.has(uid) && !isScheduled),
   );
   const users = new Map(claims.flatMap((claim) => model.usersOf(claim)).map((pod) => [pod.uid, pod]));
-  const steps = [
-    ...claims.map((claim): Step => ({
-      type: 'deleteClaim',
-      object: stepObject(claim),
-      set: refOf(set),
-      group,
-    })),
-    ...[...users.values()].map((pod): Step => ({ type: 'deletePod', object: stepObject(pod), after, group })),
-  ];
+  const steps: Step[] = [];
+  for (const claim of claims)
+    steps.push({ type: 'deleteClaim', object: stepObject(claim), set: refOf(set), group });
+  for (const pod of users.values()) steps.push({ type: 'deletePod', object: stepObject(pod), after, group });
   const outdated = awaitedPods(snapshot, rollout).filter(({ uid }) => !users.has(uid));
   steps.push(...(await replaceBroken(snapshot, outdated, [...earlier, ...steps], { after, group })));
   if ((await trySteps(snapshot, steps)).risks?.some(isRefusal))
@@ -107,17 +92,13 @@ export async function replaceBroken(
     ...options,
   });
   const { model, rollouts } = await predict(snapshot, [...earlier, ...broken.map(deletion)]);
-  const successors = Map.groupBy(model.fates, ([item, { member }]) => isPod(item) && member);
+  const successors = Map.groupBy(model.newPods, (pod) => model.changeOf(pod).member);
   const helps = (pod: PodItem): boolean =>
     rollouts.some((rollout) => {
-      if (!pod.owners.some(({ uid }) => uid === rollout.set.uid)) return false;
-      const [next, fate] = successors.get(rollout.memberOf(pod))?.[0] ?? [];
-      return (
-        next &&
-        revisionOf(next) === rollout.update &&
-        !fate?.isDelayed &&
-        !model.blockages.has(next as PodItem)
-      );
+      if (!isOwnedBy(pod, rollout.set)) return false;
+      const [next] = successors.get(rollout.memberOf(pod)) ?? [];
+      if (!next || revisionOf(next) !== rollout.update) return false;
+      return !model.changeOf(next).isDelayed && !model.blockages.has(next);
     });
   return broken.filter(helps).map(deletion);
 }
@@ -151,7 +132,7 @@ export function isStuck({ isReady, isTerminating, hasEnded }: PodItem): boolean 
 /** Returns the unbound claims whose template gets another class, except those prepared for a restore. */
 function claimsOfOldClass(snapshot: Snapshot, set: SetItem): readonly Item[] {
   const before: AnySet | undefined = snapshot.items.get(set.uid)?.raw;
-  const unbound = [...snapshot.items.values()].filter(
+  const unbound = snapshot.all.filter(
     (item) => isClaim(item) && item.namespace === set.namespace && !volumeOf(item),
   );
   // Admission adds the default class to a claim.

@@ -16,10 +16,10 @@ import { membersOf } from '../pods/planPods.worker.ts';
 import { refOf, stepObject, types, type Item, type PodItem, type SetItem } from '../../plans/model/item.ts';
 import { Model, reclaimPolicyOf } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
-import { permissionOn } from '../../plans/steps/helpers/permissions.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import type { NewClaim } from '../../plans/dialog/stepRiskTypes.ts';
+import { permissionOn } from '../../plans/steps/helpers/requests.worker.ts';
 
 type Template = Json<V1PersistentVolumeClaim>;
 
@@ -80,11 +80,8 @@ async function readMember(snapshot: Snapshot, set: SetItem, ordinal: number): Pr
       template,
     ]),
   );
-  const claims = [...snapshot.items.values()].filter((item) => templates.has(item.name));
-  await Promise.all([
-    snapshot.loadNodes([...new Set(pods.flatMap(({ node }) => node ?? []))]),
-    snapshot.loadVolumes(claims),
-  ]);
+  const claims = snapshot.all.filter((item) => templates.has(item.name));
+  await Promise.all([snapshot.loadNodes(pods), snapshot.loadVolumes(claims)]);
   const model = new Model(snapshot);
   const hasReadyPeer = pods.some((pod) => pod.name !== name && isServing(model, pod));
   return { model, set, name, templates, hasReadyPeer, pod: pods.find((pod) => pod.name === name) };

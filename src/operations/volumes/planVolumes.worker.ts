@@ -5,21 +5,13 @@ import { isSameJson } from '../../base/json.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { compareNames } from '../../domain/names.ts';
-import { isTemplateClaim } from '../../plans/model/claimTemplates.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import type { OperationOf } from '../operation.ts';
 import { definitionOf, type SavedSet } from '../../plans/model/savedSet.ts';
 import { patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
 import { isRejection } from '../../plans/preflight/trySteps.worker.ts';
-import {
-  isClaim,
-  isPod,
-  stepObject,
-  types,
-  type AnySet,
-  type Item,
-  type SetItem,
-} from '../../plans/model/item.ts';
+import { isClaim, isPod, stepObject, types } from '../../plans/model/item.ts';
+import type { AnySet, Item, SetItem } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { bytes, hasGrown, resize, sizePatch } from '../../plans/steps/growClaim.worker.ts';
@@ -27,6 +19,7 @@ import { isHalfDone } from '../../plans/steps/recreateSet.worker.ts';
 import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import { recreation, immutablePart } from './planRecreation.worker.ts';
+import { isTemplateClaim } from '../../plans/model/sets.ts';
 
 type Claim = Json<V1PersistentVolumeClaim>;
 
@@ -46,7 +39,7 @@ export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'
       'forbidden',
       l10n.t("Can't list the volume claims in namespace {0}.", set.namespace ?? ''),
     );
-  const all = [...snapshot.items.values()].filter(({ namespace }) => namespace === set.namespace);
+  const all = snapshot.all.filter(({ namespace }) => namespace === set.namespace);
   const mounted = new Set(all.filter(isPod).flatMap(({ claims }) => claims));
   const claims = all
     .filter((item) => isClaim(item) && !item.isTerminating && isTemplateClaim(item.name, set, [template]))
@@ -55,12 +48,8 @@ export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'
   const steps: Step[] = [];
   for (const claim of claims) {
     const canonical = await tryResize(snapshot, claim, size);
-    steps.push({
-      type: 'growClaim',
-      object: stepObject(claim),
-      size: canonical,
-      isMounted: mounted.has(claim.name),
-    });
+    const isMounted = mounted.has(claim.name);
+    steps.push({ type: 'growClaim', object: stepObject(claim), size: canonical, isMounted });
   }
   if (bytes(size) === current) return { steps };
   const volumeClaimTemplates = templates.map((claim) =>
@@ -97,7 +86,7 @@ async function tryResize({ client, signal }: Snapshot, claim: Item, size: string
 }
 
 /** Plans the rest of an interrupted re-creation. It has no steps if the set exists again. */
-export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<Draft> {
+export async function planResume(snapshot: Snapshot, { saved }: OperationOf<'resume'>): Promise<Draft> {
   const { namespace, name, uid } = saved.set;
   const live = await liveSet(snapshot, saved);
   const definition = definitionOf(saved);
@@ -119,15 +108,12 @@ export async function planResume(snapshot: Snapshot, saved: SavedSet): Promise<D
   if (!isHalfDone(live.raw, saved)) return { steps: [] };
   const { template, updateStrategy } = saved.heldTemplate ? spec : (live.raw.spec ?? {});
   const manifest = JSON.stringify({ ...definition, spec: { ...live.raw.spec, template, updateStrategy } });
-  return {
-    steps: [
-      { type: 'recreateSet', object: stepObject(live), saved: { ...saved, manifest }, isResumed: true },
-    ],
-  };
+  const object = stepObject(live);
+  return { steps: [{ type: 'recreateSet', object, saved: { ...saved, manifest }, isResumed: true }] };
 }
 
 /** Plans to undo an interrupted re-creation. It has a risk if the saved definition is still needed. */
-export async function planDiscard(snapshot: Snapshot, saved: SavedSet): Promise<Draft> {
+export async function planDiscard(snapshot: Snapshot, { saved }: OperationOf<'discard'>): Promise<Draft> {
   const live = await liveSet(snapshot, saved);
   if (!live || live.isTerminating || (saved.heldTemplate && isHalfDone(live.raw, saved)))
     return { steps: [], risks: [{ code: 'only-copy', set: saved.set.name }] };
@@ -135,10 +121,8 @@ export async function planDiscard(snapshot: Snapshot, saved: SavedSet): Promise<
   return spec ? patchSet(live, { patch: { spec } }) : { steps: [] };
 }
 
-async function liveSet(
-  snapshot: Snapshot,
-  { set: { namespace, name } }: SavedSet,
-): Promise<SetItem | undefined> {
+async function liveSet(snapshot: Snapshot, { set }: SavedSet): Promise<SetItem | undefined> {
+  const { namespace, name } = set;
   const live = await snapshot.find({ ...types.StatefulSet, namespace, name });
   await snapshot.loadNamespace(namespace);
   return live as SetItem | undefined;

@@ -7,9 +7,10 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow, type OrdinalRow, type Row } from '../../views/rows/rows.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
-import type { Named } from '../../plans/model/refs.ts';
+import { stepObjects, type Named } from '../../plans/model/refs.ts';
 import { confirmPlan, type ConfirmDeps, type Question } from '../confirm.ui.ts';
 import { pickTemplate, readTemplates } from './growVolumes.ui.ts';
+import { hasRisk } from '../../plans/dialog/planText.ts';
 
 interface Member {
   readonly set: SetRef;
@@ -64,13 +65,12 @@ function question({ set, ordinal }: Member, claims: readonly Named[]): Question 
       claims.length === 1
         ? vscode.l10n.t('Replace volume {0} of pod {1} in {2}?', names, pod, place)
         : vscode.l10n.t('Replace volumes {0} of pod {1} in {2}?', names, pod, place),
-    action: ({ risks }) =>
-      risks.some(({ code }) => code === 'forced') ? vscode.l10n.t('Force Replace') : vscode.l10n.t('Replace'),
+    action: (plan) => (hasRisk(plan, 'forced') ? vscode.l10n.t('Force Replace') : vscode.l10n.t('Replace')),
     name: pod,
     canRetry: true,
     // A cause has only the name of its claim. With the UID, a later plan can't replace the new claim.
     onPlan({ steps }) {
-      const found = steps.flatMap(({ type, object }) => (type === 'deleteClaim' ? object : []));
+      const found = stepObjects(steps, 'deleteClaim');
       return found.length > 0 && claims.some(({ uid }) => !uid) ? withClaims(found) : undefined;
     },
     decision({ risks }) {

@@ -20,10 +20,8 @@ export async function confirmRecreation(deps: RecreateDeps, question: Question):
   try {
     return await confirmPlan(deps, question);
   } catch (error) {
-    offerResume(
-      deps,
-      deps.savedSets.unfinished.filter(({ set }) => !known.includes(set.uid)),
-    );
+    const interrupted = deps.savedSets.unfinished.filter(({ set }) => !known.includes(set.uid));
+    offerResume(deps, interrupted);
     throw error;
   }
 }
@@ -74,44 +72,28 @@ async function discard(deps: RecreateDeps, saved: SavedSet): Promise<void> {
   const message = (place: string): string =>
     vscode.l10n.t('Discard the re-creation of StatefulSet {0} in {1}?', name, place);
   const question = { target: saved.set, operation: { type: 'discard', saved } } as const;
-  const { warning, place } = await deps.worker.request(planRequests.plan, question).then(
-    ({ plan, cluster }) => ({
-      warning: plan.risks.find(({ code }) => code === 'only-copy')?.message,
-      place: cluster.label,
-    }),
-    (error: unknown) => {
-      if (!(error instanceof UserError)) throw error;
-      return {
-        warning: vscode.l10n.t("Couldn't check whether StatefulSet {0} exists: {1}", name, error.message),
-        place: saved.set.context,
-      };
-    },
-  );
+  let warning: string | undefined;
+  let place = saved.set.context;
+  try {
+    const { plan, cluster } = await deps.worker.request(planRequests.plan, question);
+    warning = plan.risks.find(({ code }) => code === 'only-copy')?.message;
+    place = cluster.label;
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    warning = vscode.l10n.t("Couldn't check whether StatefulSet {0} exists: {1}", name, error.message);
+  }
   if (warning === undefined) {
     await confirmPlan(deps, { ...question, message, action: vscode.l10n.t('Discard'), name });
     return;
   }
   const detail = [warning, vscode.l10n.t('The definition opens in an editor. Save it if you still need it.')];
-  if (
-    !(await showDialog({
-      message: message(place),
-      detail,
-      actions: [vscode.l10n.t('Open and Discard')],
-    }))
-  )
-    throw cancelled();
+  const actions = [vscode.l10n.t('Open and Discard')];
+  if (!(await showDialog({ message: message(place), detail, actions }))) throw cancelled();
   const { metadata: { namespace, labels, annotations } = {}, spec } = definitionOf(saved);
-  const content = toYaml(
-    JSON.parse(
-      JSON.stringify({
-        apiVersion: 'apps/v1',
-        kind: 'StatefulSet',
-        metadata: { name, namespace, labels, annotations },
-        spec,
-      }),
-    ),
-  );
-  await vscode.window.showTextDocument(
-    await vscode.workspace.openTextDocument({ language: 'yaml', content }),
-  );
+  const metadata = { name, namespace, labels, annotations };
+  // JSON drops the undefined fields.
+  const json = JSON.stringify({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec });
+  const content = toYaml(JSON.parse(json));
+  const document = await vscode.workspace.openTextDocument({ language: 'yaml', content });
+  await vscode.window.showTextDocument(document);
 }

@@ -30,7 +30,7 @@ export function headlineOf(plan: Plan): string | undefined {
 /** Describes pods that are deleted for good on request. That isn't a risk, but Enter must not confirm it. */
 function endedPodsText({ effects, risks }: Plan): string | undefined {
   const pods = effects.filter(({ kind }) => kind === 'Pod');
-  const newNames = new Set(pods.flatMap(({ action, name }) => (action === 'create' ? name : [])));
+  const newNames = new Set(pods.filter(({ action }) => action === 'create').map(({ name }) => name));
   const [first, ...others] = pods
     .filter(({ action, name }) => action === 'delete' && !newNames.has(name))
     .filter(({ cause }) => cause !== 'controller' && cause !== 'terminating');
@@ -73,9 +73,11 @@ export function dialogTitle(question: string, plan: Plan): string {
  */
 export function dialogText(
   plan: Plan,
-  { note, knownPaths }: { note?: string | undefined; knownPaths?: readonly string[] | undefined } = {},
+  { note, knownPaths }: { note?: string; knownPaths?: readonly string[] } = {},
 ): readonly (readonly string[])[] {
-  const serious = seriousRisks(plan).flatMap(({ message }) => withoutHeadline(message, plan) || []);
+  const serious = seriousRisks(plan)
+    .map(({ message }) => withoutHeadline(message, plan))
+    .filter(Boolean);
   const others = plan.risks.filter((risk) => risk.level === 'other' && !isDangerous(risk));
   const remarks = [...others.map(({ message }) => message), ...(note === undefined ? [] : [note])];
 

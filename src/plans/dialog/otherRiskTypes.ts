@@ -41,7 +41,7 @@ export const otherRiskTypes = {
     level: 'other',
     message: ({ set }) => l10n.t('A rollout of {0} is in progress. The plan includes the rest of it.', set),
   }),
-  'not-updated': defineRisk<Objects & { set: string; partition?: number | undefined }>({
+  'not-updated': defineRisk<Objects & { set: string; partition?: number }>({
     meaning: 'A partition or the strategy `OnDelete` leaves pods as they are',
     level: 'other',
     confirms: ['set'],

@@ -15,13 +15,16 @@ export function isDerived({ kind, cause }: DescribedEffect): boolean {
 }
 
 export function emptiedNamespaces(effects: readonly DescribedEffect[]): ReadonlySet<string> {
-  return new Set(
-    effects.flatMap(({ kind, action, name }) => (kind === 'Namespace' && action === 'delete' ? name : [])),
-  );
+  const deleted = effects.filter(({ kind, action }) => kind === 'Namespace' && action === 'delete');
+  return new Set(deleted.map(({ name }) => name));
 }
 
-export function losesData({ risks }: Pick<Plan, 'risks'>): boolean {
-  return risks.some(({ code }) => code === 'data-loss');
+export function hasRisk({ risks }: Pick<Plan, 'risks'>, ...codes: readonly DescribedRisk['code'][]): boolean {
+  return risks.some(({ code }) => codes.includes(code));
+}
+
+export function losesData(plan: Pick<Plan, 'risks'>): boolean {
+  return hasRisk(plan, 'data-loss');
 }
 
 export function refusalOf({ risks }: Pick<Plan, 'risks'>): DescribedRisk | undefined {
@@ -43,8 +46,7 @@ export function summaryOf(plan: Plan): readonly (readonly string[])[] {
 
 /** Says how many pods stay ready, unless a risk does. */
 export function readinessLines(plan: Plan): readonly string[] {
-  const saysCount = plan.risks.some(({ code }) => ['no-ready-pod', 'majority', 'half-ready'].includes(code));
-  return saysCount ? [] : availabilityLines(plan);
+  return hasRisk(plan, 'no-ready-pod', 'majority', 'half-ready') ? [] : availabilityLines(plan);
 }
 
 function availabilityLines({ availability }: Plan): readonly string[] {
@@ -74,12 +76,9 @@ export function effectLines(
   // The risks have already named the lost claims and their volumes.
   const isLost = ({ kind, cause, losesData }: DescribedEffect): boolean =>
     cause === 'reclaim' || (losesData && kind === 'PersistentVolumeClaim');
-  const shown = effects.filter(
-    (effect) =>
-      !isDerived(effect) &&
-      !isLost(effect) &&
-      (named.has(effect.uid) || !emptied.has(effect.namespace ?? '')),
-  );
+  const shown = effects
+    .filter((effect) => !isDerived(effect) && !isLost(effect))
+    .filter(({ uid, namespace = '' }) => named.has(uid) || !emptied.has(namespace));
   const isChange = ({ action, kind }: DescribedEffect): boolean =>
     action === 'update' || (action === 'recreate' && kind !== 'Pod');
   const isMixed = new Set([...shown, ...kept].flatMap(({ namespace }) => namespace ?? [])).size > 1;
@@ -90,13 +89,9 @@ export function effectLines(
   const written = new Set(steps.map(({ object }) => nameKey(object)));
   const isCertain = (effect: DescribedEffect): boolean =>
     isAdmitted || effect.action !== 'create' || written.has(nameKey(effect));
-  const lineOf = (
-    action: DescribedEffect['action'],
-    format: (objects: string) => string,
-  ): readonly string[] => {
-    const objects = shown.filter(
-      (effect) => effect.action === action && !isChange(effect) && isCertain(effect),
-    );
+  const listed = shown.filter((effect) => !isChange(effect) && isCertain(effect));
+  const lineOf = (action: DescribedEffect['action'], format: (objects: string) => string): string[] => {
+    const objects = listed.filter((effect) => effect.action === action);
     return objects.length > 0 ? [format(textOf(objects))] : [];
   };
   const isNews = ({ path }: FieldChange): boolean =>
@@ -132,13 +127,11 @@ function kindsText(
 ): string {
   const textOf = (kind: string, all: typeof objects): string => {
     if (kind === '') {
-      const nodes = namesText(
-        all.map(({ node = '' }) => node),
-        3,
-      );
+      const nodes = all.map(({ node = '' }) => node);
+      const where = namesText(nodes, 3);
       return all.length === 1
-        ? l10n.t('the pod on {0}', nodes)
-        : l10n.t('{0} pods on {1}', all.length, nodes);
+        ? l10n.t('the pod on {0}', where)
+        : l10n.t('{0} pods on {1}', all.length, where);
     }
     const names = objectsText(all, maxNames, isMixed);
     return kind === 'Namespace' && emptied.has(all[0]?.name ?? '')
@@ -161,14 +154,12 @@ export function planText(
   plan: Plan,
   more: readonly (readonly [title: string, lines: readonly string[]])[] = [],
 ): string {
+  const effects = plan.effects.toSorted((a, b) => Number(b.losesData) - Number(a.losesData));
   const sections = [
-    [l10n.t('Refused'), plan.risks.flatMap(({ level, message }) => (level === 'refusal' ? message : []))],
-    [l10n.t('Risks'), plan.risks.flatMap(({ level, message }) => (level === 'refusal' ? [] : message))],
+    [l10n.t('Refused'), plan.risks.filter(({ level }) => level === 'refusal').map(({ message }) => message)],
+    [l10n.t('Risks'), plan.risks.filter(({ level }) => level !== 'refusal').map(({ message }) => message)],
     [l10n.t('Availability'), availabilityLines(plan)],
-    [
-      l10n.t('Effects'),
-      plan.effects.toSorted((a, b) => Number(b.losesData) - Number(a.losesData)).flatMap(effectText),
-    ],
+    [l10n.t('Effects'), effects.flatMap(effectText)],
     [l10n.t('Kept'), plan.kept.map(objectLabel)],
     [l10n.t('Steps'), plan.steps.map((step, i) => `${i + 1}. ${step.text}`)],
     [l10n.t('Permissions'), [...new Set(plan.permissions.map(permissionText))]],

@@ -49,7 +49,7 @@ export type DescribedRisk = Risk &
   Partial<Objects> & {
     readonly level: RiskLevel;
     readonly rank: number;
-    readonly headline?: string | undefined;
+    readonly headline?: string;
     readonly message: string;
   };
 

@@ -54,10 +54,9 @@ const rankOf = ({ path }: FieldChange): number => FIELD_ORDER.findIndex((pattern
 export function changeText(changes: readonly FieldChange[], most = MAX_CHANGES): string {
   const sorted = changes.toSorted((a, b) => rankOf(a) - rankOf(b));
   const hidden = changes.length - most;
-  return [
-    ...sorted.slice(0, most).map(fieldText),
-    ...(hidden > 0 ? [hidden === 1 ? l10n.t('1 more field') : l10n.t('{0} more fields', hidden)] : []),
-  ].join('; ');
+  const parts = sorted.slice(0, most).map(fieldText);
+  if (hidden > 0) parts.push(hidden === 1 ? l10n.t('1 more field') : l10n.t('{0} more fields', hidden));
+  return parts.join('; ');
 }
 
 function fieldText({ path, from, to, isReordered }: FieldChange): string {
@@ -84,13 +83,9 @@ export function namesText(names: readonly string[], most = MAX_NAMES): string {
     else runs.push([name]);
   }
   const parts = runs.flatMap((run) => (run.length < 4 ? run.map((name) => [name]) : [run]));
-  const shown = parts
-    .slice(0, most)
-    .map(([first = '', ...rest]) =>
-      rest.length > 0 ? l10n.t('{0} to {1}', first, rest.at(-1) ?? '') : first,
-    );
-  const hidden = parts.slice(most).flat().length;
-  return listText(shown, hidden);
+  const rangeText = ([first = '', ...rest]: readonly string[]): string =>
+    rest.length > 0 ? l10n.t('{0} to {1}', first, rest.at(-1) ?? '') : first;
+  return listText(parts.slice(0, most).map(rangeText), parts.slice(most).flat().length);
 }
 
 /** Like {@link namesText}. Adds the namespaces if there are several. */
@@ -99,10 +94,8 @@ export function objectsText(
   most?: number,
   isMixed = objects.some(({ namespace }) => namespace !== objects[0]?.namespace),
 ): string {
-  return namesText(
-    objects.map((object) => (isMixed ? qualifiedName(object) : object.name)),
-    most,
-  );
+  const names = objects.map((object) => (isMixed ? qualifiedName(object) : object.name));
+  return namesText(names, most);
 }
 
 export function qualifiedName({ namespace, name }: Pick<ObjectRef, 'namespace' | 'name'>): string {

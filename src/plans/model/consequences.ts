@@ -1,3 +1,4 @@
+import type { Cause } from '../../state/causes/cause.ts';
 import type { Change } from './diff.ts';
 import type { ObjectRef } from './refs.ts';
 
@@ -16,15 +17,15 @@ export interface Effect extends ObjectRef {
   readonly node?: string;
   /** The changed fields. For a pod, those of its template. */
   readonly changes?: readonly Change[];
-  /** Why a new pod, or a deleted pod's successor, won't start. For data, what delays its loss. */
-  readonly obstacle?: Obstacle;
+  /**
+   * Why a new pod, or a deleted pod's successor, won't start. For data, what delays its loss. With the code
+   * `waiting`, the pod follows when other pods are ready.
+   */
+  readonly obstacle?: Pick<Cause, 'code' | 'summary'>;
 }
 
-/** The cause that keeps a new pod from starting. With the code `waiting`, the pod follows when other pods are ready. */
-export interface Obstacle {
-  /** docs/causes.md lists the codes. */
-  readonly code: string;
-  readonly summary: string;
+export function deletedUids(effects: readonly Omit<Effect, 'changes'>[]): ReadonlySet<string | undefined> {
+  return new Set(effects.filter(({ action }) => action === 'delete').map(({ uid }) => uid));
 }
 
 export type DeletionCause =

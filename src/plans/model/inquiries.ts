@@ -18,14 +18,14 @@ export type Inquiry =
 export interface Verdict {
   readonly obstacle?: Reason;
   /** The object as the server would store it. */
-  readonly admitted?: RawObject | undefined;
+  readonly admitted?: RawObject;
   /** What the object needs of a full quota, if the server has named that instead of returning the object. */
   readonly requested?: Usage;
   readonly isUnchecked?: true;
   /** True if the server has answered with an error other than a missing permission, or not at all. */
   readonly hasFailed?: boolean;
   /** The permission that the check would have needed, such as `create pods`. */
-  readonly missingPermission?: string | undefined;
+  readonly missingPermission?: string;
 }
 
 /** Why a new pod won't exist or won't start. */

@@ -1,10 +1,9 @@
-import type { V1DaemonSet, V1LabelSelector, V1Pod, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node';
-import { isHelperName, parseOrdinal } from '../../domain/names.ts';
+import type { V1DaemonSet, V1Pod, V1PodSpec, V1StatefulSet, V1OwnerReference } from '@kubernetes/client-node';
+import { isHelperName } from '../../domain/names.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { containerFailure } from '../../state/members/podState.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../../state/needs/claims.ts';
-import { matchesLabels } from '../../state/needs/placement.ts';
 import { trackingResources, type TrackingResource } from '../../state/objects/managers.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
 import { repairSince } from '../../state/objects/repair.ts';
@@ -15,8 +14,8 @@ export interface OwnerRef {
   readonly uid: string;
   readonly kind: string;
   /** Missing if a simulation has added the owner. */
-  readonly apiVersion?: string | undefined;
-  readonly name?: string | undefined;
+  readonly apiVersion?: string;
+  readonly name?: string;
   readonly controller: boolean;
 }
 
@@ -65,11 +64,9 @@ export type SetItem = Item<AnySet> & Item & { readonly kind: SetKind };
 
 export type Type = Pick<Item, 'apiVersion' | 'kind' | 'resource'>;
 
-const type = (apiVersion: string, kind: string, resource = `${kind.toLowerCase()}s`): Type => ({
-  apiVersion,
-  kind,
-  resource,
-});
+function type(apiVersion: string, kind: string, resource = `${kind.toLowerCase()}s`): Type {
+  return { apiVersion, kind, resource };
+}
 
 export const types = {
   Pod: type('v1', 'Pod'),
@@ -85,6 +82,8 @@ export const types = {
   StatefulSet: type('apps/v1', 'StatefulSet'),
   DaemonSet: type('apps/v1', 'DaemonSet'),
   Deployment: type('apps/v1', 'Deployment'),
+  Job: type('batch/v1', 'Job'),
+  CronJob: type('batch/v1', 'CronJob'),
   Revision: type('apps/v1', 'ControllerRevision'),
   Budget: type('policy/v1', 'PodDisruptionBudget'),
   Autoscaler: type('autoscaling/v2', 'HorizontalPodAutoscaler'),
@@ -131,16 +130,15 @@ export function stepObject(item: Item): StepObject {
 const BUILT_IN_FINALIZER =
   /^(?:foregroundDeletion|orphan|external-attacher\/.*)$|(?:^|\.)(?:kubernetes|k8s)\.io(?:\/|$)/;
 
+export function ownerRef(reference: Json<V1OwnerReference>): Required<OwnerRef> {
+  const { uid = '', apiVersion = '', kind = '', name = '', controller = false } = reference;
+  return { uid, apiVersion, kind, name, controller };
+}
+
 /** Keeps only the metadata of an object. */
 export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = {} }: RawObject): Item {
   const { namespace, name = '', uid = '', labels = {}, finalizers = [], ownerReferences = [] } = metadata;
-  const owners = ownerReferences.map(({ uid = '', apiVersion, kind = '', name, controller = false }) => ({
-    uid,
-    apiVersion,
-    kind,
-    name,
-    controller,
-  }));
+  const owners = ownerReferences.map(ownerRef);
   // The token controller deletes a token with its ServiceAccount, as if that were its owner.
   const account = kind === 'Secret' && metadata.annotations?.['kubernetes.io/service-account.uid'];
   return {
@@ -174,7 +172,8 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     ...item,
     spec,
     node: targetNode(spec),
-    claims: heldClaims(item.name, spec),
+    // The temporary pod of Browse Files holds no claim: it ends when the claim is needed or deleted.
+    claims: isHelperName(item.name) ? [] : claimsOfPod(item.name, spec),
     ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),
     generation: metadata?.generation ?? 0,
     hasEnded: status.phase === 'Failed' || status.phase === 'Succeeded',
@@ -188,11 +187,6 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
   };
 }
 
-/** The temporary pod of Browse Files holds no claim: it ends when the claim is needed or deleted. */
-function heldClaims(pod: string, spec: Json<V1Pod>['spec']): readonly string[] {
-  return isHelperName(pod) ? [] : claimsOfPod(pod, spec);
-}
-
 function failuresOf(raw: Json<V1Pod>): readonly Reason[] {
   if (!raw.status?.phase || repairSince(raw.metadata?.labels) !== undefined) return [];
   const { conditions, containers } = trimPod(raw);
@@ -204,35 +198,6 @@ export function controllerOf({ owners }: Item): OwnerRef | undefined {
   return owners.find(({ controller }) => controller);
 }
 
-/** Returns the offset of a pod from a StatefulSet's first ordinal, or -1 if it is outside the set's range. */
-export function offsetIn({ name, raw }: SetItem, pod: Pick<Item, 'name'>): number {
-  const { replicas = 1, ordinals: { start = 0 } = {} } = raw.spec ?? {};
-  const offset = (parseOrdinal(name, pod.name) ?? -1) - start;
-  return offset >= 0 && offset < replicas ? offset : -1;
-}
-
-export function revisionOf({ labels }: Item): string {
-  return labels['controller-revision-hash'] ?? '';
-}
-
-/** A missing selector selects nothing, and an empty one everything. */
-export function selects(selector: Json<V1LabelSelector> | undefined, { labels }: Item): boolean {
-  if (!selector) return false;
-  const { matchLabels = {}, matchExpressions = [] } = selector;
-  return (
-    Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
-    matchExpressions.every(({ key = '', operator = '', values }) =>
-      matchesLabels({ key, operator, values }, labels),
-    )
-  );
-}
-
-/** Converts a number or a percentage of `total` to a number, like `GetScaledValueFromIntOrPercent`. */
-export function scaled(value: number | string, total: number, round = Math.ceil): number {
-  return typeof value === 'number' ? value : round((parseInt(value) * total) / 100);
-}
-
-/** Returns whether a controller counts a pod as available. */
-export function isAvailable(pod: PodItem | undefined): boolean {
-  return pod !== undefined && pod.isReady && !pod.isTerminating;
+export function isOwnedBy({ owners }: Item, owner: Item): boolean {
+  return owners.some(({ uid }) => uid === owner.uid);
 }

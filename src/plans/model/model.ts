@@ -1,5 +1,4 @@
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
-import { memo } from '../../base/memo.ts';
 import { MultiMap } from '../../base/multiMap.ts';
 import { parsePodName } from '../../domain/names.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
@@ -26,6 +25,7 @@ import type { Item, PodItem, SetItem, Type } from './item.ts';
 import { Quotas } from './quotas.ts';
 import type { Usage } from './quotaUsage.ts';
 import type { ObjectRef } from './refs.ts';
+import { controllingSet } from './sets.ts';
 
 /** A kind of object that couldn't be read completely. */
 export interface Unchecked {
@@ -62,7 +62,7 @@ export interface Fate {
   isGone?: true;
   /** True if any of this happened only after `recover`. */
   isDelayed?: true;
-  cause?: DeletionCause | undefined;
+  cause?: DeletionCause;
   changes?: readonly Change[];
   /** Those of the changes that the server adds to a step. */
   mutations?: readonly Change[];
@@ -136,7 +136,7 @@ export class Model {
   }
 
   /** Returns the object with this UID, unless it is gone. */
-  find({ uid = '' }: ObjectRef): Item | undefined {
+  find({ uid = '' }: Pick<ObjectRef, 'uid'>): Item | undefined {
     return this.items.get(uid);
   }
 
@@ -155,12 +155,25 @@ export class Model {
 
   /** The pods that the controllers of sets have created. */
   get newPods(): readonly PodItem[] {
-    return [...this.fates].flatMap(([item, { member }]) => (member && isPod(item) ? item : []));
+    return this.marked('member').filter(isPod);
   }
 
-  /** The objects that existed at the start, and that have been deleted since. */
-  get deleted(): readonly Item[] {
-    return [...this.fates].flatMap(([item, fate]) => (fate.isDeleted && !fate.isCreated ? item : []));
+  /** Returns the deleted objects that existed at the start. Some may have been terminating already. */
+  deleted({ exceptTerminating = false } = {}): readonly Item[] {
+    return this.marked('isDeleted').filter((item) => {
+      const { isCreated, cause } = this.changeOf(item);
+      return !isCreated && !(exceptTerminating && cause === 'terminating');
+    });
+  }
+
+  /** Returns the objects whose change has this field. */
+  marked(field: keyof Fate): readonly Item[] {
+    return [...this.fates.keys()].filter((item) => this.changeOf(item)[field]);
+  }
+
+  /** The change is empty if the simulation hasn't touched the object. */
+  changeOf(item: Item): Readonly<Fate> {
+    return this.fates.get(item) ?? {};
   }
 
   named(type: Omit<Type, 'resource'>, namespace: string | undefined, name: string): Item | undefined {
@@ -169,6 +182,10 @@ export class Model {
 
   dependentsOf({ uid }: Item): readonly Item[] {
     return [...this.#dependents.get(uid)];
+  }
+
+  podsOf(owner: Item): readonly PodItem[] {
+    return this.dependentsOf(owner).filter(isPod);
   }
 
   usersOf(claim: Item): readonly PodItem[] {
@@ -222,10 +239,9 @@ export class Model {
   }
 
   /** Records a change of an object. */
-  note(item: Item, more: Fate): Fate {
+  note(item: Item, more: Fate): void {
     this.version++;
-    const fate = memo(this.fates, item, () => ({}));
-    return Object.assign(fate, more, this.isRecovered ? { isDelayed: true } : {});
+    this.fates.set(item, { ...this.changeOf(item), ...more, ...(this.isRecovered && { isDelayed: true }) });
   }
 
   /** Creates an object. A pod becomes ready in {@link startPods}. `usage` overrides its quota usage. */
@@ -246,7 +262,7 @@ export class Model {
       item.finalizers = metadataItem(item, raw).finalizers;
       this.follow(item);
     }
-    const earlier = this.fates.get(item)?.changes ?? [];
+    const earlier = this.changeOf(item).changes ?? [];
     this.note(item, { changes: [...earlier, ...changes] });
     this.#charge(item);
     if (isSet(item)) this.active.add(item);
@@ -261,7 +277,7 @@ export class Model {
   }
 
   /** Lets the controller of a set react. Returns undefined if the set doesn't exist. */
-  activate(ref: ObjectRef): SetItem | undefined {
+  activate(ref: Pick<ObjectRef, 'uid'>): SetItem | undefined {
     const set = this.find(ref);
     if (!set || !isSet(set)) return undefined;
     this.active.add(set);
@@ -275,7 +291,7 @@ export class Model {
 
   /** Marks an object and its dependents for deletion. They disappear in {@link finishDeletions}. */
   delete(item: Item, cause?: DeletionCause): void {
-    if (this.fates.get(item)?.isDeleted) return;
+    if (this.changeOf(item).isDeleted) return;
     this.note(item, { isDeleted: true, cause: item.isTerminating ? 'terminating' : cause });
     item.isTerminating = true;
     this.#terminating.add(item);
@@ -288,9 +304,8 @@ export class Model {
   /** Like {@link delete}, but assumes that a controller which isn't simulated creates a successor. */
   deletePod(pod: PodItem): void {
     this.delete(pod);
-    const controller = controllerOf(pod);
-    const owner = this.items.get(controller?.uid ?? '');
-    if (controller && !(owner && isSet(owner)) && !pod.hasEnded) this.note(pod, { successor: pod });
+    const hasOtherController = controllerOf(pod) && !controllingSet(this.items, pod);
+    if (hasOtherController && !pod.hasEnded) this.note(pod, { successor: pod });
   }
 
   /** Moves the end of a deleted pod to the start of the timeline. */
@@ -373,10 +388,7 @@ export class Model {
   #stop(pod: PodItem): void {
     this.#starting.delete(pod);
     if (this.#serving.delete(pod)) this.timeline.push({ pod, change: -1 });
-    for (const { uid } of pod.owners) {
-      const owner = this.items.get(uid);
-      if (owner && isSet(owner)) this.active.add(owner);
-    }
+    for (const owner of pod.owners) this.activate(owner);
     // A StatefulSet may be waiting for the name of a pod that isn't its own.
     const namesake = this.named(types.StatefulSet, pod.namespace, parsePodName(pod.name)?.parent ?? '');
     if (namesake) this.activate(namesake);
@@ -427,20 +439,16 @@ export class Model {
       const { namespace, name = '' } = (item.raw as Json<V1PersistentVolume>).spec?.claimRef ?? {};
       return volumeOf(this.named(types.Claim, namespace, name)) === item.name;
     }
-    return (
-      !isPod(item) && this.dependentsOf(item).some((dependent) => isPod(dependent) && dependent.isTerminating)
-    );
+    return !isPod(item) && this.podsOf(item).some(({ isTerminating }) => isTerminating);
   }
 
   #block(blocker: Blocker): void {
-    this.blockers.set(
-      `${blocker.type} ${blocker.name} ${'object' in blocker ? blocker.object.uid : ''}`,
-      blocker,
-    );
+    const uid = blocker.type === 'finalizer' ? blocker.object.uid : '';
+    this.blockers.set(`${blocker.type} ${blocker.name} ${uid}`, blocker);
   }
 
   #remove(item: Item): void {
-    this.note(item, this.fates.get(item)?.isDeleted ? { isGone: true } : TERMINATED);
+    this.note(item, this.changeOf(item).isDeleted ? { isGone: true } : TERMINATED);
     this.quotas.release(item);
     this.#terminating.delete(item);
     this.items.delete(item.uid);

@@ -17,9 +17,8 @@ export function parseUsage(quantities: Quantities = {}): Usage {
 
 export function usageOf(item: Item): Usage {
   const group = groupOf(item);
-  const usage = new Map([
-    [group === '' ? `count/${item.resource}` : `count/${item.resource}.${group}`, nano],
-  ]);
+  const resource = group === '' ? item.resource : `${item.resource}.${group}`;
+  const usage = new Map([[`count/${resource}`, nano]]);
   if (isPod(item) && item.hasEnded) return usage;
   if (group === '') usage.set(item.resource, nano);
   if (isPod(item)) return new Map([...usage, ...podUsage(item.spec)]);

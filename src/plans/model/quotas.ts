@@ -31,10 +31,9 @@ export class Quotas {
     return this.#applyingTo(item).flatMap(([quota, used]) => {
       const hard = parseUsage((quota.raw as Quota).spec?.hard);
       const growth = this.#growth(item, new Map([...usageOf(item), ...known]));
-      return [...growth].flatMap(([name, amount]) => {
-        const limit = hard.get(name);
-        return amount > 0n && limit !== undefined && (used.get(name) ?? 0n) + amount > limit ? name : [];
-      });
+      const exceeds = ([name, amount]: [string, Nanos]): boolean =>
+        amount > 0n && (used.get(name) ?? 0n) + amount > (hard.get(name) ?? Infinity);
+      return [...growth].filter(exceeds).map(([name]) => name);
     });
   }
 

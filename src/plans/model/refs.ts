@@ -2,9 +2,9 @@ import type { SetKind } from '../../state/objects/refs.ts';
 
 /** Names an object of a known kind. With a `uid`, a successor of the same name doesn't match. */
 export interface Named {
-  readonly namespace?: string | undefined;
+  readonly namespace?: string;
   readonly name: string;
-  readonly uid?: string | undefined;
+  readonly uid?: string;
 }
 
 export interface NamedSet extends Named {
@@ -20,5 +20,13 @@ export interface ObjectRef extends Named {
 export interface StepObject extends ObjectRef {
   /** The plural name in the API. */
   readonly resource: string;
-  readonly generation?: number | undefined;
+  readonly generation?: number;
+}
+
+/** Returns the objects of the steps of one type. */
+export function stepObjects<T>(
+  steps: readonly { readonly type: T; readonly object: StepObject }[],
+  type: NoInfer<T>,
+): readonly StepObject[] {
+  return steps.filter((step) => step.type === type).map(({ object }) => object);
 }

@@ -9,7 +9,7 @@ export interface SavedSet {
   /** The new definition, as JSON. */
   readonly manifest: string;
   /** If a partition holds a rollout: the template of the pods below the partition. */
-  readonly heldTemplate?: Json<V1PodTemplateSpec> | undefined;
+  readonly heldTemplate?: Json<V1PodTemplateSpec>;
   /** When the old set was read (ms since 1970). */
   readonly savedAt?: number;
 }

@@ -12,9 +12,6 @@ import type { OperatorState } from '../dialog/managerRiskTypes.ts';
 
 type Resource = RawObject & { readonly spec?: Readonly<Record<string, unknown>> };
 
-/** `unknown` means that the user may not read the resource, or that the server doesn't answer. */
-type Reading = Resource | 'gone' | 'unknown';
-
 /** The time limit (ms) for a custom resource, because its conversion webhook may never answer. */
 const TIMEOUT = 8_000;
 
@@ -62,7 +59,8 @@ function pauseMark({ metadata = {}, spec = {} }: Resource, marks = PAUSE_MARKS):
     .find((mark) => marks.includes(mark));
 }
 
-async function readResource(snapshot: Snapshot, ref: ObjectRef): Promise<Reading> {
+/** `unknown` means that the user may not read the resource, or that the server doesn't answer. */
+async function readResource(snapshot: Snapshot, ref: ObjectRef): Promise<Resource | 'gone' | 'unknown'> {
   const { client, signal } = snapshot;
   // A built-in owner can't be paused, and may be a Secret.
   const accept = groupOf(ref) === '' ? METADATA : undefined;

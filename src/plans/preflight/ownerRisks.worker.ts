@@ -3,22 +3,23 @@ import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../base/errors.ts';
 import { objectPath } from '../../kube/api/discovery.ts';
 import { getObject, METADATA } from '../../kube/api/typedClients.ts';
-import type { Json, ManifestObject, RawObject } from '../../kube/api/types.ts';
+import type { Json, RawObject } from '../../kube/api/types.ts';
 import { namesText, objectLabel } from '../model/changeText.ts';
-import { isTemplateClaim } from '../model/claimTemplates.ts';
-import { hasType, isClaim, types } from '../model/item.ts';
+import { hasType, isClaim, types, ownerRef } from '../model/item.ts';
 import type { Prediction } from '../risks/prediction.ts';
 import type { Snapshot } from './snapshot.worker.ts';
 import { written } from '../steps/helpers/provided.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { affects } from '../model/diff.ts';
+import { isTemplateClaim } from '../model/sets.ts';
+import { stepObjects, type ObjectRef } from '../model/refs.ts';
 
 /** Finds the written objects that the garbage collector would delete, because all their owners are gone. */
 export async function ownerRisks(snapshot: Snapshot, prediction: Prediction): Promise<readonly Risk[]> {
   const { steps } = prediction;
   // A re-created set gets a new UID.
-  const replaced = new Set(steps.flatMap(({ type, object }) => (type === 'recreateSet' ? object.uid : [])));
+  const replaced = new Set(stepObjects(steps, 'recreateSet').map(({ uid }) => uid));
   const dependents = [
     ...steps.map((step) => ({ object: step.object, references: newOwners(step) })),
     ...newClaims(prediction),
@@ -26,29 +27,20 @@ export async function ownerRisks(snapshot: Snapshot, prediction: Prediction): Pr
   const risks: Risk[] = [];
   for (const step of steps) risks.push(...(await staleClaimRef(snapshot, step)));
   for (const { object, references } of dependents) {
-    const owners = references.map(({ apiVersion = '', kind = '', name = '', uid = '' }) => ({
-      apiVersion,
-      kind,
-      name,
-      uid,
-    }));
+    const owners = references.map(ownerRef);
     const found = await Promise.all(
       owners.map(async (owner) => !replaced.has(owner.uid) && exists(snapshot, owner, object.namespace)),
     );
     if (found.length === 0 || found.includes(true)) continue;
-    const names = [objectLabel(object), namesText(owners.map(objectLabel))];
-    risks.push(
-      found.includes(undefined)
-        ? { code: 'unchecked', type: 'owners', dependent: objectLabel(object), objects: owners }
-        : {
-            code: 'owner-missing',
-            level: 'refusal',
-            message: l10n.t(
-              'The garbage collector would delete {0}, because its owners are deleted or replaced: {1}. Remove metadata.ownerReferences from the manifest, or from the webhook that adds it.',
-              ...names,
-            ),
-          },
+    const dependent = objectLabel(object);
+    const message = l10n.t(
+      'The garbage collector would delete {0}, because its owners are deleted or replaced: {1}. Remove metadata.ownerReferences from the manifest, or from the webhook that adds it.',
+      dependent,
+      namesText(owners.map(objectLabel)),
     );
+    if (found.includes(undefined))
+      risks.push({ code: 'unchecked', type: 'owners', dependent, objects: owners });
+    else risks.push({ code: 'owner-missing', level: 'refusal', message });
   }
   return risks;
 }
@@ -98,7 +90,7 @@ async function staleClaimRef(snapshot: Snapshot, step: Step): Promise<readonly R
 /** Returns undefined if the owner can't be read. `namespace` is that of the dependent. */
 async function exists(
   { client, signal }: Snapshot,
-  owner: Pick<ManifestObject, 'apiVersion' | 'kind' | 'name'> & { readonly uid: string },
+  owner: ObjectRef & { readonly uid: string },
   namespace: string | undefined,
 ): Promise<boolean | undefined> {
   try {

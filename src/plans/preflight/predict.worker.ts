@@ -39,7 +39,7 @@ export async function predict(
 }
 
 async function loadAffected(snapshot: Snapshot, { model, rollouts }: Outcome): Promise<void> {
-  const { deleted } = model;
+  const deleted = model.deleted();
   const namespaces = new Set(deleted.flatMap((item) => namespaceOf(item) ?? []));
   const pods = [...deleted.filter(isPod), ...rollouts.flatMap(({ initialPods }) => initialPods)];
   const hasDaemonSet = rollouts.some(({ set }) => set.kind === 'DaemonSet' && !set.isTerminating);
@@ -52,9 +52,7 @@ async function loadAffected(snapshot: Snapshot, { model, rollouts }: Outcome): P
   );
   await Promise.all([
     changesNode && snapshot.loadNetworkPlugins(),
-    snapshot.loadNodes(
-      hasDaemonSet || changesNode ? undefined : [...new Set(pods.flatMap(({ node }) => node ?? []))],
-    ),
+    snapshot.loadNodes(hasDaemonSet || changesNode ? undefined : pods),
     snapshot.loadVolumes(claims),
     rollouts.length > 0 && snapshot.loadVersion(),
     ...[...namespaces].map((namespace) => snapshot.loadNamespace(namespace)),
@@ -76,7 +74,7 @@ const OWNED_BY_PODS = [types.Secret, types.ConfigMap, types.Service, types.Volum
 async function loadDependents(snapshot: Snapshot, model: Model, steps: readonly Step[]): Promise<void> {
   // A cluster-scoped object can have dependents anywhere. Volumes aren't worth that search.
   const scopes = new Set(
-    model.deleted.flatMap((item) => {
+    model.deleted().flatMap((item) => {
       if (hasType(item, types.Namespace)) return [item.name, undefined];
       return hasType(item, types.Volume) ? [] : [item.namespace];
     }),

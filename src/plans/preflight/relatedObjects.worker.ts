@@ -4,10 +4,10 @@ import { managedChanges } from '../risks/managerRisks.ts';
 import { claimsIn, findExternalDeletions } from '../risks/external/externalDeletions.ts';
 import { changedResources, isGitOps } from '../risks/external/ownership.ts';
 import { neighborsToRead } from '../risks/neighborRisks.ts';
-import { deletedBy, type RelatedObjects, type SimulatedChange } from '../risks/relatedObjects.ts';
 import { readOperatorState } from './operatorState.worker.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
 import type { OperatorState } from '../dialog/managerRiskTypes.ts';
+import type { SimulatedChange, RelatedObjects } from '../risks/prediction.ts';
 
 /**
  * Sends no request for a routine change of a set without an operator. Notes what the user may not read in
@@ -24,7 +24,8 @@ export async function readRelatedObjects(
     Promise.all(neighborsToRead(change).map(({ type, namespace }) => snapshot.list(type, namespace))),
     podsLeavingHostPaths(change).length > 0 && snapshot.loadNodes(),
     inParallel(changed, ({ namespace = '' }) => snapshot.loadOwnersOfClaims(namespace)),
-    [...changed, ...deletedBy(change)].some(isGitOps) && snapshot.loadDependents(undefined),
+    [...changed, ...change.model.deleted({ exceptTerminating: true })].some(isGitOps) &&
+      snapshot.loadDependents(undefined),
   ]);
   const findClaims = (): readonly Item[] => claimsIn(findExternalDeletions(change, operators));
   // Of the objects in other namespaces, only the metadata has been read so far.

@@ -22,6 +22,7 @@ import {
   metadataItem,
   nameKey,
   types,
+  isOwnedBy,
 } from '../model/item.ts';
 import type { Item, OwnerRef, PodItem, SetItem, Type } from '../model/item.ts';
 import type { Verdict } from '../model/inquiries.ts';
@@ -41,6 +42,8 @@ const NAMESPACED = [
   types.Autoscaler,
   types.Quota,
 ];
+
+const READ_WHOLE = [...NAMESPACED, types.Volume, types.Node, types.ConfigMap];
 
 /** The maximum number of objects of one kind that are searched for dependents. */
 const MAX_DEPENDENTS = 10_000;
@@ -84,6 +87,11 @@ export class Snapshot implements ClusterState {
     return this.#loads.size;
   }
 
+  /** The objects that have been read so far. */
+  get all(): readonly Item[] {
+    return [...this.items.values()];
+  }
+
   /** Reads a set and its namespace. @throws UserError (`conflict`, `not-found`) if it is gone */
   async set(wanted: NamedSet): Promise<SetItem> {
     return (await this.existing(types[wanted.kind], wanted)) as SetItem;
@@ -103,9 +111,7 @@ export class Snapshot implements ClusterState {
       const { client, signal } = this;
       for (const part of [ref.name, ref.namespace]) if (part !== undefined) assertPathSegment(part);
       const type = { ...ref, resource: ref.resource ?? (await resourceOf(client, ref, signal)).name };
-      const isWhole = [...NAMESPACED, types.Volume, types.Node, types.ConfigMap].some((whole) =>
-        hasType(ref, whole),
-      );
+      const isWhole = READ_WHOLE.some((whole) => hasType(ref, whole));
       const path = apiPath(type.apiVersion, type.resource, ref);
       const raw = await getObject(client, path, signal, isWhole ? undefined : METADATA);
       return raw && this.#add(isWhole ? itemOf(type, raw) : metadataItem(type, raw), !isWhole);
@@ -129,20 +135,16 @@ export class Snapshot implements ClusterState {
   }
 
   /** Returns the pods that a set owns. */
-  podsOf({ uid }: Item): readonly PodItem[] {
-    return [...this.items.values()]
-      .filter(isPod)
-      .filter(({ owners }) => owners.some((owner) => owner.uid === uid));
+  podsOf(set: Item): readonly PodItem[] {
+    return this.all.filter(isPod).filter((pod) => isOwnedBy(pod, set));
   }
 
   async loadNamespace(namespace: string): Promise<void> {
     this.#namespaces.add(namespace);
     await this.#once(`namespace ${namespace}`, () =>
-      Promise.all(
-        NAMESPACED.map(async (type) => {
-          for (const item of await this.#listItems(type, namespace)) this.#add(item, false);
-        }),
-      ),
+      inParallel(NAMESPACED, async (type) => {
+        for (const item of await this.#listItems(type, namespace)) this.#add(item, false);
+      }),
     );
   }
 
@@ -182,20 +184,15 @@ export class Snapshot implements ClusterState {
       if (type.kind === 'Secret' && !this.#readSecrets)
         return void this.unchecked.push({ resource: type.resource, namespace });
       const trim = (raw: unknown): Item => metadataItem(type, raw as RawObject);
-      const options = {
-        trim,
-        accept: METADATA_LIST,
-        ...(isExtension(type) && { timeout: EXTENSION_TIMEOUT }),
-      };
+      const timeout = isExtension(type) ? { timeout: EXTENSION_TIMEOUT } : {};
+      const options = { trim, accept: METADATA_LIST, ...timeout };
       for (const item of await this.#list(type, namespace, options, MAX_DEPENDENTS)) this.#add(item, true);
     });
   }
 
   /** Reads the kinds in the owner chains from claims to pods. Each call follows one more link. */
   async loadOwnersOfClaims(namespace: string): Promise<void> {
-    const chain = new Set(
-      [...this.items.values()].filter((item) => item.namespace === namespace && isClaim(item)),
-    );
+    const chain = new Set(this.all.filter((item) => item.namespace === namespace && isClaim(item)));
     const unknown: OwnerRef[] = [];
     for (const item of chain) {
       for (const reference of item.owners) {
@@ -243,9 +240,10 @@ export class Snapshot implements ClusterState {
     });
   }
 
-  /** Reads these nodes, or all nodes. */
-  async loadNodes(names?: readonly string[]): Promise<void> {
+  /** Reads the nodes of these pods, or all nodes. */
+  async loadNodes(pods?: readonly PodItem[]): Promise<void> {
     if (this.#loads.has('nodes')) return;
+    const names = pods && [...new Set(pods.flatMap(({ node }) => node ?? []))];
     if (names && names.length <= FEW) {
       await inParallel(names, (name) =>
         this.#once(`node ${name}`, () =>

@@ -68,10 +68,9 @@ export async function denied(
   permissions: readonly Permission[],
 ): Promise<readonly Risk[]> {
   const missing = new Set<Permission>();
-  await inParallel(
-    permissions,
-    async (permission) => (await isAllowed(snapshot, permission)) || missing.add(permission),
-  );
+  await inParallel(permissions, async (permission) => {
+    if (!(await isAllowed(snapshot, permission))) missing.add(permission);
+  });
   const texts = new Set(permissions.filter((permission) => missing.has(permission)).map(permissionText));
   if (texts.size === 0) return [];
   return [{ code: 'forbidden', level: 'refusal', message: deniedText([...texts].join(', ')) }];

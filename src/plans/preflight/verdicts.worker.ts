@@ -112,11 +112,8 @@ function rejectionOf(snapshot: Snapshot, error: ApiError, namespace: string | un
   if (name !== undefined) {
     if (isUnchecked(snapshot, types.Quota, namespace)) {
       const metadata = { namespace, name, uid: `assumed-${namespace}/${name}` };
-      snapshot.include(types.Quota, {
-        metadata,
-        spec: { hard: amountsOf(hard) },
-        status: { used: amountsOf(used) },
-      });
+      const [spec, status] = [{ hard: amountsOf(hard) }, { used: amountsOf(used) }];
+      snapshot.include(types.Quota, { metadata, spec, status });
     }
     return { requested: parseUsage(amountsOf(requested)) };
   }
@@ -145,10 +142,8 @@ async function checkStorageClass(
   const available = await allItems((page) => core.listPersistentVolume(page), isAvailable);
   if (available.length > 0) return {};
   if (name === undefined) return { obstacle: found('no-default-storage-class', {}) };
-  return {
-    obstacle:
-      name && !storageClass ? found('storage-class-missing', { name }) : found('no-matching-volume', {}),
-  };
+  if (name && !storageClass) return { obstacle: found('storage-class-missing', { name }) };
+  return { obstacle: found('no-matching-volume', {}) };
 }
 
 /** Loads the objects' names, and checks the key. The simulation decides whether the object exists. */
@@ -169,14 +164,13 @@ async function checkReference(
     return key === undefined || key in { ...data, ...binaryData, ...stringData } ? {} : keyMissing;
   }
   await snapshot.loadMetadata(type, namespace);
-  const gap = snapshot.unchecked.find(
+  const unread = snapshot.unchecked.find(
     (list) => list.resource === type.resource && list.namespace === namespace,
   );
-  if (gap) return { ...UNCHECKED, missingPermission: gap.isForbidden ? `list ${type.resource}` : undefined };
+  if (unread?.isForbidden) return { ...UNCHECKED, missingPermission: `list ${type.resource}` };
+  if (unread) return UNCHECKED;
   // The controller of a custom resource, such as a Certificate or an ExternalSecret, may create it.
-  const exists = [...snapshot.items.values()].some(
-    (item) => item.name === name && nameKey(item) === nameKey(object),
-  );
+  const exists = snapshot.all.some((item) => item.name === name && nameKey(item) === nameKey(object));
   if (!exists) return steps.some((step) => hasCustomGroup(step.object)) ? UNCHECKED : {};
   return key === undefined || (await snapshot.hasKey(object, key)) ? {} : keyMissing;
 }

@@ -5,14 +5,13 @@ import { nameKey } from '../model/item.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { type BlockedPod, blockedPods } from '../simulation/blockedPods.ts';
-import type { SimulatedChange } from './relatedObjects.ts';
+import type { SimulatedChange } from './prediction.ts';
 
 /** Refuses steps that fit a quota one by one, but not together. */
 export function* exceededQuotas({ model, steps }: SimulatedChange): Iterable<Risk> {
   const written = new Set(steps.map(({ object }) => nameKey(object)));
-  const resources = [...model.fates].flatMap(([item, { exceeded }]) =>
-    exceeded && written.has(nameKey(item)) ? exceeded : [],
-  );
+  const rejected = model.marked('exceeded').filter((item) => written.has(nameKey(item)));
+  const resources = rejected.flatMap((item) => model.changeOf(item).exceeded ?? []);
   if (resources.length === 0) return;
   const message = l10n.t(
     "Quota exceeded: {0}. Can't make this change, because the quota allows only part of it. Raise the namespace's ResourceQuota, or request less.",

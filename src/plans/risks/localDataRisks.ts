@@ -7,13 +7,13 @@ import { placementSpec } from '../../state/objects/trim.ts';
 import { dataMounts, storageOf, type ContainerStorage } from '../../systems/dataLocation.ts';
 import type { Mount, Storage } from '../../systems/mounts.ts';
 import type { FieldChange } from '../model/changeText.ts';
-import { controllerOf, isPod, revisionOf, type PodItem } from '../model/item.ts';
+import { controllerOf, isPod, type PodItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Rollout } from '../simulation/rollout.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
-import { deletedBy } from './relatedObjects.ts';
 import { isFailing } from '../model/failingPod.ts';
+import { revisionOf } from '../model/sets.ts';
 
 // What a pod has, but doesn't pass on to its successor: files outside claims, and resources from a resize.
 
@@ -28,12 +28,13 @@ interface Leaving {
   readonly nextSpec: PodSpec | undefined;
 }
 
-export function leavingPods({ model }: Outcome, rollout: Rollout): readonly Leaving[] {
+export function leavingPods(rollout: Rollout): readonly Leaving[] {
+  const { model } = rollout;
   const specOf = (pod: PodItem): PodSpec | undefined => rollout.templateOf(revisionOf(pod))?.spec;
-  const created = rollout.pods.filter((pod) => model.fates.get(pod)?.isCreated);
+  const created = rollout.pods.filter((pod) => model.changeOf(pod).isCreated);
   const successors = new Map(created.map((pod) => [rollout.memberOf(pod), pod]));
   return rollout.initialPods
-    .filter((pod) => pod.node !== undefined && model.fates.get(pod)?.isDeleted)
+    .filter((pod) => pod.node !== undefined && model.changeOf(pod).isDeleted)
     .map((pod) => {
       const successor = successors.get(rollout.memberOf(pod));
       return { pod, spec: specOf(pod), nextSpec: successor && (specOf(successor) ?? rollout.template.spec) };
@@ -47,12 +48,13 @@ function statefulSetsOf({ rollouts }: Outcome): readonly Rollout[] {
 /** Groups the deleted pods that may have data by their controller's name, or else by their own. */
 function podsWithState(outcome: Outcome): readonly (readonly [name: string, pods: readonly Leaving[]])[] {
   const ofSets = new Set(outcome.rollouts.flatMap(({ initialPods }) => initialPods));
-  const others = deletedBy(outcome)
+  const others = outcome.model
+    .deleted({ exceptTerminating: true })
     .filter(isPod)
     .filter((pod) => !ofSets.has(pod) && pod.isScheduled && !pod.hasEnded)
     .map((pod) => ({ pod, spec: pod.spec, nextSpec: undefined }));
   return [
-    ...statefulSetsOf(outcome).map((rollout) => [rollout.set.name, leavingPods(outcome, rollout)] as const),
+    ...statefulSetsOf(outcome).map((rollout) => [rollout.set.name, leavingPods(rollout)] as const),
     ...Map.groupBy(others, ({ pod }) => controllerOf(pod)?.name ?? pod.name),
   ];
 }
@@ -68,9 +70,9 @@ export function storageIn(
 
 /** A pod can be older than its set's claim templates, so only its own claims count. */
 export function currentStorage(pod: PodItem, spec = pod.spec): readonly ContainerStorage[] {
-  const templates = (pod.spec.volumes ?? []).flatMap(({ name = '', persistentVolumeClaim }) =>
-    persistentVolumeClaim?.claimName === `${name}-${pod.name}` ? name : [],
-  );
+  const templates = (pod.spec.volumes ?? [])
+    .filter(({ name, persistentVolumeClaim }) => persistentVolumeClaim?.claimName === `${name}-${pod.name}`)
+    .map(({ name = '' }) => name);
   return storageIn(pod, spec, templates);
 }
 
@@ -85,9 +87,8 @@ function dataIn(storage: Storage, { pod, spec }: Leaving): readonly Mount[] {
 /** Finds pods that keep their data in `emptyDir` volumes, as many charts do if persistence is off. */
 export function* emptyDirs(outcome: Outcome): Iterable<Risk> {
   for (const [name, pods] of podsWithState(outcome)) {
-    const volumes = new Set(
-      pods.flatMap((leaving) => dataIn('emptyDir', leaving)).map(({ volume }) => volume),
-    );
+    const mounts = pods.flatMap((leaving) => dataIn('emptyDir', leaving));
+    const volumes = new Set(mounts.map(({ volume }) => volume));
     const hasClaims = pods.some(({ pod }) => pod.claims.length > 0);
     if (volumes.size > 0) yield { code: 'empty-dir', name, volumes: [...volumes], hasClaims };
   }
@@ -116,7 +117,7 @@ function hostPathsOf(leaving: Leaving): readonly string[] {
 /** Returns the re-created pods of StatefulSets whose data is in a `hostPath` volume. */
 export function podsLeavingHostPaths(outcome: Outcome): readonly Leaving[] {
   return statefulSetsOf(outcome)
-    .flatMap((rollout) => leavingPods(outcome, rollout))
+    .flatMap(leavingPods)
     .filter((leaving) => leaving.nextSpec !== undefined && hostPathsOf(leaving).length > 0);
 }
 
@@ -146,7 +147,7 @@ export function* hostPaths(outcome: Outcome): Iterable<Risk> {
 /** Finds the pods that were resized in place. Their successors get the resources of the template. */
 export function* lostResizes(outcome: Outcome): Iterable<Risk> {
   const resized = outcome.rollouts
-    .flatMap((rollout) => leavingPods(outcome, rollout))
+    .flatMap(leavingPods)
     // Only a resize increases the generation. Changes by admission apply to the successor, too.
     .filter(({ pod }) => pod.generation > 1);
   for (const all of Map.groupBy(resized, (leaving) => JSON.stringify(revertedAmounts(leaving))).values()) {

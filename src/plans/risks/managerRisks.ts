@@ -2,12 +2,12 @@ import * as l10n from '@vscode/l10n';
 import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
 import { isSet, nameKey, type AnySet, type Item } from '../model/item.ts';
 import type { Step } from '../steps/table.worker.ts';
-import type { Prediction } from './prediction.ts';
+import type { Prediction, SimulatedChange } from './prediction.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
-import type { SimulatedChange } from './relatedObjects.ts';
 import type { Managed } from '../dialog/managerRiskTypes.ts';
-import type { Model } from '../model/model.ts';
-import { type Fate } from '../model/model.ts';
+import type { Model, Fate } from '../model/model.ts';
+import { deletesClaims } from '../model/sets.ts';
+import { sentences } from '../dialog/riskType.ts';
 
 interface ManagedChange extends Managed {
   readonly item: Item;
@@ -21,10 +21,10 @@ export function* managedChanges({ steps, model }: SimulatedChange): Iterable<Man
   const writes = Map.groupBy(steps, ({ object }) => object.uid);
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
   const isApply = steps.some(({ type }) => type === 'apply');
-  for (const [item, fate] of model.fates) {
+  for (const [item, change] of model.fates) {
     const ownSteps = writes.get(item.uid);
     const before = model.original(item)?.raw;
-    const action = actionOf(fate);
+    const action = actionOf(change);
     if (!ownSteps || !before || !action || ownSteps.some(isRestart)) continue;
     const isSetOrEdited = isSet(item) || ownSteps.some(({ type }) => type === 'editSet');
     const mayConflict = isSetOrEdited && action !== 'delete' && !isApply;
@@ -61,15 +61,10 @@ function serverSideKubectl({ metadata }: AnySet): ManagedChange['manager'] | und
 }
 
 /** An owner counts as an operator only for a set or a live edit, and only if the change doesn't delete it. */
-function isConcerned({ fates }: Model, manager: ManagedChange['manager'], isSetOrEdited: boolean): boolean {
+function isConcerned(model: Model, manager: ManagedChange['manager'], isSetOrEdited: boolean): boolean {
   if (manager.type !== 'operator') return true;
   const isOwner = ({ kind, name }: Item): boolean => kind === manager.kind && name === manager.name;
-  return isSetOrEdited && ![...fates].some(([other, { isDeleted }]) => isDeleted && isOwner(other));
-}
-
-export function deletesClaims({ spec = {} }: AnySet, when: 'whenScaled' | 'whenDeleted'): boolean {
-  const { persistentVolumeClaimRetentionPolicy: policy, volumeClaimTemplates = [] } = spec;
-  return policy?.[when] === 'Delete' && volumeClaimTemplates.length > 0;
+  return isSetOrEdited && !model.marked('isDeleted').some(isOwner);
 }
 
 /** Says who manages the changed objects, and refuses to fight a running operator. */
@@ -81,8 +76,9 @@ export function* managerRisks(prediction: Prediction): Iterable<Risk> {
     if (growth > 0 && deletesClaims(after, 'whenScaled') && state?.type !== 'gone')
       yield { code: 'retention', name: item.name, policy: 'revertedGrowth' };
     if (manager.type === 'operator' && fightsOperator && !state) {
-      const values = { action, isScaled: growth !== 0, takesClaims: deletesClaims(before, 'whenDeleted') };
-      yield { code: 'managed', level: 'refusal', message: refusalText(manager, values), objects: [item] };
+      const advice = action === 'delete' ? deletionAdvice(manager, before) : changeAdvice(manager, growth);
+      const message = sentences(l10n.t('Managed by {0}.', managerText(manager)), advice);
+      yield { code: 'managed', level: 'refusal', message, objects: [item] };
     } else yield { code: 'managed', manager, action, state };
   }
 }
@@ -97,19 +93,15 @@ export function* managedPods({ rollouts, steps }: Prediction): Iterable<Risk> {
   }
 }
 
-function refusalText(
-  manager: Manager,
-  values: Pick<ManagedChange, 'action'> & { readonly isScaled: boolean; readonly takesClaims: boolean },
-): string {
-  const { kind, replicasField } = manager;
-  const sentences = [l10n.t('Managed by {0}.', managerText(manager))];
-  if (values.action === 'delete') {
-    sentences.push(l10n.t('Its operator would create it again. Delete the {0} instead.', kind));
-    if (values.takesClaims) sentences.push(l10n.t('That also deletes the claims (whenDeleted: Delete).'));
-  } else if (values.isScaled && replicasField !== undefined)
-    sentences.push(
-      l10n.t('Its operator would revert this change. Set {0} of the {1} instead.', replicasField, kind),
-    );
-  else sentences.push(l10n.t('Its operator would revert this change. Change the {0} instead.', kind));
-  return sentences.join(' ');
+function deletionAdvice({ kind }: Manager, set: AnySet): string {
+  return sentences(
+    l10n.t('Its operator would create it again. Delete the {0} instead.', kind),
+    deletesClaims(set, 'whenDeleted') && l10n.t('That also deletes the claims (whenDeleted: Delete).'),
+  );
+}
+
+function changeAdvice({ kind, replicasField }: Manager, growth: number): string {
+  return growth !== 0 && replicasField !== undefined
+    ? l10n.t('Its operator would revert this change. Set {0} of the {1} instead.', replicasField, kind)
+    : l10n.t('Its operator would revert this change. Change the {0} instead.', kind);
 }

@@ -3,40 +3,34 @@ import { isSameJson } from '../../base/json.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { referencesOf } from '../../state/needs/references.ts';
 import type { Effect } from '../model/consequences.ts';
-import { groupOf, hasType, isPod, isSet, selects, types } from '../model/item.ts';
+import { groupOf, hasType, isPod, isSet, types } from '../model/item.ts';
 import type { AnySet, Item, PodItem, Type } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
-import type { Prediction } from './prediction.ts';
+import type { Prediction, SimulatedChange } from './prediction.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
-import { deletedBy, type SimulatedChange } from './relatedObjects.ts';
+import { selects } from '../model/sets.ts';
 
 // What a change breaks in objects that it doesn't touch.
 
 type Labels = Item['labels'];
 
-const CRON_JOB: Type = { apiVersion: 'batch/v1', kind: 'CronJob', resource: 'cronjobs' };
-
 /** Returns the lists that the risks in this file need. Sets have already been read. */
 export function neighborsToRead(outcome: SimulatedChange): readonly { type: Type; namespace: string }[] {
-  const namespacesOf = (items: readonly Item[]): readonly string[] => [
-    ...new Set(items.flatMap(({ namespace }) => namespace ?? [])),
-  ];
+  const lists = (items: readonly Item[], ...wanted: readonly Type[]) => {
+    const namespaces = new Set(items.flatMap(({ namespace }) => namespace ?? []));
+    return [...namespaces].flatMap((namespace) => wanted.map((type) => ({ type, namespace })));
+  };
   return [
-    ...namespacesOf([...deletedReferences(outcome), ...editedConfigMaps(outcome)]).flatMap((namespace) =>
-      [types.Deployment, CRON_JOB].map((type) => ({ type, namespace })),
-    ),
-    ...namespacesOf(relabeledWorkloads(outcome.model)).map((namespace) => ({
-      type: types.Service,
-      namespace,
-    })),
+    ...lists([...deletedReferences(outcome), ...editedConfigMaps(outcome)], types.Deployment, types.CronJob),
+    ...lists(relabeledWorkloads(outcome.model), types.Service),
   ];
 }
 
 /** Returns the deleted objects that a workload can refer to. */
 function deletedReferences(outcome: Outcome): readonly Item[] {
-  return deletedBy(outcome).filter((item) => {
-    if (groupOf(item) !== '' || outcome.model.fates.get(item)?.cause === 'namespace') return false;
+  return outcome.model.deleted({ exceptTerminating: true }).filter((item) => {
+    if (groupOf(item) !== '' || outcome.model.changeOf(item).cause === 'namespace') return false;
     // A controller creates this ServiceAccount again.
     if (item.kind === 'ServiceAccount') return item.name !== 'default';
     return ['ConfigMap', 'Secret', 'Service'].includes(item.kind);
@@ -53,7 +47,8 @@ function podSpecOf({ kind, raw }: Item): Json<V1PodSpec> {
   return spec?.template?.spec ?? {};
 }
 
-function refersTo(workload: Item, { kind, name }: Item): boolean {
+function refersTo(workload: Item, { kind, namespace, name }: Item): boolean {
+  if (workload.namespace !== namespace) return false;
   if (kind === 'Service') return (workload.raw as AnySet).spec?.serviceName === name;
   const spec = podSpecOf(workload);
   if (kind === 'ServiceAccount') return spec.serviceAccountName === name;
@@ -67,14 +62,12 @@ export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
   const { model, related } = prediction;
   const objects = [...deletedReferences(prediction), ...editedConfigMaps(prediction)];
   if (objects.length === 0) return;
-  const gone = new Set(deletedBy(prediction).map(({ uid }) => uid));
+  const gone = new Set(model.deleted({ exceptTerminating: true }).map(({ uid }) => uid));
   const workloads = [...model.sets, ...related.neighbors].filter(
     ({ uid, isTerminating }) => !isTerminating && !gone.has(uid),
   );
   for (const object of objects) {
-    const users = workloads.filter(
-      (workload) => workload.namespace === object.namespace && refersTo(workload, object),
-    );
+    const users = workloads.filter((workload) => refersTo(workload, object));
     if (users.length === 0) continue;
     if (gone.has(object.uid))
       yield { code: 'object-in-use', kind: object.kind, name: object.name, objects: users };
@@ -135,15 +128,13 @@ function matches(selector: Labels, labels: Labels): boolean {
 export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
   const isService = (item: Item): boolean => hasType(item, types.Service);
   const relabeled = relabeledWorkloads(model);
-  const changed = [...model.fates].flatMap(([item, { changes, isDeleted }]) =>
-    isService(item) && changes && !isDeleted ? item : [],
-  );
+  const changed = model
+    .marked('changes')
+    .filter((item) => isService(item) && !model.changeOf(item).isDeleted);
   const unchanged = related.neighbors.filter(
     (item) => isService(item) && !changed.some(({ uid }) => uid === item.uid),
   );
-  const created = [...model.fates].flatMap(([item, { isCreated }]) =>
-    isCreated && isWorkload(item) ? item : [],
-  );
+  const created = model.marked('isCreated').filter(isWorkload);
   for (const service of [...changed, ...unchanged]) {
     const isNear = ({ namespace }: Item): boolean => namespace === service.namespace;
     const after = selectorOf(service);
@@ -170,7 +161,7 @@ export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
   if (!effects.some((effect) => hasType(effect, types.Pod) && needsRoom(effect))) return;
   const { pods } = model;
   const priority = pods
-    .filter((pod) => model.fates.get(pod)?.isCreated && pod.spec.preemptionPolicy !== 'Never')
+    .filter((pod) => model.changeOf(pod).isCreated && pod.spec.preemptionPolicy !== 'Never')
     .reduce((highest, pod) => Math.max(highest, priorityOf(pod)), 0);
   if (priority === 0) return;
   const claims = pods

@@ -7,7 +7,6 @@ import { isUnchecked, type Model } from '../model/model.ts';
 import { isPlacementChange } from '../simulation/daemonSetController.ts';
 import type { Prediction } from './prediction.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
-import { deletedBy } from './relatedObjects.ts';
 
 /**
  * Says what happens to the network of nodes that lose the pod of their network plugin, for good or for a while.
@@ -18,10 +17,10 @@ export function* networkRisks({ model, rollouts }: Prediction): Iterable<Risk> {
   for (const set of [...model.state.items.values()].filter(isSet)) {
     if (set.kind !== 'DaemonSet' || !isNetworkPlugin(set.raw)) continue;
     const isOwn = (item: Item): item is PodItem => isPod(item) && controllerOf(item)?.uid === set.uid;
-    const deleted = deletedBy({ model, rollouts }).filter(isOwn);
+    const deleted = model.deleted({ exceptTerminating: true }).filter(isOwn);
     const remaining = model.pods.filter(isOwn).filter((pod) => !pod.isTerminating);
-    const covered = new Set(remaining.flatMap((pod) => (model.blockages.has(pod) ? [] : pod.node)));
-    const vacated = deleted.flatMap(({ node = '' }) => (covered.has(node) ? [] : node));
+    const covered = new Set(remaining.filter((pod) => !model.blockages.has(pod)).map(({ node }) => node));
+    const vacated = deleted.map(({ node = '' }) => node).filter((node) => !covered.has(node));
     const lost = [...new Set([...vacated, ...newlyExcluded(model, set)])].sort(compareNames);
     const isDeleted = !set.isTerminating && (model.find(set)?.isTerminating ?? true);
     const isMoved = rollouts.some((rollout) => rollout.set.uid === set.uid && isPlacementChange(rollout));

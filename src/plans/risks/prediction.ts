@@ -1,6 +1,9 @@
 import type { ClaimUser } from '../../state/session/claimUsers.ts';
 import type { Availability, Effect } from '../model/consequences.ts';
-import type { ExternalDeletion, RelatedObjects, SimulatedChange } from './relatedObjects.ts';
+import type { Item } from '../model/item.ts';
+import type { Step } from '../steps/table.worker.ts';
+import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { KnownRule, OperatorState } from '../dialog/managerRiskTypes.ts';
 
 /** What is known about a change. */
 export interface Prediction extends SimulatedChange {
@@ -10,4 +13,31 @@ export interface Prediction extends SimulatedChange {
   readonly availability: readonly Availability[];
   /** The workloads whose next pods need claims that the change deletes. */
   readonly claimUsers: readonly (ClaimUser & { readonly namespace: string })[];
+}
+
+export interface SimulatedChange extends Outcome {
+  readonly steps: readonly Step[];
+}
+
+interface UnknownController {
+  readonly rule: 'unknown';
+  /** The controller's resource or finalizer. */
+  readonly actor: string;
+  /** False if the resource is only changed. */
+  readonly isDeletion: boolean;
+}
+
+/** Objects that somebody else may delete as a result of a change. */
+export type ExternalDeletion = (KnownRule | UnknownController) & {
+  readonly objects: readonly Item[];
+  /** True if it may reach claims that weren't read. */
+  readonly isIncomplete?: boolean;
+};
+
+/** The objects outside the simulation that may react to a change or suffer from it. */
+export interface RelatedObjects {
+  /** By the UID of a set. Running operators are missing. */
+  readonly operators: ReadonlyMap<string, OperatorState>;
+  /** The Services and the workloads other than sets that the change can break. */
+  readonly neighbors: readonly Item[];
 }

@@ -11,18 +11,7 @@ import type { Effect } from '../model/consequences.ts';
 import { exceededQuotas, mutationRisks, obstacleRisks } from './admissionRisks.ts';
 import { contestedPort } from '../simulation/daemonSetController.ts';
 import { hasLostVolume, hasUnknownContents, readyPods } from '../simulation/effects.ts';
-import {
-  controllerOf,
-  hasType,
-  isClaim,
-  isPod,
-  isSet,
-  revisionOf,
-  scaled,
-  selects,
-  types,
-  offsetIn,
-} from '../model/item.ts';
+import { controllerOf, hasType, isClaim, isPod, isSet, types } from '../model/item.ts';
 import type { Item, PodItem, SetItem } from '../model/item.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
@@ -38,6 +27,8 @@ import type { Refusal, Risk } from '../dialog/riskTypes.ts';
 import { affects } from '../model/diff.ts';
 import type { Step } from '../steps/table.worker.ts';
 import { uncheckedKinds, uncheckedPods } from './uncheckedRisks.ts';
+import { offsetIn, revisionOf, selects, scaled } from '../model/sets.ts';
+import { stepObjects } from '../model/refs.ts';
 
 /** To add a risk to every plan, dialog and `cli plan`, add a function here. */
 const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
@@ -96,9 +87,8 @@ function deletesObjects(steps: readonly Step[]): boolean {
 /** Refuses to delete a claim that a remaining pod or workload needs. */
 export function* claimsInUse({ steps, model, claimUsers }: Prediction): Iterable<Refusal> {
   if (!deletesObjects(steps)) return;
-  const leaving = new Set(model.deleted.map(({ uid }) => uid));
-  for (const claim of model.deleted.filter(isClaim)) {
-    if (model.fates.get(claim)?.cause === 'terminating') continue;
+  const leaving = new Set(model.deleted().map(({ uid }) => uid));
+  for (const claim of model.deleted({ exceptTerminating: true }).filter(isClaim)) {
     const users = [
       ...model.usersOf(claim).filter(({ isTerminating }) => !isTerminating),
       ...claimUsers.filter(
@@ -113,12 +103,8 @@ export function* claimsInUse({ steps, model, claimUsers }: Prediction): Iterable
         name,
         `${claim.namespace}/${claim.name}`,
       );
-      yield {
-        code: 'claim-in-use',
-        level: 'refusal',
-        message,
-        objects: [{ apiVersion: '', kind, name, uid }],
-      };
+      const user = { apiVersion: '', kind, name, uid };
+      yield { code: 'claim-in-use', level: 'refusal', message, objects: [user] };
     }
     if (isUnchecked(model.state, types.Pod, claim.namespace)) {
       const message = l10n.t(
@@ -142,7 +128,7 @@ function* dataLoss({ effects, model, rollouts }: Prediction): Iterable<Risk> {
   const others = lost.filter((effect) => !isClaim(effect));
   for (const objects of Map.groupBy(others, ({ kind }) => kind).values())
     yield { code: 'data-loss', type: 'objects', objects };
-  for (const item of model.deleted) {
+  for (const item of model.deleted()) {
     if (hasUnknownContents(model.state, item)) yield { code: 'data-loss', type: 'contents', objects: [item] };
   }
   for (const { set } of rollouts) {
@@ -186,12 +172,9 @@ function* retention({ model, rollouts }: Prediction): Iterable<Risk> {
 
 /** Finds the claims that are being deleted, but that other pods still keep. */
 function* terminatingClaims({ model }: Prediction): Iterable<Risk> {
-  const all = model.deleted;
-  const claims = new Set([
-    ...all.filter(isPod).flatMap((pod) => model.claimsOf(pod)),
-    ...all.filter(isClaim),
-  ]);
-  for (const claim of claims) {
+  const deleted = model.deleted();
+  const ofPods = deleted.filter(isPod).flatMap((pod) => model.claimsOf(pod));
+  for (const claim of new Set([...ofPods, ...deleted.filter(isClaim)])) {
     if (!claim.isTerminating || !model.items.has(claim.uid)) continue;
     const objects = model.usersOf(claim).filter(({ isScheduled }) => isScheduled);
     yield { code: 'claim-terminating', claim: claim.name, objects };
@@ -200,10 +183,8 @@ function* terminatingClaims({ model }: Prediction): Iterable<Risk> {
 
 function* forcedDeletion({ steps, model }: Prediction): Iterable<Risk> {
   const pods = steps
-    .flatMap(
-      (step) =>
-        (step.type === 'deletePod' && step.force && model.state.items.get(step.object.uid ?? '')) || [],
-    )
+    .filter((step) => step.type === 'deletePod' && step.force)
+    .flatMap(({ object }) => model.state.items.get(object.uid ?? '') ?? [])
     .filter(isPod)
     .filter(({ isScheduled }) => isScheduled);
   if (pods.length === 0) return;
@@ -291,9 +272,8 @@ function expectedPods(model: Model, pods: readonly PodItem[]): number {
 
 function* endedRepairs({ model, steps }: Prediction): Iterable<Risk> {
   const repair = steps.find(({ type }) => type === 'beginRepair' || type === 'endRepair');
-  const objects = model.deleted.filter(
-    (item) => isPod(item) && repairSince(item.labels) !== undefined && item.uid !== repair?.object.uid,
-  );
+  const inRepair = model.deleted().filter((item) => isPod(item) && repairSince(item.labels) !== undefined);
+  const objects = inRepair.filter(({ uid }) => uid !== repair?.object.uid);
   if (objects.length > 0) yield { code: 'ends-repair', objects };
 }
 
@@ -304,9 +284,9 @@ function* primaries({ model, steps, rollouts }: Prediction): Iterable<Risk> {
       rollout.initialPods.map((pod) => [pod.uid, rollout.templateOf(revisionOf(pod)) ?? rollout.template]),
     ),
   );
-  const pods = model.deleted.filter(
-    (item) => isPod(item) && roleOf(item.labels, templates.get(item.uid)?.metadata?.labels) === 'primary',
-  );
+  const isPrimary = ({ uid, labels }: Item) =>
+    roleOf(labels, templates.get(uid)?.metadata?.labels) === 'primary';
+  const pods = model.deleted().filter(isPod).filter(isPrimary);
   if (pods.length > 0) yield { code: 'primary', objects: pods };
 }
 
@@ -348,9 +328,8 @@ function* newClaimTemplates({ rollouts }: Prediction): Iterable<Risk> {
 
 /** Returns whether the change deletes a pod right away, but its successor is delayed. */
 function delaysSuccessor({ model, effects, steps }: Prediction): boolean {
-  const named = steps.flatMap(({ type, object }) => (type === 'deletePod' ? object.uid : []));
-  const prompt = model.deleted.flatMap((item) => (model.fates.get(item)?.isDelayed ? [] : item.uid));
-  const uids = new Set([...named, ...prompt]);
+  const prompt = model.deleted().filter((item) => !model.changeOf(item).isDelayed);
+  const uids = new Set([...stepObjects(steps, 'deletePod'), ...prompt].map(({ uid }) => uid));
   return effects.some(({ action, uid, isDelayed }) => action === 'recreate' && isDelayed && uids.has(uid));
 }
 
@@ -387,14 +366,11 @@ function* runningRollouts({ steps, effects, model }: Prediction): Iterable<Risk>
   const startsNoRollout = (step: Step): boolean =>
     (step.type === 'deletePod' && !step.after) || (step.type === 'patch' && step.subresource === 'scale');
   if (!steps.every(startsNoRollout)) return;
-  const updated = new Set(
-    effects.flatMap(({ action, uid, changes = [] }) =>
-      action === 'recreate' && changes.length > 0 ? uid : [],
-    ),
-  );
-  const pods = model.deleted.filter(
-    (pod) => updated.has(pod.uid) && model.fates.get(pod)?.cause === 'controller',
-  );
+  const updates = effects.filter(({ action, changes = [] }) => action === 'recreate' && changes.length > 0);
+  const updated = new Set(updates.map(({ uid }) => uid));
+  const pods = model
+    .deleted()
+    .filter((pod) => updated.has(pod.uid) && model.changeOf(pod).cause === 'controller');
   for (const set of new Set(pods.flatMap((pod) => model.items.get(controllerOf(pod)?.uid ?? '') ?? [])))
     yield { code: 'in-progress', set: set.name };
 }
@@ -406,7 +382,7 @@ function* outdatedPods({ rollouts, model }: Prediction): Iterable<Risk> {
     if (update === initial || outdated.length === 0 || set.isTerminating) continue;
     const { type, rollingUpdate } = set.raw.spec?.updateStrategy ?? {};
     const partition = rollingUpdate?.partition;
-    if (type === 'OnDelete' || (partition && !model.fates.get(set)?.isCreated))
+    if (type === 'OnDelete' || (partition && !model.changeOf(set).isCreated))
       yield { code: 'not-updated', set: set.name, partition, objects: outdated };
   }
 }
@@ -418,22 +394,14 @@ function* staleEnvironment({ effects, model }: Prediction): Iterable<Risk> {
       .filter(({ path: [map] }) => map === 'data' || map === 'binaryData')
       .map(({ path: [, key] }) => key);
     if (action !== 'update' || keys.length === 0 || !['ConfigMap', 'Secret'].includes(kind)) continue;
-    const sets = model.sets.filter((set) => {
-      const isOld = (pod: Item): boolean => isPod(pod) && !model.fates.has(pod);
-      return (
-        set.namespace === namespace &&
-        readsAtStart(set, { kind, name, keys }) &&
-        model.dependentsOf(set).some(isOld)
-      );
-    });
+    const sets = model.sets
+      .filter((set) => set.namespace === namespace && readsAtStart(set, kind, name, keys))
+      .filter((set) => model.podsOf(set).some((pod) => !model.fates.has(pod)));
     if (sets.length > 0) yield { code: 'stale-environment', kind, name, objects: sets };
   }
 }
 
-function readsAtStart(
-  { raw }: SetItem,
-  { kind, name, keys }: { kind: string; name: string; keys: readonly unknown[] },
-): boolean {
+function readsAtStart({ raw }: SetItem, kind: string, name: string, keys: readonly unknown[]): boolean {
   return referencesOf(raw.spec?.template?.spec)
     .filter((reference) => reference.isReadOnce && reference.kind === kind && reference.name === name)
     .some(({ key }) => key === undefined || keys.includes(key));

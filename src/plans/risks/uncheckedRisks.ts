@@ -31,10 +31,8 @@ export function* uncheckedPods({ model, rollouts }: Outcome): Iterable<Risk> {
 
 /** Groups the kinds that couldn't be read by what depends on them. */
 export function* uncheckedKinds(outcome: Outcome): Iterable<Risk> {
-  const groups = Map.groupBy(
-    outcome.model.state.unchecked,
-    (kind) => endangeredBy(kind, outcome) || 'detail',
-  );
+  const { unchecked } = outcome.model.state;
+  const groups = Map.groupBy(unchecked, (kind) => endangeredBy(kind, outcome) || 'detail');
   for (const [endangers, kinds] of groups) {
     const resources = [...new Set(kinds.map(({ resource }) => resource))];
     const isForbidden = kinds.every((kind) => kind.isForbidden);
@@ -47,7 +45,7 @@ function endangeredBy(
   { resource, namespace, isForbidden }: Unchecked,
   { model, rollouts }: Outcome,
 ): RiskLevel | false {
-  const { deleted } = model;
+  const deleted = model.deleted();
   if (resource === types.Volume.resource) return false;
   if (resource === types.Node.resource) return rollouts.some(isPlacementChange) && 'availability';
   if (namespace !== undefined) {

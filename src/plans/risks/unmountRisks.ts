@@ -2,8 +2,7 @@ import { claimName } from '../../domain/names.ts';
 import { configMapsOf } from '../../state/needs/references.ts';
 import type { ContainerStorage } from '../../systems/dataLocation.ts';
 import { unmountedData, dataDirectoryKeys, directorySettings } from '../../systems/unmountedData.ts';
-import { claimTemplatesOf } from '../model/claimTemplates.ts';
-import { isPod, revisionOf, types, type PodItem, type SetItem, isSet } from '../model/item.ts';
+import { isPod, types, isSet, type PodItem, type SetItem } from '../model/item.ts';
 import { isUnchecked, type Model } from '../model/model.ts';
 import type { Rollout } from '../simulation/rollout.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
@@ -11,6 +10,7 @@ import { MAX_REPLICAS } from '../simulation/statefulSetController.ts';
 import { currentStorage, leavingPods, storageIn } from './localDataRisks.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { claimsUsedBy } from './external/ownership.ts';
+import { revisionOf, claimTemplatesOf } from '../model/sets.ts';
 
 // Changes that delete no data, but after which a pod no longer sees it.
 
@@ -20,45 +20,40 @@ interface Replacement {
   readonly after: readonly ContainerStorage[];
 }
 
-export function* unmountedVolumes(outcome: Outcome): Iterable<Risk> {
-  const { model, rollouts } = outcome;
+export function* unmountedVolumes({ model, rollouts }: Outcome): Iterable<Risk> {
   const ofSets = new Set(rollouts.flatMap(({ initialPods }) => initialPods));
   const others = [...model.fates].flatMap(([pod, { successor }]) =>
     isPod(pod) && !ofSets.has(pod) && successor && isPod(successor)
       ? { pod, before: currentStorage(pod), after: currentStorage(successor) }
       : [],
   );
-  for (const group of [...rollouts.map((rollout) => [...replacements(outcome, rollout)]), others]) {
+  for (const group of [...rollouts.map((rollout) => [...replacements(rollout)]), others]) {
     const found = group
       .flatMap(({ pod, before, after }) => unmountedData(before, after).map((data) => ({ pod, ...data })))
       .filter(({ pod, mount }) => mount.storage !== 'claim' || existed(model, pod.namespace, mount.source));
     if (found.length === 0) continue;
-    yield {
-      code: 'data-unmounted',
-      pods: [...new Set(found.map(({ pod }) => pod.name))],
-      volumes: [
-        ...new Set(
-          found.map(({ mount }) => (mount.storage === 'other' ? mount.volume : (mount.source ?? ''))),
-        ),
-      ],
-      isCertain: found.every(({ isCertain }) => isCertain),
-    };
+    const pods = [...new Set(found.map(({ pod }) => pod.name))];
+    const volumes = found.map(({ mount }) =>
+      mount.storage === 'other' ? mount.volume : (mount.source ?? ''),
+    );
+    const isCertain = found.every((data) => data.isCertain);
+    yield { code: 'data-unmounted', pods, volumes: [...new Set(volumes)], isCertain };
   }
 }
 
 /** A changed template counts for all pods, even if OnDelete, a partition or zero replicas defer it. */
-function* replacements(outcome: Outcome, rollout: Rollout): Iterable<Replacement> {
+function* replacements(rollout: Rollout): Iterable<Replacement> {
   const { set, model, template, initialPods } = rollout;
   if (set.isTerminating) return;
   const old = model.original(set);
   const templates = claimTemplatesOf(set);
   const isChanged =
     !old || rollout.update !== rollout.initial || templates.join() !== claimTemplatesOf(old).join();
-  const nextSpecs = new Map(leavingPods(outcome, rollout).map(({ pod, nextSpec }) => [pod, nextSpec]));
+  const nextSpecs = new Map(leavingPods(rollout).map(({ pod, nextSpec }) => [pod, nextSpec]));
   const wanted = new Set(ordinalsOf(set).map((ordinal) => rollout.podAt(ordinal).name));
   for (const pod of initialPods) {
     if (set.kind === 'StatefulSet' && !wanted.delete(pod.name)) continue;
-    if (!isChanged && !model.fates.get(pod)?.isDeleted) continue;
+    if (!isChanged && !model.changeOf(pod).isDeleted) continue;
     const spec = rollout.templateOf(revisionOf(pod))?.spec;
     const nextSpec = (!isChanged && nextSpecs.get(pod)) || template.spec;
     yield { pod, before: currentStorage(pod, spec), after: storageIn(pod, nextSpec, templates) };

@@ -14,9 +14,9 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
   const blocked = new Map<string, BlockedPod>();
   if (set.isTerminating) return blocked;
   const byMember = (pods: readonly PodItem[]) => new Map(pods.map((pod) => [rollout.memberOf(pod), pod]));
-  const deleted = byMember(rollout.initialPods.filter((pod) => model.fates.get(pod)?.isDeleted));
-  const created = byMember(rollout.pods.filter((pod) => model.fates.get(pod)?.isCreated));
-  const isDelayed = (pod: PodItem): boolean => model.fates.get(pod)?.isDelayed === true;
+  const deleted = byMember(rollout.initialPods.filter((pod) => model.changeOf(pod).isDeleted));
+  const created = byMember(rollout.pods.filter((pod) => model.changeOf(pod).isCreated));
+  const isDelayed = (pod: PodItem): boolean => model.changeOf(pod).isDelayed === true;
   for (const [position, reason] of rollout.uncreated) {
     const pod = rollout.podAt(position);
     const member = rollout.memberOf(pod);

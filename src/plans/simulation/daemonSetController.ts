@@ -2,8 +2,9 @@ import { sharedHostPort } from '../../state/needs/hostPorts.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { diff } from '../model/diff.ts';
-import { revisionOf, scaled, type PodItem, isAvailable } from '../model/item.ts';
+import type { PodItem } from '../model/item.ts';
 import type { Rollout } from './rollout.ts';
+import { revisionOf, scaled, isAvailable } from '../model/sets.ts';
 
 // Follows pkg/controller/daemon in Kubernetes 1.33 to 1.37.
 

@@ -2,96 +2,68 @@ import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { causeOf } from '../../state/causes/cause.ts';
-import type { Availability, Effect } from '../model/consequences.ts';
+import { deletedUids, type Availability, type Effect } from '../model/consequences.ts';
 import type { Change } from '../model/diff.ts';
-import {
-  groupOf,
-  hasType,
-  isClaim,
-  isPod,
-  refOf,
-  revisionOf,
-  types,
-  type Item,
-  type PodItem,
-} from '../model/item.ts';
-import {
-  isUnchecked,
-  type ClusterState,
-  type Unchecked,
-  reclaimPolicyOf,
-  volumeOf,
-  type Fate,
-  type Model,
-} from '../model/model.ts';
+import { groupOf, hasType, isClaim, isPod, refOf, types, isOwnedBy } from '../model/item.ts';
+import type { Item, PodItem } from '../model/item.ts';
+import { isUnchecked, reclaimPolicyOf, volumeOf } from '../model/model.ts';
+import type { ClusterState, Unchecked, Fate, Model } from '../model/model.ts';
 import { blockedPods, type BlockedPod } from './blockedPods.ts';
 import { templateChanges } from './revisions.ts';
 import type { Rollout } from './rollout.ts';
 import type { Outcome } from './simulate.worker.ts';
+import { revisionOf } from '../model/sets.ts';
 
 /** Returns the effects. Of those that an obstacle delays, it includes only lost claims and data. */
 export function effectsOf(outcome: Outcome): readonly Effect[] {
   const effects = differences(outcome);
   if (!outcome.unblocked) return effects;
   const [blocked] = outcome.rollouts.flatMap((rollout) => [...blockedPods(rollout).values()]);
-  const deleted = new Set(effects.flatMap(({ action, uid }) => (action === 'delete' ? uid : [])));
-  const later = differences(outcome.unblocked).filter(
-    (effect) =>
-      effect.action === 'delete' && (effect.losesData || isClaim(effect)) && !deleted.has(effect.uid),
-  );
-  return [
-    ...effects,
-    ...later.map((effect) => ({ ...effect, isDelayed: true as const, ...obstacleOf(blocked) })),
-  ];
+  const deleted = deletedUids(effects);
+  const later = differences(outcome.unblocked)
+    .filter((effect) => deletesClaimOrData(effect) && !deleted.has(effect.uid))
+    .map((effect): Effect => ({ ...effect, isDelayed: true, ...obstacleOf(blocked) }));
+  return [...effects, ...later];
+}
+
+export function deletesClaimOrData(effect: Effect): boolean {
+  return effect.action === 'delete' && (effect.losesData || isClaim(effect));
 }
 
 /** Compares the end of a simulation with its beginning. Objects that exist only in between have no effect. */
 function differences({ model, rollouts }: Outcome): readonly Effect[] {
-  const fates = [...model.fates].filter(([, { isCreated, isDeleted }]) => !(isCreated && isDeleted));
-  const newPods = new Map(fates.flatMap(([item, { member }]) => (member ? [[member, item] as const] : [])));
+  const isLasting = (item: Item): boolean =>
+    !(model.changeOf(item).isCreated && model.changeOf(item).isDeleted);
+  const newPods = new Map(model.newPods.filter(isLasting).map((pod) => [model.changeOf(pod).member, pod]));
   const rolloutOf = new Map(
     rollouts.flatMap((rollout) => rollout.initialPods.map((pod) => [pod, rollout] as const)),
   );
   const blocked = new Map(rollouts.flatMap((rollout) => [...blockedPods(rollout)]));
   const memberOf = (item: Item): string => (isPod(item) && rolloutOf.get(item)?.memberOf(item)) || '';
   const successorOf = (item: Item): Item | undefined =>
-    model.fates.get(item)?.successor ?? newPods.get(memberOf(item));
-  const successors = new Set(
-    fates.flatMap(([item, { isDeleted }]) => (isDeleted && successorOf(item)) || []),
-  );
+    model.changeOf(item).successor ?? newPods.get(memberOf(item));
+  const successors = new Set(model.deleted().map(successorOf));
   const known = new Map<string, readonly Change[]>();
-  return fates.flatMap(([item, fate]): readonly Effect[] => {
-    const base = { ...refOf(item), losesData: false, ...nodeOf(item), ...delayOf(fate) };
-    if (fate.isCreated)
-      return successors.has(item)
-        ? []
-        : [
-            {
-              ...base,
-              uid: undefined,
-              action: 'create',
-              revision: fate.revision,
-              ...obstacleOf(blocked.get(fate.member ?? '')),
-            },
-          ];
-    if (!fate.isDeleted) {
-      const { successor, changes = [] } = fate;
-      return successor || changes.length > 0
-        ? [{ ...base, action: successor ? 'recreate' : 'update', changes }]
-        : [];
+  return [...model.fates.keys()].filter(isLasting).flatMap((item): readonly Effect[] => {
+    const change = model.changeOf(item);
+    const base = { ...refOf(item), losesData: false, ...nodeOf(item), ...delayOf(change) };
+    if (change.isCreated) {
+      if (successors.has(item)) return [];
+      const obstacle = obstacleOf(blocked.get(change.member ?? ''));
+      return [{ ...base, uid: undefined, action: 'create', revision: change.revision, ...obstacle }];
+    }
+    if (!change.isDeleted) {
+      const { successor, changes = [] } = change;
+      if (successor) return [{ ...base, action: 'recreate', changes }];
+      return changes.length > 0 ? [{ ...base, action: 'update', changes }] : [];
     }
     const successor = successorOf(item);
-    const blockedSuccessor = blocked.get(memberOf(item));
-    const deletion = {
-      ...base,
-      action: 'delete',
-      cause: fate.cause,
-      ...obstacleOf(blockedSuccessor),
-    } as const;
+    const blockedPod = blocked.get(memberOf(item));
+    const deletion: Effect = { ...base, action: 'delete', cause: change.cause, ...obstacleOf(blockedPod) };
     if (!successor) return [{ ...deletion, losesData: holdsData(model, item) }];
-    const next = model.fates.get(successor) ?? {};
+    const next = model.changeOf(successor);
     const changes = revisionChanges(rolloutOf.get(item as PodItem), item, successor, known);
-    if (blockedSuccessor) return [{ ...deletion, revision: next.revision, changes }];
+    if (blockedPod) return [{ ...deletion, revision: next.revision, changes }];
     return [{ ...base, ...delayOf(next), action: 'recreate', revision: next.revision, changes }];
   });
 }
@@ -157,7 +129,7 @@ export function hasLostVolume(state: ClusterState, claim: Item | undefined): boo
 /** Returns whether deleting an object loses data. An unread volume is assumed to go with its claim. */
 function holdsData(model: Model, item: Item): boolean {
   if (hasType(item, types.Volume)) return reclaimPolicyOf(item) !== 'Retain';
-  if (!isClaim(item)) return isSnapshot(item) || model.fates.get(item)?.cause === 'definition';
+  if (!isClaim(item)) return isSnapshot(item) || model.changeOf(item).cause === 'definition';
   if (hasLostVolume(model.state, item)) return false;
   return volumeOf(item) !== undefined && reclaimPolicyOf(model.boundVolume(item)) !== 'Retain';
 }
@@ -175,17 +147,13 @@ export function readyPods(model: Model, isSelected: (pod: PodItem) => boolean): 
 /** Returns the availability of the sets that stay. */
 export function availabilityOf({ model, rollouts }: Outcome): readonly Availability[] {
   return rollouts
-    .filter(({ set }) => !set.isTerminating && !model.fates.get(set)?.isCreated)
-    .map(({ set }) => ({
-      set: refOf(set),
-      ...readyPods(model, ({ owners }) => owners.some(({ uid }) => uid === set.uid)),
-    }));
+    .filter(({ set }) => !set.isTerminating && !model.changeOf(set).isCreated)
+    .map(({ set }) => ({ set: refOf(set), ...readyPods(model, (pod) => isOwnedBy(pod, set)) }));
 }
 
 /** Returns the claims of deleted pods that stay. */
 export function keptClaims({ model }: Outcome): readonly Item[] {
-  const pods = [...model.fates].flatMap(([item, fate]) => (isPod(item) && fate.isDeleted ? item : []));
-  return [...new Set(pods.flatMap((pod) => model.claimsOf(pod)))].filter(
-    ({ uid, isTerminating }) => !isTerminating && model.state.items.has(uid),
-  );
+  const pods = model.marked('isDeleted').filter(isPod);
+  const claims = new Set(pods.flatMap((pod) => model.claimsOf(pod)));
+  return [...claims].filter((claim) => !claim.isTerminating && model.original(claim));
 }

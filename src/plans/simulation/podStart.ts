@@ -8,10 +8,11 @@ import { isUsableNode, usableNodes } from '../../state/needs/usableNodes.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { placementSpec, trimClaim } from '../../state/objects/trim.ts';
 import type { Blockage } from '../model/inquiries.ts';
-import { controllerOf, revisionOf, types, type Item, type PodItem } from '../model/item.ts';
+import { controllerOf, types, type Item, type PodItem } from '../model/item.ts';
 import { volumeOf, type Model } from '../model/model.ts';
 import { createIfAdmitted } from './admission.ts';
 import type { Rollout } from './rollout.ts';
+import { revisionOf } from '../model/sets.ts';
 
 /**
  * Creates the ephemeral claims of a new pod, and returns the first thing that keeps it from starting: a claim, the nodes, an object that
@@ -39,13 +40,8 @@ function createEphemeralClaims(model: Model, pod: PodItem): Reason | undefined {
     if (!volume.ephemeral || model.named(types.Claim, namespace, name)) continue;
     const { metadata: template, spec } = volume.ephemeral.volumeClaimTemplate ?? {};
     const ownerReferences = [{ apiVersion, kind, name: pod.name, uid, controller: true }];
-    const metadata = {
-      namespace,
-      name,
-      labels: template?.labels,
-      annotations: template?.annotations,
-      ownerReferences,
-    };
+    const { labels, annotations } = template ?? {};
+    const metadata = { namespace, name, labels, annotations, ownerReferences };
     const key = `${namespace} ephemeral claim ${JSON.stringify(volume)}`;
     const result = createIfAdmitted(model, { key, type: types.Claim, metadata, spec });
     if ('reason' in result) return result.reason;

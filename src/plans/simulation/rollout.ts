@@ -2,27 +2,13 @@ import { memo } from '../../base/memo.ts';
 import { parseOrdinal } from '../../domain/names.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { volumesOfOrdinal } from '../../state/needs/claims.ts';
-import { claimTemplatesOf } from '../model/claimTemplates.ts';
-import {
-  controllerOf,
-  isPod,
-  nameKey,
-  revisionOf,
-  types,
-  type PodItem,
-  type SetItem,
-} from '../model/item.ts';
+import { controllerOf, nameKey, types, type PodItem, type SetItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { merged } from '../model/mergePatch.ts';
 import { createIfAdmitted } from './admission.ts';
-import {
-  belongsTo,
-  NEW_REVISION,
-  revisionsOf,
-  templateChanges,
-  type Revision,
-  type Template,
-} from './revisions.ts';
+import { belongsTo, NEW_REVISION, revisionsOf, templateChanges } from './revisions.ts';
+import type { Revision, Template } from './revisions.ts';
+import { revisionOf, claimTemplatesOf } from '../model/sets.ts';
 
 const MAX_FAILING_PODS = 5;
 
@@ -53,9 +39,7 @@ export class Rollout {
     this.revisions = revisionsOf(before, model.state.items.values());
     if (!set.isTerminating) this.#adoptPods();
     this.initialPods = this.pods;
-    this.failingPods = this.initialPods
-      .filter(({ failures }) => failures.length > 0)
-      .slice(0, MAX_FAILING_PODS);
+    this.failingPods = this.pods.filter(({ failures }) => failures.length > 0).slice(0, MAX_FAILING_PODS);
     const serving = this.initialPods.filter((pod) => model.wasServing(pod));
     this.servingMembers = new Set(serving.map((pod) => this.memberOf(pod)));
     this.servingRevisions = new Set(serving.map(revisionOf));
@@ -67,7 +51,7 @@ export class Rollout {
   }
 
   get pods(): readonly PodItem[] {
-    return this.model.dependentsOf(this.set).filter(isPod);
+    return this.model.podsOf(this.set);
   }
 
   get template(): Template {

@@ -1,6 +1,6 @@
 import { memo } from '../../base/memo.ts';
 import type { RawObject } from '../../kube/api/types.ts';
-import { controllerOf, isSet, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
+import { types, type Item, type PodItem, type SetItem } from '../model/item.ts';
 import { diff } from '../model/diff.ts';
 import { merged } from '../model/mergePatch.ts';
 import { isUnchecked, Model, type ClusterState } from '../model/model.ts';
@@ -10,6 +10,7 @@ import { syncDaemonSet } from './daemonSetController.ts';
 import { preparePod } from './podStart.ts';
 import { Rollout } from './rollout.ts';
 import { syncStatefulSet } from './statefulSetController.ts';
+import { controllingSet } from '../model/sets.ts';
 
 /** The result of a simulation. */
 export interface Outcome {
@@ -100,8 +101,8 @@ class ControllerSimulation implements Simulation, Outcome {
   }
 
   #rolloutWith(pod: PodItem): Rollout | undefined {
-    const owner = this.model.items.get(controllerOf(pod)?.uid ?? '');
-    return owner && isSet(owner) ? this.#rolloutOf(owner) : undefined;
+    const set = controllingSet(this.model.items, pod);
+    return set && this.#rolloutOf(set);
   }
 
   #rolloutOf(set: SetItem): Rollout {

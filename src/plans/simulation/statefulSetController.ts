@@ -2,10 +2,10 @@ import { claimName, parseOrdinal } from '../../domain/names.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import type { StatefulSet } from '../../state/objects/objects.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { claimTemplatesOf } from '../model/claimTemplates.ts';
-import { nameKey, revisionOf, scaled, types, type Item, type PodItem, isAvailable } from '../model/item.ts';
+import { nameKey, types, type Item, type PodItem } from '../model/item.ts';
 import { createIfAdmitted } from './admission.ts';
 import type { Rollout } from './rollout.ts';
+import { offsetIn, revisionOf, scaled, isAvailable, claimTemplatesOf } from '../model/sets.ts';
 
 // Follows pkg/controller/statefulset in Kubernetes 1.33 to 1.37.
 
@@ -24,20 +24,18 @@ interface Sync {
 export function syncStatefulSet(rollout: Rollout): void {
   const spec = trimStatefulSet(rollout.set.raw);
   if (spec.replicas > MAX_REPLICAS) return;
-  const pods = rollout.pods.map((pod) => ({ pod, offset: ordinalOf(rollout, pod) - spec.start }));
-  const replicas = new Array<PodItem | undefined>(spec.replicas).fill(undefined);
-  const isInRange = ({ offset }: { offset: number }): boolean => offset >= 0 && offset < spec.replicas;
-  for (const { pod, offset } of pods.filter(isInRange)) replicas[offset] = pod;
+  const { pods, set } = rollout;
+  const byOffset = new Map(pods.map((pod) => [offsetIn(set, pod), pod]));
+  const replicas = Array.from({ length: spec.replicas }, (_, offset) => byOffset.get(offset));
   const condemned = pods
-    .filter((entry) => !isInRange(entry))
-    .sort((a, b) => b.offset - a.offset)
-    .map(({ pod }) => pod);
+    .filter((pod) => offsetIn(set, pod) < 0)
+    .sort((a, b) => ordinalOf(rollout, b) - ordinalOf(rollout, a));
   const sync = { rollout, spec, replicas, isOrdered: spec.podManagementPolicy !== 'Parallel' };
-  const isUpdated = ({ pod }: { pod: PodItem }): boolean => revisionOf(pod) === rollout.update;
-  if (pods.length === spec.replicas && pods.every((entry) => isUpdated(entry) && isAvailable(entry.pod)))
+  const outdated = pods.filter((pod) => revisionOf(pod) !== rollout.update);
+  if (pods.length === spec.replicas && outdated.length === 0 && pods.every(isAvailable))
     rollout.current = rollout.update;
-  if (spec.updateStrategy === 'Recreate' && !pods.every(isUpdated)) {
-    for (const { pod } of pods.filter((entry) => !isUpdated(entry))) rollout.model.delete(pod, 'controller');
+  if (spec.updateStrategy === 'Recreate' && outdated.length > 0) {
+    for (const pod of outdated) rollout.model.delete(pod, 'controller');
     return;
   }
   if (!processReplicas(sync) || !processCondemned(sync, condemned)) return;
@@ -73,13 +71,16 @@ function processInOrder(sync: Sync): boolean {
 }
 
 /** The controller waits without an error while a claim belongs to an earlier pod (`PodClaimIsStale`). */
-function hasStaleClaim({ rollout: { model, set }, spec, replicas }: Sync, offset: number): boolean {
+function hasStaleClaim(sync: Sync, offset: number): boolean {
+  const { spec, replicas } = sync;
   if (replicas[offset] || spec.whenScaled !== 'Delete') return false;
-  return spec.claimTemplates
-    .map(({ name }) =>
-      model.named(types.Claim, set.namespace, claimName(name, set.name, spec.start + offset)),
-    )
-    .some((claim) => claim?.owners.some(({ kind }) => kind === 'Pod'));
+  return claimsAt(sync, spec.start + offset).some(({ owners }) => owners.some(({ kind }) => kind === 'Pod'));
+}
+
+/** Returns the existing claims of an ordinal. */
+function claimsAt({ rollout: { model, set }, spec }: Sync, ordinal: number): readonly Item[] {
+  const names = spec.claimTemplates.map(({ name }) => claimName(name, set.name, ordinal));
+  return names.flatMap((name) => model.named(types.Claim, set.namespace, name) ?? []);
 }
 
 /** Returns false after an error, or if the controller has to wait for the pod. */
@@ -145,13 +146,12 @@ function createPod(sync: Sync, offset: number): PodItem | undefined {
 }
 
 /** Applies the retention policy to claims without another controller (`updateClaimOwnerRefForSetAndPod`). */
-function updateClaimOwners({ rollout, spec }: Sync, pod: PodItem, isCondemned: boolean): void {
+function updateClaimOwners(sync: Sync, pod: PodItem, isCondemned: boolean): void {
+  const { rollout, spec } = sync;
   const { model, set } = rollout;
   let owner: Item | undefined = spec.whenDeleted === 'Delete' ? set : undefined;
   if (isCondemned && spec.whenScaled === 'Delete') owner = pod;
-  for (const { name } of spec.claimTemplates) {
-    const claim = model.named(types.Claim, set.namespace, claimName(name, set.name, ordinalOf(rollout, pod)));
-    if (!claim) continue;
+  for (const claim of claimsAt(sync, ordinalOf(rollout, pod))) {
     const others = claim.owners.filter(({ uid }) => uid !== set.uid && uid !== pod.uid);
     const own = owner && !others.some(({ controller }) => controller) ? [owner] : [];
     model.setOwners(claim, [...others, ...own.map(({ uid, kind }) => ({ uid, kind, controller: true }))]);

@@ -3,8 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { Api } from '../../kube/api/api.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
-import { permissionOn } from './helpers/permissions.ts';
-import { patchSame } from './helpers/requests.worker.ts';
+import { patchSame, permissionOn } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
 /** Adds an ephemeral container to a pod. */
@@ -15,7 +14,6 @@ export interface AddDebugContainerStep extends BaseStep {
 
 export const addDebugContainerHandler: StepHandler<AddDebugContainerStep> = {
   type: 'addDebugContainer',
-  isSlow: false,
   text: ({ object }) => l10n.t('Add a debug container to {0}', objectLabel(object)),
   // The container can't be removed, and is useless without a shell in it.
   permissions: ({ object }) => [

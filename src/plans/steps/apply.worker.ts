@@ -9,13 +9,13 @@ import type { Client } from '../../kube/client.ts';
 import type { ApplyOutcome } from '../model/applyOutcome.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { type Change, affects } from '../model/diff.ts';
-import { controllerOf, hasType, selects, types, type Item, type PodItem } from '../model/item.ts';
+import { controllerOf, hasType, types, type Item, type PodItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
-import { permissionOn } from './helpers/permissions.ts';
 import { isDefinition } from './helpers/provided.ts';
-import { readSame } from './helpers/requests.worker.ts';
+import { readSame, permissionOn } from './helpers/requests.worker.ts';
 import { attempt } from './helpers/serverSideApply.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
+import { selects } from '../model/sets.ts';
 
 /** Applies a document with server-side apply. Its dry run is a part of planning. */
 export interface ApplyStep extends BaseStep {
@@ -31,7 +31,6 @@ export interface ApplyStep extends BaseStep {
 
 export const applyHandler: StepHandler<ApplyStep> = {
   type: 'apply',
-  isSlow: false,
   // The dry run has checked the permission.
   skipsAccessReview: true,
   text: ({ object }) => l10n.t('Apply {0}', objectLabel(object)),

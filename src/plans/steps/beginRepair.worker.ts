@@ -15,14 +15,13 @@ import { missingError, invalidError, conflictError } from '../model/errors.ts';
 import type { StepObject } from '../model/refs.ts';
 import { addDebugContainer } from './addDebugContainer.worker.ts';
 import { endRepairHandler } from './endRepair.worker.ts';
-import { permissionOn } from './helpers/permissions.ts';
 import {
   ephemeralState,
   isReadyForRepair,
   realContainers,
   runningContainers,
 } from './helpers/podContainers.ts';
-import { mutatedError, patchSame, readSame } from './helpers/requests.worker.ts';
+import { mutatedError, patchSame, readSame, permissionOn } from './helpers/requests.worker.ts';
 import { waitForKubelet } from './helpers/waitForKubelet.worker.ts';
 import type { BaseStep, StepHandler, StepRunner } from './stepHandler.ts';
 

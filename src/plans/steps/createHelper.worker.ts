@@ -3,9 +3,8 @@ import * as l10n from '@vscode/l10n';
 import type { Json } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { types } from '../model/item.ts';
-import { permissionOn } from './helpers/permissions.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
-import { createObject } from './helpers/requests.worker.ts';
+import { createObject, permissionOn } from './helpers/requests.worker.ts';
 
 /** Creates the Job whose pod gives access to the files of an unused claim. */
 export interface CreateHelperStep extends BaseStep {
@@ -15,7 +14,6 @@ export interface CreateHelperStep extends BaseStep {
 
 export const createHelperHandler: StepHandler<CreateHelperStep> = {
   type: 'createHelper',
-  isSlow: false,
   text: ({ object }) => l10n.t('Create {0}', objectLabel(object)),
   permissions: ({ object }) => [
     permissionOn(object, 'create'),

@@ -13,8 +13,7 @@ import { groupOf, hasType, isClaim, isPod, types, type Item } from '../model/ite
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import { kubectlPath } from './helpers/kubectl.ts';
-import { permissionOn } from './helpers/permissions.ts';
-import { pathOf } from './helpers/requests.worker.ts';
+import { pathOf, permissionOn } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
 /** Deletes an object, and waits until it and its pods are gone. */
@@ -34,10 +33,9 @@ export const deleteHandler: StepHandler<DeleteStep> = {
   permissions: ({ object }) => [permissionOn(object, 'delete')],
   kubectl({ object, orphan }) {
     // Foreground deletion makes kubectl wait until the pods are gone, too.
-    const cascade = groupOf(object) === 'apps' ? ['--cascade=foreground'] : [];
-    return [
-      ['delete', kubectlPath(object), ...(orphan ? ['--cascade=orphan'] : cascade), '--ignore-not-found'],
-    ];
+    const foreground = groupOf(object) === 'apps' ? ['--cascade=foreground'] : [];
+    const cascade = orphan ? ['--cascade=orphan'] : foreground;
+    return [['delete', kubectlPath(object), ...cascade, '--ignore-not-found']];
   },
   canDeleteData: ({ object }) =>
     isClaim(object) || hasType(object, types.Namespace) ? 'directly' : 'indirectly',
@@ -69,12 +67,9 @@ interface Workload {
 export async function deleteObject(
   client: Api,
   step: Deletion,
-  {
-    signal,
-    report,
-    timeout = 300_000,
-  }: { signal?: AbortSignal; report: (message: string) => void; timeout?: number },
+  options: { signal?: AbortSignal; report: (message: string) => void; timeout?: number },
 ): Promise<void> {
+  const { signal, report, timeout = 300_000 } = options;
   const { object } = step;
   const what = `${object.kind} ${object.name}`;
   const deleted = await sendDeletion(client, step, signal);
@@ -88,14 +83,10 @@ export async function deleteObject(
   };
   if (await poll(isGone, { clock: client.clock, interval: new Backoff(100, 3_000), timeout, signal })) return;
   const blockers = (await blockersOf(client, object, selector)).join('; ') || '—';
+  const seconds = Math.round(timeout / 1000);
   throw new UserError({
     code: 'timeout',
-    message: l10n.t(
-      '{0} still exists after {1} s. Blocked by: {2}.',
-      what,
-      Math.round(timeout / 1000),
-      blockers,
-    ),
+    message: l10n.t('{0} still exists after {1} s. Blocked by: {2}.', what, seconds, blockers),
     remedy: l10n.t(
       'It remains marked for deletion. Fix the cause (for example a node that is down or a missing controller), then run the command again.',
     ),
@@ -141,7 +132,7 @@ async function ownedPods(
   client: Api,
   { namespace = '', uid }: StepObject,
   labelSelector: string | undefined,
-  options: { readonly signal?: AbortSignal | undefined; readonly accept?: string } = {},
+  options: { readonly signal?: AbortSignal; readonly accept?: string } = {},
 ): Promise<readonly V1Pod[]> {
   if (labelSelector === undefined) return [];
   const { core } = await typedClients(client, options);
@@ -168,9 +159,9 @@ async function blockersOf(
     ...(live?.metadata?.finalizers ?? [])
       .filter((f) => f !== 'foregroundDeletion')
       .map((f) => l10n.t('finalizer {0}', f)),
-    ...(live?.status?.conditions ?? []).flatMap(
-      ({ status, message }) => (status === 'True' && message) || [],
-    ),
+    ...(live?.status?.conditions ?? [])
+      .filter(({ status, message }) => status === 'True' && message)
+      .map(({ message = '' }) => message),
   ];
 }
 

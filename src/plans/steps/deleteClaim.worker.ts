@@ -3,8 +3,8 @@ import { objectLabel } from '../model/changeText.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import { sendDeletion } from './delete.worker.ts';
 import { kubectlPath } from './helpers/kubectl.ts';
-import { permissionOn } from './helpers/permissions.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
+import { permissionOn } from './helpers/requests.worker.ts';
 
 /** Deletes a claim that `set` will re-create. Doesn't wait, because the claim stays as long as its pod. */
 export interface DeleteClaimStep extends BaseStep {
@@ -14,7 +14,6 @@ export interface DeleteClaimStep extends BaseStep {
 
 export const deleteClaimHandler: StepHandler<DeleteClaimStep> = {
   type: 'deleteClaim',
-  isSlow: false,
   text: ({ object }) => l10n.t('Delete {0}', objectLabel(object)),
   permissions: ({ object }) => [permissionOn(object, 'delete')],
   kubectl: ({ object }) => [['delete', kubectlPath(object), '--wait=false']],

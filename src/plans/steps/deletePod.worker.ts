@@ -11,8 +11,7 @@ import { isFailing } from '../model/failingPod.ts';
 import type { PodItem } from '../model/item.ts';
 import type { Named, StepObject } from '../model/refs.ts';
 import { kubectlPath } from './helpers/kubectl.ts';
-import { permissionOn } from './helpers/permissions.ts';
-import { retryOnConflict, untilObserved } from './helpers/requests.worker.ts';
+import { retryOnConflict, untilObserved, permissionOn } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 import { invalidError } from '../model/errors.ts';
 
@@ -28,7 +27,6 @@ export interface DeletePodStep extends BaseStep {
 
 export const deletePodHandler: StepHandler<DeletePodStep> = {
   type: 'deletePod',
-  isSlow: false,
   text({ object, force }) {
     const label = objectLabel(object);
     return force ? l10n.t('Force delete {0}', label) : l10n.t('Delete {0}', label);
@@ -67,7 +65,7 @@ export const deletePodHandler: StepHandler<DeletePodStep> = {
  */
 export async function deletePod(
   client: Api,
-  { object, force }: { readonly object: Named; readonly force?: boolean | undefined },
+  { object, force }: { readonly object: Named; readonly force?: boolean },
   signal?: AbortSignal,
   condition?: (pod: Json<V1Pod>) => boolean,
 ): Promise<void> {

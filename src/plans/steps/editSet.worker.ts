@@ -4,8 +4,7 @@ import type { Api } from '../../kube/api/api.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
 import type { AnySet } from '../model/item.ts';
-import { permissionOn } from './helpers/permissions.ts';
-import { untilObserved, patchSame } from './helpers/requests.worker.ts';
+import { untilObserved, patchSame, permissionOn } from './helpers/requests.worker.ts';
 import { simulatePatch } from './patch.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 import { changedError } from '../model/errors.ts';
@@ -23,7 +22,6 @@ export interface EditSetStep extends BaseStep {
 
 export const editSetHandler: StepHandler<EditSetStep> = {
   type: 'editSet',
-  isSlow: false,
   text: ({ object }) => l10n.t('Patch {0}', objectLabel(object)),
   permissions: ({ object }) => [permissionOn(object, 'patch')],
   // The patch replaces whole lists. Pasted later, it would overwrite the changes of others.

@@ -5,8 +5,7 @@ import { readPod } from '../../kube/api/typedClients.ts';
 import { objectLabel } from '../model/changeText.ts';
 import type { StepObject } from '../model/refs.ts';
 import { deletePod, deletePodHandler } from './deletePod.worker.ts';
-import { permissionOn } from './helpers/permissions.ts';
-import { patchSame } from './helpers/requests.worker.ts';
+import { patchSame, permissionOn } from './helpers/requests.worker.ts';
 import { waitForKubelet } from './helpers/waitForKubelet.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 

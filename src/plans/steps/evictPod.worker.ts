@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { objectLabel } from '../model/changeText.ts';
 import type { PodItem } from '../model/item.ts';
-import { permissionOn } from './helpers/permissions.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
+import { permissionOn } from './helpers/requests.worker.ts';
 
 /** Evicts a pod in the preview of a drain. It never runs. */
 export interface EvictPodStep extends BaseStep {
@@ -11,7 +11,6 @@ export interface EvictPodStep extends BaseStep {
 
 export const evictPodHandler: StepHandler<EvictPodStep> = {
   type: 'evictPod',
-  isSlow: false,
   skipsAccessReview: true,
   text: ({ object }) => l10n.t('Evict {0}', objectLabel(object)),
   permissions: ({ object }) => [permissionOn(object, 'create', 'eviction')],

@@ -5,8 +5,7 @@ import { merged } from '../model/mergePatch.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import { kubectlPath, specPatch } from './helpers/kubectl.ts';
-import { permissionOn } from './helpers/permissions.ts';
-import { patchSame, tryPatch } from './helpers/requests.worker.ts';
+import { patchSame, tryPatch, permissionOn } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
 /** Changes fields of an object. */
@@ -21,7 +20,6 @@ export interface PatchStep extends BaseStep {
 
 export const patchHandler: StepHandler<PatchStep> = {
   type: 'patch',
-  isSlow: false,
   text: ({ object }) => l10n.t('Patch {0}', objectLabel(object)),
   permissions: ({ object, subresource }) => [permissionOn(object, 'patch', subresource)],
   kubectl({ object, patch, kubectl }) {

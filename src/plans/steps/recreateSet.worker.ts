@@ -9,7 +9,7 @@ import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { diff } from '../model/diff.ts';
-import { isPod, type AnySet, type SetItem } from '../model/item.ts';
+import type { AnySet, SetItem } from '../model/item.ts';
 import { merged, SERVER_METADATA } from '../model/mergePatch.ts';
 import { missingError } from '../model/errors.ts';
 import type { StepObject } from '../model/refs.ts';
@@ -18,7 +18,6 @@ import { sendDeletion } from './delete.worker.ts';
 import { bytes } from './growClaim.worker.ts';
 import { CLIENT_SIDE_MANAGER } from './helpers/clientSideFields.worker.ts';
 import { kubectlPath, specPatch, type KubectlCommand } from './helpers/kubectl.ts';
-import { permissionOn } from './helpers/permissions.ts';
 import {
   FIELD_MANAGER,
   mutationOf,
@@ -28,6 +27,7 @@ import {
   tryPatch,
   untilObserved,
   createObject,
+  permissionOn,
 } from './helpers/requests.worker.ts';
 import { RETAIN, retainClaims, retainsAll, simulateRetention, tryRetention } from './retainClaims.worker.ts';
 import type { BaseStep, SavedSetStore, Simulation, StepHandler } from './stepHandler.ts';
@@ -83,7 +83,12 @@ export async function recreateSet(
     await savedSets.save(saved);
     // In a resumed run, the policy can already be `Retain`.
     const retainingGeneration = (object.generation ?? 0) + (retainsAll(live) ? 0 : 1);
-    await deleteOld(client, object, saved, { signal, savedSets, retainingGeneration });
+    await deleteOld(client, object, signal, async () => {
+      // If restoring fails, too, the set stays saved, and the user is offered Resume and Discard.
+      const restoring = restorePolicy(client, { ...object, generation: retainingGeneration }, saved);
+      const [{ status }] = await Promise.allSettled([restoring]);
+      if (status === 'fulfilled') await savedSets.forget(saved);
+    });
   }
   try {
     await retrying(client, () => createNew(client, object, saved));
@@ -148,19 +153,12 @@ async function readLiving(client: Api, object: StepObject, signal?: AbortSignal)
   return live;
 }
 
-interface Deletion {
-  readonly signal: AbortSignal | undefined;
-  readonly savedSets: SavedSetStore;
-  /** The set's generation once it retains its claims. */
-  readonly retainingGeneration: number;
-}
-
-/** Deletes the set without its pods. After a definite failure, restores its policy and forgets it. */
+/** Deletes the set without its pods. After a failure, calls `undo` if the set certainly wasn't deleted. */
 async function deleteOld(
   client: Client,
   object: StepObject,
-  saved: SavedSet,
-  { signal, savedSets, retainingGeneration }: Deletion,
+  signal: AbortSignal | undefined,
+  undo: () => Promise<void>,
 ): Promise<void> {
   let mayBeDeleted = false;
   let { generation } = object;
@@ -186,14 +184,7 @@ async function deleteOld(
     generation = await retainClaims(client, { object, claims: [] }, signal);
     await retrying(client, send);
   } catch (error) {
-    // If restoring fails, too, the set stays saved, and the user is offered Resume and Discard.
-    const isRestored =
-      !mayBeDeleted &&
-      (await restorePolicy(client, { ...object, generation: retainingGeneration }, saved).then(
-        () => true,
-        () => false,
-      ));
-    if (isRestored) await savedSets.forget(saved);
+    if (!mayBeDeleted) await undo();
     throw error;
   }
 }
@@ -220,20 +211,14 @@ async function createNew(client: Client, object: StepObject, saved: SavedSet): P
     const isSame = isSameJson(replaceableFields(live.spec), replaceableFields(spec));
     if (isSame && isSameJson(live.spec?.selector, spec.selector)) return true;
     const message = l10n.t('StatefulSet {0} was re-created by someone else in the meantime.', object.name);
-    throw new UserError({
-      code: 'conflict',
-      reason: 'SetChanged',
-      message,
-      remedy: l10n.t('Compare it with your manifest.'),
-    });
+    const remedy = l10n.t('Compare it with your manifest.');
+    throw new UserError({ code: 'conflict', reason: 'SetChanged', message, remedy });
   }
   const created = { ...object, uid: live.metadata?.uid, generation: undefined };
   if (saved.heldTemplate) {
     if (!(await untilObserved(client, created))) return false;
-    const [template, updateStrategy] = [spec.template, spec.updateStrategy].map((field) => ({
-      ...field,
-      $patch: 'replace',
-    }));
+    const template = { ...spec.template, $patch: 'replace' };
+    const updateStrategy = { ...spec.updateStrategy, $patch: 'replace' };
     await patchSame(client, created, () => ({ spec: { template, updateStrategy } }));
   }
   // Otherwise, another tool's next apply could conflict, or reset the fields that its manifest omits.
@@ -248,15 +233,9 @@ export function replaceableFields(spec: AnySet['spec'] = {}): Record<(typeof REP
     serviceName: spec.serviceName ?? '',
     podManagementPolicy: spec.podManagementPolicy ?? 'OrderedReady',
     volumeClaimTemplates: (spec.volumeClaimTemplates ?? []).map(({ metadata = {}, spec: claim = {} }) => {
-      const resources = [claim.resources?.requests, claim.resources?.limits].map((amounts) =>
-        bytes(amounts?.storage),
-      );
-      return [
-        metadata.name,
-        metadata.labels ?? {},
-        metadata.annotations ?? {},
-        { volumeMode: 'Filesystem', ...claim, resources },
-      ];
+      const resources = [bytes(claim.resources?.requests?.storage), bytes(claim.resources?.limits?.storage)];
+      const comparable = { volumeMode: 'Filesystem', ...claim, resources };
+      return [metadata.name, metadata.labels ?? {}, metadata.annotations ?? {}, comparable];
     }),
   };
 }
@@ -303,33 +282,24 @@ async function retrying({ clock }: Client, advance: () => Promise<boolean>): Pro
  * Saves the set to a file, in case re-creating it fails. The first commands fail unless the set is still the planned one, so that pasting
  * the commands again doesn't overwrite the file.
  */
-function recreationCommands({
-  object,
-  saved,
-  isResumed,
-}: RecreateSetStep): readonly KubectlCommand[] | undefined {
+function recreationCommands(step: RecreateSetStep): readonly KubectlCommand[] | undefined {
+  const { object, saved, isResumed } = step;
   if (isResumed || saved.heldTemplate) return undefined;
   const path = kubectlPath(object);
   const { uid = '', generation = 0 } = object;
   const { spec = {} } = definitionOf(saved);
   const file = `${object.name}-${uid.slice(0, 8)}.yaml`;
-  const waitFor = (field: string, value: string | number) => [
-    'wait',
-    path,
-    `--for=jsonpath={${field}}=${value}`,
-  ];
-  const changes = specPatch(Object.fromEntries(REPLACEABLE.map((field) => [field, spec[field] ?? null])), {
-    uid: null,
-    resourceVersion: null,
-  });
+  const waitFor = (condition: string) => ['wait', path, `--for=jsonpath=${condition}`];
+  const fields = Object.fromEntries(REPLACEABLE.map((field) => [field, spec[field] ?? null]));
+  const changes = specPatch(fields, { uid: null, resourceVersion: null });
   const print = ['--dry-run=client', '--show-managed-fields', '-o', 'yaml'];
   const retain = [
     ['patch', path, '-p', specPatch({ persistentVolumeClaimRetentionPolicy: RETAIN })],
-    waitFor('.status.observedGeneration', generation + 1),
+    waitFor(`{.status.observedGeneration}=${generation + 1}`),
   ];
   return [
-    [...waitFor('.metadata.uid', uid), '--timeout=0'],
-    [...waitFor('.metadata.generation', generation), '--timeout=0'],
+    [...waitFor(`{.metadata.uid}=${uid}`), '--timeout=0'],
+    [...waitFor(`{.metadata.generation}=${generation}`), '--timeout=0'],
     ['patch', path, '--type=merge', '-p', changes, ...print, { to: file }],
     ...(spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete' ? retain : []),
     ['replace', '--force', '--cascade=orphan', '-f', file],
@@ -351,7 +321,7 @@ function simulateRecreation({ object, saved }: RecreateSetStep, { model }: Simul
     item.raw = model.original(item)?.raw ?? item.raw;
     model.note(item, { successor: item });
     // A set doesn't adopt terminating pods.
-    for (const pod of model.dependentsOf(item).filter((pod) => isPod(pod) && pod.isTerminating)) {
+    for (const pod of model.podsOf(item).filter(({ isTerminating }) => isTerminating)) {
       model.setOwners(pod, []);
       model.follow(pod);
     }

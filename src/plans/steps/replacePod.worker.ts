@@ -1,6 +1,5 @@
 import type { V1EndpointSlice } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import type { Disposable } from '../../base/disposable.ts';
 import type { Event } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
 import { delay, onAbort, until } from '../../base/waiting.ts';
@@ -14,14 +13,14 @@ import { isSetKind, setKinds, type PodRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { ForwardRow } from '../../views/rows/rows.ts';
 import { objectLabel } from '../model/changeText.ts';
-import { isAvailable, isPod, type PodItem } from '../model/item.ts';
+import type { PodItem } from '../model/item.ts';
 import type { StepObject } from '../model/refs.ts';
 import { deletePod } from './deletePod.worker.ts';
 import { kubectlPath } from './helpers/kubectl.ts';
-import { permissionOn } from './helpers/permissions.ts';
-import { readSame } from './helpers/requests.worker.ts';
+import { readSame, permissionOn } from './helpers/requests.worker.ts';
 import type { BaseStep, Recovery, StepHandler } from './stepHandler.ts';
 import { conflictError } from '../model/errors.ts';
+import { isAvailable } from '../model/sets.ts';
 
 /** Waits until all `pods` of the set are ready, deletes the pod, and waits until its successor is ready. */
 export interface ReplacePodStep extends BaseStep {
@@ -51,7 +50,7 @@ export const replacePodHandler: StepHandler<ReplacePodStep> = {
     const isUp = (pod: PodItem): boolean =>
       isAvailable(pod) && (model.isRecovered || !model.hasFailed(pod.node));
     const isReady = (): boolean => {
-      const pods = model.dependentsOf(set).filter(isPod);
+      const pods = model.podsOf(set);
       return pods.length >= step.pods && pods.every(isUp);
     };
     if (!simulation.waitUntil(isReady)) return;
@@ -94,7 +93,7 @@ export async function replacePod(
     );
   }
   const endpoints = await watchEndpoints(session, pod, signal);
-  const waits = new Waits(forwards, session, pod);
+  const waits = watchForwards(forwards, session, pod);
   try {
     const began = client.clock.now();
     const volumes = volumesOf(session, pod);
@@ -135,22 +134,18 @@ async function untilReady(
   seconds: number,
   signal: AbortSignal,
 ): Promise<Pod> {
+  const check = () => {
+    const pod = store.pod(meta.uid);
+    if (!pod) {
+      const message = l10n.t('Pod {0} was deleted before it was ready.', meta.name);
+      throw new UserError({ code: 'gone', message });
+    }
+    const { state, reasons } = podState(pod, clock.date(), seconds);
+    const readyAt = reasons.find((reason) => reason.type === 'settling')?.until;
+    return (state === 'ready' || readyAt !== undefined) && { pod, readyAt };
+  };
   for (;;) {
-    const { pod, readyAt } = await until(
-      store.onDidChange,
-      () => {
-        const pod = store.pod(meta.uid);
-        if (!pod)
-          throw new UserError({
-            code: 'gone',
-            message: l10n.t('Pod {0} was deleted before it was ready.', meta.name),
-          });
-        const { state, reasons } = podState(pod, clock.date(), seconds);
-        const readyAt = reasons.find((reason) => reason.type === 'settling')?.until;
-        return (state === 'ready' || readyAt !== undefined) && { pod, readyAt };
-      },
-      signal,
-    );
+    const { pod, readyAt } = await until(store.onDidChange, check, signal);
     if (readyAt === undefined) return pod;
     // The pod can become unready or be deleted while it waits for minReadySeconds.
     await delay(clock, Math.min(readyAt - clock.date(), 1_000), signal);
@@ -181,15 +176,11 @@ async function watchEndpoints(
   const slices = new Map<string, Slice>();
   const services = new Map<string, Interruption>();
   const serviceOf = (slice: Slice): string => slice.metadata?.labels?.['kubernetes.io/service-name'] ?? '';
+  const hasReadyEndpoint = ({ endpoints }: Slice) =>
+    endpoints?.some(({ conditions }) => conditions?.ready !== false);
   const look = (): void => {
-    for (const [service, interruption] of services) {
-      const isReady = [...slices.values()].some(
-        (slice) =>
-          serviceOf(slice) === service &&
-          slice.endpoints?.some(({ conditions }) => conditions?.ready !== false),
-      );
-      interruption.set(!isReady, client.clock.now());
-    }
+    const ready = new Set([...slices.values()].filter(hasReadyEndpoint).map(serviceOf));
+    for (const [service, interruption] of services) interruption.set(!ready.has(service), client.clock.now());
   };
   const watched = watchResource<Slice>({
     client,
@@ -228,35 +219,19 @@ async function watchEndpoints(
 }
 
 /** Measures how long port forwards to a pod had to wait, and counts the connections that ended. */
-class Waits {
-  readonly #interruption = new Interruption();
-  readonly #subscription: Disposable;
-  readonly #rows: () => readonly ForwardRow[];
-  readonly #connections: number | undefined;
-
-  constructor(forwards: ForwardList, { client }: Session, pod: Pod) {
-    const { namespace } = pod.meta;
-    const member = memberLabel(memberOf(pod));
-    this.#rows = () =>
-      forwards
-        .list()
-        .filter(
-          (row) => row.member === member && row.namespace === namespace && row.server === client.server,
-        );
-    const rows = this.#rows();
-    this.#connections = rows.length === 0 ? undefined : rows.reduce((sum, row) => sum + row.connections, 0);
-    this.#subscription = forwards.onDidChange(() => {
-      const isWaiting = this.#rows().some(({ state }) => state.type === 'waiting');
-      this.#interruption.set(isWaiting, client.clock.now());
-    });
-  }
-
-  result(now: number): Pick<Recovery, 'forward'> {
-    if (this.#connections === undefined) return {};
-    return { forward: { waited: this.#interruption.total(now), cut: this.#connections } };
-  }
-
-  dispose(): void {
-    this.#subscription.dispose();
-  }
+function watchForwards(forwards: ForwardList, { client }: Session, pod: Pod) {
+  const member = memberLabel(memberOf(pod));
+  const leadsHere = (row: ForwardRow): boolean =>
+    row.member === member && row.namespace === pod.meta.namespace && row.server === client.server;
+  const rows = forwards.list().filter(leadsHere);
+  const cut = rows.reduce((sum, row) => sum + row.connections, 0);
+  const interruption = new Interruption();
+  const subscription = forwards.onDidChange(() => {
+    const isWaiting = forwards.list().some((row) => leadsHere(row) && row.state.type === 'waiting');
+    interruption.set(isWaiting, client.clock.now());
+  });
+  return {
+    result: (now: number) => (rows.length > 0 ? { forward: { waited: interruption.total(now), cut } } : {}),
+    dispose: () => subscription.dispose(),
+  };
 }

@@ -5,13 +5,19 @@ import { METADATA_LIST } from '../../kube/api/list.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
-import { isTemplateClaim } from '../model/claimTemplates.ts';
 import { isClaim, itemOf, metadataItem, types, type AnySet, type Item, type SetItem } from '../model/item.ts';
 import { merged } from '../model/mergePatch.ts';
 import type { Model } from '../model/model.ts';
-import { permissionOn } from './helpers/permissions.ts';
-import { mutatedError, patchSame, readSame, tryPatch, untilObserved } from './helpers/requests.worker.ts';
+import {
+  mutatedError,
+  patchSame,
+  readSame,
+  tryPatch,
+  untilObserved,
+  permissionOn,
+} from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
+import { isTemplateClaim } from '../model/sets.ts';
 
 /** Makes sure that deleting a set deletes neither its own claims nor the others in `claims`. */
 export interface RetainClaimsStep extends BaseStep {
@@ -23,7 +29,6 @@ export interface RetainClaimsStep extends BaseStep {
 
 export const retainClaimsHandler: StepHandler<RetainClaimsStep> = {
   type: 'retainClaims',
-  isSlow: false,
   text: ({ object }) => l10n.t('Detach the volume claims from {0}', objectLabel(object)),
   permissions({ object }) {
     const claims = { ...object, ...types.Claim };
@@ -125,11 +130,8 @@ async function detachClaims(
   for (const claim of claims.map(toItem).filter(isAttached)) {
     const patchOf = (live: RawObject) => {
       const kept = new Set(retainedOwners(set, toItem(live), others).map(({ uid }) => uid));
-      return {
-        metadata: {
-          ownerReferences: live.metadata?.ownerReferences?.filter(({ uid = '' }) => kept.has(uid)),
-        },
-      };
+      const ownerReferences = live.metadata?.ownerReferences?.filter(({ uid = '' }) => kept.has(uid));
+      return { metadata: { ownerReferences } };
     };
     if (isAttached(toItem(await patchSame(client, claim, patchOf, { signal }))))
       throw mutatedError(

@@ -20,7 +20,7 @@ export interface BaseStep {
 export interface StepHandler<S extends BaseStep> {
   readonly type: S['type'];
   /** True if the step waits for controllers. Users then see its progress, and can cancel it. */
-  readonly isSlow: boolean;
+  readonly isSlow?: true;
   /** True if a plan lists the step's permissions without asking whether the user has them. */
   readonly skipsAccessReview?: true;
   /** Describes the step in the plan, and while it runs. */

@@ -87,7 +87,7 @@ export function predicted(
   more: Partial<ClusterState> = {},
 ): Plan {
   const steps = [change(items[0])];
-  const state = {
+  const state: ClusterState = {
     items: new Map(items.map((one) => [one.uid, one])),
     nodes: new Map(),
     hasAllNodes: false,

@@ -1,8 +1,7 @@
 import { hasType, isClaim, types, type Item } from '../../model/item.ts';
 import { reclaimPolicyOf, volumeOf, type Model } from '../../model/model.ts';
 import type { ObjectRef } from '../../model/refs.ts';
-import type { Prediction } from '../prediction.ts';
-import type { ExternalDeletion, RelatedObjects, SimulatedChange } from '../relatedObjects.ts';
+import type { Prediction, SimulatedChange, RelatedObjects, ExternalDeletion } from '../prediction.ts';
 import { finalizerDeletions, resourceDeletions, revisionDeletions } from './ownership.ts';
 import { autoscalerDeletions, managerDeletions, scaleDownDeletions } from './policy.ts';
 import type { ClaimValues } from '../../dialog/managerRiskTypes.ts';
@@ -13,8 +12,7 @@ export function findExternalDeletions(
   change: SimulatedChange,
   operators: RelatedObjects['operators'],
 ): readonly ExternalDeletion[] {
-  const deleted = [...change.model.fates].filter(([, { isDeleted }]) => isDeleted);
-  const gone = new Set(deleted.map(([{ uid }]) => uid));
+  const gone = new Set(change.model.marked('isDeleted').map(({ uid }) => uid));
   const stays = ({ uid, isTerminating }: Item): boolean => !isTerminating && !gone.has(uid);
   return [
     ...resourceDeletions(change),

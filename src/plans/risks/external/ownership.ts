@@ -2,11 +2,12 @@ import { isSameJson } from '../../../base/json.ts';
 import { MultiMap } from '../../../base/multiMap.ts';
 import { parsePodName } from '../../../domain/names.ts';
 import { workloadUsesClaim } from '../../../state/needs/claims.ts';
-import { isTemplateClaim } from '../../model/claimTemplates.ts';
 import { groupOf, hasType, isClaim, isPod, isSet, types, hasCustomGroup } from '../../model/item.ts';
 import type { Item } from '../../model/item.ts';
 import { isUnchecked, type ClusterState } from '../../model/model.ts';
-import { deletedBy, type ExternalDeletion, type SimulatedChange } from '../relatedObjects.ts';
+import { isTemplateClaim } from '../../model/sets.ts';
+import type { ObjectRef } from '../../model/refs.ts';
+import type { SimulatedChange, ExternalDeletion } from '../prediction.ts';
 
 // The rules "ownership" and "unknown controller". The second takes over where the first finds nothing.
 
@@ -25,16 +26,16 @@ export function isGitOps(item: Item): boolean {
 /** Returns the custom resources, Jobs and CronJobs of which more than the metadata changes. */
 export function changedResources({ model }: SimulatedChange): readonly Item[] {
   const content = ({ raw }: Item): object => ({ ...raw, apiVersion: '', metadata: {}, status: {} });
-  return [...model.fates]
-    .filter(([item, { changes }]) => changes && (isCustomResource(item) || groupOf(item) === 'batch'))
-    .map(([item]) => item)
+  return model
+    .marked('changes')
+    .filter((item) => isCustomResource(item) || groupOf(item) === 'batch')
     .filter((item) => !isSameJson(content(item), content(model.original(item) ?? item)));
 }
 
 /** Finds what the controllers of the deleted and changed resources can delete. */
 export function* resourceDeletions(change: SimulatedChange): Iterable<ExternalDeletion> {
   const { state } = change.model;
-  const deleted = new Set(deletedBy(change).filter(isCustomResource));
+  const deleted = new Set(change.model.deleted({ exceptTerminating: true }).filter(isCustomResource));
   const resources = [...deleted, ...changedResources(change)];
   if (resources.length === 0) return;
   const withDependents = dependentsFinder(state);
@@ -50,13 +51,8 @@ export function* resourceDeletions(change: SimulatedChange): Iterable<ExternalDe
     }
     const owned = new Set(dependents.flatMap((item) => [item, ...claimsUsedBy(state, item)]));
     const hasClaims = [...owned].some(isClaim);
-    const hasSets = dependents.some((item) => hasType(item, types.StatefulSet));
-    yield {
-      rule: 'ownership',
-      actor,
-      objects: [...owned],
-      isIncomplete: isIncomplete && (hasClaims || hasSets),
-    };
+    const mayOwnClaims = hasClaims || dependents.some((item) => hasType(item, types.StatefulSet));
+    yield { rule: 'ownership', actor, objects: [...owned], isIncomplete: isIncomplete && mayOwnClaims };
 
     // Nothing leads to a source of Flux, but the resources beside it may deploy from it.
     const isSource = groupOf(resource) === 'source.toolkit.fluxcd.io';
@@ -67,21 +63,16 @@ export function* resourceDeletions(change: SimulatedChange): Iterable<ExternalDe
     const isDeletion = deleted.has(resource);
     const mayExceedOwned = isGitOps(resource) || (isDeletion && resource.finalizers.length > 0);
     if (hasClaims && !(mayExceedOwned && others.length > 0)) continue;
-    yield {
-      rule: 'unknown',
-      actor,
-      objects: others,
-      isDeletion,
-      isIncomplete: isIncomplete || isSource || resource.namespace === undefined,
-    };
+    const reachesFurther = isIncomplete || isSource || resource.namespace === undefined;
+    yield { rule: 'unknown', actor, objects: others, isDeletion, isIncomplete: reachesFurther };
   }
 }
 
 /** Finds the foreign finalizers of built-in objects. To them, re-creating a set is a deletion. */
 export function* finalizerDeletions(change: SimulatedChange): Iterable<ExternalDeletion> {
-  const { state, fates } = change.model;
-  const recreated = [...fates.keys()].filter((item) => isSet(item) && fates.get(item)?.successor);
-  for (const item of [...deletedBy(change), ...recreated]) {
+  const { state } = change.model;
+  const recreated = change.model.marked('successor').filter(isSet);
+  for (const item of [...change.model.deleted({ exceptTerminating: true }), ...recreated]) {
     // The finalizers of claims and volumes only protect them.
     if (isCustomResource(item) || isClaim(item) || hasType(item, types.Volume)) continue;
     for (const actor of item.finalizers) {
@@ -123,10 +114,7 @@ function dependentsFinder({ items }: ClusterState): (roots: readonly Item[]) => 
   };
 }
 
-function objectsBeside(
-  { items }: ClusterState,
-  objects: readonly Pick<Item, 'namespace'>[],
-): readonly Item[] {
+function objectsBeside({ items }: ClusterState, objects: readonly ObjectRef[]): readonly Item[] {
   const namespaces = new Set(objects.map(({ namespace }) => namespace));
   return [...items.values()].filter(({ namespace }) => namespaces.has(namespace));
 }

@@ -1,14 +1,13 @@
 import type { V1HorizontalPodAutoscaler } from '@kubernetes/client-node';
 import type { Json } from '../../../kube/api/types.ts';
 import { workloadUsesClaim } from '../../../state/needs/claims.ts';
-import { claimTemplatesOf, isTemplateClaim } from '../../model/claimTemplates.ts';
-import { isAvailable, isPod, isSet, types } from '../../model/item.ts';
-import type { AnySet, Item, PodItem, SetItem } from '../../model/item.ts';
+import { isSet, types, type AnySet, type Item, type PodItem, type SetItem } from '../../model/item.ts';
 import { isUnchecked, type Model } from '../../model/model.ts';
-import { deletesClaims, managedChanges } from '../managerRisks.ts';
-import type { ExternalDeletion, RelatedObjects, SimulatedChange } from '../relatedObjects.ts';
+import { managedChanges } from '../managerRisks.ts';
 import { claimsUsedBy } from './ownership.ts';
 import { managerName } from '../../dialog/managerRiskTypes.ts';
+import { isAvailable, claimTemplatesOf, isTemplateClaim, deletesClaims } from '../../model/sets.ts';
+import type { SimulatedChange, RelatedObjects, ExternalDeletion } from '../prediction.ts';
 
 // The rule "policy": a set deletes its claims, and somebody else can still scale or delete it.
 
@@ -98,7 +97,7 @@ export function* scaleDownDeletions({ model, steps }: SimulatedChange): Iterable
     const { spec = {} } = set.raw;
     const isSurplus = (claim: string): boolean =>
       isTemplateClaim(claim, set) && !workloadUsesClaim(set.name, spec, claim);
-    const pods = model.dependentsOf(set).filter(isPod);
+    const pods = model.podsOf(set);
     const available = pods.filter((pod) => isAvailable(pod) && !pod.claims.some(isSurplus));
     const isStalled = isCordon
       ? pods.some(waitsForCordonedNode)

@@ -16,7 +16,7 @@ export function realContainers({ metadata, spec = {} }: Pod): readonly Json<V1Co
 /** Returns the names of the running containers, without ephemeral ones. */
 export function runningContainers({ status = {} }: Pod): readonly string[] {
   const all = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
-  return all.flatMap(({ name = '', state }) => (state?.running ? name : []));
+  return all.filter(({ state }) => state?.running).map(({ name = '' }) => name);
 }
 
 export function ephemeralState({ status }: Pod, name: string | undefined) {

@@ -3,11 +3,11 @@ import { poll } from '../../../base/waiting.ts';
 import { MERGE_PATCH, STRATEGIC_MERGE_PATCH, type Api } from '../../../kube/api/api.ts';
 import { apiPath } from '../../../kube/api/paths.ts';
 import { getObject, METADATA } from '../../../kube/api/typedClients.ts';
-import type { RawObject } from '../../../kube/api/types.ts';
+import type { RawObject, Permission } from '../../../kube/api/types.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { SetRef } from '../../../state/objects/refs.ts';
 import { diff } from '../../model/diff.ts';
-import { types, type AnySet } from '../../model/item.ts';
+import { types, groupOf, type AnySet } from '../../model/item.ts';
 import { contentOf, difference, merged } from '../../model/mergePatch.ts';
 import { missingError, changedError } from '../../model/errors.ts';
 import type { StepObject } from '../../model/refs.ts';
@@ -71,8 +71,8 @@ interface Patch {
 }
 
 interface PatchOptions {
-  readonly signal?: AbortSignal | undefined;
-  readonly subresource?: string | undefined;
+  readonly signal?: AbortSignal;
+  readonly subresource?: string;
   /** Adds the items of a list to the existing ones. */
   readonly isStrategic?: boolean;
   readonly fieldValidation?: 'Strict';
@@ -129,13 +129,9 @@ function sendPatch(
   object: StepObject,
   live: RawObject,
   patch: Patch,
-  {
-    signal,
-    subresource,
-    isStrategic = JSON.stringify(patch).includes('"$patch"'),
-    fieldValidation,
-  }: PatchOptions,
+  { signal, subresource, fieldValidation, ...options }: PatchOptions,
 ): Promise<RawObject> {
+  const isStrategic = options.isStrategic ?? JSON.stringify(patch).includes('"$patch"');
   const { uid, resourceVersion } = live.metadata ?? {};
   return client.json({
     method: 'PATCH',
@@ -158,8 +154,13 @@ export async function untilObserved(client: Api, set: StepObject, signal?: Abort
     const { metadata, status } = await readSame<AnySet>(client, { ...set, generation: undefined }, signal);
     return (status?.observedGeneration ?? 0) >= Number(metadata?.generation);
   };
-  return (
-    (await poll(isObserved, { clock: client.clock, interval: 100, timeout: OBSERVED_WITHIN, signal })) ===
-    true
-  );
+  const { clock } = client;
+  return (await poll(isObserved, { clock, interval: 100, timeout: OBSERVED_WITHIN, signal })) === true;
+}
+
+/** Omits the name for pods and claims, because a change can affect thousands of them. */
+export function permissionOn(object: StepObject, verb: string, subresource?: string): Permission {
+  const { resource, namespace, name } = object;
+  const isNamed = verb !== 'create' && ![types.Pod, types.Claim].some((type) => type.resource === resource);
+  return { verb, group: groupOf(object), resource, subresource, namespace, name: isNamed ? name : undefined };
 }

@@ -186,7 +186,7 @@ async function send(
       query: { fieldManager: FIELD_MANAGER, dryRun: dryRun ? 'All' : undefined, ...query },
       contentType,
       body,
-      ...(signal ? { signal } : {}),
+      signal,
     });
   if (before && hasClientSideFields(before)) {
     if (dryRun) return tryWithMigration(patch, object, before, force);

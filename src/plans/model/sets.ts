@@ -1,0 +1,60 @@
+import type { V1LabelSelector } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
+import { matchesLabels } from '../../state/needs/placement.ts';
+import { parseOrdinal, claimBase } from '../../domain/names.ts';
+import { claimTemplateNames } from '../../state/needs/claims.ts';
+import { controllerOf, isSet, type AnySet, type Item, type PodItem, type SetItem } from './item.ts';
+
+export function claimTemplatesOf({ raw }: SetItem): readonly string[] {
+  return claimTemplateNames(raw.spec);
+}
+
+/** Returns whether a claim is named `<template>-<set>-<ordinal>`, for any ordinal. */
+export function isTemplateClaim(claim: string, set: SetItem, templates = claimTemplatesOf(set)): boolean {
+  return templates.some((template) => parseOrdinal(claimBase(template, set.name), claim) !== undefined);
+}
+
+/** Returns the offset of a pod from a StatefulSet's first ordinal, or -1 if it is outside the set's range. */
+export function offsetIn({ name, raw }: SetItem, pod: Pick<Item, 'name'>): number {
+  const { replicas = 1, ordinals: { start = 0 } = {} } = raw.spec ?? {};
+  const offset = (parseOrdinal(name, pod.name) ?? -1) - start;
+  return offset >= 0 && offset < replicas ? offset : -1;
+}
+
+export function revisionOf({ labels }: Item): string {
+  return labels['controller-revision-hash'] ?? '';
+}
+
+/** A missing selector selects nothing, and an empty one everything. */
+export function selects(selector: Json<V1LabelSelector> | undefined, { labels }: Item): boolean {
+  if (!selector) return false;
+  const { matchLabels = {}, matchExpressions = [] } = selector;
+  return (
+    Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
+    matchExpressions.every(({ key = '', operator = '', values }) =>
+      matchesLabels({ key, operator, values }, labels),
+    )
+  );
+}
+
+/** Converts a number or a percentage of `total` to a number, like `GetScaledValueFromIntOrPercent`. */
+export function scaled(value: number | string, total: number, round = Math.ceil): number {
+  return typeof value === 'number' ? value : round((parseInt(value) * total) / 100);
+}
+
+/** Returns whether a controller counts a pod as available. */
+export function isAvailable(pod: PodItem | undefined): boolean {
+  return pod !== undefined && pod.isReady && !pod.isTerminating;
+}
+
+/** Returns the set that controls a pod. `items` are by UID. */
+export function controllingSet(items: ReadonlyMap<string, Item>, pod: Item): SetItem | undefined {
+  const owner = items.get(controllerOf(pod)?.uid ?? '');
+  return owner && isSet(owner) ? owner : undefined;
+}
+
+/** Returns whether a StatefulSet has claims, and a retention policy that deletes them. */
+export function deletesClaims({ spec = {} }: AnySet, when: 'whenScaled' | 'whenDeleted'): boolean {
+  const { persistentVolumeClaimRetentionPolicy: policy, volumeClaimTemplates = [] } = spec;
+  return policy?.[when] === 'Delete' && volumeClaimTemplates.length > 0;
+}

@@ -25,9 +25,10 @@ import { kubectlText } from './kubectl/kubectl.ui.ts';
 import { losesData, planText, refusalOf } from '../plans/dialog/planText.ts';
 import { planProgress, planRequests, type PlannedCluster } from './protocol.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
-import type { Failure, Plan, Progress, RunResult } from '../plans/plan.ts';
+import type { Failure, Plan, Progress, RunResult, StepResults } from '../plans/plan.ts';
 import { type Extra, actionWith } from '../plans/dialog/extrasText.ts';
 import { invalidError } from '../plans/model/errors.ts';
+import { sentences } from '../plans/dialog/riskType.ts';
 
 export interface ConfirmDeps {
   readonly worker: WorkerClient;
@@ -46,9 +47,9 @@ export interface Question {
   /** Returns the extra that `action` already names. */
   extraInAction?(plan: Plan): Extra['type'] | undefined;
   /** The text that the user must type in a protected context. Defaults to the set or the context. */
-  readonly name?: string | undefined;
+  readonly name?: string;
   /** A line below the summary. It must say something about this case, not about the command. */
-  readonly detail?: string | undefined;
+  readonly detail?: string;
   /** The changed fields that the question already names. */
   readonly knownPaths?: readonly string[];
   /** Returns what the user must decide before the dialog, if anything. */
@@ -71,7 +72,7 @@ export interface Decision {
   readonly choices: readonly (Choice & { readonly instead?: Question })[];
 }
 
-/** Returns the cluster of the selected objects. @throws UserError (`invalid`) if they are in different clusters */
+/** Returns the cluster of the selected objects. @throws UserError (`invalid`) if there are several */
 export function targetOf([first, ...others]: readonly [ClusterRef, ...ClusterRef[]]): ClusterRef {
   if (others.every(({ context, clusterId }) => context === first.context && clusterId === first.clusterId))
     return clusterRef(first);
@@ -92,8 +93,8 @@ interface Asked {
 let runs = 0;
 
 /**
- * Plans an operation, lets the user choose a variant, shows the plan, and runs it after the user has confirmed it. Asks again if the plan has changed by then. Returns the
- * plan that ran, without asking if it has no steps.
+ * Plans an operation, shows the plan, and runs it once it is confirmed. Asks again if it has changed by then.
+ * Returns the plan that ran. A plan without steps needs no confirmation.
  * @throws UserError if the plan is refused or a step fails, or `cancelled`
  */
 export async function confirmPlan(deps: ConfirmDeps, first: Question): Promise<Plan> {
@@ -180,7 +181,7 @@ async function decided(deps: ConfirmDeps, asked: Asked, decision: Decision | und
   return instead ? { ...asked, ...(await planned(deps, { ...instead, target: asked.cluster })) } : asked;
 }
 
-/** Offers to keep the volumes of claims that disappear, or may disappear, although the user didn't ask to delete them. */
+/** Offers to keep the volumes of claims that may be deleted as a side effect. */
 function retainDecision({ question, plan }: Asked): Decision | undefined {
   const { operation, action } = question;
   const isMeant = operation.type === 'delete' && operation.keep === 'nothing';
@@ -351,14 +352,11 @@ async function run({ worker }: ConfirmDeps, { question, plan, cluster }: Asked):
 }
 
 /** @throws UserError with the failures, unless the user wants to try again */
-async function assertRetry(
-  { question, plan }: Asked,
-  { done, failures }: { readonly done: number; readonly failures: readonly Failure[] },
-): Promise<void> {
+async function assertRetry({ question, plan }: Asked, { done, failures }: StepResults): Promise<void> {
   const [{ error }] = failures as [Failure];
   const objects = new Set(plan.steps.map(({ object }) => objectLabel(object)));
   if (objects.size === 1 && done === 0) throw new UserError(error);
-  const lines = failures.map((one) => `${objectLabel(one.object)}: ${one.error.message}`);
+  const lines = failures.map((failure) => `${objectLabel(failure.object)}: ${failure.error.message}`);
   const progress = vscode.l10n.t('Completed {0} of {1} steps.', done, plan.steps.length);
   if (question.canRetry && done > 0) {
     const actions = [vscode.l10n.t('Try Again')];
@@ -367,10 +365,7 @@ async function assertRetry(
     throw cancelled();
   }
   // Show a remedy only if it applies to all failures.
-  const remedy = failures.every((one) => one.error.remedy === error.remedy) ? error.remedy : undefined;
-  throw new UserError({
-    ...error,
-    message: lines.join(' '),
-    remedy: [done > 0 && progress, remedy].filter(Boolean).join(' '),
-  });
+  const isCommon = failures.every((failure) => failure.error.remedy === error.remedy);
+  const remedy = sentences(done > 0 && progress, isCommon && error.remedy);
+  throw new UserError({ ...error, message: lines.join(' '), remedy });
 }

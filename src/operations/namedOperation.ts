@@ -8,10 +8,10 @@ export interface NamedOperation {
   readonly verb: string;
   readonly kind: string;
   readonly name: string;
-  readonly replicas?: string | undefined;
+  readonly replicas?: string;
 }
 
-/** Returns a function that creates the operation for a namespace. @throws UserError if there is no such operation */
+/** Returns a function that creates the operation in a namespace. @throws UserError if it is invalid */
 export function namedOperation(named: NamedOperation): (namespace: string) => Operation {
   const { verb, kind, name, replicas = '' } = named;
   if (verb === 'delete') return deletion(named);

@@ -6,39 +6,29 @@ import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 import { failedOutcome, tryAll } from '../../plans/steps/helpers/serverSideApply.worker.ts';
-import type { ApplyOptions, Attempt } from '../../plans/steps/helpers/serverSideApply.worker.ts';
+import type { ApplyOptions } from '../../plans/steps/helpers/serverSideApply.worker.ts';
 import { LAST_APPLIED } from '../../plans/steps/helpers/clientSideFields.worker.ts';
 import type { Comparison } from './protocol.ts';
 import { SERVER_METADATA, merged } from '../../plans/model/mergePatch.ts';
 
-/**
- * Compares each live object with the result of a server-side dry run.
- * If the manifest changes a field that another manager owns, the outcome is `conflict`.
- * The comparison then shows the result of taking over that field.
- * @throws like `tryAll`
- */
+/** Compares each live object with the result of a server-side dry run. @throws like `tryAll` */
 export async function diffAll(
   client: Client,
   objects: readonly ManifestObject[],
   options: Pick<ApplyOptions, 'defaultNamespace' | 'signal'>,
 ): Promise<readonly Comparison[]> {
   const mask = secretMask();
-  return (await tryAll(client, objects, options)).map(({ object, conflict, ...tried }) =>
-    tried.outcome.type === 'deferred'
-      ? unvalidated(object, mask)
-      : { ...compared(tried, mask), ...(conflict && tried.after ? { outcome: conflict } : {}) },
-  );
+  return (await tryAll(client, objects, options)).map(({ object, outcome, conflict, before, after }) => {
+    if (outcome.type === 'deferred') return unvalidated(object, mask);
+    return {
+      outcome: conflict && after ? conflict : outcome,
+      ...(before && { live: diffText(before, mask) }),
+      ...(after && { after: diffText(after, mask) }),
+    };
+  });
 }
 
-function compared({ outcome, before, after }: Attempt, mask: Mask): Comparison {
-  return {
-    outcome,
-    ...(before ? { live: diffText(before, mask) } : {}),
-    ...(after ? { after: diffText(after, mask) } : {}),
-  };
-}
-
-/** Shows the object as written in the manifest. The server can't validate an object until its namespace and kind exist. */
+/** Shows the object as written, because the server can't validate it until its namespace and kind exist. */
 function unvalidated(object: ManifestObject, mask: Mask): Comparison {
   try {
     const written = load(object.text, { schema: YAML11_SCHEMA, json: true });
@@ -66,7 +56,7 @@ function secretMask(): Mask {
 /** Masks a secret value. Within one comparison, equal values get the same mask. */
 type Mask = (value: string, encoding: 'base64' | 'utf8') => string;
 
-/** Formats an object as YAML for a comparison. Omits the status and server-managed fields, and masks Secret values. */
+/** Formats an object as YAML, without its status and server-managed fields. Masks Secret values. */
 export function diffText(object: RawObject, mask: Mask): string {
   const { apiVersion, kind, metadata, status: _status, ...rest } = object;
   const shown = { apiVersion, kind, metadata: cleanMetadata(metadata ?? {}), ...rest };

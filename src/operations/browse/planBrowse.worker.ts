@@ -16,18 +16,18 @@ import { denied, permissionsOf } from '../../plans/preflight/trySteps.worker.ts'
 import { helperResources } from './helperResources.ts';
 import { helperJob, helperPod, identityOf, LEASE_SECONDS, MAX_HOURS, type Origin } from './helperPod.ts';
 import { createObject } from '../../plans/steps/helpers/requests.worker.ts';
-import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/claimTemplates.ts';
+import { claimTemplatesOf, isTemplateClaim } from '../../plans/model/sets.ts';
 
 /** Plans a temporary pod for a claim that no pod uses. */
 export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'browse'>): Promise<Draft> {
   const { job: name, image } = operation;
   const item = await snapshot.existing(types.Claim, operation.claim);
   const { name: claim, namespace = '' } = item;
-  const pods = [...snapshot.items.values()].filter(isPod);
+  const pods = snapshot.all.filter(isPod);
   const other = pods.find((pod) => pod.claims.includes(claim) && !pod.hasEnded);
   if (other)
     return refused('no-browsing', l10n.t('Pod {0} now uses {1}. Run Browse Files again.', other.name, claim));
-  const object = { apiVersion: 'batch/v1', kind: 'Job', resource: 'jobs', namespace, name };
+  const object = { ...types.Job, namespace, name };
   // This comes first, because the next refusal makes the command ask for a user.
   const missing = await denied(snapshot, permissionsOf([{ type: 'createHelper', object, job: {} }]));
   if (missing.length > 0) return { steps: [], risks: missing };
@@ -67,18 +67,18 @@ function originOf({ items }: Snapshot, claim: string): Origin | undefined {
   return undefined;
 }
 
-/** Returns the taints of the only node that can reach a claim's volume, without those for its conditions or a cordon. */
+/** Returns the custom taints of the only node that can reach a claim's volume. */
 async function taintsAround(snapshot: Snapshot, claim: Item): Promise<Taint[]> {
   await snapshot.loadVolumes([claim]);
   const terms = new Model(snapshot).volumeTermsOf(claim);
   if (!terms) return [];
   await snapshot.loadNodes();
-  const [node, ...others] = [...snapshot.nodes.values()].filter((one) => one && canReach(one, terms));
+  const [node, ...others] = [...snapshot.nodes.values()].filter((node) => node && canReach(node, terms));
   if (!node || others.length > 0) return [];
   return node.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
 }
 
-/** Returns the pod after a dry run, or its rejection. The dry run of a Job doesn't enforce Pod Security or the quotas of pods. */
+/** Returns the pod after a dry run, or its rejection. A Job's dry run skips Pod Security and pod quotas. */
 async function admit(
   { dryRun, signal }: Snapshot,
   namespace: string,

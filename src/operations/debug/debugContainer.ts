@@ -20,7 +20,7 @@ interface Explained<T> {
   readonly notes: readonly string[];
 }
 
-/** Keeps the container running for shells. Without the trap, process 1 would ignore the stop signal and delay the pod's deletion. */
+/** Keeps the container running. Without the trap, process 1 would ignore signals and delay a deletion. */
 export const IDLE = ['/bin/sh', '-c', 'trap exit TERM INT QUIT; sleep 2147483647 & wait'];
 
 /** The folder for volumes that can't have the same path as in the target. */
@@ -48,7 +48,9 @@ export function debugContainerFor(
 ): { readonly container: Json<V1EphemeralContainer>; readonly risks: readonly Risk[] } {
   const { name = '', volumeMounts = [], volumeDevices } = target;
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
-  const status = [...containerStatuses, ...initContainerStatuses].find((one) => one.name === name);
+  const status = [...containerStatuses, ...initContainerStatuses].find(
+    (container) => container.name === name,
+  );
   const processes = processesOf(name, status, now);
   const mounts = mountsOf(volumeMounts);
   const security = securityOf(pod, target, status);
@@ -63,14 +65,14 @@ export function debugContainerFor(
     },
     risks: [
       { code: 'permanent' },
-      ...[processes, mounts, security].flatMap(({ notes }): readonly Risk[] =>
-        notes.length > 0 ? [{ code: 'debug-access', notes }] : [],
-      ),
+      ...[processes, mounts, security]
+        .filter(({ notes }) => notes.length > 0)
+        .map(({ notes }): Risk => ({ code: 'debug-access', notes })),
     ],
   };
 }
 
-/** The runtime can join only a running container. When that ends, the kernel kills everything in its process namespace. */
+/** Only a running container can be joined. Its end kills everything in its process namespace. */
 function processesOf(name: string, status: Status, now: number): Explained<string | undefined> {
   const running = status?.state?.running;
   const hasJustRestarted =
@@ -86,6 +88,10 @@ function processesOf(name: string, status: Status, now: number): Explained<strin
   return { value: undefined, notes: [note] };
 }
 
+export function mountPathText({ mountPath = '', readOnly }: Mount): string {
+  return readOnly ? l10n.t('{0} (read-only)', mountPath) : mountPath;
+}
+
 function mountsOf(all: readonly Mount[]): Explained<Mount[]> {
   const fits = ({ subPath, subPathExpr, mountPath = '' }: Mount): boolean =>
     !subPath && !subPathExpr && !PROGRAMS.test(mountPath);
@@ -97,12 +103,7 @@ function mountsOf(all: readonly Mount[]): Explained<Mount[]> {
     mountPath: `${OTHER_VOLUMES}/${name}`,
     readOnly: true,
   }));
-  const paths = (mounts: readonly Mount[]): string =>
-    namesText(
-      mounts.map(({ mountPath = '', readOnly }) =>
-        readOnly ? l10n.t('{0} (read-only)', mountPath) : mountPath,
-      ),
-    );
+  const paths = (mounts: readonly Mount[]): string => namesText(mounts.map(mountPathText));
   // Bidirectional requires a privileged container.
   const unprivileged = (mount: Mount): Mount =>
     mount.mountPropagation === 'Bidirectional' ? { ...mount, mountPropagation: 'HostToContainer' } : mount;
@@ -134,11 +135,9 @@ function securityOf(
   const { runAsUser = uid, runAsGroup = gid, runAsNonRoot } = { ...spec?.securityContext, ...own };
   const added = own.capabilities?.add ?? [];
   const notes = [
-    ...(added.length > 0
-      ? [l10n.t('It has the same capabilities as {0}: {1}.', name, added.join(', '))]
-      : []),
-    ...(privileged ? [l10n.t("Unlike {0}, it isn't privileged.", name)] : []),
-  ];
+    added.length > 0 && l10n.t('It has the same capabilities as {0}: {1}.', name, added.join(', ')),
+    privileged === true && l10n.t("Unlike {0}, it isn't privileged.", name),
+  ].filter((note) => note !== false);
   if (runAsUser !== undefined) {
     const note = l10n.t('It runs as user {0}, like {1}.', String(runAsUser), name);
     return { value: { ...own, runAsUser, runAsGroup }, notes: [note, ...notes] };

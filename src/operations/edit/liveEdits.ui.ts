@@ -10,14 +10,14 @@ export interface LiveEdit {
   readonly id: string;
   readonly set: EditedRef;
   readonly contextLabel: string;
-  /** The YAML from which the user's changes count. Only the user's own text ever replaces it, so Undo can't revert the changes of others. */
+  /** The YAML before the user's changes. Only their text replaces it, so Undo can't revert other changes. */
   readonly base: string;
   /** The saved text. */
   readonly text: string;
   /** In ms since 1970. */
   readonly savedAt: number;
   /** The ID of the edit that has the user's text from before a reload. */
-  readonly replaces?: string | undefined;
+  readonly replaces?: string;
 }
 
 /**

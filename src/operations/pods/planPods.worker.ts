@@ -7,18 +7,18 @@ import { placementSpec } from '../../state/objects/trim.ts';
 import { missingError } from '../../plans/model/errors.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
-import { stepObject, types, isAvailable, offsetIn } from '../../plans/model/item.ts';
-import type { PodItem, SetItem } from '../../plans/model/item.ts';
+import { stepObject, types, type PodItem, type SetItem } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
+import { offsetIn, isAvailable } from '../../plans/model/sets.ts';
 
 export async function planDeletePods(
   snapshot: Snapshot,
   { pods, force }: OperationOf<'deletePods'>,
 ): Promise<Draft> {
   const found = await Promise.all(pods.map((pod) => snapshot.existing(types.Pod, pod)));
-  // With OrderedReady, the lowest missing ordinal blocks the others. In another order, the controller would race the deletions.
+  // With OrderedReady, the lowest missing ordinal blocks the others. Other orders race the controller.
   found.sort((a, b) => compareNames(a.name, b.name));
   return {
     steps: found.map((pod) => ({ type: 'deletePod', object: stepObject(pod), group: pod.uid, force })),

@@ -9,36 +9,25 @@ import * as l10n from '@vscode/l10n';
 import { maskCredentials } from '../../base/mask.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { repairToolOf } from '../../systems/repairTools.ts';
-import { IDLE, OTHER_VOLUMES } from '../debug/debugContainer.ts';
+import { IDLE, OTHER_VOLUMES, mountPathText } from '../debug/debugContainer.ts';
 
 type Mount = Json<V1VolumeMount>;
 
 const MAX_COMMAND_LENGTH = 200;
 
-/** Returns an idle ephemeral container, without a name, that has the image, user, environment and volumes of `target`. */
+/** Returns an idle, unnamed container with the image, user, environment and volumes of `target`. */
 export function repairContainerFor(target: Json<V1Container>): Json<V1EphemeralContainer> {
-  const {
-    name = '',
-    image,
-    imagePullPolicy,
-    env,
-    envFrom,
-    workingDir,
-    volumeMounts = [],
-    volumeDevices,
-    securityContext,
-  } = target;
   return {
-    image,
+    image: target.image,
     // Pulling the tag again could bring tools for another version.
-    imagePullPolicy: imagePullPolicy === 'Never' ? 'Never' : 'IfNotPresent',
+    imagePullPolicy: target.imagePullPolicy === 'Never' ? 'Never' : 'IfNotPresent',
     command: IDLE,
-    env: env?.map((variable) => withResourcesOf(name, variable)),
-    envFrom,
-    workingDir,
-    volumeMounts: withoutSubPaths(volumeMounts),
-    volumeDevices,
-    securityContext,
+    env: target.env?.map((variable) => withResourcesOf(target.name ?? '', variable)),
+    envFrom: target.envFrom,
+    workingDir: target.workingDir,
+    volumeMounts: withoutSubPaths(target.volumeMounts ?? []),
+    volumeDevices: target.volumeDevices,
+    securityContext: target.securityContext,
   };
 }
 
@@ -54,7 +43,7 @@ function subPathOf({ subPath, subPathExpr }: Mount): string {
   return subPath || subPathExpr || '';
 }
 
-/** Ephemeral containers can't use `subPath` (`validateEphemeralContainers`), so such volumes are mounted in full elsewhere. */
+/** Mounts volumes with a `subPath` in full elsewhere, because `validateEphemeralContainers` forbids it. */
 function withoutSubPaths(mounts: readonly Mount[]): Mount[] {
   const moved = [...Map.groupBy(mounts.filter(subPathOf), ({ name }) => name)].map(([name, parts]) => ({
     name,
@@ -64,7 +53,7 @@ function withoutSubPaths(mounts: readonly Mount[]): Mount[] {
   return [...mounts.filter((mount) => !subPathOf(mount)), ...moved];
 }
 
-/** Returns where the files of a mount are in the repair container. A shell expands the variables of `subPathExpr`. */
+/** Returns a mount's folder in the repair container. A shell expands the variables of `subPathExpr`. */
 function folderOf(mount: Mount): string {
   const subPath = subPathOf(mount).replace(/\$\((\w+)\)/g, '${$1}');
   return subPath ? `${OTHER_VOLUMES}/${mount.name}/${subPath}` : (mount.mountPath ?? '');
@@ -95,14 +84,12 @@ export function repairGreeting(
 }
 
 function mountText(mount: Mount): string {
-  const { mountPath = '', readOnly } = mount;
-  if (subPathOf(mount))
-    return l10n.t(
-      'The files of {0} are in {1}. Variables and default paths still name the old place.',
-      mountPath,
-      folderOf(mount),
-    );
-  return l10n.t('Volume: {0}', readOnly ? l10n.t('{0} (read-only)', mountPath) : mountPath);
+  if (!subPathOf(mount)) return l10n.t('Volume: {0}', mountPathText(mount));
+  return l10n.t(
+    'The files of {0} are in {1}. Variables and default paths still name the old place.',
+    mount.mountPath ?? '',
+    folderOf(mount),
+  );
 }
 
 function commandText({ command = [], args = [] }: Json<V1Container>): string {

@@ -1,7 +1,8 @@
+import type { Cause } from '../../state/causes/cause.ts';
 import type { Change } from './diff.ts';
 import type { ObjectRef } from './refs.ts';
 
-/** Something that will have happened to an object when the controllers have reacted. A created object has no `uid`. */
+/** What happens to an object once the controllers have reacted. A created object has no `uid`. */
 export interface Effect extends ObjectRef {
   /** `recreate` means that a successor replaces a pod or StatefulSet. */
   readonly action: 'create' | 'update' | 'recreate' | 'delete';
@@ -16,15 +17,15 @@ export interface Effect extends ObjectRef {
   readonly node?: string;
   /** The changed fields. For a pod, those of its template. */
   readonly changes?: readonly Change[];
-  /** For a deleted pod, why its successor won't start. For a created pod, why it won't start itself. For data, what delays its loss. */
-  readonly obstacle?: Obstacle;
+  /**
+   * Why a new pod, or a deleted pod's successor, won't start. For data, what delays its loss. With the code
+   * `waiting`, the pod follows when other pods are ready.
+   */
+  readonly obstacle?: Pick<Cause, 'code' | 'summary'>;
 }
 
-/** The cause that keeps a new pod from starting. With the code `waiting`, the pod follows when other pods are ready. */
-export interface Obstacle {
-  /** docs/causes.md lists the codes. */
-  readonly code: string;
-  readonly summary: string;
+export function deletedUids(effects: readonly Omit<Effect, 'changes'>[]): ReadonlySet<string | undefined> {
+  return new Set(effects.filter(({ action }) => action === 'delete').map(({ uid }) => uid));
 }
 
 export type DeletionCause =

@@ -1,5 +1,4 @@
 import type { V1PersistentVolume, V1PersistentVolumeClaim } from '@kubernetes/client-node';
-import { memo } from '../../base/memo.ts';
 import { MultiMap } from '../../base/multiMap.ts';
 import { parsePodName } from '../../domain/names.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
@@ -26,6 +25,7 @@ import type { Item, PodItem, SetItem, Type } from './item.ts';
 import { Quotas } from './quotas.ts';
 import type { Usage } from './quotaUsage.ts';
 import type { ObjectRef } from './refs.ts';
+import { controllingSet } from './sets.ts';
 
 /** A kind of object that couldn't be read completely. */
 export interface Unchecked {
@@ -43,7 +43,7 @@ export interface ClusterState {
   readonly nodes: ReadonlyMap<string, Node | undefined>;
   readonly hasAllNodes: boolean;
   readonly unchecked: readonly Unchecked[];
-  /** By the key of their inquiry. */
+  /** By the key of their check. */
   readonly verdicts: ReadonlyMap<string, Verdict>;
   /** The minor version of Kubernetes, or 0 if it wasn't read. */
   readonly minorVersion: number;
@@ -52,7 +52,7 @@ export interface ClusterState {
 }
 
 export function isUnchecked({ unchecked }: ClusterState, { resource }: Type, namespace?: string): boolean {
-  return unchecked.some((one) => one.resource === resource && one.namespace === namespace);
+  return unchecked.some((kind) => kind.resource === resource && kind.namespace === namespace);
 }
 
 /** What a simulation did to an object. */
@@ -60,9 +60,9 @@ export interface Fate {
   isCreated?: true;
   isDeleted?: true;
   isGone?: true;
-  /** True if something of this happened only after `recover`. */
+  /** True if any of this happened only after `recover`. */
   isDelayed?: true;
-  cause?: DeletionCause | undefined;
+  cause?: DeletionCause;
   changes?: readonly Change[];
   /** Those of the changes that the server adds to a step. */
   mutations?: readonly Change[];
@@ -97,10 +97,10 @@ export class Model {
   readonly drained = new Set<string | undefined>();
   /** The new pods that can't start. */
   readonly blockages = new Map<PodItem, Blockage>();
-  /** What the simulation has asked, by key. */
+  /** The checks that the simulation needs, by key. */
   readonly inquiries = new Map<string, Inquiry>();
   readonly quotas: Quotas;
-  /** True once unready pods and failed nodes are assumed to have recovered, and finalizers to have been removed. */
+  /** True once all pods and nodes are assumed to be ready, and all finalizers to be removed. */
   isRecovered = false;
   /** True if all new pods are assumed to be admitted, and to start. */
   ignoresObstacles = false;
@@ -129,14 +129,14 @@ export class Model {
     }
   }
 
-  /** Returns the server's verdict, or undefined if there is none yet. `predict` then gets it, and simulates again. */
+  /** Returns the result of a check. If there is none yet, `predict` gets it and simulates again. */
   ask(inquiry: Inquiry, key = JSON.stringify(inquiry)): Verdict | undefined {
     if (!this.inquiries.has(key)) this.inquiries.set(key, inquiry);
     return this.state.verdicts.get(key);
   }
 
   /** Returns the object with this UID, unless it is gone. */
-  find({ uid = '' }: ObjectRef): Item | undefined {
+  find({ uid = '' }: Pick<ObjectRef, 'uid'>): Item | undefined {
     return this.items.get(uid);
   }
 
@@ -155,12 +155,25 @@ export class Model {
 
   /** The pods that the controllers of sets have created. */
   get newPods(): readonly PodItem[] {
-    return [...this.fates].flatMap(([item, { member }]) => (member && isPod(item) ? item : []));
+    return this.marked('member').filter(isPod);
   }
 
-  /** The objects that existed at the start, and that have been deleted since. */
-  get deleted(): readonly Item[] {
-    return [...this.fates].flatMap(([item, fate]) => (fate.isDeleted && !fate.isCreated ? item : []));
+  /** Returns the deleted objects that existed at the start. Some may have been terminating already. */
+  deleted({ exceptTerminating = false } = {}): readonly Item[] {
+    return this.marked('isDeleted').filter((item) => {
+      const { isCreated, cause } = this.changeOf(item);
+      return !isCreated && !(exceptTerminating && cause === 'terminating');
+    });
+  }
+
+  /** Returns the objects whose change has this field. */
+  marked(field: keyof Fate): readonly Item[] {
+    return [...this.fates.keys()].filter((item) => this.changeOf(item)[field]);
+  }
+
+  /** The change is empty if the simulation hasn't touched the object. */
+  changeOf(item: Item): Readonly<Fate> {
+    return this.fates.get(item) ?? {};
   }
 
   named(type: Omit<Type, 'resource'>, namespace: string | undefined, name: string): Item | undefined {
@@ -169,6 +182,10 @@ export class Model {
 
   dependentsOf({ uid }: Item): readonly Item[] {
     return [...this.#dependents.get(uid)];
+  }
+
+  podsOf(owner: Item): readonly PodItem[] {
+    return this.dependentsOf(owner).filter(isPod);
   }
 
   usersOf(claim: Item): readonly PodItem[] {
@@ -184,7 +201,7 @@ export class Model {
     return this.named(types.Volume, undefined, volumeOf(claim) ?? '');
   }
 
-  /** Returns where a claim's volume can be used. A volume that wasn't read is assumed to be reachable from all nodes. */
+  /** Returns where a claim's volume can be used. An unread volume counts as reachable everywhere. */
   volumeTermsOf(claim: Item): VolumeTerms {
     const volume = this.boundVolume(claim);
     return volume && volumeTermsOf(volume.raw);
@@ -202,7 +219,7 @@ export class Model {
     return node !== undefined && !isNodeReady(node);
   }
 
-  /** Returns whether a pod's node can't stop or start it. A node that lacks only a network still runs pods with hostNetwork. */
+  /** Returns whether a pod's node can't stop or start it. With hostNetwork, it needs no pod network. */
   isStuck({ node, spec: { hostNetwork } }: PodItem): boolean {
     return this.hasFailed(node) && !(hostNetwork && networkFault(this.state.nodes.get(node ?? '')));
   }
@@ -222,13 +239,12 @@ export class Model {
   }
 
   /** Records a change of an object. */
-  note(item: Item, more: Fate): Fate {
+  note(item: Item, more: Fate): void {
     this.version++;
-    const fate = memo(this.fates, item, () => ({}));
-    return Object.assign(fate, more, this.isRecovered ? { isDelayed: true } : {});
+    this.fates.set(item, { ...this.changeOf(item), ...more, ...(this.isRecovered && { isDelayed: true }) });
   }
 
-  /** Creates an object. A pod becomes ready in {@link startPods}. `usage` overrides what it takes of quotas. */
+  /** Creates an object. A pod becomes ready in {@link startPods}. `usage` overrides its quota usage. */
   create(type: Type, raw: RawObject, more: Fate = {}, usage?: Usage): Item {
     const item = itemOf(type, { ...raw, metadata: { ...raw.metadata, uid: `created-${this.version}` } });
     this.#index(item);
@@ -246,7 +262,7 @@ export class Model {
       item.finalizers = metadataItem(item, raw).finalizers;
       this.follow(item);
     }
-    const earlier = this.fates.get(item)?.changes ?? [];
+    const earlier = this.changeOf(item).changes ?? [];
     this.note(item, { changes: [...earlier, ...changes] });
     this.#charge(item);
     if (isSet(item)) this.active.add(item);
@@ -261,7 +277,7 @@ export class Model {
   }
 
   /** Lets the controller of a set react. Returns undefined if the set doesn't exist. */
-  activate(ref: ObjectRef): SetItem | undefined {
+  activate(ref: Pick<ObjectRef, 'uid'>): SetItem | undefined {
     const set = this.find(ref);
     if (!set || !isSet(set)) return undefined;
     this.active.add(set);
@@ -273,9 +289,9 @@ export class Model {
     if (item.isTerminating) this.#terminating.add(item);
   }
 
-  /** Marks an object for deletion, with everything that depends on it. The objects disappear in {@link finishDeletions}. */
+  /** Marks an object and its dependents for deletion. They disappear in {@link finishDeletions}. */
   delete(item: Item, cause?: DeletionCause): void {
-    if (this.fates.get(item)?.isDeleted) return;
+    if (this.changeOf(item).isDeleted) return;
     this.note(item, { isDeleted: true, cause: item.isTerminating ? 'terminating' : cause });
     item.isTerminating = true;
     this.#terminating.add(item);
@@ -285,12 +301,11 @@ export class Model {
     this.#deleteContents(item);
   }
 
-  /** Like {@link delete}. Controllers other than those of sets aren't simulated, and are assumed to create a successor. */
+  /** Like {@link delete}, but assumes that a controller which isn't simulated creates a successor. */
   deletePod(pod: PodItem): void {
     this.delete(pod);
-    const controller = controllerOf(pod);
-    const owner = this.items.get(controller?.uid ?? '');
-    if (controller && !(owner && isSet(owner)) && !pod.hasEnded) this.note(pod, { successor: pod });
+    const hasOtherController = controllerOf(pod) && !controllingSet(this.items, pod);
+    if (hasOtherController && !pod.hasEnded) this.note(pod, { successor: pod });
   }
 
   /** Moves the end of a deleted pod to the start of the timeline. */
@@ -304,7 +319,7 @@ export class Model {
     this.endNow([...this.#terminating]);
   }
 
-  /** Removes those of these terminating objects that nothing holds. Returns whether all are gone. */
+  /** Removes these terminating objects, unless something holds them. Returns whether all are gone. */
   endNow(items: readonly Item[]): boolean {
     return items.filter((item) => !this.#tryToRemove(item)).length === 0;
   }
@@ -350,7 +365,7 @@ export class Model {
   /** If claims can't be listed, those that pods name are assumed to exist. */
   #assumeClaims(pod: PodItem): void {
     const { namespace } = pod;
-    for (const name of pod.claims.filter((one) => !this.named(types.Claim, namespace, one))) {
+    for (const name of pod.claims.filter((claim) => !this.named(types.Claim, namespace, claim))) {
       const ownerReferences = pod.ephemeralClaims.includes(name) ? [{ ...pod, controller: true }] : [];
       const metadata = { namespace, name, uid: `assumed-${namespace}/${name}`, ownerReferences };
       this.#index(itemOf(types.Claim, { metadata, spec: { volumeName: '' } }));
@@ -373,10 +388,7 @@ export class Model {
   #stop(pod: PodItem): void {
     this.#starting.delete(pod);
     if (this.#serving.delete(pod)) this.timeline.push({ pod, change: -1 });
-    for (const { uid } of pod.owners) {
-      const owner = this.items.get(uid);
-      if (owner && isSet(owner)) this.active.add(owner);
-    }
+    for (const owner of pod.owners) this.activate(owner);
     // A StatefulSet may be waiting for the name of a pod that isn't its own.
     const namesake = this.named(types.StatefulSet, pod.namespace, parsePodName(pod.name)?.parent ?? '');
     if (namesake) this.activate(namesake);
@@ -427,18 +439,16 @@ export class Model {
       const { namespace, name = '' } = (item.raw as Json<V1PersistentVolume>).spec?.claimRef ?? {};
       return volumeOf(this.named(types.Claim, namespace, name)) === item.name;
     }
-    return !isPod(item) && this.dependentsOf(item).some((one) => isPod(one) && one.isTerminating);
+    return !isPod(item) && this.podsOf(item).some(({ isTerminating }) => isTerminating);
   }
 
   #block(blocker: Blocker): void {
-    this.blockers.set(
-      `${blocker.type} ${blocker.name} ${'object' in blocker ? blocker.object.uid : ''}`,
-      blocker,
-    );
+    const uid = blocker.type === 'finalizer' ? blocker.object.uid : '';
+    this.blockers.set(`${blocker.type} ${blocker.name} ${uid}`, blocker);
   }
 
   #remove(item: Item): void {
-    this.note(item, this.fates.get(item)?.isDeleted ? { isGone: true } : TERMINATED);
+    this.note(item, this.changeOf(item).isDeleted ? { isGone: true } : TERMINATED);
     this.quotas.release(item);
     this.#terminating.delete(item);
     this.items.delete(item.uid);

@@ -9,7 +9,7 @@ export interface SavedSet {
   /** The new definition, as JSON. */
   readonly manifest: string;
   /** If a partition holds a rollout: the template of the pods below the partition. */
-  readonly heldTemplate?: Json<V1PodTemplateSpec> | undefined;
+  readonly heldTemplate?: Json<V1PodTemplateSpec>;
   /** When the old set was read (ms since 1970). */
   readonly savedAt?: number;
 }
@@ -18,5 +18,5 @@ export function definitionOf({ manifest }: SavedSet): Json<V1StatefulSet> {
   return JSON.parse(manifest) as Json<V1StatefulSet>;
 }
 
-/** Immutable fields that can be changed by re-creating the StatefulSet, which then adopts the existing pods. */
+/** Immutable fields that can change if the StatefulSet is re-created and adopts its pods. */
 export const REPLACEABLE = ['serviceName', 'podManagementPolicy', 'volumeClaimTemplates'] as const;

@@ -3,40 +3,34 @@ import { isSameJson } from '../../base/json.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { referencesOf } from '../../state/needs/references.ts';
 import type { Effect } from '../model/consequences.ts';
-import { groupOf, hasType, isPod, isSet, selects, types } from '../model/item.ts';
+import { groupOf, hasType, isPod, isSet, types } from '../model/item.ts';
 import type { AnySet, Item, PodItem, Type } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
-import type { Prediction } from './prediction.ts';
+import type { Prediction, SimulatedChange } from './prediction.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
-import { deletedBy, type SimulatedChange } from './relatedObjects.ts';
+import { selects } from '../model/sets.ts';
 
 // What a change breaks in objects that it doesn't touch.
 
 type Labels = Item['labels'];
 
-const CRON_JOB: Type = { apiVersion: 'batch/v1', kind: 'CronJob', resource: 'cronjobs' };
-
 /** Returns the lists that the risks in this file need. Sets have already been read. */
 export function neighborsToRead(outcome: SimulatedChange): readonly { type: Type; namespace: string }[] {
-  const namespacesOf = (items: readonly Item[]): readonly string[] => [
-    ...new Set(items.flatMap(({ namespace }) => namespace ?? [])),
-  ];
+  const lists = (items: readonly Item[], ...wanted: readonly Type[]) => {
+    const namespaces = new Set(items.flatMap(({ namespace }) => namespace ?? []));
+    return [...namespaces].flatMap((namespace) => wanted.map((type) => ({ type, namespace })));
+  };
   return [
-    ...namespacesOf([...deletedReferences(outcome), ...editedConfigMaps(outcome)]).flatMap((namespace) =>
-      [types.Deployment, CRON_JOB].map((type) => ({ type, namespace })),
-    ),
-    ...namespacesOf(relabeledWorkloads(outcome.model)).map((namespace) => ({
-      type: types.Service,
-      namespace,
-    })),
+    ...lists([...deletedReferences(outcome), ...editedConfigMaps(outcome)], types.Deployment, types.CronJob),
+    ...lists(relabeledWorkloads(outcome.model), types.Service),
   ];
 }
 
 /** Returns the deleted objects that a workload can refer to. */
 function deletedReferences(outcome: Outcome): readonly Item[] {
-  return deletedBy(outcome).filter((item) => {
-    if (groupOf(item) !== '' || outcome.model.fates.get(item)?.cause === 'namespace') return false;
+  return outcome.model.deleted({ exceptTerminating: true }).filter((item) => {
+    if (groupOf(item) !== '' || outcome.model.changeOf(item).cause === 'namespace') return false;
     // A controller creates this ServiceAccount again.
     if (item.kind === 'ServiceAccount') return item.name !== 'default';
     return ['ConfigMap', 'Secret', 'Service'].includes(item.kind);
@@ -53,7 +47,8 @@ function podSpecOf({ kind, raw }: Item): Json<V1PodSpec> {
   return spec?.template?.spec ?? {};
 }
 
-function refersTo(workload: Item, { kind, name }: Item): boolean {
+function refersTo(workload: Item, { kind, namespace, name }: Item): boolean {
+  if (workload.namespace !== namespace) return false;
   if (kind === 'Service') return (workload.raw as AnySet).spec?.serviceName === name;
   const spec = podSpecOf(workload);
   if (kind === 'ServiceAccount') return spec.serviceAccountName === name;
@@ -67,12 +62,12 @@ export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
   const { model, related } = prediction;
   const objects = [...deletedReferences(prediction), ...editedConfigMaps(prediction)];
   if (objects.length === 0) return;
-  const gone = new Set(deletedBy(prediction).map(({ uid }) => uid));
+  const gone = new Set(model.deleted({ exceptTerminating: true }).map(({ uid }) => uid));
   const workloads = [...model.sets, ...related.neighbors].filter(
     ({ uid, isTerminating }) => !isTerminating && !gone.has(uid),
   );
   for (const object of objects) {
-    const users = workloads.filter((one) => one.namespace === object.namespace && refersTo(one, object));
+    const users = workloads.filter((workload) => refersTo(workload, object));
     if (users.length === 0) continue;
     if (gone.has(object.uid))
       yield { code: 'object-in-use', kind: object.kind, name: object.name, objects: users };
@@ -108,7 +103,7 @@ function relabeledWorkloads(model: Model): readonly Item[] {
   });
 }
 
-/** Returns the labels that a pod has once it is updated. Labels that aren't from the template are assumed to come back. */
+/** Returns a pod's labels after its update. Labels that aren't from the template are assumed to return. */
 function updatedLabels(model: Model, pod: Item, relabeled: readonly Item[]): Labels {
   const workload = relabeled.find(
     ({ namespace, raw }) => namespace === pod.namespace && selects((raw as AnySet).spec?.selector, pod),
@@ -129,19 +124,17 @@ function matches(selector: Labels, labels: Labels): boolean {
   return entries.length > 0 && entries.every(([key, value]) => labels[key] === value);
 }
 
-/** Finds the Services that stop selecting pods, because the labels of the pods or their own selector change. */
+/** Finds the Services that stop selecting pods, because labels or their selector change. */
 export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
   const isService = (item: Item): boolean => hasType(item, types.Service);
   const relabeled = relabeledWorkloads(model);
-  const changed = [...model.fates].flatMap(([item, { changes, isDeleted }]) =>
-    isService(item) && changes && !isDeleted ? item : [],
-  );
+  const changed = model
+    .marked('changes')
+    .filter((item) => isService(item) && !model.changeOf(item).isDeleted);
   const unchanged = related.neighbors.filter(
     (item) => isService(item) && !changed.some(({ uid }) => uid === item.uid),
   );
-  const created = [...model.fates].flatMap(([item, { isCreated }]) =>
-    isCreated && isWorkload(item) ? item : [],
-  );
+  const created = model.marked('isCreated').filter(isWorkload);
   for (const service of [...changed, ...unchanged]) {
     const isNear = ({ namespace }: Item): boolean => namespace === service.namespace;
     const after = selectorOf(service);
@@ -151,14 +144,15 @@ export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
     const dropped = pods.filter((pod) => matches(before, pod.labels) && !staysSelected(pod));
     if (dropped.length === 0 || Object.keys(after).length === 0) continue;
     const hasOthers =
-      pods.some(staysSelected) || created.filter(isNear).some((one) => matches(after, templateLabelsOf(one)));
+      pods.some(staysSelected) ||
+      created.filter(isNear).some((workload) => matches(after, templateLabelsOf(workload)));
     // A new selector that finds other pods is meant to do so.
     if (hasOthers && !isSameJson(before, after)) continue;
     yield { code: 'no-endpoints', service: service.name, objects: dropped, hasOthers };
   }
 }
 
-/** If no node has room for a pod, the scheduler evicts pods with a lower priority. Only the pods that were read are checked for data. */
+/** On full nodes, the scheduler evicts pods with a lower priority. Checks only the pods that were read. */
 export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
   const priorityOf = ({ spec }: PodItem): number => spec.priority ?? 0;
   const needsRoom = ({ action, changes = [] }: Effect): boolean =>
@@ -167,7 +161,7 @@ export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
   if (!effects.some((effect) => hasType(effect, types.Pod) && needsRoom(effect))) return;
   const { pods } = model;
   const priority = pods
-    .filter((pod) => model.fates.get(pod)?.isCreated && pod.spec.preemptionPolicy !== 'Never')
+    .filter((pod) => model.changeOf(pod).isCreated && pod.spec.preemptionPolicy !== 'Never')
     .reduce((highest, pod) => Math.max(highest, priorityOf(pod)), 0);
   if (priority === 0) return;
   const claims = pods

@@ -8,10 +8,11 @@ import { isUsableNode, usableNodes } from '../../state/needs/usableNodes.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { placementSpec, trimClaim } from '../../state/objects/trim.ts';
 import type { Blockage } from '../model/inquiries.ts';
-import { controllerOf, revisionOf, types, type Item, type PodItem } from '../model/item.ts';
+import { controllerOf, types, type Item, type PodItem } from '../model/item.ts';
 import { volumeOf, type Model } from '../model/model.ts';
 import { createIfAdmitted } from './admission.ts';
 import type { Rollout } from './rollout.ts';
+import { revisionOf } from '../model/sets.ts';
 
 /**
  * Creates the ephemeral claims of a new pod, and returns the first thing that keeps it from starting: a claim, the nodes, an object that
@@ -39,13 +40,8 @@ function createEphemeralClaims(model: Model, pod: PodItem): Reason | undefined {
     if (!volume.ephemeral || model.named(types.Claim, namespace, name)) continue;
     const { metadata: template, spec } = volume.ephemeral.volumeClaimTemplate ?? {};
     const ownerReferences = [{ apiVersion, kind, name: pod.name, uid, controller: true }];
-    const metadata = {
-      namespace,
-      name,
-      labels: template?.labels,
-      annotations: template?.annotations,
-      ownerReferences,
-    };
+    const { labels, annotations } = template ?? {};
+    const metadata = { namespace, name, labels, annotations, ownerReferences };
     const key = `${namespace} ephemeral claim ${JSON.stringify(volume)}`;
     const result = createIfAdmitted(model, { key, type: types.Claim, metadata, spec });
     if ('reason' in result) return result.reason;
@@ -107,12 +103,12 @@ function missingReference(rollout: Rollout, pod: PodItem): Reason | undefined {
   });
 }
 
-/** Calls `check` for all values, so that one simulation collects all their inquiries. */
+/** Calls `check` for all values, so that one simulation collects all preflight checks. */
 function firstReason<T>(values: readonly T[], check: (value: T) => Reason | undefined): Reason | undefined {
   return values.map(check).find((reason) => reason !== undefined);
 }
 
-/** Finds a pod of the set that can't pull an image of the new pod, or that shows that the new pod's revision doesn't work. */
+/** Finds a pod of the set whose failure shows that the new pod's image or revision doesn't work. */
 function failingPeer(rollout: Rollout, pod: PodItem): Blockage | undefined {
   const { servingMembers, servingRevisions } = rollout;
   // The pod replaces a working one, with a revision that works nowhere.

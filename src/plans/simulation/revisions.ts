@@ -1,14 +1,15 @@
 import type { V1ControllerRevision, V1PodTemplateSpec } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 import { type Change, diff } from '../model/diff.ts';
-import { controllerOf, hasType, revisionOf, selects, types, type Item, type SetItem } from '../model/item.ts';
+import { controllerOf, hasType, types, type Item, type SetItem } from '../model/item.ts';
+import { revisionOf, selects } from '../model/sets.ts';
 
 export type Template = Json<V1PodTemplateSpec>;
 
 /** A stored pod template. */
 export interface Revision {
   readonly name: string;
-  /** The value of `controller-revision-hash` on its pods: the name for a StatefulSet, and only the hash for a DaemonSet. */
+  /** The `controller-revision-hash` of its pods: the name, or for a DaemonSet only the hash. */
   readonly label: string;
   readonly number: number;
   readonly created: number;

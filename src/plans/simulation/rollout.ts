@@ -2,27 +2,13 @@ import { memo } from '../../base/memo.ts';
 import { parseOrdinal } from '../../domain/names.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { volumesOfOrdinal } from '../../state/needs/claims.ts';
-import { claimTemplatesOf } from '../model/claimTemplates.ts';
-import {
-  controllerOf,
-  isPod,
-  nameKey,
-  revisionOf,
-  types,
-  type PodItem,
-  type SetItem,
-} from '../model/item.ts';
+import { controllerOf, nameKey, types, type PodItem, type SetItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { merged } from '../model/mergePatch.ts';
 import { createIfAdmitted } from './admission.ts';
-import {
-  belongsTo,
-  NEW_REVISION,
-  revisionsOf,
-  templateChanges,
-  type Revision,
-  type Template,
-} from './revisions.ts';
+import { belongsTo, NEW_REVISION, revisionsOf, templateChanges } from './revisions.ts';
+import type { Revision, Template } from './revisions.ts';
+import { revisionOf, claimTemplatesOf } from '../model/sets.ts';
 
 const MAX_FAILING_PODS = 5;
 
@@ -33,7 +19,7 @@ export class Rollout {
   readonly revisions: readonly Revision[];
   /** The pods before the change. */
   readonly initialPods: readonly PodItem[];
-  /** Those of the initial pods that can't run. Only the first few, because each new pod is compared with them. */
+  /** The first few initial pods that can't run. Each new pod is compared with them. */
   readonly failingPods: readonly PodItem[];
   /** The members and the revisions of the initial pods that were ready for clients. */
   readonly servingMembers: ReadonlySet<string>;
@@ -42,7 +28,7 @@ export class Rollout {
   readonly initial: string;
   /** The label of the revision that all pods of a StatefulSet had before its update began. */
   current: string;
-  /** Why the controller couldn't create a pod when it last tried, by ordinal or node. It may have succeeded since. */
+  /** Why a pod last failed to be created, by ordinal or node. A later attempt may have succeeded. */
   readonly uncreated = new Map<number | string, Reason>();
   readonly #labels = new Map<Template, string>();
 
@@ -53,9 +39,7 @@ export class Rollout {
     this.revisions = revisionsOf(before, model.state.items.values());
     if (!set.isTerminating) this.#adoptPods();
     this.initialPods = this.pods;
-    this.failingPods = this.initialPods
-      .filter(({ failures }) => failures.length > 0)
-      .slice(0, MAX_FAILING_PODS);
+    this.failingPods = this.pods.filter(({ failures }) => failures.length > 0).slice(0, MAX_FAILING_PODS);
     const serving = this.initialPods.filter((pod) => model.wasServing(pod));
     this.servingMembers = new Set(serving.map((pod) => this.memberOf(pod)));
     this.servingRevisions = new Set(serving.map(revisionOf));
@@ -67,7 +51,7 @@ export class Rollout {
   }
 
   get pods(): readonly PodItem[] {
-    return this.model.dependentsOf(this.set).filter(isPod);
+    return this.model.podsOf(this.set);
   }
 
   get template(): Template {
@@ -81,11 +65,11 @@ export class Rollout {
 
   /** Returns the template of a revision, or undefined if it couldn't be read. */
   templateOf(label: string): Template | undefined {
-    const known = [...this.#labels].find(([, one]) => one === label)?.[0];
-    return known ?? this.revisions.find((one) => one.label === label)?.template;
+    const known = [...this.#labels].find(([, other]) => other === label)?.[0];
+    return known ?? this.revisions.find((revision) => revision.label === label)?.template;
   }
 
-  /** Returns whether a pod isn't ready, or not yet for `minReadySeconds`. Some updates replace all such pods at once. */
+  /** Returns whether a pod hasn't been ready for `minReadySeconds`. Some updates replace these at once. */
   isUnproven({ isReady, readySince }: PodItem): boolean {
     const seconds = this.set.raw.spec?.minReadySeconds ?? 0;
     return !isReady || (seconds > 0 && readySince + seconds * 1000 > this.model.state.date);
@@ -96,14 +80,14 @@ export class Rollout {
     return `${nameKey(this.set)}/${this.set.kind === 'StatefulSet' ? name : node}`;
   }
 
-  /** Returns the name and the node of the pod for an ordinal or node. The server adds a random suffix to the name of a DaemonSet's pod. */
+  /** Returns the name and node of a member's pod. `*` stands for the server's random suffix. */
   podAt(position: number | string): Pick<PodItem, 'name' | 'node'> {
     return typeof position === 'string'
       ? { name: `${this.set.name}-*`, node: position }
       : { name: `${this.set.name}-${position}`, node: undefined };
   }
 
-  /** Creates the pod of a StatefulSet's ordinal or of a DaemonSet's node. Returns undefined if the server rejects it. */
+  /** Creates the pod of an ordinal or node. Returns undefined if the server rejects it. */
   createPod(position: number | string, label: string): PodItem | undefined {
     const { set, model } = this;
     const { apiVersion, kind, namespace, uid } = set;
@@ -119,7 +103,7 @@ export class Rollout {
       'controller-revision-hash': label,
     };
     const ownerReferences = [{ apiVersion, kind, name: set.name, uid, controller: true }];
-    const revision = this.revisions.find((one) => one.label === label)?.name ?? label;
+    const revision = this.revisions.find((stored) => stored.label === label)?.name ?? label;
     const result = createIfAdmitted(model, {
       key: `${nameKey(set)} pod ${label}`,
       type: types.Pod,
@@ -151,7 +135,7 @@ export class Rollout {
     }
   }
 
-  /** Returns the latest revision according to the controller. This works without permission to list revisions. */
+  /** Returns the latest revision according to the controller. Needs no permission to list revisions. */
   #reportedRevision({ raw: { metadata = {}, status = {} } }: SetItem): string | undefined {
     if (status.observedGeneration !== metadata.generation) return undefined;
     const generation = metadata.annotations?.['deprecated.daemonset.template.generation'];
@@ -164,7 +148,7 @@ export class Rollout {
   #find(template: Template): string {
     const isSame = (other: Template): boolean => templateChanges(other, template).length === 0;
     const known = [...this.#labels].find(([other]) => isSame(other))?.[1];
-    return known ?? this.revisions.find((one) => isSame(one.template))?.label ?? NEW_REVISION;
+    return known ?? this.revisions.find((revision) => isSame(revision.template))?.label ?? NEW_REVISION;
   }
 }
 

@@ -1,6 +1,6 @@
 import { memo } from '../../base/memo.ts';
 import type { RawObject } from '../../kube/api/types.ts';
-import { controllerOf, isSet, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
+import { types, type Item, type PodItem, type SetItem } from '../model/item.ts';
 import { diff } from '../model/diff.ts';
 import { merged } from '../model/mergePatch.ts';
 import { isUnchecked, Model, type ClusterState } from '../model/model.ts';
@@ -10,13 +10,14 @@ import { syncDaemonSet } from './daemonSetController.ts';
 import { preparePod } from './podStart.ts';
 import { Rollout } from './rollout.ts';
 import { syncStatefulSet } from './statefulSetController.ts';
+import { controllingSet } from '../model/sets.ts';
 
 /** The result of a simulation. */
 export interface Outcome {
   readonly model: Model;
   /** The sets that the steps affect. */
   readonly rollouts: readonly Rollout[];
-  /** If new pods have obstacles, the outcome without them. The controllers go on when an obstacle ends, which may be weeks later. */
+  /** If new pods have obstacles, the outcome once these have ended, which may be weeks later. */
   readonly unblocked?: Outcome;
 }
 
@@ -77,7 +78,7 @@ class ControllerSimulation implements Simulation, Outcome {
     return condition();
   }
 
-  /** Time passes only when the controllers have nothing left to do, and pods end before new ones are ready. */
+  /** Time passes only when the controllers are idle. Old pods end before new ones are ready. */
   #settle(): void {
     const { model } = this;
     const phases = [() => this.#sync(), () => model.finishDeletions(), () => model.startPods()];
@@ -100,8 +101,8 @@ class ControllerSimulation implements Simulation, Outcome {
   }
 
   #rolloutWith(pod: PodItem): Rollout | undefined {
-    const owner = this.model.items.get(controllerOf(pod)?.uid ?? '');
-    return owner && isSet(owner) ? this.#rolloutOf(owner) : undefined;
+    const set = controllingSet(this.model.items, pod);
+    return set && this.#rolloutOf(set);
   }
 
   #rolloutOf(set: SetItem): Rollout {

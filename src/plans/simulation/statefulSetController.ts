@@ -2,10 +2,10 @@ import { claimName, parseOrdinal } from '../../domain/names.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import type { StatefulSet } from '../../state/objects/objects.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { claimTemplatesOf } from '../model/claimTemplates.ts';
-import { nameKey, revisionOf, scaled, types, type Item, type PodItem, isAvailable } from '../model/item.ts';
+import { nameKey, types, type Item, type PodItem } from '../model/item.ts';
 import { createIfAdmitted } from './admission.ts';
 import type { Rollout } from './rollout.ts';
+import { offsetIn, revisionOf, scaled, isAvailable, claimTemplatesOf } from '../model/sets.ts';
 
 // Follows pkg/controller/statefulset in Kubernetes 1.33 to 1.37.
 
@@ -24,20 +24,18 @@ interface Sync {
 export function syncStatefulSet(rollout: Rollout): void {
   const spec = trimStatefulSet(rollout.set.raw);
   if (spec.replicas > MAX_REPLICAS) return;
-  const pods = rollout.pods.map((pod) => ({ pod, offset: ordinalOf(rollout, pod) - spec.start }));
-  const replicas = new Array<PodItem | undefined>(spec.replicas).fill(undefined);
-  const isInRange = ({ offset }: { offset: number }): boolean => offset >= 0 && offset < spec.replicas;
-  for (const { pod, offset } of pods.filter(isInRange)) replicas[offset] = pod;
+  const { pods, set } = rollout;
+  const byOffset = new Map(pods.map((pod) => [offsetIn(set, pod), pod]));
+  const replicas = Array.from({ length: spec.replicas }, (_, offset) => byOffset.get(offset));
   const condemned = pods
-    .filter((one) => !isInRange(one))
-    .sort((a, b) => b.offset - a.offset)
-    .map(({ pod }) => pod);
+    .filter((pod) => offsetIn(set, pod) < 0)
+    .sort((a, b) => ordinalOf(rollout, b) - ordinalOf(rollout, a));
   const sync = { rollout, spec, replicas, isOrdered: spec.podManagementPolicy !== 'Parallel' };
-  const isUpdated = ({ pod }: { pod: PodItem }): boolean => revisionOf(pod) === rollout.update;
-  if (pods.length === spec.replicas && pods.every((one) => isUpdated(one) && isAvailable(one.pod)))
+  const outdated = pods.filter((pod) => revisionOf(pod) !== rollout.update);
+  if (pods.length === spec.replicas && outdated.length === 0 && pods.every(isAvailable))
     rollout.current = rollout.update;
-  if (spec.updateStrategy === 'Recreate' && !pods.every(isUpdated)) {
-    for (const { pod } of pods.filter((one) => !isUpdated(one))) rollout.model.delete(pod, 'controller');
+  if (spec.updateStrategy === 'Recreate' && outdated.length > 0) {
+    for (const pod of outdated) rollout.model.delete(pod, 'controller');
     return;
   }
   if (!processReplicas(sync) || !processCondemned(sync, condemned)) return;
@@ -72,14 +70,17 @@ function processInOrder(sync: Sync): boolean {
   return false;
 }
 
-/** Returns whether a missing pod's claim still belongs to its predecessor. The controller then waits without an error (`PodClaimIsStale`). */
-function hasStaleClaim({ rollout: { model, set }, spec, replicas }: Sync, offset: number): boolean {
+/** The controller waits without an error while a claim belongs to an earlier pod (`PodClaimIsStale`). */
+function hasStaleClaim(sync: Sync, offset: number): boolean {
+  const { spec, replicas } = sync;
   if (replicas[offset] || spec.whenScaled !== 'Delete') return false;
-  return spec.claimTemplates
-    .map(({ name }) =>
-      model.named(types.Claim, set.namespace, claimName(name, set.name, spec.start + offset)),
-    )
-    .some((claim) => claim?.owners.some(({ kind }) => kind === 'Pod'));
+  return claimsAt(sync, spec.start + offset).some(({ owners }) => owners.some(({ kind }) => kind === 'Pod'));
+}
+
+/** Returns the existing claims of an ordinal. */
+function claimsAt({ rollout: { model, set }, spec }: Sync, ordinal: number): readonly Item[] {
+  const names = spec.claimTemplates.map(({ name }) => claimName(name, set.name, ordinal));
+  return names.flatMap((name) => model.named(types.Claim, set.namespace, name) ?? []);
 }
 
 /** Returns false after an error, or if the controller has to wait for the pod. */
@@ -106,7 +107,7 @@ export function lacksClaims({ set }: Rollout, { name, claims }: PodItem): boolea
   return claimTemplatesOf(set).some((template) => !claims.includes(`${template}-${name}`));
 }
 
-/** Creates the missing claims of an ordinal. Returns why some can't be created or used (`createPersistentVolumeClaims`). */
+/** Creates an ordinal's missing claims, and returns the failures (`createPersistentVolumeClaims`). */
 function createClaims({ rollout: { model, set } }: Sync, ordinal: number): readonly Reason[] {
   const { namespace } = set;
   const { volumeClaimTemplates = [], selector } = set.raw.spec ?? {};
@@ -123,7 +124,7 @@ function createClaims({ rollout: { model, set } }: Sync, ordinal: number): reado
   });
 }
 
-/** Returns undefined if the server rejects the pod or a claim, if a claim is being deleted, or if another pod has the name. */
+/** Returns undefined if the pod or a claim is rejected, a claim is terminating, or the name is taken. */
 function createPod(sync: Sync, offset: number): PodItem | undefined {
   const { rollout, spec, replicas } = sync;
   const { model, set } = rollout;
@@ -144,21 +145,20 @@ function createPod(sync: Sync, offset: number): PodItem | undefined {
   return pod;
 }
 
-/** Applies the retention policy (`updateClaimOwnerRefForSetAndPod`). The policy doesn't apply to a claim that has another controller. */
-function updateClaimOwners({ rollout, spec }: Sync, pod: PodItem, isCondemned: boolean): void {
+/** Applies the retention policy to claims without another controller (`updateClaimOwnerRefForSetAndPod`). */
+function updateClaimOwners(sync: Sync, pod: PodItem, isCondemned: boolean): void {
+  const { rollout, spec } = sync;
   const { model, set } = rollout;
   let owner: Item | undefined = spec.whenDeleted === 'Delete' ? set : undefined;
   if (isCondemned && spec.whenScaled === 'Delete') owner = pod;
-  for (const { name } of spec.claimTemplates) {
-    const claim = model.named(types.Claim, set.namespace, claimName(name, set.name, ordinalOf(rollout, pod)));
-    if (!claim) continue;
+  for (const claim of claimsAt(sync, ordinalOf(rollout, pod))) {
     const others = claim.owners.filter(({ uid }) => uid !== set.uid && uid !== pod.uid);
     const own = owner && !others.some(({ controller }) => controller) ? [owner] : [];
     model.setOwners(claim, [...others, ...own.map(({ uid, kind }) => ({ uid, kind, controller: true }))]);
   }
 }
 
-/** Deletes the pods outside the range, the highest ordinal first. Returns whether the controller continues. */
+/** Deletes the pods outside the range, the highest first. Returns whether the controller continues. */
 function processCondemned(sync: Sync, condemned: readonly PodItem[]): boolean {
   const { model } = sync.rollout;
   for (const pod of condemned) updateClaimOwners(sync, pod, true);
@@ -202,7 +202,7 @@ function maxUnavailableOf({ rollout: { model, set }, spec }: Sync): StatefulSet[
   return spec.maxUnavailable ?? (hasDefault ? 1 : undefined);
 }
 
-/** Deletes pods, and returns whether their successors become ready without anything else. Going on at once keeps large sets fast. */
+/** Replaces pods within one sync, which keeps large sets fast. Returns whether all successors are ready. */
 function replace(sync: Sync, pods: readonly PodItem[]): boolean {
   const { rollout, spec, replicas } = sync;
   const { model } = rollout;

@@ -4,13 +4,12 @@ import type { Api } from '../../kube/api/api.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
 import type { AnySet } from '../model/item.ts';
-import { permissionOn } from './helpers/permissions.ts';
-import { untilObserved, patchSame } from './helpers/requests.worker.ts';
+import { untilObserved, patchSame, permissionOn } from './helpers/requests.worker.ts';
 import { simulatePatch } from './patch.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 import { changedError } from '../model/errors.ts';
 
-/** Changes the fields of a set that the user has edited. Its dry run is a part of planning. After a re-creation, its object has no UID. */
+/** Patches the edited fields. Its planner does the dry run. After a re-creation, its object has no UID. */
 export interface EditSetStep extends BaseStep {
   readonly type: 'editSet';
   /** A merge patch. */
@@ -23,7 +22,6 @@ export interface EditSetStep extends BaseStep {
 
 export const editSetHandler: StepHandler<EditSetStep> = {
   type: 'editSet',
-  isSlow: false,
   text: ({ object }) => l10n.t('Patch {0}', objectLabel(object)),
   permissions: ({ object }) => [permissionOn(object, 'patch')],
   // The patch replaces whole lists. Pasted later, it would overwrite the changes of others.

@@ -4,7 +4,7 @@ import { hasOnlyStoppedImages, hasStoppedImage, imageAnnotation } from '../../..
 
 type Pod = Json<V1Pod>;
 
-/** Returns the containers and init containers of a pod. Those that are stopped for repair have their real images. */
+/** Returns a pod's containers and init containers, with the images that they had before a repair. */
 export function realContainers({ metadata, spec = {} }: Pod): readonly Json<V1Container>[] {
   return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map((container) =>
     hasStoppedImage(container)
@@ -16,11 +16,11 @@ export function realContainers({ metadata, spec = {} }: Pod): readonly Json<V1Co
 /** Returns the names of the running containers, without ephemeral ones. */
 export function runningContainers({ status = {} }: Pod): readonly string[] {
   const all = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
-  return all.flatMap(({ name = '', state }) => (state?.running ? name : []));
+  return all.filter(({ state }) => state?.running).map(({ name = '' }) => name);
 }
 
 export function ephemeralState({ status }: Pod, name: string | undefined) {
-  return status?.ephemeralContainerStatuses?.find((one) => one.name === name)?.state ?? {};
+  return status?.ephemeralContainerStatuses?.find((container) => container.name === name)?.state ?? {};
 }
 
 /**

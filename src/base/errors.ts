@@ -80,6 +80,11 @@ export function toErrorData(error: unknown): ErrorData {
   return { code: 'bug', message: error instanceof Error ? error.message : String(error) };
 }
 
+/** Returns the stack of a thrown value for the log, or else its text. */
+export function stackText(error: unknown): string {
+  return error instanceof Error ? (error.stack ?? error.message) : String(error);
+}
+
 /** Call this in the default branch of a switch over a union. A missing case is then a compile error. */
 export function assertNever(value: never): never {
   throw new Error(`Unexpected value ${JSON.stringify(value)}`);

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import type { Dispatcher } from 'undici';
-import { Emitter, type Event } from '../base/emitter.ts';
+import { Emitter } from '../base/emitter.ts';
 import { UserError, cancelled } from '../base/errors.ts';
 import type { Log } from '../base/log.ts';
 import { systemClock, type Clock } from '../base/timers.ts';
@@ -24,7 +24,13 @@ import { changeError, incompleteResponse } from './http/networkErrors.ts';
 import { proxyFor } from './http/proxy.ts';
 import { readBody, warningsOf } from './http/response.ts';
 import { ServerClock } from './http/serverClock.ts';
-import { ApiError, fromResponse, fromFailure, type ErrorResponse } from './http/serverErrors.ts';
+import {
+  ApiError,
+  fromResponse,
+  fromFailure,
+  type Attempt,
+  type ErrorResponse,
+} from './http/serverErrors.ts';
 import type { PodSocket } from './http/webSocket.ts';
 
 const TIMEOUT = 25_000;
@@ -69,11 +75,12 @@ export class Client implements Api {
   #pluginOutput = '';
   #reachable: { readonly at: number; readonly answer: Promise<boolean> } | undefined;
 
+  readonly onDidChangePlugin = this.#pluginChanged.event;
+
   constructor(target: ClusterIdentity, deps: ClientDeps, lender?: Client) {
     this.target = target;
     this.#deps = deps;
-    const clock = deps.clock ?? systemClock;
-    this.clock = new ServerClock(clock);
+    this.clock = new ServerClock(deps.clock ?? systemClock);
     this.#base = new URL(target.cluster.server);
     this.#dialer = new Dialer(this.#base, proxyFor(this.#base, target.cluster.proxyUrl, deps.env));
     // With HTTP/2, undici joins repeated headers with commas. The server would see two impersonated groups as one.
@@ -88,27 +95,23 @@ export class Client implements Api {
 
   #credentialsOf(target: ClusterIdentity, lender?: Client): Credentials {
     const deps = this.#deps;
-    const clock = deps.clock ?? systemClock;
-    return new Credentials(
-      target,
-      {
-        clock,
-        env: deps.env,
-        log: deps.log,
-        readFile: deps.readFile ?? ((path) => readFile(path, 'utf8')),
-        onPlugin: (command) => {
-          this.#plugin = command;
-          this.#pluginOutput = '';
-          this.#pluginChanged.fire();
-        },
-        onPluginOutput: (text) => {
-          deps.onPluginOutput?.(text);
-          this.#pluginOutput = (this.#pluginOutput + text).slice(-MAX_PLUGIN_OUTPUT);
-          this.#pluginChanged.fire();
-        },
+    const credentialsDeps: CredentialsDeps = {
+      clock: deps.clock ?? systemClock,
+      env: deps.env,
+      log: deps.log,
+      readFile: deps.readFile ?? ((path) => readFile(path, 'utf8')),
+      onPlugin: (command) => {
+        this.#plugin = command;
+        this.#pluginOutput = '';
+        this.#pluginChanged.fire();
       },
-      lender && lender.#credentials,
-    );
+      onPluginOutput: (text) => {
+        deps.onPluginOutput?.(text);
+        this.#pluginOutput = (this.#pluginOutput + text).slice(-MAX_PLUGIN_OUTPUT);
+        this.#pluginChanged.fire();
+      },
+    };
+    return new Credentials(target, credentialsDeps, lender && lender.#credentials);
   }
 
   /** Sends further requests with the credentials of `user`. Open streams and WebSockets continue. */
@@ -140,10 +143,6 @@ export class Client implements Api {
   /** The end of what the running plugin has written to standard error, such as a device code. Secrets are masked. */
   get pluginOutput(): string {
     return this.#pluginOutput.trim();
-  }
-
-  get onDidChangePlugin(): Event<void> {
-    return this.#pluginChanged.event;
   }
 
   /** Allows a credential plugin to open a login page. Call this when the user has requested something. */
@@ -186,7 +185,6 @@ export class Client implements Api {
     const scope = this.#scope(request);
     try {
       const answer = await this.#send(request, scope, 0);
-      scope.clearTimeout();
       return this.#chunks(answer.body, scope);
     } catch (error) {
       scope.end();
@@ -209,17 +207,10 @@ export class Client implements Api {
     neverStalls = false,
   ): Promise<PodSocket> {
     if (path.endsWith('/exec')) this.#assertWritable();
-    const scope = this.#scope({ path, ...(signal ? { signal } : {}) });
+    const scope = this.#scope({ path, signal });
+    const upgrade = { path, query, subprotocols, neverStalls };
     try {
-      let credential = await this.#credential(scope);
-      for (let renewed = false; ; renewed = true) {
-        const opened = await this.#upgrade({ path, query, subprotocols, neverStalls }, credential, scope);
-        if ('open' in opened) return opened.open;
-        const next =
-          opened.refused.status === 401 && !renewed ? await this.#renew(credential, scope) : undefined;
-        if (!next) throw fromResponse(opened.refused, this.server);
-        credential = next;
-      }
+      return await this.#withCredential(scope, (credential) => this.#upgrade(upgrade, credential, scope));
     } catch (error) {
       throw fromFailure(error, this.server, scope.signal);
     } finally {
@@ -244,13 +235,13 @@ export class Client implements Api {
     { path, query, subprotocols, neverStalls }: Upgrade,
     credential: Credential,
     { signal }: Scope,
-  ): Promise<{ readonly open: PodSocket } | { readonly refused: ErrorResponse }> {
+  ): Promise<Attempt<PodSocket>> {
     const { openWebSocket } = await import('./http/webSocket.ts');
     const { openSpdy, spdyProtocol } = await import('./http/spdySocket.ts');
     const headers = { ...credential.headers, 'user-agent': USER_AGENT };
     const request = { url: this.#url(path, query), subprotocols, headers, signal };
     let socket = await this.#dialer.dial(credential.tls, signal);
-    let opened: Awaited<ReturnType<typeof openSpdy>> = await openWebSocket({ ...request, socket });
+    let opened: Attempt<PodSocket> = await openWebSocket({ ...request, socket });
     const protocol = spdyProtocol(path, subprotocols);
     if ('refused' in opened && protocol !== undefined && !FINAL_STATUSES.includes(opened.refused.status)) {
       socket = await this.#dialer.dial(credential.tls, signal);
@@ -276,8 +267,6 @@ export class Client implements Api {
     const scope = this.#scope(request);
     try {
       const answer = await this.#send(request, scope, request.timeout ?? TIMEOUT);
-      // A long list may take longer than the timeout. From now on, the timeout applies to each chunk.
-      scope.clearTimeout();
       return { answer, body: await readBody(answer) };
     } catch (error) {
       const failure = fromFailure(error, this.server, scope.signal);
@@ -298,30 +287,41 @@ export class Client implements Api {
     }
   }
 
-  /** Sends a request. After a 401, sends it again with new credentials. Rejects unless the status is 2xx. */
-  async #send(request: ApiRequest, scope: Scope, bodyTimeout: number): Promise<Dispatcher.ResponseData> {
-    const { signal } = scope;
-    let credential = await this.#credential(scope);
-    for (let renewed = false; ; renewed = true) {
-      const answer = await this.#dispatch(
-        request,
-        request.asSelf ? asSelf(credential) : credential,
-        signal,
-        bodyTimeout,
-      );
+  /** Runs `attempt`, and after a 401 once more with new credentials. Rejects if the server refuses it. */
+  async #withCredential<T>(
+    scope: Scope,
+    attempt: (credential: Credential) => Promise<Attempt<T>>,
+  ): Promise<T> {
+    let credential = await abortable(this.#credentials.current(), scope.signal);
+    for (let isRenewed = false; ; isRenewed = true) {
+      scope.startTimeout();
+      const result = await attempt(credential);
+      // A long list or a stream may outlast the timeout. Its body has a timeout for each chunk, or none.
+      scope.clearTimeout();
+      if ('open' in result) return result.open;
+      const mayRenew = result.refused.status === 401 && !isRenewed;
+      const next = mayRenew && (await abortable(this.#credentials.renew(credential), scope.signal));
+      if (!next) throw fromResponse(result.refused, this.server);
+      credential = next;
+    }
+  }
+
+  /** Sends a request. Rejects unless the status is 2xx. */
+  #send(request: ApiRequest, scope: Scope, bodyTimeout: number): Promise<Dispatcher.ResponseData> {
+    return this.#withCredential<Dispatcher.ResponseData>(scope, async (credential) => {
+      const sender = request.asSelf ? asSelf(credential) : credential;
+      const answer = await this.#dispatch(request, sender, scope.signal, bodyTimeout);
       this.clock.update(answer.headers.date?.toString());
-      if (answer.statusCode >= 200 && answer.statusCode < 300) return answer;
+      if (answer.statusCode >= 200 && answer.statusCode < 300) return { open: answer };
       const body = await readBody(answer);
-      const failed = {
+      const refused = {
         status: answer.statusCode,
         contentType: String(answer.headers['content-type'] ?? ''),
         text: isProtobuf(body) ? decodeStatus(body) : body.toString('utf8'),
         retryAfter: answer.headers['retry-after']?.toString(),
       };
-      const next = failed.status === 401 && !renewed ? await this.#renew(credential, scope) : undefined;
-      if (!next) throw fromResponse(failed, this.server);
-      credential = next;
-    }
+      return { refused };
+    });
   }
 
   async #dispatch(
@@ -378,27 +378,12 @@ export class Client implements Api {
     return this.#reachable.answer;
   }
 
-  async #credential(scope: Scope): Promise<Credential> {
-    const credential = await abortable(this.#credentials.current(), scope.signal);
-    scope.startTimeout();
-    return credential;
-  }
-
-  async #renew(rejected: Credential, scope: Scope): Promise<Credential | undefined> {
-    scope.clearTimeout();
-    const credential = await abortable(this.#credentials.renew(rejected), scope.signal);
-    scope.startTimeout();
-    return credential;
-  }
-
   #url(path: string, query: Query): URL {
     const url = new URL(this.#base);
     url.pathname = url.pathname.replace(/\/$/, '') + path;
     for (const [key, value] of Object.entries(query)) {
       if (value === undefined) continue;
-      for (const one of Array.isArray(value) ? (value as readonly string[]) : [value]) {
-        url.searchParams.append(key, String(one));
-      }
+      for (const item of [value].flat()) url.searchParams.append(key, String(item));
     }
     return url;
   }
@@ -408,8 +393,8 @@ export class Client implements Api {
     const { signal, timeout = TIMEOUT } = request;
     let timer: NodeJS.Timeout | undefined;
     const controller = new AbortController();
-    const subscriptions = [signal, this.#abort.signal].map((one) =>
-      onAbort(one, () => controller.abort(cancelled())),
+    const subscriptions = [signal, this.#abort.signal].map((source) =>
+      onAbort(source, () => controller.abort(cancelled())),
     );
     const timeOut = (): void => controller.abort(timedOut(this.server, timeout));
     // Even a stream that has filled a buffer lacks its latest data.

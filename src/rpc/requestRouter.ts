@@ -1,5 +1,5 @@
 import { ResponseError, type CancellationToken, type MessageConnection } from 'vscode-jsonrpc';
-import { cancelled, toErrorData, UserError } from '../base/errors.ts';
+import { cancelled, stackText, toErrorData, UserError } from '../base/errors.ts';
 import type { Log } from '../base/log.ts';
 import { logged, type Notification, type Request } from './messages.ts';
 
@@ -28,8 +28,7 @@ export class RequestRouter {
       try {
         return await handler(params as P, abort.signal);
       } catch (error) {
-        const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-        if (!(error instanceof UserError)) this.log('error', `${method}: ${detail}`);
+        if (!(error instanceof UserError)) this.log('error', `${method}: ${stackText(error)}`);
         const data = toErrorData(error);
         return new ResponseError(-32_000, data.message, data);
       } finally {

@@ -45,17 +45,14 @@ export interface Api {
 
 /** Returns a client that sends every change as a dry run. `onWarning` gets the server's warnings about them. */
 export function dryRun(api: Api, onWarning?: (warning: string) => void): Api {
-  const dry = (request: ApiRequest): ApiRequest => {
-    if (!changes(request)) return request;
+  const send = async <T>(request: ApiRequest): Promise<ApiResponse<T>> => {
+    if (!changes(request)) return api.request<T>(request);
     const { method, query, body } = request;
     // The server ignores the query parameters of a DELETE request with a body.
     // See DeleteResource in k8s.io/apiserver/pkg/endpoints/handlers/delete.go.
     const options = method === 'DELETE' ? { body: { ...(body as object), dryRun: ['All'] } } : {};
-    return { ...request, ...options, query: { ...query, dryRun: 'All' } };
-  };
-  const send = async <T>(request: ApiRequest): Promise<ApiResponse<T>> => {
-    const response = await api.request<T>(dry(request));
-    if (changes(request)) for (const warning of response.warnings) onWarning?.(warning);
+    const response = await api.request<T>({ ...request, ...options, query: { ...query, dryRun: 'All' } });
+    for (const warning of response.warnings) onWarning?.(warning);
     return response;
   };
   return {

@@ -34,10 +34,7 @@ export async function resourceOf(
   const { apiVersion, kind } = object;
   if (!/^([a-z0-9.-]+\/)?[a-z0-9]+$/.test(apiVersion)) throw unknownVersion(apiVersion);
   const find = async (): Promise<Resource | undefined> => {
-    const list = await abortable(
-      cache.get(client, apiVersion, () => fetchResources(client, apiVersion)),
-      signal,
-    );
+    const list = await abortable(listResources(client, apiVersion), signal);
     const found = list.resources?.find((r) => r.kind === kind && !r.name?.includes('/'));
     if (!found) cache.clear(client);
     return found && { name: found.name ?? '', namespaced: found.namespaced === true };
@@ -84,13 +81,13 @@ export async function collectedResources(
   signal?: AbortSignal,
 ): Promise<{ readonly resources: readonly CollectedResource[]; readonly failures: readonly string[] }> {
   const { groups = [] } = await client.json<Json<V1APIGroupList>>({ path: '/apis', signal });
-  const versions = groups.flatMap((group) => (group.versions ?? []).flatMap((one) => one.groupVersion ?? []));
+  const versions = groups.flatMap((group) =>
+    (group.versions ?? []).flatMap((version) => version.groupVersion ?? []),
+  );
   const failures: string[] = [];
   const lists = ['v1', ...versions].map(async (apiVersion) => {
     try {
-      const { resources = [] } = await cache.get(client, apiVersion, () =>
-        fetchResources(client, apiVersion),
-      );
+      const { resources = [] } = await listResources(client, apiVersion);
       return resources
         .filter(({ verbs }) => ['list', 'delete'].every((verb) => verbs?.includes(verb)))
         .map(({ kind = '', name = '', namespaced = false }) => ({
@@ -111,9 +108,10 @@ export async function collectedResources(
   return { resources: [...byName.values()].flatMap((same) => same.slice(0, 1)), failures };
 }
 
-async function fetchResources(client: Client, apiVersion: string): Promise<Json<V1APIResourceList>> {
+async function listResources(client: Client, apiVersion: string): Promise<Json<V1APIResourceList>> {
+  const path = apiRoot(apiVersion);
   try {
-    return await client.json<Json<V1APIResourceList>>({ path: apiRoot(apiVersion), multiplexed: true });
+    return await cache.get(client, apiVersion, () => client.json({ path, multiplexed: true }));
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) throw unknownVersion(apiVersion);
     throw error;

@@ -4,12 +4,10 @@ import type { RawObject } from './types.ts';
 
 export interface ListOptions<T> extends Pick<
   ApiRequest,
-  'path' | 'query' | 'accept' | 'protobuf' | 'signal' | 'multiplexed'
+  'path' | 'query' | 'accept' | 'protobuf' | 'signal' | 'multiplexed' | 'timeout'
 > {
   readonly client: Api;
   readonly trim: (raw: unknown) => T | undefined;
-  /** The timeout for each page, as in `ApiRequest`. */
-  readonly timeout?: number;
 }
 
 export interface ListPage<T> {
@@ -99,13 +97,7 @@ export async function listNames(
   options: Omit<ListOptions<string>, 'trim' | 'accept'>,
   most: number,
 ): Promise<{ names: readonly string[]; complete: boolean }> {
-  const { objects, complete } = await listFirst<string>(
-    {
-      ...options,
-      accept: METADATA_LIST,
-      trim: (raw) => (raw as RawObject).metadata?.name,
-    },
-    most,
-  );
+  const trim = (raw: unknown) => (raw as RawObject).metadata?.name;
+  const { objects, complete } = await listFirst({ ...options, accept: METADATA_LIST, trim }, most);
   return { names: objects, complete };
 }

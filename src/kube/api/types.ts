@@ -1,5 +1,4 @@
 import type { KubernetesObject } from '@kubernetes/client-node';
-import type { Event } from '../../base/emitter.ts';
 import type { ErrorData } from '../../base/errors.ts';
 
 /** A generated type in which every field can be missing. Times are strings, unless a generated client has read the object. */
@@ -28,22 +27,6 @@ export type Delta<T> =
   | { readonly type: 'replace'; readonly objects: readonly T[] }
   | { readonly type: 'put'; readonly object: T }
   | { readonly type: 'remove'; readonly uid: string };
-
-/** Lists and watches a resource. Retries until stopped, even if access is denied. */
-export interface Watched<T> {
-  readonly state: WatchState;
-  readonly onState: Event<WatchState>;
-  readonly onDelta: Event<Delta<T>>;
-  /** Fires with the first objects of a long list. A `replace` with the complete list follows. */
-  readonly onPage: Event<readonly T[]>;
-  start(): void;
-  stop(): void;
-  /**
-   * Retries now if the watch is waiting for the server or a credential. Call this when the server is reachable again, or when the
-   * user has requested something.
-   */
-  hurry(): void;
-}
 
 /** A document of a manifest, with its original text. */
 export interface ManifestObject {

@@ -1,7 +1,7 @@
 import type { V1Status } from '@kubernetes/client-node/dist/gen/models/V1Status.js';
 import * as l10n from '@vscode/l10n';
 import { Emitter } from '../../base/emitter.ts';
-import { UserError, cancelled, hasCode, toErrorData, type ErrorData } from '../../base/errors.ts';
+import { UserError, cancelled, hasCode, stackText, toErrorData, type ErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import { Backoff, type Clock } from '../../base/timers.ts';
 import { delay } from '../../base/waiting.ts';
@@ -11,7 +11,7 @@ import type { Query } from './api.ts';
 import { LineSplitter } from './lines.ts';
 import { listPages } from './list.ts';
 import type { Message } from './protobuf.ts';
-import type { Delta, RawObject, WatchState, Watched } from './types.ts';
+import type { Delta, RawObject, WatchState } from './types.ts';
 
 /** A permission counts as lost after this many consecutive denials. An API server denies all requests for a while during startup. */
 export const MAX_DENIALS = 4;
@@ -47,30 +47,30 @@ export interface WatchOptions<T> {
   readonly protobuf?: Message | undefined;
   /** Reduces a parsed object to the fields that are needed. Returns undefined for objects to ignore. */
   readonly trim: (raw: unknown) => T | undefined;
-  readonly clock: Clock;
   readonly log: Log;
-  /** Returns a number in [0, 1). */
-  readonly random: () => number;
+  /** Defaults to the client's clock. */
+  readonly clock?: Clock;
+  /** Replaces `Math.random`. */
+  readonly random?: () => number;
 }
 
-export function watchResource<T>(options: WatchOptions<T>): Watched<T> {
-  return new ResourceWatch(options);
-}
+type ResolvedOptions<T> = WatchOptions<T> & { readonly clock: Clock; readonly random: () => number };
 
-class ResourceWatch<T> implements Watched<T> {
-  readonly #options: WatchOptions<T>;
+/** Lists and watches a resource. Retries until stopped, even if access is denied. */
+export class ResourceWatch<T> {
+  readonly #options: ResolvedOptions<T>;
   readonly #onState = new Emitter<WatchState>();
   readonly #onDelta = new Emitter<Delta<T>>();
   readonly #onPage = new Emitter<readonly T[]>();
   readonly onState = this.#onState.event;
   readonly onDelta = this.#onDelta.event;
+  /** Fires with the first objects of a long list. A `replace` with the complete list follows. */
   readonly onPage = this.#onPage.event;
   #state: WatchState = { type: 'idle' };
-  #run: AbortController | undefined;
-  #supervised: Supervised<T> | undefined;
+  #run: WatchRun<T> | undefined;
 
   constructor(options: WatchOptions<T>) {
-    this.#options = options;
+    this.#options = { clock: options.client.clock, random: Math.random, ...options };
   }
 
   get state(): WatchState {
@@ -79,22 +79,20 @@ class ResourceWatch<T> implements Watched<T> {
 
   start(): void {
     if (this.#run) return;
-    const run = new AbortController();
-    this.#run = run;
-    this.#set({ type: 'connecting' });
-    const supervised = new Supervised(this.#options, run.signal, {
+    const run: WatchRun<T> = new WatchRun(this.#options, {
       state: (state) => this.#run === run && this.#set(state),
       delta: (delta) => this.#run === run && this.#onDelta.fire(delta),
       page: (objects) => this.#run === run && this.#onPage.fire(objects),
     });
-    this.#supervised = supervised;
-    void supervised.run();
+    this.#run = run;
+    this.#set({ type: 'connecting' });
+    void run.start();
   }
 
+  /** Retries now if waiting for the server or a credential. Call it when either may be available again. */
   hurry(): void {
     const why = this.#state.type === 'retrying' ? this.#state.why.code : undefined;
-    if (why && ['unreachable', 'timeout', 'credentials', 'unauthorized'].includes(why))
-      this.#supervised?.hurry();
+    if (why && ['unreachable', 'timeout', 'credentials', 'unauthorized'].includes(why)) this.#run?.hurry();
   }
 
   /** Stops immediately, without further connections, timers or events. */
@@ -102,8 +100,7 @@ class ResourceWatch<T> implements Watched<T> {
     if (!this.#run) return;
     const run = this.#run;
     this.#run = undefined;
-    this.#supervised = undefined;
-    run.abort(cancelled());
+    run.stop();
     this.#set({ type: 'idle' });
   }
 
@@ -134,9 +131,10 @@ function wasHeld({ started, answered = Infinity }: WatchRequest, now: number): b
 }
 
 /** One run of a watch, from `start()` to `stop()`. */
-class Supervised<T> {
-  readonly #options: WatchOptions<T>;
-  readonly #signal: AbortSignal;
+class WatchRun<T> {
+  readonly #options: ResolvedOptions<T>;
+  readonly #abort = new AbortController();
+  readonly #signal = this.#abort.signal;
   readonly #sink: Sink<T>;
   readonly #backoff: Backoff;
   /** The back-off for retrying a denied request. Permissions may be granted later, or the server may have just started. */
@@ -155,28 +153,25 @@ class Supervised<T> {
   #waiting = new AbortController();
   #hurried = -Infinity;
 
-  constructor(options: WatchOptions<T>, signal: AbortSignal, sink: Sink<T>) {
+  constructor(options: ResolvedOptions<T>, sink: Sink<T>) {
     this.#options = options;
-    this.#signal = signal;
     this.#sink = sink;
     this.#backoff = new Backoff(500, 10_000, options.random);
     this.#denied = new Backoff(2_000, 60_000, options.random);
   }
 
-  async run(): Promise<void> {
+  async start(): Promise<void> {
     while (!this.#signal.aborted) {
       try {
         await this.#attempt();
       } catch (error) {
-        if (this.#signal.aborted) return;
-        try {
-          await this.#wait(error);
-        } catch (stopped) {
-          if (this.#signal.aborted) return;
-          throw stopped;
-        }
+        if (!this.#signal.aborted) await this.#wait(error);
       }
     }
+  }
+
+  stop(): void {
+    this.#abort.abort(cancelled());
   }
 
   hurry(): void {
@@ -191,8 +186,8 @@ class Supervised<T> {
     const { client, path, query = {}, protobuf, trim, log } = this.#options;
     const objects: T[] = [];
     let version = '';
-    const request = { client, path, query, trim, signal: this.#signal, ...(protobuf ? { protobuf } : {}) };
-    for await (const page of listPages({ ...request, multiplexed: true })) {
+    const request = { client, path, query, trim, signal: this.#signal, protobuf, multiplexed: true };
+    for await (const page of listPages(request)) {
       if (this.#signal.aborted) throw cancelled();
       for (const object of page.objects) objects.push(object);
       version = page.resourceVersion;
@@ -319,7 +314,7 @@ class Supervised<T> {
     this.#sink.state({ type: 'live', ...(polled && { polled }) });
   }
 
-  /** Reports a failure and waits before the next attempt. Rejects when stopped. */
+  /** Reports a failure and waits before the next attempt, unless the watch is stopped or hurried. */
   async #wait(error: unknown): Promise<void> {
     const { clock, log, path } = this.#options;
     const what = toErrorData(error);
@@ -338,23 +333,18 @@ class Supervised<T> {
       if (wasWatch) return;
       this.#wasAllowed = false;
       this.#sink.state({ type: 'denied', what });
-      return delay(clock, this.#denied.next(), this.#signal);
+      return delay(clock, this.#denied.next(), this.#signal).catch(() => undefined);
     }
     const retryAfter = error instanceof ApiError ? (error.retryAfter ?? 0) : 0;
     const ms = Math.max(this.#backoff.next(), Math.min(retryAfter, 60_000));
     this.#waiting = new AbortController();
     this.#sink.state({ type: 'retrying', at: clock.now() + ms, why: what });
-    try {
-      await delay(clock, ms, AbortSignal.any([this.#signal, this.#waiting.signal]));
-    } catch (stopped) {
-      if (this.#signal.aborted) throw stopped;
-    }
+    await delay(clock, ms, AbortSignal.any([this.#signal, this.#waiting.signal])).catch(() => undefined);
   }
 }
 
 function describe(error: unknown): string {
-  if (error instanceof UserError) return `${error.code}: ${error.message}`;
-  return error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return error instanceof UserError ? `${error.code}: ${error.message}` : stackText(error);
 }
 
 function endedEarly(server: string): UserError {

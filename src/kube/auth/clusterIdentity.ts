@@ -24,8 +24,8 @@ function account({ name, as, certData, certFile, token, tokenFile, username, ...
 }
 
 function withoutPassword(proxy: string): string {
-  if (!URL.canParse(proxy)) return proxy;
-  const url = new URL(proxy);
+  const url = URL.parse(proxy);
+  if (!url) return proxy;
   url.password = '';
   return url.href;
 }

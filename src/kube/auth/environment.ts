@@ -33,7 +33,9 @@ export async function kubeFolder(env: Env, home: string): Promise<string> {
   const { HOME, HOMEDRIVE, HOMEPATH, USERPROFILE } = env;
   const homes =
     process.platform === 'win32' ? [HOME, HOMEDRIVE && HOMEPATH && HOMEDRIVE + HOMEPATH, USERPROFILE] : [];
-  for (const folder of homes.flatMap((one) => (one ? join(one, '.kube') : []))) {
+  for (const candidate of homes) {
+    if (!candidate) continue;
+    const folder = join(candidate, '.kube');
     const [config] = await Promise.allSettled([stat(join(folder, 'config'))]);
     if (config.status === 'fulfilled') return folder;
   }

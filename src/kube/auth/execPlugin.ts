@@ -61,14 +61,10 @@ export async function runExecPlugin(
     throw failed(entry, l10n.t('unsupported apiVersion "{0}"', entry.apiVersion));
   }
   if (entry.interactiveMode === 'Always') {
-    throw failed(
-      entry,
-      l10n.t('it requires a terminal'),
-      undefined,
-      l10n.t(
-        'If the plugin can run without a terminal, set its interactiveMode to IfAvailable in the kubeconfig.',
-      ),
+    const remedy = l10n.t(
+      'If the plugin can run without a terminal, set its interactiveMode to IfAvailable in the kubeconfig.',
     );
+    throw failed(entry, l10n.t('it requires a terminal'), undefined, remedy);
   }
   const env = mergeEnv(deps.env, entry.env);
   // kubectl searches only its own PATH, but an editor's PATH often lacks folders that a terminal has.
@@ -78,20 +74,13 @@ export async function runExecPlugin(
   // A batch file parses its arguments again when it passes them on, so no escaping keeps these characters from starting another command.
   if (isBatchFile(command) && entry.args.some((arg) => /["\r\n]/.test(arg))) {
     const remedy = l10n.t('Remove these characters, or use the program that the batch file starts.');
-    throw failed(
-      entry,
-      l10n.t("arguments of a batch file can't contain quotes or line breaks"),
-      undefined,
-      remedy,
-    );
+    const why = l10n.t("arguments of a batch file can't contain quotes or line breaks");
+    throw failed(entry, why, undefined, remedy);
   }
   const info = JSON.stringify({
     kind: 'ExecCredential',
     apiVersion: entry.apiVersion,
-    spec: {
-      interactive: false,
-      ...(entry.provideClusterInfo ? { cluster: clusterInfo(cluster, deps.ca) } : {}),
-    },
+    spec: { interactive: false, ...(entry.provideClusterInfo && { cluster: clusterInfo(cluster, deps.ca) }) },
   });
   const output = await run(entry, command, { ...env, KUBERNETES_EXEC_INFO: info }, deps, signal);
   return readCredential(entry, output);
@@ -100,12 +89,12 @@ export async function runExecPlugin(
 function clusterInfo(cluster: ClusterEntry, ca: string | undefined): object {
   return {
     server: cluster.server,
-    ...(cluster.tlsServerName === undefined ? {} : { 'tls-server-name': cluster.tlsServerName }),
-    ...(cluster.insecure ? { 'insecure-skip-tls-verify': true } : {}),
-    ...(ca === undefined ? {} : { 'certificate-authority-data': Buffer.from(ca).toString('base64') }),
-    ...(cluster.proxyUrl === undefined ? {} : { 'proxy-url': cluster.proxyUrl }),
-    ...(cluster.disableCompression ? { 'disable-compression': true } : {}),
-    ...(cluster.execConfig === undefined ? {} : { config: cluster.execConfig }),
+    'tls-server-name': cluster.tlsServerName,
+    'insecure-skip-tls-verify': cluster.insecure || undefined,
+    'certificate-authority-data': ca && Buffer.from(ca).toString('base64'),
+    'proxy-url': cluster.proxyUrl,
+    'disable-compression': cluster.disableCompression || undefined,
+    config: cluster.execConfig,
   };
 }
 
@@ -250,39 +239,32 @@ interface ExecOutput {
 }
 
 function readCredential(entry: ExecEntry, output: string): ExecCredential {
+  const invalid = (why: string): UserError => failed(entry, why, '');
   let answer: ExecOutput;
   try {
     answer = parseGoYaml(output) as ExecOutput;
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     // The output may contain a secret, so only its length is shown.
-    throw failed(entry, l10n.t("its output ({0} characters) isn't an ExecCredential", output.length), '');
+    throw invalid(l10n.t("its output ({0} characters) isn't an ExecCredential", output.length));
   }
-  if (answer?.kind !== 'ExecCredential' || answer.apiVersion !== entry.apiVersion) {
-    throw failed(
-      entry,
-      l10n.t("its output isn't an ExecCredential with apiVersion {0}", entry.apiVersion),
-      '',
-    );
-  }
-  const [token, cert, key, expiration] = [
-    'token',
-    'clientCertificateData',
-    'clientKeyData',
-    'expirationTimestamp',
-  ].map((field) => {
+  if (answer?.kind !== 'ExecCredential' || answer.apiVersion !== entry.apiVersion)
+    throw invalid(l10n.t("its output isn't an ExecCredential with apiVersion {0}", entry.apiVersion));
+  const read = (field: string): string => {
     const value = answer.status?.[field] ?? '';
     if (typeof value === 'string') return value;
-    throw failed(entry, l10n.t('its output has an invalid {0}', field), '');
-  });
-  if (!cert !== !key)
-    throw failed(entry, l10n.t('its output has only one of a client certificate and its key'), '');
-  if (!token && !cert) {
-    throw failed(entry, l10n.t('its output has neither a token nor a client certificate and key'), '');
-  }
-  const expires = Date.parse(expiration ?? '');
+    throw invalid(l10n.t('its output has an invalid {0}', field));
+  };
+  const token = read('token');
+  const cert = read('clientCertificateData');
+  const key = read('clientKeyData');
+  const expiration = read('expirationTimestamp');
+  if (!cert !== !key) throw invalid(l10n.t('its output has only one of a client certificate and its key'));
+  if (!token && !cert)
+    throw invalid(l10n.t('its output has neither a token nor a client certificate and key'));
+  const expires = Date.parse(expiration);
   if (expiration && Number.isNaN(expires))
-    throw failed(entry, l10n.t('its output has an invalid {0}', 'expirationTimestamp'), '');
+    throw invalid(l10n.t('its output has an invalid {0}', 'expirationTimestamp'));
   return {
     ...(token ? { token } : {}),
     ...(cert && key ? { cert, key } : {}),

@@ -24,7 +24,7 @@ const merging: typeof mapTag = {
     if (key !== '<<') return mapTag.addPair(mapping, key, value);
     for (const source of [value].flat().reverse()) {
       if (typeof source !== 'object' || source === null) return 'only mappings can be merged';
-      for (const [name, one] of Object.entries(source)) mapTag.addPair(mapping, name, one);
+      for (const [name, merged] of Object.entries(source)) mapTag.addPair(mapping, name, merged);
     }
     return '';
   },
@@ -47,7 +47,8 @@ const SCHEMA = FAILSAFE_SCHEMA.withTags(
  * @throws YAMLException, whose message quotes the text
  */
 export function parseGoYaml(content: string | Uint8Array): unknown {
-  const lines = firstDocument(decode(content).split(/\r\n|\r|\n/));
+  const text = typeof content === 'string' ? content.replace(/^\ufeff/, '') : decodeText(content);
+  const lines = firstDocument(text.split(/\r\n|\r|\n/));
   if (lines.length === 0) return undefined;
   let first: YAMLException | undefined;
   for (let repairs = 0; ; repairs++) {
@@ -62,10 +63,6 @@ export function parseGoYaml(content: string | Uint8Array): unknown {
       lines[index] = INDENT + line;
     }
   }
-}
-
-function decode(content: string | Uint8Array): string {
-  return typeof content === 'string' ? content.replace(/^\ufeff/, '') : decodeText(content);
 }
 
 function firstDocument(lines: readonly string[]): string[] {

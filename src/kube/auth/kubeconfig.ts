@@ -29,7 +29,7 @@ export async function kubeconfigPaths(
 export async function modifiedAt(paths: readonly string[]): Promise<string> {
   const stats = await Promise.allSettled(paths.map((path) => stat(path)));
   return stats
-    .map((one) => (one.status === 'fulfilled' ? `${one.value.mtimeMs} ${one.value.ino}` : 'missing'))
+    .map((file) => (file.status === 'fulfilled' ? `${file.value.mtimeMs} ${file.value.ino}` : 'missing'))
     .join();
 }
 
@@ -67,10 +67,8 @@ export class Kubeconfig {
     this.#clusters = firstByName(read.flatMap((f) => f.clusters));
     this.#users = firstByName(read.flatMap((f) => f.users));
     this.contexts = [...firstByName(read.flatMap((f) => f.contexts)).values()].map((context) => ({
-      name: context.name,
-      cluster: context.cluster,
+      ...context,
       server: shownServer(this.#clusters.get(context.cluster)),
-      user: context.user,
       namespace: context.namespace || 'default',
       current: context.name === this.currentContext,
     }));
@@ -185,7 +183,7 @@ function both(user: string, first: string, second: string): string {
 
 function firstByName<T extends { readonly name: string }>(all: readonly T[]): Map<string, T> {
   const byName = new Map<string, T>();
-  for (const one of all) if (!byName.has(one.name)) byName.set(one.name, one);
+  for (const entry of all) if (!byName.has(entry.name)) byName.set(entry.name, entry);
   return byName;
 }
 
@@ -200,7 +198,7 @@ async function readIfExists(path: string, deps: KubeconfigDeps): Promise<string 
         code: 'bad-kubeconfig',
         message: l10n.t("Can't read kubeconfig {0}: {1}.", path, code ?? 'unknown error'),
         remedy: blockedHostRemedy(code) ?? l10n.t('Check the file and its permissions.'),
-        ...(code === undefined ? {} : { reason: code }),
+        reason: code,
       },
       { cause: error },
     );

@@ -63,12 +63,11 @@ function parse(file: string, text: string | Uint8Array): unknown {
   }
 }
 
+const EXEC_EXTENSION = 'client.authentication.k8s.io/exec';
+
 function clusterEntry(cluster: Field): Omit<ClusterEntry, 'name'> {
-  const isForPlugins = (one: Field): boolean => one.at('name').text() === 'client.authentication.k8s.io/exec';
-  const extension = cluster
-    .at('extensions')
-    .map((one) => one)
-    .find(isForPlugins);
+  const extensions = cluster.at('extensions').map((entry) => entry);
+  const extension = extensions.find((entry) => entry.at('name').text() === EXEC_EXTENSION);
   return {
     server: serverUrl(cluster.at('server').text()),
     insecure: cluster.at('insecure-skip-tls-verify').flag(),
@@ -91,7 +90,7 @@ function serverUrl(server: string): string {
 
 function userEntry(user: Field): Omit<UserEntry, 'name'> {
   const [exec, provider, as] = [user.at('exec'), user.at('auth-provider'), impersonation(user)];
-  const config = provider.at('config').record((one) => one.text());
+  const config = provider.at('config').record((value) => value.text());
   return {
     ...present({
       certData: user.at('client-certificate-data').base64(),
@@ -116,8 +115,8 @@ function execEntry(exec: Field): ExecEntry {
     apiVersion,
     // A name is looked up in PATH. A path is relative to the kubeconfig file.
     command: /[/\\]/.test(command.text()) ? command.path() : command.text(),
-    args: exec.at('args').map((one) => one.text()),
-    env: Object.fromEntries(exec.at('env').map((one) => [one.at('name').text(), one.at('value').text()])),
+    args: exec.at('args').map((arg) => arg.text()),
+    env: Object.fromEntries(exec.at('env').map((item) => [item.at('name').text(), item.at('value').text()])),
     provideClusterInfo: exec.at('provideClusterInfo').flag(),
     // In v1, this field has no default.
     interactiveMode: exec.at('interactiveMode').text() || (apiVersion.endsWith('/v1') ? '' : 'IfAvailable'),
@@ -129,8 +128,8 @@ function execEntry(exec: Field): ExecEntry {
 function impersonation(entry: Field): Impersonation | undefined {
   const user = entry.at('as').text();
   const uid = entry.at('as-uid').text();
-  const groups = entry.at('as-groups').map((one) => one.text());
-  const extra = entry.at('as-user-extra').record((values) => values.map((one) => one.text()));
+  const groups = entry.at('as-groups').map((group) => group.text());
+  const extra = entry.at('as-user-extra').record((values) => values.map((value) => value.text()));
   if (user === '' && uid === '' && groups.length === 0 && Object.keys(extra).length === 0) return undefined;
   return { user, groups, extra, ...present({ uid }) };
 }

@@ -1,6 +1,6 @@
 import { BlockList, isIPv6 } from 'node:net';
 import * as l10n from '@vscode/l10n';
-import { hasCode, UserError } from '../../base/errors.ts';
+import { hasCode, UserError, type ErrorData } from '../../base/errors.ts';
 
 /** The error codes that Node and undici use for network failures. Other errors are bugs. */
 const NETWORK = new Map<string, (server: string) => string>([
@@ -46,58 +46,47 @@ function notTls(server: string): string {
   return l10n.t('No TLS response from {0}. The server may use http:// instead.', server);
 }
 
-interface TlsProblem {
-  readonly message: string;
-  readonly remedy: string;
-}
-
-function unknownAuthority(server: string): TlsProblem {
-  return {
-    message: l10n.t('Unknown certificate authority: {0}.', server),
-    remedy: l10n.t(
-      'Check `certificate-authority-data` in the kubeconfig. It is outdated if the cluster was re-created.',
-    ),
-  };
-}
-
-const TLS = new Map<string, (server: string) => TlsProblem>([
-  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', unknownAuthority],
-  ['UNABLE_TO_GET_ISSUER_CERT', unknownAuthority],
-  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', unknownAuthority],
-  ['SELF_SIGNED_CERT_IN_CHAIN', unknownAuthority],
-  ['DEPTH_ZERO_SELF_SIGNED_CERT', unknownAuthority],
-  ['CERT_SIGNATURE_FAILURE', unknownAuthority],
-  ['CERT_UNTRUSTED', unknownAuthority],
-  [
-    'CERT_HAS_EXPIRED',
-    (server) => ({
-      message: l10n.t('Expired certificate: {0}.', server),
-      remedy: l10n.t("Renew the cluster's certificates, or correct this computer's clock."),
-    }),
-  ],
-  [
-    'CERT_NOT_YET_VALID',
-    (server) => ({
-      message: l10n.t('Certificate not valid yet: {0}.', server),
-      remedy: l10n.t('Check the clocks of this computer and the server.'),
-    }),
-  ],
-  [
-    'ERR_TLS_CERT_ALTNAME_INVALID',
-    (server) => ({
-      message: l10n.t("Certificate doesn't match the address {0}.", server),
-      remedy: l10n.t('Use a name from the certificate, or set `tls-server-name` for the cluster.'),
-    }),
-  ],
-]);
+const UNKNOWN_AUTHORITY = [
+  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+  'UNABLE_TO_GET_ISSUER_CERT',
+  'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
+  'SELF_SIGNED_CERT_IN_CHAIN',
+  'DEPTH_ZERO_SELF_SIGNED_CERT',
+  'CERT_SIGNATURE_FAILURE',
+  'CERT_UNTRUSTED',
+];
 
 /** The other reasons for which OpenSSL rejects a certificate: https://nodejs.org/api/tls.html#x509-certificate-error-codes */
 const INVALID_CERTIFICATE =
   /^(?:CERT_\w+|CRL_\w+|ERROR_IN_(?:CERT|CRL)_\w+|UNABLE_TO_(?:GET|DECRYPT|DECODE)_\w+|INVALID_(?:CA|PURPOSE)|PATH_LENGTH_EXCEEDED|HOSTNAME_MISMATCH|UNSPECIFIED)$/;
 
-function invalidCertificate(server: string, why: string): TlsProblem {
+/** Returns undefined if the failure isn't about the server's certificate. */
+function explainCertificate({ code, message }: Failure, server: string): Omit<ErrorData, 'code'> | undefined {
+  if (UNKNOWN_AUTHORITY.includes(code))
+    return {
+      message: l10n.t('Unknown certificate authority: {0}.', server),
+      remedy: l10n.t(
+        'Check `certificate-authority-data` in the kubeconfig. It is outdated if the cluster was re-created.',
+      ),
+    };
+  if (code === 'CERT_HAS_EXPIRED')
+    return {
+      message: l10n.t('Expired certificate: {0}.', server),
+      remedy: l10n.t("Renew the cluster's certificates, or correct this computer's clock."),
+    };
+  if (code === 'CERT_NOT_YET_VALID')
+    return {
+      message: l10n.t('Certificate not valid yet: {0}.', server),
+      remedy: l10n.t('Check the clocks of this computer and the server.'),
+    };
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
+    return {
+      message: l10n.t("Certificate doesn't match the address {0}.", server),
+      remedy: l10n.t('Use a name from the certificate, or set `tls-server-name` for the cluster.'),
+    };
+  if (!INVALID_CERTIFICATE.test(code)) return undefined;
   return {
-    message: l10n.t('Invalid certificate ({0}): {1}.', why, server),
+    message: l10n.t('Invalid certificate ({0}): {1}.', message, server),
     remedy: l10n.t(
       "Ask the cluster's administrator to replace the certificate. kubectl may accept it, because it checks less.",
     ),
@@ -119,7 +108,7 @@ interface Failure extends Error {
   readonly address?: string;
 }
 
-function networkRemedy({ code, address = '' }: Pick<Failure, 'code' | 'address'>): string {
+function networkRemedy({ code, address = '' }: Partial<Failure>): string {
   const mayLackPermission =
     process.platform === 'darwin' &&
     code === 'EHOSTUNREACH' &&
@@ -134,42 +123,31 @@ function networkRemedy({ code, address = '' }: Pick<Failure, 'code' | 'address'>
 /** Explains network and TLS errors. Returns undefined for all others, which are bugs. */
 export function networkError(error: unknown, server: string): UserError | undefined {
   for (const failure of failuresOf(error)) {
-    const { code } = failure;
-    const tls =
-      TLS.get(code)?.(server) ??
-      (INVALID_CERTIFICATE.test(code) ? invalidCertificate(server, failure.message) : undefined);
-    if (tls) return new UserError({ code: 'bad-certificate', ...tls, reason: code }, { cause: error });
-    // This TLS alert from the server is usually about the client's certificate.
-    if (/^ERR_SSL_.*ALERT/.test(code)) {
-      return new UserError(
-        {
-          code: 'unauthorized',
-          message: l10n.t('TLS handshake failed: {0} probably rejected the client certificate.', server),
-          remedy: l10n.t('Sign in to the cluster again, then refresh.'),
-          reason: code,
-        },
-        { cause: error },
-      );
-    }
-    const message =
-      NETWORK.get(code)?.(server) ??
-      (code.startsWith('ERR_SSL_') ? l10n.t('TLS error ({0}): {1}.', code, server) : undefined);
-    if (message !== undefined) return unreachable(message, failure, error);
+    const data = explainFailure(failure, server);
+    if (data) return new UserError({ ...data, reason: failure.code }, { cause: error });
   }
   return undefined;
 }
 
-export function incompleteResponse(server: string): UserError {
-  return unreachable(l10n.t('Incomplete response from {0}.', server), { code: 'Incomplete' });
+function explainFailure(failure: Failure, server: string): ErrorData | undefined {
+  const { code } = failure;
+  const certificate = explainCertificate(failure, server);
+  if (certificate) return { code: 'bad-certificate', ...certificate };
+  // This TLS alert from the server is usually about the client's certificate.
+  if (/^ERR_SSL_.*ALERT/.test(code))
+    return {
+      code: 'unauthorized',
+      message: l10n.t('TLS handshake failed: {0} probably rejected the client certificate.', server),
+      remedy: l10n.t('Sign in to the cluster again, then refresh.'),
+    };
+  if (!NETWORK.has(code) && !code.startsWith('ERR_SSL_')) return undefined;
+  const message = NETWORK.get(code)?.(server) ?? l10n.t('TLS error ({0}): {1}.', code, server);
+  return { code: 'unreachable', message, remedy: networkRemedy(failure) };
 }
 
-function unreachable(
-  message: string,
-  failure: Pick<Failure, 'code' | 'address'>,
-  cause?: unknown,
-): UserError {
-  const remedy = networkRemedy(failure);
-  return new UserError({ code: 'unreachable', message, remedy, reason: failure.code }, { cause });
+export function incompleteResponse(server: string): UserError {
+  const message = l10n.t('Incomplete response from {0}.', server);
+  return new UserError({ code: 'unreachable', message, remedy: networkRemedy({}), reason: 'Incomplete' });
 }
 
 /** The codes of errors that occur before the server receives the request. */

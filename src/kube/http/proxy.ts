@@ -19,7 +19,7 @@ export function proxyFor(server: URL, proxyUrl: string | undefined, env: Env): U
 
 function parseProxy(text: string, from: string): URL {
   const known = ['http:', 'https:', 'socks5:', 'socks5h:'];
-  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const url = URL.parse(text);
   if (url && known.includes(url.protocol)) return url;
   throw new UserError({
     code: 'bad-kubeconfig',

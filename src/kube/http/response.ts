@@ -36,9 +36,8 @@ function tooLarge(): UserError {
 
 /** Returns the texts of `Warning: 299 - "text"` headers (RFC 7234, section 5.5). */
 export function warningsOf(answer: Dispatcher.ResponseData): readonly string[] {
-  const header = answer.headers.warning;
-  const all = header === undefined ? [] : Array.isArray(header) ? header : [header];
-  return all.flatMap((line) =>
+  const headers = [answer.headers.warning ?? []].flat();
+  return headers.flatMap((line) =>
     [...line.matchAll(/\b299 \S+ "((?:[^"\\]|\\.)*)"/g)].map((m) => (m[1] ?? '').replace(/\\(.)/g, '$1')),
   );
 }

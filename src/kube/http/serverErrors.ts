@@ -10,10 +10,7 @@ export class ApiError extends UserError {
   /** The delay from the `Retry-After` header, in ms. */
   readonly retryAfter: number | undefined;
 
-  constructor(
-    data: ErrorData,
-    answer: { status: number; body: V1Status | undefined; retryAfter: number | undefined },
-  ) {
+  constructor(data: ErrorData, answer: Pick<ApiError, 'status' | 'body' | 'retryAfter'>) {
     super(data);
     this.status = answer.status;
     this.body = answer.body;
@@ -27,6 +24,9 @@ export interface ErrorResponse {
   readonly text: string;
   readonly retryAfter?: string | undefined;
 }
+
+/** An open response or socket, or the server's refusal. */
+export type Attempt<T> = { readonly open: T } | { readonly refused: ErrorResponse };
 
 /** Returns the error for a response that isn't 2xx. `server` is the API server's address to show in messages. */
 export function fromResponse(answer: ErrorResponse, server: string): ApiError {
@@ -72,6 +72,7 @@ function parseStatus(text: string): V1Status | undefined {
   }
 }
 
+const INVALID_STATUSES = [400, 405, 406, 413, 415, 422];
 const WEBHOOK_DENIAL = /^admission webhook "[^"]*" denied the request/;
 
 function explain(status: number, body: V1Status, server: string): ErrorData {
@@ -79,6 +80,7 @@ function explain(status: number, body: V1Status, server: string): ErrorData {
   const message = maskCredentials(body.message ?? body.reason ?? String(status));
   // A webhook can choose any status for its denial, even those that otherwise mean that the object is gone or has changed.
   if ((status === 404 || status === 409) && WEBHOOK_DENIAL.test(message)) return { code: 'invalid', message };
+  if (INVALID_STATUSES.includes(status)) return { code: 'invalid', message };
   switch (status) {
     case 401:
       return unauthorized(server);
@@ -90,13 +92,6 @@ function explain(status: number, body: V1Status, server: string): ErrorData {
       return { code: 'conflict', message };
     case 410:
       return { code: 'gone', message };
-    case 400:
-    case 405:
-    case 406:
-    case 413:
-    case 415:
-    case 422:
-      return { code: 'invalid', message };
     case 429:
       return {
         code: 'server',
@@ -158,11 +153,7 @@ function notKubernetes(answer: ErrorResponse, server: string): ErrorData {
     const message = l10n.t('HTTP {0}: {1}', answer.status, text);
     // Go's response to a plain HTTP request on a TLS port.
     if (!/HTTP request to an HTTPS server/.test(text)) return { code, message };
-    return {
-      code,
-      message,
-      remedy: l10n.t('Use an https:// address for the server in the kubeconfig.'),
-    };
+    return { code, message, remedy: l10n.t('Use an https:// address for the server in the kubeconfig.') };
   }
   return {
     code: html ? 'server' : code,

@@ -3,7 +3,7 @@ import { request as httpRequest } from 'node:http';
 import type { Socket } from 'node:net';
 import { onAbort } from '../../base/waiting.ts';
 import type { Query } from '../api/api.ts';
-import type { ErrorResponse } from './serverErrors.ts';
+import type { Attempt } from './serverErrors.ts';
 import { dataFrame, KEEP_ALIVE, pingFrame, SpdyReader, synStream } from './spdy.ts';
 import { refusal, type PodSocket, type WebSocketRequest } from './webSocket.ts';
 
@@ -27,8 +27,8 @@ export function openSpdy(
   { socket, url, headers, signal }: WebSocketRequest,
   protocol: string,
   query: Query,
-): Promise<{ readonly open: PodSocket } | { readonly refused: ErrorResponse }> {
-  const { promise, resolve, reject } = Promise.withResolvers<Awaited<ReturnType<typeof openSpdy>>>();
+): Promise<Attempt<PodSocket>> {
+  const { promise, resolve, reject } = Promise.withResolvers<Attempt<PodSocket>>();
   const request = httpRequest({
     method: 'POST',
     path: url.pathname + url.search,

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { WebSocket, type RawData } from 'ws';
 import { onAbort } from '../../base/waiting.ts';
-import type { ErrorResponse } from './serverErrors.ts';
+import type { Attempt, ErrorResponse } from './serverErrors.ts';
 
 const MAX_BODY = 64 * 1024;
 
@@ -39,9 +39,7 @@ export interface WebSocketRequest {
 }
 
 /** Opens a WebSocket over a connection. If the server rejects the upgrade, returns the server's response instead. */
-export function openWebSocket(
-  request: WebSocketRequest,
-): Promise<{ readonly open: WebSocket } | { readonly refused: ErrorResponse }> {
+export function openWebSocket(request: WebSocketRequest): Promise<Attempt<WebSocket>> {
   const { socket, url, subprotocols, headers, signal } = request;
   const target = new URL(url);
   // `ws` must not add TLS to a connection that already has it.

@@ -6,7 +6,7 @@ import { UserError } from '../../base/errors.ts';
 import { delay, onAbort, until } from '../../base/waiting.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { watchResource } from '../../kube/api/watch.ts';
+import { ResourceWatch } from '../../kube/api/watch.ts';
 import { memberLabel, memberOf, successor } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
 import type { Pod } from '../../state/objects/objects.ts';
@@ -191,13 +191,11 @@ async function watchEndpoints(
       interruption.set(!isReady, client.clock.now());
     }
   };
-  const watched = watchResource<Slice>({
+  const watched = new ResourceWatch<Slice>({
     client,
     path: apiPath('discovery.k8s.io/v1', 'endpointslices', { namespace: meta.namespace }),
     trim: (raw) => raw as Slice,
-    clock: client.clock,
     log: () => undefined,
-    random: Math.random,
   });
   const listed = new Promise<void>((resolve) => {
     watched.onDelta((delta) => {

@@ -6,8 +6,7 @@ import type { Api } from '../../kube/api/api.ts';
 import { listAll, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Message } from '../../kube/api/protobuf.ts';
-import type { Watched } from '../../kube/api/types.ts';
-import { watchResource } from '../../kube/api/watch.ts';
+import { ResourceWatch } from '../../kube/api/watch.ts';
 import type { Client } from '../../kube/client.ts';
 import { claimsOfPod, workloadUsesClaim } from '../needs/claims.ts';
 import { VOLUME } from '../store/protobufMessages.ts';
@@ -41,17 +40,9 @@ export async function podsWithClaims(
 }
 
 /** Like {@link podsWithClaims}, as a watch that the caller starts and stops. */
-export function watchPodsWithClaims(client: Client, namespace: string, log: Log): Watched<ClaimUser> {
+export function watchPodsWithClaims(client: Client, namespace: string, log: Log): ResourceWatch<ClaimUser> {
   const path = apiPath('v1', 'pods', { namespace });
-  return watchResource({
-    client,
-    path,
-    protobuf: POD,
-    trim: podUser,
-    clock: client.clock,
-    log,
-    random: Math.random,
-  });
+  return new ResourceWatch({ client, path, protobuf: POD, trim: podUser, log });
 }
 
 function podUser(raw: unknown): ClaimUser | undefined {

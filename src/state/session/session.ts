@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
-import { cancelled, UserError, type ErrorData } from '../../base/errors.ts';
+import { cancelled, stackText, UserError, type ErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import { Backoff, type Clock } from '../../base/timers.ts';
 import { delay } from '../../base/waiting.ts';
 import { accessReview } from '../../kube/api/typedClients.ts';
-import type { Watched, WatchState } from '../../kube/api/types.ts';
-import { watchResource } from '../../kube/api/watch.ts';
+import type { WatchState } from '../../kube/api/types.ts';
+import { ResourceWatch } from '../../kube/api/watch.ts';
 import { clusterId } from '../../kube/auth/clusterIdentity.ts';
 import type { ClusterIdentity } from '../../kube/auth/types.ts';
 import type { Client } from '../../kube/client.ts';
@@ -36,7 +36,7 @@ interface Deps {
 interface Source {
   readonly resource: ResourceName;
   readonly namespace: string | undefined;
-  readonly watched: Watched<WatchedObject>;
+  readonly watched: ResourceWatch<WatchedObject>;
   readonly subscriptions: DisposableStore;
   /** Whether all objects have been listed. Until then, a missing object may still exist. */
   listed: boolean;
@@ -155,12 +155,7 @@ export class Session implements Disposable {
 
   /** Returns whether the store has all objects of these resources in a namespace. False before the first list, and after a refresh. */
   listed(names: readonly ResourceName[], namespace: string): boolean {
-    const sources = [...this.#sources.values()];
-    return names.every((name) =>
-      sources.some(
-        (s) => s.resource === name && s.listed && (s.namespace === undefined || s.namespace === namespace),
-      ),
-    );
+    return names.every((name) => this.#sourcesOf(name, namespace).some(({ listed }) => listed));
   }
 
   /**
@@ -237,17 +232,9 @@ export class Session implements Disposable {
 
   #startWatch(key: string, resource: ResourceName, namespace: string | undefined): void {
     const { clock, log } = this.#deps;
-    const { query, protobuf } = resources[resource];
-    const watched = watchResource<WatchedObject>({
-      client: this.client,
-      path: pathOf(resource, namespace),
-      query,
-      protobuf,
-      trim: (raw) => resources[resource].trim(raw),
-      clock,
-      log,
-      random: Math.random,
-    });
+    const { query, protobuf, trim } = resources[resource];
+    const path = pathOf(resource, namespace);
+    const watched = new ResourceWatch({ client: this.client, path, query, protobuf, trim, clock, log });
     const subscriptions = new DisposableStore();
     const source: Source = { resource, namespace, watched, subscriptions, listed: false };
     subscriptions.add(
@@ -331,8 +318,7 @@ export class Session implements Disposable {
       do await delay(clock, backoff.next(), signal);
       while (!(await mayList(this.client, resource, signal)));
     } catch (error) {
-      if (signal.aborted) return;
-      log('error', `Permissions: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+      if (!signal.aborted) log('error', `Permissions: ${stackText(error)}`);
       return;
     }
     // The answer can arrive at the moment at which the session stops.

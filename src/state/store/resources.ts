@@ -33,7 +33,7 @@ interface Resource {
   readonly essential: boolean;
   /** The protobuf fields that `trim` needs. Defined for resources that can have thousands of objects. */
   readonly protobuf?: Message;
-  trim(raw: unknown): WatchedObject;
+  readonly trim: (raw: unknown) => WatchedObject;
 }
 
 const warnings = (kind: string): Resource => ({

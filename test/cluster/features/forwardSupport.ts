@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { Emitter } from '../../../src/base/emitter.ts';
 import { systemClock } from '../../../src/base/timers.ts';
 import type { Client } from '../../../src/kube/client.ts';
-import { watchResource } from '../../../src/kube/api/watch.ts';
+import { ResourceWatch } from '../../../src/kube/api/watch.ts';
 import { podConnector } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
 import type { Occupant, MemberWatch, PodConnector } from '../../../src/features/forward/types.ts';
 import type { Pod } from '../../../src/state/objects/objects.ts';
@@ -13,7 +13,6 @@ import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { seeded } from '../../support/random.ts';
 import { seed } from '../../support/seed.ts';
-import type { Watched } from '../../../src/kube/api/types.ts';
 
 /** Simulates an API server without tunnels, so that each connection uses a separate channel. */
 export function channelsThrough(client: Client): PodConnector {
@@ -23,13 +22,13 @@ export function channelsThrough(client: Client): PodConnector {
 /** Watches a pod, and records when the pod and each of its replacements become ready. */
 export class WatchedPod implements MemberWatch {
   readonly #changed = new Emitter<Occupant>();
-  readonly #watch: Watched<Pod>;
+  readonly #watch: ResourceWatch<Pod>;
   readonly onDidChange = this.#changed.event;
   readonly readyAt = new Map<string, number>();
   occupant: Occupant = { type: 'absent', why: 'not seen yet' };
 
   constructor(client: Client, namespace: string, name: string) {
-    this.#watch = watchResource<Pod>({
+    this.#watch = new ResourceWatch<Pod>({
       client,
       path: `/api/v1/namespaces/${namespace}/pods`,
       query: { labelSelector: 'controller-revision-hash' },

@@ -13,7 +13,7 @@ import { Client } from '../../../src/kube/client.ts';
 import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
 import type { ExecEntry } from '../../../src/kube/auth/types.ts';
 import { accessReview } from '../../../src/kube/api/typedClients.ts';
-import { watchResource } from '../../../src/kube/api/watch.ts';
+import { ResourceWatch } from '../../../src/kube/api/watch.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { clientOf, targetOf, TestProxy } from '../support.ts';
@@ -157,7 +157,7 @@ test('works with permissions for one namespace, and reports missing permissions 
   };
   assert.equal((await accessReview(client, exec)).allowed, false);
   await client.json({ path: `/api/v1/namespaces/${ns.name}/pods` });
-  const watched = watchResource({
+  const watched = new ResourceWatch({
     client,
     path: '/api/v1/pods',
     trim: () => undefined,

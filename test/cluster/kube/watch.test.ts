@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { systemClock } from '../../../src/base/timers.ts';
 import { listAll } from '../../../src/kube/api/list.ts';
-import { watchResource } from '../../../src/kube/api/watch.ts';
+import { ResourceWatch } from '../../../src/kube/api/watch.ts';
 import { exclusiveCluster, testNamespace, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { clientOf, statefulSet } from '../support.ts';
-import type { Watched, RawObject } from '../../../src/kube/api/types.ts';
+import type { RawObject } from '../../../src/kube/api/types.ts';
 import { seeded } from '../../support/random.ts';
 import { rounds, seed } from '../../support/seed.ts';
 import { simple } from '../operations/deleteSupport.ts';
@@ -29,7 +29,7 @@ class Store {
   readonly deltas: string[] = [];
   readonly states: string[] = [];
 
-  constructor(watched: Watched<Kept>) {
+  constructor(watched: ResourceWatch<Kept>) {
     watched.onState((s) => this.states.push(s.type));
     watched.onDelta((delta) => {
       this.deltas.push(delta.type);
@@ -48,7 +48,7 @@ class Store {
 
 async function watchPods(of: Cluster, namespace: string) {
   const client = await clientOf(of.kubeconfig);
-  const watched = watchResource<Kept>({
+  const watched = new ResourceWatch<Kept>({
     client,
     path: `/api/v1/namespaces/${namespace}/pods`,
     query: { labelSelector: 'controller-revision-hash' },

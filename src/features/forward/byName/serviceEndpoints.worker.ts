@@ -6,8 +6,8 @@ import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
 import { readPod } from '../../../kube/api/typedClients.ts';
 import { apiPath } from '../../../kube/api/paths.ts';
-import type { Json, Watched } from '../../../kube/api/types.ts';
-import { watchResource } from '../../../kube/api/watch.ts';
+import type { Json } from '../../../kube/api/types.ts';
+import { ResourceWatch } from '../../../kube/api/watch.ts';
 import type { Client } from '../../../kube/client.ts';
 import type { PortFacts } from '../../../state/objects/objects.ts';
 
@@ -185,7 +185,7 @@ interface CollectionOptions<T> {
 class Collection<T extends { readonly uid: string }> implements Disposable {
   readonly #options: CollectionOptions<T>;
   readonly #objects = new Map<string, T>();
-  #watched: Watched<T> | undefined;
+  #watched: ResourceWatch<T> | undefined;
   isListed = false;
 
   constructor(options: CollectionOptions<T>) {
@@ -205,7 +205,7 @@ class Collection<T extends { readonly uid: string }> implements Disposable {
   watch(client: Client): void {
     this.#watched?.stop();
     const { onChange, ...options } = this.#options;
-    const watched = watchResource<T>({ ...options, client, random: Math.random });
+    const watched = new ResourceWatch<T>({ ...options, client });
     watched.onDelta((delta) => {
       if (delta.type === 'replace') {
         this.#objects.clear();

@@ -4,10 +4,10 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { UserError } from '../../../../src/base/errors.ts';
 import type { Client } from '../../../../src/kube/client.ts';
-import { watchResource } from '../../../../src/kube/api/watch.ts';
+import { ResourceWatch } from '../../../../src/kube/api/watch.ts';
 import { FakeClock } from '../../fakeClock.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../support.ts';
-import type { Delta, Watched, WatchState } from '../../../../src/kube/api/types.ts';
+import type { Delta, WatchState } from '../../../../src/kube/api/types.ts';
 import { until } from '../../waiting.ts';
 
 interface Thing {
@@ -38,7 +38,7 @@ class Bench implements AsyncDisposable {
   /** How long (ms) each of these failures takes. */
   cutAfter = 0;
   client!: Client;
-  watched!: Watched<Thing>;
+  watched!: ResourceWatch<Thing>;
 
   async start(): Promise<this> {
     await this.server.start();
@@ -49,7 +49,7 @@ class Bench implements AsyncDisposable {
       response.end(JSON.stringify({ metadata: { resourceVersion: this.version }, items: this.list }));
     };
     this.client = clientFor(this.server.url);
-    this.watched = watchResource<Thing>({
+    this.watched = new ResourceWatch<Thing>({
       client: this.client,
       path: '/api/v1/things',
       query: { labelSelector: 'a' },

@@ -11,7 +11,7 @@ export class MultiMap<T> {
     else this.#map.set(key, new Set([value]));
   }
 
-  remove(key: string | undefined, value: T): void {
+  delete(key: string | undefined, value: T): void {
     if (key === undefined) return;
     const known = this.#map.get(key);
     if (known?.delete(value) && known.size === 0) this.#map.delete(key);

@@ -36,10 +36,7 @@ export class Coverage {
   releases = 0;
   readonly #checked = new Set<string>();
   readonly #skipped = new Map<string, Skip>();
-  readonly #objects = new Map<
-    string,
-    Pick<KubeObject, 'apiVersion' | 'kind'> & { readonly isSet: boolean }
-  >();
+  readonly #objects = new Map<string, Pick<KubeObject, 'apiVersion' | 'kind'> & { isSet: boolean }>();
   readonly #charts: Gap[] = [];
 
   get isEmpty(): boolean {
@@ -68,11 +65,8 @@ export class Coverage {
   addObjects(origin: string, objects: readonly KubeObject[]): void {
     for (const [i, object] of objects.entries()) {
       const { apiVersion, kind, name } = object;
-      this.#objects.set(JSON.stringify([origin, i, name]), {
-        apiVersion,
-        kind,
-        isSet: setOf(object)?.partial === false,
-      });
+      const isSet = setOf(object)?.partial === false;
+      this.#objects.set(JSON.stringify([origin, i, name]), { apiVersion, kind, isSet });
     }
   }
 

@@ -38,7 +38,7 @@ export class GivenFiles {
   /** @throws UsageError or an error of the file system if a path is wrong */
   async read(): Promise<void> {
     const { paths, stdinName, values } = this.#options;
-    const given = paths.filter((one) => one !== '-');
+    const given = paths.filter((path) => path !== '-');
     for (const path of given) if ((await stat(path)).isDirectory()) this.workspace.push(resolve(path));
     for (const path of given) {
       if (this.workspace.includes(resolve(path))) await this.#readFolder(path);

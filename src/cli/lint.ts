@@ -77,10 +77,8 @@ class LintRun {
     for (const path of paths)
       if (path === '-' || !(await stat(path)).isFile())
         throw new UsageError(`--chart requires values files: ${path}`);
-    const output = await this.#renderer.values(
-      chart,
-      paths.map((path) => resolve(path)),
-    );
+    const files = paths.map((path) => resolve(path));
+    const output = await this.#renderer.values(chart, files);
     if (output instanceof ChartOutput) this.#addChart(output);
     else this.#coverage.skipCharts([output]);
   }
@@ -104,10 +102,10 @@ class LintRun {
     const { paths, values } = this.#options;
     const names = [...this.given.files.values()].map(({ name }) => resolve(name));
     const all = names.filter((name) => basename(name) === 'Chart.yaml').map((name) => dirname(name));
-    for (const path of paths.filter((one) => one !== '-' && !this.given.isExcluded(one)))
+    for (const path of paths.filter((given) => given !== '-' && !this.given.isExcluded(given)))
       all.push(...(await chartAround(resolve(path))));
     const charts = [...new Set(all)].filter(
-      (one) => !all.some((parent) => one.startsWith(join(parent, 'charts', sep))),
+      (chart) => !all.some((parent) => chart.startsWith(join(parent, 'charts', sep))),
     );
     if (charts.length === 0 && values.length > 0) throw new UsageError('--values requires a chart.');
     return charts;
@@ -128,10 +126,10 @@ class LintRun {
   async #otherKustomizations(): Promise<readonly ManifestFile[]> {
     const folders = [...this.#plain.values()].map(({ name }) => dirname(resolve(name)));
     const repositories = new Set<Repository>();
-    for (const folder of new Set([...folders, ...folders.map((one) => dirname(one))]))
+    for (const folder of new Set([...folders, ...folders.map(dirname)]))
       if (await hasKustomization(folder))
         repositories.add(await this.#repositories.around(folder, this.given.workspace));
-    const found = await Promise.all([...repositories].map((one) => one.filesNamed(...kustomizationNames)));
+    const found = await Promise.all([...repositories].map((repo) => repo.filesNamed(...kustomizationNames)));
     return found
       .flat()
       .filter(({ uri }) => !this.given.files.has(uri) && !this.given.isExcluded(fileURLToPath(uri)));
@@ -227,9 +225,8 @@ class LintRun {
 
   async #lintChart(folder: string): Promise<void> {
     try {
-      this.#addChart(
-        await this.#renderer.chart({ folder, values: this.#options.values.map((one) => resolve(one)) }),
-      );
+      const values = this.#options.values.map((path) => resolve(path));
+      this.#addChart(await this.#renderer.chart({ folder, values }));
     } catch (error) {
       if (this.#isNamed(folder) || !hasCode(error, 'not-found')) throw error;
       const prefix = pathToFileURL(join(folder, sep)).href;
@@ -260,7 +257,7 @@ class LintRun {
     };
     this.#coverage.addObjects(
       origin,
-      output.objects.filter((one) => whyNot(output.templateOf(one).uri) !== 'excluded'),
+      output.objects.filter((object) => whyNot(output.templateOf(object).uri) !== 'excluded'),
     );
     for (const { uri, text } of output.chart.sources) {
       const sets = setsInText(text);
@@ -305,10 +302,8 @@ class LintRun {
     const results = [...this.given.files.values()].map((file) => {
       const findings = mergedOverlays(file.uri, this.#findings.get(file.uri) ?? []);
       const shown = findings.filter(({ severity }) => severities.indexOf(severity) <= least);
-      return locate(
-        file,
-        shown.toSorted((a, b) => a.range.start - b.range.start),
-      );
+      shown.sort((a, b) => a.range.start - b.range.start);
+      return locate(file, shown);
     });
     return { results, ...this.#coverage.report() };
   }

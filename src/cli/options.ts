@@ -125,10 +125,10 @@ function commandOf(positionals: readonly string[]): Pick<Options, 'command' | 'p
 /** Parses the arguments. Throws a {@link UsageError} if they are invalid. */
 export function parseOptions(args: readonly string[]): Options {
   const { values, positionals } = parseWords(args);
-  const format = formats.find((one) => one === values.format);
+  const format = formats.find((name) => name === values.format);
   if (!format) throw new UsageError(`Unknown format "${values.format}". Use ${formats.join(', ')}.`);
   const given = values.severity ?? (format === 'json' ? 'hint' : 'info');
-  const severity = severities.find((one) => one === given);
+  const severity = severities.find((name) => name === given);
   if (!severity) throw new UsageError(`Unknown severity "${given}". Use ${severities.join(', ')}.`);
   const target = values['kubernetes-version'];
   const version = target === undefined ? undefined : parseVersion(target);
@@ -140,22 +140,17 @@ export function parseOptions(args: readonly string[]): Options {
   const { command, paths } = commandOf(positionals);
   if (command === 'lint' && paths.length === 0 && !wants && !(values.chart && values.values))
     throw new UsageError('No files specified. See --help.');
-  const { kubeconfig, context, namespace, replicas, 'stdin-filename': stdinName } = values;
   return {
+    ...values,
     command,
     paths,
     format,
-    stdinName,
+    stdinName: values['stdin-filename'],
     values: values.values ?? [],
     chart: chartOf(values.chart),
     downloadsCharts: values['download-charts'],
-    exclude: values.exclude,
     version,
     severity,
     wants,
-    kubeconfig,
-    context,
-    namespace,
-    replicas,
   };
 }

@@ -40,7 +40,8 @@ export async function printStatus(options: Options): Promise<boolean> {
     const where = session.namespaces
       ? `namespace ${session.namespaces.join()}`
       : `context ${target.context.name}`;
-    if (format === 'json') process.stdout.write(statuses.map((one) => `${JSON.stringify(one)}\n`).join(''));
+    if (format === 'json')
+      process.stdout.write(statuses.map((status) => `${JSON.stringify(status)}\n`).join(''));
     else
       process.stdout.write(
         statuses.map(statusText).join('') || `No StatefulSets or DaemonSets in ${visible(where)}.\n`,

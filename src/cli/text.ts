@@ -48,14 +48,14 @@ function oneToOne(text: string): string {
   return text.replaceAll('\t', ' ').replace(/[^ ]/gu, (character) => visible(character) || ' ');
 }
 
-const nouns: Readonly<Record<Severity, readonly [one: string, many: string]>> = {
-  error: ['error', 'errors'],
-  warning: ['warning', 'warnings'],
-  info: ['info message', 'info messages'],
-  hint: ['hint', 'hints'],
+const nouns: Readonly<Record<Severity, string>> = {
+  error: 'error',
+  warning: 'warning',
+  info: 'info message',
+  hint: 'hint',
 };
 
-const count = (n: number, [one, many]: readonly [string, string]): string => `${n} ${n === 1 ? one : many}`;
+const count = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? '' : 's'}`;
 
 /** Returns a summary such as `2 errors, 1 hint in 3 files`. */
 export function summary(findings: readonly LocatedFinding[], files: number): string {
@@ -63,52 +63,36 @@ export function summary(findings: readonly LocatedFinding[], files: number): str
     const n = findings.filter((finding) => finding.severity === severity).length;
     return n > 0 ? [count(n, noun)] : [];
   });
-  return `${found.length > 0 ? found.join(', ') : 'No problems'} in ${count(files, ['file', 'files'])}\n`;
+  return `${found.length > 0 ? found.join(', ') : 'No problems'} in ${count(files, 'file')}\n`;
 }
-
-const WORKLOADS = ['workload', 'workloads'] as const;
 
 /** The number of charts or kinds that a line names. */
 const MAX_NAMES = 5;
 
 /** Says how many sets were checked, followed by a line for each reason why something wasn't. */
-export function coverageText({
-  objects,
-  sets,
-  releases,
-  skipped,
-  skippedSets,
-  charts,
-  kinds,
-}: CoverageReport): string {
+export function coverageText(report: CoverageReport): string {
+  const { objects, sets, releases, skipped, skippedSets, charts, kinds } = report;
   const total = sets + sum(skippedSets.values());
   const share = total === sets ? String(sets) : `${sets} of ${total}`;
   const noun = total === 1 ? 'StatefulSet or DaemonSet' : 'StatefulSets and DaemonSets';
-  const others = count(Math.max(0, objects - sets), ['other object', 'other objects']);
+  const others = count(Math.max(0, objects - sets), 'other object');
   const lines = objects + total > 0 ? [`Checked ${share} ${noun}, and ${others}`] : [];
-  if (releases > 0) lines.push(`Checked the values of ${count(releases, ['release', 'releases'])}`);
+  if (releases > 0) lines.push(`Checked the values of ${count(releases, 'release')}`);
   for (const [reason, gaps] of charts) {
     const names = listed([...new Set(gaps.map(({ chart = '' }) => chart))], MAX_NAMES);
     const remedy = gaps.some(({ download }) => download) ? '; use --download-charts' : '';
-    lines.push(`Skipped ${count(gaps.length, ['chart', 'charts'])} (${names}): ${reason}${remedy}`);
+    lines.push(`Skipped ${count(gaps.length, 'chart')} (${names}): ${reason}${remedy}`);
   }
   for (const [reason, names] of skipped) {
-    const paths = count(
-      names.length,
-      names.some((name) => name.endsWith('/')) ? ['path', 'paths'] : ['file', 'files'],
-    );
+    const paths = count(names.length, names.some((name) => name.endsWith('/')) ? 'path' : 'file');
     const inside = skippedSets.get(reason) ?? 0;
-    const what = inside > 0 ? `${paths} with ${count(inside, WORKLOADS)}` : paths;
+    const what = inside > 0 ? `${paths} with ${count(inside, 'workload')}` : paths;
     lines.push(`Skipped ${what} (${listed(names, 1)}): ${reason}`);
   }
   if (kinds.size > 0) {
-    const names = listed(
-      [...kinds].map(([kind, n]) => `${n} ${kind}`),
-      MAX_NAMES,
-    );
-    lines.push(
-      `Skipped ${count(sum(kinds.values()), ['object', 'objects'])} (${names}): their kinds aren't validated`,
-    );
+    const counts = [...kinds].map(([kind, n]) => `${n} ${kind}`);
+    const names = listed(counts, MAX_NAMES);
+    lines.push(`Skipped ${count(sum(kinds.values()), 'object')} (${names}): their kinds aren't validated`);
   }
   return lines.map((line) => `${visible(line)}\n`).join('');
 }

@@ -71,6 +71,6 @@ function scaled(digits: bigint, [base, power]: readonly [bigint, number], decima
 /** Formats a positive amount with the largest unit that leaves a whole number, such as `512Mi`. Rounds down to thousandths. */
 export function formatQuantity(amount: Nanos): string {
   const sizeOf = (unit: string): Nanos => parseQuantity(`1${unit}`) ?? 1n;
-  const unit = ['Ti', 'Gi', 'Mi', 'G', 'M', 'Ki', ''].find((one) => amount % sizeOf(one) === 0n) ?? 'm';
+  const unit = ['Ti', 'Gi', 'Mi', 'G', 'M', 'Ki', ''].find((suffix) => amount % sizeOf(suffix) === 0n) ?? 'm';
   return `${amount / sizeOf(unit)}${unit}`;
 }

@@ -255,7 +255,7 @@ export class Model {
   }
 
   setOwners(item: Item, owners: Item['owners']): void {
-    for (const { uid } of item.owners) this.#dependents.remove(uid, item);
+    for (const { uid } of item.owners) this.#dependents.delete(uid, item);
     item.owners = owners;
     for (const { uid } of owners) this.#dependents.add(uid, item);
   }
@@ -443,12 +443,12 @@ export class Model {
     this.#terminating.delete(item);
     this.items.delete(item.uid);
     this.#byName.delete(nameKey(item));
-    for (const { uid } of item.owners) this.#dependents.remove(uid, item);
+    for (const { uid } of item.owners) this.#dependents.delete(uid, item);
     this.#collect(item);
     if (isPod(item)) {
       for (const claim of this.claimsOf(item)) this.follow(claim);
       for (const name of item.claims)
-        this.#claimUsers.remove(nameKey({ ...item, ...types.Claim, name }), item);
+        this.#claimUsers.delete(nameKey({ ...item, ...types.Claim, name }), item);
     }
     const volume = isClaim(item) && this.boundVolume(item);
     if (!volume) return;

@@ -3,7 +3,7 @@ import type { Mistake } from '../../manifests/lint/mistakes.ts';
 import { STOPPED_REASON } from '../objects/repair.ts';
 import { NO_CAUSE, type FixType, type MessageSource, type RemedyCommand, type Values } from './causeType.ts';
 import { errorFirst, errorLine, innermost, pathIn, statedReason } from './messages.ts';
-import type { CauseObject, PluginProblem, Reason } from './reason.ts';
+import type { CauseObject, ContainerReason, PluginProblem, Reason } from './reason.ts';
 import { reasonText } from './reasonText.ts';
 import { schedulerMatch } from './schedulerMessage.ts';
 import { signalOf } from './signals.ts';
@@ -87,11 +87,13 @@ export function found<C extends CauseCode>(
   return { type: 'found', cause, values, evidence, ...(object && { object }) };
 }
 
+export const aboutContainer = (name: string): CauseObject => ({ kind: 'Container', name });
+
 function objectOf(reason: Reason): CauseObject | undefined {
   if (reason.type === 'found') return reason.object;
   if (reason.type === 'claim') return { kind: 'PersistentVolumeClaim', name: reason.name };
-  if (reason.type === 'container') return { kind: 'Container', name: reason.name };
-  if (reason.type === 'event' && reason.container) return { kind: 'Container', name: reason.container };
+  if (reason.type === 'container') return aboutContainer(reason.name);
+  if (reason.type === 'event' && reason.container) return aboutContainer(reason.container);
   return 'node' in reason && reason.node !== undefined ? { kind: 'Node', name: reason.node } : undefined;
 }
 
@@ -171,8 +173,6 @@ function claimMatch({ name, phase, deleting, message }: Extract<Reason, { type: 
   if (message === undefined) return found('claim-unbound', { claim: name });
   return matchMessage('claim', message) ?? found('provisioning-failed', { why: innermost(message) });
 }
-
-type ContainerReason = Extract<Reason, { type: 'container' }>;
 
 function containerMatch(container: ContainerReason): Match {
   const { name, reason, message = '', ended } = container;

@@ -3,14 +3,12 @@ import { formatDuration } from '../../base/duration.ts';
 import { previousExit } from '../members/podState.ts';
 import type { Findings, LogTail, TimedRun } from '../objects/findings.ts';
 import type { ContainerFacts, Pod, Warning } from '../objects/objects.ts';
-import { causeOf, found } from './cause.ts';
+import { aboutContainer, causeOf, found } from './cause.ts';
 import { LIMITS } from './limits.ts';
-import type { Reason } from './reason.ts';
+import type { ContainerReason, Reason } from './reason.ts';
 import { reasonText } from './reasonText.ts';
-import { latestReason, newestWarnings, sinceText } from './sources.ts';
+import { latestReason, latestWarning, sinceText } from './sources.ts';
 import { isProbeWrong } from './stages/containers.ts';
-
-type ContainerReason = Extract<Reason, { type: 'container' }>;
 
 export interface Evidence {
   readonly pod: Pod;
@@ -55,13 +53,10 @@ function withLog(exit: ContainerReason, { failure, error }: LogTail, probe: read
 
 function explainPull(reason: ContainerReason, warnings: readonly Warning[]): readonly Reason[] {
   // The status and the newest events often say only "Back-off pulling image".
-  const [failure] = newestWarnings(
-    warnings.filter(({ message }) => message.startsWith('Failed to pull image')),
-    1,
-  );
+  const failure = latestWarning(warnings, ({ message }) => message.startsWith('Failed to pull image'));
   const isVague = causeOf(reason).code === 'pull-failed';
   const explained = isVague && failure ? { ...reason, message: failure.message } : reason;
-  const missing = warnings.find((one) => one.reason === 'FailedToRetrieveImagePullSecret');
+  const missing = warnings.find((warning) => warning.reason === 'FailedToRetrieveImagePullSecret');
   if (!missing || causeOf(explained).code !== 'image-denied') return [explained];
   return [
     found('pull-secret-missing', { name: /\(([^()]*)\)/.exec(missing.message)?.[1] ?? '' }, missing.message),
@@ -81,14 +76,17 @@ function killer(
   const exit: Exit = {
     container: name,
     run,
-    finished: run?.finished ?? pod.containers.find((one) => one.name === name)?.lastFinished ?? 0,
+    finished: run?.finished ?? pod.containers.find((container) => container.name === name)?.lastFinished ?? 0,
     hasOwnError: findings.logs?.some((log) => log.container === name && log.hasEnded && log.error) === true,
     looksStopped: STOPPED.includes(ended?.exitCode ?? 1),
   };
   const events = [...warnings, ...(findings.progress ?? [])].filter(
     ({ container = name }) => container === name,
   );
-  const hook = latestReason(events, (one) => one.reason === 'FailedPostStartHook' && isRecent(one, exit));
+  const hook = latestReason(
+    events,
+    (event) => event.reason === 'FailedPostStartHook' && isRecent(event, exit),
+  );
   if (hook.length > 0) return hook;
   const probe = reportedKill(events, exit) ?? unreportedKill(events, exit);
   return probe ? [probe] : [];
@@ -113,9 +111,8 @@ function isRecent({ last }: Warning, { finished }: Exit): boolean {
 /** Uses the event `Killing`. The kubelet drops most events of a pod that keeps failing, so an old one counts while the runs fit it. */
 function reportedKill(events: readonly Warning[], exit: Exit): Reason | undefined {
   const { container, run, looksStopped } = exit;
-  const [killing] = newestWarnings(
-    events.filter(({ message }) => message.startsWith(`Container ${container} failed `)),
-    1,
+  const killing = latestWarning(events, ({ message }) =>
+    message.startsWith(`Container ${container} failed `),
   );
   if (!killing) return undefined;
   const fitsRun = run
@@ -127,7 +124,7 @@ function reportedKill(events: readonly Warning[], exit: Exit): Reason | undefine
   const probe = killing.message.includes('startup probe') ? 'Startup' : 'Liveness';
   return (
     probeFailure(events, container, ({ message }) => message.startsWith(probe)) ??
-    found('probe-failed', { probe }, killing.message, { kind: 'Container', name: container })
+    found('probe-failed', { probe }, killing.message, aboutContainer(container))
   );
 }
 
@@ -149,10 +146,7 @@ function unreportedKill(
     container,
     formatDuration(run.finished - run.started),
   );
-  return found('probe-suspected', { probe: run.dueProbe }, evidence, {
-    kind: 'Container',
-    name: container,
-  });
+  return found('probe-suspected', { probe: run.dueProbe }, evidence, aboutContainer(container));
 }
 
 function probeFailure(
@@ -160,10 +154,7 @@ function probeFailure(
   container: string,
   matches: (event: Warning) => boolean,
 ): Reason | undefined {
-  const [latest] = newestWarnings(
-    events.filter((one) => one.reason === 'Unhealthy' && matches(one)),
-    1,
-  );
+  const latest = latestWarning(events, (event) => event.reason === 'Unhealthy' && matches(event));
   return latest && { type: 'event', reason: latest.reason, message: latest.message, container };
 }
 
@@ -175,14 +166,9 @@ export function loopingContainer({ containers, meta }: Pod, now: number): Contai
   return containers.find(({ restarts, state, lastStarted, lastFinished, lastReason, lastExitCode = 1 }) => {
     // Programs often crash twice while the servers that they need are starting. Being stopped twice isn't routine.
     const minRestarts = STOPPED.includes(lastExitCode) ? 2 : 3;
+    if (restarts < minRestarts || state !== 'running' || lastFinished === undefined) return false;
     // After a reboot of the node, the reason is Unknown.
-    if (
-      restarts < minRestarts ||
-      state !== 'running' ||
-      lastFinished === undefined ||
-      lastReason === 'Unknown'
-    )
-      return false;
+    if (lastReason === 'Unknown') return false;
     const lasted = lastFinished - (lastStarted ?? lastFinished - MAX_EVENT_INTERVAL);
     // The count covers the pod's whole life, so a longer run is part of a loop only if the pod restarts often.
     const isFrequent =
@@ -197,10 +183,7 @@ export function restartLoop(container: ContainerFacts, evidence: Evidence): Reas
   const { name, restarts } = container;
   const [inner = previousExit(container)] = explainContainer(previousExit(container), evidence);
   const count = l10n.t('Container {0} has restarted {1} times.', name, restarts);
-  return {
-    ...found('restart-loop', {}, `${count} ${reasonText(inner)}`, { kind: 'Container', name }),
-    inner,
-  };
+  return { ...found('restart-loop', {}, `${count} ${reasonText(inner)}`, aboutContainer(name)), inner };
 }
 
 /** Finds the evictions of a pod's predecessors. Those of a DaemonSet have other names, but the same node. */
@@ -211,15 +194,12 @@ export function evictionLoop(
 ): Reason | undefined {
   const isPredecessor = ({ involved, node = targetNode }: Warning): boolean =>
     meta.owner?.kind === 'DaemonSet' ? node === targetNode : involved.name === meta.name;
-  const recent = evictions.filter((one) => isPredecessor(one) && now < one.last + LIMITS.evictions);
+  const recent = evictions.filter((event) => isPredecessor(event) && now < event.last + LIMITS.evictions);
   const count = new Set(recent.map(({ involved }) => involved.uid)).size;
   const [reason] = latestReason(recent, () => true);
   if (count < 2 || !reason) return undefined;
   const { values, evidence } = causeOf(reason);
   const since = sinceText(Math.min(...recent.map(({ last }) => last)));
-  return found(
-    'eviction-loop',
-    { count: String(count), resource: values['resource'] ?? evidence },
-    `${evidence} ${since}`,
-  );
+  const resource = values['resource'] ?? evidence;
+  return found('eviction-loop', { count: String(count), resource }, `${evidence} ${since}`);
 }

@@ -39,7 +39,9 @@ export function loggedRuns(pod: Pod, now: number): readonly ContainerRun[] {
     reason.type === 'container' && reason.ended ? reason.name : [],
   );
   const looping = loopingContainer(pod, now);
-  const ended = pod.containers.filter((one) => blamed.includes(one.name) || one === looping);
+  const ended = pod.containers.filter(
+    (container) => blamed.includes(container.name) || container === looping,
+  );
   const slow = pod.containers.filter(
     ({ state, ready, startedAt = 0 }) => state === 'running' && !ready && now >= startedAt + STARTUP,
   );

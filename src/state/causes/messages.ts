@@ -16,12 +16,14 @@ export function innermost(message: string): string {
   const text = message.slice(0, MAX_LENGTH);
   const chains = text.split(/(?:rpc error: code = \w+)? desc = |Output: |stderr: /).map((part) => {
     const line =
-      part.split('\n').find((one) => /\w/.test(one) && !one.startsWith('Running scope as unit')) ?? '';
+      part
+        .split('\n')
+        .find((candidate) => /\w/.test(candidate) && !candidate.startsWith('Running scope as unit')) ?? '';
     return line
       .replace(/, (?:status code|request id): .*/i, '')
       .split(': ')
-      .map((one) => one.trim().replace(/[."]$/, ''))
-      .filter((one) => !VAGUE.test(one));
+      .map((link) => link.trim().replace(/[."]$/, ''))
+      .filter((link) => !VAGUE.test(link));
   });
   const parts = chains.findLast((chain) => chain.length > 0) ?? [text];
   const [last = '', before = ''] = parts.toReversed();

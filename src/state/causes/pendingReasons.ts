@@ -6,7 +6,7 @@ import { found } from './cause.ts';
 import { LIMITS } from './limits.ts';
 import { innermost } from './messages.ts';
 import type { Reason } from './reason.ts';
-import { latestReason, newestWarnings, sinceText, type PodSources } from './sources.ts';
+import { latestWarning, sinceText, type PodSources } from './sources.ts';
 import { schedulingReason } from './scheduling.ts';
 import { matchMessage } from './table.ts';
 
@@ -41,10 +41,10 @@ export function pendingReasons(pod: Pod, sources: PodSources, now: number): read
 
 /** Returns why the controller for ephemeral volumes couldn't create a claim. It reports this on the pod (pkg/controller/volume/ephemeral). */
 function rejectedClaimReason(name: string, pod: Pod, sources: PodSources): readonly Reason[] {
-  const failures = sources
-    .warningsOf(pod.meta.uid)
-    .filter(({ reason, message }) => reason === 'FailedBinding' && message.includes(`create PVC ${name}:`));
-  const [failure] = newestWarnings(failures, 1);
+  const failure = latestWarning(
+    sources.warningsOf(pod.meta.uid),
+    ({ reason, message }) => reason === 'FailedBinding' && message.includes(`create PVC ${name}:`),
+  );
   if (!failure) return [];
   const { message } = failure;
   const match = matchMessage('admission', message);
@@ -95,9 +95,8 @@ function claimReason(claim: Claim, waiting: Waiting, sources: PodSources, now: n
   if (obstacle) return [obstacle];
   const { phase, meta } = claim;
   if (phase === 'Bound') return [];
-  const [failure] = latestReason(sources.warningsOf(meta.uid), () => true);
-  if (failure?.type === 'event')
-    return [{ type: 'claim', name: meta.name, phase, deleting: false, message: failure.message }];
+  const failure = latestWarning(sources.warningsOf(meta.uid), () => true);
+  if (failure) return [{ type: 'claim', name: meta.name, phase, deleting: false, message: failure.message }];
   return waiting.waitsForClaim ? unboundReason(claim, waiting, now) : [];
 }
 
@@ -110,26 +109,15 @@ function unboundReason(
   const since = Math.max(meta.created, pod.meta.created);
   const evidence = `${l10n.t("Claim {0} isn't bound.", meta.name)} ${sinceText(since)}`;
   // Once a default class exists, the API server adds it to the claim. A claim with an empty class can bind only to an existing volume.
-  if (isImmediate && !storageClass && volume === undefined && now >= since + LIMITS.binding)
-    return [
-      found(
-        storageClass === undefined ? 'no-default-storage-class' : 'no-matching-volume',
-        {},
-        evidence,
-        object,
-      ),
-    ];
+  if (isImmediate && !storageClass && volume === undefined && now >= since + LIMITS.binding) {
+    const cause = storageClass === undefined ? 'no-default-storage-class' : 'no-matching-volume';
+    return [found(cause, {}, evidence, object)];
+  }
   const provisioner = findings?.provisioners?.[meta.name];
   if (!provisioner && !isImmediate) return [];
-  const limit = provisioner?.hasAnswered
-    ? LIMITS.provisioning
-    : provisioner
-      ? LIMITS.provisioner
-      : LIMITS.scheduler;
+  const provisionerLimit = provisioner?.hasAnswered ? LIMITS.provisioning : LIMITS.provisioner;
+  const limit = provisioner ? provisionerLimit : LIMITS.scheduler;
   if (now < since + limit) return [found('provisioning', { claim: meta.name }, evidence, object)];
-  return [
-    provisioner
-      ? found('provisioner-silent', { name: provisioner.name }, evidence, object)
-      : found('claim-unbound', { claim: meta.name }, evidence, object),
-  ];
+  if (provisioner) return [found('provisioner-silent', { name: provisioner.name }, evidence, object)];
+  return [found('claim-unbound', { claim: meta.name }, evidence, object)];
 }

@@ -21,7 +21,6 @@ import {
   explainContainer,
   loopingContainer,
   MAX_BACK_OFF,
-  MAX_EVENT_INTERVAL,
   restartLoop,
   type Evidence,
 } from './containerReasons.ts';
@@ -36,32 +35,11 @@ import { withMistake } from './symptoms.ts';
 import { causeTypes } from './table.ts';
 import { withLogReason } from './waitReasons.ts';
 
-/**
- * Returns why the controller can't create a missing pod. Prefers an event about this pod. An event about another pod also counts, because
- * the controller stops at the first failure. Such an event is ignored if a pod has been created since.
- */
-export function creationFailure(
-  warnings: readonly Warning[],
-  pods: readonly Pod[],
-  isAbout: (warning: Warning) => boolean,
-): readonly Reason[] {
-  const own = latestReason(warnings, isAbout);
-  if (own.length > 0 || warnings.length === 0) return own;
-  const created = pods.reduce((latest, pod) => Math.max(latest, pod.meta.created), 0);
-  return latestReason(
-    warnings,
-    ({ reason, last }) => reason === 'FailedCreate' && created <= last + MAX_EVENT_INTERVAL,
-  );
-}
-
 /** Returns whether the pod has been scheduled or become Ready since the warning. The Ready timestamp is rounded down to seconds. */
 export function isResolved({ reason, last }: Warning, pod: Pod): boolean {
   // The kubelet complains for as long as a pod is stopped for repair.
-  if (
-    repairSince(pod.meta.labels) !== undefined &&
-    ['BackOff', 'Failed', 'InspectFailed', 'Unhealthy'].includes(reason)
-  )
-    return true;
+  const isInRepair = repairSince(pod.meta.labels) !== undefined;
+  if (isInRepair && ['BackOff', 'Failed', 'InspectFailed', 'Unhealthy'].includes(reason)) return true;
   if (reason === 'FailedScheduling' && pod.nodeName !== undefined) return true;
   return last < (readySince(pod) ?? -Infinity) + 1000;
 }
@@ -148,14 +126,8 @@ function joiningNode(
   now: number,
 ): Reason | undefined {
   const node = sources.node?.(pod.targetNode ?? '');
-  if (
-    !node ||
-    isNodeReady(node) ||
-    now >= node.meta.created + LIMITS.newNode ||
-    state === 'failing' ||
-    state === 'terminating'
-  )
-    return undefined;
+  if (!node || isNodeReady(node) || now >= node.meta.created + LIMITS.newNode) return undefined;
+  if (state === 'failing' || state === 'terminating') return undefined;
   const hasFailed = reasons.some((reason) => reason.type === 'network' && reason.plugin);
   // A pod with a Ready timestamp or a running container proves that the node has worked.
   return hasFailed || pod.phase !== 'Pending' ? undefined : found('node-joining', { node: node.meta.name });
@@ -264,12 +236,9 @@ function causes(
       return [...node, ...startingReasons(evidence, own, probe(/^/), now)];
     default:
       // The last exit explains more than a probe that fails while the container starts again.
-      return [
-        ...node,
-        ...(hasExited(own) && !hasOutlastedExit(evidence)
-          ? [...own, ...probe(/^Readiness/)]
-          : [...probe(/^(?!Liveness)/), ...own]),
-      ];
+      return hasExited(own) && !hasOutlastedExit(evidence)
+        ? [...node, ...own, ...probe(/^Readiness/)]
+        : [...node, ...probe(/^(?!Liveness)/), ...own];
   }
 }
 
@@ -326,15 +295,10 @@ function terminationReasons(
   const { graceEnd = Infinity, finalizers: [finalizer] = [] } = pod.deletion ?? {};
   const since = pod.meta.deleting ?? now;
   const hasStopped = !pod.containers.some(({ state }) => state === 'running') || graceEnd === since;
-  if (finalizer !== undefined && now >= graceEnd + LIMITS.finalizer && (hasStopped || node.length === 0))
-    return [
-      found(
-        'finalizer',
-        { name: finalizer },
-        `finalizers: ${pod.deletion?.finalizers.join(', ')}. ${sinceText(since)}`,
-      ),
-      ...node,
-    ];
+  if (finalizer !== undefined && now >= graceEnd + LIMITS.finalizer && (hasStopped || node.length === 0)) {
+    const evidence = `finalizers: ${pod.deletion?.finalizers.join(', ')}. ${sinceText(since)}`;
+    return [found('finalizer', { name: finalizer }, evidence), ...node];
+  }
   if (node.length > 0) return node;
   if (now < graceEnd + LIMITS.termination) return shutdownReasons(pod, findings, now);
   const slow = found('termination-slow', { time: minutesText(since, now) }, sinceText(since));

@@ -58,6 +58,8 @@ type Observation =
   /** The pod is Ready. At `until` (ms since 1970), it will have been Ready for minReadySeconds. */
   | { readonly type: 'settling'; readonly until: number };
 
+export type ContainerReason = Extract<Reason, { type: 'container' }>;
+
 /** The failing pod of a node's network plugin, or the plugin's DaemonSet if it has no pod there. */
 export interface PluginProblem {
   readonly kind: 'Pod' | 'DaemonSet';

@@ -3,38 +3,26 @@ import { assertNever } from '../../base/errors.ts';
 import type { MemberState } from '../members/memberState.ts';
 import { NO_CAUSE } from './causeType.ts';
 import { errorLine } from './messages.ts';
-import type { Reason } from './reason.ts';
+import type { ContainerReason, Reason } from './reason.ts';
 import { causeTypes } from './table.ts';
 
+const STATE_TEXTS: Readonly<Record<MemberState, () => string>> = {
+  ready: () => l10n.t('Ready'),
+  notReady: () => l10n.t('Not ready'),
+  starting: () => l10n.t('Starting'),
+  pending: () => l10n.t('Pending'),
+  failing: () => l10n.t('Failing'),
+  terminating: () => l10n.t('Terminating'),
+  missing: () => l10n.t('Missing'),
+  waiting: () => l10n.t('Waiting'),
+  misscheduled: () => l10n.t('Misscheduled'),
+  excluded: () => l10n.t('Excluded'),
+  loading: () => l10n.t('Loading'),
+  unknown: () => l10n.t('Unknown'),
+};
+
 export function stateText(state: MemberState): string {
-  switch (state) {
-    case 'ready':
-      return l10n.t('Ready');
-    case 'notReady':
-      return l10n.t('Not ready');
-    case 'starting':
-      return l10n.t('Starting');
-    case 'pending':
-      return l10n.t('Pending');
-    case 'failing':
-      return l10n.t('Failing');
-    case 'terminating':
-      return l10n.t('Terminating');
-    case 'missing':
-      return l10n.t('Missing');
-    case 'waiting':
-      return l10n.t('Waiting');
-    case 'misscheduled':
-      return l10n.t('Misscheduled');
-    case 'excluded':
-      return l10n.t('Excluded');
-    case 'loading':
-      return l10n.t('Loading');
-    case 'unknown':
-      return l10n.t('Unknown');
-    default:
-      return assertNever(state);
-  }
+  return STATE_TEXTS[state]();
 }
 
 /** Returns the complete explanation, for tooltips. {@link causeText} returns a shorter one. */
@@ -97,7 +85,7 @@ function networkDetails({ node, plugin }: Extract<Reason, { type: 'network' }>):
 }
 
 /** For example `main: OOMKilled, exit code 137, memory limit 64Mi · CrashLoopBackOff: back-off 5m0s`. */
-function containerDetails(reason: Extract<Reason, { type: 'container' }>): string {
+function containerDetails(reason: ContainerReason): string {
   const { name, message, ended, memoryLimit } = reason;
   const status = [reason.reason, message].filter(Boolean).join(': ');
   if (!ended) return `${name}: ${status}`;

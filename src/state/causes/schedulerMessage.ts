@@ -27,12 +27,8 @@ export function rejectionsOf(message: string): readonly Rejection[] {
     .map((part): Rejection => {
       const [, count = '0', reason = ''] = /^(?:(\d+) )?([^]*)/.exec(part) ?? [];
       const text = reason.replace('node(s) ', '');
-      const match = matchMessage('scheduler', text);
-      return {
-        nodes: Number(count),
-        text,
-        ...(match ?? { cause: 'unschedulable', values: { message: text } }),
-      };
+      const match = matchMessage('scheduler', text) ?? { cause: 'unschedulable', values: { message: text } };
+      return { nodes: Number(count), text, ...match };
     })
     .sort((a, b) => rank(a) - rank(b) || b.nodes - a.nodes);
 }

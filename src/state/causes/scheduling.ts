@@ -63,11 +63,8 @@ function rejectedReason(
   const rejections = rejectionsOf(message).filter(({ cause }) => !CHECKED.includes(cause));
   const [rejection] = rejections;
   if (!rejection) return undefined;
-  if (
-    rejections.length > 1 &&
-    BEFORE_VOLUMES.includes(rejection.cause) &&
-    volumes.some(({ terms }) => terms)
-  ) {
+  const hasPinnedVolume = volumes.some(({ terms }) => terms);
+  if (rejections.length > 1 && BEFORE_VOLUMES.includes(rejection.cause) && hasPinnedVolume) {
     const reasons = rejections.map(({ text }) => text).reduce((a, b) => l10n.t('{0} or {1}', a, b));
     return found('unschedulable', { message: reasons.replace(/ Insufficient/g, '') }, evidence);
   }

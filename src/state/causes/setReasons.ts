@@ -103,7 +103,9 @@ export function exclusionReason({ members, eligible = 0 }: NodeMembers): Reason 
     .filter(({ state }) => state === 'excluded')
     .flatMap(({ node, reasons }) => {
       // Selectors precede taints, so a taint is the first reason only on a selected node.
-      const reason = reasons.find((one) => one.type !== 'network' && (runsNowhere || !isTransient(one)));
+      const reason = reasons.find(
+        (other) => other.type !== 'network' && (runsNowhere || !isTransient(other)),
+      );
       const isUnusual = reason?.type === 'taint' && (runsNowhere || !ROUTINE_TAINT.test(reason.key));
       return reason ? { node, reason, taint: isUnusual ? reason.key : undefined } : [];
     });
@@ -117,12 +119,8 @@ export function exclusionReason({ members, eligible = 0 }: NodeMembers): Reason 
     .map(([why, group]) => `${why}: ${shortListText(group.map(({ node }) => node))}.`);
   const evidence = [...lines, ...(groups.size > MAX_EXCLUSIONS ? ['…'] : [])].join(' ');
   const taint = tainted[0]?.taint;
-  if (!taint)
-    return found(
-      'nodes-excluded',
-      { count: String(excluded.length), all: String(eligible + excluded.length) },
-      evidence,
-    );
-  const count = tainted.filter((one) => one.taint === taint).length;
+  const all = String(eligible + excluded.length);
+  if (!taint) return found('nodes-excluded', { count: String(excluded.length), all }, evidence);
+  const count = tainted.filter((node) => node.taint === taint).length;
   return found('nodes-tainted', { taint, count: String(count) }, evidence);
 }

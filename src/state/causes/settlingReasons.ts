@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { readySince } from '../members/podState.ts';
 import type { Warning } from '../objects/objects.ts';
-import { found } from './cause.ts';
+import { aboutContainer, found } from './cause.ts';
 import { loopingContainer, MAX_EVENT_INTERVAL, restartLoop, type Evidence } from './containerReasons.ts';
 import { LIMITS } from './limits.ts';
 import type { Reason } from './reason.ts';
@@ -26,7 +26,7 @@ export function settlingReasons(evidence: Evidence, until: number, now: number):
   if (looping) return [restartLoop(looping, evidence)];
   const minReady = until - since;
   const flapping = warnings.find(
-    (one) => one.last >= since - MAX_EVENT_INTERVAL && isFlapping(one, minReady, evidence),
+    (warning) => warning.last >= since - MAX_EVENT_INTERVAL && isFlapping(warning, minReady, evidence),
   );
   if (!flapping) return [];
   const { count, meta, last, message, container } = flapping;
@@ -37,9 +37,7 @@ export function settlingReasons(evidence: Evidence, until: number, now: number):
     minutesText(meta.created, last),
     message,
   );
-  return [
-    found('readiness-flapping', {}, text, container ? { kind: 'Container', name: container } : undefined),
-  ];
+  return [found('readiness-flapping', {}, text, container ? aboutContainer(container) : undefined)];
 }
 
 /** Tells repeated failures from a slow start, during which every probe fails, and from failures that are further apart than `minReady` ms. */

@@ -20,16 +20,18 @@ export interface PodSources extends NetworkSources {
 
 /** Times are rounded to seconds. In a tie, the name decides: it ends with the time of the first occurrence, which is usually the cause. */
 export function newestWarnings(warnings: readonly Warning[], limit: number): readonly Warning[] {
-  return [...warnings]
-    .sort((a, b) => b.last - a.last || (a.meta.name < b.meta.name ? -1 : 1))
-    .slice(0, limit);
+  return warnings.toSorted((a, b) => b.last - a.last || (a.meta.name < b.meta.name ? -1 : 1)).slice(0, limit);
+}
+
+export function latestWarning(warnings: readonly Warning[], matches: (warning: Warning) => boolean) {
+  return newestWarnings(warnings.filter(matches), 1)[0];
 }
 
 export function latestReason(
   warnings: readonly Warning[],
   matches: (warning: Warning) => boolean,
 ): readonly Reason[] {
-  const [latest] = newestWarnings(warnings.filter(matches), 1);
+  const latest = latestWarning(warnings, matches);
   if (!latest) return [];
   const { reason, message, container } = latest;
   return [{ type: 'event', reason, message, ...(container && { container }) }];

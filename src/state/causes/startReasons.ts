@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Findings } from '../objects/findings.ts';
 import type { ContainerFacts, Pod, Warning } from '../objects/objects.ts';
-import { causeOf, found } from './cause.ts';
+import { aboutContainer, causeOf, found } from './cause.ts';
 import { LIMITS } from './limits.ts';
 import type { Reason } from './reason.ts';
 import { latestReason, minutesText, sinceText } from './sources.ts';
@@ -45,12 +45,8 @@ export function startReasons(
   if (pod.phase !== 'Pending') return [];
   const hook = findings && slowHook(pod, warnings, findings, now);
   if (hook) return [hook];
-  const failure = pod.containers.some(hasRun)
-    ? []
-    : failedStep(
-        warnings.filter((one) => !isHiccup(one)),
-        findings,
-      );
+  const lasting = warnings.filter((warning) => !isHiccup(warning));
+  const failure = pod.containers.some(hasRun) ? [] : failedStep(lasting, findings);
   const [first] = failure;
   if (!first) return slowCreation(pod, findings, now);
   const since = Math.min(pod.startedAt ?? pod.meta.created, ...warnings.map(({ last }) => last));
@@ -61,23 +57,20 @@ export function startReasons(
 }
 
 function failedStep(warnings: readonly Warning[], findings: Findings | undefined): readonly Reason[] {
-  const events = [...warnings.filter((one) => !isTimeout(one)), ...(findings?.progress ?? [])];
+  const events = [...warnings.filter((warning) => !isTimeout(warning)), ...(findings?.progress ?? [])];
   const lastOf = (reasons: readonly string[]): number =>
-    Math.max(-Infinity, ...events.flatMap(({ reason, last }) => (reasons.includes(reason) ? last : [])));
+    Math.max(-Infinity, ...events.filter(({ reason }) => reasons.includes(reason)).map(({ last }) => last));
   for (const [index, { failures, successes }] of STEPS.entries()) {
     // A step has succeeded if a later one was tried since.
     const later = STEPS.slice(index + 1).flatMap((step) => [...step.failures, ...step.successes]);
     const passed = lastOf([...successes, ...later.filter((reason) => reason !== 'NetworkNotReady')]);
-    const [reason] = latestReason(events, (one) => failures.includes(one.reason) && one.last > passed);
+    const [reason] = latestReason(events, (event) => failures.includes(event.reason) && event.last > passed);
     if (reason) return [withAttachment(reason, findings)];
   }
   const started = lastOf(STEPS.at(-1)?.successes ?? []);
   const known = STEPS.flatMap(({ failures }) => failures);
-  return latestReason(
-    warnings,
-    (one) =>
-      one.last > started && (isTimeout(one) || !(known.includes(one.reason) || HARMLESS.test(one.reason))),
-  );
+  const isUnknown = ({ reason }: Warning): boolean => !known.includes(reason) && !HARMLESS.test(reason);
+  return latestReason(warnings, (event) => event.last > started && (isTimeout(event) || isUnknown(event)));
 }
 
 function withAttachment(reason: Reason, findings: Findings | undefined): Reason {
@@ -100,7 +93,7 @@ function slowInit(
   const evidence = `${l10n.t("Init container {0} hasn't finished.", name)} ${sinceText(startedAt)}`;
   const log = findings?.logs?.find(({ container, hasEnded }) => container === name && !hasEnded);
   const cause = log?.progress ? 'init-busy' : 'init-slow';
-  return [found(cause, { name, time: minutesText(startedAt, now) }, evidence, { kind: 'Container', name })];
+  return [found(cause, { name, time: minutesText(startedAt, now) }, evidence, aboutContainer(name))];
 }
 
 /** The kubelet doesn't update a pod's status while a postStart hook runs, so only an event shows that the container has started. */
@@ -111,7 +104,7 @@ function slowHook(
   now: number,
 ): Reason | undefined {
   const hooked = pod.containers
-    .filter((one) => !hasRun(one) && checks?.[one.name]?.hasPostStart)
+    .filter((container) => !hasRun(container) && checks?.[container.name]?.hasPostStart)
     .map(({ name }) => name);
   const [first] = hooked;
   if (first === undefined) return undefined;
@@ -121,12 +114,12 @@ function slowHook(
     const begun = pod.startedAt ?? pod.meta.created;
     if (warnings.length > 0 || now < begun + LIMITS.pull) return undefined;
     const evidence = l10n.t('Container {0} has a postStart hook. No events show which step is stuck.', first);
-    return found('hook-suspected', {}, `${evidence} ${sinceText(begun)}`, { kind: 'Container', name: first });
+    return found('hook-suspected', {}, `${evidence} ${sinceText(begun)}`, aboutContainer(first));
   }
   const { container: name = first, reason, last } = latest;
   if (reason !== 'Started' || !hooked.includes(name) || now < last + LIMITS.creation) return undefined;
   const evidence = `${l10n.t("Container {0} has started, but its postStart hook hasn't finished.", name)} ${sinceText(last)}`;
-  return found('hook-slow', { time: minutesText(last, now) }, evidence, { kind: 'Container', name });
+  return found('hook-slow', { time: minutesText(last, now) }, evidence, aboutContainer(name));
 }
 
 /** Returns the event of the kubelet's last step. Within a second, the name decides, because it ends with the exact time. */
@@ -145,8 +138,6 @@ function slowCreation(pod: Pod, findings: Findings | undefined, now: number): re
   // Without events, a pull can't be ruled out. After an init container, the events may be older than the status.
   const isSlowStep = isPulling || !events || pod.containers.some(hasRun);
   if (now < since + (isSlowStep ? LIMITS.pull : LIMITS.creation)) return [];
-  const evidence = [latest && `${latest.reason}: ${latest.message}.`, sinceText(since)]
-    .filter(Boolean)
-    .join(' ');
+  const evidence = latest ? `${latest.reason}: ${latest.message}. ${sinceText(since)}` : sinceText(since);
   return [found(isPulling ? 'pull-slow' : 'creation-slow', { time: minutesText(since, now) }, evidence)];
 }

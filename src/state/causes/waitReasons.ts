@@ -4,7 +4,7 @@ import { shortListText } from '../../base/listText.ts';
 import { failedAt, type StateFacts } from '../members/podState.ts';
 import type { Findings } from '../objects/findings.ts';
 import type { ContainerFacts, Pod } from '../objects/objects.ts';
-import { found, innerMatchOf } from './cause.ts';
+import { aboutContainer, found, innerMatchOf } from './cause.ts';
 import { hostsIn } from './logTail.ts';
 import type { Reason } from './reason.ts';
 import { reasonText } from './reasonText.ts';
@@ -31,10 +31,7 @@ export function withLogReason(pod: Pod, facts: StateFacts, findings: Findings | 
   const logs = 'ended' in symptom ? [] : (findings.logs ?? []).filter(({ hasEnded }) => !hasEnded);
   for (const { failure, progress, container: name } of logs) {
     if (failure) {
-      const reason = found(failure.cause, failure.values, evidence(failure.line), {
-        kind: 'Container',
-        name,
-      });
+      const reason = found(failure.cause, failure.values, evidence(failure.line), aboutContainer(name));
       return { ...facts, reasons: [reason, ...facts.reasons] };
     }
     if (progress && isFirstStart(pod))
@@ -70,9 +67,6 @@ export function deadlockReason(
     shortListText(heldBack),
     member.name,
   );
-  return found(
-    'ordered-deadlock',
-    { pod: member.name },
-    `${order} ${reasonText(symptom)} · ${l10n.t('Log: {0}', wait)}`,
-  );
+  const evidence = `${order} ${reasonText(symptom)} · ${l10n.t('Log: {0}', wait)}`;
+  return found('ordered-deadlock', { pod: member.name }, evidence);
 }

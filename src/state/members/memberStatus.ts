@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { found } from '../causes/cause.ts';
+import { MAX_EVENT_INTERVAL } from '../causes/containerReasons.ts';
 import type { Reason } from '../causes/reason.ts';
-import type { PodSources } from '../causes/sources.ts';
+import { latestReason, type PodSources } from '../causes/sources.ts';
 import type { Vacancy } from '../objects/findings.ts';
-import type { Pod } from '../objects/objects.ts';
+import type { Pod, SetObject } from '../objects/objects.ts';
 import type { StateFacts } from './podState.ts';
 
 export interface MemberStatus extends StateFacts {
@@ -18,8 +19,38 @@ export interface MemberSources extends PodSources {
   readonly unlisted?: 'loading' | 'unknown' | undefined;
 }
 
+/** Explains a pod that its controller should create. `member` names the pod, or a DaemonSet's node. */
+export function missingPod(
+  set: SetObject,
+  member: string,
+  sources: MemberSources,
+  known: readonly Reason[] = [],
+): StateFacts {
+  const reasons = [...known, ...creationFailure(set, member, sources)];
+  if (reasons.length === 0) reasons.push(...vacancyReasons(member, sources));
+  if (set.generation > set.status.observedGeneration) reasons.push({ type: 'notObserved' });
+  return { state: 'missing', reasons };
+}
+
+/**
+ * Prefers an event about this member. An event about another one also counts, because the controller stops at
+ * the first failure. Such an event is ignored if a pod has been created since.
+ */
+function creationFailure(set: SetObject, member: string, sources: MemberSources): readonly Reason[] {
+  const warnings = sources.warningsOf(set.meta.uid);
+  // The message of FailedDaemonPod contains the node's name.
+  const mention = set.kind === 'DaemonSet' ? ` on node ${member},` : ` Pod ${member} in StatefulSet `;
+  const own = latestReason(warnings, ({ message }) => message.includes(mention));
+  if (own.length > 0 || warnings.length === 0) return own;
+  const created = sources.pods.reduce((latest, pod) => Math.max(latest, pod.meta.created), 0);
+  return latestReason(
+    warnings,
+    ({ reason, last }) => reason === 'FailedCreate' && created <= last + MAX_EVENT_INTERVAL,
+  );
+}
+
 /** Returns why a member has no pod although its controller has reported no failure. */
-export function vacancyReasons(member: string, { vacancy }: MemberSources): readonly Reason[] {
+function vacancyReasons(member: string, { vacancy }: MemberSources): readonly Reason[] {
   if (vacancy?.member !== member) return [];
   const { otherPod, eventsError: error } = vacancy;
   if (otherPod !== undefined) {

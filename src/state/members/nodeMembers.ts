@@ -3,10 +3,10 @@ import { compareNames } from '../../domain/names.ts';
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
 import { podsByNode } from './member.ts';
 import type { MemberState } from './memberState.ts';
-import { vacancyReasons, type MemberSources, type MemberStatus } from './memberStatus.ts';
+import { missingPod, type MemberSources, type MemberStatus } from './memberStatus.ts';
 import { isOutage, isTransient, placementOn } from '../needs/placement.ts';
 import { networkReason } from '../causes/networkReasons.ts';
-import { explainPod, creationFailure } from '../causes/podReasons.ts';
+import { explainPod } from '../causes/podReasons.ts';
 import type { StateFacts } from './podState.ts';
 
 export interface NodeMember extends MemberStatus {
@@ -98,20 +98,12 @@ export function vacantNode(
   exclusions: readonly Reason[],
   sources: MemberSources,
 ): StateFacts {
-  const { pods, unlisted } = sources;
+  const { unlisted } = sources;
   const name = node.meta.name;
   const network = isOutage(exclusions) ? networkReason(name, sources) : undefined;
   if (exclusions.length > 0)
     return { state: 'excluded', reasons: network ? [network, ...exclusions] : exclusions };
   if (unlisted) return { state: unlisted, reasons: [] };
   if (set.meta.deleting !== undefined) return { state: 'missing', reasons: [{ type: 'setDeleting' }] };
-  const reasons: Reason[] = [
-    // The message of FailedDaemonPod contains the node's name.
-    ...creationFailure(sources.warningsOf(set.meta.uid), pods, ({ message }) =>
-      message.includes(` on node ${name},`),
-    ),
-  ];
-  if (reasons.length === 0) reasons.push(...vacancyReasons(name, sources));
-  if (set.generation > set.status.observedGeneration) reasons.push({ type: 'notObserved' });
-  return { state: 'missing', reasons };
+  return missingPod(set, name, sources);
 }

@@ -1,10 +1,10 @@
 import type { Reason } from '../causes/reason.ts';
 import { claimBase, claimName, parseOrdinal, podName } from '../../domain/names.ts';
 import type { Claim, StatefulSet } from '../objects/objects.ts';
-import { explainPod, creationFailure } from '../causes/podReasons.ts';
+import { explainPod } from '../causes/podReasons.ts';
 import { deadlockReason } from '../causes/waitReasons.ts';
 import { podsByOrdinal } from './member.ts';
-import { vacancyReasons, type MemberSources, type MemberStatus } from './memberStatus.ts';
+import { missingPod, type MemberSources, type MemberStatus } from './memberStatus.ts';
 import { isAvailable, type StateFacts } from './podState.ts';
 
 /** Beyond this many ordinals, only those with a pod are listed. The API server accepts two billion replicas. */
@@ -103,15 +103,7 @@ function vacant(
     if (claim?.meta.deleting === undefined) continue;
     reasons.push({ type: 'claim', name: claim.meta.name, phase: claim.phase, deleting: true });
   }
-  const named = ` Pod ${podName(set.meta.name, ordinal)} in StatefulSet `;
-  reasons.push(
-    ...creationFailure(sources.warningsOf(set.meta.uid), sources.pods, ({ message }) =>
-      message.includes(named),
-    ),
-  );
-  if (reasons.length === 0) reasons.push(...vacancyReasons(podName(set.meta.name, ordinal), sources));
-  if (set.generation > set.status.observedGeneration) reasons.push({ type: 'notObserved' });
-  return { state: 'missing', reasons };
+  return missingPod(set, podName(set.meta.name, ordinal), sources, reasons);
 }
 
 function retained(set: StatefulSet, sources: OrdinalSources): readonly Claim[] {

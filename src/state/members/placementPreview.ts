@@ -1,5 +1,7 @@
+import { isMap } from '../../base/json.ts';
+import { memo } from '../../base/memo.ts';
 import type { Reason } from '../causes/reason.ts';
-import type { ExcludedNodes, PlacementPreview, Listing } from '../objects/lookups.ts';
+import { truncate, type PlacementPreview } from '../objects/lookups.ts';
 import type { Node, PlacementSpec } from '../objects/objects.ts';
 import { isOutage, placementOn } from '../needs/placement.ts';
 import { placementSpec } from '../objects/trim.ts';
@@ -20,25 +22,18 @@ export function placementPreview(spec: PlacementSpec, nodes: readonly Node[]): P
       continue;
     }
     if (isOutage(reasons)) notReady += 1;
-    const key = JSON.stringify(reasons);
-    const group = groups.get(key);
-    if (group) group.names.push(name);
-    else groups.set(key, { reasons, names: [name] });
+    memo(groups, JSON.stringify(reasons), () => ({ reasons, names: [] })).names.push(name);
   }
   const excluded = [...groups.values()]
     .sort((a, b) => b.names.length - a.names.length)
-    .map(({ reasons, names }): ExcludedNodes => ({ reasons, nodes: first(names), count: names.length }));
+    .map(({ reasons, names }) => ({ reasons, nodes: truncate(names, MAX_NAMES), count: names.length }));
   return {
     nodes: nodes.length,
     reaches: reached.length,
     ...(notReady > 0 ? { notReady } : {}),
-    reached: first(reached),
-    excluded: first(excluded, MAX_GROUPS),
+    reached: truncate(reached, MAX_NAMES),
+    excluded: truncate(excluded, MAX_GROUPS),
   };
-}
-
-function first<T>(items: readonly T[], limit = MAX_NAMES): Listing<T> {
-  return { items: items.slice(0, limit), complete: items.length <= limit };
 }
 
 /** Returns the scheduling fields of a pod spec that the user is editing, or undefined if one of them has the wrong type. */
@@ -48,13 +43,7 @@ export function typedPlacement(podSpec: unknown): PlacementSpec | undefined {
 
 type Check = (value: unknown) => boolean;
 
-const optional =
-  (check: Check): Check =>
-  (value) =>
-    value === undefined || value === null || check(value);
 const isText: Check = (value) => typeof value === 'string';
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const listOf =
   (check: Check): Check =>
   (value) =>
@@ -66,7 +55,8 @@ const mapOf =
 const object =
   (fields: Readonly<Record<string, Check>>): Check =>
   (value) =>
-    isMap(value) && Object.entries(fields).every(([name, check]) => optional(check)(value[name]));
+    isMap(value) &&
+    Object.entries(fields).every(([name, check]) => value[name] == null || check(value[name]));
 
 const requirements = listOf(object({ key: isText, operator: isText, values: listOf(isText) }));
 const terms = listOf(object({ matchExpressions: requirements, matchFields: requirements }));

@@ -1,7 +1,7 @@
-import type { Reason } from '../causes/reason.ts';
+import type { ContainerReason, Reason } from '../causes/reason.ts';
 import { roleOf, type Role } from '../objects/managers.ts';
 import type { ContainerFacts, Node, Pod, PortFacts } from '../objects/objects.ts';
-import { isTrue, podStatus, terminationReason } from '../objects/podStatus.ts';
+import { isTrue, podStatus, terminationReason, type PodStatus } from '../objects/podStatus.ts';
 import { podRef, type ClusterRef, type PodRef } from '../objects/refs.ts';
 import { repairSince } from '../objects/repair.ts';
 import type { MemberState } from './memberState.ts';
@@ -84,8 +84,6 @@ export function containerFailure(container: ContainerFacts): readonly Reason[] {
   }
   return [];
 }
-
-type ContainerReason = Extract<Reason, { type: 'container' }>;
 
 function containerReason(container: ContainerFacts, reason: string): ContainerReason {
   const { name, message, resources, lastReason } = container;
@@ -224,15 +222,11 @@ export function podFacts(
   updated: boolean,
   fixedRoles?: Pod['meta']['labels'],
 ): PodFacts {
-  const { status, ready, total, restarts } = podStatus(pod);
   const { created, labels } = pod.meta;
   const role = roleOf(labels, fixedRoles);
   return {
     ref: podRef(pod, target),
-    status,
-    ready,
-    total,
-    restarts,
+    ...podStatus(pod),
     ...(pod.nodeName === undefined ? {} : { node: pod.nodeName }),
     created,
     containers: [...pod.containers].sort((a, b) => Number(a.init) - Number(b.init)).map((c) => c.name),
@@ -246,12 +240,8 @@ export function podFacts(
 }
 
 /** The columns of `kubectl get pods`, and the data that commands need. */
-export interface PodFacts {
+export interface PodFacts extends PodStatus {
   readonly ref: PodRef;
-  readonly status: string;
-  readonly ready: number;
-  readonly total: number;
-  readonly restarts: number;
   readonly node?: string;
   /** When the pod was created (ms since 1970). */
   readonly created: number;

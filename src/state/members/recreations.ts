@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { MemberState } from './memberState.ts';
 
 interface Deletion {
@@ -13,8 +14,8 @@ const MAX_ENTRIES = 10_000;
  * identified by the key of their row, because the UID changes.
  */
 export class Recreations {
-  readonly #deletions = new Map<string, Deletion>();
-  readonly #durations = new Map<string, number>();
+  readonly #deletions = new LRUCache<string, Deletion>({ max: MAX_ENTRIES });
+  readonly #durations = new LRUCache<string, number>({ max: MAX_ENTRIES });
 
   /** Whether a pod was deleted, and its successor isn't ready yet. */
   get isWaiting(): boolean {
@@ -22,37 +23,21 @@ export class Recreations {
   }
 
   changed(key: string, podUid: string, state: MemberState, now: number): void {
-    const deletion = this.#deletions.get(key);
-    if (state === 'terminating') {
-      if (deletion?.podUid !== podUid) this.#begin(key, podUid, now);
-      return;
-    }
+    if (state === 'terminating') return this.removed(key, podUid, now);
+    const deletion = this.#deletions.peek(key);
     if (state !== 'ready' || !deletion || deletion.podUid === podUid) return;
     this.#deletions.delete(key);
-    setLimited(this.#durations, key, now - deletion.since);
+    this.#durations.set(key, now - deletion.since);
   }
 
   removed(key: string, podUid: string, now: number): void {
-    if (this.#deletions.get(key)?.podUid !== podUid) this.#begin(key, podUid, now);
+    if (this.#deletions.peek(key)?.podUid === podUid) return;
+    this.#durations.delete(key);
+    this.#deletions.set(key, { podUid, since: now });
   }
 
   /** Returns the duration in ms. Returns undefined if no re-creation was observed, or if one is in progress. */
   duration(key: string): number | undefined {
-    return this.#durations.get(key);
-  }
-
-  #begin(key: string, podUid: string, now: number): void {
-    this.#durations.delete(key);
-    setLimited(this.#deletions, key, { podUid, since: now });
-  }
-}
-
-function setLimited<T>(map: Map<string, T>, key: string, value: T): void {
-  map.delete(key);
-  map.set(key, value);
-  if (map.size <= MAX_ENTRIES) return;
-  for (const oldest of map.keys()) {
-    map.delete(oldest);
-    return;
+    return this.#durations.peek(key);
   }
 }

@@ -73,11 +73,8 @@ function isAwaited({ state, reasons, pod }: OrdinalMember): boolean {
 
 /** Returns whether a pod is still within the time allowed for scheduling and startup. */
 function isStarting(member: OrdinalMember, now: number): boolean {
-  const {
-    state,
-    reasons: [first],
-  } = member;
-  if (state !== 'starting' && state !== 'pending') return false;
+  if (member.state !== 'starting' && member.state !== 'pending') return false;
+  const [first] = member.reasons;
   return first?.type === 'startingUp' ? now < first.probedAt : !isProblem(member);
 }
 

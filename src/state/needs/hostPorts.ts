@@ -12,7 +12,7 @@ interface HostPort {
 export function sharedHostPort(spec: PodSpec | undefined, other: PodSpec | undefined): number | undefined {
   const taken = hostPortsOf(other);
   const isTaken = ({ port, protocol }: HostPort): boolean =>
-    taken.some((one) => one.port === port && one.protocol === protocol);
+    taken.some((used) => used.port === port && used.protocol === protocol);
   return hostPortsOf(spec).find(isTaken)?.port;
 }
 

@@ -1,6 +1,5 @@
 import {
   type Taint,
-  type Toleration,
   DEFAULT_TOLERATIONS,
   tolerates,
   HOST_NETWORK_TOLERATION,
@@ -15,6 +14,8 @@ import type { Node, NodeSelectorTerm, PlacementSpec, SelectorRequirement } from 
 const NAME = /^[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const DNS_SUBDOMAIN = /^[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*$/;
 const INTEGER = /^[+-]?\d+$/;
+
+const EMPTY_AFFINITY: Reason = { type: 'nodeAffinity', expression: '', invalid: true };
 
 function isLabelKey(key: string): boolean {
   const slash = key.indexOf('/');
@@ -48,30 +49,21 @@ function isInvalidExpression(requirement: SelectorRequirement): boolean {
   }
 }
 
-function isInvalidField(requirement: SelectorRequirement): boolean {
-  return (
-    (requirement.operator !== 'In' && requirement.operator !== 'NotIn') || requirement.values?.length !== 1
-  );
+function isInvalidField({ operator, values }: SelectorRequirement): boolean {
+  return (operator !== 'In' && operator !== 'NotIn') || values?.length !== 1;
 }
 
-/** Returns true if a term is empty or has an invalid requirement. Such a term matches no node. */
-function isInvalidTerm(term: NodeSelectorTerm): boolean {
+/** Returns why a term doesn't match a node. An empty term, or one with an invalid requirement, never does. */
+function termMismatch(term: NodeSelectorTerm, node: Node): Reason | undefined {
   const expressions = term.matchExpressions ?? [];
   const fields = term.matchFields ?? [];
-  if (expressions.length === 0 && fields.length === 0) return true;
-  return expressions.some(isInvalidExpression) || fields.some(isInvalidField);
-}
-
-/** Returns the first invalid requirement of a term. If all are valid, returns the first one that the node doesn't meet. */
-function unmetRequirement(term: NodeSelectorTerm, node: Node): SelectorRequirement | undefined {
-  const expressions = term.matchExpressions ?? [];
-  const fields = term.matchFields ?? [];
-  return (
-    expressions.find(isInvalidExpression) ??
-    fields.find(isInvalidField) ??
+  if (expressions.length === 0 && fields.length === 0) return EMPTY_AFFINITY;
+  const invalid = expressions.find(isInvalidExpression) ?? fields.find(isInvalidField);
+  const unmet =
+    invalid ??
     expressions.find((requirement) => !matchesLabels(requirement, node.meta.labels)) ??
-    fields.find((requirement) => !matchesField(requirement, node))
-  );
+    fields.find((requirement) => !matchesField(requirement, node));
+  return unmet && { type: 'nodeAffinity', expression: describeRequirement(unmet), invalid: Boolean(invalid) };
 }
 
 export function matchesLabels(
@@ -109,10 +101,8 @@ function matchesField(requirement: SelectorRequirement, node: Node): boolean {
 }
 
 /** For example `zone In [a, b]` or `gpu Exists`. */
-function describeRequirement(requirement: SelectorRequirement): string {
-  const values = requirement.values ?? [];
-  const head = `${requirement.key} ${requirement.operator}`;
-  return values.length === 0 ? head : `${head} [${values.join(', ')}]`;
+function describeRequirement({ key, operator, values }: SelectorRequirement): string {
+  return values?.length ? `${key} ${operator} [${values.join(', ')}]` : `${key} ${operator}`;
 }
 
 interface Placement {
@@ -126,9 +116,9 @@ interface Placement {
 
 const YES: Placement = { shouldRun: true, keep: true, reasons: [] };
 
-function allTolerations(spec: PlacementSpec): readonly Toleration[] {
+function withDefaultTolerations(spec: PlacementSpec): PlacementSpec {
   const added = spec.hostNetwork ? [...DEFAULT_TOLERATIONS, HOST_NETWORK_TOLERATION] : DEFAULT_TOLERATIONS;
-  return [...spec.tolerations, ...added];
+  return { ...spec, tolerations: [...spec.tolerations, ...added] };
 }
 
 /**
@@ -136,10 +126,7 @@ function allTolerations(spec: PlacementSpec): readonly Toleration[] {
  * `spec.unschedulable`, conditions, resources and `PreferNoSchedule` taints.
  */
 export function placementOn(spec: PlacementSpec, node: Node): Placement {
-  const reasons = exclusionsOf(
-    node.taints.length > 0 ? { ...spec, tolerations: allTolerations(spec) } : spec,
-    node,
-  );
+  const reasons = exclusionsOf(node.taints.length > 0 ? withDefaultTolerations(spec) : spec, node);
   if (reasons.length === 0) return YES;
   const keep = reasons.every((reason) => reason.type === 'taint' && reason.effect !== 'NoExecute');
   return { shouldRun: false, keep, reasons };
@@ -151,8 +138,11 @@ export function exclusionsOf(spec: PlacementSpec, node: Node): readonly Reason[]
   if (spec.nodeName && spec.nodeName !== node.meta.name) {
     reasons.push({ type: 'nodeName', want: spec.nodeName });
   }
-  if (spec.nodeSelector) selectorReasons(spec.nodeSelector, node, reasons);
-  if (spec.nodeAffinityTerms) affinityReasons(spec.nodeAffinityTerms, node, reasons);
+  for (const [key, want] of Object.entries(spec.nodeSelector ?? {})) {
+    const have = Object.hasOwn(node.meta.labels, key) ? node.meta.labels[key] : undefined;
+    if (have !== want) reasons.push({ type: 'nodeSelector', key, want, ...(have !== undefined && { have }) });
+  }
+  if (spec.nodeAffinityTerms) reasons.push(...affinityReasons(spec.nodeAffinityTerms, node));
   for (const { key, value, effect } of untolerated(spec, node))
     reasons.push({ type: 'taint', key, value, effect });
   return reasons;
@@ -196,26 +186,9 @@ function untolerated({ tolerations }: PlacementSpec, node: Node): readonly Taint
   );
 }
 
-function selectorReasons(selector: Readonly<Record<string, string>>, node: Node, reasons: Reason[]): void {
-  for (const key in selector) {
-    const want = selector[key] as string;
-    const have = Object.hasOwn(node.meta.labels, key) ? node.meta.labels[key] : undefined;
-    if (have === want) continue;
-    reasons.push({ type: 'nodeSelector', key, want, ...(have === undefined ? {} : { have }) });
-  }
-}
-
-/** Adds a reason for each term, unless one of them matches the node. */
-function affinityReasons(terms: readonly NodeSelectorTerm[], node: Node, reasons: Reason[]): void {
-  const found: Reason[] = [];
-  for (const term of terms) {
-    const invalid = isInvalidTerm(term);
-    const unmet = unmetRequirement(term, node);
-    if (!invalid && !unmet) return;
-    found.push({ type: 'nodeAffinity', expression: unmet ? describeRequirement(unmet) : '', invalid });
-  }
-  // An empty list of terms matches no node.
-  reasons.push(
-    ...(found.length > 0 ? found : [{ type: 'nodeAffinity', expression: '', invalid: true } as const]),
-  );
+/** Returns a reason for each term, unless one of them matches the node. */
+function affinityReasons(terms: readonly NodeSelectorTerm[], node: Node): readonly Reason[] {
+  if (terms.length === 0) return [EMPTY_AFFINITY];
+  const mismatches = terms.map((term) => termMismatch(term, node));
+  return mismatches.every((reason) => reason !== undefined) ? mismatches : [];
 }

@@ -25,7 +25,8 @@ export function referencesOf(spec: Json<V1PodSpec> | undefined): readonly PodRef
 }
 
 export function configMapsOf(spec: Json<V1PodSpec> | undefined): readonly string[] {
-  return [...new Set(referencesOf(spec).flatMap(({ kind, name }) => (kind === 'ConfigMap' ? name : [])))];
+  const configMaps = referencesOf(spec).filter(({ kind }) => kind === 'ConfigMap');
+  return [...new Set(configMaps.map(({ name }) => name))];
 }
 
 function variableReferences({ env = [], envFrom = [] }: Json<V1Container>): readonly PodReference[] {
@@ -45,7 +46,7 @@ function mountReferences(
   volumes: readonly Json<V1Volume>[],
 ): readonly PodReference[] {
   return volumeMounts.flatMap(({ name, subPath, subPathExpr }) => {
-    const volume = volumes.find((one) => one.name === name);
+    const volume = volumes.find((declared) => declared.name === name);
     const sources = [
       ...sourceOf('ConfigMap', volume?.configMap),
       ...sourceOf('Secret', { ...volume?.secret, name: volume?.secret?.secretName }),
@@ -71,5 +72,5 @@ function sourceOf(kind: Source['kind'], field: Selector | undefined): readonly S
   const { name, key, items = [], optional: isOptional = false } = field ?? {};
   if (!name) return [];
   const keys = items.length > 0 ? items.map((item) => item.key) : [key];
-  return keys.map((one) => ({ kind, name, key: one, isOptional }));
+  return keys.map((usedKey) => ({ kind, name, key: usedKey, isOptional }));
 }

@@ -64,11 +64,8 @@ function isTaint({ type }: Reason): boolean {
 
 function exclusionsOn(placement: PlacementSpec, node: Node): readonly Reason[] {
   // The taint follows `unschedulable` with a delay.
-  const hasTaint = node.taints.some(({ key }) => key === CORDON.key);
-  return exclusionsOf(
-    placement,
-    node.unschedulable && !hasTaint ? { ...node, taints: [...node.taints, CORDON] } : node,
-  );
+  const lacksTaint = node.unschedulable && !node.taints.some(({ key }) => key === CORDON.key);
+  return exclusionsOf(placement, lacksTaint ? { ...node, taints: [...node.taints, CORDON] } : node);
 }
 
 const claimOf = ({ claim }: VolumeFacts) => ({ kind: 'PersistentVolumeClaim', name: claim }) as const;
@@ -88,20 +85,13 @@ function excludedVolume(
   const excluded = volumes.find(({ terms }) => !selectable.some((node) => canReach(node, terms)));
   if (!excluded) return volumesApart(volumes);
   const { type, name } = guessLocation(excluded.terms);
-  return found(
-    'volume-excluded',
-    { place: `${type} ${name}` },
-    `${volumeText(excluded)} ${message}`,
-    claimOf(excluded),
-  );
+  const evidence = `${volumeText(excluded)} ${message}`;
+  return found('volume-excluded', { place: `${type} ${name}` }, evidence, claimOf(excluded));
 }
 
 function volumesApart(volumes: readonly VolumeFacts[]): Reason {
-  return found(
-    'volumes-apart',
-    {},
-    volumes.flatMap((volume) => (volume.terms ? volumeText(volume) : [])).join(' '),
-  );
+  const pinned = volumes.filter(({ terms }) => terms);
+  return found('volumes-apart', {}, pinned.map(volumeText).join(' '));
 }
 
 function unreachableVolume(volumes: readonly VolumeFacts[], nodes: readonly Node[]): Reason {
@@ -110,14 +100,9 @@ function unreachableVolume(volumes: readonly VolumeFacts[], nodes: readonly Node
   const { type, name } = guessLocation(lost.terms);
   const evidence = `${volumeText(lost)} ${l10n.t('No node matches its node affinity.')}`;
   const places = name.split(', ');
-  const there = nodes.find(({ meta }) =>
-    places.includes(type === 'node' ? meta.name : (meta.labels[ZONE] ?? '')),
-  );
-  if (there)
-    return found('volume-label-missing', { node: there.meta.name }, evidence, {
-      kind: 'Node',
-      name: there.meta.name,
-    });
+  const location = ({ meta }: Node): string => (type === 'node' ? meta.name : (meta.labels[ZONE] ?? ''));
+  const node = nodes.find((candidate) => places.includes(location(candidate)))?.meta.name;
+  if (node) return found('volume-label-missing', { node }, evidence, { kind: 'Node', name: node });
   if (type === 'node') return found('volume-node-gone', { node: name }, evidence, claimOf(lost));
   return found('volume-zone-empty', { zone: name }, evidence, claimOf(lost));
 }
@@ -125,13 +110,9 @@ function unreachableVolume(volumes: readonly VolumeFacts[], nodes: readonly Node
 /** Returns the requirement that the best node doesn't meet, such as `disk=nvme`. */
 function unmetLabel(exclusions: readonly (readonly Reason[])[]): string {
   const unmet = exclusions.map((all) => all.filter(({ type }) => type !== 'taint'));
-  const [reason] = unmet.reduce((best, one) => (one.length < best.length ? one : best));
-  const text =
-    reason?.type === 'nodeSelector'
-      ? `${reason.key}=${reason.want}`
-      : reason?.type === 'nodeAffinity'
-        ? reason.expression
-        : '';
+  const [reason] = unmet.reduce((best, next) => (next.length < best.length ? next : best));
+  const expression = reason?.type === 'nodeAffinity' ? reason.expression : '';
+  const text = reason?.type === 'nodeSelector' ? `${reason.key}=${reason.want}` : expression;
   return text.replace(/^[^/ =]*\//, '') || 'nodeAffinity';
 }
 
@@ -147,7 +128,7 @@ function blockedReason(
     const lasting = taintsOf(node).filter((taint) => !isTemporary(taint));
     return lasting.length + (lasting.some(({ key }) => key.startsWith('node-role.kubernetes.io/')) ? 10 : 0);
   };
-  const node = nodes.reduce((best, one) => (rank(one) < rank(best) ? one : best));
+  const node = nodes.reduce((best, next) => (rank(next) < rank(best) ? next : best));
   const { name } = node.meta;
   const object = { kind: 'Node', name } as const;
   const taints = taintsOf(node);
@@ -157,10 +138,6 @@ function blockedReason(
     return found('node-not-ready', { node: name }, all, object);
   if (!lasting && node.unschedulable) return found('node-cordoned', { node: name }, all, object);
   const { key = '', value = '' } = lasting ?? taints[0] ?? {};
-  return found(
-    'taint',
-    { taint: [key.slice(key.indexOf('/') + 1), value].filter(Boolean).join('=') },
-    all,
-    object,
-  );
+  const label = [key.slice(key.indexOf('/') + 1), value].filter(Boolean).join('=');
+  return found('taint', { taint: label }, all, object);
 }

@@ -1,6 +1,6 @@
 import type { V1Container, V1ContainerStatus, V1Pod, V1Probe } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
-import { referencesOf } from '../needs/references.ts';
+import { configMapsOf } from '../needs/references.ts';
 import type { ContainerChecks, KillingProbe, TimedRun } from './findings.ts';
 import { time } from './trim.ts';
 
@@ -14,14 +14,11 @@ export function containerChecks({ spec, status }: Json<V1Pod>): Readonly<Record<
   const entries = containers.map((container): [string, ContainerChecks] => {
     const { name = '', lifecycle, readinessProbe } = container;
     const { periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 } = readinessProbe ?? {};
-    const own = statuses.find((one) => one.name === name);
-    const references = referencesOf({ containers: [container], volumes: spec?.volumes });
-    const configMaps = references.filter(({ kind }) => kind === 'ConfigMap').map((used) => used.name);
+    const own = statuses.find((reported) => reported.name === name);
+    const configMaps = configMapsOf({ containers: [container], volumes: spec?.volumes });
     const checks = {
       // The volume of every ServiceAccount has a certificate.
-      configMaps: [...new Set(configMaps)].filter(
-        (used) => !/^(?:kube-root|openshift-service)-ca\.crt$/.test(used),
-      ),
+      configMaps: configMaps.filter((used) => !/^(?:kube-root|openshift-service)-ca\.crt$/.test(used)),
       hasPreStop: lifecycle?.preStop !== undefined,
       hasPostStart: lifecycle?.postStart !== undefined,
       readiness: readinessProbe && {

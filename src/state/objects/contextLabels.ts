@@ -49,7 +49,7 @@ function isShort(name: string): boolean {
 }
 
 function partsOf(name: string): Parts {
-  const format = isShort(name) ? undefined : FORMATS.find((one) => one.test(name));
+  const format = isShort(name) ? undefined : FORMATS.find((pattern) => pattern.test(name));
   return { cluster: name, ...format?.exec(name)?.groups };
 }
 

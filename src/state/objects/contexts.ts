@@ -1,14 +1,9 @@
-/** The properties that are matched against the patterns in `kubesets.protectedContexts` and `kubesets.readOnlyContexts`. */
-interface NamedContext {
-  readonly name: string;
-  readonly cluster: string;
-  readonly server: string;
-}
+import type { ContextInfo } from '../../kube/auth/types.ts';
 
 /** Returns whether a pattern matches the context, its cluster or its server. `*` matches any text, and case is ignored. */
 export function matchesContext(
   patterns: readonly string[],
-  { name, cluster, server }: NamedContext,
+  { name, cluster, server }: Pick<ContextInfo, 'name' | 'cluster' | 'server'>,
 ): boolean {
   return patterns.some((pattern) => [name, cluster, server].some((text) => matches(pattern, text)));
 }

@@ -17,12 +17,8 @@ export function isLeavingTaint(key: string): boolean {
 }
 
 /** Returns the sign that a node goes away on purpose: its removal or shutdown was `announced`, or it is only `cordoned`. */
-export function departureOf({
-  meta,
-  taints,
-  conditions,
-  unschedulable,
-}: Node): 'announced' | 'cordoned' | undefined {
+export function departureOf(node: Node): 'announced' | 'cordoned' | undefined {
+  const { meta, taints, conditions, unschedulable } = node;
   // The message of a graceful shutdown (pkg/kubelet/nodeshutdown).
   const isShuttingDown = conditions.some(({ message }) => message?.includes('node is shutting down'));
   if (isShuttingDown || meta.deleting !== undefined || taints.some(({ key }) => isLeavingTaint(key)))

@@ -8,6 +8,10 @@ export interface Listing<T> {
   readonly complete: boolean;
 }
 
+export function truncate<T>(items: readonly T[], limit: number): Listing<T> {
+  return { items: items.slice(0, limit), complete: items.length <= limit };
+}
+
 export interface KindRef {
   readonly apiVersion: string;
   readonly kind: string;
@@ -40,7 +44,7 @@ export interface PlacementPreview {
   readonly excluded: Listing<ExcludedNodes>;
 }
 
-export interface ExcludedNodes {
+interface ExcludedNodes {
   readonly reasons: readonly Reason[];
   readonly nodes: Listing<string>;
   /** Number of nodes in the group. `nodes` may list fewer. */

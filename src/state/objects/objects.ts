@@ -64,7 +64,7 @@ export interface TemplateWrite {
   readonly at: number;
 }
 
-interface SetBase {
+export interface SetBase {
   readonly meta: Meta;
   readonly templateWrite?: TemplateWrite;
   readonly manager?: Manager;

@@ -29,12 +29,8 @@ export function podStatus(pod: Pod): PodStatus {
     if (pod.reason === 'NodeLost') tally.status = 'Unknown';
     else if (pod.phase !== 'Succeeded' && pod.phase !== 'Failed') tally.status = 'Terminating';
   }
-  return {
-    status: tally.status,
-    ready: tally.ready,
-    total: pod.containers.filter((c) => !c.init || c.sidecar).length,
-    restarts: tally.restarts,
-  };
+  const total = pod.containers.filter(({ init, sidecar }) => !init || sidecar).length;
+  return { status: tally.status, ready: tally.ready, total, restarts: tally.restarts };
 }
 
 export function isTrue(pod: Pod, type: string): boolean {

@@ -57,18 +57,11 @@ export interface NodeRef extends ClusterRef {
 
 export type SetKind = SetObject['kind'];
 
-/** The names that differ between StatefulSets and DaemonSets. `members/member.ts` defines how each kind identifies its pods. */
+/** The plural name of each kind in the API, and the field of its `status` that counts ready pods. */
 export const setKinds = {
   StatefulSet: { resource: 'statefulsets', readyField: 'readyReplicas' },
   DaemonSet: { resource: 'daemonsets', readyField: 'numberReady' },
-} as const satisfies Record<SetKind, KindFacts>;
-
-interface KindFacts {
-  /** The plural name in the API. */
-  readonly resource: string;
-  /** The field of `status` that counts ready pods. */
-  readonly readyField: string;
-}
+} as const satisfies Record<SetKind, { resource: string; readyField: string }>;
 
 export const setResources = Object.values(setKinds).map(({ resource }) => resource);
 

@@ -30,6 +30,7 @@ import type {
   NodeSelectorTerm,
   PlacementSpec,
   Pod,
+  SetBase,
   StatefulSet,
   Warning,
   Condition,
@@ -162,13 +163,8 @@ function merge(
   statuses: readonly Json<V1ContainerStatus>[],
   init: boolean,
 ): ContainerFacts[] {
-  const facts = statuses.map((status) =>
-    trimStatus(
-      status,
-      init,
-      specs.find(({ name }) => name === status.name),
-    ),
-  );
+  const findSpec = (name: string | undefined) => specs.find((spec) => spec.name === name);
+  const facts = statuses.map((status) => trimStatus(status, init, findSpec(status.name)));
   for (const spec of specs) {
     if (statuses.some(({ name }) => name === spec.name)) continue;
     const [name, sidecar] = [spec.name ?? '', init && isSidecar(spec)];
@@ -259,28 +255,18 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
   const set = raw as Json<V1StatefulSet>;
   const { spec, status } = set;
   const { partition = 0, maxUnavailable } = spec?.updateStrategy?.rollingUpdate ?? {};
-  const manager = managerOf('StatefulSet', set.metadata);
   return {
     kind: 'StatefulSet',
-    meta: trimMeta(set.metadata),
-    ...(manager && { manager }),
-    ...templateWriteOf(set.metadata),
-    ...fixedRolesOf(spec?.template?.metadata),
-    generation: set.metadata?.generation ?? 0,
+    ...trimSet('StatefulSet', set),
     replicas: spec?.replicas ?? 1,
     start: spec?.ordinals?.start ?? 0,
     serviceName: spec?.serviceName ?? '',
     podManagementPolicy: spec?.podManagementPolicy ?? 'OrderedReady',
-    updateStrategy: spec?.updateStrategy?.type ?? 'RollingUpdate',
     partition,
     ...(maxUnavailable === undefined ? {} : { maxUnavailable }),
-    minReadySeconds: spec?.minReadySeconds ?? 0,
     claimTemplates: (spec?.volumeClaimTemplates ?? []).map(trimClaimTemplate),
     whenScaled: spec?.persistentVolumeClaimRetentionPolicy?.whenScaled ?? 'Retain',
     whenDeleted: spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted ?? 'Retain',
-    ports: trimPorts(spec?.template?.spec),
-    containers: containerNames(spec?.template?.spec),
-    configMaps: configMapsOf(spec?.template?.spec),
     status: {
       observedGeneration: status?.observedGeneration ?? 0,
       replicas: status?.replicas ?? 0,
@@ -293,20 +279,33 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
   };
 }
 
-function templateWriteOf(metadata: Json<V1ObjectMeta> | undefined): Pick<StatefulSet, 'templateWrite'> {
-  const writes = (metadata?.managedFields ?? []).flatMap((entry) => {
-    const fields = entry.fieldsV1 as { 'f:spec'?: { 'f:template'?: object } } | undefined;
-    return fields?.['f:spec']?.['f:template']
-      ? { manager: entry.manager ?? '', at: time(entry.time) ?? 0 }
-      : [];
-  });
-  const templateWrite = writes.sort((a, b) => a.at - b.at).at(-1);
-  return templateWrite ? { templateWrite } : {};
+/** Returns the fields that both kinds of sets have. */
+function trimSet(kind: string, { metadata, spec }: Json<V1StatefulSet> | Json<V1DaemonSet>): SetBase {
+  const podSpec = spec?.template?.spec;
+  const manager = managerOf(kind, metadata);
+  const templateWrite = lastTemplateWrite(metadata);
+  const fixedRoles = trimLabels(spec?.template?.metadata?.labels, ROLE_LABELS);
+  return {
+    meta: trimMeta(metadata),
+    ...(manager && { manager }),
+    ...(templateWrite && { templateWrite }),
+    ...(Object.keys(fixedRoles).length > 0 && { fixedRoles }),
+    generation: metadata?.generation ?? 0,
+    updateStrategy: spec?.updateStrategy?.type ?? 'RollingUpdate',
+    minReadySeconds: spec?.minReadySeconds ?? 0,
+    ports: trimPorts(podSpec),
+    containers: containerNames(podSpec),
+    configMaps: configMapsOf(podSpec),
+  };
 }
 
-function fixedRolesOf(template: Json<V1ObjectMeta> | undefined): Pick<StatefulSet, 'fixedRoles'> {
-  const fixedRoles = trimLabels(template?.labels, ROLE_LABELS);
-  return Object.keys(fixedRoles).length > 0 ? { fixedRoles } : {};
+function lastTemplateWrite(metadata: Json<V1ObjectMeta> | undefined): SetBase['templateWrite'] {
+  type OwnedFields = { 'f:spec'?: { 'f:template'?: object } } | undefined;
+  return (metadata?.managedFields ?? [])
+    .filter(({ fieldsV1 }) => (fieldsV1 as OwnedFields)?.['f:spec']?.['f:template'])
+    .map((entry) => ({ manager: entry.manager ?? '', at: time(entry.time) ?? 0 }))
+    .sort((a, b) => a.at - b.at)
+    .at(-1);
 }
 
 function trimClaimTemplate(raw: Json<V1PersistentVolumeClaim>): ClaimTemplate {
@@ -321,21 +320,11 @@ function trimClaimTemplate(raw: Json<V1PersistentVolumeClaim>): ClaimTemplate {
 export function trimDaemonSet(raw: unknown): DaemonSet {
   const set = raw as Json<V1DaemonSet>;
   const { spec, status } = set;
-  const manager = managerOf('DaemonSet', set.metadata);
   return {
     kind: 'DaemonSet',
-    meta: trimMeta(set.metadata),
-    ...(manager && { manager }),
-    ...templateWriteOf(set.metadata),
-    ...fixedRolesOf(spec?.template?.metadata),
-    generation: set.metadata?.generation ?? 0,
+    ...trimSet('DaemonSet', set),
     placement: placementSpec(spec?.template?.spec),
     ...(isNetworkPlugin(set) && { isNetworkPlugin: true }),
-    ports: trimPorts(spec?.template?.spec),
-    containers: containerNames(spec?.template?.spec),
-    configMaps: configMapsOf(spec?.template?.spec),
-    updateStrategy: spec?.updateStrategy?.type ?? 'RollingUpdate',
-    minReadySeconds: spec?.minReadySeconds ?? 0,
     templateGeneration: set.metadata?.annotations?.['deprecated.daemonset.template.generation'] ?? '',
     status: {
       observedGeneration: status?.observedGeneration ?? 0,

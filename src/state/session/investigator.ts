@@ -1,6 +1,6 @@
 import type { CoreV1Event, V1Pod } from '@kubernetes/client-node';
 import { LRUCache } from 'lru-cache';
-import { toErrorData, withRemedy } from '../../base/errors.ts';
+import { stackText, toErrorData, withRemedy } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import { maskCredentials } from '../../base/mask.ts';
 import { memo } from '../../base/memo.ts';
@@ -84,16 +84,11 @@ export class Investigator {
     const other = set.kind === 'StatefulSet' ? await this.#readPod({ namespace, name: member }) : undefined;
     const { labels = {}, ownerReferences = [] } = other?.metadata ?? {};
     const isOwn = ownerReferences.some((owner) => owner.uid === uid);
-    if (
-      isOwn ||
-      store.podsOf(uid).some(({ meta, targetNode }) => meta.name === member || targetNode === member)
-    )
-      return;
+    const pods = store.podsOf(uid);
+    if (isOwn || pods.some(({ meta, targetNode }) => meta.name === member || targetNode === member)) return;
     const otherPod = other && selectorText(labels).replaceAll(',', ', ');
     // A controller needs minutes to create thousands of pods.
-    const active = store
-      .podsOf(uid)
-      .reduce((latest, { meta }) => Math.max(latest, meta.created), set.meta.created);
+    const active = pods.reduce((latest, { meta }) => Math.max(latest, meta.created), set.meta.created);
     const denial = this.#session.denied('statefulsetWarnings', namespace);
     const eventsError = denial && withRemedy(denial);
     if (other || this.#session.client.clock.date() >= active + LIMITS.controller)
@@ -120,12 +115,10 @@ export class Investigator {
       metadata?.ownerReferences?.some((owner) => owner.uid === uid),
     );
     const revisions = own.map(({ revision, metadata }) => {
-      const writes = [
-        metadata?.creationTimestamp,
-        ...(metadata?.managedFields ?? []).map((entry) => entry.time),
-      ];
-      const at = Math.max(...writes.map((write) => time(write) ?? 0));
-      return { number: revision, at, isReused: at > (time(metadata?.creationTimestamp) ?? at) };
+      const created = time(metadata?.creationTimestamp);
+      const writes = (metadata?.managedFields ?? []).map((entry) => time(entry.time) ?? 0);
+      const at = Math.max(created ?? 0, ...writes);
+      return { number: revision, at, isReused: at > (created ?? at) };
     });
     store.setHistory(set, { generation, revisions });
   }
@@ -186,19 +179,17 @@ export class Investigator {
   }
 
   /** Lists the pods that hold resources on a node, including those that don't belong to a set. */
-  #podsOn(node: string): Promise<readonly Json<V1Pod>[] | undefined> {
+  async #podsOn(node: string): Promise<readonly Json<V1Pod>[] | undefined> {
     const fieldSelector = `spec.nodeName=${node},status.phase!=Failed,status.phase!=Succeeded`;
     const cache = memo(
       podsByNode,
       this.#session,
       (): PodsByNode => new LRUCache({ max: 2 * MAX_MEASURED_NODES, ttl: 15_000 }),
     );
-    const known = cache.get(node);
-    if (known) return known;
-    const list = this.#request('pods', ({ core }) => core.listPodForAllNamespaces({ fieldSelector }));
-    const pods = list.then((answer) => answer?.items);
-    cache.set(node, pods);
-    return pods;
+    return memo(cache, node, async () => {
+      const list = await this.#request('pods', ({ core }) => core.listPodForAllNamespaces({ fieldSelector }));
+      return list?.items;
+    });
   }
 
   async #volumes({ meta: { namespace }, claims }: Pod): Promise<readonly VolumeFacts[]> {
@@ -215,15 +206,12 @@ export class Investigator {
 
   async #provisioners({ meta: { namespace }, claims }: Pod): Promise<NonNullable<Findings['provisioners']>> {
     const found: Record<string, { name: string; hasAnswered: boolean }> = {};
-    for (const { meta, phase } of claims.flatMap(
-      (name) => this.#session.store.claim(namespace, name) ?? [],
-    )) {
-      const raw =
-        phase === 'Pending'
-          ? await this.#request(`persistentvolumeclaim/${meta.name}`, ({ core }) =>
-              core.readNamespacedPersistentVolumeClaim({ namespace, name: meta.name }),
-            )
-          : undefined;
+    for (const claim of claims) {
+      const { meta, phase } = this.#session.store.claim(namespace, claim) ?? {};
+      if (!meta || phase !== 'Pending') continue;
+      const raw = await this.#request(`persistentvolumeclaim/${claim}`, ({ core }) =>
+        core.readNamespacedPersistentVolumeClaim({ namespace, name: claim }),
+      );
       const name = raw?.metadata?.annotations?.['volume.kubernetes.io/storage-provisioner'];
       if (name === undefined) continue;
       const events = await this.#events(namespace, `involvedObject.uid=${meta.uid},reason=Provisioning`);
@@ -333,10 +321,8 @@ export class Investigator {
     const changed = set.templateWrite?.at;
     if (!changed || set.status.ready > 0 || set.status.currentRevision === set.status.updateRevision)
       return false;
-    const events = await this.#events(
-      meta.namespace,
-      `involvedObject.uid=${set.meta.uid},reason=SuccessfulDelete`,
-    );
+    const deletions = `involvedObject.uid=${set.meta.uid},reason=SuccessfulDelete`;
+    const events = await this.#events(meta.namespace, deletions);
     return (events ?? [])
       .map(trimWarning)
       .some(({ last, message }) => last >= changed && message.includes(` ${meta.name} `));
@@ -411,13 +397,7 @@ export class Investigator {
     return list && (list.items ?? []);
   }
 
-  #readPod({
-    namespace,
-    name,
-  }: {
-    readonly namespace: string;
-    readonly name: string;
-  }): Promise<V1Pod | undefined> {
+  #readPod({ namespace, name }: Pick<Pod['meta'], 'namespace' | 'name'>): Promise<V1Pod | undefined> {
     return this.#request(`pod/${name}`, ({ core }) => core.readNamespacedPod({ namespace, name }));
   }
 
@@ -437,14 +417,11 @@ export class Investigator {
     try {
       return await read();
     } catch (error) {
-      const { code, message } = toErrorData(error);
-      const stack = error instanceof Error ? error.stack : undefined;
-      this.#log(
-        code === 'bug' ? 'error' : 'debug',
-        `${what}: ${code === 'bug' ? (stack ?? message) : message}`,
-      );
-      const isAbsent = code === 'not-found' && what !== 'log';
-      return isAbsent ? undefined : this.#fail(what, withRemedy(toErrorData(error)));
+      const data = toErrorData(error);
+      if (data.code === 'bug') this.#log('error', `${what}: ${stackText(error)}`);
+      else this.#log('debug', `${what}: ${data.message}`);
+      const isAbsent = data.code === 'not-found' && what !== 'log';
+      return isAbsent ? undefined : this.#fail(what, withRemedy(data));
     }
   }
 }

@@ -90,14 +90,9 @@ export function leadsTo(
 }
 
 function identity(target: ClusterIdentity): unknown {
-  const { name, namespace } = target.context;
-  return [
-    name,
-    namespace,
-    clusterId(target),
-    target.user.password,
-    target.user.authProvider?.config['id-token'],
-  ];
+  const { context, user } = target;
+  const idToken = user.authProvider?.config['id-token'];
+  return [context.name, context.namespace, clusterId(target), user.password, idToken];
 }
 
 /** Returns whether both targets have the same server and credentials. */

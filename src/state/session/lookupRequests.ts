@@ -1,7 +1,7 @@
 import type { V1ConfigMap, VersionInfo } from '@kubernetes/client-node';
 import { apiPath, assertPathSegment } from '../../kube/api/paths.ts';
 import { ifExists } from '../../kube/api/typedClients.ts';
-import type { KeyedKind, KindRef, ObjectKeys, Listing } from '../../state/objects/lookups.ts';
+import type { KeyedKind, KindRef, ObjectKeys, Listing } from '../objects/lookups.ts';
 import type { Client } from '../../kube/client.ts';
 import { listNames } from '../../kube/api/list.ts';
 

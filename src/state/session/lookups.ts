@@ -2,13 +2,13 @@ import { toErrorData } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import { ExpiringCache } from '../../base/cache.ts';
 import type { RequestRouter } from '../../rpc/requestRouter.ts';
-import { placementPreview, typedPlacement } from '../../state/members/placementPreview.ts';
-import type { KindRef, Listing, NodeLabel, ObjectKeys } from '../../state/objects/lookups.ts';
+import { placementPreview, typedPlacement } from '../members/placementPreview.ts';
+import { truncate, type KindRef, type Listing, type NodeLabel, type ObjectKeys } from '../objects/lookups.ts';
 import { compareNames } from '../../domain/names.ts';
-import type { Node } from '../../state/objects/objects.ts';
-import { lookups, type Lookup } from '../../state/protocol.ts';
-import type { Session } from '../../state/session/session.ts';
-import type { Sessions } from '../../state/session/sessions.ts';
+import type { Node } from '../objects/objects.ts';
+import { lookups, type Lookup } from '../protocol.ts';
+import type { Session } from './session.ts';
+import type { Sessions } from './sessions.ts';
 import { keyNames, objectNames, serverVersion } from './lookupRequests.ts';
 
 /** How long (ms) a response is cached. */
@@ -97,16 +97,11 @@ function labelsOf(nodes: readonly Node[]): Listing<NodeLabel> {
     }
   }
   const labels = [...counts].map(([key, values]): NodeLabel => {
-    const frequent = [...values].sort(([a, n], [b, m]) => m - n || compareNames(a, b));
-    return {
-      key,
-      nodes: frequent.reduce((sum, [, n]) => sum + n, 0),
-      values: {
-        items: frequent.slice(0, MAX_VALUES).map(([value, n]) => ({ value, nodes: n })),
-        complete: frequent.length <= MAX_VALUES,
-      },
-    };
+    const frequent = [...values].map(([value, count]) => ({ value, nodes: count }));
+    frequent.sort((a, b) => b.nodes - a.nodes || compareNames(a.value, b.value));
+    const total = frequent.reduce((sum, entry) => sum + entry.nodes, 0);
+    return { key, nodes: total, values: truncate(frequent, MAX_VALUES) };
   });
   labels.sort((a, b) => compareNames(a.key, b.key));
-  return { items: labels.slice(0, MAX_LABELS), complete: labels.length <= MAX_LABELS };
+  return truncate(labels, MAX_LABELS);
 }

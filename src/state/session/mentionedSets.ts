@@ -70,8 +70,8 @@ async function serviceTarget(
   const candidates = sets.filter(({ meta }) => meta.namespace === namespace);
   if (suffix !== 'svc' || candidates.length === 0) return undefined;
   const owners = await ownersOf(namespace, name);
-  const hasName = (one: SetObject): boolean =>
-    one.meta.name === name || (one.kind === 'StatefulSet' && one.serviceName === name);
-  const set = candidates.find((one) => (owners.length > 0 ? owners.includes(one.meta.uid) : hasName(one)));
+  const hasName = (set: SetObject): boolean =>
+    set.meta.name === name || (set.kind === 'StatefulSet' && set.serviceName === name);
+  const set = candidates.find((set) => (owners.length > 0 ? owners.includes(set.meta.uid) : hasName(set)));
   return set && { set, name, isDown: set.status.ready === 0 && owners.every((uid) => uid === set.meta.uid) };
 }

@@ -22,18 +22,12 @@ export function serveState(
       // A plugin can also ask for a sign-in while the watches are live, or for a port forward in another context.
       const asking = [current, ...sessions.all].find((session) => session?.client.pluginOutput);
       const signIn = asking && {
-        signIn: {
-          context: asking.store.context,
-          contextLabel: sessions.labelOf(asking.store.context),
-          text: asking.client.pluginOutput,
-        },
+        context: asking.store.context,
+        contextLabel: sessions.labelOf(asking.store.context),
+        text: asking.client.pluginOutput,
       };
-      router.notify(connectionChanged, {
-        ...state,
-        ...signIn,
-        denied: current ? deniedIn(current) : {},
-        isProtected,
-      });
+      const denied = current ? deniedIn(current) : {};
+      router.notify(connectionChanged, { ...state, ...(signIn && { signIn }), denied, isProtected });
     }),
   );
   disposables.add(sessions.onDidChange(() => push.request()));
@@ -50,12 +44,8 @@ export function serveState(
     const session = await sessions.openCurrent();
     const { server } = session.client;
     const contextLabel = sessions.labelOf(session.store.context);
-    return {
-      ...clusterRef(session.store),
-      contextLabel,
-      server,
-      namespace: sessions.defaultNamespace(session),
-    };
+    const namespace = sessions.defaultNamespace(session);
+    return { ...clusterRef(session.store), contextLabel, server, namespace };
   });
   router.on(stateRequests.sets, async (_, signal) =>
     allSets(await sessions.openCurrentAndLoad(setResources, signal)),

@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { toDisposable, type Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
-import { toErrorData, type ErrorData, UserError } from '../../base/errors.ts';
+import { toErrorData, type ErrorData, UserError, withRemedy } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
+import { memo } from '../../base/memo.ts';
 import type { Clock } from '../../base/timers.ts';
 import { until } from '../../base/waiting.ts';
 import type { Kubeconfig } from '../../kube/auth/kubeconfig.ts';
@@ -13,7 +14,6 @@ import { matchesContext } from '../objects/contexts.ts';
 import { type ClusterRef, setResources } from '../objects/refs.ts';
 import type { ConnectionState, WorkerSettings } from '../protocol.ts';
 import type { ResourceName } from '../store/resources.ts';
-import { KeepAlives } from './keepAlives.ts';
 import { KubeconfigFiles, leadsTo, identityIn } from './kubeconfigFiles.ts';
 import { Renewals } from './renewals.ts';
 import { Session } from './session.ts';
@@ -57,8 +57,8 @@ type Visibility =
 export class Sessions implements Disposable {
   readonly #deps: Deps;
   readonly #sessionsByContext = new Map<string, Session>();
-  /** Has only the contexts that are kept alive. */
-  readonly #keepAlivesByContext = new Map<string, KeepAlives>();
+  /** Has only the contexts that are kept alive. An entry without a namespace needs no watches. */
+  readonly #keepAlivesByContext = new Map<string, Set<{ readonly namespace: string | undefined }>>();
   readonly #changed = new Emitter<void>();
   readonly #replaced = new Emitter<void>();
   readonly #files: KubeconfigFiles;
@@ -225,15 +225,15 @@ export class Sessions implements Disposable {
 
   /** Keeps a session alive until the result is disposed. If `namespace` is given, the session also keeps watching that namespace. */
   keepAlive({ store: { context } }: Session, namespace?: string): Disposable {
-    const keepAlives = this.#keepAlivesByContext.get(context) ?? new KeepAlives();
-    this.#keepAlivesByContext.set(context, keepAlives);
-    const remove = keepAlives.add(namespace);
+    const entry = { namespace };
+    const keepAlives = memo(this.#keepAlivesByContext, context, () => new Set());
+    keepAlives.add(entry);
     this.#applyKeepAlives(context);
     return toDisposable(() => {
-      remove();
+      keepAlives.delete(entry);
       // The context now refers to a different server or user, whose session this entry doesn't affect.
       if (this.#keepAlivesByContext.get(context) !== keepAlives) return;
-      if (keepAlives.isEmpty) this.#keepAlivesByContext.delete(context);
+      if (keepAlives.size === 0) this.#keepAlivesByContext.delete(context);
       const session = this.#sessionsByContext.get(context);
       if (session) this.#updateNamespaces(session);
       if (!this.#isVisible || session !== this.current) this.#stopUnused();
@@ -406,7 +406,7 @@ export class Sessions implements Disposable {
     this.#deselect();
     this.#files.use(undefined);
     this.#selection = { type: 'failed', error };
-    this.#deps.log('error', [error.message, error.remedy].filter(Boolean).join(' '));
+    this.#deps.log('error', withRemedy(error));
     if (hadSession) this.#replaced.fire();
     this.#changed.fire();
   }
@@ -466,13 +466,17 @@ export class Sessions implements Disposable {
 
   /** Returns whether a port forward, stream or document needs the watches of the context. */
   #needsWatches(context: string): boolean {
-    const namespaces = this.#keepAlivesByContext.get(context)?.namespaces ?? [];
-    return namespaces.length > 0;
+    return this.#keptAliveNamespaces(context).length > 0;
+  }
+
+  #keptAliveNamespaces(context: string): readonly string[] {
+    const namespaces = Array.from(this.#keepAlivesByContext.get(context) ?? [], ({ namespace }) => namespace);
+    return [...new Set(namespaces)].filter((namespace) => namespace !== undefined);
   }
 
   /** The window's session watches the selected namespaces, and every session watches those that are kept alive. */
   #updateNamespaces(session: Session): void {
-    const namespaces = this.#keepAlivesByContext.get(session.store.context)?.namespaces ?? [];
+    const namespaces = this.#keptAliveNamespaces(session.store.context);
     const keptAlive = namespaces.filter((namespace) => namespace !== CLUSTER_SCOPE);
     const selected = session === this.current ? this.settings.namespaces : keptAlive;
     session.setNamespaces(selected, keptAlive);

@@ -1,5 +1,6 @@
 import type { Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
+import { memo } from '../../base/memo.ts';
 import { MultiMap } from '../../base/multiMap.ts';
 import type { Delta } from '../../kube/api/types.ts';
 import { isNodeReady, isNodeUnreachable, nodeChangedAt } from '../members/podState.ts';
@@ -70,8 +71,7 @@ export class Store implements StoreView, Disposable {
 
   #apply(source: string, resource: ResourceName, delta: StoreDelta, forgotten: boolean): void {
     const touched = new MutableStoreChange();
-    const owned = this.#bySource.get(source) ?? new Set<string>();
-    this.#bySource.set(source, owned);
+    const owned = memo(this.#bySource, source, () => new Set<string>());
     switch (delta.type) {
       case 'put':
         this.#put(delta.object, owned, touched);
@@ -159,10 +159,8 @@ export class Store implements StoreView, Disposable {
   }
 
   setEvictions(namespace: string, evictions: readonly Warning[]): void {
-    this.#evictions.set(
-      namespace,
-      Map.groupBy(evictions, ({ involved }) => nameStem(involved.name)),
-    );
+    const byStem = Map.groupBy(evictions, ({ involved }) => nameStem(involved.name));
+    this.#evictions.set(namespace, byStem);
     this.#reportOn(this.sets([namespace]));
   }
 
@@ -187,7 +185,7 @@ export class Store implements StoreView, Disposable {
   }
 
   #replaceWarnings(involved: string, warnings: readonly Warning[]): void {
-    for (const old of [...this.#warnings.get(involved)]) this.#warnings.remove(involved, old);
+    for (const old of [...this.#warnings.get(involved)]) this.#warnings.delete(involved, old);
     for (const warning of warnings) this.#warnings.add(involved, warning);
   }
 
@@ -307,14 +305,14 @@ export class Store implements StoreView, Disposable {
     if (old && sameFacts(old, object)) return;
     if (old) {
       this.#touch(old, touched);
-      this.#unlink(old);
+      this.#index('delete', old);
     } else {
       // Names are unique, so an object with the same name has been deleted, even if its watch hasn't reported that.
       const replaced = this.#withNameOf(object);
       if (replaced) this.#remove(replaced.meta.uid, owned, touched);
     }
     this.#objects.set(uid, object);
-    this.#link(object);
+    this.#index('add', object);
     this.#touch(object, touched);
     this.#touchDependents(old, object, touched);
     if (object.kind === 'Pod') touched.pods.push(object);
@@ -341,7 +339,7 @@ export class Store implements StoreView, Disposable {
     this.#touch(old, touched);
     this.#touchDependents(old, undefined, touched);
     this.#objects.delete(uid);
-    this.#unlink(old);
+    this.#index('delete', old);
     this.#vacancies.delete(uid);
     this.#histories.delete(uid);
     if (old.kind !== 'Pod') return;
@@ -350,36 +348,40 @@ export class Store implements StoreView, Disposable {
     this.#replaceWarnings(uid, []);
   }
 
-  #link(object: WatchedObject): void {
-    const { uid, name, namespace } = object.meta;
+  /** Adds an object to all indexes, or deletes it from them. */
+  #index(action: 'add' | 'delete', object: WatchedObject): void {
+    const { uid, name, namespace, owner, deleting } = object.meta;
+    const update = <T>(index: Map<string, T>, key: string, value: T) =>
+      action === 'add' ? index.set(key, value) : index.delete(key);
     switch (object.kind) {
       case 'StatefulSet':
-        for (const key of claimBases(object)) this.#setsByClaimBase.add(key, uid);
-        this.#linkSet(object);
-        break;
       case 'DaemonSet':
-        if (object.isNetworkPlugin) this.#networkPlugins.add(object);
-        this.#linkSet(object);
+        update(this.#sets, uid, object);
+        update(this.#setsByName, `${object.kind}/${namespace}/${name}`, object);
+        if (object.kind === 'StatefulSet') {
+          for (const key of claimBases(object)) this.#setsByClaimBase[action](key, uid);
+        } else if (object.isNetworkPlugin) this.#networkPlugins[action](object);
         break;
       case 'Pod':
-        this.#fillVacancy(object);
-        this.#podsByOwner.add(object.meta.owner?.uid, object);
-        this.#podsByNode.add(object.targetNode, object);
-        if (object.containers.some(({ ready }) => !ready)) this.#unreadyByNode.add(object.targetNode, object);
-        this.#podsIn(namespace).set(name, object);
-        for (const claim of ownClaims(object)) this.#podsByClaim.add(`${namespace}/${claim}`, object);
+        update(this.#podsIn(namespace), name, object);
+        this.#podsByOwner[action](owner?.uid, object);
+        this.#podsByNode[action](object.targetNode, object);
+        if (object.containers.some(({ ready }) => !ready))
+          this.#unreadyByNode[action](object.targetNode, object);
+        for (const claim of ownClaims(object)) this.#podsByClaim[action](`${namespace}/${claim}`, object);
+        if (action === 'add') this.#fillVacancy(object);
         break;
       case 'Node':
-        this.#nodes.set(name, object);
+        update(this.#nodes, name, object);
         this.#sortedNodes = undefined;
         break;
       case 'PersistentVolumeClaim':
-        this.#claims.set(`${namespace}/${name}`, object);
-        this.#claimsByBase.add(claimKey(object), object);
-        if (object.meta.deleting !== undefined) this.#terminatingClaims.add(object);
+        update(this.#claims, `${namespace}/${name}`, object);
+        this.#claimsByBase[action](claimKey(object), object);
+        if (deleting !== undefined) this.#terminatingClaims[action](object);
         break;
       case 'Event':
-        this.#warnings.add(object.involved.uid, object);
+        this.#warnings[action](object.involved.uid, object);
         break;
     }
   }
@@ -389,53 +391,8 @@ export class Store implements StoreView, Disposable {
     if (member && (member === name || member === targetNode)) this.#vacancies.delete(owner.uid);
   }
 
-  #unlink(object: WatchedObject): void {
-    const { uid, name, namespace } = object.meta;
-    switch (object.kind) {
-      case 'StatefulSet':
-        for (const key of claimBases(object)) this.#setsByClaimBase.remove(key, uid);
-        this.#unlinkSet(object);
-        break;
-      case 'DaemonSet':
-        this.#networkPlugins.delete(object);
-        this.#unlinkSet(object);
-        break;
-      case 'Pod':
-        this.#podsByOwner.remove(object.meta.owner?.uid, object);
-        this.#podsByNode.remove(object.targetNode, object);
-        this.#unreadyByNode.remove(object.targetNode, object);
-        this.#podsIn(namespace).delete(name);
-        for (const claim of ownClaims(object)) this.#podsByClaim.remove(`${namespace}/${claim}`, object);
-        break;
-      case 'Node':
-        this.#nodes.delete(name);
-        this.#sortedNodes = undefined;
-        break;
-      case 'PersistentVolumeClaim':
-        this.#claims.delete(`${namespace}/${name}`);
-        this.#claimsByBase.remove(claimKey(object), object);
-        this.#terminatingClaims.delete(object);
-        break;
-      case 'Event':
-        this.#warnings.remove(object.involved.uid, object);
-        break;
-    }
-  }
-
   #podsIn(namespace: string): Map<string, Pod> {
-    const known = this.#podsByName.get(namespace) ?? new Map<string, Pod>();
-    this.#podsByName.set(namespace, known);
-    return known;
-  }
-
-  #linkSet(set: SetObject): void {
-    this.#sets.set(set.meta.uid, set);
-    this.#setsByName.set(nameKey(set), set);
-  }
-
-  #unlinkSet(set: SetObject): void {
-    this.#sets.delete(set.meta.uid);
-    this.#setsByName.delete(nameKey(set));
+    return memo(this.#podsByName, namespace, () => new Map<string, Pod>());
   }
 
   #touch(object: WatchedObject, touched: MutableStoreChange): void {
@@ -522,23 +479,15 @@ function nodeHealth(node: Node | undefined): string {
     : [departureOf(node), isNodeUnreachable(node), nodeChangedAt(node)].join();
 }
 
-function nameKey(set: SetObject): string {
-  return `${set.kind}/${set.meta.namespace}/${set.meta.name}`;
-}
-
-/** Returns the key shared by all claims created from one template: `<namespace>/<template>-<set>`. */
-function baseKey(namespace: string, base: string): string {
-  return `${namespace}/${base}`;
-}
-
+/** Returns the key that the claims of each template share: `<namespace>/<template>-<set>`. */
 function claimBases({ meta, claimTemplates }: StatefulSet): readonly string[] {
-  return claimTemplates.map(({ name }) => baseKey(meta.namespace, claimBase(name, meta.name)));
+  return claimTemplates.map(({ name }) => `${meta.namespace}/${claimBase(name, meta.name)}`);
 }
 
 /** Returns the key of a claim that has a name like `data-web-0`, and undefined for other claims. */
 function claimKey(claim: Claim): string | undefined {
   const parsed = parsePodName(claim.meta.name);
-  return parsed && baseKey(claim.meta.namespace, parsed.parent);
+  return parsed && `${claim.meta.namespace}/${parsed.parent}`;
 }
 
 /** Returns the pod's claims, except those whose names end with the pod's name. */

@@ -15,7 +15,7 @@ export class ExpiringCache {
     this.#ttl = ttl;
   }
 
-  /** Returns the cached result, or calls `load`. Simultaneous callers share one call. Errors aren't cached. */
+  /** Returns the cached result, or calls `load`. Concurrent callers share a call. Errors aren't cached. */
   async get<T>(owner: { readonly clock: Clock }, key: string, load: () => Promise<T>): Promise<T> {
     const entries: Entries =
       this.#owners.get(owner) ??

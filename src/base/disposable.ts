@@ -15,7 +15,7 @@ export function toDisposable(release: () => void): Disposable {
   };
 }
 
-/** Owns disposables and releases them in reverse order. Anything added after `dispose()` is released immediately. */
+/** Releases its disposables in reverse order. Anything added after `dispose()` is released at once. */
 export class DisposableStore implements Disposable {
   readonly #items = new Set<Disposable>();
   #disposed = false;

@@ -23,7 +23,7 @@ const STEPS: readonly Step[] = [
   { limit: Infinity, unit: [YEAR, 'y'] },
 ];
 
-/** Formats a duration in ms like the AGE column of kubectl: `95s`, `5m10s`, `3h`, `7d4h` (HumanDuration in k8s.io/apimachinery). */
+/** Formats ms like kubectl's AGE: `95s`, `5m10s`, `3h`, `7d4h` (HumanDuration in k8s.io/apimachinery). */
 export function formatDuration(ms: number): string {
   if (ms <= -2 * SECOND) return '<invalid>';
   if (ms < 0) return '0s';
@@ -33,7 +33,7 @@ export function formatDuration(ms: number): string {
   return rest && left > 0 ? `${whole}${unit[1]}${left}${rest[1]}` : `${whole}${unit[1]}`;
 }
 
-/** Formats a time (ms since 1970) for the user's locale. Omits the date if it is today. A `short` time has no seconds. */
+/** Formats ms since 1970 for the user's locale. Omits today's date. A `short` time has no seconds. */
 export function timeText(at: number, timeStyle: 'short' | 'medium' = 'medium'): string {
   const time = new Date(at);
   if (time.toDateString() === new Date().toDateString())

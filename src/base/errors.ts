@@ -60,7 +60,7 @@ export function hasCode<C extends ErrorCode>(
   return error instanceof UserError && codes.some((code) => code === error.code);
 }
 
-/** Returns a handler for `catch` that replaces a `forbidden` error with `fallback`, and rethrows all others. */
+/** Returns a `catch` handler that replaces a `forbidden` error with `fallback`, and rethrows others. */
 export function ifForbidden<T>(fallback: T): (error: unknown) => T {
   return (error) => {
     if (hasCode(error, 'forbidden')) return fallback;
@@ -73,7 +73,7 @@ export function cancelled(): UserError {
   return new UserError({ code: 'cancelled', message: 'Cancelled' });
 }
 
-/** Converts a thrown value to data. An `AbortError` gets the code `cancelled`, and an unexpected error gets `bug`. */
+/** Converts a thrown value to data. An `AbortError` becomes `cancelled`, an unexpected error `bug`. */
 export function toErrorData(error: unknown): ErrorData {
   if (error instanceof UserError) return error.toData();
   if (error instanceof Error && error.name === 'AbortError') return cancelled().toData();

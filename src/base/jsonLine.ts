@@ -1,4 +1,4 @@
-/** The names of the fields in MongoDB, Elasticsearch (ECS), Vault, Log4j, zap, logrus, pino, slog and bunyan. */
+/** The field names in MongoDB, Elasticsearch (ECS), Vault, Log4j, zap, logrus, pino, slog and bunyan. */
 const TIME = ['t', 'ts', 'time', 'timestamp', '@timestamp', 'timeMillis'];
 const LEVEL = ['level', 'log.level', '@level', 'severity', 's'];
 const MESSAGE = ['msg', 'message', '@message'];
@@ -13,7 +13,7 @@ const LEVELS = new Map([
 /** Characters that can end a line, control a terminal or reorder text. */
 const CONTROLS = /[\u0000-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 
-/** A top-level field. Both parts are the original JSON, because parsing rounds big numbers, and drops or reorders keys. */
+/** A top-level field as its original JSON. Parsing would round big numbers, and drop or reorder keys. */
 interface Field {
   readonly key: string;
   readonly value: string;

@@ -27,7 +27,7 @@ export function maskCredentials(text: string): string {
   return masked + plain.slice(copied);
 }
 
-/** Searches first, because `matchAll` copies the expression, and a large cluster has a message for each pod that isn't ready. */
+/** Searches first, because `matchAll` copies the expression, which is slow for thousands of messages. */
 function matchesOf(text: string, expression: RegExp): readonly RegExpExecArray[] {
   return text.search(expression) < 0 ? [] : [...text.matchAll(expression)];
 }
@@ -94,7 +94,7 @@ const CREDENTIAL_PREFIXES = [
   /\bname[\\"]{0,4}[:=] ?[\\"]{0,4}[\w.-]{1,100}[\\",\s]{1,40}value[\\"]{0,4}[:=] ?(?!,)/gi,
 ];
 
-/** A name, and what separates it from a possible value: `=`, `:`, `=>`, the comma in a list of arguments, or a space. */
+/** A name and what may separate it from a value: `=`, `:`, `=>`, a comma between arguments, or a space. */
 const NAME_AND_SEPARATOR =
   /(?<![\w.-])([\w.-]+)((?:\\{0,7}["'])?\]?[ \t]{0,40}(?:=>|:=|=|:(?!:)(?: [|>][+-]?\n)?)[ \t]{0,40}|\\?["'], ?|(?: is| was)?[ \t]{1,40})/g;
 
@@ -105,10 +105,10 @@ const SECRET_NAME =
 /** Names such as `PASSWORD_FILE`, whose values describe a password. */
 const PASSWORD_PROPERTY_NAME = /[_.](?:file|path|name|policy|encryption|length|command|required|enabled)$/i;
 
-/** Names that are followed by their value after only a space: flags, and the directives of Redis and OpenLDAP. */
+/** Names whose value follows after only a space: flags, and the directives of Redis and OpenLDAP. */
 const FLAG_OR_DIRECTIVE = /^-|^(?:requirepass|masterauth|rootpw|bindpw)$/;
 
-/** When to mask the unquoted text after a name. Quoted text is masked in all of these cases, unless it is Kyverno's verdict. */
+/** When to mask unquoted text after a name. Quoted text is always masked, except for Kyverno's verdict. */
 type WhenToMask =
   'always' | 'unlessErrorMessage' | 'wholeLineUnlessErrorMessage' | 'unlessSentence' | 'ifDigitsOrSymbols';
 
@@ -130,7 +130,7 @@ function whenToMaskAfter(match: RegExpExecArray): WhenToMask | undefined {
   return isYamlLine ? 'wholeLineUnlessErrorMessage' : 'unlessErrorMessage';
 }
 
-/** Recognizes a file or an image (`open /run/password: …`, `example.com/token:1`), a taint, and the token of a parser. */
+/** Recognizes a file (`/run/password: …`), an image (`example.com/token:1`), a taint or a parser's token. */
 function isOtherUseOfName(before: string, name: string): boolean {
   return before.endsWith('/') || before.endsWith('taint {') || /unexpected token$/i.test(before + name);
 }
@@ -159,7 +159,7 @@ const UNQUOTED_VALUE =
   /(?<value>\S+?)(?=\s|$|[&;,][\w. -]{1,40}=|,\w{1,40}:|,\\?"|\\{0,7}["'][,:}\]]|[\\"'`)\]},;]{1,8}(?:\s|$))/y;
 const REST_OF_LINE = /(?<value>.+)/y;
 
-/** Values that say something about a credential: flags, placeholders, variables, paths, nested objects, and masks. */
+/** Values that aren't credentials: flags, placeholders, variables, paths, nested objects and masks. */
 const HARMLESS_VALUE =
   /^(?:\*{3}|\{\\*"|(?:yes|no|true|false|null|nil|none|undefined|<[a-z -]+>|\$\{\w+\}|\$\(\w+\)|\/[a-z]+(?:\/[\w.-]*)*|--[a-z-]+|[{[])?[\\"'`)\]}.,;:]{0,4}(?:\s|$)|(?:true|false|null),\\*")/i;
 const ERROR_START =

@@ -18,7 +18,7 @@ export class PendingWork {
     return work.finally(() => pending.dispose());
   }
 
-  /** Counts as work until the result is disposed, but for at most `limit` ms. Use it for work that may take long. */
+  /** Counts as work until the result is disposed, but for at most `limit` ms. Use it for slow work. */
   trackAtMost(clock: Clock, limit: number): Disposable {
     return this.trackTimers(clock).after(limit, () => undefined);
   }
@@ -42,7 +42,7 @@ export class PendingWork {
     };
   }
 
-  /** Resolves when nothing is pending. `elsewhere` waits for another thread, and is called again if work has begun in the meantime. */
+  /** Resolves when nothing is pending. `elsewhere` waits for another thread, and repeats after new work. */
   async whenIdle(elsewhere?: () => Promise<unknown>): Promise<void> {
     for (;;) {
       await until(this.#ended.event, () => this.#pending === 0);

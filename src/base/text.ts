@@ -84,7 +84,7 @@ export function trimEnd(text: string, characters: string): string {
   return text.slice(0, end);
 }
 
-/** Returns an expression that matches `word` only as a whole word. The characters in `also` count as word characters, too. */
+/** Returns an expression that matches `word` as a whole word. `also` has further word characters. */
 export function wholeWord(word: string, also: '' | '.-' = ''): RegExp {
   // eslint-disable-next-line no-restricted-globals -- the only place that builds an expression from arbitrary text
   return new RegExp(`(?<![\\w${also}])${word.replace(/\W/g, '\\$&')}(?![\\w${also}])`);
@@ -95,7 +95,7 @@ export function sentence(text: string): string {
   return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
-/** Decodes a file like kubectl: as UTF-16 if it starts with that byte order mark, which PowerShell writes, or else as UTF-8. */
+/** Decodes a file like kubectl: as UTF-16 after that byte order mark (from PowerShell), or else as UTF-8. */
 export function decodeText(bytes: Uint8Array): string {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return new TextDecoder('utf-16le').decode(bytes);

@@ -19,7 +19,7 @@ export const systemClock: Clock = {
   },
 };
 
-/** Throttles calls of `run`: runs immediately after the first `request()`, then at most once every `interval` ms. */
+/** Calls `run` right after the first `request()`, then at most once every `interval` ms. */
 export class Coalescer implements Disposable {
   readonly #clock: Clock;
   readonly #interval: number;
@@ -50,7 +50,7 @@ export class Coalescer implements Disposable {
   }
 }
 
-/** Computes retry delays that double from `first` up to `most` ms. Each delay is randomly shortened by up to half. */
+/** Retry delays that double from `first` up to `most` ms. Each is randomly shortened by up to half. */
 export class Backoff {
   readonly #first: number;
   readonly #most: number;

@@ -9,7 +9,7 @@ export function visible(text: string): string {
     .replace(/[\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g, '\ufffd');
 }
 
-/** Joins lines. Avoids matching the spaces around line breaks with a regular expression, which would take quadratic time. */
+/** Joins lines. A regular expression for the spaces around line breaks would take quadratic time. */
 function oneLine(text: string): string {
   const lines = text.split(/[\r\n\u2028\u2029]+/);
   if (lines.length === 1) return text;
@@ -39,7 +39,7 @@ export function withoutLinks(text: string): string {
   return visibleLine(text).replaceAll('](', '] (');
 }
 
-/** Like {@link visibleLine}, for the status bar, quick picks and CodeLenses. There, VS Code turns `$(name)` into an icon. */
+/** Like {@link visibleLine}, for the status bar, quick picks and CodeLenses, where `$(name)` is an icon. */
 export function withoutIcons(text: string): string {
   return visibleLine(text).replace(/\$\((?=[\w~-]+\))/g, '\\$(');
 }

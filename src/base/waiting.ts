@@ -8,7 +8,7 @@ import type { Backoff, Clock } from './timers.ts';
 type Checked<T> = T | undefined | false;
 type Check<T> = () => Promise<Checked<T>> | Checked<T>;
 
-/** Calls `listener` once when the signal aborts, or immediately if it has aborted, unless the result is disposed. */
+/** Calls `listener` when the signal aborts, or at once if it has, unless the result is disposed. */
 export function onAbort(signal: AbortSignal | undefined, listener: (reason: Error) => void): Disposable {
   const call = (): void => listener(signal?.reason as Error);
   if (signal?.aborted) call();
@@ -24,7 +24,7 @@ export function abortable<T>(work: Promise<T>, signal: AbortSignal | undefined):
   });
 }
 
-/** Runs `check` now and whenever the event fires, and resolves with its first result. Rejects if `check` throws. */
+/** Runs `check` now and on each event, and resolves with its first result. Rejects if it throws. */
 export function until<T>(event: Event<unknown>, check: () => Checked<T>, signal?: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const subscriptions = new DisposableStore();
@@ -72,7 +72,7 @@ export interface PollOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Runs `check` repeatedly, and resolves with its first result, or with undefined after the timeout. Rejects if `check` throws. */
+/** Repeats `check` until it has a result or throws. Resolves with undefined after the timeout. */
 export function poll<T>(check: Check<T>, options: PollOptions & { readonly timeout?: never }): Promise<T>;
 export function poll<T>(check: Check<T>, options: PollOptions): Promise<T | undefined>;
 export async function poll<T>(

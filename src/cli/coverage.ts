@@ -100,7 +100,7 @@ export class Coverage {
 const SET_DECLARATION =
   /\bkind["']? {0,20}[:=] {0,20}["']?(?:StatefulSet|DaemonSet)\b|\b(?:stateful|daemon)[sS]et(?:\.new\(|: "?[\w-]{1,63}"?: \{)|\bresource "kubernetes_(?:stateful_set|daemon_?set)/g;
 
-/** Estimates the number of sets in a text that isn't a manifest. An autoscaler or a patch only refers to one. */
+/** Estimates the number of sets in a text that isn't a manifest. Autoscalers and patches don't count. */
 export function setsInText(text: string): number {
   const isReference = (offset: number): boolean =>
     /target(?!Port)|ownerRef|overlay\./i.test(text.slice(Math.max(0, offset - 80), offset));
@@ -112,7 +112,7 @@ export function setsInText(text: string): number {
   return Math.max(count, Number(mayBeSet));
 }
 
-/** Counts the sets inside other YAML, such as an OpenShift Template, an Ansible task or a ConfigMap, and those with syntax errors. */
+/** Counts the sets in invalid YAML, and those nested in an OpenShift Template, ConfigMap or the like. */
 export function embeddedSets({ documents, text }: Manifest): number {
   if (!/StatefulSet|DaemonSet/.test(text)) return 0;
   let count = 0;

@@ -122,7 +122,7 @@ class LintRun {
     }
   }
 
-  /** Returns the kustomizations outside the arguments that may use the given files, as when a hook passes only the changed ones. */
+  /** Finds other kustomizations that may use the given files. A Git hook passes only changed files. */
   async #otherKustomizations(): Promise<readonly ManifestFile[]> {
     const folders = [...this.#plain.values()].map(({ name }) => dirname(resolve(name)));
     const repositories = new Set<Repository>();
@@ -309,7 +309,7 @@ class LintRun {
   }
 }
 
-/** Returns the folder of the chart to which a template, a folder of templates or a `values.yaml` belongs, if any. */
+/** Returns the folder of the chart that has this template, templates folder or `values.yaml`, if any. */
 async function chartAround(path: string): Promise<readonly string[]> {
   const steps = path.split(sep);
   const end = steps.at(-1) === 'values.yaml' ? steps.length - 1 : steps.lastIndexOf('templates');

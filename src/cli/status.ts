@@ -53,7 +53,7 @@ export async function printStatus(options: Options): Promise<boolean> {
   }
 }
 
-/** A mistyped namespace in a pipeline must not look like a healthy one. Users who may not read it get the benefit of the doubt. */
+/** A mistyped namespace must not look healthy in a pipeline. Passes if the user may not read it. */
 async function checkNamespace(client: Client, name: string): Promise<void> {
   const { core } = await typedClients(client);
   try {

@@ -35,7 +35,7 @@ export function claimName(template: string, set: string, ordinal: number): strin
 
 const collator = new Intl.Collator('en', { numeric: true });
 
-/** Sorts `node-2` before `node-10`. Only equal names compare as equal, although the collator ignores leading zeros. */
+/** Sorts `node-2` before `node-10`. Unlike the collator, tells `node-02` from `node-2`. */
 export function compareNames(a: string, b: string): number {
   return collator.compare(a, b) || (a < b ? -1 : a > b ? 1 : 0);
 }

@@ -68,7 +68,7 @@ function scaled(digits: bigint, [base, power]: readonly [bigint, number], decima
   return (numerator + divisor - 1n) / divisor;
 }
 
-/** Formats a positive amount with the largest unit that leaves a whole number, such as `512Mi`. Rounds down to thousandths. */
+/** Formats a positive amount in the largest unit that divides it: `512Mi`. Rounds down to thousandths. */
 export function formatQuantity(amount: Nanos): string {
   const sizeOf = (unit: string): Nanos => parseQuantity(`1${unit}`) ?? 1n;
   const unit = ['Ti', 'Gi', 'Mi', 'G', 'M', 'Ki', ''].find((suffix) => amount % sizeOf(suffix) === 0n) ?? 'm';

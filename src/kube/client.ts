@@ -140,7 +140,7 @@ export class Client implements Api {
     return this.#plugin;
   }
 
-  /** The end of what the running plugin has written to standard error, such as a device code. Secrets are masked. */
+  /** The end of the running plugin's error output, such as a device code. Secrets are masked. */
   get pluginOutput(): string {
     return this.#pluginOutput.trim();
   }
@@ -150,7 +150,7 @@ export class Client implements Api {
     this.#credentials.allowSignIn();
   }
 
-  /** Returns a client for the same server and user that changes nothing and never runs a credential plugin. The caller disposes it. */
+  /** Returns a copy that changes nothing and never runs a credential plugin. The caller disposes it. */
   readOnlyCopy(): Client {
     return new Client(this.target, { ...this.#deps, isReadOnly: () => true }, this);
   }
@@ -388,7 +388,7 @@ export class Client implements Api {
     return url;
   }
 
-  /** Returns a scope that aborts when the caller's signal aborts, the client is disposed or the request times out. */
+  /** Returns a scope that aborts with the caller's signal, on a timeout, or when the client is disposed. */
   #scope(request: ApiRequest): Scope {
     const { signal, timeout = TIMEOUT } = request;
     let timer: NodeJS.Timeout | undefined;
@@ -413,7 +413,7 @@ export class Client implements Api {
   }
 }
 
-/** Returns whether a gateway has dropped the headers of an upgrade, or rejected it with an empty response or its own error page. */
+/** Returns whether a gateway has dropped an upgrade's headers, or sent an empty response or error page. */
 function isBlocked({ status, contentType, text }: ErrorResponse): boolean {
   if (status >= 500) return false;
   return text === '' || contentType.includes('html') || text.includes('Upgrade request required');

@@ -5,7 +5,7 @@ import { logged, type Notification, type Request } from './messages.ts';
 
 export type Handler<P, R> = (params: P, signal: AbortSignal) => Promise<R> | R;
 
-/** The worker's end of the connection to the main thread. Registering two handlers for the same method throws. */
+/** The worker's end of the connection to the main thread. A second handler for a method throws. */
 export class RequestRouter {
   readonly #connection: MessageConnection;
   readonly #methods = new Set<string>();
@@ -16,7 +16,7 @@ export class RequestRouter {
     this.#connection = connection;
   }
 
-  /** Handles a request. An error is returned as ErrorData in `error.data`, and a bug is also logged with its stack. */
+  /** Handles a request. Returns errors as ErrorData in `error.data`, and logs bugs with their stack. */
   on<P, R>({ method }: Request<P, R>, handler: Handler<P, R>): void {
     this.#connection.onRequest(this.#claim(method), async (...args: unknown[]): Promise<unknown> => {
       const token = args.at(-1) as CancellationToken;

@@ -18,13 +18,13 @@ export interface WorkerSettings {
   readonly kubeconfig: readonly string[];
   /** The window's context. If undefined, the kubeconfig's current context is used. */
   readonly context: string | undefined;
-  /** The window's namespaces. Undefined means all namespaces, or the context's namespace if the user lacks cluster-wide access. */
+  /** The window's namespaces. Undefined means all, or the context's one without cluster-wide access. */
   readonly namespaces: readonly string[] | undefined;
   readonly forwardAddress: string;
   /** If false, clients of *Connect by Name* need no password. */
   readonly requirePassword?: boolean;
   readonly clusterDomain?: string;
-  /** Patterns to match against the context, cluster and server. On a match, the user must type a name to confirm destructive operations. */
+  /** Patterns for the context, cluster or server. On a match, destructive operations need a typed name. */
   readonly protectedContexts?: readonly string[];
   /** Patterns to match against the context, cluster and server. On a match, all changes are rejected. */
   readonly readOnlyContexts?: readonly string[];
@@ -32,7 +32,7 @@ export interface WorkerSettings {
   readonly readSecrets?: boolean;
   /** The permissions that commands need, such as `patch statefulsets.apps/scale`. */
   readonly permissions?: readonly string[];
-  /** The cluster IDs that renewed credentials keep, by their own ID. With them, port forwards can be restored after a restart. */
+  /** The cluster IDs that renewed credentials keep, by their own ID. Restoring port forwards needs them. */
   readonly clusterIds?: Readonly<Record<string, string>>;
 }
 
@@ -48,21 +48,21 @@ export interface ConnectionState {
   readonly watch: WatchState;
   /** An error that leaves the views with nothing to show. It determines which welcome view appears. */
   readonly error: ErrorData | undefined;
-  /** True if the kubeconfig has changed and _Refresh_ would switch to a different context, namespace, server or user. */
+  /** True if _Refresh_ would switch to another context, namespace, server or user. */
   readonly isOutdated?: boolean;
   /** Whether the `readOnlyContexts` setting blocks changes. */
   readonly readOnly?: boolean;
-  /** Whether the `protectedContexts` setting applies. If so, the user must type a name to confirm destructive commands. */
+  /** Whether {@link WorkerSettings.protectedContexts} applies. */
   readonly isProtected?: boolean;
-  /** For each namespace, the {@link WorkerSettings.permissions} that the user lacks. Incomplete until they have been checked. */
+  /** The {@link WorkerSettings.permissions} that the user lacks, by namespace. Incomplete until checked. */
   readonly denied?: Readonly<Record<string, readonly string[]>>;
-  /** What a running credential plugin of any context has written to standard error, such as a device code. It is untrusted text. */
+  /** The untrusted error output of any context's running credential plugin, such as a device code. */
   readonly signIn?: SignInPrompt;
   /** True if listing has finished and found no sets. */
   readonly empty: boolean;
   /** When the data was last known to be live (ms since 1970). */
   readonly liveAt: number | undefined;
-  /** The time until the next attempt in ms, while `watch` is `retrying`. It isn't a timestamp, because the threads' clocks differ. */
+  /** The ms until the next attempt while `retrying`. Not a timestamp, because the threads' clocks differ. */
   readonly retryIn?: number;
 }
 
@@ -75,7 +75,7 @@ export interface Where extends ClusterRef, LabeledContext {
   readonly namespace: string;
 }
 
-/** A set in a manifest. If `namespace` is missing, the set is in the namespace to which the manifest would be applied. */
+/** A set in a manifest. `namespace` defaults to the one to which the manifest would be applied. */
 export interface SetInManifest {
   readonly kind: SetRef['kind'];
   readonly namespace: string | undefined;
@@ -92,11 +92,11 @@ export type Lookup<T> = T | null;
 export const lookups = {
   /** The API server's version, e.g. `v1.34.4` */
   version: request<void, Lookup<string>>('lookup/version'),
-  /** Lists the names of all objects of a kind, without reading their contents. For a namespaced kind, lists one namespace. */
+  /** Lists the names of a kind's objects without their contents, in one namespace if it is namespaced. */
   names: request<KindRef & { namespace: string | undefined }, Lookup<Listing<string>>>('lookup/names'),
   keys: request<{ kind: KeyedKind; namespace: string; name: string }, Lookup<ObjectKeys>>('lookup/keys'),
   nodeLabels: request<void, Lookup<Listing<NodeLabel>>>('lookup/nodeLabels'),
-  /** Returns the nodes on which a DaemonSet would run. `podSpec` is its `spec.template.spec` as JSON. Returns null for an invalid spec. */
+  /** Returns where a DaemonSet with this `spec.template.spec` would run, or null if that is invalid. */
   placementPreview: request<{ podSpec: unknown }, Lookup<PlacementPreview>>('lookup/placement'),
 };
 

@@ -19,7 +19,7 @@ export interface ApiRequest {
   readonly body?: unknown;
   readonly contentType?: string;
   readonly accept?: string;
-  /** If set, the list is requested as protobuf, and only these fields of each item are decoded. The server may still return JSON. */
+  /** Requests a list as protobuf, and decodes only these fields. The server may still return JSON. */
   readonly protobuf?: Message;
   /** If true, the request ignores the kubeconfig's impersonation. */
   readonly asSelf?: boolean;
@@ -43,7 +43,7 @@ export interface Api {
   request<T>(request: ApiRequest): Promise<ApiResponse<T>>;
 }
 
-/** Returns a client that sends every change as a dry run. `onWarning` gets the server's warnings about them. */
+/** Returns a client that sends every change as a dry run. `onWarning` gets the server's warnings. */
 export function dryRun(api: Api, onWarning?: (warning: string) => void): Api {
   const send = async <T>(request: ApiRequest): Promise<ApiResponse<T>> => {
     if (!changes(request)) return api.request<T>(request);
@@ -65,7 +65,7 @@ export function dryRun(api: Api, onWarning?: (warning: string) => void): Api {
 
 export const SELF_SUBJECT_REVIEWS = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
 
-/** Returns whether a request can change the cluster. Checks of permissions and of the user use POST, but change nothing. */
+/** Returns whether a request can change the cluster. Reviews use POST, but change nothing. */
 export function changes({ method = 'GET', path, query }: ApiRequest): boolean {
   const isReview = path.startsWith('/apis/authorization.k8s.io/') || path === SELF_SUBJECT_REVIEWS;
   return method !== 'GET' && !isReview && query?.['dryRun'] === undefined;

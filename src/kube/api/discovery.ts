@@ -14,7 +14,7 @@ export interface Resource {
   readonly namespaced: boolean;
 }
 
-/** The resources of each API group. A custom kind can be reinstalled with a different scope or plural name. */
+/** The resources of each API group. A custom kind can be reinstalled with another scope or plural. */
 const cache = new ExpiringCache(10_000);
 
 /** Clears a server's cache. Call this when a CustomResourceDefinition has changed. */

@@ -76,7 +76,7 @@ const MAX_OUTPUT_CHARS = 8_192;
 /** Programs hang if a network file system doesn't respond. */
 const TIMEOUT = 15_000;
 
-/** Runs a brief program, and returns the beginning of its output. `status` is undefined if it doesn't end in time. */
+/** Runs a brief program, and returns the start of its output. After a timeout, `status` is undefined. */
 export async function runProgram(
   client: Client,
   target: ExecTarget,

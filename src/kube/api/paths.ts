@@ -6,7 +6,7 @@ export function apiRoot(apiVersion: string): string {
   return apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
 }
 
-/** Returns the path of a collection or, with a name, of an object. Only requests for raw JSON or streams need paths. */
+/** Returns the path of a collection, or of a named object. Only raw JSON and streams need paths. */
 export function apiPath(
   apiVersion: string,
   plural: string,

@@ -3,7 +3,7 @@ import { UserError } from '../../base/errors.ts';
 
 // Decodes Kubernetes' protobuf format, which servers and clients process several times faster than JSON.
 
-/** The fields to decode, keyed by their field numbers in the generated.proto files of k8s.io/api. All other fields are skipped. */
+/** The fields to decode, by their numbers in the generated.proto files of k8s.io/api. Others are skipped. */
 export type Message = Readonly<Record<number, Field>>;
 
 /** A field of a message. If the name is empty, the nested message's fields are inlined into the parent. */
@@ -30,7 +30,7 @@ type FieldDecoders = readonly (FieldDecoder | undefined)[];
 
 export const PROTOBUF = 'application/vnd.kubernetes.protobuf';
 
-/** The magic bytes that precede the `Unknown` message in a response (k8s.io/apimachinery/pkg/runtime/generated.proto). */
+/** The magic bytes before a response's `Unknown` message (k8s.io/apimachinery/pkg/runtime). */
 const PREFIX = Buffer.from('k8s\0');
 const UNKNOWN = (raw: Message): Message => ({ 2: ['raw', raw] });
 

@@ -72,7 +72,7 @@ export async function readPod(
   return ifExists(core.readNamespacedPod({ namespace, name }));
 }
 
-/** Returns whether the user has a permission, and the authorizer's explanation or ''. Any user is allowed to make this check. */
+/** Returns whether the user has a permission, and the authorizer's reason or ''. Any user may ask. */
 export async function accessReview(
   client: Api,
   resourceAttributes: Permission,

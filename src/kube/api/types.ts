@@ -1,7 +1,7 @@
 import type { KubernetesObject } from '@kubernetes/client-node';
 import type { ErrorData } from '../../base/errors.ts';
 
-/** A generated type in which every field can be missing. Times are strings, unless a generated client has read the object. */
+/** A generated type whose fields can all be missing. Times are strings, except from generated clients. */
 export type Json<T> = T extends Date
   ? string | Date
   : T extends readonly (infer E)[]

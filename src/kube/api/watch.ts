@@ -13,17 +13,17 @@ import { listPages } from './list.ts';
 import type { Message } from './protobuf.ts';
 import type { Delta, RawObject, WatchState } from './types.ts';
 
-/** A permission counts as lost after this many consecutive denials. An API server denies all requests for a while during startup. */
+/** A permission is lost after this many denials in a row. A starting API server denies all requests. */
 export const MAX_DENIALS = 4;
 /** A watch that lasts this long (ms) counts as successful and resets the back-off. */
 const STABLE_AFTER_MS = 5_000;
 /** A watch that ends within this time (ms) wasn't cut for being quiet. */
 const BRIEF_MS = 1_000;
 const ENDED_EARLY = 'EndedEarly';
-/** How long (ms) a silent reconnect may take. Together with the pings, a dead network is then reported within 20 s. */
+/** The time limit for a silent reconnect. With the pings, a dead network is reported within 20 s. */
 const RECONNECT_MS = 10_000;
 
-/** The API server sends the headers of a watch at once. If they take this long (ms), a gateway probably holds back the response. */
+/** The API server sends a watch's headers at once. After this time, a gateway probably holds them back. */
 const HEADERS_MS = 5_000;
 /** The duration of watches behind such a gateway, which delivers their events when they end. */
 const SHORT_WATCH_SECONDS = 3;
@@ -32,7 +32,7 @@ const EARLY_MS = 2_000;
 /** A gateway's buffer holds at least this many bytes. */
 const SMALLEST_BUFFER = 1024;
 
-/** The pause (ms) between lists if the user can't watch. After a slow list, it is this factor times the list's duration. */
+/** The pause between lists if the user can't watch. A slow list lengthens it to a multiple of its time. */
 const POLL_MS = 5_000;
 const POLL_PAUSE_FACTOR = 5;
 /** The permission to watch is tried again after this many lists. */
@@ -137,7 +137,7 @@ class WatchRun<T> {
   readonly #signal = this.#abort.signal;
   readonly #sink: Sink<T>;
   readonly #backoff: Backoff;
-  /** The back-off for retrying a denied request. Permissions may be granted later, or the server may have just started. */
+  /** Delays retries after a denial. Permissions may be granted later, or the server may be starting. */
   readonly #denied: Backoff;
   /** The version to watch from. If undefined, the objects are listed first. */
   #version: string | undefined;
@@ -198,7 +198,7 @@ class WatchRun<T> {
     return version;
   }
 
-  /** Lists the objects if necessary, and runs one watch request. Throws if the next attempt must be delayed. */
+  /** Lists the objects if necessary, and runs one watch request. Throws if the next attempt must wait. */
   async #attempt(): Promise<void> {
     const { client, clock, log, path } = this.#options;
     const isFresh = this.#version === undefined;
@@ -273,7 +273,7 @@ class WatchRun<T> {
     return true;
   }
 
-  /** Lists the objects regularly, because the user can't watch them. Returns when it is time to try a watch again. */
+  /** Lists the objects regularly for a user who can't watch them, until it is time to try a watch again. */
   async #poll(why: ErrorData): Promise<void> {
     const { clock } = this.#options;
     this.#version = undefined;

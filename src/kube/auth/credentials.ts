@@ -123,7 +123,7 @@ export class Credentials {
     return `Bearer ${await oidcToken(user.authProvider, this.#target.context.name, this.#deps, authority)}`;
   }
 
-  /** Like client-go, prefers the token file to the kubeconfig's token, unless the file is unreadable or empty. */
+  /** Like client-go, prefers the token file to the kubeconfig's token, unless it is unreadable or empty. */
   async #tokenIn(path: string, token: string | undefined): Promise<string> {
     try {
       return (await this.#file('tokenFile', path)).trim() || (token ?? '');
@@ -175,7 +175,7 @@ function withheld(server: string): UserError {
   });
 }
 
-/** Returns the headers for impersonation. Each value of a list needs its own header, because the server doesn't split them at commas. */
+/** Returns the impersonation headers, one per value, because the server doesn't split them at commas. */
 function impersonation(user: UserEntry): Record<string, string | string[]> {
   const { as } = user;
   if (!as) return {};

@@ -12,13 +12,13 @@ export function mergeEnv(...layers: readonly Env[]): Env {
   return Object.fromEntries(entries.map(([name, value]) => [isWindows ? name.toUpperCase() : name, value]));
 }
 
-/** Returns the folders in PATH, except those that depend on the working folder, such as `.` or an empty entry. */
+/** Returns the folders in PATH, except relative ones such as `.` or an empty entry. */
 export function searchFolders(env: Env): readonly string[] {
   const entries = (mergeEnv(env)['PATH'] ?? '').split(delimiter);
   return entries.map((entry) => entry.replace(/^"(.*)"$/, '$1')).filter(isAbsolute);
 }
 
-/** Returns the variables for a program that we start, so that it doesn't look for other programs in its working folder. */
+/** Returns variables that keep a child process from looking for programs in its working folder. */
 export function childEnv(env: Env): Env {
   return mergeEnv(
     env,
@@ -28,7 +28,7 @@ export function childEnv(env: Env): Env {
   );
 }
 
-/** Returns the `.kube` folder that kubectl uses. On Windows, it prefers one with a kubeconfig (client-go, util/homedir). */
+/** Returns kubectl's `.kube` folder. On Windows, prefers one with a kubeconfig (client-go, util/homedir). */
 export async function kubeFolder(env: Env, home: string): Promise<string> {
   const { HOME, HOMEDRIVE, HOMEPATH, USERPROFILE } = env;
   const homes =

@@ -16,7 +16,7 @@ const MAX_OUTPUT = 1 << 20;
 /** Much more error output is kept than shown, because a token is recognizable only with its start. */
 const MAX_STDERR = 1 << 16;
 const SHOWN_STDERR = 1000;
-/** How long (ms) to wait for the rest of a failed plugin's error output, if one of its child processes keeps the pipe open. */
+/** How long (ms) to wait for a failed plugin's error output if a child process keeps the pipe open. */
 const STDERR_WAIT = 1000;
 const PROGRAMS = ['.exe', '.com'];
 const BATCH_FILES = ['.bat', '.cmd'];
@@ -103,7 +103,7 @@ export function findPlugin(command: string, env: Env): Promise<string | undefine
   return findCommand(command, env, [...PROGRAMS, ...BATCH_FILES]);
 }
 
-/** Returns the absolute path of a command, or undefined. Searches PATH, but never the current folder. `types` are extensions on Windows. */
+/** Finds a command's absolute path in PATH, never in the current folder. `types` are Windows extensions. */
 export async function findCommand(command: string, env: Env, types = PROGRAMS): Promise<string | undefined> {
   const windows = process.platform === 'win32';
   if (!isAbsolute(command) && /[/\\]/.test(command)) return undefined;
@@ -131,7 +131,7 @@ function isBatchFile(path: string): boolean {
   return process.platform === 'win32' && BATCH_FILES.includes(extname(path).toLowerCase());
 }
 
-/** Returns how to start the plugin at this absolute path. `program` is absolute too, or Windows would look for it in `cwd` first. */
+/** Returns how to start a plugin. `path` and `program` are absolute, or Windows would search `cwd` first. */
 function invocation(entry: ExecEntry, path: string) {
   if (!isBatchFile(path)) return { program: path, args: entry.args, cwd: entry.folder };
   const { COMSPEC = '', SYSTEMROOT } = mergeEnv(process.env);

@@ -13,7 +13,7 @@ import {
 } from 'js-yaml';
 import { decodeText } from '../../base/text.ts';
 
-/** Limits the work for a file with an unclosed bracket or quote, because each repair parses the file again. */
+/** Limits the work for an unclosed bracket or quote, because each repair parses the file again. */
 const MAX_REPAIRS = 500;
 const INDENT = ' '.repeat(64);
 

@@ -25,7 +25,7 @@ export async function kubeconfigPaths(
   return listed.length > 0 ? listed : [join(await kubeFolder(env, home), 'config')];
 }
 
-/** Returns a string that changes when one of the files is created, changed, replaced or removed. Follows symbolic links. */
+/** Returns a string that changes when a file is created, changed, replaced or removed. Follows links. */
 export async function modifiedAt(paths: readonly string[]): Promise<string> {
   const stats = await Promise.allSettled(paths.map((path) => stat(path)));
   return stats
@@ -74,7 +74,7 @@ export class Kubeconfig {
     }));
   }
 
-  /** Returns the target of a context, by default the current one. @throws UserError (`no-kubeconfig`, `bad-kubeconfig`) */
+  /** Resolves a context, or the current one. @throws UserError (`no-kubeconfig`, `bad-kubeconfig`) */
   target(contextName?: string): ClusterIdentity {
     const name = contextName ?? this.currentContext;
     if (name === undefined) throw this.#noContext();
@@ -205,7 +205,7 @@ async function readIfExists(path: string, deps: KubeconfigDeps): Promise<string 
   }
 }
 
-/** Returns the remedy if VS Code has blocked a file on another host, such as one under `\\wsl$`. `code` is that of the file system's error. */
+/** Returns the remedy if this error code means that VS Code blocks the file's host, such as `\\wsl$`. */
 export function blockedHostRemedy(code: string | undefined): string | undefined {
   return code === 'ERR_UNC_HOST_NOT_ALLOWED'
     ? l10n.t('Add the host of this path to the setting security.allowedUNCHosts, and restart VS Code.')

@@ -6,7 +6,7 @@ import { isMap } from '../../base/json.ts';
 import { parseGoYaml } from './goYaml.ts';
 import type { ClusterEntry, ExecEntry, Impersonation, UserEntry } from './types.ts';
 
-/** The content of a file. Names are unique, and paths are absolute. Missing names and servers are empty strings. */
+/** The content of a file, with unique names and absolute paths. Missing names and servers are ''. */
 export interface KubeconfigFile {
   readonly file: string;
   readonly currentContext: string | undefined;
@@ -82,7 +82,7 @@ function clusterEntry(cluster: Field): Omit<ClusterEntry, 'name'> {
   };
 }
 
-/** Like kubectl, uses plain HTTP if there is no scheme. Removes a user name and password, so that they are never sent, shown or logged. */
+/** Defaults to HTTP, like kubectl. Removes credentials, so that they are never sent, shown or logged. */
 function serverUrl(server: string): string {
   const url = server === '' || server.includes('://') ? server : `http://${server}`;
   return url.replace(/^https?:/i, (scheme) => scheme.toLowerCase()).replace(/^([^/]*\/\/)[^/\\?#]*@/, '$1');
@@ -134,7 +134,7 @@ function impersonation(entry: Field): Impersonation | undefined {
   return { user, groups, extra, ...present({ uid }) };
 }
 
-/** A value in a kubeconfig. Its methods return an empty value for null or a missing field, and throw a UserError for a wrong type. */
+/** A value in a kubeconfig. Its methods read null or a missing field as empty, and reject a wrong type. */
 class Field {
   readonly file: string;
   readonly value: unknown;

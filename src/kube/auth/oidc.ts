@@ -23,7 +23,7 @@ interface Renewed {
   rejection?: UserError;
 }
 
-/** The renewed tokens for each login in a kubeconfig. They outlive clients, because several contexts can share a login. */
+/** The renewed tokens of each login. They outlive clients, because contexts can share a login. */
 const logins = new Map<string, Renewed>();
 
 /**

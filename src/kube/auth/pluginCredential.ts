@@ -14,7 +14,7 @@ export interface CredentialsDeps {
   readonly env: Env;
   readonly log: Log;
   readonly readFile: (path: string) => Promise<string>;
-  /** Called with the command when a plugin starts, and with undefined when it has ended. The plugin may ask the user to sign in. */
+  /** Gets the command when a plugin starts, and undefined when it ends. It may ask the user to sign in. */
   onPlugin?(command: string | undefined): void;
   /** Receives what a running plugin writes to standard error, without secrets. */
   readonly onPluginOutput?: (text: string) => void;
@@ -24,9 +24,9 @@ export interface CredentialsDeps {
 const TIMEOUT = 180_000;
 /** Credentials are renewed this many ms before they expire. */
 const RENEW_BEFORE_MS = 30_000;
-/** If a plugin runs this long (ms) and then fails, it was probably waiting for the user. A retry would only open another login page. */
+/** A plugin that fails this late probably waited for the user. A retry would open another login page. */
 const INTERACTIVE_AFTER_MS = 10_000;
-/** The delay before a failed plugin runs again. The short delay applies to plugins that never prompt the user. */
+/** The delay before a failed plugin runs again. The short one is for plugins that never prompt. */
 const RERUN_DELAY = 5 * 60_000;
 const SHORT_RERUN_DELAY = 5_000;
 /** If the server rejects a new credential within this time (ms), renewing it again won't help. */
@@ -63,7 +63,7 @@ export class PluginCredential {
     this.#deps = deps;
   }
 
-  /** Returns the credential, and runs the plugin if necessary. `ca` is the cluster's certificate authority as PEM. */
+  /** Returns the credential, and runs the plugin if necessary. `ca` is the cluster's CA as PEM. */
   current(ca: string | undefined): Promise<ExecCredential> {
     const now = this.#deps.clock.now();
     if (this.#kept && this.#isGood(this.#kept)) return Promise.resolve(this.#kept.credential);
@@ -83,7 +83,7 @@ export class PluginCredential {
     return { current, reject() {}, allow() {}, dispose() {}, cached: () => this.cached() };
   }
 
-  /** Discards a credential that the server rejected. The plugin runs again unless the credential was already a replacement. */
+  /** Discards a rejected credential. The plugin runs again, unless that was already a replacement. */
   reject(): void {
     const now = this.#deps.clock.now();
     if (now < this.#rejectedUntil) return;
@@ -95,7 +95,7 @@ export class PluginCredential {
     this.#replacing = true;
   }
 
-  /** Lets the plugin run again regardless of its last result. Call this when the user has requested something. */
+  /** Lets the plugin run again, whatever its last result. Call this after a request by the user. */
   allow(): void {
     this.#failed = undefined;
     this.#rejectedUntil = -Infinity;

@@ -2,7 +2,7 @@ import { Agent } from 'undici';
 import { cancelled } from '../../base/errors.ts';
 import { type Dialer, type TlsMaterial, destroyWhenSilent, PING_INTERVAL } from './dialer.ts';
 
-/** The HTTP/2 flow control window. It fits 100 streams of 256 KB each, so an unread stream can't block the others. */
+/** The HTTP/2 flow control window. It fits 100 streams of 256 KB, so an unread one can't block others. */
 const CONNECTION_WINDOW = 32 << 20;
 
 interface Pair {
@@ -21,7 +21,7 @@ export class Agents {
   readonly #abort = new AbortController();
   #pair: Pair | undefined;
 
-  /** If a connection goes quiet, `isReachable` decides whether it is still alive. Without `allowH2`, streams use HTTP/1.1. */
+  /** `isReachable` decides whether a quiet connection is alive. Without `allowH2`, streams use HTTP/1.1. */
   constructor(dialer: Dialer, isReachable: () => Promise<boolean>, allowH2 = true) {
     this.#allowH2 = allowH2;
     this.#dialer = dialer;

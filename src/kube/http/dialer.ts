@@ -30,7 +30,7 @@ export interface TlsMaterial {
   readonly serverName?: string;
 }
 
-/** What connections with the same TLS material share. Parsing the certificates takes about as long as a handshake. */
+/** Shared by connections with the same TLS material, because parsing it takes as long as a handshake. */
 interface Shared {
   readonly of: TlsMaterial;
   readonly secureContext: SecureContext;
@@ -97,7 +97,7 @@ export class Dialer {
     return this.#shared;
   }
 
-  /** Returns the options that verify a host. Like kubectl, uses the same for the API server and for its proxy. */
+  /** Returns the options that verify a host. As in kubectl, they apply to the API server and its proxy. */
   #trust(tls: TlsMaterial, host: string): ConnectionOptions {
     const name = tls.serverName ?? host;
     return {

@@ -56,7 +56,7 @@ const UNKNOWN_AUTHORITY = [
   'CERT_UNTRUSTED',
 ];
 
-/** The other reasons for which OpenSSL rejects a certificate: https://nodejs.org/api/tls.html#x509-certificate-error-codes */
+/** OpenSSL's other certificate errors: https://nodejs.org/api/tls.html#x509-certificate-error-codes */
 const INVALID_CERTIFICATE =
   /^(?:CERT_\w+|CRL_\w+|ERROR_IN_(?:CERT|CRL)_\w+|UNABLE_TO_(?:GET|DECRYPT|DECODE)_\w+|INVALID_(?:CA|PURPOSE)|PATH_LENGTH_EXCEEDED|HOSTNAME_MISMATCH|UNSPECIFIED)$/;
 
@@ -154,7 +154,7 @@ export function incompleteResponse(server: string): UserError {
 const NOT_SENT =
   /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|EHOSTDOWN|EADDRNOTAVAIL|EPROTO|UND_ERR_CONNECT_TIMEOUT|ERR_SSL_.*)$/;
 
-/** Returns the error for a failed attempt to change the cluster. If the change may have been applied anyway, the remedy says so. */
+/** Returns the error for a failed change. If it may have been applied anyway, the remedy says so. */
 export function changeError(error: unknown): unknown {
   if (!hasCode(error, 'unreachable', 'timeout')) return error;
   if (NOT_SENT.test(error.reason ?? '')) return error;

@@ -28,7 +28,7 @@ export interface ErrorResponse {
 /** An open response or socket, or the server's refusal. */
 export type Attempt<T> = { readonly open: T } | { readonly refused: ErrorResponse };
 
-/** Returns the error for a response that isn't 2xx. `server` is the API server's address to show in messages. */
+/** Returns the error for a response that isn't 2xx. `server` is the address to show in messages. */
 export function fromResponse(answer: ErrorResponse, server: string): ApiError {
   const body = parseStatus(answer.text);
   const seconds = Number(answer.retryAfter ?? body?.details?.retryAfterSeconds);
@@ -43,7 +43,7 @@ export function fromStatus(status: V1Status, server: string): ApiError {
   return fromResponse({ status: status.code ?? 500, contentType: 'application/json', text }, server);
 }
 
-/** Returns the error to show for a thrown value. Explains network and TLS errors, and returns bugs unchanged. */
+/** Explains a network or TLS error. Returns bugs unchanged. */
 export function fromFailure(error: unknown, server: string, signal?: AbortSignal): unknown {
   if (error instanceof UserError) return error;
   if (signal?.aborted) return signal.reason instanceof UserError ? signal.reason : cancelled();
@@ -107,7 +107,7 @@ function explain(status: number, body: V1Status, server: string): ErrorData {
   }
 }
 
-/** Matches `pods is forbidden: User "ada" cannot list resource "pods" in API group "" in the namespace "shop"`, and an optional reason. */
+/** Matches `User "ada" cannot list resource "pods" in API group "" in the namespace "shop"[: reason]`. */
 const DENIED =
   /User "([^"]*)" cannot (\S+) resource "([^"]*)" in API group "[^"]*" (?:in the namespace "([^"]*)"|at the cluster scope)(?:: (.+))?/;
 

@@ -82,7 +82,7 @@ function control(type: number, flags: number, words: readonly number[], ...rest:
   return Buffer.concat([head, ...rest]);
 }
 
-/** Encodes names and values as an uncompressed zlib block (RFC 1951, section 3.2.4), followed by an empty block to flush the stream. */
+/** Encodes headers as an uncompressed zlib block (RFC 1951, 3.2.4), and flushes with an empty block. */
 function headerBlock(headers: Readonly<Record<string, string>>, first: boolean): Buffer {
   const pairs = Object.entries(headers);
   const plain = Buffer.concat([word(pairs.length), ...pairs.flat().flatMap(prefixed)]);

@@ -62,7 +62,7 @@ export function openSpdy(
   return promise.finally(() => subscription.dispose());
 }
 
-/** A SPDY connection whose messages are its bytes, like those of a WebSocket tunnel. Each message sent must consist of whole frames. */
+/** A SPDY connection that passes on raw bytes, like a WebSocket tunnel. Send only whole frames. */
 class SpdySocket extends EventEmitter implements PodSocket {
   readonly OPEN = 1;
   readonly CLOSED = 3;

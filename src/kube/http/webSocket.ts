@@ -38,7 +38,7 @@ export interface WebSocketRequest {
   readonly signal: AbortSignal;
 }
 
-/** Opens a WebSocket over a connection. If the server rejects the upgrade, returns the server's response instead. */
+/** Opens a WebSocket over a connection, or returns the response that rejects the upgrade. */
 export function openWebSocket(request: WebSocketRequest): Promise<Attempt<WebSocket>> {
   const { socket, url, subprotocols, headers, signal } = request;
   const target = new URL(url);

@@ -33,7 +33,7 @@ export interface Cause {
 
 const MAX_ROW_TEXT = 200;
 
-/** Looks up a reason in the table of causes. A message that matches nothing is shown as it is, and never guessed at. */
+/** Looks up a reason in the table of causes. An unknown message is shown unchanged, never guessed at. */
 export function causeOf(reason: Reason): Cause {
   const { cause, values } = matchOf(reason);
   const type = causeTypes[cause];

@@ -16,7 +16,7 @@ export interface Evidence {
   readonly findings: Findings | undefined;
 }
 
-/** After the first 25 events of an object, client-go sends only one every five minutes (tools/record/events_cache.go). */
+/** After an object's first 25 events, client-go sends one per interval (tools/record/events_cache.go). */
 export const MAX_EVENT_INTERVAL = 5 * 60_000;
 
 /** The kubelet sends these errors with status 200, in place of the log (k8s.io/cri-client/pkg/logs). */
@@ -26,7 +26,7 @@ export function isLogReadError(text: string): boolean {
   );
 }
 
-/** Adds what events and the log say about a container that can't start or has exited. The root cause comes first. */
+/** Adds what events and the log show about a failed container. The root cause comes first. */
 export function explainContainer(reason: Reason, evidence: Evidence): readonly Reason[] {
   if (reason.type !== 'container') return [reason];
   if (/image/i.test(reason.reason)) return explainPull(reason, evidence.warnings);
@@ -67,7 +67,7 @@ function explainPull(reason: ContainerReason, warnings: readonly Warning[]): rea
 /** The usual exit codes of a program that the kubelet has stopped: a clean shutdown, SIGKILL and SIGTERM. */
 const STOPPED = [0, 137, 143];
 
-/** Returns the probe or hook for which the kubelet has stopped a container. It sends SIGTERM, so the exit code can be anything. */
+/** Returns the probe or hook that has stopped a container. After SIGTERM, the exit code can be anything. */
 function killer(
   { name, ended }: ContainerReason,
   { pod, warnings, findings = {} }: Evidence,
@@ -161,7 +161,7 @@ function probeFailure(
 /** The longest time (ms) that the kubelet waits before it restarts a container. */
 export const MAX_BACK_OFF = 5 * 60_000;
 
-/** Returns a container that is running, but that keeps exiting. It counts until it has run twice as long as the last time. */
+/** Finds a running container that keeps exiting. It counts until it has run twice as long as last time. */
 export function loopingContainer({ containers, meta }: Pod, now: number): ContainerFacts | undefined {
   return containers.find(({ restarts, state, lastStarted, lastFinished, lastReason, lastExitCode = 1 }) => {
     // Programs often crash twice while the servers that they need are starting. Being stopped twice isn't routine.

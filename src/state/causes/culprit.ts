@@ -9,7 +9,7 @@ export interface Culprit {
   readonly kubectl: string;
 }
 
-/** Returns the object that is at fault for a cause. Returns undefined if there is none, or if a name isn't safe in every shell. */
+/** Returns the object that is at fault, if there is one and its names are safe in every shell. */
 export function culpritOf(
   cause: Cause,
   { context, namespace }: { readonly context: string; readonly namespace: string },
@@ -24,7 +24,7 @@ export function culpritOf(
     : { object: shellWord(name) ? `${kind} ${name}` : kind, kubectl: words.join(' ') };
 }
 
-/** Quotes a text so that POSIX shells, PowerShell and the Command Prompt agree, and kubectl can't take it for a flag. */
+/** Quotes a text for POSIX shells, PowerShell and the Command Prompt alike. Rejects flags. */
 function shellWord(text: string | undefined): string | undefined {
   if (text === undefined || !/^\w[\w@:./=+ ()-]*$/.test(text)) return undefined;
   return /[ ()]/.test(text) ? `"${text}"` : text;

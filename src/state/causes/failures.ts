@@ -65,14 +65,14 @@ function cachedMatch(reason: Reason, pod: Pod | undefined): Match {
   return match;
 }
 
-/** Follows `splitDockerDomain` in github.com/distribution/reference. The messages of CRI-O and Docker have a URL instead of the image. */
+/** Follows `splitDockerDomain` in distribution/reference. CRI-O and Docker report a URL as the image. */
 function registryOf(image: string): string {
   const [host = '', path] = image.replace(/^https?:\/\//, '').split('/');
   const isHost = path !== undefined && (/[.:]|^localhost$/.test(host) || image.includes('://'));
   return isHost && !host.endsWith('.docker.io') ? host : 'docker.io';
 }
 
-/** A pod's message alternates between the runtime's full name of the image, and the kubelet's, which is that in the template. */
+/** A pod's message alternates between the image's full name and its name in the template. */
 function familiarName(image: string): string {
   return image.replace(/^docker\.io\//, '').replace(/^library\/|:latest$/g, '');
 }
@@ -91,7 +91,7 @@ export function failureText(
   return subject === undefined || summary.includes(subject) ? summary : `${subject}: ${summary}`;
 }
 
-/** A cause outside of a workload, which other workloads can share. Two failures are the same if these fields are. */
+/** An outside cause that workloads can share. Two failures are the same if these fields are. */
 export interface SharedFailure extends Match {
   /** Set if the object that the cause is about belongs to a namespace. */
   readonly namespace?: string;

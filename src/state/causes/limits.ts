@@ -19,7 +19,7 @@ export const LIMITS = {
   newNode: 5 * MINUTE,
   /** Until a node that is leaving, and no longer ready, is gone or back. */
   leavingNode: 10 * MINUTE,
-  /** Until a controller counts a pod as available, after minReadySeconds. Also the tolerated difference between clocks. */
+  /** Until a pod counts as available, after minReadySeconds. Also the tolerated clock skew. */
   availability: MINUTE,
   /** Until volumes are mounted and the sandbox exists, or until a postStart hook has finished. */
   creation: 5 * MINUTE,

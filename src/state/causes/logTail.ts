@@ -146,7 +146,7 @@ function progressLine(log: readonly LogLine[]): string | undefined {
 const BEFORE_HOST =
   /(?:\/\/|@|(?:lookup|host|host name|server at|resolve|address|HostException|ENOTFOUND|waiting for|connect(?:ing)? to)[ :="']{1,3})$/i;
 
-/** Returns the words of a line that are used like the name of a Service or pod, such as `zk` in `zk:2181`, or `db-0.db`. */
+/** Returns the words that look like the name of a Service or pod, such as `zk` in `zk:2181`, or `db-0.db`. */
 export function hostsIn(line: string): readonly string[] {
   const words = [...line.matchAll(/(?<![\w.-])[a-z][a-z\d-]{0,62}(?:\.[a-z\d-]{1,63}){0,6}(?![\w-])/g)];
   const hosts = words.filter(({ 0: word, index }) => {

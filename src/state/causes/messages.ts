@@ -11,7 +11,7 @@ const VAGUE = /^(?:unknown|exit status \d+|EOF|nil|<nil>|error|failed|\W*)$/i;
 const COMMON =
   /^(?:no such file or directory|permission denied|connection refused|invalid argument|not found|i\/o timeout)$/i;
 
-/** Returns the innermost error that says something in a chain such as `a: b: c`, without the wrappers of gRPC and the mount command. */
+/** Returns the innermost useful error of a chain such as `a: b: c`, without wrappers of gRPC and mount. */
 export function innermost(message: string): string {
   const text = message.slice(0, MAX_LENGTH);
   const chains = text.split(/(?:rpc error: code = \w+)? desc = |Output: |stderr: /).map((part) => {
@@ -75,7 +75,7 @@ const PREFIXES =
   /^(?:[\s\]:|=>]|-+\s|\[[^\]]*\]|\d*#\d+:? |<[\d.]+>|\d{4}-\S+ \S+|[A-Za-z][\w/-]*\.(?:java|go)[: ]\d+\b|ERROR:|\*\d+ |\d+ \(\w+\):)+/;
 const BAD_WORDS =
   /(?:error|exception)s?\b|fatal|\bfail(?:s|ed|ing|ures?)?\b|denied|can(?:no|')t|could ?n[o']t|unable|invalid\b|(?:not|n't) (?:found|permitted|ready|set|exist|empty|allowed|supported|defined|specified|assigned|installed|available|match|writable|a directory)|\bno (?:such|space|route|reply)|refused|unknown(?:host| \w)|segmentation fault|core dumped|unrecognized|unsupported|unexpected|unbound variable|unreachable|unauthorized|forbidden|illegal|incompatible|mismatch|corrupt|timed out|out of memory|in use\b|read-only (?:file|dir)|disk (?:is )?full|exceeded|missing|\bmust\b|\brequire[sd]?\b|\b(?:bad|wrong) |too (?:low|many|open|small|large|old)|\bno (?:valid|response)|(?:larger|greater) (?:value )?than|unresolved|rejecting|panicked/i;
-/** Text in which those words report no failure: a shell's trace, counts of zero, flags, and the names of files. */
+/** Text in which those words report no failure: a shell's trace, counts of zero, flags and file names. */
 const HARMLESS_WORDS =
   /^\++ .*|\b(?:0|no|without) (?:errors?|failures?|failed|missing)\b|\b(?:errors?|failures?|failed)[=:] ?(?:0|none|null|<nil>|false)(?![\w.])|(?<!\S)--[\w-]+|[/_-]errors?\b|\berrors?[. ]log\b/gi;
 
@@ -104,7 +104,7 @@ export function errorLine(output: string): string | undefined {
   return line && maskCredentials(line);
 }
 
-/** Returns a termination message that is one plain line. A program writes such a message to say why it has failed. */
+/** Returns a termination message if it is one plain line, which a program writes to say why it failed. */
 export function statedReason(message: string): string | undefined {
   const text = maskCredentials(message).trim();
   return text === '' || text.includes('\n') || LEVEL.test(text.slice(0, 120)) ? undefined : text;
@@ -116,7 +116,7 @@ const STACK_FRAME =
 const QUOTED_TEXT =
   /(?<=\n)usage\b.*(?:\n(?:[ \t-].*|[\w ]{1,40}:)?$)*|(?<=, line \d{1,6}, in \S{1,80})\n {4}.*/gim;
 
-/** Splits a program's output into lines, without empty ones, help, stack frames and the steps of a shutdown. */
+/** Splits a program's output into lines. Drops empty ones, help, stack frames and shutdown steps. */
 export function parseLog(output: string): readonly LogLine[] {
   const lines = output
     .replace(QUOTED_TEXT, '')

@@ -7,7 +7,7 @@ import type { PluginProblem, Reason } from './reason.ts';
 export interface NetworkSources {
   /** Looks up a node. Absent if nodes can't be listed. */
   readonly node?: (name: string) => Node | undefined;
-  /** Returns what is wrong with a node's network plugin. If `container` is set, only a plugin with this container counts. */
+  /** Returns what is wrong with a node's network plugin. If `container` is set, the plugin must have it. */
   readonly pluginProblem?: (node: string, container?: string) => PluginProblem | undefined;
 }
 
@@ -40,7 +40,7 @@ export function withNetworkReason(pod: Pod, facts: StateFacts, sources: NetworkS
   return reason ? { state, reasons: reasons.toSpliced(Math.max(at, 0), 0, reason) } : facts;
 }
 
-/** A node stays Ready if its plugin fails after writing its configuration. Running pods may be fine, but new pods get no sandbox. */
+/** If a plugin fails after writing its configuration, the node stays Ready, but new pods get no sandbox. */
 function sandboxReason(
   { containers }: Pod,
   node: string,

@@ -13,7 +13,7 @@ import { matchMessage } from './table.ts';
 const WAITS_FOR_CLAIM =
   /unbound immediate|binding volumes|waiting for ephemeral volume controller|was not created for pod/;
 
-/** Returns why a pod isn't scheduled. Problems with claims come first, because the scheduler reports only that a claim isn't bound. */
+/** Returns why a pod isn't scheduled. Claims come first: the scheduler reports only that one is unbound. */
 export function pendingReasons(pod: Pod, sources: PodSources, now: number): readonly Reason[] {
   const findings = sources.findingsOf?.(pod.meta.uid);
   const condition = pod.conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
@@ -39,7 +39,7 @@ export function pendingReasons(pod: Pod, sources: PodSources, now: number): read
   return [explained ?? scheduler];
 }
 
-/** Returns why the controller for ephemeral volumes couldn't create a claim. It reports this on the pod (pkg/controller/volume/ephemeral). */
+/** Finds the pod's event about an ephemeral claim that can't be created (pkg/controller/volume/ephemeral). */
 function rejectedClaimReason(name: string, pod: Pod, sources: PodSources): readonly Reason[] {
   const failure = latestWarning(
     sources.warningsOf(pod.meta.uid),
@@ -52,7 +52,7 @@ function rejectedClaimReason(name: string, pod: Pod, sources: PodSources): reado
   return [found('unknown', { message: innermost(message) }, message)];
 }
 
-/** A pod uses an ephemeral claim only if it owns it (`VolumeIsForPod` in k8s.io/component-helpers/storage/ephemeral). */
+/** A pod uses an ephemeral claim only if it owns it (`VolumeIsForPod` in k8s.io/component-helpers). */
 function isForeign({ meta }: Claim, pod: Pod): boolean {
   const isEphemeral = pod.ephemeralClaims?.includes(meta.name) ?? false;
   return isEphemeral && meta.owner?.uid !== pod.meta.uid;

@@ -35,7 +35,7 @@ import { withMistake } from './symptoms.ts';
 import { causeTypes } from './table.ts';
 import { withLogReason } from './waitReasons.ts';
 
-/** Returns whether the pod has been scheduled or become Ready since the warning. The Ready timestamp is rounded down to seconds. */
+/** Returns whether the pod was scheduled or became Ready since the warning. Times are whole seconds. */
 export function isResolved({ reason, last }: Warning, pod: Pod): boolean {
   // The kubelet complains for as long as a pod is stopped for repair.
   const isInRepair = repairSince(pod.meta.labels) !== undefined;
@@ -133,7 +133,7 @@ function joiningNode(
   return hasFailed || pod.phase !== 'Pending' ? undefined : found('node-joining', { node: node.meta.name });
 }
 
-/** A node that is removed or restarted on purpose isn't ready for a while. A drain leaves only the pods of DaemonSets on it. */
+/** A node that leaves or restarts on purpose is briefly not ready. A drain leaves only DaemonSet pods. */
 function leavingNode(pod: Pod, sources: PodSources, now: number): Reason | undefined {
   const node = sources.node?.(pod.targetNode ?? '');
   if (!node || isNodeReady(node) || networkFault(node) === 'kubelet') return undefined;
@@ -179,7 +179,7 @@ function withLatentProblem(pod: Pod, facts: StateFacts, sources: PodSources, now
     : { ...facts, reasons: [{ type: 'claim', name, phase: 'Lost', deleting: false }] };
 }
 
-/** Returns whether a pod needs attention. Returns false while the pod is being created, started, replaced or deleted in the usual time. */
+/** Returns whether a pod needs attention. A creation, start or deletion in the usual time doesn't. */
 export function isProblem({ state, reasons: [first] }: StateFacts): boolean {
   if (first?.type === 'found') return !causeTypes[first.cause].isNormal;
   switch (state) {
@@ -245,7 +245,7 @@ function causes(
 const hasExited = (reasons: readonly Reason[]): boolean =>
   reasons.some((reason) => reason.type === 'container' && reason.ended);
 
-/** Returns whether the readiness probe still fails after the containers have run for much longer than before their last exit. */
+/** Returns whether the readiness probe still fails, although this run is much longer than the last one. */
 function hasOutlastedExit({ pod, warnings }: Evidence): boolean {
   const limits = pod.containers.flatMap(({ lastFinished, lastStarted, lastReason }) => {
     if (lastFinished === undefined) return [];
@@ -260,7 +260,7 @@ function hasOutlastedExit({ pod, warnings }: Evidence): boolean {
 /** A start script may still be creating users during the first few rejections. */
 const TOLERATED_REJECTIONS = 5;
 
-/** Returns whether a probe's latest failure is a login that keeps being rejected. Waiting doesn't solve that. */
+/** Returns whether a probe's latest failure is a login that keeps being rejected. Waiting won't help. */
 function keepsRejectingLogin(pod: Pod, [failure]: readonly Reason[], warnings: readonly Warning[]): boolean {
   if (failure?.type !== 'event' || matchOf(failure).cause !== 'login-rejected') return false;
   const lastExit = Math.max(...pod.containers.map(({ lastFinished = 0 }) => lastFinished));

@@ -2,7 +2,7 @@ import type { Mistake } from '../../manifests/lint/mistakes.ts';
 import type { MemberState } from '../members/memberState.ts';
 import type { Match } from './table.ts';
 
-/** An observation that explains the state of a pod. `causeOf` looks up its cause. */
+/** An observation that explains the state of a pod. `lookUpCause` looks up its cause. */
 export type Reason = Observation & { readonly mistake?: Mistake };
 
 type Observation =
@@ -35,7 +35,7 @@ type Observation =
       readonly reason: string;
       readonly message?: string;
       readonly init?: true;
-      /** How the container last exited. Present only if that exit explains why the container isn't running. */
+      /** The last exit, if it explains why the container isn't running. */
       readonly ended?: { readonly reason: string; readonly exitCode: number; readonly message?: string };
       /** The error in the log of that run, and the known failure that it is. */
       readonly logError?: string | undefined;

@@ -18,7 +18,7 @@ const BEFORE_VOLUMES: readonly CauseCode[] = [
   'host-port',
 ];
 
-/** Finds out why a pod can't be scheduled. Returns undefined if the objects don't explain the scheduler's `message`. */
+/** Returns why a pod can't be scheduled, if the objects explain the scheduler's `message`. */
 export function schedulingReason(
   message: string,
   findings: Findings,

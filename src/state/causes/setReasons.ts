@@ -91,11 +91,11 @@ export function availabilityReason(
   return found('not-available', {}, evidence);
 }
 
-/** The taints of Kubernetes itself, of control planes, and of virtual nodes. DaemonSets usually stay away from these. */
+/** The taints of Kubernetes itself, control planes and virtual nodes. DaemonSets usually avoid these. */
 const ROUTINE_TAINT =
   /^(?:node[\w.-]*\.kubernetes\.io\/|CriticalAddonsOnly$|eks\.amazonaws\.com\/compute-type$|virtual-kubelet\.io\/)/;
 
-/** Says why a DaemonSet doesn't run on all nodes. Nodes that it selects, but whose taints it doesn't tolerate, come first. */
+/** Returns why a DaemonSet doesn't run on all nodes. Selected nodes with untolerated taints come first. */
 export function exclusionReason({ members, eligible = 0 }: NodeMembers): Reason | undefined {
   // No taint is routine if it leaves no node.
   const runsNowhere = eligible === 0;

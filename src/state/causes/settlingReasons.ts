@@ -10,7 +10,7 @@ import { minutesText } from './sources.ts';
 /** A readiness probe flaps if it has failed often enough to make its pod unready this many times. */
 export const MIN_FLAPS = 3;
 
-/** Returns why a Ready pod doesn't get through minReadySeconds, which it would at `until` (ms since 1970). Empty if it only has to wait. */
+/** Returns why a Ready pod won't be available at `until` (ms since 1970). Empty if it only has to wait. */
 export function settlingReasons(evidence: Evidence, until: number, now: number): readonly Reason[] {
   const { pod, warnings } = evidence;
   const since = readySince(pod) ?? now;
@@ -40,7 +40,7 @@ export function settlingReasons(evidence: Evidence, until: number, now: number):
   return [found('readiness-flapping', {}, text, container ? aboutContainer(container) : undefined)];
 }
 
-/** Tells repeated failures from a slow start, during which every probe fails, and from failures that are further apart than `minReady` ms. */
+/** Ignores a slow start, during which every probe fails, and failures more than `minReady` ms apart. */
 function isFlapping(event: Warning, minReady: number, { pod, findings }: Evidence): boolean {
   const { container = pod.containers.find(({ init }) => !init)?.name ?? '', count, message } = event;
   const probe = findings?.checks?.[container]?.readiness;

@@ -6,7 +6,7 @@ const NAMES = (
   'CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS'
 ).split(' ');
 
-/** Returns the signal that an exit code stands for, such as `SIGKILL` for 137. Runtimes and shells add 128 to its number. */
+/** Returns the signal of an exit code, such as `SIGKILL` for 137. Runtimes and shells add 128. */
 export function signalOf(exitCode: number): string | undefined {
   const name = NAMES[exitCode - 129];
   return name && `SIG${name}`;

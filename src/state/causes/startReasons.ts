@@ -6,7 +6,7 @@ import { LIMITS } from './limits.ts';
 import type { Reason } from './reason.ts';
 import { latestReason, minutesText, sinceText } from './sources.ts';
 
-/** The steps before the first container runs, in order, with the events that report their failure and their success. */
+/** The steps before the first container runs, in order, with their events for failure and success. */
 const STEPS: readonly { readonly failures: readonly string[]; readonly successes: readonly string[] }[] = [
   { failures: ['FailedAttachVolume'], successes: ['SuccessfulAttachVolume'] },
   { failures: ['FailedMount', 'FailedMapVolume', 'VolumePermissionChangeInProgress'], successes: [] },
@@ -33,7 +33,7 @@ export function hasRun({ state, lastExitCode }: ContainerFacts): boolean {
   return state === 'running' || state === 'terminated' || lastExitCode !== undefined;
 }
 
-/** Returns what a scheduled pod is stuck on before its containers run. Only the evidence of that step counts. */
+/** Returns the step on which a scheduled pod is stuck. Only the evidence of that step counts. */
 export function startReasons(
   pod: Pod,
   warnings: readonly Warning[],
@@ -81,7 +81,7 @@ function withAttachment(reason: Reason, findings: Findings | undefined): Reason 
     : reason;
 }
 
-/** Without findings, the usual time is unknown, and the limit is much longer. */
+/** Without evidence, the usual time is unknown, and the limit is much longer. */
 function slowInit(
   { name, startedAt }: ContainerFacts,
   findings: Findings | undefined,
@@ -96,7 +96,7 @@ function slowInit(
   return [found(cause, { name, time: minutesText(startedAt, now) }, evidence, aboutContainer(name))];
 }
 
-/** The kubelet doesn't update a pod's status while a postStart hook runs, so only an event shows that the container has started. */
+/** A pod's status isn't updated during a postStart hook, so only an event shows the container's start. */
 function slowHook(
   pod: Pod,
   warnings: readonly Warning[],
@@ -122,7 +122,7 @@ function slowHook(
   return found('hook-slow', { time: minutesText(last, now) }, evidence, aboutContainer(name));
 }
 
-/** Returns the event of the kubelet's last step. Within a second, the name decides, because it ends with the exact time. */
+/** Returns the kubelet's last event. Within a second, the name decides: it ends with the exact time. */
 function lastStep(events: readonly Warning[]): Warning | undefined {
   return events.toSorted((a, b) => b.last - a.last || (a.meta.name < b.meta.name ? 1 : -1))[0];
 }

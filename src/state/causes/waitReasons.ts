@@ -47,7 +47,7 @@ function isFirstStart(pod: Pod): boolean {
   return pod.phase === 'Running' && pod.containers.every(isFirstRun);
 }
 
-/** Returns the deadlock of a pod whose log waits for its peers, while OrderedReady holds back the pods in `heldBack`. */
+/** Returns the deadlock of a pod whose log waits for peers that OrderedReady holds back. */
 export function deadlockReason(
   member: StateFacts & { readonly name: string },
   heldBack: readonly string[],

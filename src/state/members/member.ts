@@ -65,7 +65,7 @@ export function podsAt(view: PodIndex, namespace: string, member: Member): reado
   return pods.filter(isAtMember).sort(currentFirst);
 }
 
-/** Returns the current pod of each ordinal. Like the controller, skips pods whose names don't match the set. */
+/** Returns the current pod of each ordinal. Like the controller, skips pods with other names. */
 export function podsByOrdinal(set: StatefulSet, pods: readonly Pod[]): Map<number, Pod> {
   return currentPods(pods, ({ meta }) => parseOrdinal(set.meta.name, meta.name));
 }
@@ -87,7 +87,7 @@ export function currentPods<K>(pods: readonly Pod[], keyOf: (pod: Pod) => K | un
   return found;
 }
 
-/** Sorts the pods of one member. Like the DaemonSet controller, prefers pods that aren't being deleted, then scheduled pods, then the oldest. */
+/** Like the DaemonSet controller, prefers pods that aren't terminating, then scheduled, then older ones. */
 function currentFirst(a: Pod, b: Pod): number {
   return (
     Number(a.meta.deleting !== undefined) - Number(b.meta.deleting !== undefined) ||

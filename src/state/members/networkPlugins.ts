@@ -36,7 +36,7 @@ export function pluginProblem(
   return expected ? uncreatedPod(expected, node, sources) : excludedPlugin(sorted, node);
 }
 
-/** Ignores pods whose containers are all ready. The node lifecycle controller marks even those as not ready when their node fails. */
+/** Ignores pods whose containers are all ready: a failed node makes even those not ready. */
 function failingPod(pods: readonly Pod[], sources: PodSources): PluginProblem | undefined {
   const rank = ({ state }: StateFacts): number => WORST_FIRST.indexOf(state);
   const [worst] = pods

@@ -14,7 +14,7 @@ export interface NodeMember extends MemberStatus {
 }
 
 export interface NodeMembers {
-  /** Sorted by state ({@link MEMBER_ORDER}), then in the order of the given nodes. Other nodes follow by name. */
+  /** Sorted by state ({@link MEMBER_ORDER}), then like the given nodes. Other nodes follow by name. */
   readonly members: readonly NodeMember[];
   /** The new pods of an update with maxSurge, while their nodes still run an old one. */
   readonly surging: readonly NodeMember[];

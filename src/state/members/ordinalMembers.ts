@@ -7,7 +7,7 @@ import { podsByOrdinal } from './member.ts';
 import { missingPod, type MemberSources, type MemberStatus } from './memberStatus.ts';
 import { isAvailable, type StateFacts } from './podState.ts';
 
-/** Beyond this many ordinals, only those with a pod are listed. The API server accepts two billion replicas. */
+/** Further ordinals are listed only if they have a pod. The API server accepts two billion replicas. */
 const MAX_ORDINALS = 10_000;
 
 export interface OrdinalMember extends MemberStatus {
@@ -20,7 +20,7 @@ export interface OrdinalMembers {
   readonly ordinals: readonly OrdinalMember[];
   /** The pods whose ordinals are outside the set's range, in ascending order. */
   readonly leftovers: readonly OrdinalMember[];
-  /** The claims whose ordinals are out of range, and that no pod of this set uses. Other pods may use them. */
+  /** The claims of out-of-range ordinals that no pod of this set uses. Other pods may use them. */
   readonly retained: readonly Claim[];
 }
 

@@ -36,7 +36,7 @@ export function placementPreview(spec: PlacementSpec, nodes: readonly Node[]): P
   };
 }
 
-/** Returns the scheduling fields of a pod spec that the user is editing, or undefined if one of them has the wrong type. */
+/** Returns the scheduling fields of a pod spec from the editor, or undefined if a type is wrong. */
 export function typedPlacement(podSpec: unknown): PlacementSpec | undefined {
   return isPodSpec(podSpec) ? placementSpec(podSpec) : undefined;
 }

@@ -50,7 +50,7 @@ export function podKey(namespace: string, name: string): string {
 export class PodHistory {
   readonly #tracks = new Map<string, Track>();
 
-  /** Records a change to a pod. `before` is the previous state, which is used if the pod has no record yet. */
+  /** Records a change to a pod. If it has no record yet, the record starts with `before`. */
   changed(key: string, current: PodPhase, now: number, before?: PodPhase): readonly Phase[] {
     const { pod } = current;
     const track = this.#tracks.get(key) ?? this.#start(key, before);
@@ -149,7 +149,7 @@ function appendPod(track: Track, current: PodPhase): void {
   for (const phase of pastOf(current)) append(track, phase);
 }
 
-/** Marks the time from the last observation to `until` as unknown. Removes later phases, which were noticed too late. */
+/** Marks the time from the last observation to `until` as unknown. Drops phases that were seen too late. */
 function appendGap(track: Track, until: number): void {
   const earlier = track.phases.filter(({ since }) => since < until);
   const start = earlier.at(-1)?.since ?? until;

@@ -108,13 +108,13 @@ function lastRun({ lastReason, lastExitCode, lastMessage }: ContainerFacts): Pic
   return { ended: { reason: lastReason ?? 'Error', exitCode: lastExitCode, ...messageOf(lastMessage) } };
 }
 
-/** Returns the time by which probes should succeed (ms since 1970), or 0 if a container has been restarted. */
+/** Returns when probes should have succeeded (ms since 1970), or 0 if a container has restarted. */
 function startupEnd(pod: Pod): number {
   if (pod.containers.some(({ restarts }) => restarts > 0)) return 0;
   return Math.max(probedAt(pod), ...pod.containers.map(({ startedAt = -STARTUP }) => startedAt + STARTUP));
 }
 
-/** Returns the time (ms since 1970) by which the probes of all unready containers will have reached their `failureThreshold`. */
+/** Returns when the probes of all unready containers reach their `failureThreshold` (ms since 1970). */
 function probedAt({ containers }: Pod): number {
   return Math.max(0, ...containers.map((container) => container.probedAt ?? 0));
 }
@@ -209,13 +209,13 @@ export function nodeChangedAt(node: Node | undefined): number | undefined {
   return node?.conditions.find(({ type }) => type === 'Ready')?.since;
 }
 
-/** Returns since when a Ready pod has been on a failed node (ms since 1970). Returns undefined for all other pods. */
+/** Returns since when a Ready pod has been on a failed node (ms since 1970), or undefined if it isn't. */
 export function strandedSince(pod: Pod, node: Node | undefined): number | undefined {
   const since = node && !isNodeReady(node) ? readySince(pod) : undefined;
   return since === undefined ? undefined : Math.max(since, nodeChangedAt(node) ?? since);
 }
 
-/** `updated` means that the pod was created from the latest template of its set. `fixedRoles` is that of the set. */
+/** `updated` means that the pod has the latest template of its set. `fixedRoles` is that of the set. */
 export function podFacts(
   pod: Pod,
   target: ClusterRef,

@@ -36,7 +36,7 @@ export class Recreations {
     this.#deletions.set(key, { podUid, since: now });
   }
 
-  /** Returns the duration in ms. Returns undefined if no re-creation was observed, or if one is in progress. */
+  /** Returns the duration in ms, or undefined if no re-creation was observed or one is in progress. */
   duration(key: string): number | undefined {
     return this.#durations.peek(key);
   }

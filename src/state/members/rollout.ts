@@ -63,7 +63,7 @@ export function targetRevision({ start, partition, status }: StatefulSet, ordina
   return ordinal < start + partition ? status.currentRevision : status.updateRevision;
 }
 
-/** Returns whether the controller waits for the pod to become ready. Pods in phase Failed or Succeeded are re-created instead. */
+/** Returns whether the controller waits for the pod. It re-creates Failed and Succeeded pods instead. */
 function isAwaited({ state, reasons, pod }: OrdinalMember): boolean {
   if (!pod || isAvailable({ state, reasons }) || state === 'terminating') return false;
   // The pod will be ready after minReadySeconds.
@@ -78,10 +78,10 @@ function isStarting(member: OrdinalMember, now: number): boolean {
   return first?.type === 'startingUp' ? now < first.probedAt : !isProblem(member);
 }
 
-/** How long (ms) the first probe may take. Includes a margin, because start times are rounded down to seconds. */
+/** How long (ms) the first probe may take. Allows for start times that are rounded down to seconds. */
 const FIRST_PROBE = 1000;
 
-/** Returns the deadline for the pod's first probe (ms since 1970). If the pod isn't ready by then, the probe has failed. */
+/** Returns when the first probe has failed if the pod still isn't ready (ms since 1970). */
 export function firstFailedProbe({ pod }: OrdinalMember): number {
   const times = pod?.containers.flatMap(({ probedFrom }) => probedFrom ?? []) ?? [];
   return times.length > 0 ? Math.min(...times) + FIRST_PROBE : Infinity;

@@ -18,7 +18,7 @@ export function hasClaim(volume: Volume): boolean {
   return Boolean(volume.persistentVolumeClaim ?? volume.ephemeral);
 }
 
-/** Returns the name of a volume's claim, or '' if it has none. Follows `VolumeClaimName` in k8s.io/component-helpers/storage/ephemeral. */
+/** Returns the name of a volume's claim, or ''. Follows `VolumeClaimName` in k8s.io/component-helpers. */
 export function claimOfVolume(podName: string, volume: Volume): string {
   if (volume.ephemeral) return `${podName}-${volume.name}`;
   return volume.persistentVolumeClaim?.claimName ?? '';
@@ -31,7 +31,7 @@ export function claimsOfPod(podName: string, spec: PodSpec | undefined): readonl
   return volumes.map((volume) => claimOfVolume(podName, volume));
 }
 
-/** Returns the claims of a pod's generic ephemeral volumes. They are created after the pod, and deleted with it. */
+/** Returns the claims of generic ephemeral volumes. They are created after the pod, and deleted with it. */
 export function ephemeralClaimsOfPod(podName: string, spec: PodSpec | undefined): readonly string[] {
   const volumes = spec?.volumes?.filter((volume) => volume.ephemeral) ?? [];
   return volumes.map((volume) => claimOfVolume(podName, volume));
@@ -78,7 +78,7 @@ export function workloadUsesClaim(workloadName: string, spec: SetSpec, claim: st
   });
 }
 
-/** Returns why no new pod can use a claim, however long it waits: the claim is being deleted, or has lost its volume. */
+/** Returns why no new pod can ever use a claim: it is being deleted, or has lost its volume. */
 export function claimObstacle({ meta, phase }: Claim): Reason | undefined {
   const deleting = meta.deleting !== undefined;
   return deleting || phase === 'Lost' ? { type: 'claim', name: meta.name, phase, deleting } : undefined;

@@ -8,7 +8,7 @@ interface HostPort {
   readonly protocol: string;
 }
 
-/** Returns a host port that keeps two pods from sharing a node. Accepts the specs of pods and of templates. */
+/** Returns a host port that keeps two pods from sharing a node. Also accepts the specs of templates. */
 export function sharedHostPort(spec: PodSpec | undefined, other: PodSpec | undefined): number | undefined {
   const taken = hostPortsOf(other);
   const isTaken = ({ port, protocol }: HostPort): boolean =>
@@ -16,7 +16,7 @@ export function sharedHostPort(spec: PodSpec | undefined, other: PodSpec | undef
   return hostPortsOf(spec).find(isTaken)?.port;
 }
 
-/** With hostNetwork, the API server sets `hostPort` only in pods, not in templates (`defaultHostNetworkPorts` in pkg/apis/core/v1). */
+/** hostNetwork sets `hostPort` in pods, but not templates (`defaultHostNetworkPorts` in pkg/apis/core/v1). */
 function hostPortsOf(spec: PodSpec | undefined): readonly HostPort[] {
   const ports = (spec?.containers ?? []).flatMap((container) => container.ports ?? []);
   return ports.flatMap(({ hostPort, containerPort, protocol = 'TCP' }) => {

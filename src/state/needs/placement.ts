@@ -132,7 +132,7 @@ export function placementOn(spec: PlacementSpec, node: Node): Placement {
   return { shouldRun: false, keep, reasons };
 }
 
-/** Returns why a pod with exactly these fields can't be on a node, in this order: nodeName, nodeSelector, nodeAffinity, taints. */
+/** Returns why a pod can't be on a node, ordered like {@link Placement.reasons}. Adds no tolerations. */
 export function exclusionsOf(spec: PlacementSpec, node: Node): readonly Reason[] {
   const reasons: Reason[] = [];
   if (spec.nodeName && spec.nodeName !== node.meta.name) {

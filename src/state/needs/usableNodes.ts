@@ -12,7 +12,7 @@ import { canReach, guessLocation } from './volumeNodes.ts';
 type UsableNodes =
   /** `nodes` is never empty. `evidence` says where a volume is, followed by the scheduler's message. */
   | { readonly type: 'usable'; readonly nodes: readonly Node[]; readonly evidence: string }
-  /** `causeOf(obstacle)` returns the texts. */
+  /** `lookUpCause(obstacle)` returns the texts. */
   | { readonly type: 'blocked'; readonly obstacle: Reason };
 
 const CORDON = { key: 'node.kubernetes.io/unschedulable', value: '', effect: 'NoSchedule' };
@@ -116,7 +116,7 @@ function unmetLabel(exclusions: readonly (readonly Reason[])[]): string {
   return text.replace(/^[^/ =]*\//, '') || 'nodeAffinity';
 }
 
-/** Names what keeps a pod from the nodes that it selects. A temporary state is more likely the cause than a taint that is there on purpose. */
+/** Names what keeps a pod from its selected nodes. A temporary state is likelier than a deliberate taint. */
 function blockedReason(
   nodes: readonly Node[],
   exclusions: ReadonlyMap<Node, readonly Reason[]>,

@@ -73,7 +73,7 @@ function qualifiedClusters(names: readonly string[]): Labels {
   return labels;
 }
 
-/** Rewrites each group of labels that look the same when they are cut off. `rewrite` must keep their order. */
+/** Rewrites each group of labels that look the same when cut off. `rewrite` must keep their order. */
 function rewriteLookalikes(labels: Labels, rewrite: (group: readonly string[]) => readonly string[]): Labels {
   const result = new Map(labels);
   for (const group of Map.groupBy(labels, ([, label]) => label.slice(0, VISIBLE_LENGTH)).values()) {
@@ -86,7 +86,7 @@ function rewriteLookalikes(labels: Labels, rewrite: (group: readonly string[]) =
   return result;
 }
 
-/** Turns `acme-platform-prod` into `prod/acme-platform`. The shared start stays, because it may be what says "production". */
+/** Turns `acme-platform-prod` into `prod/acme-platform`. The shared start stays: it may say "production". */
 function withDifferenceFirst(group: readonly string[]): readonly string[] {
   const start = startOfDifference(group, VISIBLE_LENGTH) ?? sharedStart(group).lastIndexOf('/') + 1;
   return group.map((label) => {

@@ -1,6 +1,6 @@
 import type { ContextInfo } from '../../kube/auth/types.ts';
 
-/** Returns whether a pattern matches the context, its cluster or its server. `*` matches any text, and case is ignored. */
+/** Returns whether a pattern matches the context, cluster or server, ignoring case. `*` matches any text. */
 export function matchesContext(
   patterns: readonly string[],
   { name, cluster, server }: Pick<ContextInfo, 'name' | 'cluster' | 'server'>,

@@ -1,6 +1,6 @@
 import type { Node } from './objects.ts';
 
-/** Cluster Autoscaler, Karpenter, GKE and AWS Node Termination Handler put these taints on a node before it goes away. */
+/** The taints of leaving nodes, from Cluster Autoscaler, Karpenter, GKE and AWS Node Termination Handler. */
 const LEAVING_TAINTS = [
   'ToBeDeletedByClusterAutoscaler',
   'karpenter.sh/disrupted',
@@ -16,7 +16,7 @@ export function isLeavingTaint(key: string): boolean {
   return LEAVING_TAINTS.includes(key);
 }
 
-/** Returns the sign that a node goes away on purpose: its removal or shutdown was `announced`, or it is only `cordoned`. */
+/** Returns whether a node's removal or shutdown was `announced`, or it is only `cordoned`. */
 export function departureOf(node: Node): 'announced' | 'cordoned' | undefined {
   const { meta, taints, conditions, unschedulable } = node;
   // The message of a graceful shutdown (pkg/kubelet/nodeshutdown).

@@ -26,7 +26,7 @@ export interface LogTail extends ContainerRun {
   readonly error: string | undefined;
   /** The newest line that shows progress, unless the program has since become ready or begun to wait. */
   readonly progress?: string | undefined;
-  /** The recent lines about waiting for another server, or failing to reach it. Empty if `error` is about something else. */
+  /** Recent lines about waiting for a server, or not reaching it. Empty if `error` is about other things. */
   readonly waits: readonly string[];
   /** A known failure anywhere in the tail. `isFatal` is false if the program keeps running with it. */
   readonly failure?: Match & { readonly line: string; readonly isFatal: boolean };
@@ -65,7 +65,7 @@ export interface TimedRun {
   readonly dueProbe?: KillingProbe | undefined;
 }
 
-/** A pod's request for a resource, and the room on a few nodes that it may use. Amounts are in cores, bytes or pieces. */
+/** A pod's request, and the room on a few nodes that it may use. Amounts are in cores, bytes or pieces. */
 export interface Shortage {
   readonly resource: string;
   readonly requested: number;
@@ -84,7 +84,7 @@ export interface TemplateHistory {
   }[];
 }
 
-/** What was read on demand about a pod that isn't ready. A field is missing if the pod's stage doesn't need it, or if it can't be read. */
+/** Data that is read on demand for a pod that isn't ready. Unneeded and unreadable fields are missing. */
 export interface Findings {
   /** The errors of the reads that have failed, by what was wanted, such as `events` or `log`. */
   readonly failedReads?: Readonly<Record<string, string>>;
@@ -97,7 +97,7 @@ export interface Findings {
   readonly schedulerName?: string | undefined;
   readonly gates?: readonly string[] | undefined;
   readonly volumes?: readonly VolumeFacts[];
-  /** The provisioners of unbound claims, by the name of the claim. `hasAnswered` is true if the provisioner has reported an event. */
+  /** The provisioners of unbound claims, by claim name. `hasAnswered` means that one has sent an event. */
   readonly provisioners?: Readonly<Record<string, { readonly name: string; readonly hasAnswered: boolean }>>;
   /** The workload that has one of the pod's host ports. */
   readonly portUser?: { readonly port: number; readonly name: string } | undefined;

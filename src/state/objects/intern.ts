@@ -12,12 +12,12 @@ function remember<T>(known: Map<string, T>, key: string, value: T): T {
   return value;
 }
 
-/** Returns a shared copy. Use it for strings that are likely to repeat, not for UIDs, versions or messages. */
+/** Returns a shared copy. Use it for strings that repeat, not for UIDs, versions or messages. */
 export function intern(text: string): string {
   return strings.get(text) ?? remember(strings, text, text);
 }
 
-/** Returns a shared, frozen copy. Use it for small plain values that are likely to repeat, such as ports and labels. */
+/** Returns a shared, frozen copy. Use it for small plain values that repeat, such as ports and labels. */
 export function internValue<T extends object>(value: T): T {
   const key = JSON.stringify(value);
   return (values.get(key) ?? remember(values, key, Object.freeze(value))) as T;

@@ -19,7 +19,7 @@ export interface Manager {
 
 type Metadata = Json<V1ObjectMeta>;
 
-/** The resources of known operators, by `<kind>.<group>`. The value is empty if no field sets the number of pods. */
+/** The field that sets the number of pods, or '', by the `<kind>.<group>` of known operators' resources. */
 const REPLICAS_FIELDS: Readonly<Record<string, string>> = {
   'Prometheus.monitoring.coreos.com': 'spec.replicas',
   'Alertmanager.monitoring.coreos.com': 'spec.replicas',
@@ -153,7 +153,7 @@ function argoOf(kind: string, metadata: Metadata): Manager | undefined {
   return { type: 'argocd', kind: 'Argo CD', name: instance ?? '' };
 }
 
-/** The label `app.kubernetes.io/managed-by: Helm` proves nothing, because the output of `helm template` has it, too. */
+/** Ignores `app.kubernetes.io/managed-by: Helm`, because the output of `helm template` has it, too. */
 function helmOf({ annotations = {} }: Metadata): Manager | undefined {
   const name = annotations['meta.helm.sh/release-name'];
   return name === undefined ? undefined : { type: 'helm', kind: 'Helm', name };
@@ -167,7 +167,7 @@ export function managerText({ type, kind, name }: Manager): string {
 
 export type Role = 'primary' | 'replica';
 
-/** The labels with which operators and charts mark the current role of a pod, and the value for the primary. */
+/** The labels with which operators and charts mark a pod's current role, and their values for the primary. */
 const PRIMARY_VALUES: Readonly<Record<string, readonly string[]>> = {
   'spilo-role': ['master', 'primary'],
   'postgres-operator.crunchydata.com/role': ['master', 'primary'],
@@ -187,7 +187,7 @@ export const ROLE_LABELS = Object.keys(PRIMARY_VALUES);
 
 type Labels = Readonly<Record<string, string | undefined>>;
 
-/** Returns the role of a pod according to its labels, or undefined. Ignores the labels from its template, because all pods have them. */
+/** Returns the role in a pod's labels. Ignores those from its template, because all pods have them. */
 export function roleOf(labels: Labels, templateLabels: Labels = {}): Role | undefined {
   for (const label of ROLE_LABELS) {
     const value = labels[label];

@@ -2,13 +2,13 @@ import type { V1DaemonSet } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 import type { Node } from './objects.ts';
 
-/** The folder from which the container runtime reads its CNI configuration. Distributions move it, and MicroK8s renames it. */
+/** The container runtime's folder for CNI configuration. Distributions move it, and MicroK8s renames it. */
 const CNI_FOLDER = /\/(?:cni\/net\.d|cni-network)\/?$/;
 
-/** Plugins that extend another plugin's configuration. They fail when that plugin fails, so they prove nothing. */
+/** Plugins that extend another plugin's configuration. They fail along with it, so they prove nothing. */
 const CHAINED_PLUGINS = /multus|whereabouts|(?:istio|linkerd|kuma|consul)-cni/;
 
-/** Returns whether a DaemonSet provides the network of pods: it uses the node's network, and can write the CNI configuration. */
+/** Returns whether a DaemonSet uses the node's network, and can write the CNI configuration. */
 export function isNetworkPlugin({ metadata, spec }: Json<V1DaemonSet>): boolean {
   const { hostNetwork, volumes = [], containers = [], initContainers = [] } = spec?.template?.spec ?? {};
   if (!hostNetwork || CHAINED_PLUGINS.test(metadata?.name ?? '')) return false;

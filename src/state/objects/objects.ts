@@ -149,7 +149,7 @@ export interface ContainerFacts {
   readonly signal?: number;
   /** When the container was started (ms since 1970). Set only while it is running but not ready. */
   readonly startedAt?: number;
-  /** When the kubelet first runs the startup or readiness probe (ms since 1970). Set only if `startedAt` is set. */
+  /** When the startup or readiness probe first runs (ms since 1970). Set only with `startedAt`. */
   readonly probedFrom?: number;
   /**
    * When the startup or readiness probe will reach its `failureThreshold` if it keeps failing (ms since 1970). Set only if `startedAt` is

@@ -17,7 +17,7 @@ export function podRef(pod: Pod, target: ClusterRef): PodRef {
 /** A context whose name is shown to the user. */
 export interface LabeledContext {
   readonly context: string;
-  /** The short name from `contextLabels`. It changes with the kubeconfig, so never store it or use it as a key. */
+  /** The short name from `contextLabels`. It changes with the kubeconfig, so never store it or key by it. */
   readonly contextLabel?: string | undefined;
 }
 
@@ -26,7 +26,7 @@ export function shortName({ context, contextLabel }: LabeledContext): string {
   return contextLabel ?? context;
 }
 
-/** Identifies a server and user. The context name isn't enough, because the kubeconfig may later use that name for another server. */
+/** Identifies a server and user. A context's name isn't enough: it may later point to another server. */
 export interface ClusterRef {
   readonly context: string;
   /**

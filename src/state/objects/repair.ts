@@ -3,13 +3,13 @@ import type { Json } from '../../kube/api/types.ts';
 
 // A repair keeps all its state in the pod, so that any window can finish it.
 
-/** Marks a pod that is stopped for repair. The value is the start in seconds since 1970. Unlike annotations, labels are in every list. */
+/** Marks a pod in repair, with the start in seconds since 1970. Our lists have labels, but no annotations. */
 export const REPAIR_LABEL = 'kubesets/repair-since';
 
 /** Replaces the images of such a pod. The kubelet stops a container whose image changes, and can't pull a name with capitals. */
 export const STOPPED_IMAGE = 'Stopped-For-Repair';
 
-/** The reason that we give its containers. The kubelet alternates between `InvalidImageName` and `CrashLoopBackOff`. */
+/** Our reason for its containers. The kubelet alternates `InvalidImageName` and `CrashLoopBackOff`. */
 export const STOPPED_REASON = 'StoppedForRepair';
 
 /** Returns the annotation that has the real image of a container. */

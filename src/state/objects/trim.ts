@@ -42,10 +42,10 @@ import type {
 } from './objects.ts';
 import { hasOnlyStoppedImages, REPAIR_LABEL, repairSince, STOPPED_REASON } from './repair.ts';
 
-/** An object that is being built. For pods, optional fields are assigned, because spreading is several times slower. */
+/** An object that is being built. Assigning optional fields is several times faster than spreading. */
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** Returns ms since 1970, or undefined if the value isn't a valid time. Times from protobuf lists are already in ms. */
+/** Returns ms since 1970, or undefined for an invalid time. Times from protobuf lists are already in ms. */
 export function time(value: string | number | Date | undefined): number | undefined {
   if (!value) return undefined;
   const ms = typeof value === 'string' ? Date.parse(value) : Number(value);
@@ -115,7 +115,7 @@ const POD_CONDITIONS = new Map(
   ]),
 );
 
-/** Removes the timestamps of all conditions except `Ready`. Most pods then have equal conditions, which can be stored once. */
+/** Keeps only the timestamp of `Ready`, so that most pods can share their other conditions. */
 function trimPodConditions(raw: readonly Json<V1PodCondition>[] | undefined): readonly Condition[] {
   const known = (raw ?? []).filter((condition) => POD_CONDITIONS.has(condition.type ?? ''));
   return known.map((condition) => {
@@ -145,7 +145,7 @@ function isSidecar(container: Json<V1Container>): boolean {
   return container.restartPolicy === 'Always';
 }
 
-/** Keeps the order of the container statuses, because kubectl's STATUS depends on it. Containers without a status come last. */
+/** Keeps the order of statuses, on which kubectl's STATUS depends. Containers without one come last. */
 function trimContainers({ spec, status }: Json<V1Pod>): readonly ContainerFacts[] {
   const all = merge(spec?.initContainers ?? [], status?.initContainerStatuses ?? [], true).concat(
     merge(spec?.containers ?? [], status?.containerStatuses ?? [], false),
@@ -372,7 +372,7 @@ function containerNames(spec: Json<V1PodSpec> | undefined): readonly string[] {
   return internValue([...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((c) => c.name ?? ''));
 }
 
-/** The pod labels to keep. All pods with the same revision and role have the same values, so they can share one copy. */
+/** The pod labels to keep. Pods with the same revision and role can share one copy of them. */
 const POD_LABELS = [
   REPAIR_LABEL,
   'controller-revision-hash',
@@ -467,7 +467,7 @@ export function trimClaim(raw: unknown): Claim {
   };
 }
 
-/** client-go adds this to the messages of an object once ten of them differ (tools/record/events_cache.go). */
+/** client-go adds this to an object's messages once ten of them differ (tools/record/events_cache.go). */
 const COMBINED_EVENTS = '(combined from similar events): ';
 
 export function trimWarning(raw: unknown): Warning {

@@ -3,7 +3,7 @@ export interface Amount {
   readonly used: number;
   /** The requested amount. Absent if there is no request. */
   readonly request?: number;
-  /** The total limit. Absent if any container has no limit. For a node, this is the amount that is available for pods. */
+  /** The total limit, if all containers have one. For a node, the amount that is available for pods. */
   readonly limit?: number;
 }
 

@@ -37,7 +37,7 @@ type PodsByNode = LRUCache<string, Promise<readonly Json<V1Pod>[] | undefined>>;
 /** Pending pods often wait for the same nodes. */
 const podsByNode = new WeakMap<Session, PodsByNode>();
 
-/** Reads what the store lacks to explain one pod or set, and only what its stage needs. Records failed reads. */
+/** Reads what the store lacks to explain a pod or set at its current stage. Records failed reads. */
 export class Investigator {
   readonly #session: Session;
   readonly #log: Log;
@@ -48,7 +48,7 @@ export class Investigator {
     this.#log = log;
   }
 
-  /** Investigates the pod with this UID, or the set with this UID: its missing `member`, or else its template. */
+  /** Investigates the pod or set with this UID. For a set: its missing `member`, or else its template. */
   async suspect({ uid, member }: { readonly uid: string; readonly member?: string }): Promise<void> {
     const { store } = this.#session;
     const [pod, set] = [store.pod(uid), store.set(uid)];
@@ -140,7 +140,7 @@ export class Investigator {
     };
   }
 
-  /** Compares the requests that the scheduler can't meet with the room on the largest nodes that the pod may use. */
+  /** Compares the pod's unmet requests with the room on the largest nodes that it may use. */
   async #shortages(
     pod: Pod,
     { spec = {} }: Json<V1Pod>,
@@ -220,7 +220,7 @@ export class Investigator {
     return found;
   }
 
-  /** Finds the pod that has one of the host ports on the pod's node, or else on the node of another pod of its set. */
+  /** Finds the pod that has one of the host ports on the pod's node, or else on a sibling's node. */
   async #portUser({ meta, targetNode }: Pod, raw: Json<V1Pod>): Promise<Findings['portUser']> {
     const node =
       targetNode ??
@@ -337,7 +337,7 @@ export class Investigator {
     return pods?.items.map(({ metadata }) => metadata?.ownerReferences?.[0]?.uid ?? '') ?? [];
   }
 
-  /** Returns whether a container fails, a hook may hang, or a probe may keep a pod from becoming available. */
+  /** Returns whether a container fails, a hook may hang, or a probe may keep a pod unavailable. */
   #needsChecks(pod: Pod, runs: readonly ContainerRun[], warnings: readonly Warning[], now: number): boolean {
     if (runs.length > 0 || pod.meta.deleting !== undefined) return true;
     if (pod.phase === 'Pending') return now >= (pod.startedAt ?? pod.meta.created) + LIMITS.creation;

@@ -68,7 +68,7 @@ export class KubeconfigFiles {
     return loadKubeconfig(await this.#paths(), { readFile });
   }
 
-  /** Returns whether a file was created, changed, replaced or removed since the last call to this method or to `load`. */
+  /** Returns whether a file was created, changed, replaced or removed since the last check or `load`. */
   async haveChanged(): Promise<boolean> {
     const [before, now] = await Promise.all([this.#modified, this.#paths().then(modifiedAt)]);
     this.#modified = Promise.resolve(now);

@@ -79,7 +79,7 @@ export function liveSession({ current }: Pick<Sessions, 'current'>): Session | u
   return current?.state.watch.type === 'live' ? current : undefined;
 }
 
-/** Returns the namespaces that come from the kubeconfig, the settings or the watched sets. Naming one reveals nothing about a file. */
+/** Returns the namespaces of the kubeconfig, settings and watched sets. They reveal nothing about a file. */
 export function knownNamespaces({ target, namespaces = [], store }: Session): ReadonlySet<string> {
   return new Set([
     target.context.namespace,

@@ -12,7 +12,7 @@ const MAX_HOSTS = 5;
 /** Returns the UIDs of the owners of the pods that a Service selects, or none if they can't be read. */
 type ServiceOwners = (namespace: string, name: string) => Promise<readonly string[]>;
 
-/** Finds another set that isn't ready, and whose Service or pod is named in a pod's logs. Prefers the hosts that the pod waits for. */
+/** Finds another unready set whose Service or pod a log names. Prefers hosts that the pod waits for. */
 export async function mentionedSet(
   { meta }: Pod,
   logs: readonly LogTail[],
@@ -59,7 +59,7 @@ function podTarget(
   return set && { set, name, isDown: !pod || readySince(pod) === undefined };
 }
 
-/** Resolves `<service>[.<namespace>[.svc…]]`. If the Service shows no pods, the set with its name or `serviceName` counts. */
+/** Resolves `<service>[.<namespace>[.svc…]]` by its pods, or else by a set's name or `serviceName`. */
 async function serviceTarget(
   host: string,
   here: string,

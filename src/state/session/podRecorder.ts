@@ -8,7 +8,7 @@ import type { Pod, Node, StatefulSet } from '../objects/objects.ts';
 import type { Store } from '../store/store.ts';
 import type { StoreChange } from '../store/storeChange.ts';
 
-/** Records the phase changes of a store's StatefulSet pods, so that a newly opened page can show their history. */
+/** Records the phases of StatefulSet pods, so that a newly opened page can show their history. */
 export class PodRecorder implements Disposable {
   readonly history = new PodHistory();
   readonly #store: Store;

@@ -36,7 +36,7 @@ export class Renewals {
     this.#deps = deps;
   }
 
-  /** Asks for a session's user as soon as the server responds. When the credentials are replaced, they may have expired. */
+  /** Asks for a session's user as soon as the server responds. Later, the credentials may have expired. */
   track(session: Session): void {
     if (session.target.user.exec) return;
     const subscription = session.onDidChange(() => {
@@ -46,7 +46,7 @@ export class Renewals {
     });
   }
 
-  /** Asks the server about the session's credentials in `kubeconfig`. Returns undefined unless they are all that has changed. */
+  /** Asks the server whose credentials `kubeconfig` has. Returns undefined unless only they have changed. */
   review(session: Session, kubeconfig: Kubeconfig): Promise<void> | undefined {
     const target = identityIn(kubeconfig, session.store.context);
     if (!target || !hasNewCredentials(session.target, target)) return undefined;
@@ -133,7 +133,7 @@ export class Renewals {
   }
 }
 
-/** Returns whether only the credentials differ. Excludes plugins, because running one can open a login page. */
+/** Returns whether only the credentials differ. Excludes plugins, which can open a login page. */
 function hasNewCredentials(known: ClusterIdentity, target: ClusterIdentity): boolean {
   return (
     !isSameDefinition(known, target) &&

@@ -9,7 +9,7 @@ import { clusterIdAssigned, connectionChanged, stateRequests, type ConnectionSta
 import { allSets, type Session } from './session.ts';
 import type { Services } from './services.ts';
 
-/** Serves the settings, the state of the connection and the watched objects. Returns a function that sends the state again. */
+/** Serves the settings, connection state and watched objects. Returns a function that resends the state. */
 export function serveState(
   { router, sessions, clock, disposables }: Services,
   deniedIn: (session: Session) => NonNullable<ConnectionState['denied']>,

@@ -55,7 +55,7 @@ type Activity =
 type DefaultScope =
   /** The server hasn't denied a cluster-wide list of an essential resource. */
   | { readonly type: 'allNamespaces' }
-  /** The server has denied such a list. The session asks for the permission regularly, until `permissionPoll` is aborted. */
+  /** The server has denied such a list. The session keeps asking until `permissionPoll` is aborted. */
   | { readonly type: 'contextNamespace'; readonly permissionPoll: AbortController };
 
 /**
@@ -144,7 +144,7 @@ export class Session implements Disposable {
     this.start();
   }
 
-  /** Returns whether any of these resources is still being listed for the first time in a visible namespace. */
+  /** Returns whether the first list of any of these resources is still running in a visible namespace. */
   isLoading(names: readonly ResourceName[]): boolean {
     return names.some((name) =>
       (this.namespaces ?? [undefined]).some(
@@ -153,7 +153,7 @@ export class Session implements Disposable {
     );
   }
 
-  /** Returns whether the store has all objects of these resources in a namespace. False before the first list, and after a refresh. */
+  /** Returns whether these resources were completely listed in a namespace since the last refresh. */
   listed(names: readonly ResourceName[], namespace: string): boolean {
     return names.every((name) => this.#sourcesOf(name, namespace).some(({ listed }) => listed));
   }
@@ -176,7 +176,7 @@ export class Session implements Disposable {
     return undefined;
   }
 
-  /** The resources that are listed regularly because the user can't watch them: their plural names, and the first denial. */
+  /** The resources that are polled because the user can't watch them, and the first denial. */
   get polled(): { readonly what: readonly string[]; readonly error: ErrorData } | undefined {
     const all = [...this.#sources.values()].flatMap(({ resource, watched: { state } }) =>
       state.type === 'live' && state.polled
@@ -359,7 +359,7 @@ export class Session implements Disposable {
   }
 }
 
-/** Returns whether the user is allowed to list a resource cluster-wide. Returns false if this can't be determined. */
+/** Returns whether the user may list a resource cluster-wide, or false if that can't be determined. */
 async function mayList(client: Client, resource: ResourceName, signal: AbortSignal): Promise<boolean> {
   const { apiVersion, plural } = resources[resource];
   const group = apiVersion.split('/').at(-2) ?? '';

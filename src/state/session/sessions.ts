@@ -129,7 +129,7 @@ export class Sessions implements Disposable {
     };
   }
 
-  /** Applies new settings. Replaces the window's session if the kubeconfig files or the context have changed. */
+  /** Applies settings. Replaces the window's session if the kubeconfig files or context have changed. */
   async configure(settings: WorkerSettings): Promise<void> {
     const before = this.#settings;
     this.#settings = settings;
@@ -175,7 +175,7 @@ export class Sessions implements Disposable {
     return this.#visibility.type === 'visible';
   }
 
-  /** Returns the window's session, and creates it if necessary. @throws UserError like `loadKubeconfig` and `target` */
+  /** Returns or creates the window's session. @throws UserError like `loadKubeconfig` and `target` */
   async openCurrent(): Promise<Session> {
     const session = await this.openCurrentWithoutSignIn();
     session.allowSignIn();
@@ -187,7 +187,7 @@ export class Sessions implements Disposable {
     return this.#pendingSelection ?? this.current ?? this.#select();
   }
 
-  /** Waits until these resources have loaded or failed to load, then returns the window's session. Starts the session if necessary. */
+  /** Starts the window's session if necessary, and returns it once these resources load or fail. */
   async openCurrentAndLoad(names: readonly ResourceName[], signal: AbortSignal): Promise<Session> {
     for (;;) {
       const session = await this.openCurrent();
@@ -217,13 +217,13 @@ export class Sessions implements Disposable {
     return session;
   }
 
-  /** Returns the existing session of exactly this context, server and user, or undefined. Never creates one. */
+  /** Returns the session of exactly this context, server and user, if any. Never creates one. */
   findForCluster({ context, clusterId }: ClusterRef): Session | undefined {
     const session = this.#sessionsByContext.get(context);
     return session?.store.clusterId === clusterId ? session : undefined;
   }
 
-  /** Keeps a session alive until the result is disposed. If `namespace` is given, the session also keeps watching that namespace. */
+  /** Keeps a session alive, and watching `namespace` if given, until the result is disposed. */
   keepAlive({ store: { context } }: Session, namespace?: string): Disposable {
     const entry = { namespace };
     const keepAlives = memo(this.#keepAlivesByContext, context, () => new Set());
@@ -269,7 +269,7 @@ export class Sessions implements Disposable {
     return kubeconfig.contexts;
   }
 
-  /** Returns the contexts whose user has a credential plugin. Returns none if the kubeconfig can't be read, which opening one reports. */
+  /** Returns the contexts with a credential plugin. Leaves kubeconfig errors to whoever opens a context. */
   async contextsWithPlugin(): Promise<readonly string[]> {
     const kubeconfig = await this.#files.load().catch(() => undefined);
     if (!kubeconfig) return [];
@@ -277,7 +277,7 @@ export class Sessions implements Disposable {
     return names.filter((name) => identityIn(kubeconfig, name)?.user.exec);
   }
 
-  /** Returns the short name of a context, which is unique among the user's contexts. Returns the full name of an unknown context. */
+  /** Returns the unique short name of a context, or the full name of an unknown one. */
   labelOf(context: string): string {
     return this.#labels?.byContext.get(context) ?? context;
   }
@@ -289,7 +289,7 @@ export class Sessions implements Disposable {
     this.#labels = { kubeconfig, byContext: contextLabels(names) };
   }
 
-  /** Reads the kubeconfig and lists all resources again. If the kubeconfig can't be read, `state.error` contains the reason. */
+  /** Reads the kubeconfig and lists all resources again. `state.error` reports an unreadable kubeconfig. */
   async refresh(): Promise<void> {
     this.#forgetKubeconfig();
     const before = this.current;
@@ -322,7 +322,7 @@ export class Sessions implements Disposable {
     await this.#select().catch(() => undefined); // `state.error` reports the error.
   }
 
-  /** Uses the changed files at once if every session can continue with them. Otherwise, `state.isOutdated` may offer *Refresh*. */
+  /** Uses the changed files if every session can continue. Otherwise, `isOutdated` may offer *Refresh*. */
   async #reviewChangedKubeconfig(): Promise<void> {
     const kubeconfig = await this.#files.readNewer();
     if (!kubeconfig || !this.current) return;
@@ -353,7 +353,7 @@ export class Sessions implements Disposable {
     await Promise.all(this.all.map(review));
   }
 
-  /** Returns the kubeconfig in use. If it has new credentials for the context's session, first asks the server whose they are. */
+  /** Returns the kubeconfig in use. If the context has new credentials, first asks whose they are. */
   async #loadKubeconfig(context: string | undefined): Promise<Kubeconfig> {
     const kubeconfig = await this.#files.load();
     this.#updateLabels(kubeconfig);
@@ -374,7 +374,7 @@ export class Sessions implements Disposable {
     return pending;
   }
 
-  /** `isLatest` returns false once this attempt was superseded. The result is then that of the later attempt. */
+  /** `isLatest` returns false once a later attempt has begun. The result is then that attempt's. */
   async #loadAndSelect(isLatest: () => boolean): Promise<Session> {
     let session: Session;
     try {
@@ -411,7 +411,7 @@ export class Sessions implements Disposable {
     this.#changed.fire();
   }
 
-  /** Returns the session for a context. If the context's server or user has changed, ends the old session first. */
+  /** Returns the session for a context. If its server or user has changed, ends the old session first. */
   #reuseOrCreate(kubeconfig: Kubeconfig, context: string): Session {
     const target = kubeconfig.target(context);
     const known = this.#sessionsByContext.get(context);
@@ -474,7 +474,7 @@ export class Sessions implements Disposable {
     return [...new Set(namespaces)].filter((namespace) => namespace !== undefined);
   }
 
-  /** The window's session watches the selected namespaces, and every session watches those that are kept alive. */
+  /** Every session watches its kept-alive namespaces. The window's also watches the selected ones. */
   #updateNamespaces(session: Session): void {
     const namespaces = this.#keptAliveNamespaces(session.store.context);
     const keptAlive = namespaces.filter((namespace) => namespace !== CLUSTER_SCOPE);

@@ -7,7 +7,7 @@ import { streamEnded } from '../protocol.ts';
 import type { Services } from './services.ts';
 import type { Session } from './session.ts';
 
-/** Output that flows from a cluster to the main thread. Disposing a stream closes it, even while it is being opened. */
+/** Output from a cluster to the main thread. Disposing a stream closes it, even while it is opening. */
 export class Stream extends DisposableStore {
   readonly #services: Services;
   readonly #id: string;

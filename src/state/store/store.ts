@@ -22,7 +22,7 @@ const nameStem = (pod: string): string => pod.slice(0, -5);
 
 const NO_WARNINGS: readonly Warning[] = [];
 
-/** Stores a context's objects, with the indexes needed to compute rows. Reports which sets and nodes each change affects. */
+/** Stores and indexes a context's objects. Reports which sets and nodes each change affects. */
 export class Store implements StoreView, Disposable {
   readonly context: string;
   readonly clusterId: string | undefined;
@@ -35,7 +35,7 @@ export class Store implements StoreView, Disposable {
   readonly #podsByOwner = new MultiMap<Pod>();
   readonly #podsByNode = new MultiMap<Pod>();
   readonly #unreadyByNode = new MultiMap<Pod>();
-  /** Pods by namespace and name. The maps are nested to save memory: a combined key would need 80 bytes for each pod. */
+  /** Pods by namespace and name. Nested, because a combined key would take 80 bytes for each pod. */
   readonly #podsByName = new Map<string, Map<string, Pod>>();
   /** Pods by claim. Omits claims that are named after their pod: see {@link #podsMounting}. */
   readonly #podsByClaim = new MultiMap<Pod>();
@@ -121,7 +121,7 @@ export class Store implements StoreView, Disposable {
     this.#changed.fire(touched);
   }
 
-  /** Adds the nodes that may lack a network. The DaemonSet of a plugin and its events explain why it has no pod there. */
+  /** Adds the nodes that may lack a network. The plugin's DaemonSet and its events may explain why. */
   #touchSuspectNodes(touched: MutableStoreChange): void {
     for (const [name, node] of this.#nodes)
       if (networkFault(node) || this.#unreadyByNode.get(name).size > 0) touched.nodes.add(name);
@@ -133,7 +133,7 @@ export class Store implements StoreView, Disposable {
     this.#bySource.delete(source);
   }
 
-  /** Replaces a pod's warnings, and what else was read about it. They are fetched on demand rather than watched. */
+  /** Replaces a pod's warnings and other evidence, which are read on demand rather than watched. */
   setWarnings(involved: string, warnings: readonly Warning[], findings?: Findings): void {
     const pod = this.pod(involved);
     if (!pod) return;
@@ -257,7 +257,7 @@ export class Store implements StoreView, Disposable {
     return [...this.#terminatingClaims].flatMap((claim) => this.#podsMounting(claim));
   }
 
-  /** Lists these claims as retained, regardless of their names. The user kept them when deleting their owner. */
+  /** Lists these claims as retained, whatever their names. The user kept them when deleting their owner. */
   keepClaims(uids: readonly string[]): void {
     for (const uid of uids) this.#kept.add(uid);
   }
@@ -425,7 +425,7 @@ export class Store implements StoreView, Disposable {
     }
   }
 
-  /** Adds the sets that depend on a changed node, or the nodes whose pods depend on the changed spec of a set. */
+  /** Adds the sets that depend on a changed node, or the nodes of a set whose spec has changed. */
   #touchDependents(
     before: WatchedObject | undefined,
     after: WatchedObject | undefined,

@@ -30,7 +30,7 @@ export class MutableStoreChange implements StoreChange {
   hasNetworkPlugin = false;
 }
 
-/** Returns whether a change to a node alters the DaemonSet's placement decision for that node, or the reason for the decision. */
+/** Returns whether a node's change affects whether the DaemonSet runs there, or why it doesn't. */
 export function isPlacementChanged(set: DaemonSet, before: Node, after: Node): boolean {
   const [old, now] = [placementOn(set.placement, before), placementOn(set.placement, after)];
   return old !== now && JSON.stringify(old) !== JSON.stringify(now);

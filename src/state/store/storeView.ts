@@ -2,7 +2,7 @@ import type { Findings, TemplateHistory, Vacancy } from '../objects/findings.ts'
 import type { Claim, DaemonSet, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
 import type { ClusterRef, SetKind } from '../objects/refs.ts';
 
-/** The objects of one cluster, indexed for rows. The cost of each method depends only on the size of its result. */
+/** The objects of one cluster, indexed for rows. A method's cost depends only on the size of its result. */
 export interface StoreView extends ClusterRef {
   /** All nodes, sorted by `compareNames`. Undefined if nodes haven't been listed yet or can't be listed. */
   readonly nodes: readonly Node[] | undefined;
@@ -24,7 +24,7 @@ export interface StoreView extends ClusterRef {
   podsWithTerminatingClaims(): readonly Pod[];
   /** Returns the claims created from the set's templates, including those whose ordinals are out of range. */
   claimsOf(set: StatefulSet): readonly Claim[];
-  /** Returns the claims of deleted StatefulSets, unsorted. Pods may still use them: see {@link RowSources.isUnused}. */
+  /** Returns the claims of deleted StatefulSets, unsorted. See `RowSources.isUnused` for their users. */
   retainedClaims(namespaces?: readonly string[]): readonly Claim[];
   warningsOf(uid: string): readonly Warning[];
   findingsOf(podUid: string): Findings | undefined;

@@ -3,7 +3,7 @@ import { defineCause, from, type Stage } from '../causeType.ts';
 
 const addNodes = (): string => l10n.t('Add a node that fits, or relax the rule in the pod template.');
 
-/** The scheduler's checks, in reverse order. A node that fails a later check came closer to fitting the pod. */
+/** The scheduler's checks, in reverse order. A node that fails a later one came closer to fitting. */
 export const scheduling = {
   'pod-affinity': defineCause<{ nodes: string }>({
     messages: from('scheduler', /match pod affinity rules/),

@@ -36,10 +36,7 @@ export class Coverage {
   releases = 0;
   readonly #checked = new Set<string>();
   readonly #skipped = new Map<string, Skip>();
-  readonly #objects = new Map<
-    string,
-    Pick<KubeObject, 'apiVersion' | 'kind'> & { readonly isSet: boolean }
-  >();
+  readonly #objects = new Map<string, Pick<KubeObject, 'apiVersion' | 'kind'> & { isSet: boolean }>();
   readonly #charts: Gap[] = [];
 
   get isEmpty(): boolean {
@@ -68,11 +65,8 @@ export class Coverage {
   addObjects(origin: string, objects: readonly KubeObject[]): void {
     for (const [i, object] of objects.entries()) {
       const { apiVersion, kind, name } = object;
-      this.#objects.set(JSON.stringify([origin, i, name]), {
-        apiVersion,
-        kind,
-        isSet: setOf(object)?.partial === false,
-      });
+      const isSet = setOf(object)?.partial === false;
+      this.#objects.set(JSON.stringify([origin, i, name]), { apiVersion, kind, isSet });
     }
   }
 
@@ -106,7 +100,7 @@ export class Coverage {
 const SET_DECLARATION =
   /\bkind["']? {0,20}[:=] {0,20}["']?(?:StatefulSet|DaemonSet)\b|\b(?:stateful|daemon)[sS]et(?:\.new\(|: "?[\w-]{1,63}"?: \{)|\bresource "kubernetes_(?:stateful_set|daemon_?set)/g;
 
-/** Estimates the number of sets in a text that isn't a manifest. An autoscaler or a patch only refers to one. */
+/** Estimates the number of sets in a text that isn't a manifest. Autoscalers and patches don't count. */
 export function setsInText(text: string): number {
   const isReference = (offset: number): boolean =>
     /target(?!Port)|ownerRef|overlay\./i.test(text.slice(Math.max(0, offset - 80), offset));
@@ -118,7 +112,7 @@ export function setsInText(text: string): number {
   return Math.max(count, Number(mayBeSet));
 }
 
-/** Counts the sets inside other YAML, such as an OpenShift Template, an Ansible task or a ConfigMap, and those with syntax errors. */
+/** Counts the sets in invalid YAML, and those nested in an OpenShift Template, ConfigMap or the like. */
 export function embeddedSets({ documents, text }: Manifest): number {
   if (!/StatefulSet|DaemonSet/.test(text)) return 0;
   let count = 0;

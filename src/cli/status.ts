@@ -40,7 +40,8 @@ export async function printStatus(options: Options): Promise<boolean> {
     const where = session.namespaces
       ? `namespace ${session.namespaces.join()}`
       : `context ${target.context.name}`;
-    if (format === 'json') process.stdout.write(statuses.map((one) => `${JSON.stringify(one)}\n`).join(''));
+    if (format === 'json')
+      process.stdout.write(statuses.map((status) => `${JSON.stringify(status)}\n`).join(''));
     else
       process.stdout.write(
         statuses.map(statusText).join('') || `No StatefulSets or DaemonSets in ${visible(where)}.\n`,
@@ -52,7 +53,7 @@ export async function printStatus(options: Options): Promise<boolean> {
   }
 }
 
-/** A mistyped namespace in a pipeline must not look like a healthy one. Users who may not read it get the benefit of the doubt. */
+/** A mistyped namespace must not look healthy in a pipeline. Passes if the user may not read it. */
 async function checkNamespace(client: Client, name: string): Promise<void> {
   const { core } = await typedClients(client);
   try {

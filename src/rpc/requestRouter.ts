@@ -1,11 +1,11 @@
 import { ResponseError, type CancellationToken, type MessageConnection } from 'vscode-jsonrpc';
-import { cancelled, toErrorData, UserError } from '../base/errors.ts';
+import { cancelled, stackText, toErrorData, UserError } from '../base/errors.ts';
 import type { Log } from '../base/log.ts';
 import { logged, type Notification, type Request } from './messages.ts';
 
 export type Handler<P, R> = (params: P, signal: AbortSignal) => Promise<R> | R;
 
-/** The worker's end of the connection to the main thread. Registering two handlers for the same method throws. */
+/** The worker's end of the connection to the main thread. A second handler for a method throws. */
 export class RequestRouter {
   readonly #connection: MessageConnection;
   readonly #methods = new Set<string>();
@@ -16,7 +16,7 @@ export class RequestRouter {
     this.#connection = connection;
   }
 
-  /** Handles a request. An error is returned as ErrorData in `error.data`, and a bug is also logged with its stack. */
+  /** Handles a request. Returns errors as ErrorData in `error.data`, and logs bugs with their stack. */
   on<P, R>({ method }: Request<P, R>, handler: Handler<P, R>): void {
     this.#connection.onRequest(this.#claim(method), async (...args: unknown[]): Promise<unknown> => {
       const token = args.at(-1) as CancellationToken;
@@ -28,8 +28,7 @@ export class RequestRouter {
       try {
         return await handler(params as P, abort.signal);
       } catch (error) {
-        const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-        if (!(error instanceof UserError)) this.log('error', `${method}: ${detail}`);
+        if (!(error instanceof UserError)) this.log('error', `${method}: ${stackText(error)}`);
         const data = toErrorData(error);
         return new ResponseError(-32_000, data.message, data);
       } finally {

@@ -12,13 +12,13 @@ export function mergeEnv(...layers: readonly Env[]): Env {
   return Object.fromEntries(entries.map(([name, value]) => [isWindows ? name.toUpperCase() : name, value]));
 }
 
-/** Returns the folders in PATH, except those that depend on the working folder, such as `.` or an empty entry. */
+/** Returns the folders in PATH, except relative ones such as `.` or an empty entry. */
 export function searchFolders(env: Env): readonly string[] {
   const entries = (mergeEnv(env)['PATH'] ?? '').split(delimiter);
   return entries.map((entry) => entry.replace(/^"(.*)"$/, '$1')).filter(isAbsolute);
 }
 
-/** Returns the variables for a program that we start, so that it doesn't look for other programs in its working folder. */
+/** Returns variables that keep a child process from looking for programs in its working folder. */
 export function childEnv(env: Env): Env {
   return mergeEnv(
     env,
@@ -28,12 +28,14 @@ export function childEnv(env: Env): Env {
   );
 }
 
-/** Returns the `.kube` folder that kubectl uses. On Windows, it prefers one with a kubeconfig (client-go, util/homedir). */
+/** Returns kubectl's `.kube` folder. On Windows, prefers one with a kubeconfig (client-go, util/homedir). */
 export async function kubeFolder(env: Env, home: string): Promise<string> {
   const { HOME, HOMEDRIVE, HOMEPATH, USERPROFILE } = env;
   const homes =
     process.platform === 'win32' ? [HOME, HOMEDRIVE && HOMEPATH && HOMEDRIVE + HOMEPATH, USERPROFILE] : [];
-  for (const folder of homes.flatMap((one) => (one ? join(one, '.kube') : []))) {
+  for (const candidate of homes) {
+    if (!candidate) continue;
+    const folder = join(candidate, '.kube');
     const [config] = await Promise.allSettled([stat(join(folder, 'config'))]);
     if (config.status === 'fulfilled') return folder;
   }

@@ -25,11 +25,11 @@ export async function kubeconfigPaths(
   return listed.length > 0 ? listed : [join(await kubeFolder(env, home), 'config')];
 }
 
-/** Returns a string that changes when one of the files is created, changed, replaced or removed. Follows symbolic links. */
+/** Returns a string that changes when a file is created, changed, replaced or removed. Follows links. */
 export async function modifiedAt(paths: readonly string[]): Promise<string> {
   const stats = await Promise.allSettled(paths.map((path) => stat(path)));
   return stats
-    .map((one) => (one.status === 'fulfilled' ? `${one.value.mtimeMs} ${one.value.ino}` : 'missing'))
+    .map((file) => (file.status === 'fulfilled' ? `${file.value.mtimeMs} ${file.value.ino}` : 'missing'))
     .join();
 }
 
@@ -67,16 +67,14 @@ export class Kubeconfig {
     this.#clusters = firstByName(read.flatMap((f) => f.clusters));
     this.#users = firstByName(read.flatMap((f) => f.users));
     this.contexts = [...firstByName(read.flatMap((f) => f.contexts)).values()].map((context) => ({
-      name: context.name,
-      cluster: context.cluster,
+      ...context,
       server: shownServer(this.#clusters.get(context.cluster)),
-      user: context.user,
       namespace: context.namespace || 'default',
       current: context.name === this.currentContext,
     }));
   }
 
-  /** Returns the target of a context, by default the current one. @throws UserError (`no-kubeconfig`, `bad-kubeconfig`) */
+  /** Resolves a context, or the current one. @throws UserError (`no-kubeconfig`, `bad-kubeconfig`) */
   target(contextName?: string): ClusterIdentity {
     const name = contextName ?? this.currentContext;
     if (name === undefined) throw this.#noContext();
@@ -185,7 +183,7 @@ function both(user: string, first: string, second: string): string {
 
 function firstByName<T extends { readonly name: string }>(all: readonly T[]): Map<string, T> {
   const byName = new Map<string, T>();
-  for (const one of all) if (!byName.has(one.name)) byName.set(one.name, one);
+  for (const entry of all) if (!byName.has(entry.name)) byName.set(entry.name, entry);
   return byName;
 }
 
@@ -200,14 +198,14 @@ async function readIfExists(path: string, deps: KubeconfigDeps): Promise<string 
         code: 'bad-kubeconfig',
         message: l10n.t("Can't read kubeconfig {0}: {1}.", path, code ?? 'unknown error'),
         remedy: blockedHostRemedy(code) ?? l10n.t('Check the file and its permissions.'),
-        ...(code === undefined ? {} : { reason: code }),
+        reason: code,
       },
       { cause: error },
     );
   }
 }
 
-/** Returns the remedy if VS Code has blocked a file on another host, such as one under `\\wsl$`. `code` is that of the file system's error. */
+/** Returns the remedy if this error code means that VS Code blocks the file's host, such as `\\wsl$`. */
 export function blockedHostRemedy(code: string | undefined): string | undefined {
   return code === 'ERR_UNC_HOST_NOT_ALLOWED'
     ? l10n.t('Add the host of this path to the setting security.allowedUNCHosts, and restart VS Code.')

@@ -5,7 +5,7 @@ import { UserError } from '../../base/errors.ts';
 import { delay, onAbort, until } from '../../base/waiting.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { watchResource } from '../../kube/api/watch.ts';
+import { ResourceWatch } from '../../kube/api/watch.ts';
 import { memberLabel, memberOf, successor } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
 import type { Pod } from '../../state/objects/objects.ts';
@@ -182,13 +182,11 @@ async function watchEndpoints(
     const ready = new Set([...slices.values()].filter(hasReadyEndpoint).map(serviceOf));
     for (const [service, interruption] of services) interruption.set(!ready.has(service), client.clock.now());
   };
-  const watched = watchResource<Slice>({
+  const watched = new ResourceWatch<Slice>({
     client,
     path: apiPath('discovery.k8s.io/v1', 'endpointslices', { namespace: meta.namespace }),
     trim: (raw) => raw as Slice,
-    clock: client.clock,
     log: () => undefined,
-    random: Math.random,
   });
   const listed = new Promise<void>((resolve) => {
     watched.onDelta((delta) => {

@@ -21,7 +21,6 @@ import {
   explainContainer,
   loopingContainer,
   MAX_BACK_OFF,
-  MAX_EVENT_INTERVAL,
   restartLoop,
   type Evidence,
 } from './containerReasons.ts';
@@ -36,32 +35,11 @@ import { withMistake } from './symptoms.ts';
 import { causeTypes } from './table.ts';
 import { withLogReason } from './waitReasons.ts';
 
-/**
- * Returns why the controller can't create a missing pod. Prefers an event about this pod. An event about another pod also counts, because
- * the controller stops at the first failure. Such an event is ignored if a pod has been created since.
- */
-export function creationFailure(
-  warnings: readonly Warning[],
-  pods: readonly Pod[],
-  isAbout: (warning: Warning) => boolean,
-): readonly Reason[] {
-  const own = latestReason(warnings, isAbout);
-  if (own.length > 0 || warnings.length === 0) return own;
-  const created = pods.reduce((latest, pod) => Math.max(latest, pod.meta.created), 0);
-  return latestReason(
-    warnings,
-    ({ reason, last }) => reason === 'FailedCreate' && created <= last + MAX_EVENT_INTERVAL,
-  );
-}
-
-/** Returns whether the pod has been scheduled or become Ready since the warning. The Ready timestamp is rounded down to seconds. */
+/** Returns whether the pod was scheduled or became Ready since the warning. Times are whole seconds. */
 export function isResolved({ reason, last }: Warning, pod: Pod): boolean {
   // The kubelet complains for as long as a pod is stopped for repair.
-  if (
-    repairSince(pod.meta.labels) !== undefined &&
-    ['BackOff', 'Failed', 'InspectFailed', 'Unhealthy'].includes(reason)
-  )
-    return true;
+  const isInRepair = repairSince(pod.meta.labels) !== undefined;
+  if (isInRepair && ['BackOff', 'Failed', 'InspectFailed', 'Unhealthy'].includes(reason)) return true;
   if (reason === 'FailedScheduling' && pod.nodeName !== undefined) return true;
   return last < (readySince(pod) ?? -Infinity) + 1000;
 }
@@ -148,20 +126,14 @@ function joiningNode(
   now: number,
 ): Reason | undefined {
   const node = sources.node?.(pod.targetNode ?? '');
-  if (
-    !node ||
-    isNodeReady(node) ||
-    now >= node.meta.created + LIMITS.newNode ||
-    state === 'failing' ||
-    state === 'terminating'
-  )
-    return undefined;
+  if (!node || isNodeReady(node) || now >= node.meta.created + LIMITS.newNode) return undefined;
+  if (state === 'failing' || state === 'terminating') return undefined;
   const hasFailed = reasons.some((reason) => reason.type === 'network' && reason.plugin);
   // A pod with a Ready timestamp or a running container proves that the node has worked.
   return hasFailed || pod.phase !== 'Pending' ? undefined : found('node-joining', { node: node.meta.name });
 }
 
-/** A node that is removed or restarted on purpose isn't ready for a while. A drain leaves only the pods of DaemonSets on it. */
+/** A node that leaves or restarts on purpose is briefly not ready. A drain leaves only DaemonSet pods. */
 function leavingNode(pod: Pod, sources: PodSources, now: number): Reason | undefined {
   const node = sources.node?.(pod.targetNode ?? '');
   if (!node || isNodeReady(node) || networkFault(node) === 'kubelet') return undefined;
@@ -207,7 +179,7 @@ function withLatentProblem(pod: Pod, facts: StateFacts, sources: PodSources, now
     : { ...facts, reasons: [{ type: 'claim', name, phase: 'Lost', deleting: false }] };
 }
 
-/** Returns whether a pod needs attention. Returns false while the pod is being created, started, replaced or deleted in the usual time. */
+/** Returns whether a pod needs attention. A creation, start or deletion in the usual time doesn't. */
 export function isProblem({ state, reasons: [first] }: StateFacts): boolean {
   if (first?.type === 'found') return !causeTypes[first.cause].isNormal;
   switch (state) {
@@ -264,19 +236,16 @@ function causes(
       return [...node, ...startingReasons(evidence, own, probe(/^/), now)];
     default:
       // The last exit explains more than a probe that fails while the container starts again.
-      return [
-        ...node,
-        ...(hasExited(own) && !hasOutlastedExit(evidence)
-          ? [...own, ...probe(/^Readiness/)]
-          : [...probe(/^(?!Liveness)/), ...own]),
-      ];
+      return hasExited(own) && !hasOutlastedExit(evidence)
+        ? [...node, ...own, ...probe(/^Readiness/)]
+        : [...node, ...probe(/^(?!Liveness)/), ...own];
   }
 }
 
 const hasExited = (reasons: readonly Reason[]): boolean =>
   reasons.some((reason) => reason.type === 'container' && reason.ended);
 
-/** Returns whether the readiness probe still fails after the containers have run for much longer than before their last exit. */
+/** Returns whether the readiness probe still fails, although this run is much longer than the last one. */
 function hasOutlastedExit({ pod, warnings }: Evidence): boolean {
   const limits = pod.containers.flatMap(({ lastFinished, lastStarted, lastReason }) => {
     if (lastFinished === undefined) return [];
@@ -291,7 +260,7 @@ function hasOutlastedExit({ pod, warnings }: Evidence): boolean {
 /** A start script may still be creating users during the first few rejections. */
 const TOLERATED_REJECTIONS = 5;
 
-/** Returns whether a probe's latest failure is a login that keeps being rejected. Waiting doesn't solve that. */
+/** Returns whether a probe's latest failure is a login that keeps being rejected. Waiting won't help. */
 function keepsRejectingLogin(pod: Pod, [failure]: readonly Reason[], warnings: readonly Warning[]): boolean {
   if (failure?.type !== 'event' || matchOf(failure).cause !== 'login-rejected') return false;
   const lastExit = Math.max(...pod.containers.map(({ lastFinished = 0 }) => lastFinished));
@@ -326,15 +295,10 @@ function terminationReasons(
   const { graceEnd = Infinity, finalizers: [finalizer] = [] } = pod.deletion ?? {};
   const since = pod.meta.deleting ?? now;
   const hasStopped = !pod.containers.some(({ state }) => state === 'running') || graceEnd === since;
-  if (finalizer !== undefined && now >= graceEnd + LIMITS.finalizer && (hasStopped || node.length === 0))
-    return [
-      found(
-        'finalizer',
-        { name: finalizer },
-        `finalizers: ${pod.deletion?.finalizers.join(', ')}. ${sinceText(since)}`,
-      ),
-      ...node,
-    ];
+  if (finalizer !== undefined && now >= graceEnd + LIMITS.finalizer && (hasStopped || node.length === 0)) {
+    const evidence = `finalizers: ${pod.deletion?.finalizers.join(', ')}. ${sinceText(since)}`;
+    return [found('finalizer', { name: finalizer }, evidence), ...node];
+  }
   if (node.length > 0) return node;
   if (now < graceEnd + LIMITS.termination) return shutdownReasons(pod, findings, now);
   const slow = found('termination-slow', { time: minutesText(since, now) }, sinceText(since));

@@ -1,7 +1,7 @@
-import type { Reason } from '../causes/reason.ts';
+import type { ContainerReason, Reason } from '../causes/reason.ts';
 import { roleOf, type Role } from '../objects/managers.ts';
 import type { ContainerFacts, Node, Pod, PortFacts } from '../objects/objects.ts';
-import { isTrue, podStatus, terminationReason } from '../objects/podStatus.ts';
+import { isTrue, podStatus, terminationReason, type PodStatus } from '../objects/podStatus.ts';
 import { podRef, type ClusterRef, type PodRef } from '../objects/refs.ts';
 import { repairSince } from '../objects/repair.ts';
 import type { MemberState } from './memberState.ts';
@@ -85,8 +85,6 @@ export function containerFailure(container: ContainerFacts): readonly Reason[] {
   return [];
 }
 
-type ContainerReason = Extract<Reason, { type: 'container' }>;
-
 function containerReason(container: ContainerFacts, reason: string): ContainerReason {
   const { name, message, resources, lastReason } = container;
   const isOomKilled = [container.reason, lastReason].includes('OOMKilled');
@@ -110,13 +108,13 @@ function lastRun({ lastReason, lastExitCode, lastMessage }: ContainerFacts): Pic
   return { ended: { reason: lastReason ?? 'Error', exitCode: lastExitCode, ...messageOf(lastMessage) } };
 }
 
-/** Returns the time by which probes should succeed (ms since 1970), or 0 if a container has been restarted. */
+/** Returns when probes should have succeeded (ms since 1970), or 0 if a container has restarted. */
 function startupEnd(pod: Pod): number {
   if (pod.containers.some(({ restarts }) => restarts > 0)) return 0;
   return Math.max(probedAt(pod), ...pod.containers.map(({ startedAt = -STARTUP }) => startedAt + STARTUP));
 }
 
-/** Returns the time (ms since 1970) by which the probes of all unready containers will have reached their `failureThreshold`. */
+/** Returns when the probes of all unready containers reach their `failureThreshold` (ms since 1970). */
 function probedAt({ containers }: Pod): number {
   return Math.max(0, ...containers.map((container) => container.probedAt ?? 0));
 }
@@ -211,28 +209,24 @@ export function nodeChangedAt(node: Node | undefined): number | undefined {
   return node?.conditions.find(({ type }) => type === 'Ready')?.since;
 }
 
-/** Returns since when a Ready pod has been on a failed node (ms since 1970). Returns undefined for all other pods. */
+/** Returns since when a Ready pod has been on a failed node (ms since 1970), or undefined if it isn't. */
 export function strandedSince(pod: Pod, node: Node | undefined): number | undefined {
   const since = node && !isNodeReady(node) ? readySince(pod) : undefined;
   return since === undefined ? undefined : Math.max(since, nodeChangedAt(node) ?? since);
 }
 
-/** `updated` means that the pod was created from the latest template of its set. `fixedRoles` is that of the set. */
+/** `updated` means that the pod has the latest template of its set. `fixedRoles` is that of the set. */
 export function podFacts(
   pod: Pod,
   target: ClusterRef,
   updated: boolean,
   fixedRoles?: Pod['meta']['labels'],
 ): PodFacts {
-  const { status, ready, total, restarts } = podStatus(pod);
   const { created, labels } = pod.meta;
   const role = roleOf(labels, fixedRoles);
   return {
     ref: podRef(pod, target),
-    status,
-    ready,
-    total,
-    restarts,
+    ...podStatus(pod),
     ...(pod.nodeName === undefined ? {} : { node: pod.nodeName }),
     created,
     containers: [...pod.containers].sort((a, b) => Number(a.init) - Number(b.init)).map((c) => c.name),
@@ -246,12 +240,8 @@ export function podFacts(
 }
 
 /** The columns of `kubectl get pods`, and the data that commands need. */
-export interface PodFacts {
+export interface PodFacts extends PodStatus {
   readonly ref: PodRef;
-  readonly status: string;
-  readonly ready: number;
-  readonly total: number;
-  readonly restarts: number;
   readonly node?: string;
   /** When the pod was created (ms since 1970). */
   readonly created: number;

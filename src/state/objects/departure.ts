@@ -1,6 +1,6 @@
 import type { Node } from './objects.ts';
 
-/** Cluster Autoscaler, Karpenter, GKE and AWS Node Termination Handler put these taints on a node before it goes away. */
+/** The taints of leaving nodes, from Cluster Autoscaler, Karpenter, GKE and AWS Node Termination Handler. */
 const LEAVING_TAINTS = [
   'ToBeDeletedByClusterAutoscaler',
   'karpenter.sh/disrupted',
@@ -16,13 +16,9 @@ export function isLeavingTaint(key: string): boolean {
   return LEAVING_TAINTS.includes(key);
 }
 
-/** Returns the sign that a node goes away on purpose: its removal or shutdown was `announced`, or it is only `cordoned`. */
-export function departureOf({
-  meta,
-  taints,
-  conditions,
-  unschedulable,
-}: Node): 'announced' | 'cordoned' | undefined {
+/** Returns whether a node's removal or shutdown was `announced`, or it is only `cordoned`. */
+export function departureOf(node: Node): 'announced' | 'cordoned' | undefined {
+  const { meta, taints, conditions, unschedulable } = node;
   // The message of a graceful shutdown (pkg/kubelet/nodeshutdown).
   const isShuttingDown = conditions.some(({ message }) => message?.includes('node is shutting down'));
   if (isShuttingDown || meta.deleting !== undefined || taints.some(({ key }) => isLeavingTaint(key)))

@@ -30,6 +30,7 @@ import type {
   NodeSelectorTerm,
   PlacementSpec,
   Pod,
+  SetBase,
   StatefulSet,
   Warning,
   Condition,
@@ -41,10 +42,10 @@ import type {
 } from './objects.ts';
 import { hasOnlyStoppedImages, REPAIR_LABEL, repairSince, STOPPED_REASON } from './repair.ts';
 
-/** An object that is being built. For pods, optional fields are assigned, because spreading is several times slower. */
+/** An object that is being built. Assigning optional fields is several times faster than spreading. */
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** Returns ms since 1970, or undefined if the value isn't a valid time. Times from protobuf lists are already in ms. */
+/** Returns ms since 1970, or undefined for an invalid time. Times from protobuf lists are already in ms. */
 export function time(value: string | number | Date | undefined): number | undefined {
   if (!value) return undefined;
   const ms = typeof value === 'string' ? Date.parse(value) : Number(value);
@@ -114,7 +115,7 @@ const POD_CONDITIONS = new Map(
   ]),
 );
 
-/** Removes the timestamps of all conditions except `Ready`. Most pods then have equal conditions, which can be stored once. */
+/** Keeps only the timestamp of `Ready`, so that most pods can share their other conditions. */
 function trimPodConditions(raw: readonly Json<V1PodCondition>[] | undefined): readonly Condition[] {
   const known = (raw ?? []).filter((condition) => POD_CONDITIONS.has(condition.type ?? ''));
   return known.map((condition) => {
@@ -144,7 +145,7 @@ function isSidecar(container: Json<V1Container>): boolean {
   return container.restartPolicy === 'Always';
 }
 
-/** Keeps the order of the container statuses, because kubectl's STATUS depends on it. Containers without a status come last. */
+/** Keeps the order of statuses, on which kubectl's STATUS depends. Containers without one come last. */
 function trimContainers({ spec, status }: Json<V1Pod>): readonly ContainerFacts[] {
   const all = merge(spec?.initContainers ?? [], status?.initContainerStatuses ?? [], true).concat(
     merge(spec?.containers ?? [], status?.containerStatuses ?? [], false),
@@ -162,13 +163,8 @@ function merge(
   statuses: readonly Json<V1ContainerStatus>[],
   init: boolean,
 ): ContainerFacts[] {
-  const facts = statuses.map((status) =>
-    trimStatus(
-      status,
-      init,
-      specs.find(({ name }) => name === status.name),
-    ),
-  );
+  const findSpec = (name: string | undefined) => specs.find((spec) => spec.name === name);
+  const facts = statuses.map((status) => trimStatus(status, init, findSpec(status.name)));
   for (const spec of specs) {
     if (statuses.some(({ name }) => name === spec.name)) continue;
     const [name, sidecar] = [spec.name ?? '', init && isSidecar(spec)];
@@ -259,28 +255,18 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
   const set = raw as Json<V1StatefulSet>;
   const { spec, status } = set;
   const { partition = 0, maxUnavailable } = spec?.updateStrategy?.rollingUpdate ?? {};
-  const manager = managerOf('StatefulSet', set.metadata);
   return {
     kind: 'StatefulSet',
-    meta: trimMeta(set.metadata),
-    ...(manager && { manager }),
-    ...templateWriteOf(set.metadata),
-    ...fixedRolesOf(spec?.template?.metadata),
-    generation: set.metadata?.generation ?? 0,
+    ...trimSet('StatefulSet', set),
     replicas: spec?.replicas ?? 1,
     start: spec?.ordinals?.start ?? 0,
     serviceName: spec?.serviceName ?? '',
     podManagementPolicy: spec?.podManagementPolicy ?? 'OrderedReady',
-    updateStrategy: spec?.updateStrategy?.type ?? 'RollingUpdate',
     partition,
     ...(maxUnavailable === undefined ? {} : { maxUnavailable }),
-    minReadySeconds: spec?.minReadySeconds ?? 0,
     claimTemplates: (spec?.volumeClaimTemplates ?? []).map(trimClaimTemplate),
     whenScaled: spec?.persistentVolumeClaimRetentionPolicy?.whenScaled ?? 'Retain',
     whenDeleted: spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted ?? 'Retain',
-    ports: trimPorts(spec?.template?.spec),
-    containers: containerNames(spec?.template?.spec),
-    configMaps: configMapsOf(spec?.template?.spec),
     status: {
       observedGeneration: status?.observedGeneration ?? 0,
       replicas: status?.replicas ?? 0,
@@ -293,20 +279,33 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
   };
 }
 
-function templateWriteOf(metadata: Json<V1ObjectMeta> | undefined): Pick<StatefulSet, 'templateWrite'> {
-  const writes = (metadata?.managedFields ?? []).flatMap((entry) => {
-    const fields = entry.fieldsV1 as { 'f:spec'?: { 'f:template'?: object } } | undefined;
-    return fields?.['f:spec']?.['f:template']
-      ? { manager: entry.manager ?? '', at: time(entry.time) ?? 0 }
-      : [];
-  });
-  const templateWrite = writes.sort((a, b) => a.at - b.at).at(-1);
-  return templateWrite ? { templateWrite } : {};
+/** Returns the fields that both kinds of sets have. */
+function trimSet(kind: string, { metadata, spec }: Json<V1StatefulSet> | Json<V1DaemonSet>): SetBase {
+  const podSpec = spec?.template?.spec;
+  const manager = managerOf(kind, metadata);
+  const templateWrite = lastTemplateWrite(metadata);
+  const fixedRoles = trimLabels(spec?.template?.metadata?.labels, ROLE_LABELS);
+  return {
+    meta: trimMeta(metadata),
+    ...(manager && { manager }),
+    ...(templateWrite && { templateWrite }),
+    ...(Object.keys(fixedRoles).length > 0 && { fixedRoles }),
+    generation: metadata?.generation ?? 0,
+    updateStrategy: spec?.updateStrategy?.type ?? 'RollingUpdate',
+    minReadySeconds: spec?.minReadySeconds ?? 0,
+    ports: trimPorts(podSpec),
+    containers: containerNames(podSpec),
+    configMaps: configMapsOf(podSpec),
+  };
 }
 
-function fixedRolesOf(template: Json<V1ObjectMeta> | undefined): Pick<StatefulSet, 'fixedRoles'> {
-  const fixedRoles = trimLabels(template?.labels, ROLE_LABELS);
-  return Object.keys(fixedRoles).length > 0 ? { fixedRoles } : {};
+function lastTemplateWrite(metadata: Json<V1ObjectMeta> | undefined): SetBase['templateWrite'] {
+  type OwnedFields = { 'f:spec'?: { 'f:template'?: object } } | undefined;
+  return (metadata?.managedFields ?? [])
+    .filter(({ fieldsV1 }) => (fieldsV1 as OwnedFields)?.['f:spec']?.['f:template'])
+    .map((entry) => ({ manager: entry.manager ?? '', at: time(entry.time) ?? 0 }))
+    .sort((a, b) => a.at - b.at)
+    .at(-1);
 }
 
 function trimClaimTemplate(raw: Json<V1PersistentVolumeClaim>): ClaimTemplate {
@@ -321,21 +320,11 @@ function trimClaimTemplate(raw: Json<V1PersistentVolumeClaim>): ClaimTemplate {
 export function trimDaemonSet(raw: unknown): DaemonSet {
   const set = raw as Json<V1DaemonSet>;
   const { spec, status } = set;
-  const manager = managerOf('DaemonSet', set.metadata);
   return {
     kind: 'DaemonSet',
-    meta: trimMeta(set.metadata),
-    ...(manager && { manager }),
-    ...templateWriteOf(set.metadata),
-    ...fixedRolesOf(spec?.template?.metadata),
-    generation: set.metadata?.generation ?? 0,
+    ...trimSet('DaemonSet', set),
     placement: placementSpec(spec?.template?.spec),
     ...(isNetworkPlugin(set) && { isNetworkPlugin: true }),
-    ports: trimPorts(spec?.template?.spec),
-    containers: containerNames(spec?.template?.spec),
-    configMaps: configMapsOf(spec?.template?.spec),
-    updateStrategy: spec?.updateStrategy?.type ?? 'RollingUpdate',
-    minReadySeconds: spec?.minReadySeconds ?? 0,
     templateGeneration: set.metadata?.annotations?.['deprecated.daemonset.template.generation'] ?? '',
     status: {
       observedGeneration: status?.observedGeneration ?? 0,
@@ -383,7 +372,7 @@ function containerNames(spec: Json<V1PodSpec> | undefined): readonly string[] {
   return internValue([...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((c) => c.name ?? ''));
 }
 
-/** The pod labels to keep. All pods with the same revision and role have the same values, so they can share one copy. */
+/** The pod labels to keep. Pods with the same revision and role can share one copy of them. */
 const POD_LABELS = [
   REPAIR_LABEL,
   'controller-revision-hash',
@@ -478,7 +467,7 @@ export function trimClaim(raw: unknown): Claim {
   };
 }
 
-/** client-go adds this to the messages of an object once ten of them differ (tools/record/events_cache.go). */
+/** client-go adds this to an object's messages once ten of them differ (tools/record/events_cache.go). */
 const COMBINED_EVENTS = '(combined from similar events): ';
 
 export function trimWarning(raw: unknown): Warning {

@@ -68,7 +68,7 @@ export class KubeconfigFiles {
     return loadKubeconfig(await this.#paths(), { readFile });
   }
 
-  /** Returns whether a file was created, changed, replaced or removed since the last call to this method or to `load`. */
+  /** Returns whether a file was created, changed, replaced or removed since the last check or `load`. */
   async haveChanged(): Promise<boolean> {
     const [before, now] = await Promise.all([this.#modified, this.#paths().then(modifiedAt)]);
     this.#modified = Promise.resolve(now);
@@ -90,14 +90,9 @@ export function leadsTo(
 }
 
 function identity(target: ClusterIdentity): unknown {
-  const { name, namespace } = target.context;
-  return [
-    name,
-    namespace,
-    clusterId(target),
-    target.user.password,
-    target.user.authProvider?.config['id-token'],
-  ];
+  const { context, user } = target;
+  const idToken = user.authProvider?.config['id-token'];
+  return [context.name, context.namespace, clusterId(target), user.password, idToken];
 }
 
 /** Returns whether both targets have the same server and credentials. */

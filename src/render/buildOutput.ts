@@ -15,7 +15,7 @@ import type { Gap, RenderedKustomization } from './protocol.ts';
 import { SourceFindings } from './sourceFindings.ts';
 import type { Trace } from './trace.ts';
 
-/** The objects of a build as one Flux Kustomization applies them, or as they are, with the charts that they install. */
+/** A build's objects after the changes of a Flux Kustomization, if any, with the charts they install. */
 export interface Applied extends Substituted {
   /** The further changes of the Flux Kustomization or Argo CD Application. */
   readonly applier: YamlNode | undefined;
@@ -35,7 +35,7 @@ export interface Build {
 
 const SEPARATOR = '\n---\n';
 
-/** The output of a kustomization or a plain manifest: with Flux's variables, and followed by the output of its releases. */
+/** The output of a kustomization or manifest with Flux's variables, followed by that of its releases. */
 export class BuildOutput implements Output {
   readonly build: Build;
   readonly charts: readonly ChartOutput[];
@@ -67,17 +67,17 @@ export class BuildOutput implements Output {
     const findings = kustomization ? buildFailures(kustomization, sources).map(failureFinding) : [];
     const isBuilt = findings.length === 0;
     let offset = 0;
-    for (const one of applied) {
+    for (const variant of applied) {
       const parts = [
-        { text: one.file.manifest.text, found: this.#lintApplied(one, options) },
+        { text: variant.file.manifest.text, found: this.#lintApplied(variant, options) },
         // The cluster's facts are about the context's namespace, not that of the release.
-        ...one.charts.map((chart) => ({
+        ...variant.charts.map((chart) => ({
           text: chart.text,
-          found: chart.lint({ ...options, facts: undefined }, [], one.neighbors),
+          found: chart.lint({ ...options, facts: undefined }, [], variant.neighbors),
         })),
       ];
       for (const { text, found } of parts) {
-        for (const finding of found) findings.push(shifted(this.#traced(finding, one, trace, own), offset));
+        for (const finding of found) findings.push(shifted(this.#traced(finding, variant, trace, own), offset));
         offset += text.length + SEPARATOR.length;
       }
     }

@@ -114,7 +114,7 @@ export async function filesOfChart(folder: string, boundary: Boundary): Promise<
   return files.sort();
 }
 
-/** Returns the lines of a `.helmignore` that are plain names, such as `.git/`. Helm skips these in every folder, whatever the other lines say. */
+/** Returns the plain names in a `.helmignore`, such as `.git/`. Helm always skips them, in any folder. */
 async function ignoredNames(file: string, boundary: Boundary): Promise<ReadonlySet<string>> {
   const real = await boundary.resolve(file);
   const text = real !== undefined && (await stat(real)).isFile() ? await readFile(real, 'utf8') : '';

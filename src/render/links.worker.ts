@@ -21,7 +21,7 @@ export function assertValidName(path: string): void {
   });
 }
 
-/** The folders that symbolic links must not leave. Otherwise, a cloned repository could include any of the user's files. */
+/** The folders that symbolic links must not leave, so that a repository can't include private files. */
 export class Boundary {
   readonly #roots: readonly string[];
 

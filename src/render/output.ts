@@ -10,7 +10,7 @@ import type { Gap } from './protocol.ts';
 import { renderFailed } from './rules.ts';
 import type { SourceLocation } from './trace.ts';
 
-/** A finding at its cause. `range`, `document` and `fixes` refer to the source, and `path` to the rendered object. */
+/** A finding at its cause. Only `path` and `rendered` refer to the output rather than the source. */
 export interface TracedFinding extends Omit<Finding, 'related'>, SourceLocation {
   /** The finding's place in the output. Absent if there is no output. */
   readonly rendered?: { readonly range: TextRange; readonly object: KubeObject | undefined } | undefined;
@@ -20,7 +20,7 @@ export interface TracedFinding extends Omit<Finding, 'related'>, SourceLocation 
   readonly isInSource?: boolean;
 }
 
-/** The objects of a chart, a kustomization or a manifest as they will be applied, with the means to trace them to their sources. */
+/** The objects of a chart, kustomization or manifest as they will be applied, with their sources. */
 export interface Output {
   /** The objects as YAML. */
   readonly text: string;
@@ -53,7 +53,7 @@ export function objectsOf({ documents }: Manifest): readonly KubeObject[] {
   return documents.flatMap(({ objects, error }) => (error ? [] : objects));
 }
 
-/** Moves a finding from an output to a source. Keeps the fixes that replace only the marked token, if the source has that very token. */
+/** Moves a finding to a source. Keeps fixes that replace only the marked token, if the source has it. */
 export function moved<T extends Finding>(
   { related: _related, fixes, ...finding }: T,
   output: Manifest,

@@ -26,9 +26,9 @@ export interface Gap {
   readonly owner?: string | undefined;
   /** The name of the chart. Absent for a kustomization. */
   readonly chart?: string;
-  /** Completes "not checked: …". Gaps with the same cause have the same text. */
+  /** Completes "not checked: …". The same cause always has the same text. */
   readonly reason: string;
-  /** The chart whose download would close the gap. */
+  /** The chart whose download would allow the check. */
   readonly download?: RemoteChart | undefined;
 }
 

@@ -62,7 +62,7 @@ export class Renderer {
     );
   }
 
-  /** Renders someone else's chart with values files. Findings that no value causes appear at the top of the last file. */
+  /** Renders a remote chart with values files. Findings that no value causes go to the last file's top. */
   async values(chart: RemoteChart, paths: readonly string[], release?: Release): Promise<ChartOutput | Gap> {
     const last = paths.at(-1) ?? '';
     const range = lineAround((await textOf(last)) ?? '', 0);
@@ -205,22 +205,22 @@ async function valuesOf(
     .map((path) => (foldersAround(path).includes(chart) ? path : undefined));
   const values: ChartRequest['values'][number][] = [];
   let hasUnknownValues = false;
-  for (const one of [...inChart, ...others]) {
-    const text = typeof one === 'string' ? await textOf(one) : '';
+  for (const layer of [...inChart, ...others]) {
+    const text = typeof layer === 'string' ? await textOf(layer) : '';
     const manifest = parse(text ?? '');
-    if (one === undefined || text === undefined || manifest.templated) {
+    if (layer === undefined || text === undefined || manifest.templated) {
       hasUnknownValues = true;
       continue;
     }
-    values.push(one);
-    hasUnknownValues ||= scalarsIn(typeof one === 'string' ? manifest.documents[0]?.root : one.root).some(
+    values.push(layer);
+    hasUnknownValues ||= scalarsIn(typeof layer === 'string' ? manifest.documents[0]?.root : layer.root).some(
       isUnknown,
     );
   }
   return { values, hasUnknownValues };
 }
 
-/** The chart itself replaces `{{ }}`, and Kubernetes `$(NAME)`. Within a text, only the forms of Flux and of vaults are unambiguous. */
+/** Helm replaces `{{ }}`, and Kubernetes `$(NAME)`. Within a text, only Flux and vault forms count. */
 function isUnknown({ text }: ScalarNode): boolean {
   if (/\{\{|\$\(|\n./.test(text)) return false;
   return /(?<!\$)\$\{|<path:/.test(text) || (text !== '' && replacePlaceholders(text, '') === '');

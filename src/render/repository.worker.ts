@@ -15,7 +15,7 @@ import { fileOf } from './trace.ts';
 /** The number of files that are read at a time. */
 const BATCH_SIZE = 32;
 
-/** The files in which charts and objects look for what they refer to by name. Each is read on first use, and only once. */
+/** The files in which references by name are resolved. Each is read once, on first use. */
 export class Repository {
   readonly root: string;
   readonly isGit: boolean;
@@ -52,7 +52,7 @@ export class Repository {
     return real !== undefined && (await Boundary.of([this.root])).contains(real);
   }
 
-  /** Returns false if a Git URL names another repository than all remotes do. Forks and mirrors keep only the last part. */
+  /** Returns false if a Git URL matches no remote. Forks and mirrors keep only its last part. */
   async mayBeAt(url: string): Promise<boolean> {
     const nameIn = (address: string): string => basename(address.trim().toLowerCase(), '.git');
     const lines = (await textOf(join(this.root, '.git', 'config')))?.split('\n') ?? [];
@@ -128,7 +128,7 @@ export function objectsIn(file: ManifestFile, kind: string): readonly Located[] 
     .map((object) => ({ object, file }));
 }
 
-/** Returns the candidates that share the most folders with a URI. Repositories repeat their names for each cluster. */
+/** Returns the candidates that share the most folders with a URI. Names repeat for each cluster. */
 export function nearestTo<T extends { readonly file: ManifestFile }>(
   uri: string,
   candidates: readonly T[],
@@ -145,14 +145,14 @@ export function nearestTo<T extends { readonly file: ManifestFile }>(
 export class Repositories {
   readonly #known = new Map<string, Repository>();
 
-  /** Returns the Git repository around a folder. Without one, uses the outermost workspace folder around it, or else the folder itself. */
+  /** Returns the Git repository around a folder, or else the outermost workspace folder, or the folder. */
   async around(folder: string, workspace: readonly string[]): Promise<Repository> {
     // Nobody wants their whole home folder to be searched.
     const tooLarge = foldersAround(homedir());
-    const candidates = foldersAround(folder).filter((one) => !tooLarge.includes(one));
-    const gitEntries = await Promise.all(candidates.map((one) => ifReadable(stat(join(one, '.git')))));
+    const candidates = foldersAround(folder).filter((path) => !tooLarge.includes(path));
+    const gitEntries = await Promise.all(candidates.map((path) => ifReadable(stat(join(path, '.git')))));
     const gitRoot = candidates.find((_, i) => gitEntries[i]);
-    const root = gitRoot ?? candidates.findLast((one) => workspace.includes(one)) ?? folder;
+    const root = gitRoot ?? candidates.findLast((path) => workspace.includes(path)) ?? folder;
     const skips = !isSnapshot(pathFrom(root, folder));
     return memo(this.#known, `${skips} ${root}`, () => new Repository(root, gitRoot !== undefined, skips));
   }

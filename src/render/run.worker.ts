@@ -10,10 +10,10 @@ import type { Env } from '../kube/auth/types.ts';
 /** Nothing can listen on port 0. */
 const UNREACHABLE = 'http://127.0.0.1:0';
 
-/** Variables that keep a Go program from downloading anything. Go never uses a proxy for loopback addresses. */
+/** Keeps a Go program from downloading anything, except from loopback addresses, which skip proxies. */
 const OFFLINE: Env = { HTTP_PROXY: UNREACHABLE, HTTPS_PROXY: UNREACHABLE, NO_PROXY: '', no_proxy: '' };
 
-/** The flags with which `unshare` starts a program without any network, not even loopback: for root, and for other users. */
+/** The flags with which `unshare` removes all networks, even loopback: for root, and for other users. */
 const UNSHARE_FLAGS = [['--net'], ['--user', '--net']];
 const PROBE_TIMEOUT = 10_000;
 
@@ -33,7 +33,7 @@ export interface Run {
   /** The time limit in ms. */
   readonly timeout: number;
   readonly signal?: AbortSignal | undefined;
-  /** Blocks downloads. Only Linux can also block loopback addresses, so the caller must check the input for them. */
+  /** Blocks downloads. Only Linux also blocks loopback addresses, so check the input for those. */
   readonly isOffline: boolean;
 }
 
@@ -57,7 +57,7 @@ async function withLimitedMemory(env: Env): Promise<readonly string[]> {
 
 const prefixes = new Map<string, Promise<readonly string[]>>();
 
-/** Returns the words that start a program without a network. There are none if that fails, as in many containers, or for a snap. */
+/** Returns a command prefix that removes the network. Empty where that fails, as in containers or snaps. */
 async function withoutNetwork(command: string, env: Env): Promise<readonly string[]> {
   const unshare = process.platform === 'linux' ? await findCommand('unshare', env) : undefined;
   if (unshare === undefined) return [];

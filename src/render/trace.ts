@@ -12,7 +12,7 @@ export interface SourceLocation {
   readonly range: TextRange;
 }
 
-/** Finds the cause of a finding in the rendered text. The first location is the cause. A second one is the template that uses it. */
+/** Returns the cause of a finding in the output, and perhaps the template that uses it. */
 export type Trace = (finding: Finding) => readonly [SourceLocation, ...SourceLocation[]];
 
 /** Parses a source on first use. */
@@ -40,7 +40,7 @@ export function subjectOf(output: Manifest, { code, range, path }: Finding): Nod
   return isAboutItem ? { ...found, node: map, path: pathOf(map) } : found;
 }
 
-/** Returns whether a message has a word of a value. That tells the wrong part of a composed value, such as the repository of an image. */
+/** Returns whether a message has a word of a value. That identifies the wrong part of an image or name. */
 export function mentions(message: string, value: string): boolean {
   return (value.toLowerCase().match(/[a-z]{3,}/g) ?? []).some((word) => message.toLowerCase().includes(word));
 }
@@ -74,7 +74,7 @@ export function lineAround(text: string, offset: number): TextRange {
   return { start: start + Math.max(0, line.search(/\S/)), end: start + line.length };
 }
 
-/** Returns the range of a line of a literal block (`|`) in its file. `index` counts the lines of the value from 0. */
+/** Returns the range in the file of a literal block's line. `index` counts the value's lines from 0. */
 export function lineInBlock(text: string, block: ScalarNode, index: number): TextRange {
   const lines = new LineMap(text);
   return lineAround(text, lines.lineStart(lines.positionAt(block.range.start).line + 1 + index));

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { ignoresMachineSettings } from '../../host/settings.ts';
 
-/** *Choose Kubeconfig in Settings* opens the setting. It belongs to a machine, so a remote window has it only in its remote settings. */
+/** Opens the kubeconfig setting. It belongs to a machine, so a remote window has its own. */
 export async function chooseKubeconfig(): Promise<void> {
   if (ignoresMachineSettings()) {
     throw new UserError({

@@ -4,7 +4,7 @@ import { askText, pickSome } from '../../host/quickInput.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import type { Deps } from './selectContext.ui.ts';
 
-/** *Select Namespaces* changes this window's namespaces. Users who aren't allowed to list namespaces can type the names instead. */
+/** *Select Namespaces* applies to this window. Users who can't list namespaces type the names. */
 export async function selectNamespaces({ worker, choices, views }: Deps): Promise<void> {
   const known = await worker.request(stateRequests.namespaces).catch(ifForbidden(undefined));
   const current = choices.namespaces;

@@ -24,7 +24,7 @@ function mayHoldManifest(document: vscode.TextDocument): boolean {
   );
 }
 
-/** Caches the parsed manifest of each document. After an edit, only changed YAML documents are parsed again. */
+/** Caches the manifest of each document. After an edit, parses only the changed YAML documents. */
 export class Documents {
   readonly #parsed = new WeakMap<
     vscode.TextDocument,

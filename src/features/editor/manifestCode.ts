@@ -14,7 +14,7 @@ export { placeOf } from '../../manifests/workspace/occurrence.ts';
 export { Scope } from '../../manifests/workspace/scope.ts';
 export { omissionsIn } from './diagnostics/omissions.ts';
 
-/** Loads the documentation for all fields. It is loaded separately because it is large, and only hovers and completions show it. */
+/** Loads the documentation for all fields. It is large, and only hovers and completions need it. */
 export async function loadDocs(): Promise<FieldDocs> {
   return (await import('../../manifests/language/fieldDocs.json', { with: { type: 'json' } })).default;
 }

@@ -3,7 +3,7 @@ import type { Finding } from '../../manifests/lint/rule.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { toRange } from './ranges.ui.ts';
 
-/** Red Hat's YAML extension gets a schema from Microsoft's extension, a comment in `text`, or its settings. */
+/** Red Hat's YAML extension gets a schema from Microsoft's extension, a comment, or its settings. */
 export function hasRedHatSchema(document: vscode.TextDocument, text = document.getText()): boolean {
   const isActive = (id: string): boolean => vscode.extensions.getExtension(id)?.isActive === true;
   if (document.languageId !== 'yaml' || !isActive('redhat.vscode-yaml')) return false;

@@ -13,7 +13,7 @@ const excluded = '**/{node_modules,.git,vendor,dist}/**';
 
 const kustomizationPattern = `**/{${kustomizationNames.join()}}`;
 
-/** The number of files that are indexed besides kustomizations, and again for the surroundings of each open file. Renaming reads all. */
+/** The limit for indexed files, and again for those near each open file. Kustomizations don't count. */
 const mostFiles = 500;
 const largestFile = 256 * 1024;
 /** The number of files that are read at a time. */
@@ -67,7 +67,7 @@ export class WorkspaceManifests implements vscode.Disposable {
     this.#reading = pendingWork.track(this.#readAll());
   }
 
-  /** Starts reading, and ensures that the files to which this one most likely refers are among those that are read. */
+  /** Starts reading, and includes the files that this one most likely refers to. */
   include(file: vscode.Uri): void {
     this.start();
     if (this.#included.has(file.toString())) return;
@@ -95,7 +95,7 @@ export class WorkspaceManifests implements vscode.Disposable {
     return this.#files.values();
   }
 
-  /** Reads files that contain this text but aren't in {@link files}, for example because they are too large. */
+  /** Reads the files that contain this text but aren't indexed, such as large ones. */
   async alsoWith(text: string): Promise<readonly ManifestFile[]> {
     const found: ManifestFile[] = [];
     for (const uri of await vscode.workspace.findFiles(pattern, excluded)) {

@@ -28,7 +28,7 @@ export class WorkspaceSearch {
     const entries = (await ifFound(vscode.workspace.fs.readDirectory(folder))) ?? [];
     const applied = kustomizationsIn(known)
       .around(file.toString())
-      .flatMap((one) => [...one.applied]);
+      .flatMap((kustomization) => [...kustomization.applied]);
     return [
       ...entries.map(([name]) => vscode.Uri.joinPath(folder, name)),
       ...[...new Set(applied)].map((uri) => vscode.Uri.parse(uri)),

@@ -26,7 +26,7 @@ interface Mount extends PodContainer, V1VolumeMount {
   readonly containerId: string | undefined;
 }
 
-/** A container that has restarted and isn't ready may be about to crash again, until it has run this long (ms). */
+/** A restarted container that isn't ready may crash again until it has run this long (ms). */
 const UNSTABLE_MS = 60_000;
 
 function mountsIn(
@@ -37,8 +37,8 @@ function mountsIn(
   const { name = '', uid = '', deletionTimestamp } = metadata;
   if (!spec || (isHelperName(name) && deletionTimestamp)) return [];
   const pod = { ...clusterRef(volume), namespace: volume.namespace, name, uid };
-  const sources = (spec.volumes ?? []).filter((one) =>
-    volume.podVolume === undefined ? claimOfVolume(name, one) === volume.name : one.name === volume.podVolume,
+  const sources = (spec.volumes ?? []).filter((source) =>
+    volume.podVolume === undefined ? claimOfVolume(name, source) === volume.name : source.name === volume.podVolume,
   );
   const own = [...spec.containers, ...(spec.initContainers ?? [])];
   const statuses = [
@@ -50,7 +50,7 @@ function mountsIn(
   const [main, ...others] = own;
   return [main ?? [], spec.ephemeralContainers?.toReversed() ?? [], others].flat().flatMap((container) => {
     const { state, ready, restartCount, containerID } =
-      statuses.find((one) => one?.name === container.name) ?? {};
+      statuses.find((entry) => entry?.name === container.name) ?? {};
     const isRunning = state?.running !== undefined;
     const isStable = ready || !restartCount || now - Number(state?.running?.startedAt) > UNSTABLE_MS;
     const facts = {
@@ -62,7 +62,7 @@ function mountsIn(
       mayRun: isRunning || !hasStoppedImage(container),
     };
     const mounts =
-      container.volumeMounts?.filter((mount) => sources.some((one) => one.name === mount.name)) ?? [];
+      container.volumeMounts?.filter((mount) => sources.some((source) => source.name === mount.name)) ?? [];
     return mounts.map((mount) => ({ ...mount, ...facts }));
   });
 }
@@ -135,7 +135,7 @@ function deniedRemedyOf({ pod, container }: Mount): string {
     : l10n.t("Container {0} runs as another user. To use the server's, run Open Debug Container.", container);
 }
 
-/** Finds a container that shows the files, or else what to add. @throws UserError if the volume can't have files */
+/** Finds a container with the files, or else what to add. @throws UserError if there can be no files */
 export async function reach(scope: Scope, volume: Volume): Promise<Reachability> {
   if (volume.podVolume === undefined) await assertHasFiles(scope, volume);
   const mounts = await mountsOf(scope, volume);

@@ -60,7 +60,7 @@ async function selectedVolume(worker: WorkerClient, arg: unknown): Promise<Volum
   return (await pick(choices, { title, placeHolder: vscode.l10n.t('Select a volume') })).volume;
 }
 
-/** Adds a debug container or a temporary pod after a plan, if that is necessary. Returns the part of the volume that can be read. */
+/** Adds a debug container or temporary pod if necessary, after a plan. Returns the readable part. */
 export async function makeReachable(deps: ConfirmDeps, volume: Volume): Promise<Volume> {
   const label = volumeLabel(volume);
   const reach = () =>

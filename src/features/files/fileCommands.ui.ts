@@ -194,7 +194,7 @@ export async function compareFile(deps: FilesDeps, arg?: unknown): Promise<void>
       message: vscode.l10n.t('No other pod has a volume like {0}.', volumeLabel(volume)),
     });
   const { sibling } = await pick(
-    siblings.map((one) => ({ label: one.name, sibling: one })),
+    siblings.map((sibling) => ({ label: sibling.name, sibling })),
     { placeHolder: vscode.l10n.t('Select the volume to compare with') },
   );
   const other = await makeReachable(deps, sibling);

@@ -23,7 +23,7 @@ export interface OpenVolume {
   consent: Consent;
 }
 
-/** The URI names the cluster and the claim, not a pod. Its path starts with the volume's name, which tabs show. */
+/** The URI names the cluster and claim, not a pod. Its path starts with the volume's name, for tabs. */
 export function uriOf({ volume, path }: Location): vscode.Uri {
   return vscode.Uri.from({
     scheme: filesScheme,
@@ -53,7 +53,7 @@ export function closedError(): UserError {
   });
 }
 
-/** Lets editors read and save the files of open volumes. Any extension can use a URI, so others stay out of reach. */
+/** Lets editors read and save files. Only open volumes work, because any extension can use a URI. */
 export class VolumeFileSystem implements vscode.FileSystemProvider {
   readonly #worker: WorkerClient;
   readonly #volumes: ReadonlyMap<string, OpenVolume>;
@@ -75,7 +75,7 @@ export class VolumeFileSystem implements vscode.FileSystemProvider {
     this.#changed.fire(documents.map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })));
   }
 
-  /** Call this for each change of a document. *Revert File* reads the file while its document is still dirty. */
+  /** Call this for each change of a document. *Revert File* reads the file while it is still dirty. */
   noteChange({ document: { uri, isDirty }, reason }: vscode.TextDocumentChangeEvent): void {
     const checksum = this.#unseenChecksums.get(uri.toString());
     const isUndoOrRedo = reason !== undefined;
@@ -103,7 +103,7 @@ export class VolumeFileSystem implements vscode.FileSystemProvider {
     return this.#at(uri, async ({ volume }, path) => {
       const { content, checksum } = await this.#worker.request(fileRequests.read, { volume, path });
       const key = uri.toString();
-      const isDirty = vscode.workspace.textDocuments.some((one) => one.isDirty && one.uri.toString() === key);
+      const isDirty = vscode.workspace.textDocuments.some((doc) => doc.isDirty && doc.uri.toString() === key);
       this.#unseenChecksums.delete(key);
       const checksums = isDirty ? this.#unseenChecksums : this.#checksums;
       checksums.set(key, checksum);

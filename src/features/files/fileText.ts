@@ -6,7 +6,7 @@ export const NO_FILE = 'NoFile';
 /** The `reason` of the error for a write that would replace unknown content. */
 export const OTHER_CONTENT = 'OtherContent';
 
-/** For example `data-db-0`, or `agent-x7k2p.logs` for a volume without a claim. It is also a valid file name. */
+/** Returns a valid file name, such as `data-db-0`, or `agent-x7k2p.logs` without a claim. */
 export function volumeLabel({ name, podVolume }: Volume): string {
   return podVolume === undefined ? name : `${name}.${podVolume}`;
 }

@@ -39,7 +39,7 @@ interface Folder {
   read?: { readonly token: vscode.CancellationToken; readonly done: Thenable<void> };
 }
 
-/** A folder waits this long (ms) for the sizes of its folders, so that its rows rarely move after they have appeared. */
+/** How long (ms) to wait for folder sizes, so that rows rarely move after they have appeared. */
 const SIZES_WAIT = 2_000;
 
 /** The Files view, which appears while a volume is open. It lists the largest entries first. */
@@ -78,7 +78,7 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     return { open, path: '' };
   }
 
-  /** Returns the volume of an editor, and opens it again after a reload. Only a command may do that, because it can start a sign-in. */
+  /** Returns an editor's volume, and reopens it if needed. Only for commands: it can start a sign-in. */
   async volumeOf({ query }: vscode.Uri): Promise<OpenVolume> {
     const volume = this.#volumes.get(query)?.volume ?? this.#unclosed.all.get(query);
     if (!volume) throw closedError();

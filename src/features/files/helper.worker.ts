@@ -18,7 +18,7 @@ import { podsOf, readClaim, type Scope } from './volumes.worker.ts';
 const CHECK_INTERVAL = 3_000;
 const RENEW_INTERVAL = (LEASE_SECONDS * 1000) / 4;
 
-/** The temporary Job that this window has created for a claim. Its pod ends by itself if nothing renews its lease. */
+/** This window's temporary Job for a claim. Its pod ends unless its lease is renewed. */
 export class Helper {
   readonly #services: Services;
   readonly #volume: Volume;
@@ -65,7 +65,7 @@ export class Helper {
     }
   }
 
-  /** Returns the Job's pod, if it has one. @throws UserError (`not-found`) if the Job has ended or must end */
+  /** Returns the Job's pod, if any. @throws UserError (`not-found`) if the Job has ended or must end */
   async #pod(scope: Scope): Promise<V1Pod | undefined> {
     const end = (message: string) => new UserError({ code: 'not-found', message });
     const claim = this.#volume.name;
@@ -84,7 +84,7 @@ export class Helper {
     return pod;
   }
 
-  /** Returns whether a quota has rejected a pod of the claim's set since the temporary one was created. Only an event shows that. */
+  /** Checks the events for a pod of the claim's set that a quota rejected after ours was created. */
   async #blocksMember(scope: Scope, { metadata }: V1Pod): Promise<boolean> {
     const events = await this.#warnings(scope, 'involvedObject.kind=StatefulSet,reason=FailedCreate');
     const base = parsePodName(this.#volume.name)?.parent ?? '';
@@ -149,7 +149,7 @@ export class Helper {
   }
 }
 
-/** Returns a `podsOf` for frequent checks. It doesn't list the namespace while a watch shows that the claim's pods are unchanged. */
+/** Returns a function that finds a claim's pods. It lists them only if a watch can't rule out changes. */
 function watchedPodsOf(client: Client, claim: Volume, log: Log, signal: AbortSignal): typeof podsOf {
   const watched = watchPodsWithClaims(client, claim.namespace, log);
   let changes = 0;

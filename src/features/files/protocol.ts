@@ -1,7 +1,7 @@
 import { notification, request } from '../../rpc/messages.ts';
 import type { ClusterRef, PodRef } from '../../state/objects/refs.ts';
 
-/** A claim, or with `podVolume`, a pod. The UID makes sure that nothing continues on a successor with the same name. */
+/** A claim, or with `podVolume`, a pod. The UID rules out a successor with the same name. */
 export interface Volume extends ClusterRef {
   readonly namespace: string;
   readonly name: string;
@@ -18,7 +18,7 @@ export interface Location {
   readonly path: string;
 }
 
-/** A file or folder to change. The change fails if a pod uses the volume, unless the user has accepted that. */
+/** A file or folder to change. The change fails while a pod uses the volume, unless `allowsInUse`. */
 export interface Change extends Location {
   readonly allowsInUse: boolean;
 }
@@ -62,7 +62,7 @@ export interface VolumeUse {
 
 export interface Downloaded {
   readonly localPath: string;
-  /** The relative paths that the copy of a folder lacks: links, special files, other volumes, and files that disappeared meanwhile. */
+  /** The relative paths that weren't copied: links, special files, other volumes and deleted files. */
   readonly skipped: readonly string[];
   /** True if a file was written, created or deleted during the download, or if that couldn't be checked. */
   readonly hasChanged: boolean;

@@ -114,7 +114,7 @@ const DD_STATISTICS = /^\d+(?:\+\d+ records| bytes)/;
 /** How long (ms) to wait for error messages after the trailer. */
 const ERRORS_WAIT = 3_000;
 
-/** Lets a script end, and returns its error messages if its exit code needs them. A failed write ends only with its connection. */
+/** Lets a script end, and returns its errors if needed. A failed write ends only with its connection. */
 async function finish(
   program: Program,
   clock: Clock,

@@ -41,7 +41,7 @@ guarded() {
   return $status
 } 8<&0`;
 
-/** Defines `fail`, which ends the script with the reason why it can't access a path. With `denied`, the last message is the owner's ID. */
+/** Defines `fail`, which exits with why a path is inaccessible. `denied` prints the owner's ID last. */
 const FAIL = `
 fail() {
   owner=$(stat -c %u "$1" 2>&1)
@@ -80,7 +80,7 @@ ${discardInput}
 wait`;
 }
 
-/** Like {@link withTrailer}, for a body that only writes to standard output. Not every shell has `pipefail`. */
+/** Like {@link withTrailer}, for a body that uses only standard output. Some shells lack `pipefail`. */
 function script(body: string): string {
   return withTrailer(`
 exec 4>&1

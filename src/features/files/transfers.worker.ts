@@ -51,7 +51,7 @@ export function download(
   });
 }
 
-/** Also returns true if it can't check, such as after a crash of the container. The complete copy may be the last one. */
+/** Returns true if it can't check, as after a crash. Failing would discard what may be the last copy. */
 async function differsFrom(before: string, access: Access, path: string): Promise<boolean> {
   try {
     return (await fingerprint(access, path)) !== before;
@@ -121,7 +121,7 @@ async function saveSmall(chunks: Chunks, path: string): Promise<void> {
   writeFileSync(path, await collect(chunks), { flag: 'wx', mode: PRIVATE });
 }
 
-/** Decodes a name whose characters are bytes. If it isn't UTF-8, it is escaped, so that two names never become one. */
+/** Decodes a name whose characters are bytes. Escapes invalid UTF-8, so that names stay distinct. */
 function decodeName(name: string): string {
   const bytes = Buffer.from(name, 'latin1');
   // The names in pax headers are already decoded.
@@ -131,7 +131,7 @@ function decodeName(name: string): string {
     : name.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
 }
 
-/** Extracts the files and folders of an untrusted archive into a new folder. Returns the paths of the other entries. */
+/** Extracts an untrusted archive's files and folders into a new folder. Returns the other paths. */
 export async function extract(archive: Chunks, folder: string): Promise<readonly string[]> {
   // The types of tar-stream lack this option.
   const entries = tar.extract({ filenameEncoding: 'latin1' } as object);
@@ -174,7 +174,7 @@ export async function extract(archive: Chunks, folder: string): Promise<readonly
   );
 }
 
-/** Matches separators, drive letters and streams, final dots and spaces, and the first letter of a device's name. */
+/** Matches separators, drive letters, streams, final dots and spaces, and the start of device names. */
 const UNSAFE_ON_WINDOWS =
   /[\p{Cc}<>:"\\|?*]|[. ]$|^(?=(?:con|prn|aux|nul|com[\d¹²³]|lpt[\d¹²³]) *(?:\.|$))./giu;
 

@@ -58,7 +58,7 @@ export async function volumesOfPod(scope: Scope, pod: PodRef): Promise<readonly 
 /** The names of the pods that had a claim when they were last listed, by the claim's UID. */
 const recentPods = new LRUCache<string, readonly string[]>({ max: 100 });
 
-/** Returns the pods that have the volume and haven't ended. @throws UserError if the volume was replaced or deleted */
+/** Returns the volume's pods that haven't ended. @throws UserError if it was replaced or deleted */
 export async function podsOf(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
   if (volume.podVolume !== undefined) return [await readSamePod(scope, volume)];
   const query = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' };
@@ -68,7 +68,7 @@ export async function podsOf(scope: Scope, volume: Volume): Promise<readonly V1P
   return readPods(scope, volume, names);
 }
 
-/** Like {@link podsOf}, but only reads the pods of its last result again. That saves listing a large namespace. */
+/** Reads only the pods that had the volume last time. That saves listing a large namespace. */
 export function recentPodsOf(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
   const names = recentPods.get(volume.uid);
   return names ? readPods(scope, volume, names) : podsOf(scope, volume);
@@ -84,7 +84,7 @@ async function readPods(scope: Scope, claim: Volume, names: readonly string[]): 
   return pods.filter((pod) => pod !== undefined);
 }
 
-/** Returns the claims of the other ordinals, including retained ones, or the same volume of the set's other pods. */
+/** Returns the claims of the other ordinals, even retained ones, or this volume in the other pods. */
 export async function siblingsOf(scope: Scope, volume: Volume): Promise<readonly Volume[]> {
   const { core } = await typedClients(scope.client, { signal: scope.signal });
   const { namespace } = volume;

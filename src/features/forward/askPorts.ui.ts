@@ -2,13 +2,13 @@ import * as vscode from 'vscode';
 import { askText, pick } from '../../host/quickInput.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 
-/** The remote port and the local port of a port forward. If the local port is in use, the next free one is used instead. */
+/** The ports of a port forward. If the local port is in use, the next free one is used. */
 export interface Ports {
   readonly remotePort: number | string;
   readonly localPort: number;
 }
 
-/** Returns the only declared TCP port, or asks for a port. `advertised` is the port for clients on this machine, and is offered first. */
+/** Returns the only TCP port, or asks for one. The port `advertised` to local clients comes first. */
 export async function askPorts(
   declared: readonly PortFacts[],
   title: string,

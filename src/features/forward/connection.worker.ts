@@ -18,7 +18,7 @@ export interface ConnectionHost {
   readonly carriers: Carriers;
   readonly clock: Clock;
   readonly limits: { readonly wait: number; readonly dial: number; readonly silence: number };
-  /** The client's proxy request. Present if the client asked for the pod by name and is waiting for a response. */
+  /** Present if the client asked a proxy for the pod, and is waiting for the response. */
   readonly request?: ProxyRequest;
   mayWait(): boolean;
   onChange(): void;
@@ -28,10 +28,10 @@ export interface ConnectionHost {
   onEnd(): void;
 }
 
-/** Signals that the pod was replaced during the connection attempt. This isn't a failure: the attempt continues with the new pod. */
+/** Signals that the pod was replaced while connecting. The attempt continues with the new pod. */
 const MOVED = new UserError({ code: 'gone', message: 'The pod was replaced' });
 
-/** Serves one client: waits for the pod, connects to it, and transfers the data. Reports failures to the host instead of throwing them. */
+/** Serves one client: waits for the pod, connects, and transfers data. Reports failures to the host. */
 export class Connection {
   readonly #socket: Socket;
   readonly #host: ConnectionHost;
@@ -57,7 +57,7 @@ export class Connection {
     return this.#waiting;
   }
 
-  /** Whether the client has sent FIN or is gone. The connection may stay open to deliver the pod's remaining data. */
+  /** True once the client has sent FIN or is gone. The pod's remaining data may still be delivered. */
   get hungUp(): boolean {
     return this.#hungUp;
   }
@@ -71,9 +71,7 @@ export class Connection {
       });
   }
 
-  /**
-   * Handles a pod change. A pending connection switches to the current pod. An established connection keeps its pod until that pod is gone.
-   */
+  /** A pending connection switches to the current pod. An open one keeps its pod until that is gone. */
   onMemberChange(): void {
     const { occupancy } = this.#host;
     if (this.#pod === undefined || this.#pod.uid === occupancy.present) return;

@@ -79,7 +79,7 @@ export async function setConnectionString(
   );
   const served = [...ports, 27017]
     .map((port) => serverAt(podSpec.containers, port))
-    .find((one) => one?.server.facts.system === 'mongodb');
+    .find((found) => found?.server.facts.system === 'mongodb');
   if (!served) throw noProxy();
   await assertNames(client, set, { serviceName, replicas }, signal);
   const hosts = Array.from({ length: Math.min(replicas, MAX_MEMBERS) }, (_, i) => {
@@ -132,7 +132,7 @@ interface Origin {
   readonly signal: AbortSignal;
 }
 
-/** Reads the variables of a server from its Secrets and ConfigMaps, and then writes its connection string. */
+/** Reads a server's variables from its Secrets and ConfigMaps, and writes its connection string. */
 async function withCredentials(
   { sessions, spec, ...origin }: Origin,
   { server, container }: ServedPort,

@@ -14,7 +14,7 @@ export async function copyForwardAddress(_: object, ...args: readonly unknown[])
   await vscode.env.clipboard.writeText(addresses.join('\n'));
 }
 
-/** Returns `host:port` for programs on the extension's machine. In a remote window, these include terminals and other extensions. */
+/** Returns `host:port` for programs on the extension's machine, such as a remote window's terminals. */
 export function ownAddress({ address, localPort }: Listening): string {
   if (address === '127.0.0.1' || address === '::1') return `localhost:${localPort}`;
   return `${address.includes(':') ? `[${address}]` : address}:${localPort}`;

@@ -19,7 +19,7 @@ interface Copied extends CopiedString {
   readonly group: string;
 }
 
-/** *Copy Connection String* copies URLs or addresses for clients, with the credentials that the pod gets. */
+/** *Copy Connection String* copies URLs or addresses for clients, with the pod's credentials. */
 export async function copyForwardConnection(
   { worker }: { worker: WorkerClient },
   ...args: readonly unknown[]
@@ -38,7 +38,7 @@ export async function copyForwardConnection(
   }
   if (copied.length === 0) return;
   const names = shortListText(copied.map(({ name }) => name));
-  const warnings = [...new Set(copied.flatMap((one) => one.warnings))];
+  const warnings = [...new Set(copied.flatMap((entry) => entry.warnings))];
   if (warnings.length > 0)
     void notify(
       'warning',
@@ -65,9 +65,9 @@ async function stringOf(worker: WorkerClient, row: ForwardRow | NamesRow, addres
   };
 }
 
-/** Returns one line for each URL. The addresses of a set's pods share a line, because clients take them as a list. */
+/** Returns one line for each URL. A set's addresses share a line, because clients take a list. */
 function linesOf(copied: readonly Copied[]): string {
-  const lines = Map.groupBy(copied, (one) => (one.isAddress ? one.group : one)).values();
+  const lines = Map.groupBy(copied, (entry) => (entry.isAddress ? entry.group : entry)).values();
   return [...lines].map((line) => line.map(({ text }) => text).join(',')).join('\n');
 }
 

@@ -17,7 +17,7 @@ export interface Restored {
   readonly lost: readonly { readonly forward: { readonly localPort: number }; readonly error: unknown }[];
 }
 
-/** Starts and stops port forwards and proxies. After a crash of the worker, starts them again with the same ports and passwords. */
+/** Starts and stops forwards and proxies. Restores their ports and passwords after a worker crash. */
 export class ForwardClient {
   readonly #worker: WorkerClient;
   readonly #log: Log;
@@ -127,7 +127,7 @@ export class ForwardClient {
     this.#changed.fire();
   }
 
-  /** Restores earlier forwards, but only on the same server and as the same user. @throws UserError if the worker can't start */
+  /** Restores forwards, only for the same server and user. @throws UserError if the worker can't start */
   async restore(forwards: ReadonlyMap<string, StartForward>): Promise<Restored> {
     this.postpone(forwards);
     await this.#worker.start();

@@ -23,9 +23,7 @@ import type { ForwardIdentity, Occupant, PodConnector, MemberWatch } from './typ
 import { workloadOf } from './workload.ts';
 import { Emitter, type Event } from '../../base/emitter.ts';
 
-/**
- * Creates the window's port forwards. Each forward stays bound to its original server and user, and reconnects when its pod is re-created.
- */
+/** Creates the window's port forwards. Each stays bound to its original server and user. */
 export function makeForwards(sessions: Sessions, clock: Clock, proxies: () => readonly NamesRow[]): Forwards {
   return new Forwards({
     clock,
@@ -48,7 +46,7 @@ export function makeForwards(sessions: Sessions, clock: Clock, proxies: () => re
   });
 }
 
-/** Connects to a target through its session. Sessions can be replaced, so the session is looked up on each use. */
+/** Looks up the target's session on each use, because sessions can be replaced. */
 export function connectorOf(sessions: Sessions, target: ClusterRef): PodConnector {
   const client = (): Client => {
     const session = sessions.findForCluster(target);
@@ -81,7 +79,7 @@ export async function hasWorkload(
   return live !== undefined && !live.metadata?.deletionTimestamp;
 }
 
-/** Starts a forward and returns its ID. If the request doesn't specify a server and user, uses those of the context. */
+/** Starts a forward and returns its ID. The server and user default to those of the context. */
 export async function startForward(
   { sessions, forwards, sets }: { sessions: Sessions; forwards: Forwards; sets: SetForwards },
   { identity, localPort, restores, isExact = false, memberPorts = {}, reserved = [] }: StartForward,
@@ -156,7 +154,7 @@ async function acceptsTunnel(client: Client, namespace: string, name = 'permissi
   }
 }
 
-/** Returns the pod that a forward points to, or the reason why there is none. Returns undefined while the lists are loading. */
+/** Returns a forward's pod, or why there is none. Returns undefined while the lists are loading. */
 export function occupantAt(session: Session, identity: ForwardIdentity, now: number): Occupant | undefined {
   const { store } = session;
   if (!session.listed(['pods', ...SETS[identity.member.type]], identity.namespace)) return undefined;

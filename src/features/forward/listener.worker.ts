@@ -9,7 +9,7 @@ const BUFFER = 256 * 1024;
 /** A local listener accepts at once, but Windows takes two seconds to refuse a connection. */
 const PROBE_TIMEOUT_MS = 250;
 
-/** A listening local port. It is bound to a single address, or to both the IPv4 and IPv6 loopback addresses. */
+/** A listening port, bound to one address or to both loopback addresses. */
 export interface Listener {
   readonly port: number;
   readonly addresses: readonly string[];
@@ -99,9 +99,7 @@ export interface WantedPort {
   readonly reserved?: readonly number[];
 }
 
-/**
- * Like {@link listen}, but takes the next free port if necessary and allowed. Privileged ports are moved up by 8000 (80 → 8080).
- */
+/** Like {@link listen}, but may take the next free port. Privileged ports move up by 8000 (80 → 8080). */
 export async function listenNear(address: string, wanted: WantedPort, ...rest: Rest): Promise<Listener> {
   const { localPort: port, isExact, reserved = [] } = wanted;
   if (isExact) return listen(address, port, ...rest);

@@ -53,9 +53,7 @@ export class Occupancy {
     return uid === this.present || this.#watch.occupant.leaving?.includes(uid) === true;
   }
 
-  /**
-   * Resolves with the next pod that accepts connections. Rejects with `timeout` at `deadline` (ms on the clock), or when `signal` aborts.
-   */
+  /** Waits for a pod that accepts connections. Rejects with `timeout` at `deadline` (ms on the clock). */
   async wait(deadline: number, signal: AbortSignal): Promise<PresentPod> {
     const waiting = new AbortController();
     const subscription = onAbort(signal, () => waiting.abort(cancelled()));

@@ -8,7 +8,7 @@ import { MONGODB_EXTENSION } from './mongoDBExtension.ui.ts';
 import { forwardRequests } from './protocol.ts';
 import { singleForwardsOf } from './stopForward.ui.ts';
 
-/** *Open in MongoDB* passes the connection string of a port forward to MongoDB's extension, which saves the connection. */
+/** *Open in MongoDB* passes a forward's connection string to MongoDB's extension, which saves it. */
 export async function openInMongoDB(
   { worker }: { worker: WorkerClient },
   ...args: readonly unknown[]

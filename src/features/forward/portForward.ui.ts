@@ -89,7 +89,7 @@ async function advertisedBy({ worker }: Deps, set: SetRef | undefined): Promise<
   return set?.kind === 'StatefulSet' ? worker.request(forwardRequests.advertisedPorts, set) : null;
 }
 
-/** On another local port, clients would be sent to the program that has the advertised one. That can be another cluster. */
+/** Another local port won't do: clients would move to the advertised one, perhaps another cluster's. */
 function explainTakenPort(error: unknown): never {
   if (!hasCode(error, 'port-taken')) throw error;
   throw new UserError({
@@ -150,7 +150,7 @@ async function startAll<T>(
   return last;
 }
 
-/** Says who has the requested port. If that is a forward whose workload is gone, offers to stop it and to use its port. */
+/** Shows what uses the requested port. Offers to replace a forward whose workload is gone. */
 async function explainOtherPort(deps: Deps, started: readonly Start[]): Promise<void> {
   const { worker, forwards } = deps;
   const moved = started.flatMap(({ row }) => singlesOf(row)).find(({ conflict }) => conflict);

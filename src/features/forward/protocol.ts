@@ -10,7 +10,7 @@ export interface StartForward {
   readonly localPort: number;
   /** If true, fail when the local port is in use. Otherwise, use the next free port. */
   readonly isExact?: boolean;
-  /** The ID of a forward to restore. The request fails if the context now refers to a different server or user. */
+  /** The ID of a forward to restore. The request fails if the context has another server or user now. */
   readonly restores?: string;
   /** The local ports for the pods of a set, by ordinal or node. */
   readonly memberPorts?: Readonly<Record<string, number>>;

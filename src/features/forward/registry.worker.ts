@@ -27,7 +27,7 @@ export interface ForwardsHost {
   readonly inspect?: ForwardOptions['inspect'];
 }
 
-/** All port forwards in this window. Starting a forward again returns the existing one, unless a different local port is requested. */
+/** The window's port forwards. Starting one again with the same local port returns the existing one. */
 export class Forwards implements Disposable {
   readonly #host: ForwardsHost;
   readonly #forwards = new Map<string, Forward>();
@@ -98,16 +98,16 @@ export class Forwards implements Disposable {
   }
 
   #on(port: number): Forward | undefined {
-    return [...this.#forwards.values()].find((one) => !one.isClosed && one.localPort === port);
+    return [...this.#forwards.values()].find((forward) => !forward.isClosed && forward.localPort === port);
   }
 
-  /** Returns the target of the forward or proxy on a local port. Includes its context if that isn't `context`. */
+  /** Names the target of the forward or proxy on a local port, with its context if that differs. */
   #holderOf(port: number, context: string): string | undefined {
     const named = (name: string, its: string): string =>
       its === context ? name : `${name} (${this.#host.labelOf(its)})`;
     const forward = this.#on(port);
     if (forward) return named(`${forward.identity.namespace}/${forward.label}`, forward.identity.context);
-    const proxy = this.#host.proxies?.().find((one) => one.state.type !== 'closed' && one.localPort === port);
+    const proxy = this.#host.proxies?.().find((row) => row.state.type !== 'closed' && row.localPort === port);
     return proxy && named(l10n.t('names in {0}', proxy.namespaces.join(', ')), proxy.context);
   }
 
@@ -203,10 +203,7 @@ export function toRow(id: string, forward: Forward): ForwardRow {
   };
 }
 
-/**
- * Returns a key that identifies a forward.
- * The key uses the set's kind and name rather than its UID, so the forward survives when the set is deleted and applied again.
- */
+/** Uses the set's name rather than its UID, so that a forward survives when its set is re-created. */
 function identityKey(identity: ForwardIdentity<Member | AllMembers>): string {
   const { context, clusterId, namespace, member, remotePort, memberOf } = identity;
   return JSON.stringify([

@@ -11,7 +11,7 @@ interface Deps extends RestoreDeps {
 
 const KEY = 'forwards';
 
-/** Saves the port forwards whenever they change, and restores those of the workspace's previous window once it is trusted. */
+/** Saves the port forwards on each change, and restores earlier ones once the workspace is trusted. */
 export function rememberForwards(deps: Deps): Disposable {
   const { forwards, workspaceState, log } = deps;
   const store = new DisposableStore();

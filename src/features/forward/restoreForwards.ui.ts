@@ -68,7 +68,7 @@ export function pausedChoices({ postponed }: ForwardClient): readonly (Choice & 
   });
 }
 
-/** Restores forwards that are still paused, and warns of each one that clients no longer find on its port. */
+/** Restores forwards that are still paused, and warns about each one that has lost its port. */
 async function restore({ worker, forwards }: RestoreDeps, ids: readonly string[]): Promise<void> {
   const wanted = new Map([...forwards.postponed].filter(([id]) => ids.includes(id)));
   const earlier = new Set(forwards.started.keys());

@@ -56,7 +56,7 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
 
 type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 
-/** Marks the rows whose targets have the same name in different namespaces, and all rows if they have different contexts. */
+/** Marks the rows that need a namespace to be told apart, and all rows if their contexts differ. */
 function distinguished(rows: readonly TopRow[]): readonly TopRow[] {
   const targets = rows.flatMap(targetsOf);
   const byName = Map.groupBy(targets, ({ member }) => member);
@@ -131,7 +131,7 @@ class ForwardRows extends DisposableStore {
 
   children(key: string): readonly TopRow[] {
     if (key === '') return this.all();
-    const row = this.all().find((one) => one.key === key);
+    const row = this.all().find((row) => row.key === key);
     return row?.type === 'forwardSet' ? row.forwards : [];
   }
 

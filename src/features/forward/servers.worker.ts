@@ -23,7 +23,7 @@ export interface ServedPort {
   readonly port: number;
 }
 
-/** Returns the server whose clients use a port. Returns undefined if the image is unknown or the port has another purpose, such as metrics. */
+/** Returns the well-known server whose clients use a port. Other ports, such as for metrics, have none. */
 export function serverAt(
   containers: readonly V1Container[],
   remotePort: number | string,
@@ -47,12 +47,12 @@ export function serverAt(
 function isOtherClientPort(server: Server, { ports = [] }: V1Container, port: number): boolean {
   const [usual, ...others] = server.facts.ports;
   const listeners = kafkaListeners(server);
-  if (listeners.length > 0) return listeners.some((one) => one.port === port);
+  if (listeners.length > 0) return listeners.some((listener) => listener.port === port);
   // Kafka can have any number of listeners.
   const isListener =
     server.facts.system === 'kafka' &&
     ports.some(
-      (one) => one.containerPort === port && !/controller|jmx|metrics|prometheus/.test(one.name ?? ''),
+      (entry) => entry.containerPort === port && !/controller|jmx|metrics|prometheus/.test(entry.name ?? ''),
     );
   return (
     !others.includes(port) && (isListener || !ports.some(({ containerPort }) => containerPort === usual))
@@ -80,9 +80,9 @@ export async function inspectServer(
   };
 }
 
-/** Clients would continue with the program at the advertised port, which can be a forward to another cluster. */
+/** Clients would move to the advertised port, which can be a forward to another cluster. */
 function wrongPortText({ server, port }: ServedPort, localPort: number): string | undefined {
-  const advertised = kafkaListeners(server).find((one) => one.port === port)?.localPort ?? localPort;
+  const advertised = kafkaListeners(server).find((listener) => listener.port === port)?.localPort ?? localPort;
   return advertised === localPort
     ? undefined
     : l10n.t('Wrong local port: Kafka sends its clients to port {0}. Use that port.', advertised);
@@ -117,7 +117,7 @@ export function redirectText(
 function listenerText(served: ServedPort, localPort: number): string | undefined {
   const { server, port } = served;
   const listeners = kafkaListeners(server);
-  const listener = listeners.find((one) => one.port === port);
+  const listener = listeners.find((listener) => listener.port === port);
   if (!listener)
     return l10n.t(
       "Clients work only if this listener advertises localhost:{0}, because they continue with the broker's advertised address.",
@@ -125,7 +125,7 @@ function listenerText(served: ServedPort, localPort: number): string | undefined
     );
   if (listener.localPort !== undefined) return wrongPortText(served, localPort);
   const { advertised } = listener;
-  const local = listeners.find((one) => one.localPort !== undefined);
+  const local = listeners.find((listener) => listener.localPort !== undefined);
   // The first text is the same for all brokers, so that it is shown only once.
   return local
     ? l10n.t(
@@ -139,7 +139,7 @@ function listenerText(served: ServedPort, localPort: number): string | undefined
       );
 }
 
-/** Returns the ports that the pods of a StatefulSet advertise to clients on the user's machine. Returns null if there are none. */
+/** Returns the ports that a StatefulSet's pods advertise to clients on the user's machine, if any. */
 export async function advertisedPorts(
   { client }: Session,
   set: SetRef,
@@ -153,10 +153,10 @@ export async function advertisedPorts(
   const { replicas = 1, ordinals: { start = 0 } = {}, template } = live?.spec ?? {};
   const listeners = Array.from({ length: Math.min(replicas, MAX_PODS) }, (_, i) => {
     const pod = { name: podName(set.name, start + i), namespace: set.namespace, ordinal: start + i };
-    const servers = (template?.spec?.containers ?? []).flatMap((one) => serverOf(one, pod) ?? []);
+    const servers = (template?.spec?.containers ?? []).flatMap((container) => serverOf(container, pod) ?? []);
     return servers.flatMap(kafkaListeners).find(({ localPort }) => localPort !== undefined);
   });
-  const localPorts = listeners.flatMap((one) => one?.localPort ?? []);
+  const localPorts = listeners.flatMap((listener) => listener?.localPort ?? []);
   if (!listeners[0] || new Set(localPorts).size < listeners.length) return null;
   return {
     remotePort: listeners[0].port,

@@ -35,7 +35,7 @@ export class SetForwards implements Disposable {
     this.#deps = deps;
   }
 
-  /** Starts a set's forwards if they don't exist yet, and returns the ID that they share. @throws UserError */
+  /** Starts a set's forwards unless they exist, and returns their shared ID. @throws UserError */
   async start(session: Session, wanted: Wanted, isExact: boolean): Promise<string> {
     const { identity, localPort } = wanted;
     const id = forwardId(identity, localPort);
@@ -120,7 +120,7 @@ class SetForward implements Disposable {
     };
   }
 
-  /** Whether a forward has ended on its own, for example because its context now refers to a different server or user. */
+  /** True if a forward has ended by itself, as when its context gets another server or user. */
   get isClosed(): boolean {
     const { sessions, forwards } = this.#deps;
     if (!sessions.findForCluster(this.#wanted.identity)) return true;
@@ -202,7 +202,7 @@ interface SetMembers {
   readonly isComplete: boolean;
 }
 
-/** Returns a set's ordinals or nodes, including those without a pod. Returns undefined if the set doesn't exist or is still loading. */
+/** Returns a set's ordinals or nodes, even without pods, or undefined if it is missing or loading. */
 function membersOf(
   session: Session,
   { namespace, member }: ForwardIdentity<AllMembers>,

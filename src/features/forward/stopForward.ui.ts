@@ -29,10 +29,7 @@ export async function stopAllForwards({ worker, forwards }: Deps): Promise<void>
   await stopAll(forwards, await worker.request(forwardRequests.forwards));
 }
 
-/**
- * Returns the selected rows that can be stopped. A forward that belongs to a set can only be stopped together with the set's
- * other forwards.
- */
+/** Returns the selected rows that can be stopped. A set's forwards can only be stopped together. */
 export function forwardsOf([clicked, selected]: readonly unknown[]): readonly TopRow[] {
   return rowsOf(clicked, selected).filter(
     (row): row is TopRow =>
@@ -42,7 +39,7 @@ export function forwardsOf([clicked, selected]: readonly unknown[]): readonly To
   );
 }
 
-/** Returns the selected port forwards and proxies without duplicates. For a selected set, includes all its forwards. */
+/** Returns the selected forwards and proxies without duplicates, including those of selected sets. */
 export function singleForwardsOf([clicked, selected]: readonly unknown[]): readonly (
   ForwardRow | NamesRow
 )[] {

@@ -16,7 +16,7 @@ export interface ForwardIdentity<P extends Member | AllMembers = Member> extends
   readonly member: P;
   /** A port number or the name of a container port. A name is looked up in the current pod. */
   readonly remotePort: number | string;
-  /** The ID of the group that this forward belongs to, when all of a set's pods are forwarded. Undefined for a standalone forward. */
+  /** The ID that the forwards to all pods of a set share. Absent for a single forward. */
   readonly memberOf?: string;
 }
 

@@ -19,7 +19,7 @@ interface Options {
   readonly signal: AbortSignal;
 }
 
-/** Reads the variables of a container as its start script gets them. It reads only the Secrets and ConfigMaps that can have them. */
+/** Reads a container's variables as its start script sees them. Requests only the sources it needs. */
 export class Variables {
   /** The objects that the user or the settings didn't allow us to read. */
   readonly unread = new Set<string>();
@@ -36,7 +36,7 @@ export class Variables {
     this.#volumes = volumes;
   }
 
-  /** Returns the value of a variable, or else the contents of the file that `<name>_FILE` names. @throws UserError if a request fails */
+  /** Returns a variable, or else the file that `<name>_FILE` names. @throws UserError if a request fails */
   async read(name: string): Promise<string | undefined> {
     const value = await this.#variable(name);
     const path = value ? undefined : await this.#variable(`${name}_FILE`);
@@ -48,7 +48,7 @@ export class Variables {
   /** Follows `makeEnvironmentVariables` of the kubelet. Only the first `count` items of `env` are visible. */
   async #variable(name: string, count?: number): Promise<string | undefined> {
     const { env = [] } = this.#container;
-    const index = env.slice(0, count).findLastIndex((one) => one.name === name);
+    const index = env.slice(0, count).findLastIndex((variable) => variable.name === name);
     const { value = '', valueFrom } = env[index] ?? {};
     if (valueFrom) {
       const { secretKeyRef, configMapKeyRef } = valueFrom;
@@ -75,7 +75,7 @@ export class Variables {
 
   async #file(path: string): Promise<string | undefined> {
     const mount = (this.#container.volumeMounts ?? [])
-      .map((one) => ({ ...one, mountPath: trimEnd(one.mountPath, '/') }))
+      .map((mount) => ({ ...mount, mountPath: trimEnd(mount.mountPath, '/') }))
       .filter(({ mountPath }) => `${path}/`.startsWith(`${mountPath}/`))
       .sort((a, b) => b.mountPath.length - a.mountPath.length)[0];
     const volume = this.#volumes.find(({ name }) => name === mount?.name);
@@ -89,9 +89,9 @@ export class Variables {
 
   async #fileIn({ secret, configMap, projected }: V1Volume, inVolume: string): Promise<string | undefined> {
     const own = { secret: secret && { ...secret, name: secret.secretName }, configMap };
-    for (const one of projected?.sources ?? [own]) {
-      const source = sourceOf(one.secret, one.configMap);
-      const items = (one.secret ?? one.configMap)?.items ?? [];
+    for (const projection of projected?.sources ?? [own]) {
+      const source = sourceOf(projection.secret, projection.configMap);
+      const items = (projection.secret ?? projection.configMap)?.items ?? [];
       const key = items.length === 0 ? inVolume : items.find((item) => item.path === inVolume)?.key;
       const found = source && key !== undefined ? await this.#key(source, key) : undefined;
       if (found !== undefined) return found;

@@ -224,7 +224,7 @@ class LogFollower {
     await this.#stream({ ...query, sinceTime: seconds(latest) }, 'report');
   }
 
-  /** Tries a few lines first, because this can happen every few seconds. `sinceTime` would skip lines if the clock was set back. */
+  /** Tries a few lines first, because polls are frequent. `sinceTime` skips lines if a clock is set back. */
   async #poll(): Promise<void> {
     const tailLines = Math.min(POLL_LINES, this.#options.tail ?? POLL_LINES);
     const isComplete =
@@ -342,10 +342,7 @@ interface ContainerRun {
   readonly number: number;
   readonly running: boolean;
   readonly hasLog: boolean;
-  /**
-   * True if the previous run has a separate log.
-   * While a crashed container is waiting to restart, its previous and current logs are the same.
-   */
+  /** True if the previous run has its own log. While a container waits to restart, both are the same. */
   readonly hasPrevious: boolean;
   /** How the previous run ended, for example `exit code 137, OOMKilled`. */
   readonly lastExit: string | undefined;
@@ -403,7 +400,7 @@ function whyWaiting({ state, lastState }: V1ContainerStatus, status: V1PodStatus
   return parts.filter(Boolean).join(', ');
 }
 
-/** Returns whether this is the current init container. Later init containers are still waiting, with the reason `PodInitializing`. */
+/** Returns whether this is the current init container. Later ones wait with `PodInitializing`. */
 function isInitializing({ state }: V1ContainerStatus): boolean {
   return state?.waiting?.reason !== 'PodInitializing' && state?.terminated?.exitCode !== 0;
 }

@@ -5,13 +5,13 @@ import { latestLines, type LogPart } from './logs.ts';
 
 /** The maximum size of the text in the editor. Older lines are dropped. The character limit matters only for extremely long lines. */
 const KEPT = { lines: 5_000, characters: 2 << 20 };
-/** `interval` is the minimum time between updates. `timeout` is how long to wait for VS Code to process an update. Both are in ms. */
+/** The minimum time between updates, and how long to wait for VS Code to process one, in ms. */
 const UPDATE = { interval: 250, timeout: 2_000 };
 
 /** The maximum delay (ms) before VS Code reports the scrolling caused by dropped lines. */
 const SCROLL_DELAY_MS = 20;
 
-/** An editor with at most this many lines left has scrolled so far beyond the end that revealing the last line scrolls up. */
+/** If an editor shows at most this many last lines, revealing the end scrolls up. */
 const OVERSCROLLED_LINES = 7;
 
 /** The number of consecutive lines that identify a position. */
@@ -26,7 +26,7 @@ interface View {
 export class LogDocument {
   readonly #clock: Clock;
   readonly #update: () => void;
-  /** The view state of each editor column. It is keyed by column because VS Code creates a new editor whenever a tab is shown again. */
+  /** Keyed by column, because VS Code creates a new editor whenever a tab is shown again. */
   readonly #views = new Map<vscode.ViewColumn | undefined, View>();
   /** The first line to show in each column after the text was replaced. */
   readonly #anchors = new Map<vscode.ViewColumn | undefined, number>();
@@ -40,7 +40,7 @@ export class LogDocument {
   #processedAt = -Infinity;
   /** The value of `#dropped` for the text that the editors show, and when that value last changed. */
   #shown = { dropped: 0, at: -Infinity };
-  /** The editors that were asked to scroll, with one entry for each request that may not have taken effect yet. */
+  /** The editor of each request to scroll that may not have taken effect yet. */
   readonly #scrolling: vscode.TextEditor[] = [];
 
   /** `update` makes VS Code ask for the text again. */
@@ -76,7 +76,7 @@ export class LogDocument {
     this.#schedule();
   }
 
-  /** Replaces all lines immediately. Editors that follow the log show its end. The others keep their first visible line. */
+  /** Replaces all lines now. Editors that don't follow the log keep their first visible line. */
   #replace(lines: readonly string[], isPartial: boolean): void {
     this.#anchors.clear();
     for (const [column, view] of this.#views) {
@@ -96,7 +96,7 @@ export class LogDocument {
     this.#update();
   }
 
-  /** Call this after the document has changed or editors were opened. Keeps the end visible in editors that follow the log. */
+  /** Call this after the document has changed or editors were opened. Scrolls those that follow the log. */
   processed(editors: readonly vscode.TextEditor[]): void {
     this.#given.isProcessed = true;
     this.#processedAt = this.#clock.now();
@@ -164,7 +164,7 @@ function topOf(editor: vscode.TextEditor): number {
   return editor.visibleRanges[0]?.start.line ?? 0;
 }
 
-/** Returns whether VS Code itself scrolls up from `top` to keep the end in view, when the text shrinks or the editor grows. */
+/** Returns whether VS Code itself scrolls up from `top` when the text shrinks or the editor grows. */
 function isHeldAtEnd({ document }: vscode.TextEditor, top: number): boolean {
   const hasSpaceBelow = vscode.workspace
     .getConfiguration('editor', document)

@@ -95,7 +95,7 @@ export class LogFile implements Disposable {
     }
   }
 
-  /** Yields the lines between two offsets in batches, newest batch first. Within a batch, the lines keep their original order. */
+  /** Yields the lines between two offsets in batches, newest first. Each batch is in its original order. */
   async *backwards(begin: number, end: number): AsyncGenerator<readonly string[]> {
     this.#readers++;
     try {

@@ -4,7 +4,7 @@ import { withoutControls } from '../../base/visible.ts';
 const STAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d{1,9})?(Z|[+-]\d\d:\d\d) ?/;
 /** The length of a timestamp without the fractional seconds and time zone. */
 const SECONDS_LENGTH = 19;
-/** Marks the continuation of a long line, so that a container can't forge a timestamp or the name of another pod there. */
+/** Marks the rest of a long line, so that a container can't forge a timestamp or pod name there. */
 export const CONTINUED = '... ';
 
 export interface LogLine {

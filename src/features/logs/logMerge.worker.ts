@@ -8,7 +8,7 @@ const ROOM = 256 << 10;
 const MORE_LINES_WAIT_MS = 250;
 /** Other sources wait this long (ms) for the first line of a new source. */
 const FIRST_LINE_WAIT_MS = 2_000;
-/** The maximum time (ms) to hold back a line. A limit is needed because a source may have a wrong clock or be very slow. */
+/** The maximum time (ms) to hold back a line, because a source may be slow or have a wrong clock. */
 const MAX_DELAY_MS = 5_000;
 /** The interval (ms) between deliveries. Deliveries are more frequent when a buffer is full. */
 const INTERVAL = 50;
@@ -164,7 +164,7 @@ export class LogMerge implements Disposable {
     return taken;
   }
 
-  /** Resets the waiting times while old lines are being read. Their timestamps advance much faster than a clock, even a wrong one. */
+  /** Resets the waiting times while old lines are read. Their timestamps advance faster than any clock. */
   #waitWhileCatchingUp(): void {
     if (this.#latest - this.#checkpoint < 4 * MAX_DELAY_MS) return;
     this.#checkpoint = this.#latest;

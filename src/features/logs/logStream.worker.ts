@@ -27,7 +27,7 @@ interface PodLog {
   readonly range?: LogRange;
   /** The text after the pod's name in merged logs. */
   readonly suffix?: string;
-  /** Called if a pod's log can't be read. Unless this callback rejects, the log continues with the pod's successor. */
+  /** Called if a pod's log can't be read. Unless it rejects, the log continues with the next pod. */
   readonly onError?: (error: UserError, pod: PodRef) => Promise<void>;
   readonly onSuccessor?: (pod: PodRef) => void;
   readonly onLines: (lines: readonly LogLine[]) => void | Promise<void>;
@@ -118,7 +118,7 @@ async function followPod(
 
 /** The maximum number of containers whose logs are merged. Each needs a connection. */
 const MAX_CONTAINERS = 100;
-/** The number of recent lines to load at the start. `all` is the total for all containers, and `each` is the minimum for one container. */
+/** The number of recent lines to load at the start: in total, and at least for each container. */
 const TAIL = { all: 5_000, each: 100 };
 
 interface Deps {

@@ -83,10 +83,7 @@ function assertValid(text: string, flags: string): void {
 
 /** The interval (ms) between updates of the editor. */
 const INTERVAL = 500;
-/**
- * The maximum size of one update.
- * Nobody can read more than this between updates, and replacing a lot of text several times per second would slow down the editor.
- */
+/** The maximum size of one update. Nobody can read more, and it would slow down the editor. */
 const PART = { lines: 1_000, characters: 1 << 20 };
 /** The maximum size of the displayed text. The character limit matters only for extremely long lines. */
 const SHOWN = { lines: 5_000, characters: 2 << 20 };
@@ -142,7 +139,7 @@ export class LogViewer implements Disposable {
     this.#soon.request();
   }
 
-  /** Applies a new view to the stored lines, and to lines that arrive later. @throws UserError for an invalid filter */
+  /** Applies a view to stored and future lines. @throws UserError for an invalid filter */
   async show(view: LogView): Promise<void> {
     const filter = compileFilter(view.filter, this.#deps.clock);
     this.#shown?.filter?.dispose();
@@ -151,7 +148,7 @@ export class LogViewer implements Disposable {
     await this.flush();
   }
 
-  /** Returns the text of all stored lines that match the filter, in parts. @throws UserError if the filter takes too long */
+  /** Yields the stored lines that match the filter. @throws UserError if the filter takes too long */
   async *all(): AsyncGenerator<string> {
     if (!this.#shown) return;
     const { view } = this.#shown;

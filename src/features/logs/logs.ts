@@ -3,7 +3,7 @@ import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 /** The names of containers. If empty, the first container of each pod is used. */
 type Containers = readonly string[];
 
-/** The pods whose logs are merged. These are either specific pods, or all current and future pods of a set. */
+/** The pods whose logs are merged: specific ones, or all current and future pods of a set. */
 export type LogPods =
   | { readonly pods: readonly { readonly pod: PodRef; readonly containers: Containers }[] }
   | { readonly set: SetRef; readonly containers: Containers };
@@ -57,16 +57,13 @@ export function parseFilter(filter: string): LogFilter {
 
 export interface LogPart {
   readonly text: string;
-  /**
-   * If present, `text` replaces the whole log. The value is `first` if the text starts at the log's first line, and `later` if earlier
-   * lines are omitted.
-   */
+  /** If present, `text` replaces the whole log. `later` means that earlier lines are omitted. */
   readonly starts?: 'first' | 'later';
   /** True if the user has changed the view. The text is then shown immediately. */
   readonly isNewView?: boolean;
 }
 
-/** Parses local times such as `10:15`, `10:15 - 10:30` or `2026-05-01 22:00 - 2026-05-02 06:00`. Returns undefined if they are invalid. */
+/** Parses local times such as `10:15`, `10:15 - 10:30` or `2026-05-01 22:00 - 2026-05-02 06:00`. */
 export function parseRange(text: string, now: number): LogRange | undefined {
   const [start = '', end, ...more] = text.split(/ - |–/).map((part) => part.trim());
   const since = [parseTime(start, now), parseTime(start, now, -1)].find((at) => at <= now);

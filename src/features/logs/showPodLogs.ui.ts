@@ -17,7 +17,7 @@ import type { PodLogs } from './podLogs.ui.ts';
 type Choice =
   { readonly set: SetRef; readonly containers: readonly string[] } | { readonly pods: readonly PodFacts[] };
 
-/** *Show Pod Logs*: follows the log of a container or pod, or the merged logs of several pods or of a whole set. */
+/** *Show Pod Logs* follows the log of a container or pod, or the merged logs of several pods or a set. */
 export async function showPodLogs(
   { worker, podLogs }: { worker: WorkerClient; podLogs: PodLogs },
   ...args: readonly unknown[]

@@ -64,7 +64,7 @@ function mountsOf({ metadata, spec, status }: V1Pod, claim: string): readonly Mo
     .filter(({ state }) => state?.running)
     .map(({ name }) => name);
   return [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].flatMap(({ name, volumeMounts }) => {
-    const mount = volumeMounts?.find((one) => volumes.includes(one.name));
+    const mount = volumeMounts?.find((mount) => volumes.includes(mount.name));
     // An absolute path can't be mistaken for an option.
     return mount && running.includes(name) ? { container: name, path: posix.join('/', mount.mountPath) } : [];
   });

@@ -10,7 +10,7 @@ import type { PodFacts } from '../../state/members/podState.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { showShell } from './openShell.ui.ts';
 
-/** *Open Debug Container* adds an ephemeral container to a pod, or reuses an earlier one, and opens a shell in it. */
+/** *Open Debug Container* adds or reuses an ephemeral container, and opens a shell in it. */
 export async function openDebugContainer(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const row = rowOf(arg);
   const { pod, name } = row?.type === 'container' ? row : await containerToDebug(deps, arg);

@@ -30,14 +30,14 @@ const COMMAND = [
 ];
 const MAX_BUFFERED = 1 << 20;
 
-/** Matches the runtime's complaint about a missing shell. containerd sends it as the status, CRI-O and Docker as the only output. */
+/** containerd reports a missing shell in the status, and CRI-O and Docker as the only output. */
 const MISSING_SHELL = /\/bin\/sh["'`][^\n]{0,80}(?:no such file|not found)/i;
 const MAX_COMPLAINT_CHARS = 500;
 
 const CTRL_C = '\x03';
 /** How many characters of the output backlog to show after Ctrl-C. */
 const MAX_BACKLOG_CHARS = 4_000;
-/** After Ctrl-C, output is treated as backlog until it pauses for `silence` ms, or until `most` ms have passed. */
+/** After Ctrl-C, output counts as backlog until it pauses for `silence` ms, or for up to `most` ms. */
 const ARRIVED = { silence: 200, most: 1_000 };
 
 export interface ShellListener {
@@ -54,7 +54,7 @@ export interface Shell {
   close(): void;
 }
 
-/** Opens an interactive shell (bash, or else sh) in a container. Rejects if the pod was replaced or the container has ended. */
+/** Opens bash, or else sh, in a container. Rejects if the pod was replaced or the container has ended. */
 export async function openShell(
   client: Client,
   pod: PodRef,
@@ -67,7 +67,7 @@ export async function openShell(
   if (live?.metadata?.uid !== pod.uid) throw podGone(pod);
   const { containerStatuses = [], initContainerStatuses = [] } = live.status ?? {};
   const { name, state } =
-    [...containerStatuses, ...initContainerStatuses].find((one) => one.name === container) ?? {};
+    [...containerStatuses, ...initContainerStatuses].find((status) => status.name === container) ?? {};
   if (name && (state?.terminated || state?.waiting?.reason === 'CrashLoopBackOff'))
     throw noShell(l10n.t("Container {0} isn't running.", name));
   const query = { container, stdin: true, stdout: true, stderr: false, tty: true, command: COMMAND };
@@ -148,7 +148,7 @@ class RemoteShell implements Shell {
     });
   }
 
-  /** Skips output that was written before Ctrl-C, as a local terminal does. A slow listener can be megabytes behind. */
+  /** Skips the output from before Ctrl-C, like a local terminal. A listener can be megabytes behind. */
   #interrupt(): void {
     // Between two chunks, nothing is pending even if there is a backlog.
     const isBehind = this.#pending > 0 || performance.now() - this.#processedAt < ARRIVED.silence;

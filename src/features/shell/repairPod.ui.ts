@@ -8,7 +8,7 @@ import { rowCause } from '../../views/rows/rowCause.ts';
 import { pickTarget } from './openDebugContainer.ui.ts';
 import { showShell } from './openShell.ui.ts';
 
-/** *Repair Pod* stops the containers of a pod, and opens a terminal with the image and volumes of one of them. */
+/** *Repair Pod* stops a pod's containers, and opens a terminal with the image and volumes of one. */
 export async function repairPod(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const { pod, name } = await containerToRepair(deps, arg);
   const { debugContainer, greeting } = await confirmPlan(deps, {

@@ -17,7 +17,7 @@ export interface Limits {
 const OVERVIEW_BYTES = 300;
 const bytes = (text: string): number => new TextEncoder().encode(text).length;
 
-/** Returns the text for the model: a warning, one line of JSON for the overview and each item, and a note if items were left out. */
+/** Returns the text for the model: a warning, lines of JSON, and a note if items were left out. */
 export function answerText({ overview, items }: Answer, limits: Limits): string {
   const lines = [jsonLine(overview, OVERVIEW_BYTES)];
   const text = (shown: readonly string[]): string => {
@@ -53,7 +53,7 @@ function jsonLine(value: object, limit: number): string {
 }
 
 function stringify(value: object, change: (text: string) => string): string {
-  return JSON.stringify(value, (_, one: unknown) => (typeof one === 'string' ? change(one) : one));
+  return JSON.stringify(value, (_, field: unknown) => (typeof field === 'string' ? change(field) : field));
 }
 
 /** Keeps both ends, because messages and logs often end with the cause. */

@@ -5,7 +5,7 @@ import type { Answer } from './answer.ts';
 
 const severities = ['error', 'warning', 'info', 'hint'];
 
-/** The paths of variables, headers, arguments, annotations, and the data of Secrets and ConfigMaps. A syntax error has no path. */
+/** The paths of variables, headers, arguments, annotations and data. A syntax error has no path. */
 const VALUES =
   /^$|\.(?:env|command|args)(?:\[\d+\])?$|\]\.value$|\.annotations\b|^(?:data|stringData|binaryData)\b/;
 
@@ -34,7 +34,7 @@ function messageForModel({ range, code, path, message }: Finding, text: string):
   return VALUES.test(path) || isMisplaced ? withoutValue(message, marked) : message;
 }
 
-/** A message can repeat the marked text, or quote a part of it. YAML reads a password that starts with `!` as a tag. */
+/** A message can repeat the marked text, or quote a part. YAML reads a password like `!abc` as a tag. */
 function withoutValue(message: string, marked: string): string {
   const value = marked.replace(/^["']|["']$/g, '');
   const quotations = value.includes('"') ? /(?<=^[^"]{0,200})".*"/s : /"[^"]*"/g;

@@ -2,7 +2,7 @@ import type { NamedOperation } from '../../operations/namedOperation.ts';
 import { request } from '../../rpc/messages.ts';
 import type { Answer } from './answer.ts';
 
-/** Without a namespace, a request applies to the selected namespaces, or to the default namespace if it names an object. */
+/** Defaults to the selected namespaces, or to the default namespace if the request names an object. */
 interface Where {
   readonly namespace?: string | undefined;
 }

@@ -3,7 +3,7 @@ import type { ToolDeps, ToolInput } from './tools.ui.ts';
 
 const names = ['list_problems', 'explain_workload', 'preview_operation', 'lint_manifest'] as const;
 
-/** Registers the tools for language models, unless the editor lacks this API. Their code loads with the first call. */
+/** Registers the tools for language models, if the editor has this API. Their code loads on first use. */
 export function registerTools(deps: ToolDeps): vscode.Disposable {
   const lm = vscode.lm as Partial<typeof vscode.lm> | undefined;
   const tools = names.flatMap(

@@ -23,14 +23,14 @@ export function serveTools(services: ViewServices): void {
       { namespace },
       signal,
     );
-    const problems = ['error', 'warning'].flatMap((level) => items.filter((one) => one.severity === level));
+    const problems = ['error', 'warning'].flatMap((level) => items.filter((set) => set.severity === level));
     const progressing = items.filter(({ severity }) => severity === 'progressing').length;
     return {
       overview: { ...overview, workloads: items.length, problems: problems.length, progressing },
-      items: problems.map((one) => ({
-        ...one,
-        cause: one.cause?.summary,
-        otherCauses: one.otherCauses?.map(({ summary }) => summary),
+      items: problems.map((set) => ({
+        ...set,
+        cause: set.cause?.summary,
+        otherCauses: set.otherCauses?.map(({ summary }) => summary),
       })),
     };
   });
@@ -65,7 +65,7 @@ export function serveTools(services: ViewServices): void {
   });
 }
 
-/** Uses the window's session if it is running and shows the namespace. Otherwise, uses a session that ends with this call. */
+/** Uses the window's session if it is running and shows the namespace, or else a temporary one. */
 async function statuses(
   { sessions, rows, clock, log }: ViewServices,
   shown: Session,
@@ -101,7 +101,7 @@ async function statuses(
         : store.add(new VolumeUsage({ session, clock, log, changed: () => undefined }));
     const items = await workloadStatuses(session, volumes, sets, log, signal);
     signal.throwIfAborted();
-    const denied = [...setResources, 'pods' as const].map((one) => session.denied(one, namespace));
+    const denied = [...setResources, 'pods' as const].map((resource) => session.denied(resource, namespace));
     const namespaces = namespace ?? session.namespaces?.join() ?? '*';
     const incomplete = denied.find(Boolean)?.message;
     return { overview: { context: session.store.context, namespaces, incomplete }, items };

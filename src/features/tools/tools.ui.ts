@@ -73,7 +73,7 @@ async function lintFile(deps: ToolDeps, path: string): Promise<Answer> {
   const file = vscode.Uri.joinPath(vscode.Uri.file(path), '.');
   const uri = workspace.workspaceFolders
     ?.map((folder) => folder.uri.with({ path: file.path }))
-    .find((one) => workspace.getWorkspaceFolder(one));
+    .find((candidate) => workspace.getWorkspaceFolder(candidate));
   if (!uri || !/\.ya?ml$/i.test(uri.path)) {
     const message = vscode.l10n.t('{0} must be the absolute path of a YAML file in the workspace.', path);
     throw new UserError({ code: 'invalid', message });

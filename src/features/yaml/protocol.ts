@@ -14,6 +14,6 @@ export interface RowRef {
 export const yamlRequests = {
   /** Returns the object without its managed fields. */
   yaml: request<RowRef, string>('object/yaml'),
-  /** Returns the resource of a set's operator, like `yaml`. Finds the set by name, because operators re-create their sets. */
+  /** Like `yaml`, for a set's operator. Finds the set by name, because operators re-create their sets. */
   managerYaml: request<{ readonly set: SetRef; readonly isRefresh: boolean }, string>('object/managerYaml'),
 };

@@ -20,7 +20,7 @@ import { yamlRequests, type RowRef } from './protocol.ts';
 
 type Deps = Pick<ViewServices, 'sessions' | 'rows' | 'clock'>;
 
-/** How long (ms) a session keeps running after a response. A visible document sends its next request within this time. */
+/** How long (ms) a session keeps running after a response. A visible document asks again before that. */
 const SESSION_LEASE_MS = 20_000;
 
 /** Answers requests for the YAML of a pod, set or node. Reads no Secrets. */
@@ -49,7 +49,7 @@ function yamlOf(raw: RawObject): string {
   return toYaml({ ...raw, metadata });
 }
 
-/** @throws UserError if the set has no operator, or if the operator's resource is missing, forbidden or a Secret */
+/** @throws UserError if the set has no operator, or its resource is missing, forbidden or a Secret */
 async function readManager(client: Client, set: SetObject, signal: AbortSignal): Promise<RawObject> {
   if (set.manager?.type !== 'operator') {
     const message = l10n.t("{0} {1} isn't managed by an operator.", set.kind, set.meta.name);
@@ -81,7 +81,7 @@ async function readManager(client: Client, set: SetObject, signal: AbortSignal):
   });
 }
 
-/** Returns the running session of a row. A user's request may open a login page, but an automatic refresh may not. */
+/** Returns the running session of a row. An automatic refresh never opens a login page. */
 async function open(
   { sessions, clock }: Deps,
   wanted: Omit<RowRef, 'key'>,
@@ -139,7 +139,7 @@ function pathOf(row: Row | undefined): string | undefined {
   return row && isMember(row) && row.pod ? apiPath('v1', 'pods', row.pod.ref) : undefined;
 }
 
-/** Doesn't look up the claim's row, because the rows of retained claims exist only while they are on screen. */
+/** Uses only the key, because the rows of retained claims exist only while they are on screen. */
 function claimPath({ key, namespace = '' }: RowRef): string | undefined {
   const parsed = parseKey(key);
   return parsed?.type === 'claim'

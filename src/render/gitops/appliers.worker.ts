@@ -31,7 +31,7 @@ export async function appliersOf(path: string, repository: Repository): Promise<
   for (const folder of foldersAround(path)) {
     if (folder !== path && (await hasKustomization(folder))) break;
     const found = byPath.get(folder);
-    if (found) return Promise.all(found.map((one) => described(one, repository)));
+    if (found) return Promise.all(found.map((applier) => described(applier, repository)));
   }
   return [];
 }

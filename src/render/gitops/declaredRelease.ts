@@ -17,7 +17,7 @@ export interface DeclaredRelease {
   readonly namespace: string | undefined;
   /** The values files within the chart. They come before `values`. */
   readonly filesInChart?: readonly string[];
-  /** Paths and inline values. Later ones take precedence. Undefined stands for values that the repository doesn't have. */
+  /** Paths and inline values; later ones win. Undefined stands for values outside the repository. */
   readonly values: readonly (string | InlineValues | undefined)[];
   /** True if the output gets patches. */
   readonly isPatched?: boolean;
@@ -29,7 +29,7 @@ export function textAt(node: YamlNode | undefined, ...path: Path): string {
   return scalarAt(node, ...path)?.text ?? '';
 }
 
-/** Returns the values in a map or in a string with YAML: none if it is empty, and undefined if it can't be read. */
+/** Returns the values in a map or a YAML string: none if it is empty, and undefined if it is invalid. */
 export function valuesIn(
   node: YamlNode | undefined,
   file: ManifestFile,

@@ -13,7 +13,7 @@ export function declaresRelease({ apiVersion, kind }: KubeObject): boolean {
   return RELEASE_KINDS.has(`${apiVersion.split('/')[0]} ${kind}`);
 }
 
-/** Returns whether a plain manifest may have more to check than its text: a release, or variables that Flux replaces. */
+/** Returns whether a manifest may declare a release, or have variables that Flux replaces. */
 export function needsRendering({ documents, text, templated }: Manifest): boolean {
   const objects = templated ? [] : documents.flatMap((document) => document.objects);
   return objects.some(declaresRelease) || (objects.length > 0 && text.includes('${'));

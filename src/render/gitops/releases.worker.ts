@@ -71,7 +71,7 @@ export function helmChartsIn(
         name: stringAt(map, 'releaseName') ?? 'release-name',
         namespace: stringAt(map, 'namespace') ?? stringAt(root, 'namespace'),
         values: [...merged, ...(await filesAt(at(map, 'additionalValuesFiles')))],
-        isPatched: kustomizations.some((one) => canChange(one, undefined, '')),
+        isPatched: kustomizations.some((node) => canChange(node, undefined, '')),
       };
     }),
   );

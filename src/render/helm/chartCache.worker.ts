@@ -20,7 +20,7 @@ const TIMEOUT = 120_000;
 /** Go's errors for a server that didn't answer. */
 const UNREACHABLE = /\bdial tcp\b|\bproxyconnect\b|TLS handshake timeout/;
 
-/** The downloaded charts, which the editor and the command line share. Each instance tries a chart only once. */
+/** The downloaded charts, shared by the editor and the command line. An instance tries each one once. */
 export class ChartCache {
   readonly #env: Env;
   readonly #mayDownload: boolean;

@@ -37,7 +37,7 @@ export type FindDependency = (
   folder: string,
 ) => Promise<({ readonly folder: string } & Pick<ForeignDependency, 'otherVersion'>) | Unavailable>;
 
-/** The files of a chart, as `helm dependency build` would complete them. Keys are paths within the chart. */
+/** The files of a chart by their paths within it, as `helm dependency build` would complete them. */
 export class ChartContents {
   /** All files on disk that Helm may load. */
   readonly loaded: string[] = [];
@@ -62,13 +62,13 @@ export class ChartContents {
     this.#find = find;
   }
 
-  /** @throws UserError if the chart is too large or a link leaves the workspace, or an error of the file system */
+  /** @throws UserError if the chart is too large or a link leaves the workspace, or a file system error */
   async read(folder = this.#folder, prefix = ''): Promise<void> {
     const loaded = await filesOfChart(folder, await Boundary.around(folder, this.#workspace));
     this.loaded.push(...loaded);
     const paths = loaded.map((file) => pathFrom(folder, file)).filter((path) => !OF_OTHER_TOOLS.test(path));
     for (const path of paths) await this.#addFile(prefix + path, join(folder, path));
-    for (const path of paths.filter((one) => /^(?:charts\/[^/]+\/)*Chart\.yaml$/.test(one))) {
+    for (const path of paths.filter((path) => /^(?:charts\/[^/]+\/)*Chart\.yaml$/.test(path))) {
       const inner = path.slice(0, -'Chart.yaml'.length);
       for (const dependency of this.#dependenciesOf(prefix + inner))
         await this.#addDependency(dependency, join(folder, inner), `${prefix}${inner}charts/`);
@@ -163,7 +163,7 @@ export class ChartContents {
     });
   }
 
-  /** Returns the name of the chart in a folder or archive. If it can't be read, takes it from a path such as `db-1.0.0.tgz`. */
+  /** Returns the name of the chart in a folder or archive. Falls back to a path such as `db-1.0.0.tgz`. */
   #nameOf(path: string): string {
     const written = scalarAt(this.#rootOf(`${path}/Chart.yaml`), 'name')?.text;
     return written ?? posix.basename(path).split(/-v?\d+\.\d|\.tgz$/)[0] ?? '';

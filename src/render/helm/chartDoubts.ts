@@ -72,7 +72,7 @@ export class ChartDoubts {
 
   aboutFinding({ uri, via, rendered, code, message }: TracedFinding): string | undefined {
     if (this.#use?.isPatched) return l10n.t('A patch may change this.');
-    const layer = via && this.#tracer.values.layers.find((one) => one.uri === uri);
+    const layer = via && this.#tracer.values.layers.find((layer) => layer.uri === uri);
     if (layer?.isDefault === false)
       return message.includes('{{') ? l10n.t('Another tool may replace this value.') : undefined;
     if (this.#use?.hasUnknownValues) return unknownValues();

@@ -47,7 +47,7 @@ export class ChartOutput implements Output {
     this.use = use;
     this.file = outputFile(chart.uri, chart.text);
     this.objects = objectsOf(this.file.manifest);
-    const inline = chart.values.flatMap((one) => (typeof one === 'string' ? [] : (one.file ?? [])));
+    const inline = chart.values.flatMap((values) => (typeof values === 'string' ? [] : (values.file ?? [])));
     this.files = new Map([...filesOf(chart.sources), ...inline.map((file) => [file.uri, file] as const)]);
     this.tracer = new ChartTracer(chart, this.files, this.file.manifest, (uri) => this.isForeign(uri));
     this.#doubts = new ChartDoubts(chart, use, this.tracer, this.files);
@@ -75,7 +75,7 @@ export class ChartOutput implements Output {
     return whyNotInstallable(this.chart) ?? l10n.t("Helm can't render the chart");
   }
 
-  /** Returns whether the user can't edit a source, because it is downloaded, packed, or belongs to another chart. */
+  /** Returns whether the user can't edit a source: it is downloaded, packed, or from another chart. */
   isForeign(uri: string): boolean {
     return this.#isDownloaded(uri) || this.#dependencyWith(uri) !== undefined;
   }
@@ -85,7 +85,7 @@ export class ChartOutput implements Output {
   }
 
   #dependencyWith(uri: string): ForeignDependency | undefined {
-    return this.chart.foreign.find((one) => uri.startsWith(one.uri));
+    return this.chart.foreign.find((dependency) => uri.startsWith(dependency.uri));
   }
 
   /** Returns the line of a template that starts a rendered object. */
@@ -113,7 +113,7 @@ export class ChartOutput implements Output {
     const own = lint(this.file, neighbors, { ...options, isRendered: true, isChartOutput: true });
     // The server's messages about an invalid object say the same in other words.
     const invalid = new Set(
-      own.flatMap((one) => (one.severity === 'error' && one.basis === 'api' ? one.document : [])),
+      own.flatMap((finding) => (finding.severity === 'error' && finding.basis === 'api' ? finding.document : [])),
     );
     const inOutput = [
       ...own,

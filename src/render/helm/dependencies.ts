@@ -5,7 +5,7 @@ import { mapsAt, stringAt, type MapNode } from '../../manifests/yaml/nodes.ts';
 export interface ChartPart {
   /** The URI of the folder, with a slash at the end. */
   readonly uri: string;
-  /** The names or aliases that lead to it. Helm uses them as keys of values, and in the paths of templates. */
+  /** The names or aliases that lead to it. Helm uses them in keys of values and paths of templates. */
   readonly names: readonly string[];
 }
 
@@ -35,8 +35,8 @@ export function chartsIn(
         stringAt(map, 'name') === name ? (stringAt(map, 'alias') ?? name) : [],
       );
       const folder = file.slice(0, -'Chart.yaml'.length);
-      return (aliases.length > 0 ? aliases : [name]).flatMap((one) =>
-        chartsIn(folder, files, [...names, one]),
+      return (aliases.length > 0 ? aliases : [name]).flatMap((alias) =>
+        chartsIn(folder, files, [...names, alias]),
       );
     });
   return [{ uri, names }, ...below];

@@ -64,11 +64,11 @@ function actionEnd(text: string, start: number): number {
   const closers: Readonly<Record<string, string>> = { '"': '"', "'": "'", '`': '`', '/*': '*/' };
   let closer: string | undefined;
   for (let at = start; at < text.length; at++) {
-    const [one, two] = [text.charAt(at), text.slice(at, at + 2)];
+    const [character, two] = [text.charAt(at), text.slice(at, at + 2)];
     if (closer === undefined) {
       if (two === '}}') return at + 2;
-      closer = closers[one] ?? closers[two];
-    } else if (one === '\\' && /["']/.test(closer)) at++;
+      closer = closers[character] ?? closers[two];
+    } else if (character === '\\' && /["']/.test(closer)) at++;
     else if (text.startsWith(closer, at)) closer = undefined;
   }
   return text.length;

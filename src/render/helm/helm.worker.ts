@@ -79,8 +79,8 @@ async function render(
   try {
     const flags = [...flagsOf(request)];
     if (request.skipsSchema || schema !== undefined) flags.push('--skip-schema-validation');
-    for (const [i, one] of values.entries())
-      flags.push(await valuesFlag(one, join(temporary, `values-${i}.json`)));
+    for (const [i, layer] of values.entries())
+      flags.push(await valuesFlag(layer, join(temporary, `values-${i}.json`)));
     const template = (path: string, ...more: string[]) =>
       helm(['template', ...flags, ...more, path], join(temporary, 'plugins'));
     const complete = contents.isComplete ? folder : await copy(contents, join(temporary, 'chart'), new Map());
@@ -103,13 +103,13 @@ async function render(
   }
 }
 
-/** Returns the chart without its output. If Helm must not run, it has the reason, and only `Chart.yaml` to show it on. */
+/** Returns the chart without output. If Helm must not run, it has an error and only `Chart.yaml`. */
 async function load(request: ChartRequest, contents: ChartContents): Promise<RenderedChart> {
   const { folder, values, workspace } = request;
   const empty = {
     request,
     uri: pathToFileURL(join(folder, '/')).href,
-    values: values.map((one) => (typeof one === 'string' ? pathToFileURL(one).href : one)),
+    values: values.map((layer) => (typeof layer === 'string' ? pathToFileURL(layer).href : layer)),
     text: '',
     marked: '',
   };
@@ -122,7 +122,7 @@ async function load(request: ChartRequest, contents: ChartContents): Promise<Ren
       return { uri: pathToFileURL(file).href, text: (await textOf(file)) ?? '' };
     };
     own = await read(metadata);
-    const files = await Promise.all(values.filter((one) => typeof one === 'string').map(read));
+    const files = await Promise.all(values.filter((layer) => typeof layer === 'string').map(read));
     await contents.read();
     const { sources, foreign, otherTemplates } = contents;
     const borrowed = contents.loaded
@@ -182,7 +182,7 @@ async function copy(
   replaced: ReadonlyMap<string, string>,
 ): Promise<string> {
   const folders = [...files.keys(), ...stubs.keys()].map((path) => dirname(join(folder, path)));
-  for (const one of new Set(folders)) await mkdir(one, { recursive: true });
+  for (const path of new Set(folders)) await mkdir(path, { recursive: true });
   for (const [path, text] of [...stubs, ...replaced]) await writeFile(join(folder, path), text);
   for (const [path, file] of files) if (!replaced.has(path)) await copyFile(file, join(folder, path));
   return folder;

@@ -68,7 +68,7 @@ function templateFailure(error: string, tracer: ChartTracer): RenderFailure | un
   return { ...tracer.dependency(last[1]?.split('/')[2]), message: `${last[1]}: ${message}` };
 }
 
-/** Parses lines such as `- at '/a/b': got string, want integer`, or `- a.b: Invalid type` before Helm 3.18. */
+/** Parses `- at '/a/b': got string, want integer`, or `- a.b: Invalid type` before Helm 3.18. */
 function schemaFailures(error: string, chart: RenderedChart, tracer: ChartTracer): readonly RenderFailure[] {
   const failures: RenderFailure[] = [];
   let dependency = '';
@@ -92,7 +92,7 @@ function schemaFailures(error: string, chart: RenderedChart, tracer: ChartTracer
   return failures.length > 0 ? failures : [{ ...tracer.dependency(undefined), message: oneLine(error) }];
 }
 
-/** Returns whether a `Chart.yaml` has a dependency with this name or alias. Only the chart's own name isn't indented. */
+/** Returns whether a `Chart.yaml` has this dependency or alias. Only its own name isn't indented. */
 function lists(chartFile: string, name: string): boolean {
   return [...chartFile.matchAll(/[ {](?:name|alias): *["']?([\w.-]+)/g)].some(([, found]) => found === name);
 }

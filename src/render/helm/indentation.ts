@@ -68,7 +68,7 @@ function isBlock(line: SourceLine): boolean {
   return indents(line) || line.literal.trim() === OUTPUT;
 }
 
-/** Returns whether a block is meant for another key than its parent: an empty one above it, or one that its action names. */
+/** Returns whether a block misses its intended key: an empty one above, or one that its action names. */
 function leavesItsKey({ actions, scopes }: SourceLine, row: Row, before: Row, output: Manifest): boolean {
   if (before.text.endsWith(':')) return before.indent >= row.indent;
   const keysAt = ({ start }: Row): readonly string[] => {

@@ -76,7 +76,7 @@ export class MisspelledValues {
     return memo(this.#isMentioned, key, () => this.#otherTexts.some((text) => word.test(text)));
   }
 
-  /** The output has the last word. A key such as `replicas` is there anyway, so its value must be, too. */
+  /** A key in the output isn't ignored. Its value must be there too, as keys like `replicas` always are. */
   #isPrinted({ key, value }: MapEntry): boolean {
     const word = wholeWord(key);
     const text = value.type === 'scalar' && !value.text.includes('\n') ? value.text : '';

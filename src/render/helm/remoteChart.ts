@@ -5,7 +5,7 @@ export function isChartName(name: string): boolean {
   return /^\w[\w.-]*$/.test(name);
 }
 
-/** Returns whether Helm can download a chart without a plugin. Also rejects placeholders, flags and paths. */
+/** Returns whether Helm can download a chart without a plugin. Rejects placeholders, flags and paths. */
 export function isDownloadable({ repository, name, version }: RemoteChart): boolean {
   const isRepository = /^(?:https?|oci):\/\/[\w.~:@%+/-]+$/.test(repository) || isChartName(repository);
   return isRepository && name.split('/').every(isChartName) && /^[\w.+*^~<>=!|, -]*$/.test(version);

@@ -24,10 +24,10 @@ export interface ChartRequest {
   readonly skipsSchema?: boolean;
 }
 
-/** Why a chart can't be had. */
+/** The reason why a chart isn't available. */
 export type Unavailable = Pick<Gap, 'reason' | 'download'>;
 
-/** A dependency whose files aren't unpacked in the chart's folder. Its sources have URIs as if they were. */
+/** A dependency that isn't unpacked in the chart's folder. Its sources have URIs as if it were. */
 export interface ForeignDependency {
   /** The URI of its folder, with a slash at the end. */
   readonly uri: string;
@@ -42,9 +42,9 @@ export interface RenderedChart extends Rendered {
   readonly request: ChartRequest;
   /** The values of the request, with URIs instead of paths. */
   readonly values: readonly (string | InlineValues)[];
-  /** The output of a copy of the chart whose lines end with [markers](./markers.ts). Empty if that copy can't be rendered. */
+  /** The output of a copy of the chart with [markers](./markers.ts). Empty if that can't be rendered. */
   readonly marked: string;
-  /** The path within the chart of a schema or archive that may refer to another document. If there is one, no schema was applied. */
+  /** The relative path of a schema or archive that may need a download. If set, no schema was applied. */
   readonly remoteSchema?: string | undefined;
   /** Each comes before its own dependencies. */
   readonly foreign: readonly ForeignDependency[];

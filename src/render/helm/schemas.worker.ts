@@ -18,7 +18,7 @@ const DRAFT = /^https?:\/\/json-schema\.org\/(?:draft-0[467]\/|draft\/(?:2019-09
  */
 const HARMLESS_ID = /^(?:#|[\w.-]*$|https?:\/\/(?:[a-z\d-]+\.)+[a-z]+\/)/;
 
-/** Returns the first schema or archive among the files of a chart for which Helm may load another document. */
+/** Returns the first schema or archive for which Helm may load another document. */
 export async function findRemoteSchema(files: readonly string[]): Promise<string | undefined> {
   for (const file of files) {
     const isArchive = file.endsWith('.tgz');
@@ -53,7 +53,7 @@ function isSelfContained(schema: Buffer): boolean {
   );
 }
 
-/** Returns undefined if the archive has anything that can hold or rename a schema, such as an inner archive. */
+/** Returns undefined if the archive could hide or rename a schema, as with an inner archive. */
 async function schemasIn(archive: string): Promise<readonly Buffer[] | undefined> {
   const entries = await readArchive(archive);
   if (entries?.some(({ names }) => names.includes('.tgz'))) return undefined;

@@ -29,7 +29,7 @@ export class Templates {
   sourceOf(path: string): SourceFile | undefined {
     const inner = path.slice(path.indexOf('/') + 1);
     const pathOf = ({ names }: ChartPart): string => names.map((name) => `charts/${name}/`).join('');
-    const part = this.#parts.findLast((one) => inner.startsWith(pathOf(one)));
+    const part = this.#parts.findLast((part) => inner.startsWith(pathOf(part)));
     const wanted = part && decodeURIComponent(part.uri) + inner.slice(pathOf(part).length);
     return this.#chart.sources.find(({ uri }) => decodeURIComponent(uri) === wanted);
   }
@@ -54,7 +54,7 @@ export class Templates {
     for (let distance = 0; distance <= MAX_DEPTH; distance++) {
       const next: SourceLine[] = [];
       for (const line of ring) {
-        const code = [...line.scopes.filter((one) => !one.startsWith('define')), ...line.actions].join(' ');
+        const code = [...line.scopes.filter((scope) => !scope.startsWith('define')), ...line.actions].join(' ');
         for (const [word] of code.matchAll(/[\w-]+/g)) if (!words.has(word)) words.set(word, distance);
         next.push(...this.#usedBy(code, line.source));
       }

@@ -55,11 +55,11 @@ export class ChartTracer {
     return isInTemplate && !this.#isForeign(template.uri) ? [template] : [value, template];
   };
 
-  /** Returns the template line that has printed a range of the output. Falls back to the template, or to the dependency that contains it. */
+  /** Returns the template line that printed a range. Falls back to the template, or to its dependency. */
   inTemplate(range: TextRange): SourceLocation {
     const source = this.templateAt(range.start);
     const lines = this.linesAt(range.start);
-    const line = lines.find((one) => !this.#isLibrary(one, range.start)) ?? lines[0];
+    const line = lines.find((line) => !this.#isLibrary(line, range.start)) ?? lines[0];
     if (line)
       return { uri: line.source.uri, range: tokenIn(line, this.#chart.text.slice(range.start, range.end)) };
     if (source) return { uri: source.uri, range: lineAround(source.text, 0) };
@@ -102,7 +102,7 @@ export class ChartTracer {
     return source.uri.startsWith(`${this.#chart.uri}charts/`) && source !== this.templateAt(offset);
   }
 
-  /** Returns the template line that has printed an offset of the output, followed by the one that includes it. Empty if unknown. */
+  /** Returns the template line that printed an offset, then the one that includes it. Empty if unknown. */
   linesAt(offset: number): readonly SourceLine[] {
     const marked = this.#markedLines(offset);
     if (marked.length > 0) return marked;
@@ -156,9 +156,9 @@ function isLiteral(line: SourceLine | undefined, token: string, { onKey }: NodeA
   return onKey ? literal.includes(`${token}:`) : literal.slice(literal.indexOf(':') + 1).includes(token);
 }
 
-/** The quotes in a values file don't reach the output of `key: {{ .Values.key }}`, so only the template can add or remove them. */
+/** `key: {{ .Values.key }}` drops the quotes of a value, so only the template can add or remove them. */
 function needsQuotesChanged(finding: Finding, token: string, value: ChartValue, line?: SourceLine): boolean {
-  if (!line || value.node.type !== 'scalar' || line.actions.some((one) => /toYaml|indent/.test(one)))
+  if (!line || value.node.type !== 'scalar' || line.actions.some((action) => /toYaml|indent/.test(action)))
     return false;
   const unquoted = (text: string): string => text.replace(/^["']|["']$/g, '');
   return (finding.fixes?.() ?? []).some(

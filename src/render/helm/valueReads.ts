@@ -18,7 +18,7 @@ export class ValueReads {
   readonly keysBelow = new Map<string, string[]>();
   /** The keys of the values that are read as a whole, among other names. */
   readonly wholes = new Set<string>();
-  /** For each variable, entry of a `dict` and argument of a named template, the names of what it is set to. */
+  /** The names assigned to each variable, `dict` entry and argument of a named template. */
   readonly #origins = new Map<string, string[]>();
   /** The same for the items of a `list`. A loop over the list doesn't read their keys. */
   readonly #items = new Map<string, string[]>();

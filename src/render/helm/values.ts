@@ -82,7 +82,7 @@ export class Values {
     this.layers = [
       ...chart.values
         .toReversed()
-        .flatMap((one) => (typeof one === 'string' ? inFile(one, [], false) : inline(one))),
+        .flatMap((values) => (typeof values === 'string' ? inFile(values, [], false) : inline(values))),
       ...parts.flatMap(({ uri, names }) => inFile(`${uri}values.yaml`, names, true)),
     ];
     this.#appVersions = parts.flatMap(({ uri, names }) => {
@@ -161,7 +161,7 @@ function valuesIn(value: ChartValue): readonly ChartValue[] {
   return [value, ...below.flatMap(valuesIn)];
 }
 
-/** Finds a rendered line in a string with several lines. Charts print such strings as YAML, often through `tpl`. */
+/** Finds a rendered line in a multi-line string. Charts print those as YAML, often through `tpl`. */
 function lineIn(
   { uri, node }: ChartValue,
   line: string | undefined,
@@ -169,12 +169,12 @@ function lineIn(
 ): TextRange | undefined {
   if (line === undefined || node.type !== 'scalar' || node.style !== 'literal') return undefined;
   const lines = node.text.split('\n');
-  const index = lines.findIndex((one) => canPrint(one.trim(), line));
+  const index = lines.findIndex((written) => canPrint(written.trim(), line));
   const text = files.get(uri)?.manifest.text ?? '';
   return index < 0 ? undefined : lineInBlock(text, node, index);
 }
 
-/** Returns whether a text, which may have actions, can be the origin of another one. Needs some literal text as evidence. */
+/** Returns whether a text, which may have actions, can print another one. Some literal text must match. */
 function canPrint(template: string, printed: string): boolean {
   const parts = template.split(/\{\{[^{}]*\}\}/);
   if (parts.length === 1) return template === printed;
@@ -182,13 +182,13 @@ function canPrint(template: string, printed: string): boolean {
   return fits && parts.join('') !== '' && parts.every((part) => printed.includes(part));
 }
 
-/** Returns a scalar as a template prints it. Numbers in values are floats, so `20240101` becomes `2.0240101e+07`. */
+/** Returns a scalar as Helm prints it. Numbers are floats, so `20240101` becomes `2.0240101e+07`. */
 function printedAs({ value, text }: ScalarNode): string {
   if (typeof value !== 'number') return text;
   return value < 1e6 ? String(value) : value.toExponential().replace(/\+(\d)$/, '+0$1');
 }
 
-/** `part` means that the rendered string contains the value, as an image contains its tag. `line` is a line of a string. */
+/** `part`: the rendered string contains the value, like an image its tag. `line`: a line of a string. */
 type Match = 'value' | 'key' | 'part' | 'line';
 
 function matchOf(
@@ -216,7 +216,7 @@ function isRare(text: string): boolean {
   return text.length > 2 && !/^(?:true|false|null)$/.test(text);
 }
 
-/** The criteria that compare candidates, the most important first. For each, true or the higher number wins. */
+/** The criteria for candidates, the most important first. True or the higher number wins. */
 const CRITERIA = [
   'isExplained', // the template line names one of its keys, and the line or the rendered node accounts for all others
   'isWhole', // it matches more than a part of the rendered string
@@ -265,6 +265,6 @@ function rankOf(
     const hasOddCharacters = /[^a-z\d./-]/.test(text);
     return { ...common, hasOddCharacters, isInMessage: mentions(message, text), partLength: text.length };
   }
-  const strangers = scalarsIn(node.parent?.node).filter((one) => !near.has(one.text));
+  const strangers = scalarsIn(node.parent?.node).filter((sibling) => !near.has(sibling.text));
   return { ...common, sharedKeys, namedKeys: distances.length, siblingFit: -strangers.length };
 }

@@ -49,7 +49,7 @@ export function versionFindings(
   );
 }
 
-/** Templates replace the characters of a version that labels and names can't have, and add or remove its `v`. */
+/** Templates replace a version's characters that labels and names can't have, and add or drop its `v`. */
 function dashed(text: string): string {
   return text.replace(/[.+_]/g, '-').replace(/\bv(?=\d)/g, '');
 }

@@ -13,7 +13,7 @@ interface Obstacle {
   readonly subject?: string;
 }
 
-/** Finds out whether a kustomization needs a download, or a flag that lets it run programs or read other files. */
+/** Checks whether a kustomization needs a download, or a flag to run programs or read other files. */
 export function whyNotBuilt({
   error = '',
   remote: [remote],

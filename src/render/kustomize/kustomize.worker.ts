@@ -55,7 +55,7 @@ function buildYourself(): string {
   return l10n.t('If you trust it, build it with "kubectl kustomize", and open the result.');
 }
 
-/** Kustomize passes the `ref` of a repository to `git fetch`. There, `--upload-pack=…` runs a command, here or on an SSH server. */
+/** Kustomize passes `ref` to `git fetch`, where `--upload-pack=…` runs a command, here or over SSH. */
 function assertHarmless(reference: string): void {
   const query = new URLSearchParams(reference.slice(reference.indexOf('?') + 1));
   if ([...query.getAll('ref'), ...query.getAll('version')].some((ref) => ref.startsWith('-'))) {

@@ -31,7 +31,7 @@ const LOADING_FIELDS = new Set([...RESOURCE_FIELDS, ...PLUGIN_FIELDS, ...FILE_FI
 /** The fields of a kustomization that can't give a plugin another file to load. */
 const PASSIVE_FIELDS = new Set([...RESOURCE_FIELDS, 'apiversion', 'kind', 'metadata', 'namespace']);
 
-/** The start of a URL, a Git repository or a Windows share. See `IsRemoteFile` and `NewRepoSpecFromURL` in Kustomize. */
+/** Matches a URL, Git repository or Windows share (Kustomize's `IsRemoteFile`, `NewRepoSpecFromURL`). */
 const REMOTE = /^(?:git::)?(?:https?:|(?:ssh|file):\/\/|[a-z][\w.-]*@|github\.com[:/])|^[\\/]{2}/i;
 
 export interface References {
@@ -45,7 +45,7 @@ export interface References {
   readonly refusal?: UserError;
 }
 
-/** Returns what the kustomization in a folder loads, including its local bases. Kustomize reports the files that are missing. */
+/** Returns what a kustomization and its local bases load. Kustomize itself reports missing files. */
 export async function kustomizeReferences(folder: string, workspace: readonly string[]): Promise<References> {
   let walk: Walk | undefined;
   try {
@@ -112,7 +112,7 @@ class Walk {
     await this.visit((await this.#boundary.resolve(known)) === real ? known : real, hasPlugins);
   }
 
-  /** Plugins load only files, and Kustomize rejects those outside the kustomization's folder, also behind links. */
+  /** Plugins load only files, and Kustomize rejects those outside its folder, even behind links. */
   #notePlugins(text: string, file: string): void {
     for (const { target } of this.#parse(text, file).flatMap(referencesIn))
       if (/^(?:https?:|[\\/]{2})/i.test(target)) this.remote.add(target);
@@ -161,7 +161,7 @@ function referencesIn(node: YamlNode): readonly Reference[] {
     const field = fieldName(key);
     const items = value.type === 'seq' ? value.items.map((item) => item.value) : [value];
     const texts = LOADING_FIELDS.has(field)
-      ? items.flatMap((one) => (one.type === 'scalar' ? one.text : []))
+      ? items.flatMap((item) => (item.type === 'scalar' ? item.text : []))
       : [];
     // A generator's file can be written as `key=path`, with any key.
     const targets = texts.map((text) => (field === 'files' ? text.slice(text.indexOf('=') + 1) : text));

@@ -110,7 +110,7 @@ function resourceIndex(resources: readonly Part[]): (object: KubeObject) => read
 /** Returns the number of values that an object has kept from a resource, minus that of the others. */
 function likeness(resource: YamlNode, object: YamlNode): number {
   const scalars = scalarsIn(resource);
-  const kept = scalars.filter((one) => scalarAt(object, ...stepsOf(one))?.text === one.text);
+  const kept = scalars.filter((scalar) => scalarAt(object, ...stepsOf(scalar))?.text === scalar.text);
   return 2 * kept.length - scalars.length;
 }
 
@@ -172,7 +172,7 @@ function topOf(files: ReadonlyMap<string, ManifestFile>): SourceLocation {
   return { uri: file?.uri ?? '', range: lineAround(file?.manifest.text ?? '', 0) };
 }
 
-/** Shows an error of Kustomize on the field or patch that it names, or else on the last value of a kustomization that it quotes. */
+/** Places Kustomize's error on the field or patch that it names, or else on the last value it quotes. */
 export function kustomizeFailure(files: Output['files'], error: string, pathOrUrl?: string): RenderFailure {
   const message = messageOf(error);
   const nodes = [...files.values()].flatMap(({ uri, manifest }) => {
@@ -236,7 +236,7 @@ function failedPatch(patches: readonly Part[], message: string): SourceLocation 
   return undefined;
 }
 
-/** Returns the documents in some lists of a kustomization. Later ones come first, because they take precedence. */
+/** Returns the documents in some lists of a kustomization, by falling precedence. */
 function partsOf(
   { uri, manifest }: ManifestFile,
   fields: readonly string[],
@@ -259,7 +259,7 @@ function partsOf(
   });
 }
 
-/** Converts a range in the value of a scalar to a line of the file. Only a literal block has the same lines as its value. */
+/** Maps a range in a scalar's value to a line of the file. Only a literal block keeps its lines. */
 function rangeInScalar(text: string, scalar: ScalarNode, { start }: TextRange): TextRange {
   if (scalar.style !== 'literal') return tokenOf(scalar);
   return lineInBlock(text, scalar, new LineMap(scalar.text).positionAt(start).line);
@@ -356,7 +356,7 @@ function generatorOf(
   return undefined;
 }
 
-/** Follows the steps of `path` after the first `from`. Patches change the order of lists, so items are matched by name or content. */
+/** Follows `path` from step `from`. Patches reorder lists, so items are matched by name or content. */
 function follow(
   start: YamlNode,
   root: YamlNode,
@@ -399,7 +399,7 @@ function transformerOf(
       .filter(([, sets]) => sets.test(path))
       .flatMap(([field]) => scalarsIn(at(manifest.documents[0]?.root, field)))
       .filter(({ text, parent }) => parent?.step !== 'name' && text !== '' && node.text.includes(text))
-      .filter((one) => !isHarmless(one));
+      .filter((part) => !isHarmless(part));
     const found = parts.find(({ text }) => mentions(message, text)) ?? parts.at(-1);
     if (found) return { uri, range: tokenOf(found) };
   }

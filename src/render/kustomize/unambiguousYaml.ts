@@ -23,7 +23,7 @@ export function unambiguousYaml(original: string): readonly YamlNode[] | undefin
   return documents.flatMap(({ root }) => root ?? []);
 }
 
-/** Go accepts any indentation inside brackets and quotes. `parse` joins such lines, but finds them without the parser. */
+/** Go accepts any indentation in brackets and quotes. `parse` does too, but only guesses where they are. */
 function withIndentation(original: string): { readonly text: string; readonly events: readonly Event[] } {
   let text = original;
   for (let repairs = 0; ; repairs++) {
@@ -39,7 +39,7 @@ function withIndentation(original: string): { readonly text: string; readonly ev
   }
 }
 
-/** Indents all quoted texts at once. Returns undefined unless the parser confirms that each change is inside quotes, where it has no effect. */
+/** Indents all quoted texts. Returns undefined unless the parser confirms that nothing else changed. */
 function withIndentedTexts(original: string): string | undefined {
   const edits = quotedRanges(joinFlowValues(original)).map((range) => ({
     range,
@@ -72,7 +72,7 @@ function quotedRanges(text: string): readonly TextRange[] {
   }
 }
 
-/** Quotes the merge keys. Merging would drop overridden values, and Kustomize's parsers differ in which ones they keep. */
+/** Quotes the merge keys. Merging drops overridden values, and Kustomize's parsers differ in which. */
 function withoutMerges(text: string, events: readonly Event[]): string {
   const starts = new Set(
     events.flatMap((event) =>

@@ -18,7 +18,7 @@ export interface Candidate extends Pick<SetSource, 'type'> {
   /** The paths of a manifest, a kustomization's folder, or a chart's folder and values files. */
   readonly inputs: readonly string[];
   render(renderer: Renderer): Promise<BuildOutput | ChartOutput | Gap>;
-  /** The object to open if nothing can be rendered, provided that it has exactly the name of the set or its manager. */
+  /** The object to open if nothing can be rendered. It has the exact name of the set or its manager. */
   readonly named?: Located | undefined;
   /** True for a chart with a values file that the user hasn't selected. */
   readonly isGuess?: boolean | undefined;
@@ -70,7 +70,7 @@ export async function buildCandidates(
 /** Matches paths such as `values-prod.yaml`, `values/prod.yaml` and `envs/prod/db.yaml`. */
 const VALUES_FILE = /values|(?:^|\/)env(?:ironment)?s?\//;
 
-/** Returns the charts that may have the set: by themselves, with each of their values files, and with the files that the user has selected. */
+/** Returns the charts that may have the set: alone, with each values file, and with the selected ones. */
 export async function chartCandidates(
   repository: Repository,
   { live, selectedValues }: SourceSearch,

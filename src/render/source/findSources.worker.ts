@@ -92,7 +92,7 @@ class SourceFinder {
     return sources;
   }
 
-  /** Only the open folders are trusted. Paths often have the name of the set, its namespace or its cluster. */
+  /** Only open folders are trusted. Paths often name the set, its namespace or its cluster. */
   #mostLikely(candidates: readonly Candidate[]): readonly Candidate[] {
     const { workspace, live, context } = this.#search;
     const words = `${context}-${live.metadata?.namespace}-${live.metadata?.name}`.split('-');
@@ -187,7 +187,7 @@ class SourceFinder {
   }
 }
 
-/** Returns whether a chart prints the same set without the values files, which are then probably meant for something else. */
+/** Returns whether guessed values files don't change the set. They are then probably unrelated. */
 function addsNothing({ candidate, object }: Match, earlier: readonly Match[]): boolean {
   const alone = earlier.find((match) => match.candidate.inputs.join() === candidate.inputs[0]);
   return candidate.isGuess === true && alone !== undefined && isSameJson(alone.object.toJs(), object.toJs());

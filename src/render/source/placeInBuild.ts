@@ -7,7 +7,7 @@ import { kustomizationTracer } from '../kustomize/traceKustomization.ts';
 import { findingOn, placeInText } from './placeInText.ts';
 import type { SourceEdit } from './setSource.ts';
 
-/** Finds the manifest, patch or transformer that sets a field of an object in `applied`, and writes the proposal there. */
+/** Writes a proposal into the manifest, patch or transformer that sets its field. */
 export function placeInBuild(
   { build }: BuildOutput,
   applied: Applied,

@@ -74,7 +74,7 @@ function candidatesFor(
     ];
   };
   // Helm replaces lists as a whole, so their items have no keys.
-  const changes = chart.tracer.values.effective.filter((one) => !one.isInList).flatMap(changesOf);
+  const changes = chart.tracer.values.effective.filter((value) => !value.isInList).flatMap(changesOf);
   const names = `${object.name} ${JSON.stringify(path)}`.toLowerCase();
   const strangeKeys = (change: ValuesChange): number =>
     change.path.filter((key) => !names.includes(key.toLowerCase())).length +

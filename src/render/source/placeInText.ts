@@ -32,7 +32,7 @@ export function replacementFor(part: string, old: unknown, wanted: unknown): str
   return wanted.slice(before.length, wanted.length - after.length) || undefined;
 }
 
-/** Proposes a value where a source isn't an object: in a template, an inline patch or a transformer. The place must spell out the old value. */
+/** Proposes a value in a template, inline patch or transformer, if that spells out the old value. */
 export function placeInText(
   files: Output['files'],
   { uri, range }: SourceLocation,

@@ -25,9 +25,9 @@ export type SourceEdit = SourceFile & ProposedEdit;
 /** Where a set, or the field of a proposal, comes from. */
 export interface SetSource extends SourceEdit {
   readonly type: 'manifest' | 'kustomization' | 'chart';
-  /** The number of rendered values that differ from the cluster. Absent if the source couldn't be rendered. */
+  /** The number of rendered values that differ from the cluster. Absent if rendering failed. */
   readonly differences?: number | undefined;
-  /** True if the source has another value for the proposal's field than the cluster. It then gets no edits. */
+  /** True if the source and the cluster differ in the proposal's field. There are then no edits. */
   readonly hasOtherValue?: boolean;
   /** True if the file is outside the kustomization's folder, so that other overlays may use it. */
   readonly isInBase?: boolean;

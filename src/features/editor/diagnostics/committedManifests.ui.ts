@@ -51,7 +51,7 @@ export class CommittedManifests extends DisposableStore {
     this.#log = log;
   }
 
-  /** Returns the committed version if it has been read. Otherwise starts reading it, and `onDidChange` fires afterwards. */
+  /** Returns the committed version, or starts reading it and fires `onDidChange` afterwards. */
   get(uri: vscode.Uri): Manifest | undefined {
     if (uri.scheme !== 'file') return undefined;
     this.#start();

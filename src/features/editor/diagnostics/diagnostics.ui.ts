@@ -26,7 +26,7 @@ export interface DiagnosticsDeps {
   readonly clock: Clock;
 }
 
-/** Shows the linter's findings in open manifests shortly after the user stops typing. Does nothing until a manifest is opened. */
+/** Shows the linter's findings in open manifests shortly after the user stops typing. */
 export function registerDiagnostics(deps: DiagnosticsDeps): Disposable {
   const store = new DisposableStore();
   const collection = store.add(vscode.languages.createDiagnosticCollection('kubesets'));

@@ -45,7 +45,7 @@ export function safeEdits(text: string, findings: Iterable<Finding>): readonly T
   return undefined;
 }
 
-/** Returns whether an edit removes a comment, or changes a value that has a tag or that aliases may share. */
+/** Returns whether an edit may remove a comment, or change a value with a tag or an anchor. */
 function hasSideEffect(text: string, { range: { start, end } }: TextEdit): boolean {
   const fromLineStart = text.slice(text.lastIndexOf('\n', start) + 1, end);
   return /[&!#]/.test(fromLineStart);

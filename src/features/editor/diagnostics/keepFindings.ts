@@ -23,20 +23,20 @@ export function keepFindings(before: Shown, now: Shown): readonly Finding[] {
   const move = mover(before.manifest.text, now.manifest.text);
   const kept = before.findings.flatMap((finding) => {
     const range = finding.code === 'yaml-syntax' ? undefined : move(finding.range);
-    const document = range && documents.find((one) => holds(one.range, range));
+    const document = range && documents.find((candidate) => holds(candidate.range, range));
     return range && document ? [{ finding, range, document }] : [];
   });
   return documents
     .flatMap((document) => {
       const fresh = now.findings.filter((finding) => finding.document === document.index);
       if (!document.error && !hold) return fresh;
-      const own = kept.filter((one) => one.document === document);
+      const own = kept.filter((entry) => entry.document === document);
       const again = own.map(
         ({ finding, range }) =>
-          fresh.find((one) => one.code === finding.code && one.range.start === range.start) ??
+          fresh.find((other) => other.code === finding.code && other.range.start === range.start) ??
           withoutFixes(finding, range, document.index),
       );
-      return document.error ? [...fresh, ...again.filter((one) => !fresh.includes(one))] : again;
+      return document.error ? [...fresh, ...again.filter((finding) => !fresh.includes(finding))] : again;
     })
     .sort((a, b) => a.range.start - b.range.start);
 }
@@ -63,7 +63,7 @@ function textOf({ text }: Manifest, { range }: ManifestDocument): string {
   return text.slice(range.start, range.end);
 }
 
-/** Returns a function that maps a range in the old text (`from`) to the new text (`to`). Edited ranges map to undefined. */
+/** Returns a function that maps a range from the old text to the new one, unless it was edited. */
 function mover(from: string, to: string): (range: TextRange) => TextRange | undefined {
   const { range } = difference(from, to) ?? { range: { start: from.length, end: from.length } };
   const by = to.length - from.length;

@@ -36,7 +36,7 @@ interface RenderedStatuses {
   readonly onDidChange: Event<void>;
 }
 
-/** Shows in the language status whether and how the active file is checked, and the number of its findings. */
+/** Shows in the language status how the active file is checked, and the number of its findings. */
 export class LintStatus implements Disposable {
   readonly #linter: Linter;
   readonly #renderings: RenderedStatuses;

@@ -37,7 +37,7 @@ interface CheckedVersion extends Shown {
   readonly generation: number;
 }
 
-/** Lints open documents. Findings are cached until there is a change to the document, another manifest, a setting or the cluster. */
+/** Lints open documents. Findings are cached until a manifest, a setting or the cluster changes. */
 export class Linter extends DisposableStore {
   readonly #deps: LinterDeps;
   readonly #caches = new WeakMap<vscode.TextDocument, LintCache>();
@@ -66,7 +66,7 @@ export class Linter extends DisposableStore {
     this.#deps.facts.newRound();
   }
 
-  /** Called when a setting has changed. Drops all findings, including those that are kept while a document can't be parsed. */
+  /** Drops all findings after a setting has changed, even those kept during a syntax error. */
   forget(): void {
     this.#checked = new WeakMap();
   }
@@ -106,7 +106,7 @@ export class Linter extends DisposableStore {
     return this.#deps.facts.version ?? parseVersion(setting) ?? newestVersion;
   }
 
-  /** Returns the severities and the target version for a file or folder, or undefined if the linter is turned off there. */
+  /** Returns the options for a file or folder, or undefined if the linter is turned off there. */
   options(uri: vscode.Uri): Pick<LintOptions, 'severities' | 'version'> | undefined {
     const section = vscode.workspace.getConfiguration(lintSection, uri);
     if (!section.get<boolean>('enabled', true) || isExcluded(uri)) return undefined;
@@ -122,7 +122,7 @@ export class Linter extends DisposableStore {
     if (manifest && looksLikeManifest(manifest)) await this.#deps.loader.load();
   }
 
-  /** Returns the findings for the document's current version. The list is empty until {@link load} has finished. */
+  /** Returns the findings for the document's current version. Empty until {@link load} has finished. */
   findings(document: vscode.TextDocument): readonly Finding[] {
     const known = this.#checked.get(document);
     if (known?.version === document.version && known.generation === this.#generation) return known.findings;
@@ -138,10 +138,7 @@ export class Linter extends DisposableStore {
     return findings;
   }
 
-  /**
-   * Returns the messages of the findings that mean that pods can't work although the server accepts their objects. The file doesn't have to
-   * be open.
-   */
+  /** Returns the errors that break pods although the server accepts them. The file can be closed. */
   async runtimeErrors(file: ManifestFile): Promise<readonly string[]> {
     const options = this.options(vscode.Uri.parse(file.uri));
     if (!options) return [];
@@ -150,7 +147,7 @@ export class Linter extends DisposableStore {
       .map(({ message }) => message);
   }
 
-  /** Returns the findings for the text of a file, without looking up objects in the cluster. Returns undefined if it can't be checked. */
+  /** Lints a text without lookups in the cluster. Returns undefined if it can't be checked. */
   async lintText(uri: vscode.Uri, text: string): Promise<readonly Finding[] | undefined> {
     const { loader, workspace } = this.#deps;
     const options = this.options(uri);
@@ -205,7 +202,7 @@ export class Linter extends DisposableStore {
     return [{ uri, manifest: this.#deps.documents.get(document) ?? manifest }, ...this.#scope(uri)];
   }
 
-  /** Returns other files that contain this text, so that a rename reaches every occurrence. Rejects if a file can't be read. */
+  /** Returns the other files with this text, for a complete rename. Rejects if one can't be read. */
   async alsoWith(text: string): Promise<readonly ManifestFile[]> {
     const others = await this.#deps.workspace.alsoWith(text);
     const known = new Set(this.#scope('').map(({ uri }) => uri));
@@ -245,10 +242,7 @@ export class Linter extends DisposableStore {
     );
   }
 
-  /**
-   * Returns all manifests except the one with the URI `except`. For open documents, uses the text in the editor instead of the
-   * file.
-   */
+  /** Returns all manifests but one. The text in an editor takes precedence over its file. */
   #scope(except: string): readonly ManifestFile[] {
     // A live set has nothing to do with the files, even if one of them has its name.
     if (except.startsWith(`${editScheme}:`)) return [];

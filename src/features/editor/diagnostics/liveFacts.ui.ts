@@ -30,10 +30,7 @@ interface Deps {
   readonly clock: Clock;
 }
 
-/**
- * A cache of the cluster facts that the linter needs. A new fact is undefined at first. When its value arrives or changes, `onDidChange`
- * fires.
- */
+/** Caches cluster facts for the linter. Each is undefined at first; `onDidChange` reports new values. */
 export class LiveFacts implements Disposable {
   readonly #deps: Deps;
   readonly #known = new Map<string, Fact>();

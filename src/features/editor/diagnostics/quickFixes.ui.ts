@@ -22,7 +22,7 @@ export interface QuickFixDeps {
   readonly status: Pick<LintStatus, 'fixed'>;
 }
 
-/** Provides actions to fix or ignore the findings under the cursor. Also provides *Fix All* for findings that have one obvious fix. */
+/** Provides *Fix All*, and actions that fix or ignore the findings under the cursor. */
 export function registerQuickFixes(deps: QuickFixDeps): Disposable {
   const store = new DisposableStore();
   const one = { providedCodeActionKinds: [quickFix] };

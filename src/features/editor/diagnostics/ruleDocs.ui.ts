@@ -7,7 +7,7 @@ export function ruleUri(code: string): vscode.Uri {
   return vscode.Uri.from({ scheme, path: `/${code}.md` });
 }
 
-/** Serves the documentation for each rule as a read-only document. The text comes from the pages in `folder`. */
+/** Serves each rule's section of the pages in `folder` as a read-only document. */
 export function registerRuleDocs(folder: vscode.Uri): Disposable {
   const { fs } = vscode.workspace;
   return vscode.workspace.registerTextDocumentContentProvider(scheme, {

@@ -27,7 +27,7 @@ type Providers = vscode.DefinitionProvider &
   vscode.DocumentLinkProvider &
   vscode.RenameProvider;
 
-/** Provides definitions, references, links and renaming for names in manifests. Loads nothing for other YAML files. */
+/** Provides definitions, references, links and renaming in manifests. Loads nothing for other YAML. */
 export function registerNames(deps: NamesDeps): Disposable {
   const providers = providersOf(deps);
   const store = new DisposableStore();
@@ -60,9 +60,9 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
   ): Promise<Opened> => {
     const { version } = document;
     const at = await open(document, token, position);
-    const one = at && new at.code.Names(at.files).at(at.uri, at.offset);
-    if (!one) throw noName();
-    const others = await linter.alsoWith(one.name);
+    const occurrence = at && new at.code.Names(at.files).at(at.uri, at.offset);
+    if (!occurrence) throw noName();
+    const others = await linter.alsoWith(occurrence.name);
     if (token.isCancellationRequested) throw new vscode.CancellationError();
     if (document.version !== version) throw new Error(vscode.l10n.t('The document has changed. Try again.'));
     return { ...at, files: [...at.files, ...others] };
@@ -71,8 +71,8 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
     async provideDefinition(document, position, token) {
       const at = await open(document, token, position);
       const names = at && new at.code.Names(at.files);
-      const one = names?.at(at?.uri ?? '', at?.offset ?? 0);
-      return one && names?.definitions(one).map((definition) => locationOf(definition, definition.range));
+      const occurrence = names?.at(at?.uri ?? '', at?.offset ?? 0);
+      return occurrence && names?.definitions(occurrence).map((definition) => locationOf(definition, definition.range));
     },
     async provideReferences(document, position, { includeDeclaration }, token) {
       const at = await open(document, token, position);
@@ -80,7 +80,7 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
         at &&
         sameAs(at)
           .filter(({ role }) => includeDeclaration || role === 'reference')
-          .map((one) => locationOf(one, at.code.placeOf(one)))
+          .map((use) => locationOf(use, at.code.placeOf(use)))
       );
     },
     async provideDocumentHighlights(document, position, token) {
@@ -89,7 +89,7 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
         at &&
         sameAs(at)
           .filter(({ file }) => file.uri === at.uri)
-          .map((one) => new vscode.DocumentHighlight(toRange(document, at.code.placeOf(one)), highlight(one)))
+          .map((use) => new vscode.DocumentHighlight(toRange(document, at.code.placeOf(use)), highlight(use)))
       );
     },
     async provideDocumentLinks(document, token) {
@@ -102,8 +102,8 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
     },
     async prepareRename(document, position, token) {
       const at = await openForRename(document, token, position);
-      const one = showingRemedy(() => at.code.renameable(new at.code.Names(at.files), at.uri, at.offset));
-      return { range: toRange(document, at.code.placeOf(one)), placeholder: one.name };
+      const occurrence = showingRemedy(() => at.code.renameable(new at.code.Names(at.files), at.uri, at.offset));
+      return { range: toRange(document, at.code.placeOf(occurrence)), placeholder: occurrence.name };
     },
     async provideRenameEdits(document, position, name, token) {
       const at = await openForRename(document, token, position);
@@ -123,9 +123,9 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
 /** Returns all occurrences of the name at the offset, without duplicate positions. */
 function sameAs({ code, files, uri, offset }: Opened): readonly Occurrence[] {
   const names = new code.Names(files);
-  const one = names.at(uri, offset);
+  const occurrence = names.at(uri, offset);
   const unique = new Map<string, Occurrence>();
-  for (const other of one ? names.same(one) : []) {
+  for (const other of occurrence ? names.same(occurrence) : []) {
     const key = `${code.placeOf(other).start} ${other.file.uri}`;
     if (!unique.has(key)) unique.set(key, other);
   }

@@ -33,7 +33,7 @@ export async function ifFound<T>(read: Thenable<T>): Promise<T | undefined> {
   }
 }
 
-/** Returns the folder of the chart to which a template, values file or `Chart.yaml` belongs. A dependency belongs to its parent. */
+/** Returns the folder of the outermost chart that has this template, values file or `Chart.yaml`. */
 export async function chartOf(file: vscode.Uri): Promise<vscode.Uri | undefined> {
   if (file.scheme !== 'file') return undefined;
   const isMetadata = isValuesFile(file) || /\/(?:Chart\.yaml|values\.schema\.json)$/.test(file.path);

@@ -36,7 +36,7 @@ export async function showRenderedChart(deps: Deps, file?: unknown): Promise<voi
   });
 }
 
-/** *Select Values Files* sets the files with which a chart is rendered, in addition to its `values.yaml`. */
+/** *Select Values Files* sets the files that a chart is rendered with, besides its `values.yaml`. */
 export async function selectValuesFiles(deps: Deps, file?: unknown): Promise<void> {
   const folder = (await selectedChart(deps, file)).input.uri;
   const before = deps.choices.chart(folder);
@@ -150,8 +150,8 @@ async function selectedRendering({ renderings }: Deps, file: unknown): Promise<R
   const all = uri ? await (await renderings.load()).follow(await vscode.workspace.openTextDocument(uri)) : [];
   if (!all[0]) throw noChart();
   if (all.length === 1) return all[0];
-  const choices = all.map((one) => ({ label: vscode.workspace.asRelativePath(one.input.uri), one }));
-  return (await pick(choices, { placeHolder: vscode.l10n.t('Select a folder') })).one;
+  const choices = all.map((rendering) => ({ label: vscode.workspace.asRelativePath(rendering.input.uri), rendering }));
+  return (await pick(choices, { placeHolder: vscode.l10n.t('Select a folder') })).rendering;
 }
 
 function noChart(): UserError {

@@ -60,7 +60,7 @@ export class OpenOutput {
       ],
       charts: charts
         .filter(({ error }) => error === undefined)
-        .map((one) => ({ owner: one.use?.owner, label: chartLabel(one) })),
+        .map((chart) => ({ owner: chart.use?.owner, label: chartLabel(chart) })),
       gaps: output.gaps,
       sets: output instanceof ChartOutput ? setsOf(output) : [],
       templates: output instanceof ChartOutput ? [...output.printedTemplates()] : [],
@@ -83,7 +83,7 @@ export class OpenOutput {
       .filter(({ isInSource }) => !isInSource)
       .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
     this.#findings = new Map(
-      findings.slice(0, MAX_FINDINGS).map((one) => [JSON.stringify([one.uri, one.range, one.message]), one]),
+      findings.slice(0, MAX_FINDINGS).map((finding) => [JSON.stringify([finding.uri, finding.range, finding.message]), finding]),
     );
     return {
       findings: [...this.#findings].map(([key, finding]) => this.#reported(key, finding)),

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { renderedScheme } from '../../../host/contributions.ts';
 import type { RenderInput } from './rendering.ui.ts';
 
-/** Returns the URI of the read-only document with the output. It stays the same when the user chooses other values. */
+/** Returns the URI of the document with the output. Choosing other values doesn't change it. */
 export function outputUri({ type, uri, values, isExtra }: RenderInput): vscode.Uri {
   const extra = isExtra ? values.map(String) : [];
   const name = [uri, ...(isExtra ? values : [])].map(({ path }) => path.split('/').at(-1)).join(' + ');
@@ -16,5 +16,5 @@ export function outputUri({ type, uri, values, isExtra }: RenderInput): vscode.U
 /** Reverses {@link outputUri}, without the user's choices. */
 export function inputOf({ query }: vscode.Uri): RenderInput {
   const [type, uri, ...values] = JSON.parse(query) as [RenderInput['type'], string, ...string[]];
-  return { type, uri: vscode.Uri.parse(uri), values: values.map((one) => vscode.Uri.parse(one)) };
+  return { type, uri: vscode.Uri.parse(uri), values: values.map((value) => vscode.Uri.parse(value)) };
 }

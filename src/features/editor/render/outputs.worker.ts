@@ -18,7 +18,7 @@ export class Outputs {
   readonly #env: Env;
   /** A base has many overlays, so one is rendered at a time. */
   #queue: Promise<unknown> = Promise.resolve();
-  /** The requests that wait together share one search of their repository, which begins after all of them were made. */
+  /** Waiting requests share one search of their repository, which starts after the last one arrived. */
   #unread: Repositories | undefined;
 
   constructor(env: Env) {

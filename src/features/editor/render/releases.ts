@@ -15,7 +15,7 @@ export function releasesOf(wanted: readonly ChartSet[], sets: readonly SetObject
   return [...found.keys()].sort().flatMap((key) => {
     const [namespace = '', name = ''] = key.split('/');
     const own = found.get(key) ?? [];
-    if (!own.some((set) => wanted.some((one) => isSame(one, set, name)))) return [];
+    if (!own.some((set) => wanted.some((chartSet) => isSame(chartSet, set, name)))) return [];
     const revisions = own.map(({ meta, generation }) => `${meta.uid}:${generation}`);
     return { name, namespace, revision: revisions.sort().join() };
   });

@@ -23,14 +23,14 @@ interface Deps {
 /** The maximum number of charts in the workspace that are offered. */
 const MAX_CHARTS = 500;
 
-/** *Check Chart Values* renders the charts that a file gives values to. It asks for the chart if that is unknown, and before a download. */
+/** *Check Chart Values* renders a file's charts. It asks for an unknown chart, and before a download. */
 export async function checkValues(deps: Deps, file?: unknown): Promise<void> {
   const document = await savedDocument(file);
   const renderings = await deps.renderings.load();
   const followed = await renderings.follow(document);
   if (followed.length === 0) return selectChart(deps, document.uri);
   const settled = () =>
-    withStatus(vscode.l10n.t('Rendering…'), () => Promise.all(followed.map((one) => one.settled())));
+    withStatus(vscode.l10n.t('Rendering…'), () => Promise.all(followed.map((rendering) => rendering.settled())));
   for (const rendering of followed) rendering.update();
   await settled();
   const charts = new Map(
@@ -49,7 +49,7 @@ export async function checkValues(deps: Deps, file?: unknown): Promise<void> {
         vscode.l10n.t('Check your connection and {0}, then try again.', shortListText([...charts.keys()])),
       );
   }
-  const error = followed.find((one) => one.error)?.error;
+  const error = followed.find((rendering) => rendering.error)?.error;
   if (error) throw error;
   const gap = gapsOf(followed).find(({ chart }) => chart !== undefined);
   if (gap) throw uncheckedError(`${gap.chart}: ${gap.reason}`);
@@ -65,7 +65,7 @@ export async function selectChart(deps: Deps, file?: unknown): Promise<void> {
   const before = choices.remoteChart(uri);
   const found = await vscode.workspace.findFiles('**/Chart.yaml', '**/node_modules/**', MAX_CHARTS);
   const local = found
-    .map((one) => vscode.Uri.joinPath(one, '..'))
+    .map((metadata) => vscode.Uri.joinPath(metadata, '..'))
     .map((folder) => ({ label: vscode.workspace.asRelativePath(folder), folder }))
     .sort((a, b) => a.label.localeCompare(b.label));
   const remote = { label: vscode.l10n.t('Chart in a Repository…') };

@@ -12,7 +12,7 @@ import { checkedStatus, uncheckedStatus, type Status } from '../diagnostics/stat
 import { hasChartValues } from './chartFiles.ui.ts';
 import type { Rendering } from './rendering.ui.ts';
 
-/** Says how a file is checked by its renderings. Returns undefined if they add nothing to what the linter says about it. */
+/** Describes how renderings check a file. Returns undefined if they add nothing to the linter's status. */
 export function renderedStatus(
   file: vscode.Uri,
   manifest: Manifest | undefined,
@@ -102,10 +102,10 @@ function aboutCharts(file: vscode.Uri, names: readonly string[], renderings: rea
 
 function aboutBuilds(renderings: readonly Rendering[]): Account {
   const nameOf = ({ input }: Rendering): string => vscode.workspace.asRelativePath(input.uri);
-  const reasonOf = (one: Rendering) =>
-    errorOf([one]) ?? gapsOf([one]).find(({ chart }) => chart === undefined)?.reason;
-  const built = renderings.filter((one) => reasonOf(one) === undefined);
-  const failed = renderings.find((one) => !built.includes(one));
+  const reasonOf = (build: Rendering) =>
+    errorOf([build]) ?? gapsOf([build]).find(({ chart }) => chart === undefined)?.reason;
+  const built = renderings.filter((build) => reasonOf(build) === undefined);
+  const failed = renderings.find((build) => !built.includes(build));
   return {
     how:
       built.length > 0 ? vscode.l10n.t('Built on save in {0}', shortListText(built.map(nameOf))) : undefined,

@@ -36,7 +36,7 @@ export interface RenderInput {
   readonly values: readonly vscode.Uri[];
   /** True if the values are a file that the user has opened, but hasn't chosen for the chart. */
   readonly isExtra?: true;
-  /** The release to compare with, if it exists. `none` turns the comparison off. By default, the only one that fits. */
+  /** The release to compare with, or `none`. Defaults to the only one that fits. */
   readonly release?: Release | 'none' | undefined;
 }
 
@@ -121,7 +121,7 @@ export class Rendering implements vscode.Disposable {
     this.update();
   }
 
-  /** Looks for changes of the chart's releases in the watched sets. Other objects aren't watched, so a failing upgrade is compared again. */
+  /** Looks for changed releases. Also compares a failing upgrade again, because only sets are watched. */
   poll(): void {
     if (this.#running || !this.#deps.cluster.live) return;
     const isDue = this.#deps.clock.now() >= this.#retryAt;
@@ -254,7 +254,7 @@ export class Rendering implements vscode.Disposable {
     if (output !== this.output) return;
     // An answer can spare the rules another question. Keeping all of them ensures that the rounds end.
     const questions = [...this.report.questions, ...(report?.questions ?? [])];
-    const distinct = new Map(questions.map((one) => [JSON.stringify(one), one]));
+    const distinct = new Map(questions.map((question) => [JSON.stringify(question), question]));
     this.report = { ...(report ?? EMPTY_REPORT), questions: [...distinct.values()] };
     this.#deps.changed();
     if (report) this.factsChanged();
@@ -295,8 +295,8 @@ function chosenRelease(
   namespace: string,
 ): LiveRelease | undefined {
   if (wanted === 'none') return undefined;
-  if (wanted) return releases.find((one) => isSameRelease(one, wanted));
+  if (wanted) return releases.find((release) => isSameRelease(release, wanted));
   const [only, ...more] =
-    releases.length > 1 ? releases.filter((one) => one.namespace === namespace) : releases;
+    releases.length > 1 ? releases.filter((release) => release.namespace === namespace) : releases;
   return more.length === 0 ? only : undefined;
 }

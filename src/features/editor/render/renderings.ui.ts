@@ -175,9 +175,9 @@ export class Renderings implements Disposable {
     if (!manifest) return [];
     const kustomizations = kustomizationsIn([{ uri: uri.toString(), manifest }, ...linter.others(document)]);
     const usersOf = (source: vscode.Uri): readonly RenderInput[] =>
-      kustomizations.outermost(source.toString()).map((one) => ({
+      kustomizations.outermost(source.toString()).map((overlay) => ({
         type: 'kustomization',
-        uri: vscode.Uri.joinPath(vscode.Uri.parse(one), '..'),
+        uri: vscode.Uri.joinPath(vscode.Uri.parse(overlay), '..'),
         values: [],
       }));
     const overlays = usersOf(uri);
@@ -189,8 +189,8 @@ export class Renderings implements Disposable {
       workspace: workspacePaths(),
     });
     return applications
-      .map((one) => vscode.Uri.parse(one))
-      .flatMap((one) => (usersOf(one).length > 0 ? usersOf(one) : file(one)))
+      .map((user) => vscode.Uri.parse(user))
+      .flatMap((user) => (usersOf(user).length > 0 ? usersOf(user) : file(user)))
       .slice(0, MAX_OVERLAYS);
   }
 
@@ -261,8 +261,8 @@ export class Renderings implements Disposable {
   #show(): void {
     this.#diagnostics.show(this.#all);
     const verdicts = new Map<string, BuildVerdicts[]>();
-    for (const [uri, one] of this.#all.flatMap(({ report }) => report.verdicts))
-      addTo(verdicts, vscode.Uri.parse(uri).toString(), one);
+    for (const [uri, verdict] of this.#all.flatMap(({ report }) => report.verdicts))
+      addTo(verdicts, vscode.Uri.parse(uri).toString(), verdict);
     this.#deps.linter.setBuildVerdicts(verdicts);
     this.#deps.changed();
   }
@@ -289,11 +289,11 @@ export class Renderings implements Disposable {
   }
 }
 
-/** During the first run and after an error, the sources are unknown. Hidden folders belong to other tools, such as Git. */
+/** The sources are unknown at first and after an error. Hidden folders belong to tools such as Git. */
 function uses({ input: { uri, values }, output, error }: Rendering, file: vscode.Uri): boolean {
   if (file.path.startsWith(`${uri.path}/`))
     return !/\/(?:\.[^/]*|node_modules)\//.test(file.path.slice(uri.path.length));
   if (error || !output) return /\.ya?ml$/.test(file.path);
   const sources = output.sources.map((source) => vscode.Uri.parse(source));
-  return [uri, ...values, ...sources].some((one) => one.fsPath === file.fsPath);
+  return [uri, ...values, ...sources].some((source) => source.fsPath === file.fsPath);
 }

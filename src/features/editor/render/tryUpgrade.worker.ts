@@ -77,7 +77,7 @@ async function verdictsOf<T extends ObjectName>(
   return verdicts;
 }
 
-/** Returns undefined if a request fails for a reason that concerns only this object, such as a missing permission. */
+/** Returns undefined if a request fails only for this object, for example for lack of permission. */
 function unlessRefused<T>(request: Promise<T>, { kind, name }: ObjectName, log: Log): Promise<T | undefined> {
   return request.catch((error: unknown) => {
     if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;

@@ -92,9 +92,7 @@ export function upgradeFindings(
   ];
 }
 
-/**
- * Returns whether a new set would take over the pods of the live one, with their data. The controller can't add a volume to a pod.
- */
+/** Returns whether a new set would adopt the live pods and their data. Pods can't get new volumes. */
 function canAdopt({ kind, node }: KubeObject, live: KubeObject): boolean {
   const podLabels = labelsIn(mapAt(live.node, 'spec', 'template', 'metadata', 'labels'));
   if (!isSetKind(kind) || !selects(mapAt(node, 'spec', 'selector'), podLabels)) return false;

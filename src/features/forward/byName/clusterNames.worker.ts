@@ -28,7 +28,7 @@ interface Options {
   readonly log: Log;
 }
 
-/** Resolves the names of Services and pods in the given namespaces, as the cluster's DNS does. All other names are rejected. */
+/** Resolves the names of Services and pods like the cluster's DNS, but only in the given namespaces. */
 export class ClusterNames implements Disposable {
   readonly #options: Options;
   readonly #namespaces: ReadonlyMap<string, ServiceEndpoints>;
@@ -102,12 +102,12 @@ export class ClusterNames implements Disposable {
 
 /** Returns the name of a Service's port. EndpointSlices list the pods' ports by this name. */
 function portOf(service: Service, port: number): string {
-  const found = service.ports.find((one) => one.port === port);
+  const found = service.ports.find((entry) => entry.port === port);
   if (found) return found.name;
   throw new UserError({
     code: 'no-such-member',
     message: l10n.t('Service {0} has no TCP port {1}', service.name, port),
-    remedy: l10n.t('Available ports: {0}.', service.ports.map((one) => one.port).join(', ')),
+    remedy: l10n.t('Available ports: {0}.', service.ports.map((entry) => entry.port).join(', ')),
   });
 }
 
@@ -133,7 +133,7 @@ function unknownPod(host: string, service: Service): UserError {
   });
 }
 
-/** Rejects aliases, and Services that have neither a selector nor pods. They usually point outside the cluster. */
+/** Rejects aliases, and Services without a selector or pods. They usually point outside the cluster. */
 function assertLeadsToPods(service: Service, endpoints: ServiceEndpoints): void {
   if (service.isExternal) {
     throw new UserError({
@@ -175,12 +175,12 @@ export function meaningsOf(name: string, namespace: string, domain: string): rea
   });
 }
 
-/** Selects a random ready pod behind a Service name or pod name. The selection changes only if that pod is deleted. */
+/** Selects a random ready pod behind a name, and keeps it until it is deleted. */
 class EndpointMember implements MemberWatch {
   readonly #name: string;
   readonly #endpoints: () => readonly Endpoint[];
   readonly #namespace: ServiceEndpoints;
-  /** The pods that were chosen, by UID. An open connection keeps its pod, even if the Service no longer selects it. */
+  /** The chosen pods, by UID. An open connection keeps its pod, even if that leaves the Service. */
   readonly #chosen = new Map<string, { readonly name: string; isEndpoint: boolean }>();
   readonly #changed = new Emitter<Occupant>();
   readonly #subscription: Disposable;
@@ -202,9 +202,7 @@ class EndpointMember implements MemberWatch {
     });
   }
 
-  /**
-   * Forgets a pod if it was deleted. This requires a request, because EndpointSlices don't distinguish a deleted pod from a relabeled one.
-   */
+  /** Asks the server, because EndpointSlices don't distinguish a deleted pod from a relabeled one. */
   async #forgetIfDeleted(name: string, uid: string): Promise<void> {
     if (await this.#namespace.isAlive(name, uid)) return;
     this.#chosen.delete(uid);

@@ -23,7 +23,7 @@ interface Deps {
   readonly views: Pick<Views, 'reveal'>;
 }
 
-/** *Connect by Name* starts a proxy that makes the Services and pods in the chosen namespaces reachable by their cluster DNS names. */
+/** *Connect by Name* starts a proxy that reaches Services and pods by their cluster DNS names. */
 export async function connectByName(deps: Deps, clicked?: unknown, selected?: unknown): Promise<NamesRow> {
   const row = await start(deps, rowsOf(clicked, selected));
   void explain(row);

@@ -33,7 +33,7 @@ export class HttpExchange {
     this.#mayUpgrade = isUpgrade;
   }
 
-  /** Returns the part of the client's data that belongs to the request, or undefined if the request is invalid. */
+  /** Returns the part of the data that belongs to the request, or undefined if that is invalid. */
   fromClient(bytes: Buffer): Buffer | undefined {
     let at = 0;
     while (at < bytes.length && !this.#isUpgraded) {

@@ -71,10 +71,7 @@ async function statefulSets(
   }));
 }
 
-/**
- * The window's *Connect by Name* proxies.
- * Each proxy stays bound to its original server and user, and closes if its context switches to a different server or user.
- */
+/** The window's *Connect by Name* proxies. Each closes if its context gets another server or user. */
 export class NameProxies implements Disposable {
   readonly #deps: Deps;
   readonly #running = new Map<string, Running>();

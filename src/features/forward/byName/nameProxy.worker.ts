@@ -36,7 +36,7 @@ interface Options extends WantedPort {
   readonly limits?: Partial<ForwardLimits> & { readonly handshake?: number };
 }
 
-/** A SOCKS5 and HTTP proxy on a loopback address. Clients request hosts by name, and can only reach pods. */
+/** A SOCKS5 and HTTP proxy on a loopback address. Clients can only reach pods, and only by name. */
 export class NameProxy implements Disposable {
   readonly #options: Options;
   readonly #clock: Clock;
@@ -175,10 +175,7 @@ export class NameProxy implements Disposable {
   }
 }
 
-/**
- * Detects the protocol from the client's first byte. A SOCKS request starts with the version number, and an HTTP request starts with a
- * capital letter.
- */
+/** Detects the protocol: SOCKS starts with its version number, and HTTP with a capital letter. */
 function readerFor(byte: number): typeof readSocksRequest {
   if (byte === 5) return readSocksRequest;
   if (byte >= 0x41 && byte <= 0x5a) return readHttpRequest;

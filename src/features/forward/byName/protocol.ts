@@ -14,7 +14,7 @@ export interface ConnectByName extends ClusterRef {
   readonly localPort?: number;
   /** The proxy's password. Defaults to a random one. */
   readonly password?: string;
-  /** The ID of a proxy to restore after a worker restart. The request fails if the context now refers to a different server or user. */
+  /** The ID of a proxy to restore. The request fails if the context has another server or user now. */
   readonly restores?: string;
 }
 
@@ -29,7 +29,7 @@ export interface ProxyCredentials {
   readonly password: string;
 }
 
-/** The requests of *Connect by Name*. Proxies are listed in the Port Forwards view, and `stopForward` stops them. */
+/** The requests of *Connect by Name*. Proxies are listed and stopped like port forwards. */
 export const nameRequests = {
   start: request<ConnectByName, StartedByName>('names/start'),
   credentials: request<{ id: string }, ProxyCredentials>('names/credentials'),

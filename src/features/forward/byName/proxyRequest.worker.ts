@@ -5,7 +5,7 @@ import { UserError, type ErrorData, type ErrorCode, cancelled } from '../../../b
 import type { Clock } from '../../../base/timers.ts';
 import { HttpExchange, isHeader, LONGEST_HEAD, response } from './httpExchange.worker.ts';
 
-/** Reads the first bytes from a client's paused socket. A pending read rejects with `cancelled` if the client hangs up. */
+/** Reads the first bytes from a paused socket. Reads reject with `cancelled` if the client hangs up. */
 export class FirstBytes {
   readonly #socket: Socket;
   #read: Buffer = Buffer.alloc(0);
@@ -26,7 +26,7 @@ export class FirstBytes {
     return taken;
   }
 
-  /** Takes the bytes up to and including `end`. Returns undefined if `end` isn't among the first `limit` bytes. */
+  /** Takes the bytes through `end`. Returns undefined if `end` isn't within `limit` bytes. */
   async takeThrough(end: string, limit: number): Promise<Buffer | undefined> {
     for (let from = 0; ;) {
       const at = this.#read.indexOf(end, from);
@@ -68,7 +68,7 @@ export class FirstBytes {
   }
 }
 
-/** A client's request to connect to a host. Also provides the possible responses in the client's protocol. */
+/** A client's request to connect to a host, with the possible responses in its protocol. */
 export interface ProxyRequest {
   readonly host: string;
   readonly port: number;
@@ -101,7 +101,7 @@ function isPassword(text: Buffer, password: string): boolean {
 
 const LINGER = 2_000; // ms for the client to read the response
 
-/** Sends a final response. Drains the client's data, because unread data causes a reset that could overtake the response. */
+/** Sends a final response. Drains the socket, because unread data causes a reset that can overtake it. */
 export function endWith(socket: Socket, response: Buffer, clock: Clock): void {
   const timer = clock.after(LINGER, () => socket.resetAndDestroy());
   socket.once('close', () => timer.dispose());
@@ -145,7 +145,7 @@ export async function readHttpRequest(
   };
 }
 
-/** Strips the proxy headers from a request and pushes it back into the client's socket, so that it is sent to the pod. */
+/** Strips the proxy headers from a request, and puts it back into the socket for the pod. */
 function passOn(
   client: FirstBytes,
   first: string,
@@ -161,9 +161,9 @@ function passOn(
   return new HttpExchange({ head: head.length, body, isUpgrade });
 }
 
-/** Returns the length of a request body. Rejects an ambiguous length, which the pod could interpret differently (RFC 9112, section 6.3). */
+/** Returns the body's length. Rejects one that the pod could read differently (RFC 9112, section 6.3). */
 function bodyOf(headers: readonly string[], mayBeChunked: boolean): number | 'chunked' {
-  const [line, ...others] = headers.filter((one) => /^(?:content-length|transfer-encoding):/i.test(one));
+  const [line, ...others] = headers.filter((header) => /^(?:content-length|transfer-encoding):/i.test(header));
   if (line === undefined) return 0;
   if (others.length === 0) {
     if (mayBeChunked && /^transfer-encoding:[\t ]*chunked[\t ]*$/i.test(line)) return 'chunked';
@@ -233,7 +233,7 @@ export async function readSocksRequest(
   const [, count = 0] = await client.take(2);
   const offered = await client.take(count);
   const accepted = password === undefined ? [NO_AUTHENTICATION, PASSWORD] : [PASSWORD];
-  const method = accepted.find((one) => offered.includes(one));
+  const method = accepted.find((method) => offered.includes(method));
   if (method === undefined) throw wrongPassword(Buffer.of(VERSION, NO_ACCEPTABLE_METHOD));
   client.write(Buffer.of(VERSION, method));
   if (method === PASSWORD) await authenticate(client, password);

@@ -55,7 +55,7 @@ function trimService(raw: unknown): Service {
   };
 }
 
-/** Trims an EndpointSlice to the fields in use. Drops non-pod addresses, because they can be outside the cluster. */
+/** Trims an EndpointSlice. Keeps only pods, because other addresses can be outside the cluster. */
 function trimSlice(raw: unknown): Slice {
   const { metadata = {}, endpoints, ports } = raw as Json<V1EndpointSlice>;
   const service = metadata.labels?.['kubernetes.io/service-name'] ?? '';
@@ -89,7 +89,7 @@ export class ServiceEndpoints implements Disposable {
   readonly #services: Collection<Service>;
   readonly #slices: Collection<Slice>;
   readonly #changed = new Emitter<void>();
-  /** Every pod seen as an endpoint so far, as `service/host`. A pod has no endpoint while it is re-created, but its name stays valid. */
+  /** All endpoints seen so far, as `service/host`. A pod's name stays valid while it is re-created. */
   readonly #hosts = new Set<string>();
   /** Cached endpoints by Service name. Cleared on every change. */
   #endpoints: Map<string, Endpoint[]> | undefined;

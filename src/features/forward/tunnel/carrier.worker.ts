@@ -3,7 +3,7 @@ export interface CarrierEvents {
   data(bytes: Buffer): void;
   /** Called with each chunk of the kubelet's error message. */
   errorText(text: string): void;
-  /** Called at most once, when the pod has finished sending. The pod may still read data. `closed` follows later. */
+  /** Called at most once, when the pod has finished sending. It may still read. `closed` follows. */
   fin(): void;
   /** Called when buffered data has been sent, so reading from the client can resume. */
   room(): void;
@@ -30,9 +30,6 @@ export interface Carrier {
   terminate(): void;
 }
 
-/**
- * Limits for the bytes that are waiting to be sent to the API server. Reading from the client stops above `KEEP` and resumes below
- * `RESUME`.
- */
+/** Reading from the client stops above the first number of unsent bytes, and resumes below the second. */
 export const KEEP = 1 << 20;
 export const RESUME = 1 << 18;

@@ -32,7 +32,7 @@ export class Carriers implements Disposable {
     if (this.#connector.hasTunnels) this.#pool.warm(pod);
   }
 
-  /** Opens a connection to a pod's port. @throws UserError, with `not-found` or `gone` if the pod doesn't exist any more */
+  /** Connects to a pod's port. @throws UserError, with `not-found` or `gone` if the pod was deleted */
   async connect(pod: PresentPod, port: number, signal: AbortSignal): Promise<Carrier> {
     if (!this.#connector.hasTunnels) return this.#channel(pod, port, signal);
     let rejection: ApiError;

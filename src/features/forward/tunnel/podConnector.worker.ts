@@ -6,12 +6,9 @@ import type { PodConnector } from '../types.ts';
 const TUNNEL = 'SPDY/3.1+portforward.k8s.io';
 const CHANNELS = 'v4.channel.k8s.io';
 
-/**
- * How long to wait (ms) before trying tunnels again after a rejection.
- * The server may have been upgraded since, or the rejection may have come from a proxy.
- */
+/** The time (ms) until tunnels are tried again. The server or a proxy may have changed by then. */
 const TUNNEL_RETRY_MS = 600_000;
-/** The time when each server last rejected a tunnel. The key is the server's address, because its API client may be replaced. */
+/** When each server last rejected a tunnel. Keyed by address, because clients can be replaced. */
 const rejections = new Map<string, number>();
 
 export function podConnector(client: Pick<Client, 'server' | 'connect'>): PodConnector {

@@ -85,7 +85,7 @@ export class Pump {
     else socket.on('end', this.#onFin).on('data', this.#onData).resume();
   }
 
-  /** Handles a deleted pod: delivers its remaining data, then resets the connection unless the pod has closed it. */
+  /** Delivers a deleted pod's remaining data, then resets the connection unless the pod closed it. */
   abandon(): void {
     if (this.#end || this.#timers.has('farewell')) return;
     const { clock } = this.#options;

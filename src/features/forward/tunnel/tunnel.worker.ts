@@ -15,7 +15,7 @@ import {
 import type { PodSocket } from '../../../kube/http/webSocket.ts';
 import { KEEP, RESUME, type Carrier, type CarrierEvents } from './carrier.worker.ts';
 
-/** The number of workers in the kubelet's SPDY library (moby/spdystream `FRAME_WORKERS`). Pings are assigned to them round-robin. */
+/** The kubelet assigns pings round-robin to this many workers (moby/spdystream `FRAME_WORKERS`). */
 const WORKERS = 5;
 /** The tunnel pings the kubelet once this many data frames are unconfirmed. */
 const FRAMES_PER_PING = 8;
@@ -30,7 +30,7 @@ const PING_TIMEOUT_MS = 5_000;
 
 export interface TunnelHost {
   readonly clock: Clock;
-  /** Called when the tunnel is ready for a connection: initially, and after each connection has fully ended. */
+  /** Called when a connection has fully ended, so that the tunnel is ready for the next one. */
   onIdle(tunnel: Tunnel): void;
   onClosed(tunnel: Tunnel): void;
 }
@@ -188,7 +188,7 @@ export class Tunnel {
   }
 }
 
-/** How long (ms) to wait for the kubelet's error message after the data has ended. Usually, both arrive together. */
+/** How long (ms) to wait for the kubelet's error after the data has ended. Both usually come together. */
 const ERROR_DELAY = 500;
 
 /** The tunnel that carries the streams. */
@@ -207,7 +207,7 @@ export interface PairHost {
   release(clean: boolean): void;
 }
 
-/** One connection in a tunnel. It consists of a data stream and a stream for the kubelet's error messages. */
+/** One connection in a tunnel: a data stream, and a stream for the kubelet's error messages. */
 class StreamPair implements Carrier {
   /** Settles when the kubelet has accepted or rejected the data stream. */
   readonly opened: Promise<void>;

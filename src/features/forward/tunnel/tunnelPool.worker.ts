@@ -16,7 +16,7 @@ export interface TunnelPoolHost {
   open(pod: PresentPod, signal: AbortSignal): Promise<PodSocket>;
 }
 
-/** A pool of tunnels to a pod. Each tunnel carries one connection at a time and stays open for a while so that it can be reused. */
+/** A pool of tunnels to a pod. Each carries one connection at a time, and then waits for reuse. */
 export class TunnelPool implements Disposable {
   readonly #host: TunnelPoolHost;
   readonly #tunnels = new Map<Tunnel, string>();

@@ -54,7 +54,7 @@ export async function typePorts(title: string, current?: Ports): Promise<Ports> 
 function parsePorts(text: string): Ports | undefined {
   const match = /^\s*(?:(\d{1,5}):)?(\d{1,5})\s*$/.exec(text);
   if (!match) return undefined;
-  const ports = match.slice(1).flatMap((port) => (port === undefined ? [] : Number(port)));
+  const ports = match.slice(1).filter(Boolean).map(Number);
   if (ports.some((port) => port < 1 || port > 65_535)) return undefined;
   const [first = 0, second] = ports;
   return second === undefined ? portsFor(first, []) : { remotePort: second, localPort: first };

@@ -7,7 +7,7 @@ import type { Carrier } from './tunnel/carrier.worker.ts';
 import type { Carriers } from './tunnel/carriers.worker.ts';
 import type { Occupancy } from './occupancy.worker.ts';
 import { endWith, type ProxyRequest } from './byName/proxyRequest.worker.ts';
-import { Pump, type PumpEnd } from './tunnel/pump.worker.ts';
+import { Pump } from './tunnel/pump.worker.ts';
 import type { PresentPod } from './types.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 
@@ -17,7 +17,7 @@ export interface ConnectionHost {
   readonly occupancy: Occupancy;
   readonly carriers: Carriers;
   readonly clock: Clock;
-  readonly limits: { readonly wait: number; readonly dial: number; readonly silence: number };
+  readonly limits: { readonly wait: number; readonly dial: number };
   /** Present if the client asked a proxy for the pod, and is waiting for the response. */
   readonly request?: ProxyRequest;
   mayWait(): boolean;
@@ -192,7 +192,6 @@ export class Connection {
     if (this.#host.request) socket.write(this.#host.request.accepted);
     this.#pump = new Pump(socket, carrier, {
       clock: this.#host.clock,
-      silence: this.#host.limits.silence,
       exchange: this.#host.request?.exchange,
       onAnswer: () => this.#host.onAnswer(),
       onHalfClose: () => {
@@ -200,20 +199,9 @@ export class Connection {
         this.#host.onChange();
       },
     });
-    this.#report(await this.#pump.done, pod.name, port);
-  }
-
-  #report(end: PumpEnd, pod: string, port: number): void {
-    switch (end.by) {
-      case 'client':
-      case 'pod':
-      case 'owner':
-        return;
-      case 'lost':
-        return this.#host.onFailure({ code: 'unreachable', message: end.message });
-      case 'error':
-        return this.#host.onFailure(kubeletError(end.message, pod, port));
-    }
+    const end = await this.#pump.done;
+    if (end.by === 'lost') this.#host.onFailure({ code: 'unreachable', message: end.message });
+    if (end.by === 'error') this.#host.onFailure(kubeletError(end.message, pod.name, port));
   }
 
   #fail(error: unknown): void {

@@ -58,11 +58,8 @@ async function stringOf(worker: WorkerClient, row: ForwardRow | NamesRow, addres
     return { ...answer, name: row.member, group: row.memberOf ?? id };
   }
   const set = await chooseSet(worker, row);
-  return {
-    ...(await worker.request(nameRequests.connectionString, { id, set, address })),
-    name: set.name,
-    group: id,
-  };
+  const answer = await worker.request(nameRequests.connectionString, { id, set, address });
+  return { ...answer, name: set.name, group: id };
 }
 
 /** Returns one line for each URL. A set's addresses share a line, because clients take a list. */

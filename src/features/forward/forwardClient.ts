@@ -40,10 +40,7 @@ export class ForwardClient {
     this.#worker = worker;
     this.#log = log;
     worker.onDidDie(() => this.#crashes++);
-    worker.keep({
-      isUsed: () => this.isUsed,
-      restore: () => this.#restoreAll(),
-    });
+    worker.keep({ isUsed: () => this.isUsed, restore: () => this.#restoreAll() });
     worker.on(deletionEnded, (deletion) => {
       for (const [id, forward] of this.wanted)
         this.#stopIfDeleted(id, forward, deletion).catch((error: unknown) =>

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { toDisposable, type Disposable } from '../../base/disposable.ts';
 import { hasCode, UserError } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import type { Clock } from '../../base/timers.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { accessReview, getObject, METADATA } from '../../kube/api/typedClients.ts';
@@ -41,8 +42,8 @@ export function makeForwards(sessions: Sessions, clock: Clock, proxies: () => re
       );
     },
     connector: (identity) => connectorOf(sessions, identity),
-    inspect: async (identity, target) =>
-      inspectServer(await sessions.openForCluster(identity), identity, target),
+    inspect: async (identity, pod, localPort) =>
+      inspectServer(await sessions.openForCluster(identity), identity, pod, localPort),
   });
 }
 
@@ -53,10 +54,7 @@ export function connectorOf(sessions: Sessions, target: ClusterRef): PodConnecto
     if (!session) throw clusterChanged(target.context);
     return session.client;
   };
-  return podConnector({
-    server: client().server,
-    connect: async (...args) => client().connect(...args),
-  });
+  return podConnector({ server: client().server, connect: async (...args) => client().connect(...args) });
 }
 
 function ended({ context }: ForwardIdentity): Occupant {
@@ -195,7 +193,7 @@ function occupant(pod: Pod, now: number): Occupant {
 /**
  * Watches a port forward's pod, even across a change of session, as long as the target stays the same.
  * `session` returns undefined if the context now has a different target.
- * `occupantAt` returns undefined while the pods are being listed again. The last known pod is used in the meantime.
+ * `findTargetPod` returns undefined while the pods are being listed again. The last known pod is used in the meantime.
  */
 export function watchMember(
   session: () => Session | undefined,
@@ -218,14 +216,11 @@ export function watchMember(
   };
   const look = (): void => {
     const next = occupantAt(bind()) ?? occupant;
-    const text = JSON.stringify(next);
-    if (text === seen) return;
-    seen = text;
+    if (isSameJson(next, occupant)) return;
     occupant = next;
     changed.fire(next);
   };
   let occupant = occupantAt(bind()) ?? { type: 'absent', why: l10n.t('the pods are still loading') };
-  let seen = JSON.stringify(occupant);
   const following = replaced(look);
   const end = toDisposable(() => {
     following.dispose();

@@ -1,4 +1,4 @@
-import { connect, createServer, isIPv4, type Server, type Socket } from 'node:net';
+import { connect, createServer, isIPv4, type Server, type Socket, type AddressInfo } from 'node:net';
 import * as l10n from '@vscode/l10n';
 import { hasCode, UserError } from '../../base/errors.ts';
 
@@ -50,7 +50,7 @@ async function bindAll(address: string, port: number, ...[accept, onFailure]: Re
   const both = address === '' || address === 'localhost' || address === LOOPBACK;
   for (let attempt = 0; ; attempt++) {
     const first = await bind(both ? LOOPBACK : address, port, accept);
-    const chosen = portOf(first);
+    const chosen = (first.address() as AddressInfo).port;
     const servers = [first];
     if (both) {
       try {
@@ -115,12 +115,6 @@ export async function listenNear(address: string, wanted: WantedPort, ...rest: R
     }
   }
   return { ...(await listen(address, 0, ...rest)), wasForbidden };
-}
-
-function portOf(server: Server): number {
-  const at = server.address();
-  if (at === null || typeof at === 'string') throw new Error('A TCP listener without an address');
-  return at.port;
 }
 
 function bind(host: string, port: number, accept: (socket: Socket) => void): Promise<Server> {

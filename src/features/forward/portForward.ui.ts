@@ -110,19 +110,15 @@ export async function changeForwardPorts(deps: Deps, ...args: readonly unknown[]
   const title = vscode.l10n.t('Change Ports');
   const ports = await typePorts(title, { remotePort: identity.remotePort, localPort });
   await forwards.stop(row.id);
-  return startAll(deps, [row], present, () =>
-    Promise.resolve({
-      identity: { ...identity, remotePort: ports.remotePort },
-      localPort: ports.localPort,
-    }),
-  );
+  const request = { identity: { ...identity, remotePort: ports.remotePort }, localPort: ports.localPort };
+  return startAll(deps, [row], present, () => request);
 }
 
 async function startAll<T>(
   deps: Deps,
   targets: readonly T[],
   present: (target: T) => { readonly label: string },
-  requestFor: (target: T) => Promise<StartForward>,
+  requestFor: (target: T) => StartForward | Promise<StartForward>,
 ): Promise<Started> {
   const { forwards, views } = deps;
   const started: Start[] = [];
@@ -191,7 +187,7 @@ async function explainOtherPort(deps: Deps, started: readonly Start[]): Promise<
     deps,
     again,
     ({ row }) => present(row),
-    ({ request }) => Promise.resolve(request),
+    ({ request }) => request,
   );
 }
 

@@ -35,10 +35,13 @@ export interface AdvertisedPorts {
   readonly localPorts: Readonly<Record<string, number>>;
 }
 
+/** A top-level row of the Port Forwards view. */
+export type TopRow = ForwardRow | ForwardSetRow | NamesRow;
+
 export const forwardRequests = {
   startForward: request<StartForward, ForwardRow | ForwardSetRow>('forward/start'),
   stopForward: request<{ id: string }, void>('forward/stop'),
-  forwards: request<void, readonly (ForwardRow | ForwardSetRow | NamesRow)[]>('forward/all'),
+  forwards: request<void, readonly TopRow[]>('forward/all'),
   /**
    * Returns a connection string for a client that connects to the forward at `address` (host and port). The string contains a password,
    * so show it only to the user who requested it.

@@ -3,18 +3,17 @@ import type { Disposable } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
 import { cancelled, hasCode, UserError } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
+import { memo } from '../../base/memo.ts';
 import type { Clock } from '../../base/timers.ts';
 import { positionOf, type Member } from '../../state/members/member.ts';
 import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
-import type { ForwardLimits } from './connections.worker.ts';
-import { LOOPBACK, type WantedPort } from './listener.worker.ts';
-import { Forward, type ForwardOptions } from './forward.worker.ts';
-import type { AllMembers, ForwardIdentity, MemberWatch, PodConnector } from './types.ts';
+import type { WantedPort } from './listener.worker.ts';
+import { Forward } from './forward.worker.ts';
+import type { AllMembers, ForwardIdentity, MemberWatch, PodConnector, Inspection } from './types.ts';
 
 export interface ForwardsHost {
   readonly clock: Clock;
   readonly log?: Log;
-  readonly limits?: Partial<ForwardLimits>;
   /** Returns the address to listen on. Called whenever a forward starts. */
   address(): string;
   /** Starts a watch on the target pod. The forward disposes of the watch. */
@@ -24,7 +23,7 @@ export interface ForwardsHost {
   readonly proxies?: () => readonly NamesRow[];
   /** Returns the short name of a context. */
   labelOf(context: string): string;
-  readonly inspect?: ForwardOptions['inspect'];
+  inspect?(identity: ForwardIdentity, pod: string, localPort: number): Promise<Inspection | undefined>;
 }
 
 /** The window's port forwards. Starting one again with the same local port returns the existing one. */
@@ -56,13 +55,9 @@ export class Forwards implements Disposable {
     const existing = this.#find(identity, localPort);
     if (existing !== undefined) return Promise.resolve(existing);
     const key = forwardId(identity, localPort);
-    const running = this.#starting.get(key);
-    if (running) return running;
-    const start = this.#start(identity, { localPort, isExact, reserved }).finally(() =>
-      this.#starting.delete(key),
+    return memo(this.#starting, key, () =>
+      this.#start(identity, { localPort, isExact, reserved }).finally(() => this.#starting.delete(key)),
     );
-    this.#starting.set(key, start);
-    return start;
   }
 
   get(id: string): Forward | undefined {
@@ -70,7 +65,7 @@ export class Forwards implements Disposable {
   }
 
   list(): readonly ForwardRow[] {
-    return [...this.#forwards].map(([id, forward]) => toRow(id, forward));
+    return [...this.#forwards].map(([id, forward]) => forward.toRow(id));
   }
 
   /** Ends a forward and removes its row. Ignores unknown IDs. */
@@ -130,18 +125,16 @@ export class Forwards implements Disposable {
 
   async #start(identity: ForwardIdentity, wanted: WantedPort): Promise<string> {
     if (this.#disposed) throw cancelled();
-    const address = this.#host.address() || LOOPBACK;
     const forward = new Forward({
       identity,
       ...wanted,
-      address,
+      address: this.#host.address(),
       member: this.#host.watchMember(identity),
       connector: this.#host.connector(identity),
       clock: this.#host.clock,
-      inspect: this.#host.inspect,
+      inspect: (pod, localPort) => this.#host.inspect?.(identity, pod, localPort),
       holderOf: (port) => this.#holderOf(port, identity.context),
       log: this.#host.log,
-      limits: this.#host.limits,
     });
     try {
       await forward.start();
@@ -179,42 +172,11 @@ export function isForwardId(id: string, identity: ForwardIdentity<Member | AllMe
   return id.startsWith(forwardId(identity, ''));
 }
 
-export function toRow(id: string, forward: Forward): ForwardRow {
-  return {
-    type: 'forward',
-    key: `forward:${id}`,
-    expandable: false,
-    id,
-    ...(forward.identity.memberOf === undefined ? {} : { memberOf: forward.identity.memberOf }),
-    context: forward.identity.context,
-    server: forward.server,
-    namespace: forward.identity.namespace,
-    member: forward.label,
-    remotePort: forward.identity.remotePort,
-    localPort: forward.localPort,
-    ...(forward.wantedPort === undefined ? {} : { wantedPort: forward.wantedPort }),
-    ...(forward.conflict && { conflict: forward.conflict }),
-    address: forward.address,
-    exposed: forward.exposed,
-    ...forward.runs,
-    state: forward.state,
-    connections: forward.connections,
-    ...(forward.lastError === undefined ? {} : { lastError: forward.lastError }),
-  };
-}
-
 /** Uses the set's name rather than its UID, so that a forward survives when its set is re-created. */
 function identityKey(identity: ForwardIdentity<Member | AllMembers>): string {
   const { context, clusterId, namespace, member, remotePort, memberOf } = identity;
-  return JSON.stringify([
-    context,
-    clusterId,
-    namespace,
-    member.type,
-    ...partsOf(member),
-    remotePort,
-    memberOf,
-  ]);
+  const target = [member.type, ...partsOf(member)];
+  return JSON.stringify([context, clusterId, namespace, ...target, remotePort, memberOf]);
 }
 
 function partsOf(member: Member | AllMembers): readonly (string | number)[] {

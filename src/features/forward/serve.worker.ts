@@ -3,7 +3,7 @@ import type { ViewServices } from '../../views/services.ts';
 import { serveNames, type NameProxies } from './byName/nameProxies.worker.ts';
 import { connectionString } from './connectionStrings.worker.ts';
 import { hasWorkload, makeForwards, startForward } from './forwardsHost.worker.ts';
-import { forwardRequests } from './protocol.ts';
+import { forwardRequests, type TopRow } from './protocol.ts';
 import type { Forwards } from './registry.worker.ts';
 import { advertisedPorts } from './servers.worker.ts';
 import { SetForwards } from './setForwards.worker.ts';
@@ -12,7 +12,7 @@ import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer, type Clock } from '../../base/timers.ts';
 import { matchesContext } from '../../state/objects/contexts.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
+import type { ForwardRow, ForwardSetRow } from '../../views/rows/rows.ts';
 
 export function serveForwards(services: ViewServices): { forwards: Forwards; forwardRows: ForwardRows } {
   const { router, sessions, rows, clock, log, disposables } = services;
@@ -53,8 +53,6 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
   router.on(forwardRequests.contextsWithPlugin, () => sessions.contextsWithPlugin());
   return { forwards, forwardRows };
 }
-
-type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 
 /** Marks the rows that need a namespace to be told apart, and all rows if their contexts differ. */
 function distinguished(rows: readonly TopRow[]): readonly TopRow[] {

@@ -67,7 +67,8 @@ export function podIdentity({ namespace, member }: ForwardIdentity, name: string
 export async function inspectServer(
   session: Session,
   identity: ForwardIdentity,
-  { pod: name, localPort }: { readonly pod: string; readonly localPort: number },
+  name: string,
+  localPort: number,
 ): Promise<Inspection | undefined> {
   const pod = await readPod(session.client, { namespace: identity.namespace, name });
   const served = serverAt(pod?.spec?.containers ?? [], identity.remotePort, podIdentity(identity, name));
@@ -82,7 +83,8 @@ export async function inspectServer(
 
 /** Clients would move to the advertised port, which can be a forward to another cluster. */
 function wrongPortText({ server, port }: ServedPort, localPort: number): string | undefined {
-  const advertised = kafkaListeners(server).find((listener) => listener.port === port)?.localPort ?? localPort;
+  const advertised =
+    kafkaListeners(server).find((listener) => listener.port === port)?.localPort ?? localPort;
   return advertised === localPort
     ? undefined
     : l10n.t('Wrong local port: Kafka sends its clients to port {0}. Use that port.', advertised);

@@ -1,15 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
-import type { Log } from '../../base/log.ts';
-import type { Clock } from '../../base/timers.ts';
 import { memberAt, podsByNode, podsByOrdinal, positionOf, type Member } from '../../state/members/member.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { compareNames } from '../../domain/names.ts';
 import { setKinds } from '../../state/objects/refs.ts';
+import type { Services } from '../../state/session/services.ts';
 import type { ForwardSetRow } from '../../views/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
-import type { Sessions } from '../../state/session/sessions.ts';
 import type { StartForward } from './protocol.ts';
 import { forwardId, type Forwards } from './registry.worker.ts';
 import { MAX_PODS } from './servers.worker.ts';
@@ -19,12 +17,7 @@ import type { AllMembers, ForwardIdentity } from './types.ts';
 const INTERVAL = 1_000;
 const INTERVAL_AFTER_FAILURE = 60_000;
 
-interface Deps {
-  readonly sessions: Sessions;
-  readonly forwards: Forwards;
-  readonly clock: Clock;
-  readonly log: Log;
-}
+type Deps = Pick<Services, 'sessions' | 'clock' | 'log'> & { readonly forwards: Forwards };
 
 /** Forwards consecutive local ports to all pods of a set, including those that are added later. */
 export class SetForwards implements Disposable {

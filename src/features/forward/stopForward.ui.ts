@@ -5,17 +5,15 @@ import { pick } from '../../host/quickInput.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { present } from '../../views/text/present.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
+import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
 import type { ForwardClient } from './forwardClient.ts';
-import { forwardRequests } from './protocol.ts';
+import { forwardRequests, type TopRow } from './protocol.ts';
 import { pausedChoices } from './restoreForwards.ui.ts';
 
 interface Deps {
   readonly worker: WorkerClient;
   readonly forwards: ForwardClient;
 }
-
-type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 
 export async function stopForward({ worker, forwards }: Deps, ...args: readonly unknown[]): Promise<void> {
   const selected = forwardsOf(args);

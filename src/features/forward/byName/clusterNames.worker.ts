@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import * as l10n from '@vscode/l10n';
-import type { Disposable } from '../../../base/disposable.ts';
+import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
 import { UserError } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
@@ -29,15 +29,17 @@ interface Options {
 }
 
 /** Resolves the names of Services and pods like the cluster's DNS, but only in the given namespaces. */
-export class ClusterNames implements Disposable {
+export class ClusterNames extends DisposableStore {
   readonly #options: Options;
   readonly #namespaces: ReadonlyMap<string, ServiceEndpoints>;
-  readonly #changed = new Emitter<void>();
+  readonly #changed = this.add(new Emitter<void>());
 
   constructor(options: Options) {
+    super();
     this.#options = options;
     this.#namespaces = new Map(options.namespaces.map((name) => [name, new ServiceEndpoints(name, options)]));
-    for (const endpoints of this.#namespaces.values()) endpoints.onDidChange(() => this.#changed.fire());
+    for (const endpoints of this.#namespaces.values())
+      this.add(endpoints).onDidChange(() => this.#changed.fire());
   }
 
   watch(client: Client): void {
@@ -92,11 +94,6 @@ export class ClusterNames implements Disposable {
       return { namespace: meaning.namespace, member, remotePort };
     }
     throw unknown ?? unknownName(name, this.#options);
-  }
-
-  dispose(): void {
-    for (const endpoints of this.#namespaces.values()) endpoints.dispose();
-    this.#changed.dispose();
   }
 }
 

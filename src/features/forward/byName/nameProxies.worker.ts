@@ -4,25 +4,19 @@ import { clusterDomain } from '../../../base/clusterDomain.ts';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
 import { UserError } from '../../../base/errors.ts';
-import type { Log } from '../../../base/log.ts';
-import type { Clock } from '../../../base/timers.ts';
 import { allItems, typedClients } from '../../../kube/api/typedClients.ts';
 import type { RequestRouter } from '../../../rpc/requestRouter.ts';
 import { clusterRef, type SetRef } from '../../../state/objects/refs.ts';
+import type { Services } from '../../../state/session/services.ts';
 import type { NamesRow } from '../../../views/rows/rows.ts';
 import { clusterChanged, type Sessions } from '../../../state/session/sessions.ts';
 import { setConnectionString } from '../connectionStrings.worker.ts';
 import { assertMayForward, connectorOf } from '../forwardsHost.worker.ts';
-import { LOOPBACK } from '../listener.worker.ts';
 import { ClusterNames } from './clusterNames.worker.ts';
 import { NameProxy } from './nameProxy.worker.ts';
-import { nameRequests, type ConnectByName, type StartedByName } from './protocol.ts';
+import { nameRequests, type ConnectByName, type StartedByName, type ProxyCredentials } from './protocol.ts';
 
-interface Deps {
-  readonly sessions: Sessions;
-  readonly clock: Clock;
-  readonly log: Log;
-}
+type Deps = Pick<Services, 'sessions' | 'clock' | 'log'>;
 
 interface Running extends Disposable {
   readonly proxy: NameProxy;
@@ -41,11 +35,8 @@ export function serveNames(router: RequestRouter, deps: Deps): NameProxies {
   router.on(nameRequests.sets, ({ id }, signal) => statefulSets(deps.sessions, names.parameters(id), signal));
   router.on(nameRequests.connectionString, (wanted, signal) => {
     const { domain } = names.parameters(wanted.id);
-    return setConnectionString(
-      deps.sessions,
-      { ...wanted, domain, proxy: names.credentials(wanted.id) },
-      signal,
-    );
+    const proxy = names.credentials(wanted.id);
+    return setConnectionString(deps.sessions, { ...wanted, domain, proxy }, signal);
   });
   return names;
 }
@@ -124,7 +115,7 @@ export class NameProxies implements Disposable {
       );
       await proxy.start();
       const follow = (): void => {
-        if (proxy.state.type === 'closed') return;
+        if (proxy.isClosed) return;
         const now = sessions.findForCluster(target);
         if (!now) {
           names.dispose();
@@ -142,7 +133,7 @@ export class NameProxies implements Disposable {
       }
       // Remove a closed proxy on the same port, even if it was connected to a different server.
       for (const [old, { proxy: closed }] of this.#running)
-        if (closed.state.type === 'closed' && closed.localPort === proxy.localPort) this.stop(old);
+        if (closed.isClosed && closed.localPort === proxy.localPort) this.stop(old);
       const { localPort } = proxy;
       const again = { ...target, namespaces, namespace: wanted.namespace, domain, localPort, password };
       this.#running.set(id, { proxy, again, dispose: () => own.dispose() });
@@ -156,7 +147,7 @@ export class NameProxies implements Disposable {
   }
 
   /** @throws UserError if the proxy was stopped */
-  credentials(id: string): { readonly username: string; readonly password: string } {
+  credentials(id: string): ProxyCredentials {
     return { username: USERNAME, password: this.parameters(id).password };
   }
 
@@ -187,26 +178,21 @@ export class NameProxies implements Disposable {
 
   #open(id: string): StartedByName | undefined {
     const running = this.#running.get(id);
-    if (!running || running.proxy.state.type === 'closed') return undefined;
+    if (!running || running.proxy.isClosed) return undefined;
     return { row: toRow(id, running), again: running.again };
   }
 }
 
 function toRow(id: string, { proxy, again }: Pick<Running, 'proxy' | 'again'>): NamesRow {
-  const { lastError, rejected } = proxy;
+  const { rejected } = proxy;
   return {
     type: 'names',
     key: id,
     expandable: false,
     id,
     context: again.context,
-    server: proxy.server,
     namespaces: again.namespaces,
-    localPort: proxy.localPort,
-    address: LOOPBACK,
-    state: proxy.state,
-    connections: proxy.connections,
-    ...(lastError === undefined ? {} : { lastError }),
+    ...proxy.rowFields,
     ...(rejected === undefined ? {} : { rejected }),
   };
 }

@@ -1,17 +1,11 @@
 import type { Socket } from 'node:net';
 import * as l10n from '@vscode/l10n';
 import { memo } from '../../../base/memo.ts';
-import type { Disposable } from '../../../base/disposable.ts';
-import { Emitter, type Event } from '../../../base/emitter.ts';
 import { toErrorData } from '../../../base/errors.ts';
-import type { Log } from '../../../base/log.ts';
-import type { Clock } from '../../../base/timers.ts';
-import type { ForwardState } from '../../../views/rows/rows.ts';
-import { Connections, describe, type ForwardLimits } from '../connections.worker.ts';
-import { listenNear, LOOPBACK, type Listener, type WantedPort } from '../listener.worker.ts';
+import { describe, LocalPort, type ForwardLimits, type LocalPortOptions } from '../localPort.worker.ts';
+import { LOOPBACK } from '../listener.worker.ts';
 import { Occupancy } from '../occupancy.worker.ts';
 import { Carriers } from '../tunnel/carriers.worker.ts';
-import type { PodConnector } from '../types.ts';
 import type { NamedMember } from './clusterNames.worker.ts';
 import {
   FirstBytes,
@@ -25,58 +19,24 @@ import {
 const HANDSHAKE_TIMEOUT_MS = 10_000; // ms for a client to send its request
 const MAX_HANDSHAKES = 100;
 
-interface Options extends WantedPort {
+interface Options extends Omit<LocalPortOptions, 'address'> {
   /** The password that clients must send, or undefined if none is required. Read for each new connection. */
   readonly password: string | undefined;
   /** @throws UserError for a name that can't be reached */
   resolve(host: string, port: number): Promise<NamedMember>;
-  readonly connector: PodConnector;
-  readonly clock: Clock;
-  readonly log?: Log;
   readonly limits?: Partial<ForwardLimits> & { readonly handshake?: number };
 }
 
 /** A SOCKS5 and HTTP proxy on a loopback address. Clients can only reach pods, and only by name. */
-export class NameProxy implements Disposable {
+export class NameProxy extends LocalPort {
   readonly #options: Options;
-  readonly #clock: Clock;
-  readonly #connections: Connections;
   readonly #carriers = new Map<string, Carriers>();
   readonly #handshakes = new Set<Socket>();
-  readonly #changed = new Emitter<void>();
-  #listener: Listener | undefined;
-  #state: ForwardState = { type: 'starting' };
   #rejected: { readonly host: string | undefined; readonly why: string } | undefined;
 
-  /** Fires when the state, the number of connections, the last error or the last rejected name has changed. */
-  readonly onDidChange: Event<void> = this.#changed.event;
-
   constructor(options: Options) {
+    super({ ...options, address: LOOPBACK });
     this.#options = options;
-    this.#clock = options.clock;
-    const { limits, log } = options;
-    const onChange = (): void => this.#changed.fire();
-    this.#connections = new Connections({ clock: this.#clock, limits, log, onChange });
-  }
-
-  get state(): ForwardState {
-    return this.#state;
-  }
-
-  get localPort(): number {
-    return this.#listener?.port ?? this.#options.localPort;
-  }
-
-  get server(): string {
-    return this.#options.connector.server;
-  }
-
-  get connections(): number {
-    return this.#connections.open;
-  }
-
-  get lastError(): string | undefined {
-    return this.#connections.lastError;
   }
 
   /** Why a client was last rejected. Cleared when a later connection to the same host succeeds. */
@@ -86,32 +46,13 @@ export class NameProxy implements Disposable {
 
   /** Opens the local port. @throws UserError (`port-taken`) */
   async start(): Promise<void> {
-    const listener = await listenNear(
-      LOOPBACK,
-      this.#options,
-      (socket) => void this.#accept(socket),
-      (error) => this.close(l10n.t('Error on the local port: {0}', error.message)),
-    );
-    if (this.#state.type === 'closed') return listener.close();
-    this.#listener = listener;
-    this.#state = { type: 'listening' };
-    this.#changed.fire();
+    await this.listen((socket) => void this.#accept(socket));
+    if (!this.isClosed) this.setState({ type: 'listening' });
   }
 
-  /** Closes the listener, and resets all connections. */
-  close(why: string): void {
-    if (this.#state.type === 'closed') return;
-    this.#listener?.close();
-    this.#state = { type: 'closed', why };
+  protected release(): void {
     for (const socket of this.#handshakes) socket.resetAndDestroy();
-    this.#connections.destroy();
     for (const carriers of this.#carriers.values()) carriers.dispose();
-    this.#changed.fire();
-  }
-
-  dispose(): void {
-    this.close(l10n.t('Stopped'));
-    this.#changed.dispose();
   }
 
   async #accept(socket: Socket): Promise<void> {
@@ -125,9 +66,8 @@ export class NameProxy implements Disposable {
       // A `close` event follows.
     });
     this.#handshakes.add(socket);
-    const timer = this.#clock.after(this.#options.limits?.handshake ?? HANDSHAKE_TIMEOUT_MS, () =>
-      socket.resetAndDestroy(),
-    );
+    const { clock, limits } = this.#options;
+    const timer = clock.after(limits?.handshake ?? HANDSHAKE_TIMEOUT_MS, () => socket.resetAndDestroy());
     let request: ProxyRequest | undefined;
     try {
       const client = new FirstBytes(socket);
@@ -147,12 +87,11 @@ export class NameProxy implements Disposable {
   #serve(socket: Socket, request: ProxyRequest, { namespace, member, remotePort }: NamedMember): void {
     const { host } = this.#rejected ?? {};
     if (host === undefined || host === request.host) this.#setRejected(undefined);
-    const { connector } = this.#options;
-    const carriers = memo(this.#carriers, namespace, () => new Carriers(connector, namespace, this.#clock));
-    const occupancy = new Occupancy(member, this.#clock);
-    const connection = this.#connections.serve(socket, { remotePort, occupancy, carriers, request }, () =>
-      member.dispose(),
-    );
+    const { connector, clock } = this.#options;
+    const carriers = memo(this.#carriers, namespace, () => new Carriers(connector, namespace, clock));
+    const occupancy = new Occupancy(member, clock);
+    const target = { remotePort, occupancy, carriers, request };
+    const connection = this.connect(socket, target, () => member.dispose());
     member.onDidChange(() => {
       occupancy.note();
       connection.onMemberChange();
@@ -165,13 +104,13 @@ export class NameProxy implements Disposable {
     const response = error instanceof InvalidClient ? error.response : request?.rejected(data);
     if (socket.destroyed || !response) return void socket.destroy();
     this.#setRejected({ host: request?.host, why: describe(data) });
-    endWith(socket, response, this.#clock);
+    endWith(socket, response, this.#options.clock);
   }
 
   #setRejected(rejected: { readonly host: string | undefined; readonly why: string } | undefined): void {
     if (this.#rejected?.why === rejected?.why) return;
     this.#rejected = rejected;
-    this.#changed.fire();
+    this.changed.fire();
   }
 }
 

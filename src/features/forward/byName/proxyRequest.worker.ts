@@ -163,7 +163,9 @@ function passOn(
 
 /** Returns the body's length. Rejects one that the pod could read differently (RFC 9112, section 6.3). */
 function bodyOf(headers: readonly string[], mayBeChunked: boolean): number | 'chunked' {
-  const [line, ...others] = headers.filter((header) => /^(?:content-length|transfer-encoding):/i.test(header));
+  const [line, ...others] = headers.filter((header) =>
+    /^(?:content-length|transfer-encoding):/i.test(header),
+  );
   if (line === undefined) return 0;
   if (others.length === 0) {
     if (mayBeChunked && /^transfer-encoding:[\t ]*chunked[\t ]*$/i.test(line)) return 'chunked';

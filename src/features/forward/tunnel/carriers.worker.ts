@@ -21,10 +21,9 @@ export class Carriers implements Disposable {
   constructor(connector: PodConnector, namespace: string, clock: Clock) {
     this.#connector = connector;
     this.#namespace = namespace;
-    this.#pool = new TunnelPool({
-      clock,
-      open: (pod, signal) => connector.openTunnel({ namespace, name: pod.name }, signal),
-    });
+    this.#pool = new TunnelPool(clock, ({ name }, signal) =>
+      connector.openTunnel({ namespace, name }, signal),
+    );
   }
 
   /** Opens a tunnel in advance. This has no effect on the pod. */
@@ -102,8 +101,6 @@ class ChannelHead {
 
 const DATA = 0;
 const ERROR = 1;
-const OPEN = 1; // WebSocket.OPEN and WebSocket.CLOSED, without loading the library here
-const CLOSED = 3;
 /** The WebSocket close codes that mean the pod closed the connection: "normal closure" and "no status". */
 const ORDERLY = [1000, 1005];
 
@@ -128,7 +125,7 @@ export class ChannelCarrier implements Carrier {
     this.#events = events;
     const ws = this.#ws;
     ws.on('message', this.#onMessage).on('close', this.#onClose);
-    if (ws.readyState === CLOSED) this.#onClose(1006);
+    if (ws.readyState === ws.CLOSED) this.#onClose(1006);
     ws.resume();
   }
 
@@ -158,7 +155,7 @@ export class ChannelCarrier implements Carrier {
 
   close(): void {
     this.#ws.resume(); // a paused WebSocket would never report its close
-    if (this.#ws.readyState === OPEN) this.#ws.close(1000);
+    if (this.#ws.readyState === this.#ws.OPEN) this.#ws.close(1000);
   }
 
   terminate(): void {

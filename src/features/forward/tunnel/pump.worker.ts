@@ -46,11 +46,11 @@ const DRAIN_TIMEOUT_MS = 10_000;
  * `done` resolves when both sides are closed and all listeners and timers are removed. It never rejects.
  */
 export class Pump {
-  readonly done: Promise<PumpEnd>;
+  readonly #ended = Promise.withResolvers<PumpEnd>();
+  readonly done = this.#ended.promise;
   readonly #socket: Socket;
   readonly #carrier: Carrier;
   readonly #options: PumpOptions;
-  readonly #resolve: (end: PumpEnd) => void;
   readonly #timers = new Map<string, Disposable>();
   #end: PumpEnd | undefined;
   #errorText = '';
@@ -68,9 +68,6 @@ export class Pump {
     this.#socket = socket;
     this.#carrier = carrier;
     this.#options = options;
-    const { promise, resolve } = Promise.withResolvers<PumpEnd>();
-    this.done = promise;
-    this.#resolve = resolve;
 
     socket.on('drain', this.#onDrain).on('error', this.#onSocketError).on('close', this.#onSocketClose);
     carrier.start({
@@ -258,19 +255,17 @@ export class Pump {
     if (!this.#carrierClosed || !this.#socketClosed) return;
     this.#socket.off('data', this.#onData).off('end', this.#onFin).off('drain', this.#onDrain);
     this.#socket.off('close', this.#onSocketClose);
-    this.#resolve(this.#end as PumpEnd);
+    this.#ended.resolve(this.#end as PumpEnd);
   }
 
   #after(name: string, ms: number, run: () => void): void {
     this.#clear(name);
     if (name === 'socket' && this.#socketClosed) return;
-    this.#timers.set(
-      name,
-      this.#options.clock.after(ms, () => {
-        this.#timers.delete(name);
-        run();
-      }),
-    );
+    const timer = this.#options.clock.after(ms, () => {
+      this.#timers.delete(name);
+      run();
+    });
+    this.#timers.set(name, timer);
   }
 
   #clear(name: string): void {

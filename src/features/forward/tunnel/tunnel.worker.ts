@@ -99,10 +99,7 @@ export class Tunnel {
         if (this.#pendingPings === 0 && this.#ahead >= FRAMES_PER_PING) this.#ping();
         return this.#ws.bufferedAmount <= KEEP && this.#ahead < MAX_AHEAD;
       },
-      fin: () => this.#ws.send(finFrame(streams.data)),
-      pause: () => this.#ws.pause(),
-      resume: () => this.#ws.resume(),
-      isPaused: () => this.#ws.isPaused,
+      socket: this.#ws,
       terminate: () => this.terminate(),
       release: (clean) => this.#release(clean ? undefined : streams.data),
       taint: () => (this.#retired = true),
@@ -179,12 +176,8 @@ export class Tunnel {
   }
 
   #fail(pair: StreamPair): void {
-    pair.onLost(
-      new UserError({
-        code: 'unreachable',
-        message: this.#why ?? l10n.t('Lost connection to the API server'),
-      }),
-    );
+    const message = this.#why ?? l10n.t('Lost connection to the API server');
+    pair.onLost(new UserError({ code: 'unreachable', message }));
   }
 }
 
@@ -196,10 +189,7 @@ export interface PairHost {
   readonly clock: Clock;
   /** Sends bytes through the tunnel. Returns false if the send buffer is full. */
   send(bytes: Buffer): boolean;
-  fin(): void;
-  pause(): void;
-  resume(): void;
-  isPaused(): boolean;
+  readonly socket: PodSocket;
   terminate(): void;
   /** Prevents further connections in this tunnel. */
   taint(): void;
@@ -209,12 +199,11 @@ export interface PairHost {
 
 /** One connection in a tunnel: a data stream, and a stream for the kubelet's error messages. */
 class StreamPair implements Carrier {
-  /** Settles when the kubelet has accepted or rejected the data stream. */
-  readonly opened: Promise<void>;
   readonly #streams: { readonly error: number; readonly data: number };
   readonly #host: PairHost;
   readonly #accepted = Promise.withResolvers<void>();
-  #replied = false;
+  /** Settles when the kubelet has accepted or rejected the data stream. */
+  readonly opened = this.#accepted.promise;
   #finSent = false;
   #finSeen = false;
   #errorEnded = false;
@@ -222,20 +211,17 @@ class StreamPair implements Carrier {
   #over = false;
   #events: CarrierEvents | undefined;
   /** Events that arrived before `start`. */
-  #early: ((events: CarrierEvents) => void)[] | undefined = [];
+  readonly #early: ((events: CarrierEvents) => void)[] = [];
 
   constructor(streams: { readonly error: number; readonly data: number }, host: PairHost) {
     this.#streams = streams;
     this.#host = host;
-    this.opened = this.#accepted.promise;
   }
 
   start(events: CarrierEvents): void {
     this.#events = events;
-    const early = this.#early ?? [];
-    this.#early = undefined;
-    if (!this.#over) this.#host.resume();
-    for (const emit of early) emit(events);
+    this.resume();
+    for (const emit of this.#early.splice(0)) emit(events);
   }
 
   write(bytes: Buffer): boolean {
@@ -243,21 +229,21 @@ class StreamPair implements Carrier {
   }
 
   finish(): boolean {
-    if (!this.#over && !this.#finSent) this.#host.fin();
+    if (!this.#over && !this.#finSent) this.#host.socket.send(finFrame(this.#streams.data));
     this.#finSent = true;
     return true;
   }
 
   pause(): void {
-    if (!this.#over) this.#host.pause();
+    if (!this.#over) this.#host.socket.pause();
   }
 
   resume(): void {
-    if (!this.#over) this.#host.resume();
+    if (!this.#over) this.#host.socket.resume();
   }
 
   get isPaused(): boolean {
-    return !this.#over && this.#host.isPaused();
+    return !this.#over && this.#host.socket.isPaused;
   }
 
   close(): void {
@@ -271,9 +257,7 @@ class StreamPair implements Carrier {
   }
 
   onReply(stream: number): void {
-    if (stream !== this.#streams.data || this.#replied) return;
-    this.#replied = true;
-    this.#accepted.resolve();
+    if (stream === this.#streams.data) this.#accepted.resolve();
   }
 
   onData(stream: number, bytes: Buffer): void {
@@ -300,14 +284,14 @@ class StreamPair implements Carrier {
     if (stream === this.#streams.error) return this.onFin(stream);
     if (stream !== this.#streams.data) return;
     const message = l10n.t('Connection closed by the kubelet');
-    if (!this.#replied) this.#accepted.reject(new UserError({ code: 'server', message }));
+    this.#accepted.reject(new UserError({ code: 'server', message }));
     this.#finSeen = this.#finSent = true; // a reset ends both directions
     this.#end('lost', message);
   }
 
   onLost(error: UserError): void {
     this.#host.taint();
-    if (!this.#replied) this.#accepted.reject(error);
+    this.#accepted.reject(error);
     this.#end('lost', error.message);
   }
 
@@ -316,10 +300,10 @@ class StreamPair implements Carrier {
   }
 
   #emit(emit: (events: CarrierEvents) => void): void {
-    if (!this.#early) return emit(this.#events as CarrierEvents);
+    if (this.#events) return emit(this.#events);
     // This list stays short, because the first event pauses the tunnel.
     this.#early.push(emit);
-    if (!this.#over) this.#host.pause();
+    this.pause();
   }
 
   #end(how: 'ended' | 'lost', message?: string): void {

@@ -10,23 +10,22 @@ const IDLE_TIMEOUT_MS = 30_000; // ms until an idle tunnel is closed
 const MAX_IDLE = 4;
 const PING_TIMEOUT_MS = 2_000; // ms for the kubelet to respond through an idle tunnel, whose connection may be dead
 
-export interface TunnelPoolHost {
-  readonly clock: Clock;
-  /** Opens a tunnel's WebSocket to a pod. @throws UserError */
-  open(pod: PresentPod, signal: AbortSignal): Promise<PodSocket>;
-}
+/** Opens a tunnel's WebSocket to a pod. @throws UserError */
+type OpenSocket = (pod: PresentPod, signal: AbortSignal) => Promise<PodSocket>;
 
 /** A pool of tunnels to a pod. Each carries one connection at a time, and then waits for reuse. */
 export class TunnelPool implements Disposable {
-  readonly #host: TunnelPoolHost;
+  readonly #clock: Clock;
+  readonly #openSocket: OpenSocket;
   readonly #tunnels = new Map<Tunnel, string>();
   /** Idle tunnels with their timers, in the order in which they became idle. */
   readonly #idle = new Map<Tunnel, Disposable>();
   #spare: { readonly uid: string; readonly tunnel: Promise<Tunnel | undefined> } | undefined;
   #abort = new AbortController();
 
-  constructor(host: TunnelPoolHost) {
-    this.#host = host;
+  constructor(clock: Clock, openSocket: OpenSocket) {
+    this.#clock = clock;
+    this.#openSocket = openSocket;
   }
 
   /** Opens a tunnel in advance, unless there is an idle one. */
@@ -78,9 +77,8 @@ export class TunnelPool implements Disposable {
   }
 
   async #open(pod: PresentPod, signal: AbortSignal): Promise<Tunnel> {
-    const ws = await this.#host.open(pod, signal);
-    const tunnel = new Tunnel(ws, {
-      clock: this.#host.clock,
+    const tunnel = new Tunnel(await this.#openSocket(pod, signal), {
+      clock: this.#clock,
       onIdle: (idle) => this.#park(idle),
       onClosed: (closed) => {
         this.#idle.get(closed)?.dispose();
@@ -98,7 +96,7 @@ export class TunnelPool implements Disposable {
 
   /** Opens a connection in an idle tunnel. Returns undefined if the tunnel is dead. */
   async #tryOpen(tunnel: Tunnel, port: number, signal: AbortSignal): Promise<Carrier | undefined> {
-    const stale = this.#host.clock.after(PING_TIMEOUT_MS, () => tunnel.terminate());
+    const stale = this.#clock.after(PING_TIMEOUT_MS, () => tunnel.terminate());
     try {
       return await tunnel.open(port, signal);
     } catch {
@@ -131,9 +129,7 @@ export class TunnelPool implements Disposable {
 
   #park(tunnel: Tunnel): void {
     if (this.#idle.size >= MAX_IDLE || this.#abort.signal.aborted) return tunnel.terminate();
-    this.#idle.set(
-      tunnel,
-      this.#host.clock.after(IDLE_TIMEOUT_MS, () => tunnel.terminate()),
-    );
+    const expiry = this.#clock.after(IDLE_TIMEOUT_MS, () => tunnel.terminate());
+    this.#idle.set(tunnel, expiry);
   }
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, Server, type ListenOptions } from 'node:net';
 import { afterEach, beforeEach, test, type TestContext } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
-import type { ForwardLimits } from '../../../../src/features/forward/connections.worker.ts';
+import type { ForwardLimits } from '../../../../src/features/forward/localPort.worker.ts';
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
 import type { ForwardIdentity, Occupant, PodConnector } from '../../../../src/features/forward/types.ts';
 import { FakeClock } from '../../fakeClock.ts';
@@ -79,7 +79,7 @@ async function start(
 test('listens on the same port of both loopback addresses, and reaches the pod through either', async () => {
   const f = await start();
   assert.deepEqual(f.state, { type: 'listening' });
-  assert.equal(f.exposed, false);
+  assert.equal(f.toRow('id').exposed, false);
   for (const host of listenersOn(f.localPort) === 2 ? ['127.0.0.1', '::1'] : ['127.0.0.1']) {
     const client = new Client(f.localPort, host);
     await until(`banner by ${host}`, () => client.text === '<mongodb-0.a>');

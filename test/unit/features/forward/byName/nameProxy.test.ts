@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { afterEach, beforeEach, test } from 'node:test';
 import { SocksClient } from 'socks';
 import { UserError } from '../../../../../src/base/errors.ts';
-import type { ForwardLimits } from '../../../../../src/features/forward/connections.worker.ts';
+import type { ForwardLimits } from '../../../../../src/features/forward/localPort.worker.ts';
 import { NameProxy } from '../../../../../src/features/forward/byName/nameProxy.worker.ts';
 import { FakeKubelet } from '../fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch, otherAddresses, ready } from '../support.ts';

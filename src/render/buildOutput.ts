@@ -13,7 +13,7 @@ import { kustomizationTracer } from './kustomize/traceKustomization.ts';
 import { failureFinding, moved, objectsOf, reported, type Output, type TracedFinding } from './output.ts';
 import type { Gap, RenderedKustomization } from './protocol.ts';
 import { SourceFindings } from './sourceFindings.ts';
-import type { Trace } from './trace.ts';
+import type { Trace, Sources } from './trace.ts';
 
 /** A build's objects after the changes of a Flux Kustomization, if any, with the charts they install. */
 export interface Applied extends Substituted {
@@ -28,7 +28,7 @@ export interface Build {
   /** Absent for a plain manifest, which is its own output. */
   readonly kustomization?: RenderedKustomization;
   readonly output: ManifestFile;
-  readonly sources: ReadonlyMap<string, ManifestFile>;
+  readonly sources: Sources;
   readonly applied: readonly Applied[];
   readonly gaps: readonly Gap[];
 }
@@ -41,7 +41,7 @@ export class BuildOutput implements Output {
   readonly charts: readonly ChartOutput[];
   readonly text: string;
   readonly objects: readonly KubeObject[];
-  readonly files: ReadonlyMap<string, ManifestFile>;
+  readonly files: Sources;
   readonly error: string | undefined;
   readonly gaps: readonly Gap[];
   /** The verdicts of the last {@link lint}, by the URI of the source. Empty if nothing was built. */
@@ -77,7 +77,8 @@ export class BuildOutput implements Output {
         })),
       ];
       for (const { text, found } of parts) {
-        for (const finding of found) findings.push(shifted(this.#traced(finding, variant, trace, own), offset));
+        for (const finding of found)
+          findings.push(shifted(this.#traced(finding, variant, trace, own), offset));
         offset += text.length + SEPARATOR.length;
       }
     }

@@ -8,7 +8,7 @@ import { documentAt } from '../manifests/yaml/locate.ts';
 import { parse, type KubeObject, type Manifest } from '../manifests/yaml/parse.ts';
 import type { Gap } from './protocol.ts';
 import { renderFailed } from './rules.ts';
-import type { SourceLocation } from './trace.ts';
+import type { SourceLocation, Sources } from './trace.ts';
 
 /** A finding at its cause. Only `path` and `rendered` refer to the output rather than the source. */
 export interface TracedFinding extends Omit<Finding, 'related'>, SourceLocation {
@@ -25,8 +25,7 @@ export interface Output {
   /** The objects as YAML. */
   readonly text: string;
   readonly objects: readonly KubeObject[];
-  /** The sources, by URI. */
-  readonly files: ReadonlyMap<string, ManifestFile>;
+  readonly files: Sources;
   /** The program's error message. */
   readonly error: string | undefined;
   readonly gaps: readonly Gap[];
@@ -58,7 +57,7 @@ export function moved<T extends Finding>(
   { related: _related, fixes, ...finding }: T,
   output: Manifest,
   { uri, range }: SourceLocation,
-  files: Output['files'],
+  files: Sources,
 ): Omit<T, 'related' | 'fixes'> & SourceLocation & Pick<Finding, 'fixes'> {
   const { start, end } = finding.range;
   const movedFixes = (): readonly Fix[] => {
@@ -78,7 +77,7 @@ export function moved<T extends Finding>(
  */
 export function reported(
   findings: readonly TracedFinding[],
-  files: Output['files'],
+  files: Sources,
   { severities }: LintOptions,
   variantOf: (finding: TracedFinding) => string,
 ): readonly TracedFinding[] {

@@ -28,7 +28,7 @@ import { missingPath } from './kustomize/traceKustomization.ts';
 import { outputFile } from './output.ts';
 import type { Gap, Release, RemoteChart } from './protocol.ts';
 import type { Repositories, Repository } from './repository.worker.ts';
-import { filesOf, lineAround } from './trace.ts';
+import { filesOf, lineAround, rootOf } from './trace.ts';
 
 interface RendererDeps extends Pick<ChartRequest, 'workspace' | 'version'> {
   readonly env: Env;
@@ -87,23 +87,16 @@ export class Renderer {
     const sources = filesOf(kustomization.sources);
     const obstacle = whyNotBuilt(kustomization);
     const gaps: Gap[] = [];
-    if (obstacle || kustomization.error !== undefined) {
-      const reason = obstacle
-        ? l10n.t('not built, because {0}', obstacle.reason)
-        : l10n.t("Kustomize can't build it");
-      gaps.push({ reason });
-    }
+    if (obstacle) gaps.push({ reason: l10n.t('not built, because {0}', obstacle.reason) });
+    else if (kustomization.error !== undefined) gaps.push({ reason: l10n.t("Kustomize can't build it") });
     return this.#applied({ kustomization, output, sources, gaps }, folder, folder);
   }
 
   /** Renders a manifest that no kustomization uses. */
   manifest(file: ManifestFile): Promise<BuildOutput> {
     const path = fileURLToPath(file.uri);
-    return this.#applied(
-      { output: file, sources: new Map([[file.uri, file]]), gaps: [] },
-      path,
-      dirname(path),
-    );
+    const sources = new Map([[file.uri, file]]);
+    return this.#applied({ output: file, sources, gaps: [] }, path, dirname(path));
   }
 
   /** Adds Flux's variables and the releases to a build. */
@@ -137,7 +130,7 @@ export class Renderer {
 
   /** @param uri the file that declares the release */
   async #release(declared: DeclaredRelease, uri: string): Promise<ChartOutput | Gap> {
-    const { chart, range, owner } = declared;
+    const { chart, range, owner, isPatched } = declared;
     if (typeof chart !== 'string' && 'reason' in chart) return { owner, chart: declared.name, ...chart };
     const isRemote = typeof chart !== 'string';
     const name = isRemote ? chart.name : basename(chart);
@@ -150,14 +143,7 @@ export class Renderer {
         namespace: declared.namespace?.match(RELEASE_NAME)?.[0] ?? 'default',
       };
       const skipsSchema = hasUnknownValues || declared.skipsSchema === true;
-      const use = {
-        name,
-        owner,
-        at: { uri, range },
-        isRemote,
-        hasUnknownValues,
-        isPatched: declared.isPatched === true,
-      };
+      const use = { name, owner, at: { uri, range }, isRemote, hasUnknownValues, isPatched };
       return await this.chart({ folder, values, release, skipsSchema }, use);
     } catch (error) {
       if (!(error instanceof UserError) || hasCode(error, 'cancelled')) throw error;
@@ -182,9 +168,7 @@ async function releasesOfSources(
 ): Promise<readonly Declaration[]> {
   const files = [...sources.values()];
   const kustomizations = kustomizationsIn(files);
-  const roots = files
-    .filter(({ uri }) => isKustomization(uri))
-    .map(({ manifest }) => manifest.documents[0]?.root);
+  const roots = files.filter(({ uri }) => isKustomization(uri)).map(rootOf);
   const found: Declaration[] = [];
   for (const file of files.filter(({ uri }) => !kustomizations.listsAsPatch(uri))) {
     const { uri } = file;
@@ -213,9 +197,8 @@ async function valuesOf(
       continue;
     }
     values.push(layer);
-    hasUnknownValues ||= scalarsIn(typeof layer === 'string' ? manifest.documents[0]?.root : layer.root).some(
-      isUnknown,
-    );
+    const root = typeof layer === 'string' ? manifest.documents[0]?.root : layer.root;
+    hasUnknownValues ||= scalarsIn(root).some(isUnknown);
   }
   return { values, hasUnknownValues };
 }

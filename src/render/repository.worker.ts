@@ -9,6 +9,7 @@ import type { Located } from '../manifests/workspace/scope.ts';
 import { isSnapshot } from '../manifests/workspace/snapshots.ts';
 import { filesBelow, foldersAround, isYaml, pathFrom, textOf } from './files.worker.ts';
 import { Boundary, ifReadable } from './links.worker.ts';
+import { objectsOf } from './output.ts';
 import type { SourceFile } from './protocol.ts';
 import { fileOf } from './trace.ts';
 
@@ -122,17 +123,13 @@ async function canList(folder: string): Promise<boolean> {
 }
 
 export function objectsIn(file: ManifestFile, kind: string): readonly Located[] {
-  return file.manifest.documents
-    .flatMap(({ objects, error }) => (error ? [] : objects))
+  return objectsOf(file.manifest)
     .filter((object) => object.kind === kind)
     .map((object) => ({ object, file }));
 }
 
 /** Returns the candidates that share the most folders with a URI. Names repeat for each cluster. */
-export function nearestTo<T extends { readonly file: ManifestFile }>(
-  uri: string,
-  candidates: readonly T[],
-): readonly T[] {
+export function nearestTo(uri: string, candidates: readonly Located[]): readonly Located[] {
   for (let folder = uri; folder.includes('/');) {
     folder = folder.slice(0, folder.lastIndexOf('/'));
     const found = candidates.filter(({ file }) => file.uri.startsWith(`${folder}/`));

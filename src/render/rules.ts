@@ -2,25 +2,16 @@ import type { Rule } from '../manifests/lint/rule.ts';
 
 // The rules that only charts and kustomizations have.
 
-export const renderFailed: Omit<Rule, 'check' | 'kinds'> = {
-  code: 'render-failed',
-  severity: 'error',
-  basis: 'runtime',
-};
+type RenderRule = Omit<Rule, 'check' | 'kinds'>;
 
-export const upgradeFails: typeof renderFailed = {
-  code: 'upgrade-fails',
-  severity: 'error',
-  basis: 'api',
-};
-
-export const versionImmutable: typeof renderFailed = {
+export const renderFailed: RenderRule = { code: 'render-failed', severity: 'error', basis: 'runtime' };
+export const upgradeFails: RenderRule = { code: 'upgrade-fails', severity: 'error', basis: 'api' };
+export const versionImmutable: RenderRule = {
   code: 'version-immutable',
   severity: 'warning',
   basis: 'runtime',
 };
-
-export const valueMisspelled: typeof renderFailed = {
+export const valueMisspelled: RenderRule = {
   code: 'value-misspelled',
   severity: 'warning',
   basis: 'runtime',

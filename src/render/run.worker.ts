@@ -6,6 +6,7 @@ import { memo } from '../base/memo.ts';
 import { findCommand } from '../kube/auth/execPlugin.ts';
 import { childEnv } from '../kube/auth/environment.ts';
 import type { Env } from '../kube/auth/types.ts';
+import type { Rendered } from './protocol.ts';
 
 /** Nothing can listen on port 0. */
 const UNREACHABLE = 'http://127.0.0.1:0';
@@ -21,12 +22,7 @@ const PROBE_TIMEOUT = 10_000;
 const MAX_OUTPUT_MB = 32;
 const MAX_MEMORY_MB = 2048;
 
-interface Result {
-  readonly text: string;
-  readonly error?: string;
-  /** True if the program has exceeded one of our limits, so its input may be valid. */
-  readonly wasStopped?: true;
-}
+type Result = Pick<Rendered, 'text' | 'error' | 'wasStopped'>;
 
 export interface Run {
   readonly env: Env;

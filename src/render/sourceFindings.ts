@@ -4,11 +4,11 @@ import type { Finding } from '../manifests/lint/rule.ts';
 import { verdictKey, type BuildVerdicts } from '../manifests/lint/sources.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { documentAt } from '../manifests/yaml/locate.ts';
-import { lineAround, type SourceLocation } from './trace.ts';
+import { lineAround, type SourceLocation, type Sources } from './trace.ts';
 
 /** The findings that the sources of an output have by themselves. */
 export class SourceFindings {
-  readonly #sources: ReadonlyMap<string, ManifestFile>;
+  readonly #sources: Sources;
   readonly #scope: readonly ManifestFile[];
   readonly #options: LintOptions;
   /** By URI and document. */
@@ -16,11 +16,7 @@ export class SourceFindings {
   readonly #confirmed = new Set<Finding>();
 
   /** @param scope the files in which references are resolved */
-  constructor(
-    sources: ReadonlyMap<string, ManifestFile>,
-    scope: readonly ManifestFile[],
-    options: LintOptions,
-  ) {
+  constructor(sources: Sources, scope: readonly ManifestFile[], options: LintOptions) {
     this.#sources = sources;
     this.#scope = scope;
     this.#options = options;

@@ -27,7 +27,15 @@ export function fileOf({ uri, text }: SourceFile): SourceFile & ManifestFile {
   };
 }
 
-export function filesOf(sources: readonly SourceFile[]): ReadonlyMap<string, ManifestFile> {
+/** The sources of an output, by URI. */
+export type Sources = ReadonlyMap<string, ManifestFile>;
+
+/** Returns the root of a file's first document. */
+export function rootOf(file: ManifestFile | undefined): YamlNode | undefined {
+  return file?.manifest.documents[0]?.root;
+}
+
+export function filesOf(sources: readonly SourceFile[]): Sources {
   return new Map(sources.map((source) => [source.uri, fileOf(source)]));
 }
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { at, mapsAt, scalarsIn, stringAt, tokenOf, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import type { KubeObject } from '../../manifests/yaml/parse.ts';
+import { chartAt } from '../helm/remoteChart.ts';
 import { textAt, valuesIn, type DeclaredRelease } from './declaredRelease.ts';
 import { localChart, type Surroundings } from './references.worker.ts';
 
@@ -46,10 +47,7 @@ async function chartOf(
 ): Promise<DeclaredRelease['chart'] | undefined> {
   const url = textAt(source, 'repoURL');
   const version = textAt(source, 'targetRevision').replace(/^HEAD$/, '');
-  if (url.startsWith('oci://')) {
-    const slash = url.lastIndexOf('/');
-    return { repository: url.slice(0, slash), name: url.slice(slash + 1), version };
-  }
+  if (url.startsWith('oci://')) return chartAt(url, version);
   const name = stringAt(source, 'chart');
   // An address without a scheme is that of an OCI registry.
   if (name !== undefined) return { repository: url.includes('://') ? url : `oci://${url}`, name, version };

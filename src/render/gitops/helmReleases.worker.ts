@@ -2,6 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import { at, mapsAt, scalarsIn, stringAt, tokenOf, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import { parse, type KubeObject } from '../../manifests/yaml/parse.ts';
+import { chartAt } from '../helm/remoteChart.ts';
 import { textAt, valuesIn, type DeclaredRelease } from './declaredRelease.ts';
 import { localChart, referenced, type Surroundings } from './references.worker.ts';
 
@@ -58,11 +59,9 @@ async function chartOf(
 }
 
 function ociChart(spec: YamlNode | undefined): DeclaredRelease['chart'] {
-  const url = textAt(spec, 'url');
-  const slash = url.lastIndexOf('/');
   const [version = ''] = (textAt(spec, 'ref', 'semver') || textAt(spec, 'ref', 'tag')).split('@');
   if (version === '') return { reason: l10n.t("the chart's OCIRepository has no version") };
-  return { repository: url.slice(0, slash), name: url.slice(slash + 1), version };
+  return chartAt(textAt(spec, 'url'), version);
 }
 
 async function valuesFrom(

@@ -43,7 +43,9 @@ export async function referenced(
 /** Returns the fields that we read from ConfigMaps, Secrets and Flux's sources. */
 function contentOf({ object: { node } }: Located): string {
   const inSpec = ['url', 'ref', 'chart', 'version'].map((key) => at(node, 'spec', key));
-  return JSON.stringify([at(node, 'data'), at(node, 'stringData'), ...inSpec].map((field) => field && toJs(field)));
+  return JSON.stringify(
+    [at(node, 'data'), at(node, 'stringData'), ...inSpec].map((field) => field && toJs(field)),
+  );
 }
 
 /** A tag or commit, whose files can differ from those on disk. */

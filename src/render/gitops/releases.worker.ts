@@ -6,6 +6,7 @@ import { at, mapsAt, scalarsIn, stringAt, tokenOf, type YamlNode } from '../../m
 import type { KubeObject } from '../../manifests/yaml/parse.ts';
 import { parseChartAddress } from '../helm/remoteChart.ts';
 import { objectsOf } from '../output.ts';
+import { rootOf } from '../trace.ts';
 import { applicationReleases } from './applications.worker.ts';
 import { textAt, valuesIn, type DeclaredRelease } from './declaredRelease.ts';
 import { helmRelease } from './helmReleases.worker.ts';
@@ -46,7 +47,7 @@ export function helmChartsIn(
   { file, repository }: Surroundings,
   kustomizations: readonly (YamlNode | undefined)[],
 ): Promise<readonly DeclaredRelease[]> {
-  const root = file.manifest.documents[0]?.root;
+  const root = rootOf(file);
   const folder = dirname(fileURLToPath(file.uri));
   const home = resolve(folder, stringAt(root, 'helmGlobals', 'chartHome') ?? 'charts');
   const filesAt = (node: YamlNode | undefined) => {

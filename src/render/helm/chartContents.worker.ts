@@ -7,6 +7,7 @@ import { decodeText } from '../../base/text.ts';
 import { mapsAt, scalarAt, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
 import { filesOfChart, MAX_FILE_BYTES, pathFrom, textOf } from '../files.worker.ts';
+import { textAt } from '../gitops/declaredRelease.ts';
 import { Boundary, ifReadable } from '../links.worker.ts';
 import type { RemoteChart, SourceFile } from '../protocol.ts';
 import { readArchive } from './archive.worker.ts';
@@ -146,14 +147,11 @@ export class ChartContents {
     const listedIn = (extension: string): readonly RemoteChart[] =>
       ['Chart', 'requirements']
         .flatMap((file) => mapsAt(this.#rootOf(`${prefix}${file}.${extension}`), 'dependencies'))
-        .map(({ map }) => {
-          const field = (key: string): string => scalarAt(map, key)?.text ?? '';
-          return {
-            name: field('name'),
-            version: field('version'),
-            repository: field('repository').replace(/^(?:@|alias:)/, ''),
-          };
-        });
+        .map(({ map }) => ({
+          name: textAt(map, 'name'),
+          version: textAt(map, 'version'),
+          repository: textAt(map, 'repository').replace(/^(?:@|alias:)/, ''),
+        }));
     const locked = listedIn('lock');
     return listedIn('yaml').map((wanted) => {
       const lock = locked.find(

@@ -1,13 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { withDoubt } from '../../manifests/lint/rule.ts';
-import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { nodeAt } from '../../manifests/yaml/locate.ts';
 import { at, scalarsIn, stringAt } from '../../manifests/yaml/nodes.ts';
 import type { TracedFinding } from '../output.ts';
 import type { Gap } from '../protocol.ts';
-import type { SourceLocation } from '../trace.ts';
+import { rootOf, type SourceLocation } from '../trace.ts';
 import { dependenciesIn } from './dependencies.ts';
-import type { RenderedChart } from './renderedChart.ts';
 import type { ChartTracer } from './traceChart.ts';
 
 /** The use of a chart by an object such as a HelmRelease, or by a values file. */
@@ -32,27 +30,22 @@ export class ChartDoubts {
   readonly unknownKeys: readonly string[];
   /** True if the named templates of a dependency are missing, or come from another version. */
   readonly lacksHelpers: boolean;
-  readonly #chart: RenderedChart;
+  /** Helm's error, or an empty text. */
+  readonly #error: string;
   readonly #use: ChartUse | undefined;
   readonly #tracer: ChartTracer;
-  readonly #files: ReadonlyMap<string, ManifestFile>;
   readonly #lacksImports: boolean;
   readonly #hasOnlyDefaults: boolean;
   readonly #lacksValues: boolean;
 
-  constructor(
-    chart: RenderedChart,
-    use: ChartUse | undefined,
-    tracer: ChartTracer,
-    files: ReadonlyMap<string, ManifestFile>,
-  ) {
-    this.#chart = chart;
+  constructor(tracer: ChartTracer, use: ChartUse | undefined) {
+    const { chart, files } = tracer;
+    this.#error = chart.error ?? '';
     this.#use = use;
     this.#tracer = tracer;
-    this.#files = files;
     this.#hasOnlyDefaults = !use && chart.values.length === 0;
     this.#lacksValues = this.#hasOnlyDefaults || use?.hasUnknownValues === true;
-    const names = chart.foreign.flatMap(({ name, missing }) => (missing ? name : []));
+    const names = chart.foreign.filter(({ missing }) => missing).map(({ name }) => name);
     const missing = tracer.parts
       .flatMap(({ uri }) => dependenciesIn(uri, files))
       .filter(({ map }) => names.includes(stringAt(map, 'name') ?? ''));
@@ -61,11 +54,8 @@ export class ChartDoubts {
     this.#lacksImports = missing.some(({ map }) => at(map, 'import-values'));
     const hasOtherVersion = chart.foreign.some(({ otherVersion }) => otherVersion !== undefined);
     // By convention, the name of a helper starts with that of its chart.
-    const prefix = MISSING_HELPER.exec(chart.error ?? '')
-      ?.slice(1)
-      .join('')
-      .split('.')[0];
-    const ownName = stringAt(files.get(`${chart.uri}Chart.yaml`)?.manifest.documents[0]?.root, 'name');
+    const prefix = MISSING_HELPER.exec(this.#error)?.slice(1).join('').split('.')[0];
+    const ownName = stringAt(rootOf(files.get(`${chart.uri}Chart.yaml`)), 'name');
     const mayBeForeign = prefix !== undefined && (prefix !== ownName || names.includes(prefix));
     this.lacksHelpers = hasOtherVersion || (names.length > 0 && mayBeForeign);
   }
@@ -88,14 +78,14 @@ export class ChartDoubts {
   judged(failure: TracedFinding): TracedFinding {
     if (this.asksForValue(failure)) return { ...failure, severity: 'hint' };
     const doubted = withDoubt(failure, this.#aboutFailure(failure));
-    const mayAsk = this.#lacksValues && this.#chart.error?.includes('execution error at');
+    const mayAsk = this.#lacksValues && this.#error.includes('execution error at');
     return mayAsk ? { ...doubted, severity: 'info' } : doubted;
   }
 
   /** Returns the path of the value that `required` or the schema asks for, or an empty text. */
   neededValue({ uri, range, message }: TracedFinding): string {
-    const manifest = this.#files.get(uri)?.manifest;
-    if (!this.#chart.error?.includes("values don't meet")) {
+    const manifest = this.#tracer.files.get(uri)?.manifest;
+    if (!this.#error.includes("values don't meet")) {
       const line = manifest?.text.slice(range.start, range.end) ?? '';
       const paths = line.match(/(?<=\.Values\.)[\w.]+/g);
       return paths?.length === 1 && /[{(|-] ?required /.test(line) ? paths[0] : '';
@@ -108,12 +98,12 @@ export class ChartDoubts {
   asksForValue(failure: TracedFinding): boolean {
     if (!this.#lacksValues) return false;
     const { uri, range, message } = failure;
-    const { error = '' } = this.#chart;
+    const error = this.#error;
     if (!error.includes("values don't meet")) {
       const asks = REQUEST.test(message) && !/invalid/i.test(message) && !this.#readsCluster(uri);
       return error.includes('execution error at') && (asks || this.neededValue(failure) !== '');
     }
-    const manifest = this.#files.get(uri)?.manifest;
+    const manifest = this.#tracer.files.get(uri)?.manifest;
     const isEmpty =
       manifest && scalarsIn(nodeAt(manifest, range.start)?.node).every(({ value }) => (value ?? '') === '');
     // The reasons why a group such as `anyOf` has failed are on other lines.
@@ -121,7 +111,7 @@ export class ChartDoubts {
   }
 
   #aboutFailure({ uri, message }: TracedFinding): string | undefined {
-    const { error = '' } = this.#chart;
+    const error = this.#error;
     const isAboutValues = /execution error at|executing "|values don't meet|YAML parse error/.test(error);
     if (error.includes('chart requires kubeVersion'))
       return l10n.t('Set the Kubernetes version of your cluster to check the chart.');
@@ -137,7 +127,7 @@ export class ChartDoubts {
   }
 
   #readsCluster(uri: string): boolean {
-    return /\blookup "|\.Capabilities\.APIVersions/.test(this.#files.get(uri)?.manifest.text ?? '');
+    return /\blookup "|\.Capabilities\.APIVersions/.test(this.#tracer.files.get(uri)?.manifest.text ?? '');
   }
 
   #aboutDependencies(isInvolved: (key: string) => boolean): string | undefined {

@@ -18,7 +18,7 @@ import {
 import type { Gap } from '../protocol.ts';
 import { versionImmutable } from '../rules.ts';
 import { SourceFindings } from '../sourceFindings.ts';
-import { filesOf, type SourceLocation } from '../trace.ts';
+import { filesOf, type SourceLocation, type Sources } from '../trace.ts';
 import { ChartDoubts, type ChartUse } from './chartDoubts.ts';
 import { helmFailures, whyNotInstallable } from './helmErrors.ts';
 import { MISPLACED } from './indentation.ts';
@@ -32,7 +32,7 @@ export class ChartOutput implements Output {
   readonly chart: RenderedChart;
   readonly text: string;
   readonly objects: readonly KubeObject[];
-  readonly files: ReadonlyMap<string, ManifestFile>;
+  readonly files: Sources;
   readonly error: string | undefined;
   readonly use: ChartUse | undefined;
   readonly tracer: ChartTracer;
@@ -50,7 +50,7 @@ export class ChartOutput implements Output {
     const inline = chart.values.flatMap((values) => (typeof values === 'string' ? [] : (values.file ?? [])));
     this.files = new Map([...filesOf(chart.sources), ...inline.map((file) => [file.uri, file] as const)]);
     this.tracer = new ChartTracer(chart, this.files, this.file.manifest, (uri) => this.isForeign(uri));
-    this.#doubts = new ChartDoubts(chart, use, this.tracer, this.files);
+    this.#doubts = new ChartDoubts(this.tracer, use);
   }
 
   get gaps(): readonly Gap[] {
@@ -112,13 +112,12 @@ export class ChartOutput implements Output {
   ): readonly TracedFinding[] {
     const own = lint(this.file, neighbors, { ...options, isRendered: true, isChartOutput: true });
     // The server's messages about an invalid object say the same in other words.
-    const invalid = new Set(
-      own.flatMap((finding) => (finding.severity === 'error' && finding.basis === 'api' ? finding.document : [])),
-    );
+    const rejections = own.filter(({ severity, basis }) => severity === 'error' && basis === 'api');
+    const invalid = new Set(rejections.map(({ document }) => document));
     const inOutput = [
       ...own,
       ...more.filter(({ document }) => !invalid.has(document)),
-      ...versionFindings(this.objects, this.tracer, this.files),
+      ...versionFindings(this.objects, this.tracer),
     ];
     const failures = own.some(({ code }) => code === 'yaml-syntax') ? [] : this.#failures(options);
     const findings = [
@@ -185,14 +184,14 @@ export class ChartOutput implements Output {
 
   #misspelledValues(): readonly TracedFinding[] {
     if (this.chart.otherTemplates === undefined || this.#doubts.lacksHelpers) return [];
-    const misspelled = new MisspelledValues(this.chart, this.tracer, this.files);
+    const misspelled = new MisspelledValues(this.tracer);
     const layers = this.tracer.values.layers.filter(({ uri }) => !this.isForeign(uri));
     return layers.flatMap((layer) => misspelled.in(layer, this.#doubts.unknownKeys));
   }
 
   #failures({ version }: LintOptions = {}): readonly TracedFinding[] {
     if (this.error === undefined || whyNotInstallable(this.chart)) return [];
-    const failures = helmFailures(this.chart, this.error, this.tracer).map(failureFinding);
+    const failures = helmFailures(this.error, this.tracer).map(failureFinding);
     if (this.chart.wasStopped) return failures.map((failure) => ({ ...failure, severity: 'warning' }));
     const isAssumed = version === undefined && this.error.includes('chart requires kubeVersion');
     return failures.map((found) => (isAssumed ? { ...found, severity: 'hint' } : this.#doubts.judged(found)));

@@ -1,5 +1,5 @@
-import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { mapsAt, stringAt, type MapNode } from '../../manifests/yaml/nodes.ts';
+import { rootOf, type Sources } from '../trace.ts';
 
 /** A chart, or one use of a dependency. */
 export interface ChartPart {
@@ -12,28 +12,23 @@ export interface ChartPart {
 /** Returns the entries that declare a chart's dependencies, each with the URI of its file. */
 export function dependenciesIn(
   chart: string,
-  files: ReadonlyMap<string, ManifestFile>,
+  files: Sources,
 ): readonly { readonly uri: string; readonly map: MapNode }[] {
   return [`${chart}Chart.yaml`, `${chart}requirements.yaml`].flatMap((uri) =>
-    mapsAt(files.get(uri)?.manifest.documents[0]?.root, 'dependencies').map(({ map }) => ({ uri, map })),
+    mapsAt(rootOf(files.get(uri)), 'dependencies').map(({ map }) => ({ uri, map })),
   );
 }
 
 /** Returns a chart and its dependencies, each before its own dependencies. */
-export function chartsIn(
-  uri: string,
-  files: ReadonlyMap<string, ManifestFile>,
-  names: readonly string[] = [],
-): readonly ChartPart[] {
-  const rootOf = (file: string) => files.get(file)?.manifest.documents[0]?.root;
+export function chartsIn(uri: string, files: Sources, names: readonly string[] = []): readonly ChartPart[] {
   const listed = dependenciesIn(uri, files);
   const below = [...files.keys()]
     .filter((file) => file.startsWith(uri) && /^charts\/[^/]+\/Chart\.yaml$/.test(file.slice(uri.length)))
     .flatMap((file) => {
-      const name = stringAt(rootOf(file), 'name') ?? '';
-      const aliases = listed.flatMap(({ map }) =>
-        stringAt(map, 'name') === name ? (stringAt(map, 'alias') ?? name) : [],
-      );
+      const name = stringAt(rootOf(files.get(file)), 'name') ?? '';
+      const aliases = listed
+        .filter(({ map }) => stringAt(map, 'name') === name)
+        .map(({ map }) => stringAt(map, 'alias') ?? name);
       const folder = file.slice(0, -'Chart.yaml'.length);
       return (aliases.length > 0 ? aliases : [name]).flatMap((alias) =>
         chartsIn(folder, files, [...names, alias]),

@@ -131,14 +131,7 @@ async function load(request: ChartRequest, contents: ChartContents): Promise<Ren
     return { ...empty, sources: [...sources.values(), ...files], foreign, borrowed, otherTemplates };
   } catch (error) {
     if (!(error instanceof UserError) || hasCode(error, 'cancelled')) throw error;
-    return {
-      ...empty,
-      sources: [own],
-      foreign: [],
-      borrowed: [],
-      otherTemplates: undefined,
-      error: withRemedy(error),
-    };
+    return { ...empty, sources: [own], foreign: [], borrowed: [], error: withRemedy(error) };
   }
 }
 

@@ -22,11 +22,7 @@ export function whyNotInstallable({ error = '', sources }: RenderedChart): strin
 }
 
 /** Finds the places that an error message of Helm 3 or 4 refers to. */
-export function helmFailures(
-  chart: RenderedChart,
-  stderr: string,
-  tracer: ChartTracer,
-): readonly RenderFailure[] {
+export function helmFailures(stderr: string, tracer: ChartTracer): readonly RenderFailure[] {
   const error = stderr
     .slice(Math.max(0, stderr.search(/^Error: /m)))
     .replace(/^Error: /, '')
@@ -36,8 +32,8 @@ export function helmFailures(
     const message = l10n.t("The chart isn't checked: Helm before 3.16 would download a schema. Update Helm.");
     return [{ ...tracer.dependency(undefined), severity: 'warning', message }];
   }
-  if (error.startsWith("values don't meet the specifications")) return schemaFailures(error, chart, tracer);
-  return [templateFailure(error, tracer) ?? { ...fileOf(error, chart, tracer), message: oneLine(error) }];
+  if (error.startsWith("values don't meet the specifications")) return schemaFailures(error, tracer);
+  return [templateFailure(error, tracer) ?? { ...fileOf(error, tracer), message: oneLine(error) }];
 }
 
 function oneLine(text: string): string {
@@ -69,7 +65,7 @@ function templateFailure(error: string, tracer: ChartTracer): RenderFailure | un
 }
 
 /** Parses `- at '/a/b': got string, want integer`, or `- a.b: Invalid type` before Helm 3.18. */
-function schemaFailures(error: string, chart: RenderedChart, tracer: ChartTracer): readonly RenderFailure[] {
+function schemaFailures(error: string, tracer: ChartTracer): readonly RenderFailure[] {
   const failures: RenderFailure[] = [];
   let dependency = '';
   for (const line of error.split('\n').slice(1)) {
@@ -81,7 +77,7 @@ function schemaFailures(error: string, chart: RenderedChart, tracer: ChartTracer
     const extra = /^additional propert(?:ies|y) '?([^\s',]+)/i.exec(reason)?.slice(1) ?? [];
     const keys = [...(pointer?.split('/').slice(1) ?? dotted?.split('.') ?? []), ...extra];
     const path = keys.filter((key) => key !== '(root)').map((key) => (/^\d+$/.test(key) ? Number(key) : key));
-    const isTop = !chart.sources.some(
+    const isTop = !tracer.chart.sources.some(
       ({ uri, text }) => uri.endsWith('/Chart.yaml') && lists(text, dependency),
     );
     failures.push({
@@ -98,14 +94,14 @@ function lists(chartFile: string, name: string): boolean {
 }
 
 /** Returns the file that an error names, or else `Chart.yaml`. */
-function fileOf(error: string, chart: RenderedChart, tracer: ChartTracer): SourceLocation {
+function fileOf(error: string, tracer: ChartTracer): SourceLocation {
   const [, rendered, own, given] =
     /YAML parse error on ([^:]{1,500}):|cannot load ([^:]{1,500}):|^failed to parse (.+?): /.exec(error) ??
     [];
   const source =
     given === undefined
       ? tracer.templates.sourceOf(rendered ?? `chart/${own ?? 'Chart.yaml'}`)
-      : chart.sources.find(({ uri }) => decodeURIComponent(uri).endsWith(given.replaceAll('\\', '/')));
+      : tracer.chart.sources.find(({ uri }) => decodeURIComponent(uri).endsWith(given.replaceAll('\\', '/')));
   if (!source) return tracer.dependency(undefined);
   const field = /chart\.metadata\.(\w+)|requires (kubeVersion)/.exec(error)?.slice(1).find(Boolean);
   const line = field

@@ -2,29 +2,24 @@ import * as l10n from '@vscode/l10n';
 import { memo } from '../../base/memo.ts';
 import { wholeWord } from '../../base/text.ts';
 import { nearest } from '../../manifests/lint/fixes.ts';
-import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { at, mapAt, scalarsIn, type MapEntry, type MapNode } from '../../manifests/yaml/nodes.ts';
 import type { TracedFinding } from '../output.ts';
 import { valueMisspelled } from '../rules.ts';
-import type { RenderedChart } from './renderedChart.ts';
 import type { ChartTracer } from './traceChart.ts';
 import { ValueReads } from './valueReads.ts';
 import type { Layer } from './values.ts';
 
 /** Finds the keys of values that no template can read, and that are close to one that templates do read. */
 export class MisspelledValues {
-  readonly #output: string;
   readonly #tracer: ChartTracer;
-  readonly #files: ReadonlyMap<string, ManifestFile>;
   readonly #reads: ValueReads;
   /** The texts that can name a key in another way: strings in values, and the conditions of dependencies. */
   readonly #otherTexts: readonly string[];
   readonly #isMentioned = new Map<string, boolean>();
 
-  constructor(chart: RenderedChart, tracer: ChartTracer, files: ReadonlyMap<string, ManifestFile>) {
-    this.#output = chart.text;
+  constructor(tracer: ChartTracer) {
+    const { chart } = tracer;
     this.#tracer = tracer;
-    this.#files = files;
     const textsOf = (path: RegExp): readonly string[] =>
       chart.sources.filter(({ uri }) => path.test(uri.slice(chart.uri.length - 1))).map(({ text }) => text);
     const strings = tracer.values.layers.flatMap(({ root }) => scalarsIn(root)).map(({ text }) => text);
@@ -80,12 +75,13 @@ export class MisspelledValues {
   #isPrinted({ key, value }: MapEntry): boolean {
     const word = wholeWord(key);
     const text = value.type === 'scalar' && !value.text.includes('\n') ? value.text : '';
-    return this.#output.split('\n').some((line) => line.includes(text) && word.test(line));
+    return this.#tracer.chart.text.split('\n').some((line) => line.includes(text) && word.test(line));
   }
 
   /** A value with an anchor can be read under the key of its alias. */
   #hasAnchor({ uri }: Layer, { keyRange, value }: MapEntry): boolean {
-    return this.#files.get(uri)?.manifest.text.slice(keyRange.end, value.range.start).includes('&') ?? false;
+    const text = this.#tracer.files.get(uri)?.manifest.text ?? '';
+    return text.slice(keyRange.end, value.range.start).includes('&');
   }
 }
 

@@ -11,6 +11,12 @@ export function isDownloadable({ repository, name, version }: RemoteChart): bool
   return isRepository && name.split('/').every(isChartName) && /^[\w.+*^~<>=!|, -]*$/.test(version);
 }
 
+/** Returns the chart at a URL that ends with its name. */
+export function chartAt(url: string, version: string): RemoteChart {
+  const slash = url.lastIndexOf('/');
+  return { repository: url.slice(0, slash), name: url.slice(slash + 1), version };
+}
+
 /** Parses `https://charts.example.com/db@1.2.3`, `oci://example.com/charts/db` or `example/db@1.x`. */
 export function parseChartAddress(address: string): RemoteChart | undefined {
   const slash = address.lastIndexOf('/');

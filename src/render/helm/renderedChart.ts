@@ -51,5 +51,5 @@ export interface RenderedChart extends Rendered {
   /** The real URIs of the files that were taken from other folders. */
   readonly borrowed: readonly string[];
   /** The other files that can read values through `tpl`. Undefined if an archive can't be read. */
-  readonly otherTemplates: readonly string[] | undefined;
+  readonly otherTemplates?: readonly string[];
 }

@@ -1,5 +1,4 @@
 import { memo } from '../../base/memo.ts';
-import { addTo } from '../../base/multiMap.ts';
 import type { ChartPart } from './dependencies.ts';
 import { templateLines, type TemplateLine } from './goTemplate.ts';
 import type { Marker } from './markers.ts';
@@ -18,7 +17,7 @@ export class Templates {
   readonly #chart: RenderedChart;
   readonly #parts: readonly ChartPart[];
   readonly #lines = new Map<SourceFile, readonly SourceLine[]>();
-  #named: Map<string, SourceLine[]> | undefined;
+  #named: ReadonlyMap<string | undefined, readonly SourceLine[]> | undefined;
 
   constructor(chart: RenderedChart, parts: readonly ChartPart[]) {
     this.#parts = parts;
@@ -54,7 +53,9 @@ export class Templates {
     for (let distance = 0; distance <= MAX_DEPTH; distance++) {
       const next: SourceLine[] = [];
       for (const line of ring) {
-        const code = [...line.scopes.filter((scope) => !scope.startsWith('define')), ...line.actions].join(' ');
+        const code = [...line.scopes.filter((scope) => !scope.startsWith('define')), ...line.actions].join(
+          ' ',
+        );
         for (const [word] of code.matchAll(/[\w-]+/g)) if (!words.has(word)) words.set(word, distance);
         next.push(...this.#usedBy(code, line.source));
       }
@@ -76,15 +77,12 @@ export class Templates {
     ];
   }
 
-  #namedTemplates(): ReadonlyMap<string, readonly SourceLine[]> {
-    if (this.#named) return this.#named;
-    this.#named = new Map();
-    for (const source of this.#chart.sources.filter(({ text }) => text.includes('define '))) {
-      for (const line of this.linesOf(source)) {
-        const name = /^define +"([^"]+)"/.exec(line.scopes[0] ?? line.actions[0] ?? '')?.[1];
-        if (name !== undefined) addTo(this.#named, name, line);
-      }
-    }
-    return this.#named;
+  #namedTemplates(): ReadonlyMap<string | undefined, readonly SourceLine[]> {
+    return (this.#named ??= Map.groupBy(
+      this.#chart.sources
+        .filter(({ text }) => text.includes('define '))
+        .flatMap((file) => this.linesOf(file)),
+      ({ scopes, actions }) => /^define +"([^"]+)"/.exec(scopes[0] ?? actions[0] ?? '')?.[1],
+    ));
   }
 }

@@ -1,6 +1,5 @@
 import type { TextRange } from '../../base/text.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
-import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import type { NodeAtOffset } from '../../manifests/yaml/locate.ts';
 import { isNull, scalarAt, stringAt, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
@@ -11,7 +10,7 @@ import { originsOf, type Origin } from './markers.ts';
 import type { SourceFile } from '../protocol.ts';
 import type { RenderedChart } from './renderedChart.ts';
 import { Templates, type SourceLine } from './templates.ts';
-import { lineAround, subjectOf, type SourceLocation, type Trace } from '../trace.ts';
+import { lineAround, subjectOf, type SourceLocation, type Trace, type Sources } from '../trace.ts';
 import { Values, type ChartValue } from './values.ts';
 
 /** Finds the template lines and values from which the output of a chart comes. */
@@ -19,22 +18,17 @@ export class ChartTracer {
   readonly templates: Templates;
   readonly values: Values;
   readonly parts: readonly ChartPart[];
-  readonly #chart: RenderedChart;
-  readonly #files: ReadonlyMap<string, ManifestFile>;
+  readonly chart: RenderedChart;
+  readonly files: Sources;
   readonly #output: Manifest;
   /** Returns whether the user can't edit a source. */
   readonly #isForeign: (uri: string) => boolean;
   readonly #originAt: (offset: number) => Origin;
 
-  constructor(
-    chart: RenderedChart,
-    files: ReadonlyMap<string, ManifestFile>,
-    output: Manifest,
-    isForeign: (uri: string) => boolean,
-  ) {
+  constructor(chart: RenderedChart, files: Sources, output: Manifest, isForeign: (uri: string) => boolean) {
     this.#isForeign = isForeign;
-    this.#chart = chart;
-    this.#files = files;
+    this.chart = chart;
+    this.files = files;
     this.#output = output;
     this.#originAt = originsOf(chart.text, chart.marked);
     this.parts = chartsIn(chart.uri, files);
@@ -43,10 +37,9 @@ export class ChartTracer {
   }
 
   readonly trace: Trace = (finding) => {
-    const token = this.#chart.text.slice(finding.range.start, finding.range.end);
+    const token = this.chart.text.slice(finding.range.start, finding.range.end);
     const block = misindented(finding, this.#output, (offset) => this.#markedLines(offset));
-    if (block && !this.#isLibrary(block, finding.range.start))
-      return [{ uri: block.source.uri, range: lineAround(block.source.text, block.start) }];
+    if (block && !this.#isLibrary(block, finding.range.start)) return [wholeLine(block)];
     const template = this.inTemplate(finding.range);
     const subject = subjectOf(this.#output, finding);
     const value = this.#valueOf(finding, subject, token);
@@ -61,7 +54,7 @@ export class ChartTracer {
     const lines = this.linesAt(range.start);
     const line = lines.find((line) => !this.#isLibrary(line, range.start)) ?? lines[0];
     if (line)
-      return { uri: line.source.uri, range: tokenIn(line, this.#chart.text.slice(range.start, range.end)) };
+      return { uri: line.source.uri, range: tokenIn(line, this.chart.text.slice(range.start, range.end)) };
     if (source) return { uri: source.uri, range: lineAround(source.text, 0) };
     return this.dependency(dependenciesOf(this.#originAt(range.start).template)[0]);
   }
@@ -69,9 +62,7 @@ export class ChartTracer {
   /** Like {@link inTemplate}, but prefers the line that includes a named template to the line in it. */
   inIncludingTemplate(range: TextRange): SourceLocation {
     const line = this.linesAt(range.start).at(-1);
-    return line
-      ? { uri: line.source.uri, range: lineAround(line.source.text, line.start) }
-      : this.inTemplate(range);
+    return line ? wholeLine(line) : this.inTemplate(range);
   }
 
   /** Returns the template that has printed an offset of the output. */
@@ -86,9 +77,9 @@ export class ChartTracer {
 
   /** Returns the line of a dependency in `Chart.yaml`, or else the first line. */
   dependency(name: string | undefined): SourceLocation {
-    const uri = `${this.#chart.uri}Chart.yaml`;
-    const manifest = this.#files.get(uri)?.manifest;
-    const entry = dependenciesIn(this.#chart.uri, this.#files).find(({ map }) =>
+    const uri = `${this.chart.uri}Chart.yaml`;
+    const manifest = this.files.get(uri)?.manifest;
+    const entry = dependenciesIn(this.chart.uri, this.files).find(({ map }) =>
       ['alias', 'name'].some((key) => name !== undefined && stringAt(map, key) === name),
     );
     return {
@@ -99,7 +90,7 @@ export class ChartTracer {
 
   /** Users can't change the helpers of a library chart. */
   #isLibrary({ source }: SourceLine, offset: number): boolean {
-    return source.uri.startsWith(`${this.#chart.uri}charts/`) && source !== this.templateAt(offset);
+    return source.uri.startsWith(`${this.chart.uri}charts/`) && source !== this.templateAt(offset);
   }
 
   /** Returns the template line that printed an offset, then the one that includes it. Empty if unknown. */
@@ -107,8 +98,8 @@ export class ChartTracer {
     const marked = this.#markedLines(offset);
     if (marked.length > 0) return marked;
     // Without a marker, a key that the template has only once is just as good.
-    const { start, end } = lineAround(this.#chart.text, offset);
-    const key = /^[^:]*:/.exec(this.#chart.text.slice(start, end))?.[0];
+    const { start, end } = lineAround(this.chart.text, offset);
+    const key = /^[^:]*:/.exec(this.chart.text.slice(start, end))?.[0];
     const source = this.templateAt(offset);
     if (key === undefined || !source) return [];
     const lines = this.templates.linesOf(source).filter(({ literal }) => literal.trimStart().startsWith(key));
@@ -128,15 +119,19 @@ export class ChartTracer {
       const isPrinted = lines[0]?.literal.includes(OUTPUT) && lines[0] === this.linesAt(end - 1)[0];
       if (!isPrinted || !lines[0]?.actions.some((action) => /toYaml|indent/.test(action))) return undefined;
     }
-    const { start, end } = lineAround(this.#chart.text, range.start);
+    const { start, end } = lineAround(this.chart.text, range.start);
     return this.values.find({
       subject,
-      line: lines.some(indents) ? this.#chart.text.slice(start, end) : undefined,
+      line: lines.some(indents) ? this.chart.text.slice(start, end) : undefined,
       words: lines.length > 0 ? this.templates.wordsOf(lines) : undefined,
       dependencies: dependenciesOf(this.#originAt(range.start).template),
       message,
     });
   }
+}
+
+function wholeLine({ source, start }: SourceLine): SourceLocation {
+  return { uri: source.uri, range: lineAround(source.text, start) };
 }
 
 function isBlock(node: YamlNode): boolean {

@@ -1,5 +1,4 @@
 import type { TextRange } from '../../base/text.ts';
-import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import type { NodeAtOffset } from '../../manifests/yaml/locate.ts';
 import {
   at,
@@ -14,7 +13,7 @@ import {
 } from '../../manifests/yaml/nodes.ts';
 import type { ChartPart } from './dependencies.ts';
 import type { InlineValues, RenderedChart } from './renderedChart.ts';
-import { agrees, lineInBlock, mentions, type SourceLocation } from '../trace.ts';
+import { agrees, lineInBlock, mentions, rootOf, type SourceLocation, type Sources } from '../trace.ts';
 
 /** A node in a values file. */
 export interface ChartValue {
@@ -34,7 +33,7 @@ export interface Clues {
   readonly subject: Pick<NodeAtOffset, 'node' | 'onKey'> | undefined;
   /** The rendered line without its indentation, if it is part of a block. */
   readonly line: string | undefined;
-  /** The result of `Templates.wordsOf`. Undefined if the template line is unknown. */
+  /** The result of `Templates.collectWords`. Undefined if the template line is unknown. */
   readonly words: ReadonlyMap<string, number> | undefined;
   /** The names of the dependencies that lead to the template. */
   readonly dependencies: readonly string[];
@@ -57,28 +56,20 @@ export interface Layer {
 export class Values {
   /** The values that have a place in a file, by falling precedence. */
   readonly layers: readonly Layer[];
-  readonly #files: ReadonlyMap<string, ManifestFile>;
+  readonly #files: Sources;
   readonly #appVersions: readonly ChartValue[];
   #effective: readonly ChartValue[] | undefined;
 
-  constructor(chart: RenderedChart, files: ReadonlyMap<string, ManifestFile>, parts: readonly ChartPart[]) {
-    const rootOf = (uri: string) => files.get(uri)?.manifest.documents[0]?.root;
+  constructor(chart: RenderedChart, files: Sources, parts: readonly ChartPart[]) {
     this.#files = files;
     const inFile = (uri: string, prefix: readonly string[], isDefault: boolean): readonly Layer[] => {
-      const root = rootOf(uri);
+      const root = rootOf(files.get(uri));
       return root ? [{ uri, root, prefix, isDefault }] : [];
     };
-    const inline = ({ file, root, parameter }: InlineValues): readonly Layer[] =>
-      file
-        ? [
-            {
-              uri: file.uri,
-              root,
-              prefix: parameter?.name.replace(/\[\d+\]/g, '').split('.') ?? [],
-              isDefault: false,
-            },
-          ]
-        : [];
+    const inline = ({ file, root, parameter }: InlineValues): readonly Layer[] => {
+      const prefix = parameter?.name.replace(/\[\d+\]/g, '').split('.') ?? [];
+      return file ? [{ uri: file.uri, root, prefix, isDefault: false }] : [];
+    };
     this.layers = [
       ...chart.values
         .toReversed()
@@ -86,7 +77,7 @@ export class Values {
       ...parts.flatMap(({ uri, names }) => inFile(`${uri}values.yaml`, names, true)),
     ];
     this.#appVersions = parts.flatMap(({ uri, names }) => {
-      const node = at(rootOf(`${uri}Chart.yaml`), 'appVersion');
+      const node = at(rootOf(files.get(`${uri}Chart.yaml`)), 'appVersion');
       return node ? [{ uri: `${uri}Chart.yaml`, node, keys: [...names, 'AppVersion'] }] : [];
     });
   }
@@ -162,11 +153,7 @@ function valuesIn(value: ChartValue): readonly ChartValue[] {
 }
 
 /** Finds a rendered line in a multi-line string. Charts print those as YAML, often through `tpl`. */
-function lineIn(
-  { uri, node }: ChartValue,
-  line: string | undefined,
-  files: ReadonlyMap<string, ManifestFile>,
-): TextRange | undefined {
+function lineIn({ uri, node }: ChartValue, line: string | undefined, files: Sources): TextRange | undefined {
   if (line === undefined || node.type !== 'scalar' || node.style !== 'literal') return undefined;
   const lines = node.text.split('\n');
   const index = lines.findIndex((written) => canPrint(written.trim(), line));

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { at, mapsAt, pathOf, scalarAt, scalarsIn, type ScalarNode } from '../../manifests/yaml/nodes.ts';
 import type { KubeObject } from '../../manifests/yaml/parse.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
 import { versionImmutable } from '../rules.ts';
+import { rootOf } from '../trace.ts';
 import { OUTPUT } from './goTemplate.ts';
 import type { ChartTracer } from './traceChart.ts';
 
@@ -13,13 +13,9 @@ const WORKLOADS = new Set(['StatefulSet', 'DaemonSet', 'Deployment']);
 const VERSION_LABELS = new Set(['helm.sh/chart', 'app.kubernetes.io/version']);
 
 /** Finds the versions of charts and apps in the immutable labels of rendered workloads. */
-export function versionFindings(
-  objects: readonly KubeObject[],
-  tracer: ChartTracer,
-  files: ReadonlyMap<string, ManifestFile>,
-): readonly Finding[] {
+export function versionFindings(objects: readonly KubeObject[], tracer: ChartTracer): readonly Finding[] {
   const versions = tracer.parts
-    .map(({ uri }) => files.get(`${uri}Chart.yaml`)?.manifest.documents[0]?.root)
+    .map(({ uri }) => rootOf(tracer.files.get(`${uri}Chart.yaml`)))
     .flatMap((root) => ['version', 'appVersion'].flatMap((key) => scalarAt(root, key)?.text ?? []))
     .filter((version) => /\d/.test(version));
   const hasVersion = (text: string): boolean =>

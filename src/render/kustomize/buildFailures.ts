@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { parse } from '../../manifests/yaml/parse.ts';
 import { hasPlaceholder } from '../../manifests/yaml/placeholders.ts';
-import type { Output, RenderFailure } from '../output.ts';
+import type { RenderFailure } from '../output.ts';
 import type { RenderedKustomization, SourceFile } from '../protocol.ts';
+import type { Sources } from '../trace.ts';
 import { kustomizeFailure, missingPath } from './traceKustomization.ts';
 
 /** Why a kustomization wasn't built although it may be valid. */
@@ -14,14 +15,10 @@ interface Obstacle {
 }
 
 /** Checks whether a kustomization needs a download, or a flag to run programs or read other files. */
-export function whyNotBuilt({
-  error = '',
-  remote: [remote],
-  doubt,
-  sources,
-}: RenderedKustomization): Obstacle | undefined {
+export function whyNotBuilt(built: RenderedKustomization): Obstacle | undefined {
+  const { error = '', remote, doubt, sources } = built;
   if (doubt !== undefined) return { reason: doubt };
-  if (remote !== undefined) return { reason: l10n.t('it needs a download'), subject: remote };
+  if (remote.length > 0) return { reason: l10n.t('it needs a download'), subject: remote[0] };
   if (error.includes('must specify --enable-helm'))
     return { reason: l10n.t('it has "helmCharts", which are checked separately') };
   if (error.includes('external plugins disabled')) return { reason: l10n.t('it would run a plugin') };
@@ -36,10 +33,7 @@ export function whyNotBuilt({
 }
 
 /** Returns why a kustomization has no output, if so. */
-export function buildFailures(
-  built: RenderedKustomization,
-  files: Output['files'],
-): readonly RenderFailure[] {
+export function buildFailures(built: RenderedKustomization, files: Sources): readonly RenderFailure[] {
   if (built.error === undefined && built.remote.length === 0) return [];
   const obstacle = whyNotBuilt(built);
   if (!obstacle)

@@ -160,11 +160,9 @@ function referencesIn(node: YamlNode): readonly Reference[] {
   return node.entries.flatMap(({ key, value }) => {
     const field = fieldName(key);
     const items = value.type === 'seq' ? value.items.map((item) => item.value) : [value];
-    const texts = LOADING_FIELDS.has(field)
-      ? items.flatMap((item) => (item.type === 'scalar' ? item.text : []))
-      : [];
+    const scalars = LOADING_FIELDS.has(field) ? items.filter((item) => item.type === 'scalar') : [];
     // A generator's file can be written as `key=path`, with any key.
-    const targets = texts.map((text) => (field === 'files' ? text.slice(text.indexOf('=') + 1) : text));
+    const targets = scalars.map(({ text }) => (field === 'files' ? text.slice(text.indexOf('=') + 1) : text));
     return [...targets.map((target) => ({ field, target })), ...referencesIn(value)];
   });
 }

@@ -21,7 +21,7 @@ import {
   type YamlNode,
 } from '../../manifests/yaml/nodes.ts';
 import { movedRange, parse, type KubeObject, type Manifest } from '../../manifests/yaml/parse.ts';
-import type { Output, RenderFailure } from '../output.ts';
+import type { RenderFailure } from '../output.ts';
 import {
   agrees,
   lineAround,
@@ -30,6 +30,7 @@ import {
   subjectOf,
   type SourceLocation,
   type Trace,
+  type Sources,
 } from '../trace.ts';
 
 /** A YAML document that contributes to the output: a resource, a strategic merge patch or a JSON patch. */
@@ -54,7 +55,7 @@ const PATCHES = ['patches', 'patchesJson6902', 'patchesStrategicMerge'];
  * @param isKnown returns whether linting a resource by itself gives the finding, too
  */
 export function kustomizationTracer(
-  files: ReadonlyMap<string, ManifestFile>,
+  files: Sources,
   output: Manifest,
   isKnown: (finding: Finding, location: SourceLocation) => boolean,
 ): Trace {
@@ -101,9 +102,8 @@ function resourceIndex(resources: readonly Part[]): (object: KubeObject) => read
       const named = (byKind.get(object.kind) ?? []).filter((part) => targets(part, object));
       // Several namespaces can have the same name.
       const same = named.filter((part) => nameOf(part) === nameOf(named[0] ?? part));
-      return same.length < 2
-        ? same
-        : same.toSorted((a, b) => likeness(b.root, object.node) - likeness(a.root, object.node));
+      if (same.length < 2) return same;
+      return same.toSorted((a, b) => likeness(b.root, object.node) - likeness(a.root, object.node));
     });
 }
 
@@ -116,7 +116,7 @@ function likeness(resource: YamlNode, object: YamlNode): number {
 
 /** Finds a range inside a literal block of the output in the file that a generator has read. */
 function inGeneratorFile(
-  files: ReadonlyMap<string, ManifestFile>,
+  files: Sources,
   output: Manifest,
   block: YamlNode,
   range: TextRange,
@@ -161,19 +161,18 @@ function sameColumns({ text }: Manifest, range: TextRange, line: TextRange): Tex
   return movedRange(range, line.start - lineAround(text, range.start).start);
 }
 
-function listed(files: ReadonlyMap<string, ManifestFile>, fields: readonly string[]): readonly Part[] {
-  return [...files.values()].flatMap((file) =>
-    isKustomization(file.uri) ? partsOf(file, fields, files) : [],
-  );
+function listed(files: Sources, fields: readonly string[]): readonly Part[] {
+  const kustomizations = [...files.values()].filter(({ uri }) => isKustomization(uri));
+  return kustomizations.flatMap((file) => partsOf(file, fields, files));
 }
 
-function topOf(files: ReadonlyMap<string, ManifestFile>): SourceLocation {
+function topOf(files: Sources): SourceLocation {
   const [file] = files.values();
   return { uri: file?.uri ?? '', range: lineAround(file?.manifest.text ?? '', 0) };
 }
 
 /** Places Kustomize's error on the field or patch that it names, or else on the last value it quotes. */
-export function kustomizeFailure(files: Output['files'], error: string, pathOrUrl?: string): RenderFailure {
+export function kustomizeFailure(files: Sources, error: string, pathOrUrl?: string): RenderFailure {
   const message = messageOf(error);
   const nodes = [...files.values()].flatMap(({ uri, manifest }) => {
     const root = isKustomization(uri) ? manifest.documents[0]?.root : undefined;
@@ -240,7 +239,7 @@ function failedPatch(patches: readonly Part[], message: string): SourceLocation 
 function partsOf(
   { uri, manifest }: ManifestFile,
   fields: readonly string[],
-  files: ReadonlyMap<string, ManifestFile>,
+  files: Sources,
 ): readonly Part[] {
   const items = fields.flatMap((field) => seqAt(manifest.documents[0]?.root, field)?.items ?? []);
   return items.reverse().flatMap(({ value }) => {
@@ -321,10 +320,7 @@ function deletionOf(patches: readonly Part[], name: YamlNode): SourceLocation | 
 }
 
 /** Finds the target of a replacement that has set a field. */
-function replacementOf(
-  files: ReadonlyMap<string, ManifestFile>,
-  { node }: NodeAtOffset,
-): SourceLocation | undefined {
+function replacementOf(files: Sources, { node }: NodeAtOffset): SourceLocation | undefined {
   const keys = stepsOf(node)
     .filter((step) => typeof step === 'string')
     .join('.');

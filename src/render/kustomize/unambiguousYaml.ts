@@ -61,11 +61,10 @@ function withIndentedTexts(original: string): string | undefined {
 function quotedRanges(text: string): readonly TextRange[] {
   const styles: readonly number[] = [SCALAR_STYLE.SINGLE_QUOTED, SCALAR_STYLE.DOUBLE_QUOTED];
   try {
-    return parseEvents(text, {}).flatMap((event) =>
-      event.type === EVENT_ID.SCALAR && styles.includes(event.style)
-        ? { start: event.valueStart, end: event.valueEnd }
-        : [],
-    );
+    return parseEvents(text, {})
+      .filter((event) => event.type === EVENT_ID.SCALAR)
+      .filter(({ style }) => styles.includes(style))
+      .map(({ valueStart, valueEnd }) => ({ start: valueStart, end: valueEnd }));
   } catch (error) {
     if (error instanceof YAMLException) return [];
     throw error;
@@ -74,11 +73,8 @@ function quotedRanges(text: string): readonly TextRange[] {
 
 /** Quotes the merge keys. Merging drops overridden values, and Kustomize's parsers differ in which. */
 function withoutMerges(text: string, events: readonly Event[]): string {
-  const starts = new Set(
-    events.flatMap((event) =>
-      isPlain(event) && event.valueEnd - event.valueStart === 2 ? event.valueStart : [],
-    ),
-  );
+  const short = events.filter(isPlain).filter(({ valueStart, valueEnd }) => valueEnd - valueStart === 2);
+  const starts = new Set(short.map(({ valueStart }) => valueStart));
   return text.replace(/<</g, (key, offset: number) => (starts.has(offset) ? `"${key}"` : key));
 }
 

@@ -49,15 +49,10 @@ export async function buildCandidates(
       object.kind !== live.kind || (object.name === name && (object.namespace ?? namespace) === namespace);
     const named = isNamed ? located : undefined;
     const folders = kustomizations.outermost(file.uri).map((uri) => dirname(fileURLToPath(uri)));
-    if (folders.length === 0)
-      return [
-        {
-          type: 'manifest',
-          inputs: [fileURLToPath(file.uri)],
-          named,
-          render: (renderer) => renderer.manifest(file),
-        },
-      ];
+    if (folders.length === 0) {
+      const inputs = [fileURLToPath(file.uri)];
+      return [{ type: 'manifest', inputs, named, render: (renderer) => renderer.manifest(file) }];
+    }
     return folders.map((folder) => ({
       type: 'kustomization',
       inputs: [folder],

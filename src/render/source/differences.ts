@@ -18,7 +18,8 @@ const ADDED_IN_CLUSTER = new Set([
   ]
     .flatMap((fields) => Object.entries<unknown>(fields))
     // The server doesn't store these defaults in a template.
-    .flatMap(([field, value]) => (value === 0 || field === 'enableServiceLinks' ? [] : field)),
+    .filter(([field, value]) => value !== 0 && field !== 'enableServiceLinks')
+    .map(([field]) => field),
   ...Object.keys(defaults.RollingUpdateDaemonSet),
   // These are maps, or depend on other fields.
   'updateStrategy',

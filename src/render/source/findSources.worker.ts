@@ -212,12 +212,8 @@ function inDeclaration(
 /** The selector is immutable, so a source with another one can't update the set. */
 function isSameSet({ kind, name, namespace, node }: KubeObject, live: RawObject): boolean {
   const { metadata = {}, spec } = live as RawObject & { readonly spec?: { readonly selector?: unknown } };
-  if (
-    kind !== live.kind ||
-    name !== metadata.name ||
-    (namespace ?? metadata.namespace) !== metadata.namespace
-  )
-    return false;
+  if (kind !== live.kind || name !== metadata.name) return false;
+  if (namespace !== undefined && namespace !== metadata.namespace) return false;
   return isSameJson(valueAt(node, ['spec', 'selector']), spec?.selector);
 }
 

@@ -3,8 +3,7 @@ import type { Finding } from '../../manifests/lint/rule.ts';
 import { scalarText } from '../../manifests/yaml/edits.ts';
 import { pathOf, tokenOf, type JsonValue, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import { follow, type Proposal } from '../../manifests/yaml/proposal.ts';
-import type { Output } from '../output.ts';
-import type { SourceLocation } from '../trace.ts';
+import type { SourceLocation, Sources } from '../trace.ts';
 import type { SourceEdit } from './setSource.ts';
 
 /** Returns a finding on a rendered node, which tracers can follow to its source. */
@@ -34,7 +33,7 @@ export function replacementFor(part: string, old: unknown, wanted: unknown): str
 
 /** Proposes a value in a template, inline patch or transformer, if that spells out the old value. */
 export function placeInText(
-  files: Output['files'],
+  files: Sources,
   { uri, range }: SourceLocation,
   rendered: YamlNode,
   { path, value }: Proposal,

@@ -1,4 +1,4 @@
-import type { Disposable } from '../../base/disposable.ts';
+import { DisposableStore } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import type * as code from './manifestCode.ts';
@@ -11,9 +11,9 @@ export interface CodeLoaderDeps {
 }
 
 /** Loads `manifestCode.ts` when the first manifest is opened. The code is too large to load at startup. */
-export class CodeLoader implements Disposable {
+export class CodeLoader extends DisposableStore {
   readonly #deps: CodeLoaderDeps;
-  readonly #changed = new Emitter<void>();
+  readonly #changed = this.add(new Emitter<void>());
   #loading: Promise<ManifestCode | undefined> | undefined;
   #code: ManifestCode | undefined;
   #failed = false;
@@ -22,6 +22,7 @@ export class CodeLoader implements Disposable {
   readonly onDidChange = this.#changed.event;
 
   constructor(deps: CodeLoaderDeps) {
+    super();
     this.#deps = deps;
   }
 
@@ -29,7 +30,7 @@ export class CodeLoader implements Disposable {
     return this.#code;
   }
 
-  /** Whether loading has failed. In that case, nothing is checked or completed until the window is reloaded. */
+  /** True if loading has failed. Nothing is then checked or completed until the window is reloaded. */
   get failed(): boolean {
     return this.#failed;
   }
@@ -49,9 +50,5 @@ export class CodeLoader implements Disposable {
     }
     this.#changed.fire();
     return this.#code;
-  }
-
-  dispose(): void {
-    this.#changed.dispose();
   }
 }

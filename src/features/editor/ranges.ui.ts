@@ -1,5 +1,8 @@
 import * as vscode from 'vscode';
-import type { LineMap, TextEdit, TextRange } from '../../base/text.ts';
+import { memo } from '../../base/memo.ts';
+import { LineMap, type TextEdit, type TextRange } from '../../base/text.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import type { Manifest } from '../../manifests/yaml/parse.ts';
 
 export function toRange(document: vscode.TextDocument, { start, end }: TextRange): vscode.Range {
   return new vscode.Range(document.positionAt(start), document.positionAt(end));
@@ -9,8 +12,12 @@ export function toTextEdit(document: vscode.TextDocument, { range, text }: TextE
   return vscode.TextEdit.replace(toRange(document, range), text);
 }
 
-/** Like {@link toRange}, for a text that may not be open. */
-export function rangeIn(lines: LineMap, range: TextRange): vscode.Range {
+const lineMaps = new WeakMap<Manifest, LineMap>();
+
+/** Converts a range in a file that may not be open. */
+export function toLocation({ uri, manifest }: ManifestFile, range: TextRange): vscode.Location {
+  const lines = memo(lineMaps, manifest, () => new LineMap(manifest.text));
   const [start, end] = [lines.positionAt(range.start), lines.positionAt(range.end)];
-  return new vscode.Range(start.line, start.character, end.line, end.character);
+  const positions = new vscode.Range(start.line, start.character, end.line, end.character);
+  return new vscode.Location(vscode.Uri.parse(uri), positions);
 }

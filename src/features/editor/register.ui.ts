@@ -63,15 +63,8 @@ export function registerEditor(deps: EditorDeps): Editor {
   );
   const status = store.add(new LintStatus(linter, renderings));
   store.add(registerRuleDocs(vscode.Uri.joinPath(extensionUri, 'docs/rules')));
-  store.add(
-    registerDiagnostics({
-      documents,
-      linter,
-      status,
-      workspace,
-      clock: pendingWork.trackTimers(systemClock),
-    }),
-  );
+  const clock = pendingWork.trackTimers(systemClock);
+  store.add(registerDiagnostics({ documents, linter, status, workspace, clock }));
   store.add(registerQuickFixes({ linter, status, clock: systemClock }));
   store.add(registerCompletion({ documents, linter, loader, cluster: clusterNames(cluster) }));
   store.add(registerHover({ documents, loader, settings }));

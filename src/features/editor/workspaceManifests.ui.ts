@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { DisposableStore } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { decodeText } from '../../base/text.ts';
@@ -35,12 +36,10 @@ export function isExcluded(uri: vscode.Uri): boolean {
  * Indexes the manifests on disk, so that references to other files can be resolved. The files are read when the first manifest
  * is opened, and again when they change.
  */
-export class WorkspaceManifests implements vscode.Disposable {
+export class WorkspaceManifests extends DisposableStore {
   readonly #files = new Map<string, ManifestFile>();
-  readonly #changed = new Emitter<void>();
+  readonly #changed = this.add(new Emitter<void>());
   readonly #log: (message: string) => void;
-  #watcher: vscode.FileSystemWatcher | undefined;
-  #disposed = false;
   #search: Promise<WorkspaceSearch> | undefined;
   #isComplete = true;
   readonly #included = new Set<string>();
@@ -49,14 +48,14 @@ export class WorkspaceManifests implements vscode.Disposable {
   readonly onDidChange = this.#changed.event;
 
   constructor({ log }: { readonly log: (message: string) => void }) {
+    super();
     this.#log = log;
   }
 
   /** Starts reading. Until a file is read, it is missing from {@link files}. */
   start(): void {
-    if (this.#watcher || this.#disposed) return;
-    const watcher = vscode.workspace.createFileSystemWatcher(pattern);
-    this.#watcher = watcher;
+    if (this.#reading || this.isDisposed) return;
+    const watcher = this.add(vscode.workspace.createFileSystemWatcher(pattern));
     const again = (uri: vscode.Uri): void =>
       void pendingWork.track(this.#read(uri)).then(() => this.#changed.fire());
     watcher.onDidCreate(again);
@@ -119,7 +118,7 @@ export class WorkspaceManifests implements vscode.Disposable {
 
   async #readNew(files: readonly vscode.Uri[]): Promise<void> {
     const before = this.#files.size;
-    for (let start = 0; start < files.length && !this.#disposed; start += BATCH_SIZE) {
+    for (let start = 0; start < files.length && !this.isDisposed; start += BATCH_SIZE) {
       const batch = files.slice(start, start + BATCH_SIZE).filter((uri) => !this.#files.has(uri.toString()));
       await Promise.all(batch.map((uri) => this.#read(uri)));
     }
@@ -136,19 +135,12 @@ export class WorkspaceManifests implements vscode.Disposable {
       const manifest = bytes.length > largestFile ? undefined : parse(decodeText(bytes));
       const isRelevant =
         isKustomization(key) || manifest?.documents.some((document) => document.objects.length > 0);
-      if (manifest && isRelevant && !this.#disposed) this.#files.set(key, { uri: key, manifest });
+      if (manifest && isRelevant) this.#files.set(key, { uri: key, manifest });
       else this.#files.delete(key);
     } catch (error) {
       if (!(error instanceof vscode.FileSystemError)) throw error;
       this.#files.delete(key);
       this.#log(`Can't read ${uri.path}: ${error.message}`);
     }
-  }
-
-  dispose(): void {
-    this.#disposed = true;
-    this.#watcher?.dispose();
-    this.#files.clear();
-    this.#changed.dispose();
   }
 }

@@ -60,7 +60,7 @@ async function install(t: TestContext, files: Files, ...flags: readonly string[]
         cluster: { live: { context: '', server: '', namespace } },
         clock: systemClock,
         facts: { current: undefined },
-        lintOptions: () => ({}),
+        linter: { options: () => ({}) },
         changed: () => undefined,
         failed: (error) => errors.push(error),
       },

@@ -1,14 +1,12 @@
 import * as vscode from 'vscode';
-import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
-import { memo } from '../../../base/memo.ts';
-import { LineMap } from '../../../base/text.ts';
+import type { Disposable } from '../../../base/disposable.ts';
 import type { Clock } from '../../../base/timers.ts';
-import type { Finding, Related } from '../../../manifests/lint/rule.ts';
+import type { Finding } from '../../../manifests/lint/rule.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
 import { hasManifestLanguage, type Documents } from '../documents.ui.ts';
-import { lintSection, versionKey, type Linter } from './linter.ui.ts';
+import { onDidChangeLintSettings, type Linter } from './linter.ui.ts';
 import type { LintStatus } from './lintStatus.ui.ts';
-import { rangeIn, toRange } from '../ranges.ui.ts';
+import { toRange, toLocation } from '../ranges.ui.ts';
 import { isSameMistake, redHatErrors } from '../redHatYaml.ui.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
 import { ruleUri } from './ruleDocs.ui.ts';
@@ -28,110 +26,76 @@ export interface DiagnosticsDeps {
 
 /** Shows the linter's findings in open manifests shortly after the user stops typing. */
 export function registerDiagnostics(deps: DiagnosticsDeps): Disposable {
-  const store = new DisposableStore();
-  const collection = store.add(vscode.languages.createDiagnosticCollection('kubesets'));
-  const round = store.add(new Round(deps, collection));
-  const { linter } = deps;
-  const everything = (): void => {
-    linter.invalidate();
-    round.request();
+  const { documents, linter, status, workspace, clock } = deps;
+  const collection = vscode.languages.createDiagnosticCollection('kubesets');
+  let nextCheck: Disposable | undefined;
+
+  /** Checks the documents in order, and yields to the event loop after each. */
+  const check = ([document, ...rest]: readonly vscode.TextDocument[]): void => {
+    if (!document) return;
+    const manifest = documents.get(document);
+    if (manifest) {
+      if (manifest.documents.some(({ objects }) => objects.length > 0)) workspace.include(document.uri);
+      void linter.load(document);
+      collection.set(document.uri, createDiagnostics(linter, document, manifest));
+    } else collection.delete(document.uri);
+    if (document === vscode.window.activeTextEditor?.document) status.update();
+    nextCheck = clock.after(0, () => check(rest));
   };
-  store.add(
+  /** Schedules a check of all open manifests. Cancels a pending or running one. */
+  const schedule = (): void => {
+    nextCheck?.dispose();
+    status.showBusy();
+    nextCheck = clock.after(pause, () => check(byScreen()));
+  };
+  const invalidate = (): void => {
+    linter.invalidate();
+    schedule();
+  };
+
+  let lastRedHatErrors = '[]';
+  schedule();
+  return vscode.Disposable.from(
     vscode.workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
-      if (contentChanges.length > 0 && hasManifestLanguage(document)) everything();
+      if (contentChanges.length > 0 && hasManifestLanguage(document)) invalidate();
     }),
-  );
-  store.add(
     vscode.workspace.onDidOpenTextDocument((document) => {
-      if (hasManifestLanguage(document)) everything();
+      if (hasManifestLanguage(document)) invalidate();
     }),
-  );
-  store.add(
     vscode.workspace.onDidCloseTextDocument((document) => {
       collection.delete(document.uri);
-      if (hasManifestLanguage(document)) everything();
+      if (hasManifestLanguage(document)) invalidate();
     }),
-  );
-  store.add(
-    vscode.workspace.onDidChangeConfiguration((e) => {
-      if (![lintSection, versionKey].some((key) => e.affectsConfiguration(key))) return;
+    onDidChangeLintSettings(() => {
       linter.forget();
-      everything();
+      invalidate();
     }),
-  );
-  store.add(linter.onDidChange(() => round.request()));
-  // This event also follows our own diagnostics, so react only if Red Hat's have changed.
-  let seen = '[]';
-  store.add(
+    linter.onDidChange(schedule),
+    // This event also follows our own diagnostics, so react only if Red Hat's have changed.
     vscode.languages.onDidChangeDiagnostics(() => {
       const errors = JSON.stringify(byScreen().flatMap(redHatErrors));
-      if (errors !== seen) round.request();
-      seen = errors;
+      if (errors !== lastRedHatErrors) schedule();
+      lastRedHatErrors = errors;
     }),
+    { dispose: () => nextCheck?.dispose() },
+    collection,
   );
-  round.request();
-  return store;
 }
 
-/** Checks all open manifests, visible ones first, and yields to the event loop after each. */
-class Round implements Disposable {
-  readonly #deps: DiagnosticsDeps;
-  readonly #collection: vscode.DiagnosticCollection;
-  readonly #lines = new WeakMap<Manifest, LineMap>();
-  #next: Disposable | undefined;
-
-  constructor(deps: DiagnosticsDeps, collection: vscode.DiagnosticCollection) {
-    this.#deps = deps;
-    this.#collection = collection;
-  }
-
-  /** Schedules a check. Cancels any pending or running one. */
-  request(): void {
-    this.#next?.dispose();
-    this.#deps.status.showBusy();
-    this.#next = this.#deps.clock.after(pause, () => this.#step(byScreen()));
-  }
-
-  #step([document, ...rest]: readonly vscode.TextDocument[]): void {
-    if (!document) return;
-    this.#show(document);
-    if (document === vscode.window.activeTextEditor?.document) this.#deps.status.update();
-    this.#next = this.#deps.clock.after(0, () => this.#step(rest));
-  }
-
-  #show(document: vscode.TextDocument): void {
-    const { documents, linter, workspace } = this.#deps;
-    const manifest = documents.get(document);
-    if (!manifest) return this.#collection.delete(document.uri);
-    if (manifest.documents.some(({ objects }) => objects.length > 0)) workspace.include(document.uri);
-    void linter.load(document);
-    const shown = redHatErrors(document);
-    const findings = linter
-      .findings(document)
-      .filter((finding) => !shown.some((error) => isSameMistake(document, manifest, finding, error)));
-    this.#collection.set(
-      document.uri,
-      findings.map((finding) => {
-        const diagnostic = toDiagnostic(toRange(document, finding.range), finding);
-        diagnostic.relatedInformation = (finding.related ?? []).flatMap((related) => this.#related(related));
-        return diagnostic;
-      }),
-    );
-  }
-
-  #related({ uri, range, message }: Related): readonly vscode.DiagnosticRelatedInformation[] {
-    const manifest = this.#deps.linter.manifestOf(uri);
-    if (!manifest) return [];
-    const lines = memo(this.#lines, manifest, () => new LineMap(manifest.text));
-    const location = rangeIn(lines, range);
-    return [
-      new vscode.DiagnosticRelatedInformation(new vscode.Location(vscode.Uri.parse(uri), location), message),
-    ];
-  }
-
-  dispose(): void {
-    this.#next?.dispose();
-  }
+function createDiagnostics(linter: Linter, document: vscode.TextDocument, manifest: Manifest) {
+  const shown = redHatErrors(document);
+  const findings = linter
+    .findings(document)
+    .filter((finding) => !shown.some((error) => isSameMistake(document, manifest, finding, error)));
+  return findings.map((finding) => {
+    const diagnostic = toDiagnostic(toRange(document, finding.range), finding);
+    diagnostic.relatedInformation = (finding.related ?? []).flatMap(({ uri, range, message }) => {
+      const other = linter.manifestOf(uri);
+      if (!other) return [];
+      return new vscode.DiagnosticRelatedInformation(toLocation({ uri, manifest: other }, range), message);
+    });
+    return diagnostic;
+  });
 }
 
 function byScreen(): readonly vscode.TextDocument[] {

@@ -1,11 +1,10 @@
 import * as vscode from 'vscode';
-import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
-import type { Event } from '../../../base/emitter.ts';
+import { DisposableStore } from '../../../base/disposable.ts';
 import { withoutLinks } from '../../../base/visible.ts';
 import type { CommandId } from '../../../host/contributions.ts';
-import type { Finding } from '../../../manifests/lint/rule.ts';
 import { versionText } from '../../../manifests/schema/versions.ts';
 import { largestManifest, manifestLanguages } from '../documents.ui.ts';
+import type { RenderingsLoader } from '../render/register.ui.ts';
 import type { Linter } from './linter.ui.ts';
 import { statusOf, type Status } from './statusWords.ts';
 
@@ -30,26 +29,21 @@ const commands: Readonly<Record<Status['opens'], () => vscode.Command>> = {
   log: () => ({ command: showOutput, title: vscode.l10n.t('Show Extension Log') }),
 };
 
-interface RenderedStatuses {
-  readonly loaded:
-    { statusOf(document: vscode.TextDocument, own: readonly Finding[]): Status | undefined } | undefined;
-  readonly onDidChange: Event<void>;
-}
-
 /** Shows in the language status how the active file is checked, and the number of its findings. */
-export class LintStatus implements Disposable {
+export class LintStatus extends DisposableStore {
   readonly #linter: Linter;
-  readonly #renderings: RenderedStatuses;
-  readonly #store = new DisposableStore();
+  readonly #renderings: RenderingsLoader;
   #item: vscode.LanguageStatusItem | undefined;
   /** For each document, the version that an incomplete *Fix All* produced. */
   readonly #unfinished = new WeakMap<vscode.TextDocument, number>();
 
-  constructor(linter: Linter, renderings: RenderedStatuses) {
+  constructor(linter: Linter, renderings: RenderingsLoader) {
+    super();
     this.#renderings = renderings;
     this.#linter = linter;
-    this.#store.add(vscode.window.onDidChangeActiveTextEditor(() => this.update()));
-    this.#store.add(renderings.onDidChange(() => this.update()));
+    this.add(vscode.window.onDidChangeActiveTextEditor(() => this.update()));
+    this.add(renderings.onDidChange(() => this.update()));
+    this.add({ dispose: () => this.#item?.dispose() });
   }
 
   /** Shows that the document is being checked. Cheap enough for each keystroke. */
@@ -89,11 +83,6 @@ export class LintStatus implements Disposable {
     const omissions = this.#linter.omissions(document);
     const version = versionText(this.#linter.targetVersion(document));
     return statusOf({ state, findings, unfinished, omissions, largestManifest, version });
-  }
-
-  dispose(): void {
-    this.#item?.dispose();
-    this.#store.dispose();
   }
 }
 

@@ -1,10 +1,11 @@
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
+import { memo } from '../../../base/memo.ts';
 import { editScheme } from '../../../host/contributions.ts';
 import type { LintCache } from '../../../manifests/lint/cache.ts';
 import type { LintOptions } from '../../../manifests/lint/lint.ts';
-import type { Finding, SeveritySetting } from '../../../manifests/lint/rule.ts';
+import type { Finding, SeveritySetting, Fix } from '../../../manifests/lint/rule.ts';
 import type { BuildVerdicts } from '../../../manifests/lint/sources.ts';
 import { isValidated } from '../../../manifests/schema/kinds.ts';
 import { parse, type Manifest } from '../../../manifests/yaml/parse.ts';
@@ -16,7 +17,7 @@ import { hasChartValues } from '../render/chartFiles.ui.ts';
 import type { CommittedManifests } from './committedManifests.ui.ts';
 import { largestManifest, type Documents } from '../documents.ui.ts';
 import { keepFindings, type Shown } from './keepFindings.ts';
-import type { ManifestCode, CodeLoader } from '../codeLoader.ts';
+import type { CodeLoader } from '../codeLoader.ts';
 import type { LiveFacts } from './liveFacts.ui.ts';
 import type { LintState } from './statusWords.ts';
 import { isExcluded, type WorkspaceManifests } from '../workspaceManifests.ui.ts';
@@ -129,8 +130,7 @@ export class Linter extends DisposableStore {
     const manifest = this.#deps.documents.get(document);
     const { code } = this.#deps.loader;
     if (!manifest || !code) return [];
-    let cache = this.#caches.get(document);
-    if (!cache) this.#caches.set(document, (cache = new code.LintCache()));
+    const cache = memo(this.#caches, document, () => new code.LintCache());
     const fresh = this.#lint(document, manifest, this.others(document), cache);
     const findings = known ? keepFindings(known, { manifest, findings: fresh }) : fresh;
     const { version } = document;
@@ -155,17 +155,11 @@ export class Linter extends DisposableStore {
     const file = { uri: uri.toString(), manifest: parse(text) };
     if (file.manifest.templated || !looksLikeManifest(file.manifest)) return undefined;
     await Promise.all([loader.load(), workspace.ready()]);
-    return (
-      loader.code &&
-      this.#judged(loader.code, file, this.#scope(file.uri), { ...options, maxFindings: mostShown })
-    );
+    return this.#judged(file, this.#scope(file.uri), options);
   }
 
   /** Returns edits that add comments to ignore the findings. */
-  ignoreFixes(
-    document: vscode.TextDocument,
-    findings: readonly Finding[],
-  ): ReturnType<ManifestCode['ignoreFixes']> {
+  ignoreFixes(document: vscode.TextDocument, findings: readonly Finding[]): readonly Fix[] {
     const manifest = this.#deps.documents.get(document);
     const { code } = this.#deps.loader;
     return manifest && code ? findings.flatMap((finding) => code.ignoreFixes(manifest, finding)) : [];
@@ -217,29 +211,18 @@ export class Linter extends DisposableStore {
   ): readonly Finding[] {
     const options = this.options(document.uri);
     if (!options || !this.#deps.loader.code) return [];
-    const uri = document.uri.toString();
-    return this.#judged(this.#deps.loader.code, { uri, manifest }, scope, {
-      ...options,
-      cache,
-      maxFindings: mostShown,
-      before: this.#deps.committed.get(document.uri),
-      facts: this.#deps.facts.current,
-    });
+    const file = { uri: document.uri.toString(), manifest };
+    const before = this.#deps.committed.get(document.uri);
+    return this.#judged(file, scope, { ...options, cache, before, facts: this.#deps.facts.current }) ?? [];
   }
 
-  #judged(
-    code: ManifestCode,
-    file: ManifestFile,
-    scope: readonly ManifestFile[],
-    options: LintOptions,
-  ): readonly Finding[] {
+  /** Lints a file, and applies the verdicts of its builds. Returns undefined until the code is loaded. */
+  #judged(file: ManifestFile, scope: readonly ManifestFile[], options: LintOptions) {
+    const { code } = this.#deps.loader;
+    if (!code) return undefined;
     const { kustomizations } = new code.Scope(file, scope);
-    return code.judgedByBuilds(
-      file,
-      code.lint(file, scope, options),
-      kustomizations,
-      this.#verdicts.get(file.uri) ?? [],
-    );
+    const findings = code.lint(file, scope, { ...options, maxFindings: mostShown });
+    return code.judgedByBuilds(file, findings, kustomizations, this.#verdicts.get(file.uri) ?? []);
   }
 
   /** Returns all manifests but one. The text in an editor takes precedence over its file. */
@@ -259,5 +242,11 @@ export class Linter extends DisposableStore {
   }
 }
 
-export const lintSection = 'kubesets.lint';
-export const versionKey = 'kubesets.kubernetesVersion';
+const lintSection = 'kubesets.lint';
+const versionKey = 'kubesets.kubernetesVersion';
+
+export function onDidChangeLintSettings(listener: () => void): vscode.Disposable {
+  return vscode.workspace.onDidChangeConfiguration((event) => {
+    if ([lintSection, versionKey].some((key) => event.affectsConfiguration(key))) listener();
+  });
+}

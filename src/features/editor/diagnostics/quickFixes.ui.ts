@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
+import type { Disposable } from '../../../base/disposable.ts';
 import type { TextEdit } from '../../../base/text.ts';
 import type { Clock } from '../../../base/timers.ts';
 import { completion } from '../../../host/walkthrough.ts';
@@ -24,14 +24,14 @@ export interface QuickFixDeps {
 
 /** Provides *Fix All*, and actions that fix or ignore the findings under the cursor. */
 export function registerQuickFixes(deps: QuickFixDeps): Disposable {
-  const store = new DisposableStore();
-  const one = { providedCodeActionKinds: [quickFix] };
-  store.add(
-    vscode.languages.registerCodeActionsProvider(manifestLanguages, quickFixProvider(deps.linter), one),
+  const register = (kind: vscode.CodeActionKind, provider: vscode.CodeActionProvider) =>
+    vscode.languages.registerCodeActionsProvider(manifestLanguages, provider, {
+      providedCodeActionKinds: [kind],
+    });
+  return vscode.Disposable.from(
+    register(quickFix, quickFixProvider(deps.linter)),
+    register(fixAllKind, fixAllProvider(deps)),
   );
-  const all = { providedCodeActionKinds: [fixAllKind] };
-  store.add(vscode.languages.registerCodeActionsProvider(manifestLanguages, fixAllProvider(deps), all));
-  return store;
 }
 
 function quickFixProvider(linter: Linter): vscode.CodeActionProvider {
@@ -51,7 +51,7 @@ function quickFixProvider(linter: Linter): vscode.CodeActionProvider {
       );
       // VS Code lists these actions last, because they have no diagnostic.
       const ignoring = new Map(linter.ignoreFixes(document, findings).map((fix) => [fix.title, fix]));
-      return [...fixes, ...[...ignoring.values()].map((fix) => toAction(document, fix, undefined))];
+      return [...fixes, ...[...ignoring.values()].map((fix) => toAction(document, fix))];
     },
   };
 }
@@ -59,7 +59,7 @@ function quickFixProvider(linter: Linter): vscode.CodeActionProvider {
 function toAction(
   document: vscode.TextDocument,
   fix: Fix,
-  diagnostic: vscode.Diagnostic | undefined,
+  diagnostic?: vscode.Diagnostic,
 ): vscode.CodeAction {
   const action = new vscode.CodeAction(fix.title, quickFix);
   if (fix.safe) action.isPreferred = true;

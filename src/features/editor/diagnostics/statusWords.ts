@@ -27,14 +27,8 @@ export interface CheckResult {
   readonly version: string;
 }
 
-export function statusOf({
-  state,
-  findings,
-  unfinished,
-  omissions,
-  largestManifest,
-  version,
-}: CheckResult): Status {
+export function statusOf(result: CheckResult): Status {
+  const { state, findings, unfinished, omissions, largestManifest, version } = result;
   switch (state) {
     case 'waiting':
       return { severity: 'information', opens: 'problems' };

@@ -1,13 +1,12 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { UserError, withRemedy } from '../../../base/errors.ts';
-import { LineMap, type TextRange } from '../../../base/text.ts';
 import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import type { Occurrence } from '../../../manifests/workspace/occurrence.ts';
 import type { CodeLoader, ManifestCode } from '../codeLoader.ts';
 import type { Linter } from '../diagnostics/linter.ui.ts';
 import { manifestLanguages } from '../documents.ui.ts';
-import { rangeIn, toRange } from '../ranges.ui.ts';
+import { toRange, toLocation } from '../ranges.ui.ts';
 
 interface NamesDeps {
   readonly linter: Pick<Linter, 'files' | 'alsoWith'>;
@@ -61,7 +60,7 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
     const { version } = document;
     const at = await open(document, token, position);
     const occurrence = at && new at.code.Names(at.files).at(at.uri, at.offset);
-    if (!occurrence) throw noName();
+    if (!occurrence) throw new Error(vscode.l10n.t("The cursor isn't on a name that can be renamed."));
     const others = await linter.alsoWith(occurrence.name);
     if (token.isCancellationRequested) throw new vscode.CancellationError();
     if (document.version !== version) throw new Error(vscode.l10n.t('The document has changed. Try again.'));
@@ -71,38 +70,36 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
     async provideDefinition(document, position, token) {
       const at = await open(document, token, position);
       const names = at && new at.code.Names(at.files);
-      const occurrence = names?.at(at?.uri ?? '', at?.offset ?? 0);
-      return occurrence && names?.definitions(occurrence).map((definition) => locationOf(definition, definition.range));
+      const occurrence = at && names?.at(at.uri, at.offset);
+      return occurrence && names?.definitions(occurrence).map(({ file, range }) => toLocation(file, range));
     },
     async provideReferences(document, position, { includeDeclaration }, token) {
       const at = await open(document, token, position);
-      return (
-        at &&
-        sameAs(at)
-          .filter(({ role }) => includeDeclaration || role === 'reference')
-          .map((use) => locationOf(use, at.code.placeOf(use)))
-      );
+      if (!at) return undefined;
+      return sameAs(at)
+        .filter(({ role }) => includeDeclaration || role === 'reference')
+        .map((use) => toLocation(use.file, at.code.placeOf(use)));
     },
     async provideDocumentHighlights(document, position, token) {
       const at = await open(document, token, position);
-      return (
-        at &&
-        sameAs(at)
-          .filter(({ file }) => file.uri === at.uri)
-          .map((use) => new vscode.DocumentHighlight(toRange(document, at.code.placeOf(use)), highlight(use)))
-      );
+      if (!at) return undefined;
+      return sameAs(at)
+        .filter(({ file }) => file.uri === at.uri)
+        .map((use) => new vscode.DocumentHighlight(toRange(document, at.code.placeOf(use)), highlight(use)));
     },
     async provideDocumentLinks(document, token) {
       const at = await open(document, token);
       return at?.code.linksIn(new at.code.Names(at.files), at.uri).map(({ range, target }) => {
-        const { uri, range: there } = locationOf(target, target.range);
+        const { uri, range: there } = toLocation(target.file, target.range);
         const fragment = `L${there.start.line + 1},${there.start.character + 1}`;
         return new vscode.DocumentLink(toRange(document, range), uri.with({ fragment }));
       });
     },
     async prepareRename(document, position, token) {
       const at = await openForRename(document, token, position);
-      const occurrence = showingRemedy(() => at.code.renameable(new at.code.Names(at.files), at.uri, at.offset));
+      const occurrence = showingRemedy(() =>
+        at.code.renameable(new at.code.Names(at.files), at.uri, at.offset),
+      );
       return { range: toRange(document, at.code.placeOf(occurrence)), placeholder: occurrence.name };
     },
     async provideRenameEdits(document, position, name, token) {
@@ -110,9 +107,9 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
       const renaming = showingRemedy(() => at.code.rename(at.files, at.uri, at.offset, name));
       const edit = new vscode.WorkspaceEdit();
       for (const file of at.files) {
-        const lines = new LineMap(file.manifest.text);
-        for (const { range, text } of renaming.get(file.uri) ?? []) {
-          edit.replace(vscode.Uri.parse(file.uri), rangeIn(lines, range), text);
+        for (const change of renaming.get(file.uri) ?? []) {
+          const { uri, range } = toLocation(file, change.range);
+          edit.replace(uri, range, change.text);
         }
       }
       return edit;
@@ -134,14 +131,6 @@ function sameAs({ code, files, uri, offset }: Opened): readonly Occurrence[] {
 
 function highlight({ role }: Occurrence): vscode.DocumentHighlightKind {
   return role === 'definition' ? vscode.DocumentHighlightKind.Write : vscode.DocumentHighlightKind.Read;
-}
-
-function locationOf({ file }: Occurrence, range: TextRange): vscode.Location {
-  return new vscode.Location(vscode.Uri.parse(file.uri), rangeIn(new LineMap(file.manifest.text), range));
-}
-
-function noName(): Error {
-  return new Error(vscode.l10n.t("The cursor isn't on a name that can be renamed."));
 }
 
 /** Adds the remedy of a {@link UserError} to its message, because VS Code shows only the message. */

@@ -150,7 +150,10 @@ async function selectedRendering({ renderings }: Deps, file: unknown): Promise<R
   const all = uri ? await (await renderings.load()).follow(await vscode.workspace.openTextDocument(uri)) : [];
   if (!all[0]) throw noChart();
   if (all.length === 1) return all[0];
-  const choices = all.map((rendering) => ({ label: vscode.workspace.asRelativePath(rendering.input.uri), rendering }));
+  const choices = all.map((rendering) => ({
+    label: vscode.workspace.asRelativePath(rendering.input.uri),
+    rendering,
+  }));
   return (await pick(choices, { placeHolder: vscode.l10n.t('Select a folder') })).rendering;
 }
 

@@ -7,7 +7,7 @@ import { parse, type KubeObject } from '../../../manifests/yaml/parse.ts';
 import { BuildOutput } from '../../../render/buildOutput.ts';
 import { ChartOutput } from '../../../render/helm/chartOutput.ts';
 import type { TracedFinding } from '../../../render/output.ts';
-import type { SourceLocation } from '../../../render/trace.ts';
+import { rootOf, type SourceLocation } from '../../../render/trace.ts';
 import { isSetKind } from '../../../state/objects/refs.ts';
 import { factsFrom, type FactQuestion } from './facts.ts';
 import type {
@@ -83,7 +83,9 @@ export class OpenOutput {
       .filter(({ isInSource }) => !isInSource)
       .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
     this.#findings = new Map(
-      findings.slice(0, MAX_FINDINGS).map((finding) => [JSON.stringify([finding.uri, finding.range, finding.message]), finding]),
+      findings
+        .slice(0, MAX_FINDINGS)
+        .map((finding) => [JSON.stringify([finding.uri, finding.range, finding.message]), finding]),
     );
     return {
       findings: [...this.#findings].map(([key, finding]) => this.#reported(key, finding)),
@@ -160,7 +162,7 @@ export class OpenOutput {
 }
 
 function chartLabel({ chart, files }: ChartOutput): string {
-  const root = files.get(`${chart.uri}Chart.yaml`)?.manifest.documents[0]?.root;
+  const root = rootOf(files.get(`${chart.uri}Chart.yaml`));
   return ['name', 'version'].map((key) => scalarAt(root, key)?.text).join(' ');
 }
 

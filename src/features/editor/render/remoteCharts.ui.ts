@@ -30,7 +30,9 @@ export async function checkValues(deps: Deps, file?: unknown): Promise<void> {
   const followed = await renderings.follow(document);
   if (followed.length === 0) return selectChart(deps, document.uri);
   const settled = () =>
-    withStatus(vscode.l10n.t('Rendering…'), () => Promise.all(followed.map((rendering) => rendering.settled())));
+    withStatus(vscode.l10n.t('Rendering…'), () =>
+      Promise.all(followed.map((rendering) => rendering.settled())),
+    );
   for (const rendering of followed) rendering.update();
   await settled();
   const charts = new Map(

@@ -23,20 +23,17 @@ export class RenderedDiagnostics extends DisposableStore {
 
   constructor() {
     super();
-    const provideCodeActions = async (
-      document: vscode.TextDocument,
-      range: vscode.Range,
-    ): Promise<vscode.CodeAction[]> => {
-      const findings = this.findingsIn(document.uri).filter((finding) =>
-        toRange(finding.range).intersection(range),
-      );
-      const fixes = await Promise.all(
-        findings.slice(0, MAX_FIXED).map((finding) => quickFixes(finding, document)),
-      );
-      return fixes.flat();
-    };
+    const provider = { provideCodeActions: this.#codeActions.bind(this) };
     const kinds = { providedCodeActionKinds: [vscode.CodeActionKind.QuickFix] };
-    this.add(vscode.languages.registerCodeActionsProvider({ scheme: 'file' }, { provideCodeActions }, kinds));
+    this.add(vscode.languages.registerCodeActionsProvider({ scheme: 'file' }, provider, kinds));
+  }
+
+  async #codeActions(document: vscode.TextDocument, range: vscode.Range): Promise<vscode.CodeAction[]> {
+    const findings = this.findingsIn(document.uri).filter((found) =>
+      toRange(found.range).intersection(range),
+    );
+    const fixes = findings.slice(0, MAX_FIXED).map((finding) => quickFixes(finding, document));
+    return (await Promise.all(fixes)).flat();
   }
 
   findingsIn({ fsPath }: vscode.Uri): readonly Shown[] {
@@ -69,18 +66,14 @@ function diagnosticOf(finding: Shown): vscode.Diagnostic {
     void related.push(
       new vscode.DiagnosticRelatedInformation(new vscode.Location(uri, toRange(range)), message.trim()),
     );
-  if (via)
-    add(
-      vscode.Uri.parse(via.uri),
-      via.range,
-      via.uri.includes('/templates/') ? vscode.l10n.t('Used here') : vscode.l10n.t('Changes this'),
-    );
-  if (rendered)
-    add(
-      outputUri(rendering.input),
-      rendered.range,
-      vscode.l10n.t('Rendered {0} {1}', rendered.kind, rendered.name),
-    );
+  if (via) {
+    const role = via.uri.includes('/templates/') ? vscode.l10n.t('Used here') : vscode.l10n.t('Changes this');
+    add(vscode.Uri.parse(via.uri), via.range, role);
+  }
+  if (rendered) {
+    const { kind, name, range } = rendered;
+    add(outputUri(rendering.input), range, vscode.l10n.t('Rendered {0} {1}', kind, name));
+  }
   const diagnostic = toDiagnostic(toRange(finding.range), finding);
   diagnostic.relatedInformation = related;
   return diagnostic;

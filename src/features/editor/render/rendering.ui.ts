@@ -5,9 +5,9 @@ import type { Clock } from '../../../base/timers.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import { workspacePaths } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
-import type { LintOptions } from '../../../manifests/lint/lint.ts';
 import { newestVersion, versionText } from '../../../manifests/schema/versions.ts';
 import type { Release, RemoteChart } from '../../../render/protocol.ts';
+import type { Linter } from '../diagnostics/linter.ui.ts';
 import type { LiveFacts } from '../diagnostics/liveFacts.ui.ts';
 import { answersTo, type FactAnswers } from './facts.ts';
 import {
@@ -45,8 +45,7 @@ export interface RenderingDeps {
   readonly cluster: Pick<LiveCluster, 'live'>;
   readonly clock: Clock;
   readonly facts: Pick<LiveFacts, 'current'>;
-  /** Returns the options of the linter, or undefined if it is turned off. */
-  lintOptions(uri: vscode.Uri): Pick<LintOptions, 'severities' | 'version'> | undefined;
+  readonly linter: Pick<Linter, 'options'>;
   changed(): void;
   failed(error: unknown): void;
 }
@@ -188,7 +187,7 @@ export class Rendering implements vscode.Disposable {
     const { type, uri, values, chart } = this.input;
     const { release } = this;
     const id = ++lastId;
-    const version = versionText(this.#deps.lintOptions(uri)?.version ?? newestVersion);
+    const version = versionText(this.#deps.linter.options(uri)?.version ?? newestVersion);
     const paths = {
       path: uri.fsPath,
       values: values.map(({ fsPath }) => fsPath),
@@ -230,7 +229,7 @@ export class Rendering implements vscode.Disposable {
   /** Compares the output with the live objects. Nothing from the chart is sent to the cluster. */
   async #compare(token: vscode.CancellationToken): Promise<void> {
     const { release, output } = this;
-    if (!release || !output || !this.#deps.lintOptions(this.input.uri)) return;
+    if (!release || !output || !this.#deps.linter.options(this.input.uri)) return;
     this.#retryAt = this.#deps.clock.now() + RETRY_INTERVAL;
     const check = await this.#deps.worker.request(
       releaseRequests.readLive,
@@ -245,7 +244,7 @@ export class Rendering implements vscode.Disposable {
   /** The worker answers these requests in order, so the last one wins. */
   async #lint(): Promise<void> {
     const { output, release } = this;
-    const options = this.#deps.lintOptions(this.input.uri);
+    const options = this.#deps.linter.options(this.input.uri);
     const facts = this.#facts();
     this.#lintedFacts = JSON.stringify(facts);
     const request = output &&

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { hasCode, UserError } from '../../../base/errors.ts';
+import { memo } from '../../../base/memo.ts';
 import { addTo } from '../../../base/multiMap.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
 import type { Clock } from '../../../base/timers.ts';
@@ -14,7 +15,7 @@ import type { Finding } from '../../../manifests/lint/rule.ts';
 import type { BuildVerdicts } from '../../../manifests/lint/sources.ts';
 import { kustomizationsIn } from '../../../manifests/workspace/scope.ts';
 import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
-import { lintSection, versionKey, type Linter } from '../diagnostics/linter.ui.ts';
+import { onDidChangeLintSettings, type Linter } from '../diagnostics/linter.ui.ts';
 import type { LiveFacts } from '../diagnostics/liveFacts.ui.ts';
 import type { Status } from '../diagnostics/statusWords.ts';
 import type { Documents } from '../documents.ui.ts';
@@ -54,21 +55,20 @@ interface Entry {
 }
 
 /** Keeps the renderings of open documents current, and shows their findings. */
-export class Renderings implements Disposable {
+export class Renderings extends DisposableStore {
   readonly #deps: RenderingsDeps;
-  readonly #store = new DisposableStore();
-  readonly #diagnostics: RenderedDiagnostics;
+  readonly #diagnostics = this.add(new RenderedDiagnostics());
   /** The keys of the renderings that each open document needs, by its URI. */
   readonly #followed = new Map<string, readonly string[]>();
   readonly #entries = new Map<string, Entry>();
   #poll: Disposable | undefined;
 
   constructor(deps: RenderingsDeps) {
+    super();
     this.#deps = deps;
-    this.#diagnostics = this.#store.add(new RenderedDiagnostics());
     const cluster = (): string => [deps.cluster.live?.context, deps.cluster.live?.server].join(' ');
     let connected = cluster();
-    this.#store.add(
+    this.add(
       deps.cluster.onDidChange(() => {
         if (connected === cluster()) return;
         connected = cluster();
@@ -76,21 +76,14 @@ export class Renderings implements Disposable {
         this.#show();
       }),
     );
-    this.#store.add(deps.facts.onDidChange(() => this.#all.forEach((rendering) => rendering.factsChanged())));
+    this.add(deps.facts.onDidChange(() => this.#all.forEach((rendering) => rendering.factsChanged())));
     // The outputs are lost, and one of them may have caused the crash. The next save renders again.
-    this.#store.add(
-      deps.worker.onDidDie(() =>
-        [...this.#followed.keys()].forEach((uri) => this.#set(vscode.Uri.parse(uri), [])),
-      ),
-    );
-    this.#store.add(vscode.workspace.onDidChangeWorkspaceFolders(() => this.update()));
-    this.#store.add(vscode.workspace.onDidCloseTextDocument(({ uri }) => this.#set(uri, [])));
-    this.#store.add(
-      vscode.workspace.onDidChangeConfiguration((e) => {
-        if (![lintSection, versionKey].some((key) => e.affectsConfiguration(key))) return;
-        this.update();
-      }),
-    );
+    const unfollowAll = () =>
+      [...this.#followed.keys()].forEach((uri) => this.#set(vscode.Uri.parse(uri), []));
+    this.add(deps.worker.onDidDie(unfollowAll));
+    this.add(vscode.workspace.onDidChangeWorkspaceFolders(() => this.update()));
+    this.add(vscode.workspace.onDidCloseTextDocument(({ uri }) => this.#set(uri, [])));
+    this.add(onDidChangeLintSettings(() => this.update()));
   }
 
   get #all(): readonly Rendering[] {
@@ -209,9 +202,12 @@ export class Renderings implements Disposable {
     if (keys.join() === (this.#followed.get(document.toString()) ?? []).join()) return;
     if (keys.length > 0) this.#followed.set(document.toString(), keys);
     else this.#followed.delete(document.toString());
-    for (const input of inputs)
-      if (!this.#entries.has(keyOf(input))) this.#entries.set(keyOf(input), this.#start(input));
-    const needed = new Set([...this.#followed.values()].flat());
+    for (const input of inputs) memo(this.#entries, keyOf(input), () => this.#start(input));
+    this.#keepOnly(new Set([...this.#followed.values()].flat()));
+    this.#show();
+  }
+
+  #keepOnly(needed: ReadonlySet<string>): void {
     for (const [key, { store, delay }] of this.#entries) {
       if (needed.has(key)) continue;
       delay?.dispose();
@@ -219,23 +215,12 @@ export class Renderings implements Disposable {
       this.#entries.delete(key);
     }
     this.#schedulePoll();
-    this.#show();
   }
 
   #start(input: RenderInput): Entry {
-    const { worker, cluster, facts, clock, linter } = this.#deps;
     const store = new DisposableStore();
-    const rendering = store.add(
-      new Rendering(input, {
-        worker,
-        cluster,
-        facts,
-        clock,
-        lintOptions: (uri) => linter.options(uri),
-        changed: () => this.#show(),
-        failed: (error) => void this.#report(error, input),
-      }),
-    );
+    const failed = (error: unknown): void => void this.#report(error, input);
+    const rendering = store.add(new Rendering(input, { ...this.#deps, changed: () => this.#show(), failed }));
     // Git and `helm dependency build` change files without an editor.
     const watcher = vscode.workspace.createFileSystemWatcher(
       input.type === 'file'
@@ -279,13 +264,9 @@ export class Renderings implements Disposable {
       await vscode.env.openExternal(vscode.Uri.parse('https://helm.sh/docs/intro/install/'));
   }
 
-  dispose(): void {
-    this.#poll?.dispose();
-    for (const { store, delay } of this.#entries.values()) {
-      delay?.dispose();
-      store.dispose();
-    }
-    this.#store.dispose();
+  override dispose(): void {
+    this.#keepOnly(new Set());
+    super.dispose();
   }
 }
 

@@ -38,7 +38,9 @@ function mountsIn(
   if (!spec || (isHelperName(name) && deletionTimestamp)) return [];
   const pod = { ...clusterRef(volume), namespace: volume.namespace, name, uid };
   const sources = (spec.volumes ?? []).filter((source) =>
-    volume.podVolume === undefined ? claimOfVolume(name, source) === volume.name : source.name === volume.podVolume,
+    volume.podVolume === undefined
+      ? claimOfVolume(name, source) === volume.name
+      : source.name === volume.podVolume,
   );
   const own = [...spec.containers, ...(spec.initContainers ?? [])];
   const statuses = [

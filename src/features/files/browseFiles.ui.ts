@@ -30,20 +30,10 @@ export async function browseFiles(deps: FilesDeps, arg?: unknown): Promise<void>
 async function selectedVolume(worker: WorkerClient, arg: unknown): Promise<Volume> {
   if (typeof arg === 'object' && arg !== null && 'volume' in arg) return arg.volume as Volume;
   const row = rowOf(arg);
-  if (row?.type === 'claim')
-    return worker.request(fileRequests.claim, {
-      ...clusterRef(row),
-      namespace: row.namespace,
-      name: row.name,
-    });
-  if (isSetRow(row) && row.fullVolume) {
-    const { set, fullVolume } = row;
-    return worker.request(fileRequests.claim, {
-      ...clusterRef(set),
-      namespace: set.namespace,
-      name: fullVolume.claim,
-    });
-  }
+  const findClaim = (owner: Omit<Volume, 'uid'>, name: string) =>
+    worker.request(fileRequests.claim, { ...clusterRef(owner), namespace: owner.namespace, name });
+  if (row?.type === 'claim') return findClaim(row, row.name);
+  if (isSetRow(row) && row.fullVolume) return findClaim(row.set, row.fullVolume.claim);
   const title = vscode.l10n.t('Browse Files');
   const isFull = row && rowCause(row)?.code === 'disk-full';
   const blamed = isFull ? await podOfCause(worker, row) : undefined;

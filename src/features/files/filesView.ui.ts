@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { DisposableStore } from '../../base/disposable.ts';
 import { UserError, withRemedy } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
+import { memo } from '../../base/memo.ts';
 import { systemClock } from '../../base/timers.ts';
 import { visibleLine } from '../../base/visible.ts';
 import { delay } from '../../base/waiting.ts';
@@ -112,9 +113,8 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
 
   async getChildren(parent?: FileNode): Promise<Node[]> {
     if (!parent) return [...this.#volumes.values()].map((open) => ({ open, path: '' }));
-    const folders = this.#folders.get(parent.open) ?? new Map<string, Folder>();
-    const folder = folders.get(parent.path) ?? {};
-    this.#folders.set(parent.open, folders.set(parent.path, folder));
+    const folders = memo(this.#folders, parent.open, () => new Map<string, Folder>());
+    const folder = memo(folders, parent.path, () => ({}));
     // VS Code passes no row to commands while it waits for this method. So a refresh keeps the old rows until it has new ones.
     do {
       const { token } = this.#reads;

@@ -50,11 +50,7 @@ export class Helper {
       return false;
     };
     try {
-      await poll(isRunning, {
-        clock: this.#services.clock,
-        interval: 500,
-        signal: scope.signal,
-      });
+      await poll(isRunning, { clock: this.#services.clock, interval: 500, signal: scope.signal });
       this.#hold().catch((error: unknown) => {
         this.dispose();
         if (!hasCode(error, 'cancelled')) this.#services.log('error', `Job ${this.#job}: ${String(error)}`);

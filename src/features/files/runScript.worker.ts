@@ -51,17 +51,8 @@ export async function* runScript(
 ): AsyncGenerator<Buffer> {
   const marker = MARKER_START + randomUUID();
   const [folder, name] = splitPath(path);
-  const program = await access.start([
-    '/bin/sh',
-    '-c',
-    script,
-    'sh',
-    marker,
-    access.root,
-    (access.prefix ?? '') + folder,
-    name,
-    ...args,
-  ]);
+  const place = [access.root, (access.prefix ?? '') + folder, name];
+  const program = await access.start(['/bin/sh', '-c', script, 'sh', marker, ...place, ...args]);
   const sending = new AbortController();
   let failure: Error | undefined;
   const fail = (error: Error): void => {

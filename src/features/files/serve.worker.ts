@@ -9,7 +9,7 @@ import type { Session } from '../../state/session/session.ts';
 import { accessToChange, accessToRead, reach, userOf } from './access.worker.ts';
 import { sizeText, volumeLabel } from './fileText.ts';
 import { Helper } from './helper.worker.ts';
-import { fileProgress, fileRequests } from './protocol.ts';
+import { fileProgress, fileRequests, type Location } from './protocol.ts';
 import {
   folderSizes,
   listFolder,
@@ -19,6 +19,7 @@ import {
   statEntry,
   writeFile,
 } from './remoteFiles.worker.ts';
+import type { Access } from './runScript.worker.ts';
 import type { OnProgress } from './transfers.worker.ts';
 import { siblingsOf, volumeOfClaim, volumesOfPod, type Scope } from './volumes.worker.ts';
 
@@ -66,16 +67,12 @@ export function serveFiles(services: Services): void {
     await helper?.remove();
   });
 
-  on(fileRequests.list, async (scope, { volume, path }) =>
-    listFolder(await accessToRead(scope, volume), path),
-  );
-  on(fileRequests.folderSizes, async (scope, { volume, path }) =>
-    folderSizes(await accessToRead(scope, volume), path),
-  );
-  on(fileRequests.stat, async (scope, { volume, path }) =>
-    statEntry(await accessToRead(scope, volume), path),
-  );
-  on(fileRequests.read, async (scope, { volume, path }) => readFile(await accessToRead(scope, volume), path));
+  const onRead = <R>(type: Request<Location, R>, read: (access: Access, path: string) => Promise<R>) =>
+    on(type, async (scope, { volume, path }) => read(await accessToRead(scope, volume), path));
+  onRead(fileRequests.list, listFolder);
+  onRead(fileRequests.folderSizes, folderSizes);
+  onRead(fileRequests.stat, statEntry);
+  onRead(fileRequests.read, readFile);
   on(fileRequests.remove, async (scope, change) =>
     removeEntry(await accessToChange(scope, change), change.path),
   );

@@ -96,12 +96,8 @@ export function upload(
   }
   return withLocalErrors(async () => {
     const measured = await measure(read());
-    await writeFile(
-      access,
-      path,
-      { ...measured, chunks: counted(read(), onProgress, measured.size) },
-      replaces,
-    );
+    const chunks = counted(read(), onProgress, measured.size);
+    await writeFile(access, path, { ...measured, chunks }, replaces);
   });
 }
 
@@ -164,7 +160,9 @@ export async function extract(archive: Chunks, folder: string): Promise<readonly
     saveEntries(),
     pipeline(archive, entries as unknown as NodeJS.WritableStream),
   ]);
-  const errors = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as Error] : []));
+  const errors = results
+    .filter((result) => result.status === 'rejected')
+    .map(({ reason }) => reason as Error);
   const [cause] = errors;
   if (!cause) return [...skipped].map(decodeName);
   const message = l10n.t('The download is damaged, and was discarded: {0}', cause.message);

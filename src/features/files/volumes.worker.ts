@@ -8,7 +8,7 @@ import type { Client } from '../../kube/client.ts';
 import { claimsOfPod } from '../../state/needs/claims.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { podsWithClaims } from '../../state/session/claimUsers.ts';
-import { podGone } from '../../state/session/stream.ts';
+import { readSamePod } from '../../state/session/stream.ts';
 import type { Volume } from './protocol.ts';
 
 /** The connection of one request. */
@@ -39,15 +39,9 @@ export async function volumeOfClaim(scope: Scope, claim: ClaimName): Promise<Vol
   return { ...claim, uid: metadata?.uid ?? '' };
 }
 
-async function readSamePod({ client, signal }: Scope, pod: PodRef): Promise<V1Pod> {
-  const live = await readPod(client, pod, signal);
-  if (live?.metadata?.uid !== pod.uid) throw podGone(pod);
-  return live;
-}
-
 /** Returns the volumes that can have data, claims first. Secrets and ConfigMaps aren't among them. */
 export async function volumesOfPod(scope: Scope, pod: PodRef): Promise<readonly Volume[]> {
-  const { spec } = await readSamePod(scope, pod);
+  const { spec } = await readSamePod(scope.client, pod, scope.signal);
   const claims = claimsOfPod(pod.name, spec).map((name) =>
     volumeOfClaim(scope, { ...pod, name, uid: undefined }),
   );
@@ -60,7 +54,7 @@ const recentPods = new LRUCache<string, readonly string[]>({ max: 100 });
 
 /** Returns the volume's pods that haven't ended. @throws UserError if it was replaced or deleted */
 export async function podsOf(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
-  if (volume.podVolume !== undefined) return [await readSamePod(scope, volume)];
+  if (volume.podVolume !== undefined) return [await readSamePod(scope.client, volume, scope.signal)];
   const query = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' };
   const all = await podsWithClaims(scope.client, volume.namespace, { query, signal: scope.signal });
   const names = all.filter(({ claims }) => claims.includes(volume.name)).map(({ name }) => name);
@@ -98,7 +92,7 @@ export async function siblingsOf(scope: Scope, volume: Volume): Promise<readonly
   } else {
     const ownerOf = ({ metadata }: V1Pod) =>
       metadata?.ownerReferences?.find(({ controller }) => controller)?.uid;
-    const owner = ownerOf(await readSamePod(scope, volume));
+    const owner = ownerOf(await readSamePod(scope.client, volume, scope.signal));
     siblings = await allItems(
       (page) => core.listNamespacedPod({ namespace, ...page }),
       (pod) => owner !== undefined && ownerOf(pod) === owner,

@@ -2,31 +2,27 @@ import * as l10n from '@vscode/l10n';
 import type { V1ContainerStatus, V1Pod, V1PodStatus } from '@kubernetes/client-node';
 import type { Event } from '../../base/emitter.ts';
 import { hasCode, UserError } from '../../base/errors.ts';
-import { Backoff, systemClock, type Clock } from '../../base/timers.ts';
+import { Backoff, type Clock } from '../../base/timers.ts';
 import { visible } from '../../base/visible.ts';
 import { delay } from '../../base/waiting.ts';
 import type { Query } from '../../kube/api/api.ts';
 import { LineSplitter } from '../../kube/api/lines.ts';
-import { readPod } from '../../kube/api/typedClients.ts';
 import { podPath } from '../../kube/api/paths.ts';
 import { MAX_DENIALS } from '../../kube/api/watch.ts';
 import type { Client } from '../../kube/client.ts';
 import { isCut } from '../../kube/http/serverErrors.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { repairSince } from '../../state/objects/repair.ts';
-import { podGone } from '../../state/session/stream.ts';
+import { readSamePod } from '../../state/session/stream.ts';
 import { CONTINUED, LogLines, parseLine, type LogLine } from './logLines.ts';
 import type { LogRange } from './logs.ts';
 
-export interface LogListener {
-  /** Reading from the server pauses until the returned promise resolves. */
-  onLines(lines: readonly LogLine[]): void | Promise<void>;
-  /** Called once when the log ends, unless the signal was aborted. */
-  onEnd(error: UserError | undefined): void;
-}
-
 export interface LogOptions {
-  readonly clock?: Clock;
+  readonly pod: PodRef;
+  readonly container: string | undefined;
+  /** Reading from the server pauses until the returned promise resolves. */
+  readonly onLines: (lines: readonly LogLine[]) => void | Promise<void>;
+  readonly clock: Clock;
   /** The name to show in front of each line when logs are merged. The default is the name of the pod. */
   readonly name?: string;
   /** Whether to read the log from its first line, for example after a pod was re-created. */
@@ -54,32 +50,19 @@ const LONGEST_LINE = 256 << 10;
 /**
  * Follows a container's log across reconnects and container restarts, without losing or repeating lines.
  * Inserts bracketed notices about delays, restarts and missing lines.
- * Ends when the pod has finished or is gone (`not-found`). Aborting the signal ends the log immediately, without an event.
+ * Resolves when the pod has finished, or as soon as the signal aborts.
+ * @throws UserError if the log can't be read, or if the pod is gone (`not-found`)
  */
-export async function followLog(
-  client: Client,
-  pod: PodRef,
-  container: string | undefined,
-  listener: LogListener,
-  signal: AbortSignal,
-  options: LogOptions = {},
-): Promise<void> {
-  const follower = new LogFollower(client, pod, container, listener, signal, options);
+export async function followLog(client: Client, options: LogOptions, signal: AbortSignal): Promise<void> {
   try {
-    await follower.follow();
-    if (!signal.aborted) listener.onEnd(undefined);
+    await new LogFollower(client, options, signal).follow();
   } catch (error) {
-    if (signal.aborted) return;
-    if (!(error instanceof UserError)) throw error;
-    listener.onEnd(error);
+    if (!signal.aborted) throw error;
   }
 }
 
 class LogFollower {
   readonly #client: Client;
-  readonly #pod: PodRef;
-  readonly #container: string | undefined;
-  readonly #listener: LogListener;
   readonly #signal: AbortSignal;
   readonly #options: LogOptions;
   readonly #name: string;
@@ -100,22 +83,12 @@ class LogFollower {
   #wasAllowed: boolean;
   #changed = new AbortController();
 
-  constructor(
-    client: Client,
-    pod: PodRef,
-    container: string | undefined,
-    listener: LogListener,
-    signal: AbortSignal,
-    options: LogOptions,
-  ) {
+  constructor(client: Client, options: LogOptions, signal: AbortSignal) {
     this.#client = client;
-    this.#pod = pod;
-    this.#container = container;
-    this.#listener = listener;
     this.#signal = signal;
     this.#options = options;
     this.#wasAllowed = options.fromStart === true;
-    this.#name = options.name ?? pod.name;
+    this.#name = options.name ?? options.pod.name;
     this.#lines = new LogLines(this.#name, REREAD_LINES);
   }
 
@@ -148,17 +121,17 @@ class LogFollower {
 
   /** Reads all available lines. Returns true if there will be no more. */
   async #next(): Promise<boolean> {
-    const pod = await readPod(this.#client, this.#pod, this.#signal);
-    if (pod?.metadata?.uid !== this.#pod.uid) throw podGone(this.#pod);
+    const pod = await readSamePod(this.#client, this.#options.pod, this.#signal);
     const { previous, until } = this.#options.range ?? {};
-    const run = containerRun(pod, this.#container);
+    const run = containerRun(pod, this.#options.container);
     if (previous) {
       if (run.lastExit === undefined) throw neverRestarted();
       await this.#resume({ previous });
       return true;
     }
     if (run.hasLog && !(run.number === this.#run && this.#complete)) await this.#read(run);
-    else if (repairSince(pod.metadata.labels) !== undefined) await this.#report(l10n.t('Stopped for repair'));
+    else if (repairSince(pod.metadata?.labels) !== undefined)
+      await this.#report(l10n.t('Stopped for repair'));
     else if (run.waitingFor !== undefined)
       await this.#report(l10n.t('Waiting for {0}: {1}…', this.#name, run.waitingFor));
     return (run.isLast && !this.#wasCut) || until !== undefined;
@@ -173,7 +146,7 @@ class LogFollower {
 
   async #read(run: ContainerRun): Promise<void> {
     if (run.number !== this.#run) await this.#switchTo(run);
-    const { clock = systemClock, range } = this.#options;
+    const { clock, range } = this.#options;
     // Reading without `follow` shows whether the log is still available, and gets through a gateway that holds back streams.
     const isPolled = this.#wasCut || this.#client.isBuffered;
     const follow = range?.until === undefined && !isPolled;
@@ -244,8 +217,8 @@ class LogFollower {
   /** Delivers the new lines from one response. Returns false if reading stopped at a gap. */
   async #stream(query: Query, gap: Gap): Promise<boolean> {
     const chunks = await this.#client.stream({
-      path: podPath(this.#pod, 'log'),
-      query: { container: this.#container, timestamps: true, ...query },
+      path: podPath(this.#options.pod, 'log'),
+      query: { container: this.#options.container, timestamps: true, ...query },
       accept: '*/*',
       isLongLived: query['follow'] === true,
       signal: this.#signal,
@@ -268,7 +241,7 @@ class LogFollower {
       if (added.length === 0) continue;
       this.#notice = '';
       this.#backoff.reset();
-      await this.#listener.onLines(until === Infinity ? added : added.filter(({ at }) => at <= until));
+      await this.#options.onLines(until === Infinity ? added : added.filter(({ at }) => at <= until));
       // Read one minute further: if the clock was set back, later lines can have earlier timestamps.
       if ((added[0]?.at ?? 0) > until + 60_000) break;
     }
@@ -287,7 +260,7 @@ class LogFollower {
   async #report(notice: string): Promise<void> {
     if (notice === this.#notice) return;
     this.#notice = notice;
-    await this.#listener.onLines([noticeLine(notice)]);
+    await this.#options.onLines([noticeLine(notice)]);
   }
 
   /** Waits until the pod changes or the next back-off delay has passed. */
@@ -296,7 +269,7 @@ class LogFollower {
     try {
       const either = AbortSignal.any([this.#signal, changed]);
       const isPolling = this.#client.isBuffered && !hasFailed;
-      await delay(this.#options.clock ?? systemClock, isPolling ? POLL_MS : this.#backoff.next(), either);
+      await delay(this.#options.clock, isPolling ? POLL_MS : this.#backoff.next(), either);
     } catch (error) {
       if (this.#signal.aborted || !changed.aborted) throw error;
     }
@@ -345,7 +318,7 @@ interface ContainerRun {
   /** True if the previous run has its own log. While a container waits to restart, both are the same. */
   readonly hasPrevious: boolean;
   /** How the previous run ended, for example `exit code 137, OOMKilled`. */
-  readonly lastExit: string | undefined;
+  readonly lastExit?: string;
   /** Why the container isn't running, e.g. `ContainerCreating`. */
   readonly waitingFor: string | undefined;
   /** True if the pod has finished, so the container won't run again. */
@@ -359,15 +332,8 @@ function containerRun({ status = {} }: V1Pod, name: string | undefined): Contain
   const container = name === undefined ? all[0] : all.find((c) => c.name === name);
   if (!container) {
     const hasLog = status.phase !== 'Pending';
-    return {
-      number: 0,
-      running: !isLast,
-      hasLog,
-      hasPrevious: false,
-      lastExit: undefined,
-      waitingFor: hasLog ? undefined : whyPending(status),
-      isLast,
-    };
+    const waitingFor = hasLog ? undefined : whyPending(status);
+    return { number: 0, running: !isLast, hasLog, hasPrevious: false, waitingFor, isLast };
   }
   const { state, lastState, restartCount } = container;
   const isWaiting = state?.waiting !== undefined;

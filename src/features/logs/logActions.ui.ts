@@ -3,7 +3,7 @@ import { UserError } from '../../base/errors.ts';
 import { showStatus, withStatus } from '../../host/notify.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
-import { parseFilter, parseRange, type LogRange } from './logs.ts';
+import { parseRange, filterProblem, type LogRange } from './logs.ts';
 import { logRequests } from './protocol.ts';
 import type { PodLogs } from './podLogs.ui.ts';
 
@@ -72,18 +72,6 @@ export async function saveLog(
     worker.request(logRequests.saveLog, { id: uri.toString(), path: target.fsPath }),
   );
   showStatus(vscode.l10n.t('Saved {0}', target.fsPath));
-}
-
-function filterProblem(filter: string): string | undefined {
-  const { text, flags } = parseFilter(filter);
-  if (flags === undefined) return undefined;
-  try {
-    // eslint-disable-next-line no-restricted-globals -- Only checks the syntax. The worker limits how long a search runs.
-    new RegExp(text, flags);
-    return undefined;
-  } catch (error) {
-    return (error as Error).message;
-  }
 }
 
 async function pickRange(title: string): Promise<LogRange> {

@@ -1,10 +1,8 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '../../base/disposable.ts';
 import type { Clock } from '../../base/timers.ts';
-import { latestLines, type LogPart } from './logs.ts';
+import { latestLines, SHOWN, type LogPart } from './logs.ts';
 
-/** The maximum size of the text in the editor. Older lines are dropped. The character limit matters only for extremely long lines. */
-const KEPT = { lines: 5_000, characters: 2 << 20 };
 /** The minimum time between updates, and how long to wait for VS Code to process one, in ms. */
 const UPDATE = { interval: 250, timeout: 2_000 };
 
@@ -67,7 +65,7 @@ export class LogDocument {
       return;
     }
     const lines = starts ? added : this.#lines.concat(added);
-    const kept = latestLines(lines, KEPT);
+    const kept = latestLines(lines, SHOWN);
     const from = lines.length - kept.length;
     this.#dropped += from + (starts ? this.#lines.length : 0);
     this.#isPartial = starts === 'later' || from > 0 || (this.#isPartial && !starts);

@@ -7,41 +7,29 @@ import { currentPods, memberOf, positionOf, type Member, successor } from '../..
 import type { SetObject, Pod } from '../../state/objects/objects.ts';
 import { podRef, type PodRef, type SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
-import { noticeLine, followLog } from './followLog.worker.ts';
+import { noticeLine, followLog, type LogOptions } from './followLog.worker.ts';
 import { LogFile, save } from './logFile.worker.ts';
 import type { LogLine } from './logLines.ts';
 import { LogMerge } from './logMerge.worker.ts';
-import type { LogPart, LogView, OpenLog, LogRange } from './logs.ts';
+import type { LogPart, LogView, OpenLog } from './logs.ts';
 import { cannotStore, LogViewer } from './logViewer.worker.ts';
 
 /** Interval (ms) at which to check whether the pod still exists. */
 const CHECK_INTERVAL = 500;
 
-interface PodLog {
-  readonly clock: Clock;
-  readonly pod: PodRef;
-  readonly container: string | undefined;
-  readonly fromStart: boolean;
-  /** The number of recent lines to load at the start. */
-  readonly tail?: number;
-  readonly range?: LogRange;
+interface PodLog extends LogOptions {
   /** The text after the pod's name in merged logs. */
   readonly suffix?: string;
   /** Called if a pod's log can't be read. Unless it rejects, the log continues with the next pod. */
   readonly onError?: (error: UserError, pod: PodRef) => Promise<void>;
   readonly onSuccessor?: (pod: PodRef) => void;
-  readonly onLines: (lines: readonly LogLine[]) => void | Promise<void>;
 }
 
 /**
  * Follows the log of a pod. When the pod is re-created, continues with the log of the new pod. Resolves only if `range` ends in the past.
  * Rejects when the signal aborts. Also rejects if the log can't be read and there is no `onError`.
  */
-export async function followMember(
-  session: Session,
-  log: Omit<PodLog, 'fromStart'>,
-  signal: AbortSignal,
-): Promise<void> {
+export async function followMember(session: Session, log: PodLog, signal: AbortSignal): Promise<void> {
   const { onLines, range } = log;
   let { pod } = log;
   for (let fromStart = false; ; fromStart = true) {
@@ -67,7 +55,7 @@ async function followPod(
   signal: AbortSignal,
 ): Promise<{ member: Member; error: UserError | undefined }> {
   const { store } = session;
-  const { pod, container, fromStart, tail, range, clock } = log;
+  const { pod } = log;
   const gone = new AbortController();
   let member: Member | undefined;
   const note = (known: Pod | undefined): void => {
@@ -85,14 +73,11 @@ async function followPod(
     if (isGone && !isActive && !isWriting) gone.abort(cancelled());
     isActive = !isGone;
   }, CHECK_INTERVAL);
-  const listener = {
-    onLines: async (lines: readonly LogLine[]) => {
-      isWriting = true;
-      await log.onLines(lines);
-      isWriting = false;
-      isActive = true;
-    },
-    onEnd: (reason: UserError | undefined) => void (error = reason),
+  const onLines = async (lines: readonly LogLine[]): Promise<void> => {
+    isWriting = true;
+    await log.onLines(lines);
+    isWriting = false;
+    isActive = true;
   };
   const onDidChangePod = (changed: () => void) =>
     store.onDidChange(({ pods }) => {
@@ -104,16 +89,15 @@ async function followPod(
   try {
     const either = AbortSignal.any([signal, gone.signal]);
     const name = pod.name + (log.suffix ?? '');
-    const options = { name, fromStart, tail, range, clock, onDidChangePod };
-    await followLog(session.client, pod, container, listener, either, options);
+    await followLog(session.client, { ...log, name, onLines, onDidChangePod }, either);
+  } catch (failure) {
+    if (!(failure instanceof UserError)) throw failure;
+    if (failure.code !== 'not-found') error = failure;
   } finally {
     clearInterval(check);
   }
   if (signal.aborted) throw cancelled();
-  return {
-    member: member ?? { type: 'pod', name: pod.name },
-    error: error?.code === 'not-found' ? undefined : error,
-  };
+  return { member: member ?? { type: 'pod', name: pod.name }, error };
 }
 
 /** The maximum number of containers whose logs are merged. Each needs a connection. */
@@ -271,7 +255,7 @@ export class LogStream implements Disposable {
 
   async #run(source: LogSource, tail: number, signal: AbortSignal): Promise<void> {
     const { pod, container } = source;
-    const { session } = this.#deps;
+    const { session, clock } = this.#deps;
     const { range, of } = this.#request;
     const input = this.#merge.add();
     const suffix = container !== undefined && isEachNamed(of) ? `/${container}` : '';
@@ -290,7 +274,6 @@ export class LogStream implements Disposable {
     const listener = { onLines: input.write, onError, onSuccessor: begin };
     begin(pod);
     try {
-      const { clock } = this.#deps;
       await followMember(session, { clock, pod, container, tail, range, suffix, ...listener }, signal);
     } catch (error) {
       this.#running.delete(source);

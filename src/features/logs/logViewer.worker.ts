@@ -7,7 +7,7 @@ import { Coalescer, type Clock } from '../../base/timers.ts';
 import { cutLine } from '../../kube/api/lines.ts';
 import { formatJsonLine } from '../../base/jsonLine.ts';
 import { CONTINUED, parseLine, type LogLine } from './logLines.ts';
-import { latestLines, parseFilter, type LogPart, type LogView } from './logs.ts';
+import { latestLines, parseFilter, SHOWN, filterProblem, type LogPart, type LogView } from './logs.ts';
 import type { LogFile } from './logFile.worker.ts';
 
 /** The time limit (ms) for one call to `select`. */
@@ -28,6 +28,8 @@ interface LineFilter extends Disposable {
 function compileFilter(filter: string, clock: Clock): LineFilter | undefined {
   const { isExcluding, text, flags } = parseFilter(filter);
   if (text === '') return undefined;
+  if (filterProblem(filter) !== undefined)
+    throw new UserError({ code: 'invalid', message: l10n.t('Invalid regular expression.') });
   if (flags !== undefined) return expressionFilter(text, flags, isExcluding, clock);
   const wanted = text.toLowerCase();
   return {
@@ -46,7 +48,6 @@ parentPort.on('message', (lines) =>
 
 /** A regular expression can take forever even on a short line, so it runs in a thread of its own. */
 function expressionFilter(text: string, flags: string, isExcluding: boolean, clock: Clock): LineFilter {
-  assertValid(text, flags);
   const thread = new Worker(CODE, { eval: true, workerData: { text, flags, isExcluding } });
   const ended = new AbortController();
   thread.on('error', () => undefined); // Out of memory. The thread then exits.
@@ -72,21 +73,10 @@ function expressionFilter(text: string, flags: string, isExcluding: boolean, clo
   };
 }
 
-function assertValid(text: string, flags: string): void {
-  try {
-    // eslint-disable-next-line no-restricted-globals -- Only checks the syntax.
-    new RegExp(text, flags);
-  } catch {
-    throw new UserError({ code: 'invalid', message: l10n.t('Invalid regular expression.') });
-  }
-}
-
 /** The interval (ms) between updates of the editor. */
 const INTERVAL = 500;
 /** The maximum size of one update. Nobody can read more, and it would slow down the editor. */
 const PART = { lines: 1_000, characters: 1 << 20 };
-/** The maximum size of the displayed text. The character limit matters only for extremely long lines. */
-const SHOWN = { lines: 5_000, characters: 2 << 20 };
 const PAUSED = { lines: 50_000, characters: 8 << 20 };
 
 /** The maximum number of characters in a line. VS Code doesn't render the rest. */

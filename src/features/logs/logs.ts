@@ -55,6 +55,19 @@ export function parseFilter(filter: string): LogFilter {
   return { isExcluding, text: text.slice(1, end), flags };
 }
 
+/** Returns the syntax error in a filter's regular expression, if there is one. */
+export function filterProblem(filter: string): string | undefined {
+  const { text, flags } = parseFilter(filter);
+  if (flags === undefined) return undefined;
+  try {
+    // eslint-disable-next-line no-restricted-globals -- Only checks the syntax. Searches have a time limit.
+    new RegExp(text, flags);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
 export interface LogPart {
   readonly text: string;
   /** If present, `text` replaces the whole log. `later` means that earlier lines are omitted. */
@@ -84,7 +97,10 @@ function parseTime(text: string, base: number, days = 0): number {
   return Date.parse(`${date ?? day.toISOString().slice(0, 10)}T${hour.padStart(2, '0')}${rest}`);
 }
 
-export function latestLines(lines: string[], limit: { lines: number; characters: number }): string[] {
+/** The maximum size of the text in the editor. The character limit matters only for very long lines. */
+export const SHOWN = { lines: 5_000, characters: 2 << 20 };
+
+export function latestLines(lines: string[], limit: typeof SHOWN): string[] {
   const first = Math.max(0, lines.length - limit.lines);
   let from = lines.length;
   for (let size = 0; from > first; from--) {

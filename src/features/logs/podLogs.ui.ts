@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { UserError } from '../../base/errors.ts';
+import { UserError, withRemedy } from '../../base/errors.ts';
 import { systemClock } from '../../base/timers.ts';
 import { logScheme } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -48,10 +48,9 @@ export class PodLogs {
     });
     this.#followEditors();
     worker.on(logData, ({ id, ...part }) => this.#logs.get(id)?.document.add(part));
-    worker.on(streamEnded, ({ id, error }) => {
-      const why = [error?.message, error?.remedy].filter(Boolean).join(' ');
-      end(this.#logs.get(id), why || vscode.l10n.t('The log ended.'));
-    });
+    worker.on(streamEnded, ({ id, error }) =>
+      end(this.#logs.get(id), error ? withRemedy(error) : vscode.l10n.t('The log ended.')),
+    );
     worker.onDidDie(() => {
       for (const log of this.#logs.values()) end(log, vscode.l10n.t('The connection was lost.'));
     });

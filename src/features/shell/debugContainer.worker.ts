@@ -2,10 +2,9 @@ import type { V1ContainerStatus } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { poll } from '../../base/waiting.ts';
-import { readPod } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
-import { podGone } from '../../state/session/stream.ts';
+import { podGone, readSamePod } from '../../state/session/stream.ts';
 
 /**
  * Waits until a debug container runs. There is no time limit, because pulling an image can take long.
@@ -18,9 +17,9 @@ export async function untilDebuggerRuns(
   signal: AbortSignal,
 ): Promise<void> {
   const isRunning = async (): Promise<boolean> => {
-    const live = await readPod(client, pod, signal);
-    const hasEnded = ['Succeeded', 'Failed'].includes(live?.status?.phase ?? '');
-    if (live?.metadata?.uid !== pod.uid || live.metadata.deletionTimestamp || hasEnded) throw podGone(pod);
+    const live = await readSamePod(client, pod, signal);
+    const hasEnded = ['Succeeded', 'Failed'].includes(live.status?.phase ?? '');
+    if (live.metadata?.deletionTimestamp || hasEnded) throw podGone(pod);
     const status = live.status?.ephemeralContainerStatuses?.find(({ name }) => name === container);
     const failure = status && failureOf(status);
     if (failure) throw failure;

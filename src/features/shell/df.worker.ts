@@ -1,14 +1,13 @@
 import { posix } from 'node:path';
-import type { V1Pod } from '@kubernetes/client-node';
+import type { V1Pod, V1Status } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { runProgram } from '../../kube/api/exec.ts';
-import { readPod } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { claimOfVolume } from '../../state/needs/claims.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import type { Space } from '../../state/objects/usage.ts';
-import { podGone } from '../../state/session/stream.ts';
+import { readSamePod } from '../../state/session/stream.ts';
 import type { Measurement } from '../../views/polls/volumeUsage.worker.ts';
 
 /** The kubelet mounts this file into every container, from the node's disk. */
@@ -29,22 +28,19 @@ export async function measureWithDf(
   claim: string,
   signal: AbortSignal,
 ): Promise<Measurement> {
-  const live = await readPod(client, pod, signal);
-  if (live?.metadata?.uid !== pod.uid) throw podGone(pod);
   let problem = l10n.t('No running container mounts it.');
-  const mounts = mountsOf(live, claim);
+  const mounts = mountsOf(await readSamePod(client, pod, signal), claim);
   for (const { container, path } of mounts) {
+    const df = (...args: string[]) => runProgram(client, { pod, container }, ['df', ...args], signal);
     // GNU and BusyBox share these options. -P prints one line for each path.
-    const blocks = await run(client, pod, container, ['df', '-Pk', path, NODE_FILE], signal);
-    const [bytes, nodeDisk] = parseDf(blocks.output, 1024);
-    if (blocks.failure === undefined && bytes) {
+    const { output, errors, status } = await df('-Pk', path, NODE_FILE);
+    const [bytes, nodeDisk] = parseDf(output, 1024);
+    if (status?.status === 'Success' && bytes) {
       // BusyBox can be built without -i.
-      const [inodes] = parseDf((await run(client, pod, container, ['df', '-Pi', path], signal)).output, 1);
+      const [inodes] = parseDf((await df('-Pi', path)).output, 1);
       return { namespace: pod.namespace, claim, at: client.clock.date(), bytes, inodes, nodeDisk };
     }
-    problem = /executable file not found/.test(blocks.failure ?? '')
-      ? l10n.t('Container {0} has no df.', container)
-      : (blocks.failure ?? l10n.t('Unexpected output from df.'));
+    problem = describeFailure(container, status, errors);
   }
   const remedy = l10n.t(
     'Try again while the container runs. If it keeps crashing, run Show Log of Previous Container: "No space left on device" usually means that a volume is full.',
@@ -81,17 +77,9 @@ function parseDf(output: string, unit: number): readonly Space[] {
   );
 }
 
-/** Runs a program without a shell. `failure` is set unless it exits with 0. */
-async function run(
-  client: Client,
-  pod: PodRef,
-  container: string,
-  command: readonly string[],
-  signal: AbortSignal,
-): Promise<{ readonly output: string; readonly failure?: string }> {
-  const { output, errors, status } = await runProgram(client, { pod, container }, command, signal);
-  if (!status) return { output, failure: l10n.t("df didn't finish.") };
-  return status.status === 'Success'
-    ? { output }
-    : { output, failure: errors.trim() || (status.message ?? '') };
+function describeFailure(container: string, status: V1Status | undefined, errors: string): string {
+  if (!status) return l10n.t("df didn't finish.");
+  if (status.status === 'Success') return l10n.t('Unexpected output from df.');
+  const message = errors.trim() || (status.message ?? '');
+  return /executable file not found/.test(message) ? l10n.t('Container {0} has no df.', container) : message;
 }

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { UserError, type ErrorData } from '../../base/errors.ts';
+import { UserError, withRemedy, type ErrorData } from '../../base/errors.ts';
 import { visible, visibleLine } from '../../base/visible.ts';
 import { notify } from '../../host/notify.ts';
 import { containerPicker } from '../../host/pickContainer.ts';
@@ -10,7 +10,7 @@ import type { PodRef } from '../../state/objects/refs.ts';
 import { streamEnded } from '../../state/protocol.ts';
 import { isMember } from '../../views/rows/rows.ts';
 import { NO_SHELL } from './noShell.ts';
-import { shellRequests, shellData } from './protocol.ts';
+import { shellRequests, shellData, type ShellTarget } from './protocol.ts';
 
 let count = 0;
 
@@ -20,28 +20,23 @@ export async function openShell(
 ): Promise<void> {
   const rows = rowsOf(args[0], args[1]);
   const containers = rows.filter((row) => row.type === 'container');
-  for (const { pod, name } of containers) showShell(worker, pod, name);
+  for (const { pod, name } of containers) showShell(worker, { pod, container: name });
   if (containers.length > 0 && !rows.some(isMember)) return;
   const pickContainer = containerPicker();
   await forEachSelected(
     await selectedPods(worker, args, vscode.l10n.t('Open Shell')),
     ({ pod }) => pod.ref.name,
-    async ({ pod }) => showShell(worker, pod.ref, await pickContainer(pod.containers)),
+    async ({ pod }) => showShell(worker, { pod: pod.ref, container: await pickContainer(pod.containers) }),
   );
-}
-
-interface Repair {
-  readonly greeting: readonly string[] | undefined;
 }
 
 export function showShell(
   worker: WorkerClient,
-  pod: PodRef,
-  container: string | undefined,
-  name = pod.name,
-  repair?: Repair,
+  target: ShellTarget,
+  name = target.pod.name,
+  greeting: readonly string[] = [],
 ): void {
-  const pty = new Shell(worker, pod, container, repair);
+  const pty = new Shell(worker, target, greeting);
   vscode.window.createTerminal({ name, iconPath: new vscode.ThemeIcon('terminal'), pty }).show();
 }
 
@@ -56,9 +51,8 @@ async function offerDebugContainer(pod: PodRef, name: string, problem: string): 
 
 class Shell implements vscode.Pseudoterminal {
   readonly #worker: WorkerClient;
-  readonly #pod: PodRef;
-  readonly #container: string | undefined;
-  readonly #repair: Repair | undefined;
+  readonly #target: ShellTarget;
+  readonly #greeting: readonly string[];
   readonly #id = `shell-${++count}`;
   readonly #write = new vscode.EventEmitter<string>();
   readonly #close = new vscode.EventEmitter<number | void>();
@@ -67,15 +61,14 @@ class Shell implements vscode.Pseudoterminal {
   readonly onDidWrite = this.#write.event;
   readonly onDidClose = this.#close.event;
 
-  constructor(worker: WorkerClient, pod: PodRef, container: string | undefined, repair?: Repair) {
-    this.#repair = repair;
+  constructor(worker: WorkerClient, target: ShellTarget, greeting: readonly string[]) {
     this.#worker = worker;
-    this.#pod = pod;
-    this.#container = container;
+    this.#target = target;
+    this.#greeting = greeting;
   }
 
   open(size: vscode.TerminalDimensions | undefined): void {
-    for (const line of this.#repair?.greeting ?? []) this.#write.fire(`${visibleLine(line)}\r\n`);
+    for (const line of this.#greeting) this.#write.fire(`${visibleLine(line)}\r\n`);
     this.#subscriptions.push(
       this.#worker.on(shellData, async ({ id, text }) => {
         if (id !== this.#id) return;
@@ -90,16 +83,9 @@ class Shell implements vscode.Pseudoterminal {
       }),
       this.#worker.onDidDie(() => this.#end(vscode.l10n.t('The connection was lost.'))),
     );
-    this.#send(
-      this.#worker.request(shellRequests.openShell, {
-        id: this.#id,
-        pod: this.#pod,
-        container: this.#container,
-        isRepair: this.#repair !== undefined,
-        columns: size?.columns ?? 80,
-        rows: size?.rows ?? 24,
-      }),
-    );
+    const { columns = 80, rows = 24 } = size ?? {};
+    const request = { ...this.#target, id: this.#id, columns, rows };
+    this.#send(this.#worker.request(shellRequests.openShell, request));
   }
 
   handleInput(text: string): void {
@@ -127,10 +113,11 @@ class Shell implements vscode.Pseudoterminal {
     });
   }
 
-  #fail({ message, remedy, reason }: ErrorData): void {
-    if (!this.#ended && reason === NO_SHELL && this.#container !== undefined)
-      void offerDebugContainer(this.#pod, this.#container, message);
-    this.#end([message, remedy].filter(Boolean).join(' '));
+  #fail(error: ErrorData): void {
+    const { pod, container } = this.#target;
+    if (!this.#ended && error.reason === NO_SHELL && container !== undefined)
+      void offerDebugContainer(pod, container, error.message);
+    this.#end(withRemedy(error));
   }
 
   /** Keeps the terminal open until the user presses a key, so that the output can still be read. */

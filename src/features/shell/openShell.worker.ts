@@ -14,12 +14,11 @@ import {
   STDIN,
   STDOUT,
 } from '../../kube/api/exec.ts';
-import { readPod } from '../../kube/api/typedClients.ts';
 import { podPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
 import type { PodSocket } from '../../kube/http/webSocket.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
-import { podGone } from '../../state/session/stream.ts';
+import { readSamePod } from '../../state/session/stream.ts';
 import { noShell } from './noShell.ts';
 
 /** The command is a constant, so text from the cluster can never become part of it. */
@@ -47,13 +46,6 @@ export interface ShellListener {
   onEnd(end: { readonly exitCode: number } | { readonly error: UserError }): void;
 }
 
-export interface Shell {
-  /** Resolves when more text can be written. */
-  write(text: string): Promise<void>;
-  resize(columns: number, rows: number): void;
-  close(): void;
-}
-
 /** Opens bash, or else sh, in a container. Rejects if the pod was replaced or the container has ended. */
 export async function openShell(
   client: Client,
@@ -63,8 +55,7 @@ export async function openShell(
   listener: ShellListener,
   signal?: AbortSignal,
 ): Promise<Shell> {
-  const live = await readPod(client, pod, signal);
-  if (live?.metadata?.uid !== pod.uid) throw podGone(pod);
+  const live = await readSamePod(client, pod, signal);
   const { containerStatuses = [], initContainerStatuses = [] } = live.status ?? {};
   const { name, state } =
     [...containerStatuses, ...initContainerStatuses].find((status) => status.name === container) ?? {};
@@ -72,7 +63,7 @@ export async function openShell(
     throw noShell(l10n.t("Container {0} isn't running.", name));
   const query = { container, stdin: true, stdout: true, stderr: false, tty: true, command: COMMAND };
   const socket = await client.connect(podPath(pod, 'exec'), query, PROTOCOLS, signal);
-  const shell = new RemoteShell(socket, listener);
+  const shell = new Shell(socket, listener);
   shell.resize(size.columns, size.rows);
   return shell;
 }
@@ -84,7 +75,7 @@ interface Interrupted {
   text: string;
 }
 
-class RemoteShell implements Shell {
+export class Shell {
   readonly #socket: PodSocket;
   readonly #listener: ShellListener;
   readonly #decoder = new TextDecoder();
@@ -105,6 +96,7 @@ class RemoteShell implements Shell {
     socket.once('close', () => this.#end());
   }
 
+  /** Resolves when more text can be written. */
   async write(text: string): Promise<void> {
     if (this.#ended) return;
     if (text.includes(CTRL_C)) this.#interrupt();

@@ -2,18 +2,14 @@ import { request } from '../../rpc/messages.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import type { Fullness } from '../../state/objects/usage.ts';
 
+export interface ShellTarget {
+  readonly pod: PodRef;
+  readonly container: string | undefined;
+  readonly isRepair?: boolean;
+}
+
 export const shellRequests = {
-  openShell: request<
-    {
-      id: string;
-      pod: PodRef;
-      container: string | undefined;
-      columns: number;
-      rows: number;
-      isRepair?: boolean;
-    },
-    void
-  >('shell/open'),
+  openShell: request<ShellTarget & { id: string; columns: number; rows: number }, void>('shell/open'),
   writeShell: request<{ id: string; text: string }, void>('shell/write'),
   resizeShell: request<{ id: string; columns: number; rows: number }, void>('shell/resize'),
   closeShell: request<{ id: string }, void>('shell/close'),

@@ -19,7 +19,8 @@ export async function repairPod(deps: ConfirmDeps, arg?: unknown): Promise<void>
     detail: vscode.l10n.t('A terminal then opens, with the image and volumes of container {0}.', name),
     name: pod.name,
   });
-  showShell(deps.worker, pod, debugContainer, vscode.l10n.t('{0} (repair)', pod.name), { greeting });
+  const target = { pod, container: debugContainer, isRepair: true };
+  showShell(deps.worker, target, vscode.l10n.t('{0} (repair)', pod.name), greeting);
 }
 
 /** Doesn't ask for the container if it is the one whose cause needs the repair. */

@@ -17,12 +17,8 @@ export function serveTools(services: ViewServices): void {
   const { router, sessions } = services;
 
   router.on(toolRequests.problems, async ({ namespace }, signal) => {
-    const { overview, items } = await statuses(
-      services,
-      await sessions.openCurrentWithoutSignIn(),
-      { namespace },
-      signal,
-    );
+    const shown = await sessions.openCurrentWithoutSignIn();
+    const { overview, items } = await statuses(services, shown, { namespace }, signal);
     const problems = ['error', 'warning'].flatMap((level) => items.filter((set) => set.severity === level));
     const progressing = items.filter(({ severity }) => severity === 'progressing').length;
     return {
@@ -55,7 +51,8 @@ export function serveTools(services: ViewServices): void {
       const message = l10n.t("{0} {1} doesn't exist.", named.kind, named.name);
       throw new UserError({ code: 'not-found', message });
     }
-    const risks = (level: string) => plan.risks.flatMap((risk) => (risk.level === level ? risk.message : []));
+    const risks = (level: string) =>
+      plan.risks.filter((risk) => risk.level === level).map(({ message }) => message);
     const lines = [...risks('refusal'), ...summaryOf(plan).flat(), ...risks('detail')];
     const [context, refused] = [shown.store.context, refusalOf(plan) !== undefined];
     return {

@@ -1,6 +1,9 @@
+import type { V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { DisposableStore } from '../../base/disposable.ts';
 import { UserError, cancelled, toErrorData, type ErrorData } from '../../base/errors.ts';
+import { readPod } from '../../kube/api/typedClients.ts';
+import type { Client } from '../../kube/client.ts';
 import type { Request } from '../../rpc/messages.ts';
 import type { PodRef, ClusterRef } from '../objects/refs.ts';
 import { streamEnded } from '../protocol.ts';
@@ -85,4 +88,11 @@ export function podGone(pod: PodRef): UserError {
     message: l10n.t('Pod {0} no longer exists.', pod.name),
     remedy: l10n.t('If it was re-created, try again with the new pod.'),
   });
+}
+
+/** @throws UserError (`not-found`) if the pod was deleted or re-created */
+export async function readSamePod(client: Client, pod: PodRef, signal?: AbortSignal): Promise<V1Pod> {
+  const live = await readPod(client, pod, signal);
+  if (live?.metadata?.uid !== pod.uid) throw podGone(pod);
+  return live;
 }

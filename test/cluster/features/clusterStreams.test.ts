@@ -40,15 +40,10 @@ const textOf = (lines: readonly LogLine[]): string =>
 function follow(client: Awaited<ReturnType<typeof clientOf>>, pod: PodRef, container?: string) {
   const controller = new AbortController();
   const received = { text: '', ends: [] as (UserError | undefined)[] };
-  const done = followLog(
-    client,
-    pod,
-    container,
-    {
-      onLines: (lines) => void (received.text += textOf(lines)),
-      onEnd: (error) => void received.ends.push(error),
-    },
-    controller.signal,
+  const onLines = (lines: readonly LogLine[]) => void (received.text += textOf(lines));
+  const done = followLog(client, { pod, container, onLines, clock: client.clock }, controller.signal).then(
+    () => void (controller.signal.aborted || received.ends.push(undefined)),
+    (error: UserError) => void received.ends.push(error),
   );
   return { received, done, stop: () => controller.abort() };
 }

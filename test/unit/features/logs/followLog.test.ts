@@ -23,19 +23,19 @@ class FakeHastyClock extends FakeClock {
 }
 
 /** Follows the fake pod's log. */
-async function follow(log: FakeLog, options: LogOptions = {}) {
+async function follow(log: FakeLog, options: Partial<LogOptions> = {}) {
   const server = await new FakeApiServer().start();
   server.handle = log.handle;
   const client = clientFor(server.url);
   const clock = new FakeHastyClock();
   const abort = new AbortController();
   const received = { text: '', ends: [] as (UserError | undefined)[] };
-  const listener = {
-    onLines: (lines: readonly LogLine[]) =>
-      void (received.text += lines.map(({ raw }) => `${parseLine(raw).text}\n`).join('')),
-    onEnd: (error: UserError | undefined) => void received.ends.push(error),
-  };
-  const done = followLog(client, pod, 'main', listener, abort.signal, { clock, ...options });
+  const onLines = (lines: readonly LogLine[]) =>
+    void (received.text += lines.map(({ raw }) => `${parseLine(raw).text}\n`).join(''));
+  const done = followLog(client, { pod, container: 'main', onLines, clock, ...options }, abort.signal).then(
+    () => void (abort.signal.aborted || received.ends.push(undefined)),
+    (error: UserError) => void received.ends.push(error),
+  );
   return {
     received,
     server,
@@ -261,7 +261,7 @@ test('stops reading from the server until the listener has processed the text', 
   const client = clientFor(server.url);
   const abort = new AbortController();
   const onLines = (): Promise<void> => new Promise(() => undefined);
-  void followLog(client, pod, 'main', { onLines, onEnd: () => undefined }, abort.signal);
+  void followLog(client, { pod, container: 'main', onLines, clock: new FakeClock() }, abort.signal);
   await until('the server has sent something', () => sent > 0);
   await chanceToTransfer(60e6);
   assert.ok(sent < 20e6, `the server didn't wait, and sent ${sent} bytes`);
@@ -276,14 +276,12 @@ test('if stopped during a wait, leaves no timer and reports nothing', async () =
   server.handle = (_request, response) => answerStatus(response, 503, 'ServiceUnavailable');
   const client = clientFor(server.url);
   const controller = new AbortController();
-  const ends: unknown[] = [];
-  const listener = { onLines: () => undefined, onEnd: (e: unknown) => ends.push(e) };
-  const done = followLog(client, pod, undefined, listener, controller.signal, { clock });
+  const options = { pod, container: undefined, onLines: () => undefined, clock };
+  const done = followLog(client, options, controller.signal);
   await until('it waits', () => clock.pending === 1);
   controller.abort();
-  await done;
+  await assert.doesNotReject(done);
   assert.equal(clock.pending, 0);
-  assert.deepEqual(ends, []);
   client.dispose();
 });
 

@@ -8,9 +8,9 @@ import { documentAt } from '../manifests/yaml/locate.ts';
 import { parse, type KubeObject, type Manifest } from '../manifests/yaml/parse.ts';
 import type { Gap } from './protocol.ts';
 import { renderFailed } from './rules.ts';
-import type { SourceLocation } from './trace.ts';
+import type { SourceLocation, Sources } from './trace.ts';
 
-/** A finding at its cause. `range`, `document` and `fixes` refer to the source, and `path` to the rendered object. */
+/** A finding at its cause. Only `path` and `rendered` refer to the output rather than the source. */
 export interface TracedFinding extends Omit<Finding, 'related'>, SourceLocation {
   /** The finding's place in the output. Absent if there is no output. */
   readonly rendered?: { readonly range: TextRange; readonly object: KubeObject | undefined } | undefined;
@@ -20,13 +20,12 @@ export interface TracedFinding extends Omit<Finding, 'related'>, SourceLocation 
   readonly isInSource?: boolean;
 }
 
-/** The objects of a chart, a kustomization or a manifest as they will be applied, with the means to trace them to their sources. */
+/** The objects of a chart, kustomization or manifest as they will be applied, with their sources. */
 export interface Output {
   /** The objects as YAML. */
   readonly text: string;
   readonly objects: readonly KubeObject[];
-  /** The sources, by URI. */
-  readonly files: ReadonlyMap<string, ManifestFile>;
+  readonly files: Sources;
   /** The program's error message. */
   readonly error: string | undefined;
   readonly gaps: readonly Gap[];
@@ -53,12 +52,12 @@ export function objectsOf({ documents }: Manifest): readonly KubeObject[] {
   return documents.flatMap(({ objects, error }) => (error ? [] : objects));
 }
 
-/** Moves a finding from an output to a source. Keeps the fixes that replace only the marked token, if the source has that very token. */
+/** Moves a finding to a source. Keeps fixes that replace only the marked token, if the source has it. */
 export function moved<T extends Finding>(
   { related: _related, fixes, ...finding }: T,
   output: Manifest,
   { uri, range }: SourceLocation,
-  files: Output['files'],
+  files: Sources,
 ): Omit<T, 'related' | 'fixes'> & SourceLocation & Pick<Finding, 'fixes'> {
   const { start, end } = finding.range;
   const movedFixes = (): readonly Fix[] => {
@@ -78,7 +77,7 @@ export function moved<T extends Finding>(
  */
 export function reported(
   findings: readonly TracedFinding[],
-  files: Output['files'],
+  files: Sources,
   { severities }: LintOptions,
   variantOf: (finding: TracedFinding) => string,
 ): readonly TracedFinding[] {

@@ -6,14 +6,15 @@ import { memo } from '../base/memo.ts';
 import { findCommand } from '../kube/auth/execPlugin.ts';
 import { childEnv } from '../kube/auth/environment.ts';
 import type { Env } from '../kube/auth/types.ts';
+import type { Rendered } from './protocol.ts';
 
 /** Nothing can listen on port 0. */
 const UNREACHABLE = 'http://127.0.0.1:0';
 
-/** Variables that keep a Go program from downloading anything. Go never uses a proxy for loopback addresses. */
+/** Keeps a Go program from downloading anything, except from loopback addresses, which skip proxies. */
 const OFFLINE: Env = { HTTP_PROXY: UNREACHABLE, HTTPS_PROXY: UNREACHABLE, NO_PROXY: '', no_proxy: '' };
 
-/** The flags with which `unshare` starts a program without any network, not even loopback: for root, and for other users. */
+/** The flags with which `unshare` removes all networks, even loopback: for root, and for other users. */
 const UNSHARE_FLAGS = [['--net'], ['--user', '--net']];
 const PROBE_TIMEOUT = 10_000;
 
@@ -21,19 +22,14 @@ const PROBE_TIMEOUT = 10_000;
 const MAX_OUTPUT_MB = 32;
 const MAX_MEMORY_MB = 2048;
 
-interface Result {
-  readonly text: string;
-  readonly error?: string;
-  /** True if the program has exceeded one of our limits, so its input may be valid. */
-  readonly wasStopped?: true;
-}
+type Result = Pick<Rendered, 'text' | 'error' | 'wasStopped'>;
 
 export interface Run {
   readonly env: Env;
   /** The time limit in ms. */
   readonly timeout: number;
   readonly signal?: AbortSignal | undefined;
-  /** Blocks downloads. Only Linux can also block loopback addresses, so the caller must check the input for them. */
+  /** Blocks downloads. Only Linux also blocks loopback addresses, so check the input for those. */
   readonly isOffline: boolean;
 }
 
@@ -57,7 +53,7 @@ async function withLimitedMemory(env: Env): Promise<readonly string[]> {
 
 const prefixes = new Map<string, Promise<readonly string[]>>();
 
-/** Returns the words that start a program without a network. There are none if that fails, as in many containers, or for a snap. */
+/** Returns a command prefix that removes the network. Empty where that fails, as in containers or snaps. */
 async function withoutNetwork(command: string, env: Env): Promise<readonly string[]> {
   const unshare = process.platform === 'linux' ? await findCommand('unshare', env) : undefined;
   if (unshare === undefined) return [];

@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { DisposableStore } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { decodeText } from '../../base/text.ts';
@@ -13,7 +14,7 @@ const excluded = '**/{node_modules,.git,vendor,dist}/**';
 
 const kustomizationPattern = `**/{${kustomizationNames.join()}}`;
 
-/** The number of files that are indexed besides kustomizations, and again for the surroundings of each open file. Renaming reads all. */
+/** The limit for indexed files, and again for those near each open file. Kustomizations don't count. */
 const mostFiles = 500;
 const largestFile = 256 * 1024;
 /** The number of files that are read at a time. */
@@ -35,12 +36,10 @@ export function isExcluded(uri: vscode.Uri): boolean {
  * Indexes the manifests on disk, so that references to other files can be resolved. The files are read when the first manifest
  * is opened, and again when they change.
  */
-export class WorkspaceManifests implements vscode.Disposable {
+export class WorkspaceManifests extends DisposableStore {
   readonly #files = new Map<string, ManifestFile>();
-  readonly #changed = new Emitter<void>();
+  readonly #changed = this.add(new Emitter<void>());
   readonly #log: (message: string) => void;
-  #watcher: vscode.FileSystemWatcher | undefined;
-  #disposed = false;
   #search: Promise<WorkspaceSearch> | undefined;
   #isComplete = true;
   readonly #included = new Set<string>();
@@ -49,14 +48,14 @@ export class WorkspaceManifests implements vscode.Disposable {
   readonly onDidChange = this.#changed.event;
 
   constructor({ log }: { readonly log: (message: string) => void }) {
+    super();
     this.#log = log;
   }
 
   /** Starts reading. Until a file is read, it is missing from {@link files}. */
   start(): void {
-    if (this.#watcher || this.#disposed) return;
-    const watcher = vscode.workspace.createFileSystemWatcher(pattern);
-    this.#watcher = watcher;
+    if (this.#reading || this.isDisposed) return;
+    const watcher = this.add(vscode.workspace.createFileSystemWatcher(pattern));
     const again = (uri: vscode.Uri): void =>
       void pendingWork.track(this.#read(uri)).then(() => this.#changed.fire());
     watcher.onDidCreate(again);
@@ -67,7 +66,7 @@ export class WorkspaceManifests implements vscode.Disposable {
     this.#reading = pendingWork.track(this.#readAll());
   }
 
-  /** Starts reading, and ensures that the files to which this one most likely refers are among those that are read. */
+  /** Starts reading, and includes the files that this one most likely refers to. */
   include(file: vscode.Uri): void {
     this.start();
     if (this.#included.has(file.toString())) return;
@@ -95,7 +94,7 @@ export class WorkspaceManifests implements vscode.Disposable {
     return this.#files.values();
   }
 
-  /** Reads files that contain this text but aren't in {@link files}, for example because they are too large. */
+  /** Reads the files that contain this text but aren't indexed, such as large ones. */
   async alsoWith(text: string): Promise<readonly ManifestFile[]> {
     const found: ManifestFile[] = [];
     for (const uri of await vscode.workspace.findFiles(pattern, excluded)) {
@@ -119,7 +118,7 @@ export class WorkspaceManifests implements vscode.Disposable {
 
   async #readNew(files: readonly vscode.Uri[]): Promise<void> {
     const before = this.#files.size;
-    for (let start = 0; start < files.length && !this.#disposed; start += BATCH_SIZE) {
+    for (let start = 0; start < files.length && !this.isDisposed; start += BATCH_SIZE) {
       const batch = files.slice(start, start + BATCH_SIZE).filter((uri) => !this.#files.has(uri.toString()));
       await Promise.all(batch.map((uri) => this.#read(uri)));
     }
@@ -136,19 +135,12 @@ export class WorkspaceManifests implements vscode.Disposable {
       const manifest = bytes.length > largestFile ? undefined : parse(decodeText(bytes));
       const isRelevant =
         isKustomization(key) || manifest?.documents.some((document) => document.objects.length > 0);
-      if (manifest && isRelevant && !this.#disposed) this.#files.set(key, { uri: key, manifest });
+      if (manifest && isRelevant) this.#files.set(key, { uri: key, manifest });
       else this.#files.delete(key);
     } catch (error) {
       if (!(error instanceof vscode.FileSystemError)) throw error;
       this.#files.delete(key);
       this.#log(`Can't read ${uri.path}: ${error.message}`);
     }
-  }
-
-  dispose(): void {
-    this.#disposed = true;
-    this.#watcher?.dispose();
-    this.#files.clear();
-    this.#changed.dispose();
   }
 }

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { DisposableStore } from '../../base/disposable.ts';
 import { UserError, withRemedy } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
+import { memo } from '../../base/memo.ts';
 import { systemClock } from '../../base/timers.ts';
 import { visibleLine } from '../../base/visible.ts';
 import { delay } from '../../base/waiting.ts';
@@ -39,7 +40,7 @@ interface Folder {
   read?: { readonly token: vscode.CancellationToken; readonly done: Thenable<void> };
 }
 
-/** A folder waits this long (ms) for the sizes of its folders, so that its rows rarely move after they have appeared. */
+/** How long (ms) to wait for folder sizes, so that rows rarely move after they have appeared. */
 const SIZES_WAIT = 2_000;
 
 /** The Files view, which appears while a volume is open. It lists the largest entries first. */
@@ -78,7 +79,7 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     return { open, path: '' };
   }
 
-  /** Returns the volume of an editor, and opens it again after a reload. Only a command may do that, because it can start a sign-in. */
+  /** Returns an editor's volume, and reopens it if needed. Only for commands: it can start a sign-in. */
   async volumeOf({ query }: vscode.Uri): Promise<OpenVolume> {
     const volume = this.#volumes.get(query)?.volume ?? this.#unclosed.all.get(query);
     if (!volume) throw closedError();
@@ -112,9 +113,8 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
 
   async getChildren(parent?: FileNode): Promise<Node[]> {
     if (!parent) return [...this.#volumes.values()].map((open) => ({ open, path: '' }));
-    const folders = this.#folders.get(parent.open) ?? new Map<string, Folder>();
-    const folder = folders.get(parent.path) ?? {};
-    this.#folders.set(parent.open, folders.set(parent.path, folder));
+    const folders = memo(this.#folders, parent.open, () => new Map<string, Folder>());
+    const folder = memo(folders, parent.path, () => ({}));
     // VS Code passes no row to commands while it waits for this method. So a refresh keeps the old rows until it has new ones.
     do {
       const { token } = this.#reads;

@@ -51,17 +51,8 @@ export async function* runScript(
 ): AsyncGenerator<Buffer> {
   const marker = MARKER_START + randomUUID();
   const [folder, name] = splitPath(path);
-  const program = await access.start([
-    '/bin/sh',
-    '-c',
-    script,
-    'sh',
-    marker,
-    access.root,
-    (access.prefix ?? '') + folder,
-    name,
-    ...args,
-  ]);
+  const place = [access.root, (access.prefix ?? '') + folder, name];
+  const program = await access.start(['/bin/sh', '-c', script, 'sh', marker, ...place, ...args]);
   const sending = new AbortController();
   let failure: Error | undefined;
   const fail = (error: Error): void => {
@@ -114,7 +105,7 @@ const DD_STATISTICS = /^\d+(?:\+\d+ records| bytes)/;
 /** How long (ms) to wait for error messages after the trailer. */
 const ERRORS_WAIT = 3_000;
 
-/** Lets a script end, and returns its error messages if its exit code needs them. A failed write ends only with its connection. */
+/** Lets a script end, and returns its errors if needed. A failed write ends only with its connection. */
 async function finish(
   program: Program,
   clock: Clock,

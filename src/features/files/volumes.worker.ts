@@ -8,7 +8,7 @@ import type { Client } from '../../kube/client.ts';
 import { claimsOfPod } from '../../state/needs/claims.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { podsWithClaims } from '../../state/session/claimUsers.ts';
-import { podGone } from '../../state/session/stream.ts';
+import { readSamePod } from '../../state/session/stream.ts';
 import type { Volume } from './protocol.ts';
 
 /** The connection of one request. */
@@ -39,15 +39,9 @@ export async function volumeOfClaim(scope: Scope, claim: ClaimName): Promise<Vol
   return { ...claim, uid: metadata?.uid ?? '' };
 }
 
-async function readSamePod({ client, signal }: Scope, pod: PodRef): Promise<V1Pod> {
-  const live = await readPod(client, pod, signal);
-  if (live?.metadata?.uid !== pod.uid) throw podGone(pod);
-  return live;
-}
-
 /** Returns the volumes that can have data, claims first. Secrets and ConfigMaps aren't among them. */
 export async function volumesOfPod(scope: Scope, pod: PodRef): Promise<readonly Volume[]> {
-  const { spec } = await readSamePod(scope, pod);
+  const { spec } = await readSamePod(scope.client, pod, scope.signal);
   const claims = claimsOfPod(pod.name, spec).map((name) =>
     volumeOfClaim(scope, { ...pod, name, uid: undefined }),
   );
@@ -58,9 +52,9 @@ export async function volumesOfPod(scope: Scope, pod: PodRef): Promise<readonly 
 /** The names of the pods that had a claim when they were last listed, by the claim's UID. */
 const recentPods = new LRUCache<string, readonly string[]>({ max: 100 });
 
-/** Returns the pods that have the volume and haven't ended. @throws UserError if the volume was replaced or deleted */
+/** Returns the volume's pods that haven't ended. @throws UserError if it was replaced or deleted */
 export async function podsOf(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
-  if (volume.podVolume !== undefined) return [await readSamePod(scope, volume)];
+  if (volume.podVolume !== undefined) return [await readSamePod(scope.client, volume, scope.signal)];
   const query = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' };
   const all = await podsWithClaims(scope.client, volume.namespace, { query, signal: scope.signal });
   const names = all.filter(({ claims }) => claims.includes(volume.name)).map(({ name }) => name);
@@ -68,7 +62,7 @@ export async function podsOf(scope: Scope, volume: Volume): Promise<readonly V1P
   return readPods(scope, volume, names);
 }
 
-/** Like {@link podsOf}, but only reads the pods of its last result again. That saves listing a large namespace. */
+/** Reads only the pods that had the volume last time. That saves listing a large namespace. */
 export function recentPodsOf(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
   const names = recentPods.get(volume.uid);
   return names ? readPods(scope, volume, names) : podsOf(scope, volume);
@@ -84,7 +78,7 @@ async function readPods(scope: Scope, claim: Volume, names: readonly string[]): 
   return pods.filter((pod) => pod !== undefined);
 }
 
-/** Returns the claims of the other ordinals, including retained ones, or the same volume of the set's other pods. */
+/** Returns the claims of the other ordinals, even retained ones, or this volume in the other pods. */
 export async function siblingsOf(scope: Scope, volume: Volume): Promise<readonly Volume[]> {
   const { core } = await typedClients(scope.client, { signal: scope.signal });
   const { namespace } = volume;
@@ -98,7 +92,7 @@ export async function siblingsOf(scope: Scope, volume: Volume): Promise<readonly
   } else {
     const ownerOf = ({ metadata }: V1Pod) =>
       metadata?.ownerReferences?.find(({ controller }) => controller)?.uid;
-    const owner = ownerOf(await readSamePod(scope, volume));
+    const owner = ownerOf(await readSamePod(scope.client, volume, scope.signal));
     siblings = await allItems(
       (page) => core.listNamespacedPod({ namespace, ...page }),
       (pod) => owner !== undefined && ownerOf(pod) === owner,

@@ -2,13 +2,13 @@ import * as vscode from 'vscode';
 import { askText, pick } from '../../host/quickInput.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 
-/** The remote port and the local port of a port forward. If the local port is in use, the next free one is used instead. */
+/** The ports of a port forward. If the local port is in use, the next free one is used. */
 export interface Ports {
   readonly remotePort: number | string;
   readonly localPort: number;
 }
 
-/** Returns the only declared TCP port, or asks for a port. `advertised` is the port for clients on this machine, and is offered first. */
+/** Returns the only TCP port, or asks for one. The port `advertised` to local clients comes first. */
 export async function askPorts(
   declared: readonly PortFacts[],
   title: string,
@@ -54,7 +54,7 @@ export async function typePorts(title: string, current?: Ports): Promise<Ports> 
 function parsePorts(text: string): Ports | undefined {
   const match = /^\s*(?:(\d{1,5}):)?(\d{1,5})\s*$/.exec(text);
   if (!match) return undefined;
-  const ports = match.slice(1).flatMap((port) => (port === undefined ? [] : Number(port)));
+  const ports = match.slice(1).filter(Boolean).map(Number);
   if (ports.some((port) => port < 1 || port > 65_535)) return undefined;
   const [first = 0, second] = ports;
   return second === undefined ? portsFor(first, []) : { remotePort: second, localPort: first };

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { toDisposable, type Disposable } from '../../base/disposable.ts';
 import { hasCode, UserError } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import type { Clock } from '../../base/timers.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { accessReview, getObject, METADATA } from '../../kube/api/typedClients.ts';
@@ -23,9 +24,7 @@ import type { ForwardIdentity, Occupant, PodConnector, MemberWatch } from './typ
 import { workloadOf } from './workload.ts';
 import { Emitter, type Event } from '../../base/emitter.ts';
 
-/**
- * Creates the window's port forwards. Each forward stays bound to its original server and user, and reconnects when its pod is re-created.
- */
+/** Creates the window's port forwards. Each stays bound to its original server and user. */
 export function makeForwards(sessions: Sessions, clock: Clock, proxies: () => readonly NamesRow[]): Forwards {
   return new Forwards({
     clock,
@@ -43,22 +42,19 @@ export function makeForwards(sessions: Sessions, clock: Clock, proxies: () => re
       );
     },
     connector: (identity) => connectorOf(sessions, identity),
-    inspect: async (identity, target) =>
-      inspectServer(await sessions.openForCluster(identity), identity, target),
+    inspect: async (identity, pod, localPort) =>
+      inspectServer(await sessions.openForCluster(identity), identity, pod, localPort),
   });
 }
 
-/** Connects to a target through its session. Sessions can be replaced, so the session is looked up on each use. */
+/** Looks up the target's session on each use, because sessions can be replaced. */
 export function connectorOf(sessions: Sessions, target: ClusterRef): PodConnector {
   const client = (): Client => {
     const session = sessions.findForCluster(target);
     if (!session) throw clusterChanged(target.context);
     return session.client;
   };
-  return podConnector({
-    server: client().server,
-    connect: async (...args) => client().connect(...args),
-  });
+  return podConnector({ server: client().server, connect: async (...args) => client().connect(...args) });
 }
 
 function ended({ context }: ForwardIdentity): Occupant {
@@ -81,7 +77,7 @@ export async function hasWorkload(
   return live !== undefined && !live.metadata?.deletionTimestamp;
 }
 
-/** Starts a forward and returns its ID. If the request doesn't specify a server and user, uses those of the context. */
+/** Starts a forward and returns its ID. The server and user default to those of the context. */
 export async function startForward(
   { sessions, forwards, sets }: { sessions: Sessions; forwards: Forwards; sets: SetForwards },
   { identity, localPort, restores, isExact = false, memberPorts = {}, reserved = [] }: StartForward,
@@ -156,7 +152,7 @@ async function acceptsTunnel(client: Client, namespace: string, name = 'permissi
   }
 }
 
-/** Returns the pod that a forward points to, or the reason why there is none. Returns undefined while the lists are loading. */
+/** Returns a forward's pod, or why there is none. Returns undefined while the lists are loading. */
 export function occupantAt(session: Session, identity: ForwardIdentity, now: number): Occupant | undefined {
   const { store } = session;
   if (!session.listed(['pods', ...SETS[identity.member.type]], identity.namespace)) return undefined;
@@ -197,7 +193,7 @@ function occupant(pod: Pod, now: number): Occupant {
 /**
  * Watches a port forward's pod, even across a change of session, as long as the target stays the same.
  * `session` returns undefined if the context now has a different target.
- * `occupantAt` returns undefined while the pods are being listed again. The last known pod is used in the meantime.
+ * `findTargetPod` returns undefined while the pods are being listed again. The last known pod is used in the meantime.
  */
 export function watchMember(
   session: () => Session | undefined,
@@ -220,14 +216,11 @@ export function watchMember(
   };
   const look = (): void => {
     const next = occupantAt(bind()) ?? occupant;
-    const text = JSON.stringify(next);
-    if (text === seen) return;
-    seen = text;
+    if (isSameJson(next, occupant)) return;
     occupant = next;
     changed.fire(next);
   };
   let occupant = occupantAt(bind()) ?? { type: 'absent', why: l10n.t('the pods are still loading') };
-  let seen = JSON.stringify(occupant);
   const following = replaced(look);
   const end = toDisposable(() => {
     following.dispose();

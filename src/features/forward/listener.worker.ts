@@ -1,4 +1,4 @@
-import { connect, createServer, isIPv4, type Server, type Socket } from 'node:net';
+import { connect, createServer, isIPv4, type Server, type Socket, type AddressInfo } from 'node:net';
 import * as l10n from '@vscode/l10n';
 import { hasCode, UserError } from '../../base/errors.ts';
 
@@ -9,7 +9,7 @@ const BUFFER = 256 * 1024;
 /** A local listener accepts at once, but Windows takes two seconds to refuse a connection. */
 const PROBE_TIMEOUT_MS = 250;
 
-/** A listening local port. It is bound to a single address, or to both the IPv4 and IPv6 loopback addresses. */
+/** A listening port, bound to one address or to both loopback addresses. */
 export interface Listener {
   readonly port: number;
   readonly addresses: readonly string[];
@@ -50,7 +50,7 @@ async function bindAll(address: string, port: number, ...[accept, onFailure]: Re
   const both = address === '' || address === 'localhost' || address === LOOPBACK;
   for (let attempt = 0; ; attempt++) {
     const first = await bind(both ? LOOPBACK : address, port, accept);
-    const chosen = portOf(first);
+    const chosen = (first.address() as AddressInfo).port;
     const servers = [first];
     if (both) {
       try {
@@ -99,9 +99,7 @@ export interface WantedPort {
   readonly reserved?: readonly number[];
 }
 
-/**
- * Like {@link listen}, but takes the next free port if necessary and allowed. Privileged ports are moved up by 8000 (80 → 8080).
- */
+/** Like {@link listen}, but may take the next free port. Privileged ports move up by 8000 (80 → 8080). */
 export async function listenNear(address: string, wanted: WantedPort, ...rest: Rest): Promise<Listener> {
   const { localPort: port, isExact, reserved = [] } = wanted;
   if (isExact) return listen(address, port, ...rest);
@@ -117,12 +115,6 @@ export async function listenNear(address: string, wanted: WantedPort, ...rest: R
     }
   }
   return { ...(await listen(address, 0, ...rest)), wasForbidden };
-}
-
-function portOf(server: Server): number {
-  const at = server.address();
-  if (at === null || typeof at === 'string') throw new Error('A TCP listener without an address');
-  return at.port;
 }
 
 function bind(host: string, port: number, accept: (socket: Socket) => void): Promise<Server> {

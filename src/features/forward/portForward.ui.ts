@@ -89,7 +89,7 @@ async function advertisedBy({ worker }: Deps, set: SetRef | undefined): Promise<
   return set?.kind === 'StatefulSet' ? worker.request(forwardRequests.advertisedPorts, set) : null;
 }
 
-/** On another local port, clients would be sent to the program that has the advertised one. That can be another cluster. */
+/** Another local port won't do: clients would move to the advertised one, perhaps another cluster's. */
 function explainTakenPort(error: unknown): never {
   if (!hasCode(error, 'port-taken')) throw error;
   throw new UserError({
@@ -110,19 +110,15 @@ export async function changeForwardPorts(deps: Deps, ...args: readonly unknown[]
   const title = vscode.l10n.t('Change Ports');
   const ports = await typePorts(title, { remotePort: identity.remotePort, localPort });
   await forwards.stop(row.id);
-  return startAll(deps, [row], present, () =>
-    Promise.resolve({
-      identity: { ...identity, remotePort: ports.remotePort },
-      localPort: ports.localPort,
-    }),
-  );
+  const request = { identity: { ...identity, remotePort: ports.remotePort }, localPort: ports.localPort };
+  return startAll(deps, [row], present, () => request);
 }
 
 async function startAll<T>(
   deps: Deps,
   targets: readonly T[],
   present: (target: T) => { readonly label: string },
-  requestFor: (target: T) => Promise<StartForward>,
+  requestFor: (target: T) => StartForward | Promise<StartForward>,
 ): Promise<Started> {
   const { forwards, views } = deps;
   const started: Start[] = [];
@@ -150,7 +146,7 @@ async function startAll<T>(
   return last;
 }
 
-/** Says who has the requested port. If that is a forward whose workload is gone, offers to stop it and to use its port. */
+/** Shows what uses the requested port. Offers to replace a forward whose workload is gone. */
 async function explainOtherPort(deps: Deps, started: readonly Start[]): Promise<void> {
   const { worker, forwards } = deps;
   const moved = started.flatMap(({ row }) => singlesOf(row)).find(({ conflict }) => conflict);
@@ -191,7 +187,7 @@ async function explainOtherPort(deps: Deps, started: readonly Start[]): Promise<
     deps,
     again,
     ({ row }) => present(row),
-    ({ request }) => Promise.resolve(request),
+    ({ request }) => request,
   );
 }
 

@@ -10,7 +10,7 @@ export interface StartForward {
   readonly localPort: number;
   /** If true, fail when the local port is in use. Otherwise, use the next free port. */
   readonly isExact?: boolean;
-  /** The ID of a forward to restore. The request fails if the context now refers to a different server or user. */
+  /** The ID of a forward to restore. The request fails if the context has another server or user now. */
   readonly restores?: string;
   /** The local ports for the pods of a set, by ordinal or node. */
   readonly memberPorts?: Readonly<Record<string, number>>;
@@ -35,10 +35,13 @@ export interface AdvertisedPorts {
   readonly localPorts: Readonly<Record<string, number>>;
 }
 
+/** A top-level row of the Port Forwards view. */
+export type TopRow = ForwardRow | ForwardSetRow | NamesRow;
+
 export const forwardRequests = {
   startForward: request<StartForward, ForwardRow | ForwardSetRow>('forward/start'),
   stopForward: request<{ id: string }, void>('forward/stop'),
-  forwards: request<void, readonly (ForwardRow | ForwardSetRow | NamesRow)[]>('forward/all'),
+  forwards: request<void, readonly TopRow[]>('forward/all'),
   /**
    * Returns a connection string for a client that connects to the forward at `address` (host and port). The string contains a password,
    * so show it only to the user who requested it.

@@ -3,7 +3,7 @@ import type { ViewServices } from '../../views/services.ts';
 import { serveNames, type NameProxies } from './byName/nameProxies.worker.ts';
 import { connectionString } from './connectionStrings.worker.ts';
 import { hasWorkload, makeForwards, startForward } from './forwardsHost.worker.ts';
-import { forwardRequests } from './protocol.ts';
+import { forwardRequests, type TopRow } from './protocol.ts';
 import type { Forwards } from './registry.worker.ts';
 import { advertisedPorts } from './servers.worker.ts';
 import { SetForwards } from './setForwards.worker.ts';
@@ -12,7 +12,7 @@ import { pendingWork } from '../../base/pendingWork.ts';
 import { Coalescer, type Clock } from '../../base/timers.ts';
 import { matchesContext } from '../../state/objects/contexts.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
+import type { ForwardRow, ForwardSetRow } from '../../views/rows/rows.ts';
 
 export function serveForwards(services: ViewServices): { forwards: Forwards; forwardRows: ForwardRows } {
   const { router, sessions, rows, clock, log, disposables } = services;
@@ -54,9 +54,7 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
   return { forwards, forwardRows };
 }
 
-type TopRow = ForwardRow | ForwardSetRow | NamesRow;
-
-/** Marks the rows whose targets have the same name in different namespaces, and all rows if they have different contexts. */
+/** Marks the rows that need a namespace to be told apart, and all rows if their contexts differ. */
 function distinguished(rows: readonly TopRow[]): readonly TopRow[] {
   const targets = rows.flatMap(targetsOf);
   const byName = Map.groupBy(targets, ({ member }) => member);
@@ -131,7 +129,7 @@ class ForwardRows extends DisposableStore {
 
   children(key: string): readonly TopRow[] {
     if (key === '') return this.all();
-    const row = this.all().find((one) => one.key === key);
+    const row = this.all().find((row) => row.key === key);
     return row?.type === 'forwardSet' ? row.forwards : [];
   }
 

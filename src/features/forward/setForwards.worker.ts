@@ -1,15 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
-import type { Log } from '../../base/log.ts';
-import type { Clock } from '../../base/timers.ts';
 import { memberAt, podsByNode, podsByOrdinal, positionOf, type Member } from '../../state/members/member.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { compareNames } from '../../domain/names.ts';
 import { setKinds } from '../../state/objects/refs.ts';
+import type { Services } from '../../state/session/services.ts';
 import type { ForwardSetRow } from '../../views/rows/rows.ts';
 import type { Session } from '../../state/session/session.ts';
-import type { Sessions } from '../../state/session/sessions.ts';
 import type { StartForward } from './protocol.ts';
 import { forwardId, type Forwards } from './registry.worker.ts';
 import { MAX_PODS } from './servers.worker.ts';
@@ -19,12 +17,7 @@ import type { AllMembers, ForwardIdentity } from './types.ts';
 const INTERVAL = 1_000;
 const INTERVAL_AFTER_FAILURE = 60_000;
 
-interface Deps {
-  readonly sessions: Sessions;
-  readonly forwards: Forwards;
-  readonly clock: Clock;
-  readonly log: Log;
-}
+type Deps = Pick<Services, 'sessions' | 'clock' | 'log'> & { readonly forwards: Forwards };
 
 /** Forwards consecutive local ports to all pods of a set, including those that are added later. */
 export class SetForwards implements Disposable {
@@ -35,7 +28,7 @@ export class SetForwards implements Disposable {
     this.#deps = deps;
   }
 
-  /** Starts a set's forwards if they don't exist yet, and returns the ID that they share. @throws UserError */
+  /** Starts a set's forwards unless they exist, and returns their shared ID. @throws UserError */
   async start(session: Session, wanted: Wanted, isExact: boolean): Promise<string> {
     const { identity, localPort } = wanted;
     const id = forwardId(identity, localPort);
@@ -120,7 +113,7 @@ class SetForward implements Disposable {
     };
   }
 
-  /** Whether a forward has ended on its own, for example because its context now refers to a different server or user. */
+  /** True if a forward has ended by itself, as when its context gets another server or user. */
   get isClosed(): boolean {
     const { sessions, forwards } = this.#deps;
     if (!sessions.findForCluster(this.#wanted.identity)) return true;
@@ -202,7 +195,7 @@ interface SetMembers {
   readonly isComplete: boolean;
 }
 
-/** Returns a set's ordinals or nodes, including those without a pod. Returns undefined if the set doesn't exist or is still loading. */
+/** Returns a set's ordinals or nodes, even without pods, or undefined if it is missing or loading. */
 function membersOf(
   session: Session,
   { namespace, member }: ForwardIdentity<AllMembers>,

@@ -5,17 +5,15 @@ import { pick } from '../../host/quickInput.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { present } from '../../views/text/present.ts';
-import type { ForwardRow, ForwardSetRow, NamesRow } from '../../views/rows/rows.ts';
+import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
 import type { ForwardClient } from './forwardClient.ts';
-import { forwardRequests } from './protocol.ts';
+import { forwardRequests, type TopRow } from './protocol.ts';
 import { pausedChoices } from './restoreForwards.ui.ts';
 
 interface Deps {
   readonly worker: WorkerClient;
   readonly forwards: ForwardClient;
 }
-
-type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 
 export async function stopForward({ worker, forwards }: Deps, ...args: readonly unknown[]): Promise<void> {
   const selected = forwardsOf(args);
@@ -29,10 +27,7 @@ export async function stopAllForwards({ worker, forwards }: Deps): Promise<void>
   await stopAll(forwards, await worker.request(forwardRequests.forwards));
 }
 
-/**
- * Returns the selected rows that can be stopped. A forward that belongs to a set can only be stopped together with the set's
- * other forwards.
- */
+/** Returns the selected rows that can be stopped. A set's forwards can only be stopped together. */
 export function forwardsOf([clicked, selected]: readonly unknown[]): readonly TopRow[] {
   return rowsOf(clicked, selected).filter(
     (row): row is TopRow =>
@@ -42,7 +37,7 @@ export function forwardsOf([clicked, selected]: readonly unknown[]): readonly To
   );
 }
 
-/** Returns the selected port forwards and proxies without duplicates. For a selected set, includes all its forwards. */
+/** Returns the selected forwards and proxies without duplicates, including those of selected sets. */
 export function singleForwardsOf([clicked, selected]: readonly unknown[]): readonly (
   ForwardRow | NamesRow
 )[] {

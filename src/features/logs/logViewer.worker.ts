@@ -7,7 +7,7 @@ import { Coalescer, type Clock } from '../../base/timers.ts';
 import { cutLine } from '../../kube/api/lines.ts';
 import { formatJsonLine } from '../../base/jsonLine.ts';
 import { CONTINUED, parseLine, type LogLine } from './logLines.ts';
-import { latestLines, parseFilter, type LogPart, type LogView } from './logs.ts';
+import { latestLines, parseFilter, SHOWN, filterProblem, type LogPart, type LogView } from './logs.ts';
 import type { LogFile } from './logFile.worker.ts';
 
 /** The time limit (ms) for one call to `select`. */
@@ -28,6 +28,8 @@ interface LineFilter extends Disposable {
 function compileFilter(filter: string, clock: Clock): LineFilter | undefined {
   const { isExcluding, text, flags } = parseFilter(filter);
   if (text === '') return undefined;
+  if (filterProblem(filter) !== undefined)
+    throw new UserError({ code: 'invalid', message: l10n.t('Invalid regular expression.') });
   if (flags !== undefined) return expressionFilter(text, flags, isExcluding, clock);
   const wanted = text.toLowerCase();
   return {
@@ -46,7 +48,6 @@ parentPort.on('message', (lines) =>
 
 /** A regular expression can take forever even on a short line, so it runs in a thread of its own. */
 function expressionFilter(text: string, flags: string, isExcluding: boolean, clock: Clock): LineFilter {
-  assertValid(text, flags);
   const thread = new Worker(CODE, { eval: true, workerData: { text, flags, isExcluding } });
   const ended = new AbortController();
   thread.on('error', () => undefined); // Out of memory. The thread then exits.
@@ -72,24 +73,10 @@ function expressionFilter(text: string, flags: string, isExcluding: boolean, clo
   };
 }
 
-function assertValid(text: string, flags: string): void {
-  try {
-    // eslint-disable-next-line no-restricted-globals -- Only checks the syntax.
-    new RegExp(text, flags);
-  } catch {
-    throw new UserError({ code: 'invalid', message: l10n.t('Invalid regular expression.') });
-  }
-}
-
 /** The interval (ms) between updates of the editor. */
 const INTERVAL = 500;
-/**
- * The maximum size of one update.
- * Nobody can read more than this between updates, and replacing a lot of text several times per second would slow down the editor.
- */
+/** The maximum size of one update. Nobody can read more, and it would slow down the editor. */
 const PART = { lines: 1_000, characters: 1 << 20 };
-/** The maximum size of the displayed text. The character limit matters only for extremely long lines. */
-const SHOWN = { lines: 5_000, characters: 2 << 20 };
 const PAUSED = { lines: 50_000, characters: 8 << 20 };
 
 /** The maximum number of characters in a line. VS Code doesn't render the rest. */
@@ -142,7 +129,7 @@ export class LogViewer implements Disposable {
     this.#soon.request();
   }
 
-  /** Applies a new view to the stored lines, and to lines that arrive later. @throws UserError for an invalid filter */
+  /** Applies a view to stored and future lines. @throws UserError for an invalid filter */
   async show(view: LogView): Promise<void> {
     const filter = compileFilter(view.filter, this.#deps.clock);
     this.#shown?.filter?.dispose();
@@ -151,7 +138,7 @@ export class LogViewer implements Disposable {
     await this.flush();
   }
 
-  /** Returns the text of all stored lines that match the filter, in parts. @throws UserError if the filter takes too long */
+  /** Yields the stored lines that match the filter. @throws UserError if the filter takes too long */
   async *all(): AsyncGenerator<string> {
     if (!this.#shown) return;
     const { view } = this.#shown;

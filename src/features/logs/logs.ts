@@ -3,7 +3,7 @@ import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 /** The names of containers. If empty, the first container of each pod is used. */
 type Containers = readonly string[];
 
-/** The pods whose logs are merged. These are either specific pods, or all current and future pods of a set. */
+/** The pods whose logs are merged: specific ones, or all current and future pods of a set. */
 export type LogPods =
   | { readonly pods: readonly { readonly pod: PodRef; readonly containers: Containers }[] }
   | { readonly set: SetRef; readonly containers: Containers };
@@ -55,18 +55,28 @@ export function parseFilter(filter: string): LogFilter {
   return { isExcluding, text: text.slice(1, end), flags };
 }
 
+/** Returns the syntax error in a filter's regular expression, if there is one. */
+export function filterProblem(filter: string): string | undefined {
+  const { text, flags } = parseFilter(filter);
+  if (flags === undefined) return undefined;
+  try {
+    // eslint-disable-next-line no-restricted-globals -- Only checks the syntax. Searches have a time limit.
+    new RegExp(text, flags);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
 export interface LogPart {
   readonly text: string;
-  /**
-   * If present, `text` replaces the whole log. The value is `first` if the text starts at the log's first line, and `later` if earlier
-   * lines are omitted.
-   */
+  /** If present, `text` replaces the whole log. `later` means that earlier lines are omitted. */
   readonly starts?: 'first' | 'later';
   /** True if the user has changed the view. The text is then shown immediately. */
   readonly isNewView?: boolean;
 }
 
-/** Parses local times such as `10:15`, `10:15 - 10:30` or `2026-05-01 22:00 - 2026-05-02 06:00`. Returns undefined if they are invalid. */
+/** Parses local times such as `10:15`, `10:15 - 10:30` or `2026-05-01 22:00 - 2026-05-02 06:00`. */
 export function parseRange(text: string, now: number): LogRange | undefined {
   const [start = '', end, ...more] = text.split(/ - |–/).map((part) => part.trim());
   const since = [parseTime(start, now), parseTime(start, now, -1)].find((at) => at <= now);
@@ -87,7 +97,10 @@ function parseTime(text: string, base: number, days = 0): number {
   return Date.parse(`${date ?? day.toISOString().slice(0, 10)}T${hour.padStart(2, '0')}${rest}`);
 }
 
-export function latestLines(lines: string[], limit: { lines: number; characters: number }): string[] {
+/** The maximum size of the text in the editor. The character limit matters only for very long lines. */
+export const SHOWN = { lines: 5_000, characters: 2 << 20 };
+
+export function latestLines(lines: string[], limit: typeof SHOWN): string[] {
   const first = Math.max(0, lines.length - limit.lines);
   let from = lines.length;
   for (let size = 0; from > first; from--) {

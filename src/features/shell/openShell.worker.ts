@@ -14,12 +14,11 @@ import {
   STDIN,
   STDOUT,
 } from '../../kube/api/exec.ts';
-import { readPod } from '../../kube/api/typedClients.ts';
 import { podPath } from '../../kube/api/paths.ts';
 import type { Client } from '../../kube/client.ts';
 import type { PodSocket } from '../../kube/http/webSocket.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
-import { podGone } from '../../state/session/stream.ts';
+import { readSamePod } from '../../state/session/stream.ts';
 import { noShell } from './noShell.ts';
 
 /** The command is a constant, so text from the cluster can never become part of it. */
@@ -30,14 +29,14 @@ const COMMAND = [
 ];
 const MAX_BUFFERED = 1 << 20;
 
-/** Matches the runtime's complaint about a missing shell. containerd sends it as the status, CRI-O and Docker as the only output. */
+/** containerd reports a missing shell in the status, and CRI-O and Docker as the only output. */
 const MISSING_SHELL = /\/bin\/sh["'`][^\n]{0,80}(?:no such file|not found)/i;
 const MAX_COMPLAINT_CHARS = 500;
 
 const CTRL_C = '\x03';
 /** How many characters of the output backlog to show after Ctrl-C. */
 const MAX_BACKLOG_CHARS = 4_000;
-/** After Ctrl-C, output is treated as backlog until it pauses for `silence` ms, or until `most` ms have passed. */
+/** After Ctrl-C, output counts as backlog until it pauses for `silence` ms, or for up to `most` ms. */
 const ARRIVED = { silence: 200, most: 1_000 };
 
 export interface ShellListener {
@@ -47,14 +46,7 @@ export interface ShellListener {
   onEnd(end: { readonly exitCode: number } | { readonly error: UserError }): void;
 }
 
-export interface Shell {
-  /** Resolves when more text can be written. */
-  write(text: string): Promise<void>;
-  resize(columns: number, rows: number): void;
-  close(): void;
-}
-
-/** Opens an interactive shell (bash, or else sh) in a container. Rejects if the pod was replaced or the container has ended. */
+/** Opens bash, or else sh, in a container. Rejects if the pod was replaced or the container has ended. */
 export async function openShell(
   client: Client,
   pod: PodRef,
@@ -63,16 +55,15 @@ export async function openShell(
   listener: ShellListener,
   signal?: AbortSignal,
 ): Promise<Shell> {
-  const live = await readPod(client, pod, signal);
-  if (live?.metadata?.uid !== pod.uid) throw podGone(pod);
+  const live = await readSamePod(client, pod, signal);
   const { containerStatuses = [], initContainerStatuses = [] } = live.status ?? {};
   const { name, state } =
-    [...containerStatuses, ...initContainerStatuses].find((one) => one.name === container) ?? {};
+    [...containerStatuses, ...initContainerStatuses].find((status) => status.name === container) ?? {};
   if (name && (state?.terminated || state?.waiting?.reason === 'CrashLoopBackOff'))
     throw noShell(l10n.t("Container {0} isn't running.", name));
   const query = { container, stdin: true, stdout: true, stderr: false, tty: true, command: COMMAND };
   const socket = await client.connect(podPath(pod, 'exec'), query, PROTOCOLS, signal);
-  const shell = new RemoteShell(socket, listener);
+  const shell = new Shell(socket, listener);
   shell.resize(size.columns, size.rows);
   return shell;
 }
@@ -84,7 +75,7 @@ interface Interrupted {
   text: string;
 }
 
-class RemoteShell implements Shell {
+export class Shell {
   readonly #socket: PodSocket;
   readonly #listener: ShellListener;
   readonly #decoder = new TextDecoder();
@@ -105,6 +96,7 @@ class RemoteShell implements Shell {
     socket.once('close', () => this.#end());
   }
 
+  /** Resolves when more text can be written. */
   async write(text: string): Promise<void> {
     if (this.#ended) return;
     if (text.includes(CTRL_C)) this.#interrupt();
@@ -148,7 +140,7 @@ class RemoteShell implements Shell {
     });
   }
 
-  /** Skips output that was written before Ctrl-C, as a local terminal does. A slow listener can be megabytes behind. */
+  /** Skips the output from before Ctrl-C, like a local terminal. A listener can be megabytes behind. */
   #interrupt(): void {
     // Between two chunks, nothing is pending even if there is a backlog.
     const isBehind = this.#pending > 0 || performance.now() - this.#processedAt < ARRIVED.silence;

@@ -8,7 +8,7 @@ import { rowCause } from '../../views/rows/rowCause.ts';
 import { pickTarget } from './openDebugContainer.ui.ts';
 import { showShell } from './openShell.ui.ts';
 
-/** *Repair Pod* stops the containers of a pod, and opens a terminal with the image and volumes of one of them. */
+/** *Repair Pod* stops a pod's containers, and opens a terminal with the image and volumes of one. */
 export async function repairPod(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const { pod, name } = await containerToRepair(deps, arg);
   const { debugContainer, greeting } = await confirmPlan(deps, {
@@ -19,7 +19,8 @@ export async function repairPod(deps: ConfirmDeps, arg?: unknown): Promise<void>
     detail: vscode.l10n.t('A terminal then opens, with the image and volumes of container {0}.', name),
     name: pod.name,
   });
-  showShell(deps.worker, pod, debugContainer, vscode.l10n.t('{0} (repair)', pod.name), { greeting });
+  const target = { pod, container: debugContainer, isRepair: true };
+  showShell(deps.worker, target, vscode.l10n.t('{0} (repair)', pod.name), greeting);
 }
 
 /** Doesn't ask for the container if it is the one whose cause needs the repair. */

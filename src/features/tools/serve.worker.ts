@@ -17,20 +17,16 @@ export function serveTools(services: ViewServices): void {
   const { router, sessions } = services;
 
   router.on(toolRequests.problems, async ({ namespace }, signal) => {
-    const { overview, items } = await statuses(
-      services,
-      await sessions.openCurrentWithoutSignIn(),
-      { namespace },
-      signal,
-    );
-    const problems = ['error', 'warning'].flatMap((level) => items.filter((one) => one.severity === level));
+    const shown = await sessions.openCurrentWithoutSignIn();
+    const { overview, items } = await statuses(services, shown, { namespace }, signal);
+    const problems = ['error', 'warning'].flatMap((level) => items.filter((set) => set.severity === level));
     const progressing = items.filter(({ severity }) => severity === 'progressing').length;
     return {
       overview: { ...overview, workloads: items.length, problems: problems.length, progressing },
-      items: problems.map((one) => ({
-        ...one,
-        cause: one.cause?.summary,
-        otherCauses: one.otherCauses?.map(({ summary }) => summary),
+      items: problems.map((set) => ({
+        ...set,
+        cause: set.cause?.summary,
+        otherCauses: set.otherCauses?.map(({ summary }) => summary),
       })),
     };
   });
@@ -55,7 +51,8 @@ export function serveTools(services: ViewServices): void {
       const message = l10n.t("{0} {1} doesn't exist.", named.kind, named.name);
       throw new UserError({ code: 'not-found', message });
     }
-    const risks = (level: string) => plan.risks.flatMap((risk) => (risk.level === level ? risk.message : []));
+    const risks = (level: string) =>
+      plan.risks.filter((risk) => risk.level === level).map(({ message }) => message);
     const lines = [...risks('refusal'), ...summaryOf(plan).flat(), ...risks('detail')];
     const [context, refused] = [shown.store.context, refusalOf(plan) !== undefined];
     return {
@@ -65,7 +62,7 @@ export function serveTools(services: ViewServices): void {
   });
 }
 
-/** Uses the window's session if it is running and shows the namespace. Otherwise, uses a session that ends with this call. */
+/** Uses the window's session if it is running and shows the namespace, or else a temporary one. */
 async function statuses(
   { sessions, rows, clock, log }: ViewServices,
   shown: Session,
@@ -101,7 +98,7 @@ async function statuses(
         : store.add(new VolumeUsage({ session, clock, log, changed: () => undefined }));
     const items = await workloadStatuses(session, volumes, sets, log, signal);
     signal.throwIfAborted();
-    const denied = [...setResources, 'pods' as const].map((one) => session.denied(one, namespace));
+    const denied = [...setResources, 'pods' as const].map((resource) => session.denied(resource, namespace));
     const namespaces = namespace ?? session.namespaces?.join() ?? '*';
     const incomplete = denied.find(Boolean)?.message;
     return { overview: { context: session.store.context, namespaces, incomplete }, items };

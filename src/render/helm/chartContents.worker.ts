@@ -7,6 +7,7 @@ import { decodeText } from '../../base/text.ts';
 import { mapsAt, scalarAt, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
 import { filesOfChart, MAX_FILE_BYTES, pathFrom, textOf } from '../files.worker.ts';
+import { textAt } from '../gitops/declaredRelease.ts';
 import { Boundary, ifReadable } from '../links.worker.ts';
 import type { RemoteChart, SourceFile } from '../protocol.ts';
 import { readArchive } from './archive.worker.ts';
@@ -37,7 +38,7 @@ export type FindDependency = (
   folder: string,
 ) => Promise<({ readonly folder: string } & Pick<ForeignDependency, 'otherVersion'>) | Unavailable>;
 
-/** The files of a chart, as `helm dependency build` would complete them. Keys are paths within the chart. */
+/** The files of a chart by their paths within it, as `helm dependency build` would complete them. */
 export class ChartContents {
   /** All files on disk that Helm may load. */
   readonly loaded: string[] = [];
@@ -62,13 +63,13 @@ export class ChartContents {
     this.#find = find;
   }
 
-  /** @throws UserError if the chart is too large or a link leaves the workspace, or an error of the file system */
+  /** @throws UserError if the chart is too large or a link leaves the workspace, or a file system error */
   async read(folder = this.#folder, prefix = ''): Promise<void> {
     const loaded = await filesOfChart(folder, await Boundary.around(folder, this.#workspace));
     this.loaded.push(...loaded);
     const paths = loaded.map((file) => pathFrom(folder, file)).filter((path) => !OF_OTHER_TOOLS.test(path));
     for (const path of paths) await this.#addFile(prefix + path, join(folder, path));
-    for (const path of paths.filter((one) => /^(?:charts\/[^/]+\/)*Chart\.yaml$/.test(one))) {
+    for (const path of paths.filter((path) => /^(?:charts\/[^/]+\/)*Chart\.yaml$/.test(path))) {
       const inner = path.slice(0, -'Chart.yaml'.length);
       for (const dependency of this.#dependenciesOf(prefix + inner))
         await this.#addDependency(dependency, join(folder, inner), `${prefix}${inner}charts/`);
@@ -146,14 +147,11 @@ export class ChartContents {
     const listedIn = (extension: string): readonly RemoteChart[] =>
       ['Chart', 'requirements']
         .flatMap((file) => mapsAt(this.#rootOf(`${prefix}${file}.${extension}`), 'dependencies'))
-        .map(({ map }) => {
-          const field = (key: string): string => scalarAt(map, key)?.text ?? '';
-          return {
-            name: field('name'),
-            version: field('version'),
-            repository: field('repository').replace(/^(?:@|alias:)/, ''),
-          };
-        });
+        .map(({ map }) => ({
+          name: textAt(map, 'name'),
+          version: textAt(map, 'version'),
+          repository: textAt(map, 'repository').replace(/^(?:@|alias:)/, ''),
+        }));
     const locked = listedIn('lock');
     return listedIn('yaml').map((wanted) => {
       const lock = locked.find(
@@ -163,7 +161,7 @@ export class ChartContents {
     });
   }
 
-  /** Returns the name of the chart in a folder or archive. If it can't be read, takes it from a path such as `db-1.0.0.tgz`. */
+  /** Returns the name of the chart in a folder or archive. Falls back to a path such as `db-1.0.0.tgz`. */
   #nameOf(path: string): string {
     const written = scalarAt(this.#rootOf(`${path}/Chart.yaml`), 'name')?.text;
     return written ?? posix.basename(path).split(/-v?\d+\.\d|\.tgz$/)[0] ?? '';

@@ -18,7 +18,7 @@ import {
 import type { Gap } from '../protocol.ts';
 import { versionImmutable } from '../rules.ts';
 import { SourceFindings } from '../sourceFindings.ts';
-import { filesOf, type SourceLocation } from '../trace.ts';
+import { filesOf, type SourceLocation, type Sources } from '../trace.ts';
 import { ChartDoubts, type ChartUse } from './chartDoubts.ts';
 import { helmFailures, whyNotInstallable } from './helmErrors.ts';
 import { MISPLACED } from './indentation.ts';
@@ -32,7 +32,7 @@ export class ChartOutput implements Output {
   readonly chart: RenderedChart;
   readonly text: string;
   readonly objects: readonly KubeObject[];
-  readonly files: ReadonlyMap<string, ManifestFile>;
+  readonly files: Sources;
   readonly error: string | undefined;
   readonly use: ChartUse | undefined;
   readonly tracer: ChartTracer;
@@ -47,10 +47,10 @@ export class ChartOutput implements Output {
     this.use = use;
     this.file = outputFile(chart.uri, chart.text);
     this.objects = objectsOf(this.file.manifest);
-    const inline = chart.values.flatMap((one) => (typeof one === 'string' ? [] : (one.file ?? [])));
+    const inline = chart.values.flatMap((values) => (typeof values === 'string' ? [] : (values.file ?? [])));
     this.files = new Map([...filesOf(chart.sources), ...inline.map((file) => [file.uri, file] as const)]);
     this.tracer = new ChartTracer(chart, this.files, this.file.manifest, (uri) => this.isForeign(uri));
-    this.#doubts = new ChartDoubts(chart, use, this.tracer, this.files);
+    this.#doubts = new ChartDoubts(this.tracer, use);
   }
 
   get gaps(): readonly Gap[] {
@@ -75,7 +75,7 @@ export class ChartOutput implements Output {
     return whyNotInstallable(this.chart) ?? l10n.t("Helm can't render the chart");
   }
 
-  /** Returns whether the user can't edit a source, because it is downloaded, packed, or belongs to another chart. */
+  /** Returns whether the user can't edit a source: it is downloaded, packed, or from another chart. */
   isForeign(uri: string): boolean {
     return this.#isDownloaded(uri) || this.#dependencyWith(uri) !== undefined;
   }
@@ -85,7 +85,7 @@ export class ChartOutput implements Output {
   }
 
   #dependencyWith(uri: string): ForeignDependency | undefined {
-    return this.chart.foreign.find((one) => uri.startsWith(one.uri));
+    return this.chart.foreign.find((dependency) => uri.startsWith(dependency.uri));
   }
 
   /** Returns the line of a template that starts a rendered object. */
@@ -112,13 +112,12 @@ export class ChartOutput implements Output {
   ): readonly TracedFinding[] {
     const own = lint(this.file, neighbors, { ...options, isRendered: true, isChartOutput: true });
     // The server's messages about an invalid object say the same in other words.
-    const invalid = new Set(
-      own.flatMap((one) => (one.severity === 'error' && one.basis === 'api' ? one.document : [])),
-    );
+    const rejections = own.filter(({ severity, basis }) => severity === 'error' && basis === 'api');
+    const invalid = new Set(rejections.map(({ document }) => document));
     const inOutput = [
       ...own,
       ...more.filter(({ document }) => !invalid.has(document)),
-      ...versionFindings(this.objects, this.tracer, this.files),
+      ...versionFindings(this.objects, this.tracer),
     ];
     const failures = own.some(({ code }) => code === 'yaml-syntax') ? [] : this.#failures(options);
     const findings = [
@@ -185,14 +184,14 @@ export class ChartOutput implements Output {
 
   #misspelledValues(): readonly TracedFinding[] {
     if (this.chart.otherTemplates === undefined || this.#doubts.lacksHelpers) return [];
-    const misspelled = new MisspelledValues(this.chart, this.tracer, this.files);
+    const misspelled = new MisspelledValues(this.tracer);
     const layers = this.tracer.values.layers.filter(({ uri }) => !this.isForeign(uri));
     return layers.flatMap((layer) => misspelled.in(layer, this.#doubts.unknownKeys));
   }
 
   #failures({ version }: LintOptions = {}): readonly TracedFinding[] {
     if (this.error === undefined || whyNotInstallable(this.chart)) return [];
-    const failures = helmFailures(this.chart, this.error, this.tracer).map(failureFinding);
+    const failures = helmFailures(this.error, this.tracer).map(failureFinding);
     if (this.chart.wasStopped) return failures.map((failure) => ({ ...failure, severity: 'warning' }));
     const isAssumed = version === undefined && this.error.includes('chart requires kubeVersion');
     return failures.map((found) => (isAssumed ? { ...found, severity: 'hint' } : this.#doubts.judged(found)));

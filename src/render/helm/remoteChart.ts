@@ -5,10 +5,16 @@ export function isChartName(name: string): boolean {
   return /^\w[\w.-]*$/.test(name);
 }
 
-/** Returns whether Helm can download a chart without a plugin. Also rejects placeholders, flags and paths. */
+/** Returns whether Helm can download a chart without a plugin. Rejects placeholders, flags and paths. */
 export function isDownloadable({ repository, name, version }: RemoteChart): boolean {
   const isRepository = /^(?:https?|oci):\/\/[\w.~:@%+/-]+$/.test(repository) || isChartName(repository);
   return isRepository && name.split('/').every(isChartName) && /^[\w.+*^~<>=!|, -]*$/.test(version);
+}
+
+/** Returns the chart at a URL that ends with its name. */
+export function chartAt(url: string, version: string): RemoteChart {
+  const slash = url.lastIndexOf('/');
+  return { repository: url.slice(0, slash), name: url.slice(slash + 1), version };
 }
 
 /** Parses `https://charts.example.com/db@1.2.3`, `oci://example.com/charts/db` or `example/db@1.x`. */

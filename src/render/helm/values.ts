@@ -1,5 +1,4 @@
 import type { TextRange } from '../../base/text.ts';
-import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import type { NodeAtOffset } from '../../manifests/yaml/locate.ts';
 import {
   at,
@@ -14,7 +13,7 @@ import {
 } from '../../manifests/yaml/nodes.ts';
 import type { ChartPart } from './dependencies.ts';
 import type { InlineValues, RenderedChart } from './renderedChart.ts';
-import { agrees, lineInBlock, mentions, type SourceLocation } from '../trace.ts';
+import { agrees, lineInBlock, mentions, rootOf, type SourceLocation, type Sources } from '../trace.ts';
 
 /** A node in a values file. */
 export interface ChartValue {
@@ -34,7 +33,7 @@ export interface Clues {
   readonly subject: Pick<NodeAtOffset, 'node' | 'onKey'> | undefined;
   /** The rendered line without its indentation, if it is part of a block. */
   readonly line: string | undefined;
-  /** The result of `Templates.wordsOf`. Undefined if the template line is unknown. */
+  /** The result of `Templates.collectWords`. Undefined if the template line is unknown. */
   readonly words: ReadonlyMap<string, number> | undefined;
   /** The names of the dependencies that lead to the template. */
   readonly dependencies: readonly string[];
@@ -57,36 +56,28 @@ export interface Layer {
 export class Values {
   /** The values that have a place in a file, by falling precedence. */
   readonly layers: readonly Layer[];
-  readonly #files: ReadonlyMap<string, ManifestFile>;
+  readonly #files: Sources;
   readonly #appVersions: readonly ChartValue[];
   #effective: readonly ChartValue[] | undefined;
 
-  constructor(chart: RenderedChart, files: ReadonlyMap<string, ManifestFile>, parts: readonly ChartPart[]) {
-    const rootOf = (uri: string) => files.get(uri)?.manifest.documents[0]?.root;
+  constructor(chart: RenderedChart, files: Sources, parts: readonly ChartPart[]) {
     this.#files = files;
     const inFile = (uri: string, prefix: readonly string[], isDefault: boolean): readonly Layer[] => {
-      const root = rootOf(uri);
+      const root = rootOf(files.get(uri));
       return root ? [{ uri, root, prefix, isDefault }] : [];
     };
-    const inline = ({ file, root, parameter }: InlineValues): readonly Layer[] =>
-      file
-        ? [
-            {
-              uri: file.uri,
-              root,
-              prefix: parameter?.name.replace(/\[\d+\]/g, '').split('.') ?? [],
-              isDefault: false,
-            },
-          ]
-        : [];
+    const inline = ({ file, root, parameter }: InlineValues): readonly Layer[] => {
+      const prefix = parameter?.name.replace(/\[\d+\]/g, '').split('.') ?? [];
+      return file ? [{ uri: file.uri, root, prefix, isDefault: false }] : [];
+    };
     this.layers = [
       ...chart.values
         .toReversed()
-        .flatMap((one) => (typeof one === 'string' ? inFile(one, [], false) : inline(one))),
+        .flatMap((values) => (typeof values === 'string' ? inFile(values, [], false) : inline(values))),
       ...parts.flatMap(({ uri, names }) => inFile(`${uri}values.yaml`, names, true)),
     ];
     this.#appVersions = parts.flatMap(({ uri, names }) => {
-      const node = at(rootOf(`${uri}Chart.yaml`), 'appVersion');
+      const node = at(rootOf(files.get(`${uri}Chart.yaml`)), 'appVersion');
       return node ? [{ uri: `${uri}Chart.yaml`, node, keys: [...names, 'AppVersion'] }] : [];
     });
   }
@@ -161,20 +152,16 @@ function valuesIn(value: ChartValue): readonly ChartValue[] {
   return [value, ...below.flatMap(valuesIn)];
 }
 
-/** Finds a rendered line in a string with several lines. Charts print such strings as YAML, often through `tpl`. */
-function lineIn(
-  { uri, node }: ChartValue,
-  line: string | undefined,
-  files: ReadonlyMap<string, ManifestFile>,
-): TextRange | undefined {
+/** Finds a rendered line in a multi-line string. Charts print those as YAML, often through `tpl`. */
+function lineIn({ uri, node }: ChartValue, line: string | undefined, files: Sources): TextRange | undefined {
   if (line === undefined || node.type !== 'scalar' || node.style !== 'literal') return undefined;
   const lines = node.text.split('\n');
-  const index = lines.findIndex((one) => canPrint(one.trim(), line));
+  const index = lines.findIndex((written) => canPrint(written.trim(), line));
   const text = files.get(uri)?.manifest.text ?? '';
   return index < 0 ? undefined : lineInBlock(text, node, index);
 }
 
-/** Returns whether a text, which may have actions, can be the origin of another one. Needs some literal text as evidence. */
+/** Returns whether a text, which may have actions, can print another one. Some literal text must match. */
 function canPrint(template: string, printed: string): boolean {
   const parts = template.split(/\{\{[^{}]*\}\}/);
   if (parts.length === 1) return template === printed;
@@ -182,13 +169,13 @@ function canPrint(template: string, printed: string): boolean {
   return fits && parts.join('') !== '' && parts.every((part) => printed.includes(part));
 }
 
-/** Returns a scalar as a template prints it. Numbers in values are floats, so `20240101` becomes `2.0240101e+07`. */
+/** Returns a scalar as Helm prints it. Numbers are floats, so `20240101` becomes `2.0240101e+07`. */
 function printedAs({ value, text }: ScalarNode): string {
   if (typeof value !== 'number') return text;
   return value < 1e6 ? String(value) : value.toExponential().replace(/\+(\d)$/, '+0$1');
 }
 
-/** `part` means that the rendered string contains the value, as an image contains its tag. `line` is a line of a string. */
+/** `part`: the rendered string contains the value, like an image its tag. `line`: a line of a string. */
 type Match = 'value' | 'key' | 'part' | 'line';
 
 function matchOf(
@@ -216,7 +203,7 @@ function isRare(text: string): boolean {
   return text.length > 2 && !/^(?:true|false|null)$/.test(text);
 }
 
-/** The criteria that compare candidates, the most important first. For each, true or the higher number wins. */
+/** The criteria for candidates, the most important first. True or the higher number wins. */
 const CRITERIA = [
   'isExplained', // the template line names one of its keys, and the line or the rendered node accounts for all others
   'isWhole', // it matches more than a part of the rendered string
@@ -265,6 +252,6 @@ function rankOf(
     const hasOddCharacters = /[^a-z\d./-]/.test(text);
     return { ...common, hasOddCharacters, isInMessage: mentions(message, text), partLength: text.length };
   }
-  const strangers = scalarsIn(node.parent?.node).filter((one) => !near.has(one.text));
+  const strangers = scalarsIn(node.parent?.node).filter((sibling) => !near.has(sibling.text));
   return { ...common, sharedKeys, namedKeys: distances.length, siblingFit: -strangers.length };
 }

@@ -1,10 +1,11 @@
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
+import { memo } from '../../../base/memo.ts';
 import { editScheme } from '../../../host/contributions.ts';
 import type { LintCache } from '../../../manifests/lint/cache.ts';
 import type { LintOptions } from '../../../manifests/lint/lint.ts';
-import type { Finding, SeveritySetting } from '../../../manifests/lint/rule.ts';
+import type { Finding, SeveritySetting, Fix } from '../../../manifests/lint/rule.ts';
 import type { BuildVerdicts } from '../../../manifests/lint/sources.ts';
 import { isValidated } from '../../../manifests/schema/kinds.ts';
 import { parse, type Manifest } from '../../../manifests/yaml/parse.ts';
@@ -16,7 +17,7 @@ import { hasChartValues } from '../render/chartFiles.ui.ts';
 import type { CommittedManifests } from './committedManifests.ui.ts';
 import { largestManifest, type Documents } from '../documents.ui.ts';
 import { keepFindings, type Shown } from './keepFindings.ts';
-import type { ManifestCode, CodeLoader } from '../codeLoader.ts';
+import type { CodeLoader } from '../codeLoader.ts';
 import type { LiveFacts } from './liveFacts.ui.ts';
 import type { LintState } from './statusWords.ts';
 import { isExcluded, type WorkspaceManifests } from '../workspaceManifests.ui.ts';
@@ -37,7 +38,7 @@ interface CheckedVersion extends Shown {
   readonly generation: number;
 }
 
-/** Lints open documents. Findings are cached until there is a change to the document, another manifest, a setting or the cluster. */
+/** Lints open documents. Findings are cached until a manifest, a setting or the cluster changes. */
 export class Linter extends DisposableStore {
   readonly #deps: LinterDeps;
   readonly #caches = new WeakMap<vscode.TextDocument, LintCache>();
@@ -66,7 +67,7 @@ export class Linter extends DisposableStore {
     this.#deps.facts.newRound();
   }
 
-  /** Called when a setting has changed. Drops all findings, including those that are kept while a document can't be parsed. */
+  /** Drops all findings after a setting has changed, even those kept during a syntax error. */
   forget(): void {
     this.#checked = new WeakMap();
   }
@@ -106,7 +107,7 @@ export class Linter extends DisposableStore {
     return this.#deps.facts.version ?? parseVersion(setting) ?? newestVersion;
   }
 
-  /** Returns the severities and the target version for a file or folder, or undefined if the linter is turned off there. */
+  /** Returns the options for a file or folder, or undefined if the linter is turned off there. */
   options(uri: vscode.Uri): Pick<LintOptions, 'severities' | 'version'> | undefined {
     const section = vscode.workspace.getConfiguration(lintSection, uri);
     if (!section.get<boolean>('enabled', true) || isExcluded(uri)) return undefined;
@@ -122,15 +123,14 @@ export class Linter extends DisposableStore {
     if (manifest && looksLikeManifest(manifest)) await this.#deps.loader.load();
   }
 
-  /** Returns the findings for the document's current version. The list is empty until {@link load} has finished. */
+  /** Returns the findings for the document's current version. Empty until {@link load} has finished. */
   findings(document: vscode.TextDocument): readonly Finding[] {
     const known = this.#checked.get(document);
     if (known?.version === document.version && known.generation === this.#generation) return known.findings;
     const manifest = this.#deps.documents.get(document);
     const { code } = this.#deps.loader;
     if (!manifest || !code) return [];
-    let cache = this.#caches.get(document);
-    if (!cache) this.#caches.set(document, (cache = new code.LintCache()));
+    const cache = memo(this.#caches, document, () => new code.LintCache());
     const fresh = this.#lint(document, manifest, this.others(document), cache);
     const findings = known ? keepFindings(known, { manifest, findings: fresh }) : fresh;
     const { version } = document;
@@ -138,10 +138,7 @@ export class Linter extends DisposableStore {
     return findings;
   }
 
-  /**
-   * Returns the messages of the findings that mean that pods can't work although the server accepts their objects. The file doesn't have to
-   * be open.
-   */
+  /** Returns the errors that break pods although the server accepts them. The file can be closed. */
   async runtimeErrors(file: ManifestFile): Promise<readonly string[]> {
     const options = this.options(vscode.Uri.parse(file.uri));
     if (!options) return [];
@@ -150,7 +147,7 @@ export class Linter extends DisposableStore {
       .map(({ message }) => message);
   }
 
-  /** Returns the findings for the text of a file, without looking up objects in the cluster. Returns undefined if it can't be checked. */
+  /** Lints a text without lookups in the cluster. Returns undefined if it can't be checked. */
   async lintText(uri: vscode.Uri, text: string): Promise<readonly Finding[] | undefined> {
     const { loader, workspace } = this.#deps;
     const options = this.options(uri);
@@ -158,17 +155,11 @@ export class Linter extends DisposableStore {
     const file = { uri: uri.toString(), manifest: parse(text) };
     if (file.manifest.templated || !looksLikeManifest(file.manifest)) return undefined;
     await Promise.all([loader.load(), workspace.ready()]);
-    return (
-      loader.code &&
-      this.#judged(loader.code, file, this.#scope(file.uri), { ...options, maxFindings: mostShown })
-    );
+    return this.#judged(file, this.#scope(file.uri), options);
   }
 
   /** Returns edits that add comments to ignore the findings. */
-  ignoreFixes(
-    document: vscode.TextDocument,
-    findings: readonly Finding[],
-  ): ReturnType<ManifestCode['ignoreFixes']> {
+  ignoreFixes(document: vscode.TextDocument, findings: readonly Finding[]): readonly Fix[] {
     const manifest = this.#deps.documents.get(document);
     const { code } = this.#deps.loader;
     return manifest && code ? findings.flatMap((finding) => code.ignoreFixes(manifest, finding)) : [];
@@ -205,7 +196,7 @@ export class Linter extends DisposableStore {
     return [{ uri, manifest: this.#deps.documents.get(document) ?? manifest }, ...this.#scope(uri)];
   }
 
-  /** Returns other files that contain this text, so that a rename reaches every occurrence. Rejects if a file can't be read. */
+  /** Returns the other files with this text, for a complete rename. Rejects if one can't be read. */
   async alsoWith(text: string): Promise<readonly ManifestFile[]> {
     const others = await this.#deps.workspace.alsoWith(text);
     const known = new Set(this.#scope('').map(({ uri }) => uri));
@@ -220,35 +211,21 @@ export class Linter extends DisposableStore {
   ): readonly Finding[] {
     const options = this.options(document.uri);
     if (!options || !this.#deps.loader.code) return [];
-    const uri = document.uri.toString();
-    return this.#judged(this.#deps.loader.code, { uri, manifest }, scope, {
-      ...options,
-      cache,
-      maxFindings: mostShown,
-      before: this.#deps.committed.get(document.uri),
-      facts: this.#deps.facts.current,
-    });
+    const file = { uri: document.uri.toString(), manifest };
+    const before = this.#deps.committed.get(document.uri);
+    return this.#judged(file, scope, { ...options, cache, before, facts: this.#deps.facts.current }) ?? [];
   }
 
-  #judged(
-    code: ManifestCode,
-    file: ManifestFile,
-    scope: readonly ManifestFile[],
-    options: LintOptions,
-  ): readonly Finding[] {
+  /** Lints a file, and applies the verdicts of its builds. Returns undefined until the code is loaded. */
+  #judged(file: ManifestFile, scope: readonly ManifestFile[], options: LintOptions) {
+    const { code } = this.#deps.loader;
+    if (!code) return undefined;
     const { kustomizations } = new code.Scope(file, scope);
-    return code.judgedByBuilds(
-      file,
-      code.lint(file, scope, options),
-      kustomizations,
-      this.#verdicts.get(file.uri) ?? [],
-    );
+    const findings = code.lint(file, scope, { ...options, maxFindings: mostShown });
+    return code.judgedByBuilds(file, findings, kustomizations, this.#verdicts.get(file.uri) ?? []);
   }
 
-  /**
-   * Returns all manifests except the one with the URI `except`. For open documents, uses the text in the editor instead of the
-   * file.
-   */
+  /** Returns all manifests but one. The text in an editor takes precedence over its file. */
   #scope(except: string): readonly ManifestFile[] {
     // A live set has nothing to do with the files, even if one of them has its name.
     if (except.startsWith(`${editScheme}:`)) return [];
@@ -265,5 +242,11 @@ export class Linter extends DisposableStore {
   }
 }
 
-export const lintSection = 'kubesets.lint';
-export const versionKey = 'kubesets.kubernetesVersion';
+const lintSection = 'kubesets.lint';
+const versionKey = 'kubesets.kubernetesVersion';
+
+export function onDidChangeLintSettings(listener: () => void): vscode.Disposable {
+  return vscode.workspace.onDidChangeConfiguration((event) => {
+    if ([lintSection, versionKey].some((key) => event.affectsConfiguration(key))) listener();
+  });
+}

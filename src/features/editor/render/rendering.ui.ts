@@ -5,9 +5,9 @@ import type { Clock } from '../../../base/timers.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import { workspacePaths } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
-import type { LintOptions } from '../../../manifests/lint/lint.ts';
 import { newestVersion, versionText } from '../../../manifests/schema/versions.ts';
 import type { Release, RemoteChart } from '../../../render/protocol.ts';
+import type { Linter } from '../diagnostics/linter.ui.ts';
 import type { LiveFacts } from '../diagnostics/liveFacts.ui.ts';
 import { answersTo, type FactAnswers } from './facts.ts';
 import {
@@ -36,7 +36,7 @@ export interface RenderInput {
   readonly values: readonly vscode.Uri[];
   /** True if the values are a file that the user has opened, but hasn't chosen for the chart. */
   readonly isExtra?: true;
-  /** The release to compare with, if it exists. `none` turns the comparison off. By default, the only one that fits. */
+  /** The release to compare with, or `none`. Defaults to the only one that fits. */
   readonly release?: Release | 'none' | undefined;
 }
 
@@ -45,8 +45,7 @@ export interface RenderingDeps {
   readonly cluster: Pick<LiveCluster, 'live'>;
   readonly clock: Clock;
   readonly facts: Pick<LiveFacts, 'current'>;
-  /** Returns the options of the linter, or undefined if it is turned off. */
-  lintOptions(uri: vscode.Uri): Pick<LintOptions, 'severities' | 'version'> | undefined;
+  readonly linter: Pick<Linter, 'options'>;
   changed(): void;
   failed(error: unknown): void;
 }
@@ -121,7 +120,7 @@ export class Rendering implements vscode.Disposable {
     this.update();
   }
 
-  /** Looks for changes of the chart's releases in the watched sets. Other objects aren't watched, so a failing upgrade is compared again. */
+  /** Looks for changed releases. Also compares a failing upgrade again, because only sets are watched. */
   poll(): void {
     if (this.#running || !this.#deps.cluster.live) return;
     const isDue = this.#deps.clock.now() >= this.#retryAt;
@@ -188,7 +187,7 @@ export class Rendering implements vscode.Disposable {
     const { type, uri, values, chart } = this.input;
     const { release } = this;
     const id = ++lastId;
-    const version = versionText(this.#deps.lintOptions(uri)?.version ?? newestVersion);
+    const version = versionText(this.#deps.linter.options(uri)?.version ?? newestVersion);
     const paths = {
       path: uri.fsPath,
       values: values.map(({ fsPath }) => fsPath),
@@ -230,7 +229,7 @@ export class Rendering implements vscode.Disposable {
   /** Compares the output with the live objects. Nothing from the chart is sent to the cluster. */
   async #compare(token: vscode.CancellationToken): Promise<void> {
     const { release, output } = this;
-    if (!release || !output || !this.#deps.lintOptions(this.input.uri)) return;
+    if (!release || !output || !this.#deps.linter.options(this.input.uri)) return;
     this.#retryAt = this.#deps.clock.now() + RETRY_INTERVAL;
     const check = await this.#deps.worker.request(
       releaseRequests.readLive,
@@ -245,7 +244,7 @@ export class Rendering implements vscode.Disposable {
   /** The worker answers these requests in order, so the last one wins. */
   async #lint(): Promise<void> {
     const { output, release } = this;
-    const options = this.#deps.lintOptions(this.input.uri);
+    const options = this.#deps.linter.options(this.input.uri);
     const facts = this.#facts();
     this.#lintedFacts = JSON.stringify(facts);
     const request = output &&
@@ -254,7 +253,7 @@ export class Rendering implements vscode.Disposable {
     if (output !== this.output) return;
     // An answer can spare the rules another question. Keeping all of them ensures that the rounds end.
     const questions = [...this.report.questions, ...(report?.questions ?? [])];
-    const distinct = new Map(questions.map((one) => [JSON.stringify(one), one]));
+    const distinct = new Map(questions.map((question) => [JSON.stringify(question), question]));
     this.report = { ...(report ?? EMPTY_REPORT), questions: [...distinct.values()] };
     this.#deps.changed();
     if (report) this.factsChanged();
@@ -295,8 +294,8 @@ function chosenRelease(
   namespace: string,
 ): LiveRelease | undefined {
   if (wanted === 'none') return undefined;
-  if (wanted) return releases.find((one) => isSameRelease(one, wanted));
+  if (wanted) return releases.find((release) => isSameRelease(release, wanted));
   const [only, ...more] =
-    releases.length > 1 ? releases.filter((one) => one.namespace === namespace) : releases;
+    releases.length > 1 ? releases.filter((release) => release.namespace === namespace) : releases;
   return more.length === 0 ? only : undefined;
 }

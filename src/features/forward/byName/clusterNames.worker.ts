@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import * as l10n from '@vscode/l10n';
-import type { Disposable } from '../../../base/disposable.ts';
+import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { Emitter } from '../../../base/emitter.ts';
 import { UserError } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
@@ -28,16 +28,18 @@ interface Options {
   readonly log: Log;
 }
 
-/** Resolves the names of Services and pods in the given namespaces, as the cluster's DNS does. All other names are rejected. */
-export class ClusterNames implements Disposable {
+/** Resolves the names of Services and pods like the cluster's DNS, but only in the given namespaces. */
+export class ClusterNames extends DisposableStore {
   readonly #options: Options;
   readonly #namespaces: ReadonlyMap<string, ServiceEndpoints>;
-  readonly #changed = new Emitter<void>();
+  readonly #changed = this.add(new Emitter<void>());
 
   constructor(options: Options) {
+    super();
     this.#options = options;
     this.#namespaces = new Map(options.namespaces.map((name) => [name, new ServiceEndpoints(name, options)]));
-    for (const endpoints of this.#namespaces.values()) endpoints.onDidChange(() => this.#changed.fire());
+    for (const endpoints of this.#namespaces.values())
+      this.add(endpoints).onDidChange(() => this.#changed.fire());
   }
 
   watch(client: Client): void {
@@ -93,21 +95,16 @@ export class ClusterNames implements Disposable {
     }
     throw unknown ?? unknownName(name, this.#options);
   }
-
-  dispose(): void {
-    for (const endpoints of this.#namespaces.values()) endpoints.dispose();
-    this.#changed.dispose();
-  }
 }
 
 /** Returns the name of a Service's port. EndpointSlices list the pods' ports by this name. */
 function portOf(service: Service, port: number): string {
-  const found = service.ports.find((one) => one.port === port);
+  const found = service.ports.find((entry) => entry.port === port);
   if (found) return found.name;
   throw new UserError({
     code: 'no-such-member',
     message: l10n.t('Service {0} has no TCP port {1}', service.name, port),
-    remedy: l10n.t('Available ports: {0}.', service.ports.map((one) => one.port).join(', ')),
+    remedy: l10n.t('Available ports: {0}.', service.ports.map((entry) => entry.port).join(', ')),
   });
 }
 
@@ -133,7 +130,7 @@ function unknownPod(host: string, service: Service): UserError {
   });
 }
 
-/** Rejects aliases, and Services that have neither a selector nor pods. They usually point outside the cluster. */
+/** Rejects aliases, and Services without a selector or pods. They usually point outside the cluster. */
 function assertLeadsToPods(service: Service, endpoints: ServiceEndpoints): void {
   if (service.isExternal) {
     throw new UserError({
@@ -175,12 +172,12 @@ export function meaningsOf(name: string, namespace: string, domain: string): rea
   });
 }
 
-/** Selects a random ready pod behind a Service name or pod name. The selection changes only if that pod is deleted. */
+/** Selects a random ready pod behind a name, and keeps it until it is deleted. */
 class EndpointMember implements MemberWatch {
   readonly #name: string;
   readonly #endpoints: () => readonly Endpoint[];
   readonly #namespace: ServiceEndpoints;
-  /** The pods that were chosen, by UID. An open connection keeps its pod, even if the Service no longer selects it. */
+  /** The chosen pods, by UID. An open connection keeps its pod, even if that leaves the Service. */
   readonly #chosen = new Map<string, { readonly name: string; isEndpoint: boolean }>();
   readonly #changed = new Emitter<Occupant>();
   readonly #subscription: Disposable;
@@ -202,9 +199,7 @@ class EndpointMember implements MemberWatch {
     });
   }
 
-  /**
-   * Forgets a pod if it was deleted. This requires a request, because EndpointSlices don't distinguish a deleted pod from a relabeled one.
-   */
+  /** Asks the server, because EndpointSlices don't distinguish a deleted pod from a relabeled one. */
   async #forgetIfDeleted(name: string, uid: string): Promise<void> {
     if (await this.#namespace.isAlive(name, uid)) return;
     this.#chosen.delete(uid);

@@ -1,11 +1,7 @@
-import { once } from 'node:events';
 import { stat, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { Locator } from 'playwright-core';
 import { startCluster, type Cluster } from '../cluster/cluster.ts';
-import { statefulSet } from '../../test/e2e/sets.ts';
 import { noWindow, openWindow, type JourneyWindow } from '../../test/e2e/window.ts';
 import { endChildren, runChild, runNode } from '../lib/child.ts';
 import { atEnd, end, endOnSignals } from '../lib/endings.ts';
@@ -42,10 +38,8 @@ const why = noWindow() ?? (missing.includes('ffmpeg') ? 'Install ffmpeg.' : unde
 if (why) throw new Error(why);
 
 async function record(): Promise<void> {
-  // This also builds the extension.
-  if ((await runNode([join(root, 'dev/demo/incidents.ts')], { cwd: root })) !== 0)
-    throw new Error("Can't take the pictures of the incidents.");
-  const cluster = await startCluster({ nodes: 4, databases: true });
+  if ((await runNode([join(root, 'scripts/package.ts')], { cwd: root })) !== 0) throw new Error('The build failed.');
+  const cluster = await startCluster({ nodes: 3, databases: true });
   atEnd(() => cluster.stop());
   const window = await openWindow({
     name: 'animation',
@@ -72,7 +66,7 @@ async function record(): Promise<void> {
 
 async function animate(window: JourneyWindow, cluster: Cluster): Promise<void> {
   const { page } = window;
-  await page.setViewportSize({ width: 1000, height: 620 });
+  await page.setViewportSize({ width: 900, height: 680 });
   await page.evaluate(overlay);
 
   const frames: string[] = [];
@@ -111,7 +105,6 @@ async function animate(window: JourneyWindow, cluster: Cluster): Promise<void> {
   }
   await window.accept();
   await window.choices.filter({ hasText: 'MongoDB' }).first().waitFor();
-  await page.locator('.quick-input-widget').screenshot({ path: join(images, 'scaffold.png') });
   await click(window.choices.filter({ hasText: '3 independent databases' }).first(), 1.2);
   for (let n = 2; n <= 3; n++) {
     await page.locator('.quick-input-title', { hasText: `(${n}/` }).waitFor();
@@ -132,7 +125,10 @@ async function animate(window: JourneyWindow, cluster: Cluster): Promise<void> {
     await show(0.6);
     await window.until(pod, /^Ready/, 120_000);
   }
-  await show(1);
+  await caption('See its pods by ordinal and by node');
+  await window.view('Nodes').locator('.monaco-list-row', { hasText: /\d pod/ }).first().locator('.monaco-tl-twistie').click();
+  await window.idle();
+  await show(2.5);
 
   await caption('Forward a port');
   await menu('mongodb-0', 'Port Forward');
@@ -170,31 +166,22 @@ async function animate(window: JourneyWindow, cluster: Cluster): Promise<void> {
   await caption('The data is still there');
   await run('node orders.mjs', 2);
   await show(2.5);
-
-  await caption('A rollout gets stuck');
-  await window.palette('View: Hide Panel');
-  await cluster.must([
-    '-n',
-    'mongodb',
-    'set',
-    'resources',
-    'statefulset/mongodb',
-    '--requests=cpu=100',
-    '--limits=cpu=100',
-  ]);
-  await window.until('mongodb-2', /Insufficient cpu/);
-  await click(window.view('Sets').locator('.monaco-list-row[aria-level="2"] .label-name').first(), 1.8);
-  await caption('See why, and what to do');
-  await window.webview.getByRole('button', { name: 'Roll Back' }).waitFor();
-  await page.waitForTimeout(1_500);
-  await show(6);
   await caption('');
   await encode(frames);
 }
 
-/** Takes the pictures for the README's feature table. Uses the MongoDB that was installed for the animation. */
+/** Takes the README's other pictures, with the MongoDB of the animation. */
 async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<void> {
   const { page } = window;
+  await window.palette('View: Hide Panel');
+  const tooMuchCpu = ['--requests=cpu=100', '--limits=cpu=100'];
+  await cluster.must(['-n', 'mongodb', 'set', 'resources', 'statefulset/mongodb', ...tooMuchCpu]);
+  await window.until('mongodb-2', /Insufficient cpu/);
+  await window.view('Sets').locator('.monaco-list-row[aria-level="2"] .label-name').first().click();
+  await window.webview.getByRole('button', { name: 'Roll Back' }).waitFor();
+  await page.mouse.move(0, 0);
+  await window.webview.locator('.problem').screenshot({ path: join(images, 'causes.png') });
+
   await window.command('workbench.action.closeActiveEditor');
   await window.palette('Delete Manifest Objects in Order');
   const dialog = page.locator('.monaco-dialog-box');
@@ -220,37 +207,6 @@ async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<vo
     path: join(images, 'check.png'),
     clip: { ...editor, width: Math.min(editor.width, 620), height: 240 },
   });
-
-  await cluster.must(['create', 'namespace', 'shop']);
-  await cluster.create('shop', statefulSet('web', 2));
-  await window.until('web', /2\/2/);
-  await takeNamesPicture(window, cluster);
-}
-
-/** Takes a picture of a terminal that connects to a pod by its name. */
-async function takeNamesPicture(window: JourneyWindow, cluster: Cluster): Promise<void> {
-  const { page } = window;
-  const server = createServer((_request, response) => response.end('Hello from web-1\n'));
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port: targetPort } = server.address() as AddressInfo;
-  await cluster.mapPort({ namespace: 'shop', port: 80, targetPort });
-  const spec = { clusterIP: 'None', selector: { app: 'web' } };
-  const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web', namespace: 'shop' }, spec };
-  await cluster.apply(service);
-  await window.menu('web', 'Connect by Name');
-  await window.toast('Names such as', 'Open Terminal');
-  await page.locator('.terminal-wrapper.active .xterm-rows', { hasText: '$' }).waitFor();
-  await window.terminal('clear');
-  await window.terminal('curl http://web-1.web.shop.svc.cluster.local');
-  await page.locator('.terminal-wrapper.active .xterm-rows', { hasText: 'Hello from' }).waitFor();
-  const terminal = await page.locator('.terminal-wrapper.active').boundingBox();
-  if (!terminal) throw new Error("The terminal isn't visible");
-  await page.mouse.move(990, 10);
-  await page.waitForTimeout(500);
-  const clip = { ...terminal, width: Math.min(terminal.width, 560), height: 72 };
-  await page.screenshot({ path: join(images, 'names.png'), clip });
-  server.close();
 }
 
 const misspelled = `apiVersion: apps/v1

@@ -49,7 +49,10 @@ export const modules = {
   ],
 };
 
-/** The lower layers of `plans`, and the other parts of it that each may import. The rest of `plans` may import all of them. */
+/**
+ * The lower layers of `plans`, and the other parts of it that each may import. The rest of `plans` may import
+ * all of them.
+ */
 export const layers = {
   'plans/model': [],
   'plans/steps': ['plans/model'],

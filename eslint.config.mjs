@@ -2,8 +2,8 @@ import stylistic from '@stylistic/eslint-plugin';
 import tseslint from 'typescript-eslint';
 import { network } from './scripts/lib/network.mjs';
 
-// VS Code turns parts of the text that these functions show into icons, or into links that run commands. Only these files may call
-// them, because they remove icons and links from foreign text first.
+// VS Code turns parts of the text that these functions show into icons, or into links that run commands. Only
+// these files may call them, because they remove icons and links from foreign text first.
 const shown = {
   files: ['src/host/notify.ts', 'src/host/quickInput.ts', 'src/host/multiStep.ts'],
   calls: [

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// The entry point of most npm scripts. This file is plain JavaScript, so that Node.js 20 can run it. It installs Node.js 24, which
-// runs the TypeScript.
+// The entry point of most npm scripts. This file is plain JavaScript, so that Node.js 20 can run it. It
+// installs Node.js 24, which runs the TypeScript.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -28,7 +28,10 @@ function fail(message) {
   process.exit(2);
 }
 
-/** Returns whether node_modules matches package-lock.json. Optional packages for other platforms may be missing. */
+/**
+ * Returns whether node_modules matches package-lock.json. Optional packages for other platforms may be
+ * missing.
+ */
 function installed() {
   const read = (file) => JSON.parse(readFileSync(join(root, file), 'utf8')).packages;
   if (!existsSync(join(root, 'node_modules/.package-lock.json'))) return false;
@@ -52,7 +55,10 @@ function install() {
   if (status !== 0) fail('npm ci failed. Check the output above and your connection to the npm registry.');
 }
 
-/** Returns the Node.js that package.json pins for this platform. Without one, as on Alpine Linux, returns this one if it is new enough. */
+/**
+ * Returns the Node.js that package.json pins for this platform. Without one, as on Alpine Linux, returns this
+ * one if it is new enough.
+ */
 function pinnedNode() {
   const { optionalDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const program = process.platform === 'win32' ? 'node.exe' : 'node';

@@ -1,4 +1,5 @@
-// Writes docs/causes.md from the table of causes: `node scripts/causesPage.ts`. A test asserts that the page is up to date.
+// Writes docs/causes.md from the table of causes: `node scripts/causesPage.ts`. A test asserts that the page
+// is up to date.
 import { writeFileSync } from 'node:fs';
 import { LIMITS } from '../src/state/causes/limits.ts';
 import type { CauseType } from '../src/state/causes/causeType.ts';

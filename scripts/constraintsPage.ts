@@ -1,4 +1,5 @@
-// Writes docs/constraints.md from src/manifests/schema/constraints: `node scripts/constraintsPage.ts`. A test asserts that the page is up to date.
+// Writes docs/constraints.md from src/manifests/schema/constraints: `node scripts/constraintsPage.ts`. A test
+// asserts that the page is up to date.
 import { writeFileSync } from 'node:fs';
 import type {
   Constraint,
@@ -9,7 +10,10 @@ import type {
 import { constraints } from '../src/manifests/schema/constraints/constraints.ts';
 import { versionText } from '../src/manifests/schema/versions.ts';
 
-/** Maps each type of constraint to the rule that reports it. The key is a property that is unique to that type. */
+/**
+ * Maps each type of constraint to the rule that reports it. The key is a property that is unique to that
+ * type.
+ */
 const forms = {
   oneOf: 'one-of-fields',
   requires: 'required-with-field',

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import manifest from '../package.json' with { type: 'json' };
 import texts from '../package.nls.json' with { type: 'json' };
 import { commands } from '../src/commands.ts';
-import { entriesOf, type Command } from '../src/host/command.ts';
+import { commandEntries, type Command } from '../src/host/command.ts';
 
 type MenuItem = NonNullable<Command['menus']>[number];
 
@@ -42,7 +42,7 @@ function createMenus(): object {
     'view/item/context': [submenu(and(inTree, 'viewItem =~ /isSet|isPod/'))],
     'webview/context': [submenu(and(onPage, 'viewItem =~ /isSet|isPod/'))],
   };
-  for (const [name, entry] of entriesOf(commands)) {
+  for (const [name, entry] of commandEntries(commands)) {
     const command = `kubesets.${name}`;
     const ifAllowed = (when: string) => and(when, entry.changes && '!kubesets.readOnly');
     commandPalette.push({ command, when: entry.palette ? ifAllowed(entry.palette) : 'false' });
@@ -58,14 +58,14 @@ function createMenus(): object {
 
 /** Returns the contents that the files should have, by their names. */
 export function generateContributions(): Readonly<Record<string, object>> {
-  const declarations = entriesOf(commands).map(([name, { icon }]) => ({
+  const declarations = commandEntries(commands).map(([name, { icon }]) => ({
     command: `kubesets.${name}`,
     title: `%command.${name}%`,
     category: 'Kube Sets',
     ...(icon && { icon: `$(${icon})` }),
   }));
   const contributes = { ...manifest.contributes, commands: declarations, menus: createMenus() };
-  const titles = entriesOf(commands).map(([name, { title }]) => [`command.${name}`, title()] as const);
+  const titles = commandEntries(commands).map(([name, { title }]) => [`command.${name}`, title()] as const);
   const otherTexts = Object.entries(texts).filter(([key]) => !key.startsWith('command.'));
   return {
     'package.json': { ...manifest, contributes },

@@ -1,5 +1,6 @@
-// Generates the Kubernetes field data in src/manifests/schema and src/manifests/language: `node scripts/kubernetesData.ts [1.38.0]`. Adds the given release to
-// src/manifests/schema/releases.json, replacing any earlier patch release of the same minor version. Uses Go to download the sources.
+// Generates the Kubernetes field data in src/manifests/schema and src/manifests/language:
+// `node scripts/kubernetesData.ts [1.38.0]`. Adds the given release to src/manifests/schema/releases.json,
+// replacing any earlier patch release of the same minor version. Uses Go to download the sources.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -65,7 +66,10 @@ const scalars: Readonly<Record<string, string>> = {
   'object|': 'any',
 };
 
-/** Collects the types used by the kinds in `kinds.ts`, keyed by name. `definitions` comes from one release's OpenAPI document. */
+/**
+ * Collects the types used by the kinds in `kinds.ts`, keyed by name. `definitions` comes from one release's
+ * OpenAPI document.
+ */
 function typesOf(definitions: Readonly<Record<string, Schema>>): ReadonlyMap<string, Schema> {
   const types = new Map<string, Schema>();
   const open = Object.keys(definitions).filter((id) =>
@@ -93,7 +97,10 @@ function typesOf(definitions: Readonly<Record<string, Schema>>): ReadonlyMap<str
 
 const shortName = (id: string): string => id.slice(id.lastIndexOf('.') + 1);
 
-/** Returns a field's type in the format of tables.json: `[]` for lists, `{}` for maps, then a scalar or the name of a type. */
+/**
+ * Returns a field's type in the format of tables.json: `[]` for lists, `{}` for maps, then a scalar or the
+ * name of a type.
+ */
 function wordOf(schema: Schema, definitions: Readonly<Record<string, Schema>>): string {
   if (schema.$ref !== undefined) {
     const id = schema.$ref.replace('#/definitions/', '');
@@ -137,8 +144,8 @@ function allTypes(): ReadonlyMap<string, Type> {
 const plain = (text = ''): string => text.replace(/\s+/g, ' ').trim();
 
 /**
- * Returns `@34` for fields added in 1.34, and `@35-35` for fields that only 1.35 has. Returns nothing for fields that exist in the same
- * versions as their type.
+ * Returns `@34` for fields added in 1.34, and `@35-35` for fields that only 1.35 has. Returns nothing for
+ * fields that exist in the same versions as their type.
  */
 function versionsOf(field: Field, type: Type): string {
   if (field.until < type.until) return `@${field.since}-${field.until}`;
@@ -154,7 +161,10 @@ function tablesOf(types: ReadonlyMap<string, Type>): Readonly<Record<string, str
   );
 }
 
-/** Returns the names of the types that manifests can contain. Excludes types that only `status` and `managedFields` use. */
+/**
+ * Returns the names of the types that manifests can contain. Excludes types that only `status` and
+ * `managedFields` use.
+ */
 function written(types: ReadonlyMap<string, Type>): ReadonlySet<string> {
   const found = new Set<string>();
   const open = kinds.map(({ kind }) => kind);
@@ -199,7 +209,10 @@ function gatedFields(folder: string): ReadonlyMap<string, string> {
   return gated;
 }
 
-/** Maps each feature gate to the first minor version that enables it by default, or to undefined if there is none. */
+/**
+ * Maps each feature gate to the first minor version that enables it by default, or to undefined if there is
+ * none.
+ */
 function enablingVersions(folder: string): ReadonlyMap<string, number | undefined> {
   const source = readFileSync(join(folder, 'pkg/features/kube_features.go'), 'utf8');
   const gates = new Map<string, number | undefined>();
@@ -219,8 +232,8 @@ const corrections: readonly (readonly [string, string])[] = [
 ];
 
 /**
- * Returns the fields whose feature gate is off by default in some releases. `on` is the first minor version in which the gate is on by
- * default.
+ * Returns the fields whose feature gate is off by default in some releases. `on` is the first minor version
+ * in which the gate is on by default.
  */
 function gatesOf(types: ReadonlyMap<string, Type>, names: ReadonlySet<string>): unknown {
   const enabled = new Map(

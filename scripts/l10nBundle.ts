@@ -1,5 +1,5 @@
-// `node scripts/l10nBundle.ts` extracts the translatable strings to l10n/bundle.l10n.json, the template for translators. A test asserts
-// that the template is up to date.
+// `node scripts/l10nBundle.ts` extracts the translatable strings to l10n/bundle.l10n.json, the template for
+// translators. A test asserts that the template is up to date.
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
@@ -16,8 +16,8 @@ function isTranslation(callee: ts.Expression): boolean {
 }
 
 /**
- * Returns the translatable strings in a source file. Throws if a string isn't a literal. Also throws if a string is translated at module
- * load time, when translations aren't available yet.
+ * Returns the translatable strings in a source file. Throws if a string isn't a literal. Also throws if a
+ * string is translated at module load time, when translations aren't available yet.
  */
 export function textsOf(file: string, source: string): string[] {
   const parsed = ts.createSourceFile(file, source, ts.ScriptTarget.Latest, true);

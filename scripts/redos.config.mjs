@@ -1,8 +1,9 @@
 import redos from 'eslint-plugin-redos';
 import tseslint from 'typescript-eslint';
 
-// Checks that regular expressions take linear time, because most text that they match is untrusted: manifests, server responses and logs.
-// This takes minutes, so only `npm run test:long` runs it. expressions.long.test.ts measures the expressions that the rule can't check.
+// Checks that regular expressions take linear time, because most text that they match is untrusted:
+// manifests, server responses and logs. This takes minutes, so only `npm run test:long` runs it.
+// expressions.long.test.ts measures the expressions that the rule can't check.
 export default [
   {
     files: ['src/**/*.{ts,tsx}'],

@@ -38,8 +38,8 @@ import {
 } from './lib/prepare.ts';
 import { ensurePackages } from '../dev/lib/systemPackages.ts';
 
-// Runs layers of tests one after the other, and installs what they need. Each layer runs at most one process per core. See
-// docs/contributing.md for the options.
+// Runs layers of tests one after the other, and installs what they need. Each layer runs at most one process
+// per core. See docs/contributing.md for the options.
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -62,7 +62,10 @@ const suites = {
 } as const;
 type LayerName = (typeof suites)[keyof typeof suites][number] | 'desktop';
 
-/** The layers that can be named. `desktop` needs a display and downloads VS Code, so it runs only if it is named. */
+/**
+ * The layers that can be named. `desktop` needs a display and downloads VS Code, so it runs only if it is
+ * named.
+ */
 const names: readonly LayerName[] = long ? suites.long : [...suites.default, ...suites.cluster, 'desktop'];
 
 function usage(message: string): never {
@@ -84,7 +87,8 @@ const jobs = new Jobs(lanes);
 endOnSignals(endChildren);
 
 const { env } = process;
-// Git and file watchers report real paths, but this folder is behind a link on macOS, and can have a short name on Windows.
+// Git and file watchers report real paths, but this folder is behind a link on macOS, and can have a short
+// name on Windows.
 env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = realpathSync.native(tmpdir());
 const coverageData = join(cache, 'coverage');
 if (coverage) {
@@ -177,7 +181,10 @@ const isRandom = (file: string): boolean => file.includes('.random.');
 const isExclusive = (file: string): boolean => file.includes('.exclusive.');
 const needsRealNode = (file: string): boolean => file.includes('.realNode.');
 
-/** Returns the test files of this run in alphabetical order. A long run adds the long files, and keeps those for which `repeats` is true. */
+/**
+ * Returns the test files of this run in alphabetical order. A long run adds the long files, and keeps those
+ * for which `repeats` is true.
+ */
 function testFiles(pattern: string, repeats: (file: string) => boolean): string[] {
   return globSync(pattern, { cwd: root })
     .filter((file) => (long ? isLong(file) || repeats(file) : !isLong(file)))
@@ -186,7 +193,10 @@ function testFiles(pattern: string, repeats: (file: string) => boolean): string[
 
 const systemsFile = 'test/cluster/systems/systems.long.test.ts';
 
-/** A long run repeats all cluster tests, because it has another version of Kubernetes. Its long files start first. */
+/**
+ * A long run repeats all cluster tests, because it has another version of Kubernetes. Its long files start
+ * first.
+ */
 const clusterFiles = testFiles('test/cluster/**/*.test.ts', () => true)
   .filter((file) => file !== systemsFile)
   .sort((a, b) => Number(isLong(b)) - Number(isLong(a)));
@@ -219,7 +229,10 @@ function withoutCluster(files: readonly string[]): Promise<Counts> {
   return runFiles(files, { lanes: Array.from({ length: lanes }, () => noCluster) });
 }
 
-/** Runs up to `parallel` test files at once on one cluster. Starts the cluster when it is first needed, and stops it afterwards. */
+/**
+ * Runs up to `parallel` test files at once on one cluster. Starts the cluster when it is first needed, and
+ * stops it afterwards.
+ */
 async function onCluster(
   files: readonly string[],
   parallel: number,
@@ -378,7 +391,10 @@ async function runLayer(name: LayerName): Promise<Counts> {
   }
 }
 
-/** Returns how long the machine's cores have been busy, in seconds. Unlike the usage of child processes, it includes clusters and browsers. */
+/**
+ * Returns how long the machine's cores have been busy, in seconds. Unlike the usage of child processes, it
+ * includes clusters and browsers.
+ */
 function processorSeconds(): number {
   const milliseconds = cpus().map(({ times }) => times.user + times.nice + times.sys + times.irq);
   return milliseconds.reduce((total, time) => total + time, 0) / 1000;

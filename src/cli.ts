@@ -54,8 +54,8 @@ async function run(args: readonly string[]): Promise<number> {
 }
 
 /**
- * Returns whether an error was caused by invalid arguments, unreadable files or the cluster. Other errors are defects, so they are shown with
- * their stack trace.
+ * Returns whether an error was caused by invalid arguments, unreadable files or the cluster. Other errors are
+ * defects, so they are shown with their stack trace.
  */
 function isExpected(error: unknown): error is Error {
   return (

@@ -407,7 +407,8 @@ export const commands = {
     remedy: (row) => (isSetRow(row) ? row.unready?.state !== 'ready' : isRepairable(row)),
     single: true,
     changes: true,
-    // The role `edit` can't add ephemeral containers. The plan says so, which helps more than a missing command.
+    // The role `edit` can't add ephemeral containers. The plan says so, which helps more than a missing
+    // command.
     needs: ['patch pods', 'create pods/exec'],
     palette: `${mayConnect} && kubesets.health != ok`,
   },

@@ -16,7 +16,7 @@ import { registerTools } from './features/tools/register.ui.ts';
 import { Views } from './features/tree/views.ui.ts';
 import { Choices } from './host/choices.ts';
 import { ClusterIds } from './host/clusterIds.ts';
-import { permissionsOf } from './host/command.ts';
+import { collectPermissions } from './host/command.ts';
 import { whenIdleCommand, yamlScheme } from './host/contributions.ts';
 import { LiveCluster } from './host/liveCluster.ts';
 import { registerCommands } from './host/registerCommands.ts';
@@ -31,8 +31,9 @@ import type { WorkerThread } from './rpc/thread.ts';
 import { clusterIdAssigned } from './state/protocol.ts';
 
 /**
- * Creates and connects the parts. The worker starts later, with the first visible view, cluster command or restored port forward.
- * `activate` returns no API, because any installed extension could use it to access the cluster.
+ * Creates and connects the parts. The worker starts later, with the first visible view, cluster command or
+ * restored port forward. `activate` returns no API, because any installed extension could use it to access
+ * the cluster.
  */
 export async function activate(context: vscode.ExtensionContext): Promise<void> {
   if (vscode.l10n.bundle) l10n.config({ contents: vscode.l10n.bundle });
@@ -52,7 +53,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<void> 
         ...settings.cluster,
         context: choices.context,
         namespaces: choices.namespaces,
-        permissions: permissionsOf(commands),
+        permissions: collectPermissions(commands),
         clusterIds: clusterIds.all,
       }),
       log: (level, message) => log[level](message),
@@ -132,7 +133,8 @@ export async function activate(context: vscode.ExtensionContext): Promise<void> 
 }
 
 /**
- * Starts a worker thread. Only the worker reads kubeconfigs and accesses clusters, so the workspace trust is checked here.
+ * Starts a worker thread. Only the worker reads kubeconfigs and accesses clusters, so the workspace trust is
+ * checked here.
  * @throws UserError in Restricted Mode
  */
 async function spawn(log: vscode.LogOutputChannel): Promise<WorkerThread> {

@@ -16,10 +16,11 @@ if (texts) l10n.config({ contents: texts });
 const connection = connectTo(parentPort);
 const router = new RequestRouter(connection);
 const served = serve(router, mergeEnv(process.env), systemClock);
-// Reset the connections of port forwards. Otherwise, the system would close them normally, and interrupted transfers would look complete.
+// Reset the connections of port forwards. Otherwise, the system would close them normally, and interrupted
+// transfers would look complete.
 process.once('exit', () => served.dispose());
-// undici reports a broken HTTP/2 connection to its readers, and sometimes also as an uncaught exception (nodejs/undici#5936). Only log the
-// exception, because the readers handle the error.
+// undici reports a broken HTTP/2 connection to its readers, and sometimes also as an uncaught exception
+// (nodejs/undici#5936). Only log the exception, because the readers handle the error.
 process.on('uncaughtException', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'UND_ERR_SOCKET') throw error;
   router.log('warn', `A connection broke: ${error.stack ?? error.message}`);
@@ -27,7 +28,8 @@ process.on('uncaughtException', (error: NodeJS.ErrnoException) => {
 router.on(idle, () => pendingWork.whenIdle());
 router.onNotification(exit, () => {
   served.dispose();
-  // Let the sockets close first. Node.js 24.18 crashes the whole process if a thread exits while it resets HTTP/2 streams.
+  // Let the sockets close first. Node.js 24.18 crashes the whole process if a thread exits while it resets
+  // HTTP/2 streams.
   setTimeout(() => process.exit());
 });
 connection.listen();

@@ -16,8 +16,9 @@ const MAX_OPERATIONS = 128;
 type Entry = readonly [key: string, value: string];
 
 /**
- * Starts an API server with as many nodes and pods as Kubernetes supports. Writes these objects directly to etcd, because creating them
- * through the API would take an hour. They never change afterwards. Needs 12 GB of memory.
+ * Starts an API server with as many nodes and pods as Kubernetes supports. Writes these objects directly to
+ * etcd, because creating them through the API would take an hour. They never change afterwards. Needs 12 GB
+ * of memory.
  */
 export async function startBigCluster(): Promise<Cluster> {
   // With the GOGC value that other tests use, the API server would need twice the memory.
@@ -166,7 +167,10 @@ const spec = {
   schedulerName: 'default-scheduler',
 };
 
-/** Returns a running pod with the placeholders `<name>`, `<namespace>`, `<uid>`, `<creationTimestamp>`, `<node>` and `<hash>`. */
+/**
+ * Returns a running pod with the placeholders `<name>`, `<namespace>`, `<uid>`, `<creationTimestamp>`,
+ * `<node>` and `<hash>`.
+ */
 function pod(kind: string, set: string, setUid: unknown): object {
   const since = '<creationTimestamp>';
   const selector = { matchFields: [{ key: 'metadata.name', operator: 'In', values: ['<node>'] }] };

@@ -13,7 +13,10 @@ import type { BenchResult } from './types.ts';
 const ROUNDS = 7;
 const SIZES = [1, 200, 2000];
 
-/** Measures the time from saving a chart to its findings, in turns with `helm template`. Each set has an error. */
+/**
+ * Measures the time from saving a chart to its findings, in turns with `helm template`. Each set has an
+ * error.
+ */
 export async function run(): Promise<BenchResult[]> {
   const programs = await helmFolder();
   const worker = new TestWorker(

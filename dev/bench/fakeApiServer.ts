@@ -12,8 +12,9 @@ interface FakeApiServer extends Disposable {
 }
 
 /**
- * Starts a server that replays the lists of a real API server, byte for byte and over TLS. It records each page when it is first
- * requested, and passes all other requests on. Unlike the real server, it leaves the machine's processors to the client.
+ * Starts a server that replays the lists of a real API server, byte for byte and over TLS. It records each
+ * page when it is first requested, and passes all other requests on. Unlike the real server, it leaves the
+ * machine's processors to the client.
  */
 export async function startFakeApiServer(cluster: Cluster): Promise<FakeApiServer> {
   const folder = dirname(cluster.stateFile);

@@ -6,7 +6,9 @@ import type { BenchResult } from './types.ts';
 
 const ROUNDS = 11;
 const SETS = 10;
-/** How long (ms) VS Code gets to finish its own startup. Built-in extensions still search for tasks after 6 s. */
+/**
+ * How long (ms) VS Code gets to finish its own startup. Built-in extensions still search for tasks after 6 s.
+ */
 const STARTUP = 10_000;
 
 /** Runs in the window, and resolves to the time from the next click until the first set appears. */

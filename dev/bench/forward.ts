@@ -48,7 +48,10 @@ async function download(port: number): Promise<number> {
   return SIZE / MiB / (took / 1000);
 }
 
-/** Returns the throughput in MiB/s. The measurement ends when the pod confirms that it has received everything. */
+/**
+ * Returns the throughput in MiB/s. The measurement ends when the pod confirms that it has received
+ * everything.
+ */
 async function upload(port: number): Promise<number> {
   const socket = await greeted(port);
   const block = Buffer.alloc(256 * 1024, 'x');
@@ -102,7 +105,9 @@ export async function kubectlForward(
   return { child, port };
 }
 
-/** Compares our port forward with `kubectl port-forward` to the same simulated pod, alternating between them. */
+/**
+ * Compares our port forward with `kubectl port-forward` to the same simulated pod, alternating between them.
+ */
 export async function run(): Promise<BenchResult[]> {
   await using cluster = await startCluster({ nodes: 4 });
   await using space = await testNamespace(cluster, 'bench');

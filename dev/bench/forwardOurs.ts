@@ -5,8 +5,8 @@ import { loadKubeconfig } from '../../src/kube/auth/kubeconfig.ts';
 import { podConnector } from '../../src/features/forward/tunnel/podConnector.worker.ts';
 import { Forward } from '../../src/features/forward/forward.worker.ts';
 
-// Runs our port forward in a separate process, like kubectl. Arguments: kubeconfig, namespace, pod, port. Sends the local port to the
-// parent process.
+// Runs our port forward in a separate process, like kubectl. Arguments: kubeconfig, namespace, pod, port.
+// Sends the local port to the parent process.
 
 const [kubeconfig = '', namespace = '', name = '', port = ''] = process.argv.slice(2);
 const config = await loadKubeconfig([kubeconfig], { readFile: (path) => readFile(path, 'utf8') });
@@ -15,7 +15,7 @@ const forward = new Forward({
   identity: { context: 'bench', namespace, member: { type: 'pod', name }, remotePort: Number(port) },
   localPort: 0,
   member: {
-    occupant: { type: 'ready', name, uid: 'bench', ports: [] },
+    targetPod: { type: 'ready', name, uid: 'bench', ports: [] },
     onDidChange: () => ({ dispose: () => undefined }),
     dispose: () => undefined,
   },

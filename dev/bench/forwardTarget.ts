@@ -1,7 +1,8 @@
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 
-// The pod's side of the port forward benchmark, in a separate process. It greets each client with one byte and then reads one command:
-// `down N` sends N bytes, `up N` receives N bytes and answers with one byte. Sends its port to the parent process.
+// The pod's side of the port forward benchmark, in a separate process. It greets each client with one byte
+// and then reads one command: `down N` sends N bytes, `up N` receives N bytes and answers with one byte.
+// Sends its port to the parent process.
 
 const block = Buffer.alloc(256 * 1024, 'x');
 

@@ -6,7 +6,10 @@ import { manifest } from './manifest.ts';
 import { percentile, round } from './statistics.ts';
 import type { BenchResult } from './types.ts';
 
-/** The manifest sizes to test, with the number of samples to take for our linter (`keystrokes`) and yaml-language-server (`peers`). */
+/**
+ * The manifest sizes to test, with the number of samples to take for our linter (`keystrokes`) and
+ * yaml-language-server (`peers`).
+ */
 const sizes = [
   { lines: 100, keystrokes: 300, peers: 60 },
   { lines: 1_000, keystrokes: 300, peers: 30 },
@@ -21,7 +24,10 @@ metadata: {name: web}
 spec: {replicaz: 1, serviceName: web, selector: {}, template: {}}
 `;
 
-/** Compares our parsing and linting time with yaml-language-server's, both on opening a file and after each keystroke. */
+/**
+ * Compares our parsing and linting time with yaml-language-server's, both on opening a file and after each
+ * keystroke.
+ */
 export async function run(): Promise<BenchResult[]> {
   const library = await installPeer();
   const schema = await kubernetesSchema();
@@ -58,7 +64,10 @@ export async function run(): Promise<BenchResult[]> {
   return results;
 }
 
-/** Returns the processor time of each keystroke, in ms. Omits the first keystrokes, during which Node.js is still compiling the code. */
+/**
+ * Returns the processor time of each keystroke, in ms. Omits the first keystrokes, during which Node.js is
+ * still compiling the code.
+ */
 async function measured(text: string, keystrokes: number, look: Validate): Promise<number[]> {
   const times: number[] = [];
   const warm = Math.min(WARM_UP, keystrokes);

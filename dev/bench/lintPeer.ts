@@ -6,7 +6,8 @@ import { runChild } from '../lib/child.ts';
 import { cache } from '../lib/paths.ts';
 import { startCluster } from '../cluster/cluster.ts';
 
-// Runs yaml-language-server as a library in this process, without its server's debounce of 200 ms and without serialization.
+// Runs yaml-language-server as a library in this process, without its server's debounce of 200 ms and without
+// serialization.
 
 const version = '1.25.0';
 const folder = join(cache, `yaml-language-server-${version}`);
@@ -31,7 +32,10 @@ interface Texts {
   };
 }
 
-/** Installs the package on demand, because it takes 27 MB and only this benchmark needs it. Returns its folder. */
+/**
+ * Installs the package on demand, because it takes 27 MB and only this benchmark needs it. Returns its
+ * folder.
+ */
 export async function installPeer(): Promise<string> {
   const library = join(folder, 'node_modules/yaml-language-server');
   if (existsSync(library)) return library;
@@ -62,7 +66,10 @@ interface Definition {
   readonly 'x-kubernetes-group-version-kind'?: readonly { group: string; version: string; kind: string }[];
 }
 
-/** Generates a strict JSON schema from a running API server's OpenAPI document. It matches the published Kubernetes schema. */
+/**
+ * Generates a strict JSON schema from a running API server's OpenAPI document. It matches the published
+ * Kubernetes schema.
+ */
 export async function kubernetesSchema(): Promise<Schema> {
   const { definitions } = JSON.parse(await openApi()) as OpenApi;
   const oneOf: object[] = [];

@@ -27,15 +27,18 @@ const RATE = 200;
 const PEER = 'kubectl logs';
 
 interface Reader extends AsyncDisposable {
-  /** Waits until this many lines have arrived and the latest one contains `last`. Resolves with the time of arrival. */
+  /**
+   * Waits until this many lines have arrived and the latest one contains `last`. Resolves with the time of
+   * arrival.
+   */
   received(lines: number, last: string): Promise<number>;
   /** The time between writing and receiving each new line, in ms. */
   readonly delays: readonly number[];
 }
 
 /**
- * Measures how fast the logs of 50 pods are read, and how soon new lines arrive when the pods write 10,000 lines per second. `kubectl logs
- * --prefix` reads the same logs, but doesn't merge them by time.
+ * Measures how fast the logs of 50 pods are read, and how soon new lines arrive when the pods write 10,000
+ * lines per second. `kubectl logs --prefix` reads the same logs, but doesn't merge them by time.
  */
 export async function run(): Promise<BenchResult[]> {
   const cluster = await startCluster({ nodes: 4 });

@@ -18,8 +18,8 @@ const BUTTONS = ['output', 'terminal', 'arrow-swap'].map((icon): Button => ({
   isRemedy: false,
 }));
 
-// Runs in the webview. Changes `count` nodes every 100 ms, and returns the times between frames in ms. Each time, one of them becomes the
-// first line of the table.
+// Runs in the webview. Changes `count` nodes every 100 ms, and returns the times between frames in ms. Each
+// time, one of them becomes the first line of the table.
 const changeNodes = (count: number): string => `new Promise((resolve) => {
   const frames = [];
   const page = ${JSON.stringify(daemonSetPage(FIRST, NODES))};
@@ -48,7 +48,9 @@ const changeNodes = (count: number): string => `new Promise((resolve) => {
   requestAnimationFrame(frame);
 })`;
 
-/** Benchmarks the page of a DaemonSet and the map of all nodes in a browser, with 100 node changes per second. */
+/**
+ * Benchmarks the page of a DaemonSet and the map of all nodes in a browser, with 100 node changes per second.
+ */
 export async function run(): Promise<BenchResult[]> {
   const results: BenchResult[] = [];
   for (const kind of ['page', 'map'] as const) {
@@ -99,7 +101,10 @@ async function measure(kind: 'page' | 'map', browser: PageBrowser): Promise<Benc
   ];
 }
 
-/** For each step, returns the processor time of the page's longest task, in ms. The page can't respond during a task. */
+/**
+ * For each step, returns the processor time of the page's longest task, in ms. The page can't respond during
+ * a task.
+ */
 async function longestTasks(
   page: Page,
   tiles: readonly Tile[],
@@ -144,7 +149,9 @@ async function longestTask(page: Page, code: string): Promise<number> {
   return Math.max(...tasks.map(({ tdur = 0 }) => tdur / 1000));
 }
 
-/** Returns the processor time of the page's main thread in seconds, and the size of its live objects in bytes. */
+/**
+ * Returns the processor time of the page's main thread in seconds, and the size of its live objects in bytes.
+ */
 async function usage(session: CDPSession): Promise<{ readonly busy: number; readonly memory: number }> {
   await session.send('HeapProfiler.collectGarbage');
   const { metrics } = await session.send('Performance.getMetrics');

@@ -10,7 +10,10 @@ import type { BenchResult } from './types.ts';
 
 const PORT = 5432;
 const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? 5);
-/** The number of warm-up rounds. Until Node.js has compiled the code, transfers take three times as much CPU time. */
+/**
+ * The number of warm-up rounds. Until Node.js has compiled the code, transfers take three times as much CPU
+ * time.
+ */
 const WARM_UP = 3;
 const QUERIES = 300;
 const MIB = 64;
@@ -47,8 +50,8 @@ async function throughput(client: pg.Client): Promise<number> {
 }
 
 /**
- * Measures PostgreSQL through Connect by Name and through `kubectl port-forward`. Both connect to the same simulated pod, and the
- * measurements alternate.
+ * Measures PostgreSQL through Connect by Name and through `kubectl port-forward`. Both connect to the same
+ * simulated pod, and the measurements alternate.
  */
 export async function run(): Promise<BenchResult[]> {
   await using cluster = await sharedCluster({ nodes: 4 });

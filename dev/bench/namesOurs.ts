@@ -2,8 +2,8 @@ import { nameRequests } from '../../src/features/forward/byName/protocol.ts';
 import { TestWorker } from '../../test/support/worker.ts';
 import { stateRequests } from '../../src/state/protocol.ts';
 
-// Runs Connect by Name in a separate process, like kubectl. Arguments: kubeconfig, namespace. Sends the proxy's port and password to the
-// parent process.
+// Runs Connect by Name in a separate process, like kubectl. Arguments: kubeconfig, namespace. Sends the
+// proxy's port and password to the parent process.
 
 const [kubeconfig = '', namespace = ''] = process.argv.slice(2);
 const { client, forwards } = new TestWorker({ kubeconfig: [kubeconfig], namespaces: [namespace] });

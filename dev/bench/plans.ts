@@ -12,7 +12,9 @@ const REPLICAS = 5;
 const ROUNDS = 11;
 const namespace = 'default';
 
-/** Measures the plans of everyday operations in a cluster with many kinds, in turns with a dry run of kubectl. */
+/**
+ * Measures the plans of everyday operations in a cluster with many kinds, in turns with a dry run of kubectl.
+ */
 export async function run(): Promise<BenchResult[]> {
   await using cluster = await startCluster({ nodes: 4 });
   await prepare(cluster);

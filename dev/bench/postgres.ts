@@ -13,8 +13,8 @@ export interface Postgres extends AsyncDisposable {
 }
 
 /**
- * Starts PostgreSQL on 127.0.0.1 with an empty database and no passwords. PostgreSQL can't run as root, so this switches to another user if
- * necessary.
+ * Starts PostgreSQL on 127.0.0.1 with an empty database and no passwords. PostgreSQL can't run as root, so
+ * this switches to another user if necessary.
  */
 export async function startPostgres(): Promise<Postgres> {
   const programs = join(await condaForge('postgresql', '18', console.error), 'bin');

@@ -23,8 +23,9 @@ const PACE = 5;
 type Seen = Map<string, number>;
 
 /**
- * Measures the delay between the server's response to a write and the updated row reaching the main thread. Compares it with `kubectl get
- * --watch`. A quota of 0 pods ensures that each write to `replicas` causes only one event.
+ * Measures the delay between the server's response to a write and the updated row reaching the main thread.
+ * Compares it with `kubectl get --watch`. A quota of 0 pods ensures that each write to `replicas` causes only
+ * one event.
  */
 export async function run(): Promise<BenchResult[]> {
   const cluster = await startCluster({ nodes: 4 });

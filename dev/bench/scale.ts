@@ -21,7 +21,10 @@ const WORKER = pathToFileURL(join(root, 'dist/worker.js'));
 /** The times until the first sets, the first pods, all sets and all pods have loaded, in seconds. */
 type Times = Readonly<Record<'sets' | 'pods' | 'allSets' | 'all', number>>;
 
-/** Measures how long the largest cluster takes to load. To reuse a running cluster, set `KUBESETS_BIG_CLUSTER` to its state file. */
+/**
+ * Measures how long the largest cluster takes to load. To reuse a running cluster, set `KUBESETS_BIG_CLUSTER`
+ * to its state file.
+ */
 export async function run(): Promise<BenchResult[]> {
   const { kubectl } = await ensureBinaries(() => undefined);
   const running = process.env['KUBESETS_BIG_CLUSTER'];
@@ -29,7 +32,8 @@ export async function run(): Promise<BenchResult[]> {
     (running === undefined ? undefined : await joinCluster(running)) ?? (await startBigCluster());
   try {
     using fake = await startFakeApiServer(cluster);
-    // Large clusters change all the time. Without recent changes, the API server would read all pages except the first from etcd.
+    // Large clusters change all the time. Without recent changes, the API server would read all pages except
+    // the first from etcd.
     const change = (): Promise<string> =>
       cluster.must(['annotate', 'pod', 'database-0-0', '-n', 'team-0', `time=${Date.now()}`, '--overwrite']);
     await change();
@@ -115,7 +119,8 @@ async function measureMemory(kubeconfig: string): Promise<number> {
 async function load(worker: TestWorker): Promise<Times> {
   const start = performance.now();
   const elapsed = (): number => (performance.now() - start) / 1000;
-  // Like the view, request rows only after a change. Polling would make the worker compute them again and again.
+  // Like the view, request rows only after a change. Polling would make the worker compute them again and
+  // again.
   const find = (key: string, matches: (row: Row) => boolean): Promise<Row> => {
     let seen = -1;
     return eventually(`a row below "${key}"`, async () => {

@@ -44,7 +44,10 @@ export class Api {
     return JSON.parse(await text(response)) as T;
   }
 
-  /** Creates or changes an object with server-side apply. `object` can be a string with YAML. `query` starts with `&`. */
+  /**
+   * Creates or changes an object with server-side apply. `object` can be a string with YAML. `query` starts
+   * with `&`.
+   */
   async apply(path: string, object: object | string, query = ''): Promise<void> {
     query = `?fieldManager=test-cluster&force=true${query}`;
     await text(

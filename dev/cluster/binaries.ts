@@ -62,7 +62,10 @@ async function isExecutable(path: string): Promise<boolean> {
 
 const [major, minor] = ownRelease.split('.');
 
-/** How to query each binary's version, and the output to expect. KWOK and etcd are versioned separately from Kubernetes. */
+/**
+ * How to query each binary's version, and the output to expect. KWOK and etcd are versioned separately from
+ * Kubernetes.
+ */
 const wanted: Readonly<
   Record<keyof Binaries, { readonly args: readonly string[]; readonly version: RegExp }>
 > = {
@@ -109,7 +112,10 @@ export async function canGetGo(): Promise<boolean> {
 
 export const installGoOrMicromamba = `Install micromamba (${micromambaGuide}), or Go ${goVersion} or newer (https://go.dev/dl/).`;
 
-/** Returns the Go command: that on the PATH, or else one from conda-forge. Throws an error with instructions if there is neither. */
+/**
+ * Returns the Go command: that on the PATH, or else one from conda-forge. Throws an error with instructions
+ * if there is neither.
+ */
 export async function requireGo(why: string, log: Log = console.error): Promise<string> {
   if (await hasGo()) return 'go';
   if (await findInstaller()) return join(await condaForge('go-nocgo', goVersion, log), 'bin/go');
@@ -214,7 +220,8 @@ async function build(folder: string, missing: readonly (keyof Binaries)[], log: 
     await goBuild({
       folder: clusterSource,
       args: [
-        // These flags save a quarter of the time. Kubernetes keeps all optimizations, because benchmarks depend on its speed.
+        // These flags save a quarter of the time. Kubernetes keeps all optimizations, because benchmarks
+        // depend on its speed.
         ...(missing.every((name) => name === 'etcd' || name === 'kwok')
           ? ['-gcflags=all=-l -dwarf=false']
           : []),
@@ -239,7 +246,10 @@ async function build(folder: string, missing: readonly (keyof Binaries)[], log: 
 
 const controlPlane = ['apiServer', 'controllerManager', 'scheduler'] as const;
 
-/** The Kubernetes version that conda-forge has for Linux. Installing it takes seconds, while other versions must be built. */
+/**
+ * The Kubernetes version that conda-forge has for Linux. Installing it takes seconds, while other versions
+ * must be built.
+ */
 const prebuiltVersion = '1.34';
 /** The programs that are built from go.mod for every version of Kubernetes. */
 const helpers = ['etcd', 'kwok'] as const;
@@ -303,7 +313,8 @@ async function otherRelease(
 }
 
 /**
- * Returns a go.mod for building a release's control plane. It pins the Kubernetes modules listed in the upstream go.mod to that release.
+ * Returns a go.mod for building a release's control plane. It pins the Kubernetes modules listed in the
+ * upstream go.mod to that release.
  */
 export async function moduleOf(release: string): Promise<string> {
   const go = await requireGo(`Kubernetes ${release}`);
@@ -332,8 +343,9 @@ export function releaseOf(version: string): string {
 }
 
 /**
- * Returns the binaries for a Kubernetes version such as `1.34`. The default is `KUBERNETES_VERSION`, or else the prebuilt version if it can
- * be installed, or else the version in go.mod. Only a real node needs the kubelet.
+ * Returns the binaries for a Kubernetes version such as `1.34`. The default is `KUBERNETES_VERSION`, or else
+ * the prebuilt version if it can be installed, or else the version in go.mod. Only a real node needs the
+ * kubelet.
  */
 export async function ensureBinaries(
   log: Log,
@@ -341,7 +353,8 @@ export async function ensureBinaries(
   version = chosenVersion(),
 ): Promise<Binaries> {
   if (await isPrebuilt(version)) {
-    // Let the build finish even if the installation fails, because every Kubernetes version needs etcd and KWOK.
+    // Let the build finish even if the installation fails, because every Kubernetes version needs etcd and
+    // KWOK.
     const [prebuilt, own] = await Promise.allSettled([prebuiltBinaries(log), ownBinaries(log, helpers)]);
     if (own.status === 'rejected') throw own.reason as Error;
     if (prebuilt.status === 'fulfilled') return { ...own.value, ...prebuilt.value };
@@ -355,8 +368,9 @@ export async function ensureBinaries(
 }
 
 /**
- * Returns the control plane's binaries. Prefers binaries in `KUBEBUILDER_ASSETS` or `PATH` if they have the right version. Builds the rest
- * from this folder's go.mod, and caches them until go.sum changes. Throws a {@link UserError} with instructions if they can't be built.
+ * Returns the control plane's binaries. Prefers binaries in `KUBEBUILDER_ASSETS` or `PATH` if they have the
+ * right version. Builds the rest from this folder's go.mod, and caches them until go.sum changes. Throws a
+ * {@link UserError} with instructions if they can't be built.
  */
 async function ownBinaries(log: Log, needed: readonly (keyof Binaries)[]): Promise<Binaries> {
   const { folder, found, missing } = await findBinaries(needed);

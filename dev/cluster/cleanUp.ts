@@ -7,7 +7,10 @@ import { layout } from './realNode/layout.ts';
 import { pidsFile, readJson, volumesFile } from './state.ts';
 import { eventually } from '../lib/waiting.ts';
 
-/** The folder in which the controller manager's host-path provisioner creates volumes. The path is hard-coded in Kubernetes. */
+/**
+ * The folder in which the controller manager's host-path provisioner creates volumes. The path is hard-coded
+ * in Kubernetes.
+ */
 export const volumesFolder = '/tmp/hostpath_pv/';
 
 /** Returns whether the cluster created this folder for a volume. All other folders belong to the user. */
@@ -27,7 +30,10 @@ export async function removeRun(dir: string): Promise<void> {
   await rm(dir, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
 }
 
-/** Kills the processes that a dead supervisor left behind. Only kills processes that have the run's folder in their arguments. */
+/**
+ * Kills the processes that a dead supervisor left behind. Only kills processes that have the run's folder in
+ * their arguments.
+ */
 async function endProcesses(dir: string, pids: readonly number[]): Promise<void> {
   const ours = async (): Promise<readonly number[]> => {
     const answers = await Promise.all(
@@ -46,7 +52,10 @@ async function endProcesses(dir: string, pids: readonly number[]): Promise<void>
   );
 }
 
-/** Cleans up the processes and folders left behind by killed supervisors. Doesn't affect active runs or those of other users. Returns the removed folders. */
+/**
+ * Cleans up the processes and folders left behind by killed supervisors. Doesn't affect active runs or those
+ * of other users. Returns the removed folders.
+ */
 export async function cleanUp(): Promise<readonly string[]> {
   const removed: string[] = [];
   for (const name of await readdir(runsFolder)) {
@@ -67,7 +76,9 @@ export async function cleanUp(): Promise<readonly string[]> {
   return removed;
 }
 
-/** Removes the real node's control groups and empty mount points from the host after its processes have ended. */
+/**
+ * Removes the real node's control groups and empty mount points from the host after its processes have ended.
+ */
 async function removeTraces(dir: string): Promise<void> {
   const root = '/sys/fs/cgroup';
   const { controlGroup, madeFolders } = layout(dir);

@@ -41,18 +41,31 @@ import { eventually } from '../lib/waiting.ts';
 export interface ClusterOptions {
   /** The number of simulated nodes. The default is 4, one of each kind in `nodeObjects`. */
   readonly nodes?: number;
-  /** If true, each simulated pod with the image `mongo` gets a real server that uses the pod's volume (see `LocalDatabases`). */
+  /**
+   * If true, each simulated pod with the image `mongo` gets a real server that uses the pod's volume (see
+   * `LocalDatabases`).
+   */
   readonly databases?: boolean;
-  /** Whether to add a node `real-1` that runs real containers. Requires root on Linux: see `realNodeSupport`. */
+  /**
+   * Whether to add a node `real-1` that runs real containers. Requires root on Linux: see `realNodeSupport`.
+   */
   readonly realNode?: boolean;
-  /** The images of the real node, apart from that of sandboxes. The default is those of the tutorial, and PostgreSQL. */
+  /**
+   * The images of the real node, apart from that of sandboxes. The default is those of the tutorial, and
+   * PostgreSQL.
+   */
   readonly images?: readonly Image[];
   /** The Kubernetes version, such as `1.34`. For the default, see `ensureBinaries`. */
   readonly kubernetes?: string;
   readonly apiServerFlags?: readonly string[];
-  /** If true, {@link Cluster.removeNamespace} deletes only workloads and claims. Deleting a namespace takes about 100 requests. */
+  /**
+   * If true, {@link Cluster.removeNamespace} deletes only workloads and claims. Deleting a namespace takes
+   * about 100 requests.
+   */
   readonly keepsNamespaces?: boolean;
-  /** If true, the control plane is tuned for few objects: it needs less processor time, and retries sooner. */
+  /**
+   * If true, the control plane is tuned for few objects: it needs less processor time, and retries sooner.
+   */
   readonly isLean?: boolean;
   /** Receives progress messages. By default, they are written to standard error. */
   readonly log?: Log;
@@ -84,7 +97,10 @@ export class Cluster extends Objects {
   readonly kubectlPath: string;
   /** The API server's URL, in the form `https://127.0.0.1:port`. */
   readonly server: string;
-  /** The path of the state file. Another process can use this cluster if `KUBESETS_CLUSTER` is set to this path. */
+  /**
+   * The path of the state file. Another process can use this cluster if `KUBESETS_CLUSTER` is set to this
+   * path.
+   */
   readonly stateFile: string;
 
   readonly #state: ClusterState;
@@ -103,7 +119,10 @@ export class Cluster extends Objects {
     inUse.add(this);
   }
 
-  /** Runs kubectl. Returns the result even if the command fails. Don't poll with it: a call costs as much as dozens of requests. */
+  /**
+   * Runs kubectl. Returns the result even if the command fails. Don't poll with it: a call costs as much as
+   * dozens of requests.
+   */
   kubectl(args: readonly string[], options?: KubectlOptions): Promise<Answer> {
     return runKubectl(this.#state, args, options);
   }
@@ -129,8 +148,8 @@ export class Cluster extends Objects {
   }
 
   /**
-   * Removes a simulated node and its pods. With `leavePods`, the pod garbage collector removes the pods after about a minute. Until then,
-   * the status of a DaemonSet still counts them.
+   * Removes a simulated node and its pods. With `leavePods`, the pod garbage collector removes the pods after
+   * about a minute. Until then, the status of a DaemonSet still counts them.
    */
   async removeNode(
     name: string,
@@ -181,7 +200,10 @@ export class Cluster extends Objects {
     return this.#order(`resume ${name}`);
   }
 
-  /** Compacts etcd, as the API server does every five minutes. Watches that resume from an older version get 410 Gone. */
+  /**
+   * Compacts etcd, as the API server does every five minutes. Watches that resume from an older version get
+   * 410 Gone.
+   */
   async compact(): Promise<void> {
     const ask = async (path: string, body: object): Promise<unknown> => {
       const answer = await fetch(`${this.#state.etcd}/v3/kv/${path}`, {
@@ -198,8 +220,9 @@ export class Cluster extends Objects {
   }
 
   /**
-   * Creates a user with a client certificate, and returns the path of the user's kubeconfig. The user has only the permissions that are
-   * granted to `name` or `groups`. Waits until the roles and bindings that exist now are in effect.
+   * Creates a user with a client certificate, and returns the path of the user's kubeconfig. The user has
+   * only the permissions that are granted to `name` or `groups`. Waits until the roles and bindings that
+   * exist now are in effect.
    */
   async user(name: string, groups: readonly string[] = [], namespace?: string): Promise<string> {
     // The certificate library takes long to load, and few tests need it.
@@ -223,7 +246,8 @@ export class Cluster extends Objects {
   }
 
   /**
-   * Maps a port on one or all simulated pods in a namespace to a local server. Forwarding any other port fails, as it would with a real kubelet.
+   * Maps a port on one or all simulated pods in a namespace to a local server. Forwarding any other port
+   * fails, as it would with a real kubelet.
    */
   async mapPort({ namespace, pod, port, targetPort }: PortMapping): Promise<void> {
     const forwards = [{ ports: [port], target: { address: '127.0.0.1', port: targetPort } }];
@@ -236,7 +260,10 @@ export class Cluster extends Objects {
     );
   }
 
-  /** Serves a file as the log of one simulated pod, or of all pods in a namespace. The file must be in the CRI log format. */
+  /**
+   * Serves a file as the log of one simulated pod, or of all pods in a namespace. The file must be in the CRI
+   * log format.
+   */
   async mapLogs({
     namespace,
     name,
@@ -342,8 +369,9 @@ async function launch(
 }
 
 /**
- * Starts a control plane on 127.0.0.1: etcd, kube-apiserver, kube-controller-manager, kube-scheduler, and KWOK with simulated nodes. It
- * ends with this process, even after a crash. Takes about 6 s if the binaries exist.
+ * Starts a control plane on 127.0.0.1: etcd, kube-apiserver, kube-controller-manager, kube-scheduler, and
+ * KWOK with simulated nodes. It ends with this process, even after a crash. Takes about 6 s if the binaries
+ * exist.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const log = options.log ?? toStandardError;
@@ -359,7 +387,10 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   return new Cluster(state, await Api.open(state.server, pkiFolder(state.dir)), stop);
 }
 
-/** Returns the cluster with this state file, or undefined if it isn't running. Stopping the returned cluster does nothing. */
+/**
+ * Returns the cluster with this state file, or undefined if it isn't running. Stopping the returned cluster
+ * does nothing.
+ */
 export async function joinCluster(file: string): Promise<Cluster | undefined> {
   const state = await readJson<ClusterState>(file);
   if (!state) return undefined;
@@ -372,8 +403,8 @@ export const sharedOptions: ClusterOptions = { keepsNamespaces: true, isLean: tr
 let shared: Promise<Cluster> | undefined;
 
 /**
- * Returns the test run's cluster if `KUBESETS_CLUSTER` is set to the path of its state file. Otherwise, starts a cluster for this process.
- * Later calls return the same cluster.
+ * Returns the test run's cluster if `KUBESETS_CLUSTER` is set to the path of its state file. Otherwise,
+ * starts a cluster for this process. Later calls return the same cluster.
  */
 export function sharedCluster(options = sharedOptions): Promise<Cluster> {
   shared ??= (async () => {
@@ -393,8 +424,8 @@ export const realNodeOptions: ClusterOptions = { ...sharedOptions, realNode: tru
 export const exclusiveOptions: ClusterOptions = { ...sharedOptions, apiServerFlags: [checkServiceAccounts] };
 
 /**
- * Returns a cluster that no other test file uses at the same time. The file may change nodes or restart the API server, but must restore
- * the cluster. Its name must contain `.exclusive.`.
+ * Returns a cluster that no other test file uses at the same time. The file may change nodes or restart the
+ * API server, but must restore the cluster. Its name must contain `.exclusive.`.
  */
 export function exclusiveCluster(options: Pick<ClusterOptions, 'databases'> = {}): Promise<Cluster> {
   return sharedCluster({ ...exclusiveOptions, ...options });
@@ -406,7 +437,10 @@ export interface TestNamespace extends AsyncDisposable {
   remove(): Promise<void>;
 }
 
-/** Creates a namespace `<prefix>-<random>`. Remove it at the end of the test, or declare it with `await using`. */
+/**
+ * Creates a namespace `<prefix>-<random>`. Remove it at the end of the test, or declare it with
+ * `await using`.
+ */
 export async function testNamespace(
   cluster: Cluster,
   prefix: string,

@@ -27,7 +27,10 @@ export interface ComponentOptions {
   readonly isLean: boolean;
 }
 
-/** With one thread, a Go program that is mostly idle spends less time on waking threads and on collecting garbage in parallel. */
+/**
+ * With one thread, a Go program that is mostly idle spends less time on waking threads and on collecting
+ * garbage in parallel.
+ */
 function environment(isLean: boolean): Component['env'] {
   return isLean ? { GOMAXPROCS: '1' } : {};
 }
@@ -81,7 +84,8 @@ export function apiServer({ dir, ports, binaries, apiServerFlags, isLean }: Comp
       '127.0.0.1',
       '--secure-port',
       String(ports.server),
-      // On a machine without a network, the server can't detect its own address. Don't publish its endpoints, because nothing uses them.
+      // On a machine without a network, the server can't detect its own address. Don't publish its endpoints,
+      // because nothing uses them.
       '--advertise-address',
       '127.0.0.1',
       '--endpoint-reconciler-type',
@@ -103,7 +107,8 @@ export function apiServer({ dir, ports, binaries, apiServerFlags, isLean }: Comp
       '--allow-privileged=true',
       '--enable-admission-plugins',
       'NodeRestriction',
-      // A new namespace gets its ServiceAccount a moment later. Don't reject pods that are created before that.
+      // A new namespace gets its ServiceAccount a moment later. Don't reject pods that are created before
+      // that.
       ...(apiServerFlags.includes(checkServiceAccounts)
         ? []
         : ['--disable-admission-plugins', 'ServiceAccount']),
@@ -115,8 +120,8 @@ export function apiServer({ dir, ports, binaries, apiServerFlags, isLean }: Comp
       join(pki, 'admin.key'),
       '--kubelet-preferred-address-types',
       'InternalIP',
-      // This certificate lets the server forward requests to extension API servers, such as metrics-server. Those servers then trust the
-      // user name in the request headers.
+      // This certificate lets the server forward requests to extension API servers, such as metrics-server.
+      // Those servers then trust the user name in the request headers.
       '--requestheader-client-ca-file',
       join(pki, 'ca.crt'),
       '--requestheader-allowed-names',
@@ -159,7 +164,8 @@ export function controllerManager(options: ComponentOptions): Component {
       '--use-service-account-credentials=true',
       '--enable-hostpath-provisioner=true',
       ...apiServerFlags.filter((flag) => flag.startsWith('--feature-gates=')),
-      // After a conflict, the controller binds or releases a volume only at its next resync. The default is 15 s.
+      // After a conflict, the controller binds or releases a volume only at its next resync. The default is
+      // 15 s.
       ...(isLean ? ['--pvclaimbinder-sync-period=2s'] : []),
       '--kube-api-qps',
       '500',
@@ -182,7 +188,8 @@ export function scheduler({ dir, ports, binaries, isLean }: ComponentOptions): C
       '127.0.0.1',
       '--secure-port',
       String(ports.scheduler),
-      // If the scheduler misses the binding of a claim, it otherwise tries the pod again only after five minutes.
+      // If the scheduler misses the binding of a claim, it otherwise tries the pod again only after five
+      // minutes.
       '--pod-max-in-unschedulable-pods-duration',
       '5s',
       '--kube-api-qps',

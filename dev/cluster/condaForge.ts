@@ -30,7 +30,8 @@ export async function findInstaller(): Promise<string | undefined> {
 const installations = new Map<string, Promise<string>>();
 
 /**
- * Installs a package from conda-forge, once, and returns its folder. The programs are in `bin`. `version` can be a prefix such as `1.34`.
+ * Installs a package from conda-forge, once, and returns its folder. The programs are in `bin`. `version` can
+ * be a prefix such as `1.34`.
  */
 export function condaForge(name: string, version: string, log: Log): Promise<string> {
   const folder = join(cacheFolder, 'conda-forge', `${name}-${version}`);
@@ -50,8 +51,8 @@ async function install(folder: string, name: string, version: string, log: Log):
     });
   }
   log(`Installing ${name} ${version} from conda-forge (less than a minute)…`);
-  // Install into a private folder, because other processes may be installing the same package. Then link to the folder instead of renaming
-  // it, because some programs break when they are moved.
+  // Install into a private folder, because other processes may be installing the same package. Then link to
+  // the folder instead of renaming it, because some programs break when they are moved.
   const own = `${folder}.${process.pid}`;
   await mkdir(dirname(folder), { recursive: true });
   try {

@@ -2,8 +2,9 @@
 export const simulatedNode = { key: 'kwok.x-k8s.io/node', value: 'fake' } as const;
 
 /**
- * Pod annotations that slow down a simulated pod. The values are Go durations such as `1500ms`. `create` keeps the pod Pending without an
- * address. `ready` keeps it in ContainerCreating. `terminate` keeps it Terminating (default: {@link terminatingMs}).
+ * Pod annotations that slow down a simulated pod. The values are Go durations such as `1500ms`. `create`
+ * keeps the pod Pending without an address. `ready` keeps it in ContainerCreating. `terminate` keeps it
+ * Terminating (default: {@link terminatingMs}).
  */
 export const delays = {
   create: 'kubesets.test/create-delay',
@@ -24,7 +25,10 @@ export const unreadyLabel = 'kubesets.test/unready';
 /** This annotation is set on a simulated pod once its local process accepts connections. */
 export const listensAnnotation = 'kubesets.test/listens';
 
-/** Returns whether this is the official MongoDB image. If the cluster runs databases, pods with this image get a real server. */
+/**
+ * Returns whether this is the official MongoDB image. If the cluster runs databases, pods with this image get
+ * a real server.
+ */
 export function isDatabaseImage(image: string): boolean {
   return new RegExp(databaseImage).test(image);
 }
@@ -205,7 +209,8 @@ const owner = '.metadata.ownerReferences.[].kind';
 
 /** The stages of simulated nodes and their pods, in order. */
 function stages(databases: boolean): readonly object[] {
-  // If a pod has a local process, it becomes ready when the process accepts connections. Only databases have local processes.
+  // If a pod has a local process, it becomes ready when the process accepts connections. Only databases have
+  // local processes.
   const played = databases ? [among(isDatabase, 'true')] : undefined;
   const simulated = databases ? [among(isDatabase, 'false')] : [];
   return [
@@ -288,7 +293,8 @@ function stages(databases: boolean): readonly object[] {
       { delete: true },
       { from: delays.terminate, ms: terminatingMs },
     ),
-    // A kubelet also ends pods with finalizers. Otherwise, a pod and its ephemeral claims would wait for each other.
+    // A kubelet also ends pods with finalizers. Otherwise, a pod and its ephemeral claims would wait for each
+    // other.
     stage(
       'pod-end',
       'Pod',
@@ -330,8 +336,8 @@ const configuration = {
 };
 
 /**
- * Returns KWOK's configuration file: its options, the stages, and other objects. With `databases`, pods with MongoDB's image become ready
- * only when {@link listensAnnotation} is set.
+ * Returns KWOK's configuration file: its options, the stages, and other objects. With `databases`, pods with
+ * MongoDB's image become ready only when {@link listensAnnotation} is set.
  */
 export function kwokConfiguration(databases: boolean, others: readonly object[]): string {
   return [configuration, ...stages(databases), ...others]
@@ -345,7 +351,10 @@ interface Kind {
   readonly scope: 'Cluster' | 'Namespaced';
 }
 
-/** KWOK's custom resource kinds. They configure port forwards, logs and shells for pods while the cluster is running. */
+/**
+ * KWOK's custom resource kinds. They configure port forwards, logs and shells for pods while the cluster is
+ * running.
+ */
 export const kwokKinds: readonly Kind[] = [
   { kind: 'PortForward', plural: 'portforwards', scope: 'Namespaced' },
   { kind: 'ClusterPortForward', plural: 'clusterportforwards', scope: 'Cluster' },
@@ -355,7 +364,10 @@ export const kwokKinds: readonly Kind[] = [
   { kind: 'ClusterExec', plural: 'clusterexecs', scope: 'Cluster' },
 ];
 
-/** Returns the CustomResourceDefinitions for {@link kwokKinds}. They have no schema, because KWOK validates the objects itself. */
+/**
+ * Returns the CustomResourceDefinitions for {@link kwokKinds}. They have no schema, because KWOK validates
+ * the objects itself.
+ */
 export function kwokDefinitions(): readonly object[] {
   return kwokKinds.map(({ kind, plural, scope }) => ({
     apiVersion: 'apiextensions.k8s.io/v1',

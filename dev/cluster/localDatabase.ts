@@ -52,9 +52,10 @@ interface PodList {
 const dataFolder = '/data/db';
 
 /**
- * Runs a real server for each simulated pod with the image `mongo`. The server is a local process that can be reached on the pod's port
- * 27017. The pod becomes ready when the server is ready, and the server ends with the pod. The data is stored in the folder of the pod's
- * volume, so it still exists after the pod is re-created.
+ * Runs a real server for each simulated pod with the image `mongo`. The server is a local process that can be
+ * reached on the pod's port 27017. The pod becomes ready when the server is ready, and the server ends with
+ * the pod. The data is stored in the folder of the pod's volume, so it still exists after the pod is
+ * re-created.
  */
 export class LocalDatabases {
   readonly #api: Api;
@@ -63,7 +64,9 @@ export class LocalDatabases {
   readonly #dir: string;
   /** The UID of each pod that has a server, keyed by `namespace/name`. */
   readonly #served = new Map<string, string>();
-  /** The last operation on each pod, by `namespace/name`. Operations on one pod must run one after the other. */
+  /**
+   * The last operation on each pod, by `namespace/name`. Operations on one pod must run one after the other.
+   */
   readonly #queue = new Map<string, Promise<void>>();
 
   constructor(options: { api: Api; keeper: Keeper; binary: string; dir: string }) {
@@ -214,7 +217,10 @@ function forwardPath(namespace: string, name: string): string {
   return `/apis/kwok.x-k8s.io/v1alpha1/namespaces/${namespace}/portforwards/${name}`;
 }
 
-/** Waits until the server is ready, and creates the user if needed. MongoDB allows creating the first user without authentication. */
+/**
+ * Waits until the server is ready, and creates the user if needed. MongoDB allows creating the first user
+ * without authentication.
+ */
 async function initialize(port: number, user?: string, password?: string): Promise<void> {
   await using client = new MongoClient(`mongodb://127.0.0.1:${port}/?directConnection=true`);
   await client.connect();

@@ -35,8 +35,8 @@ export async function ensureMetricsServer(log: Log): Promise<string> {
 }
 
 /**
- * Starts metrics-server for a cluster's simulated nodes, so that the cluster serves `metrics.k8s.io`. The server stops when the returned
- * object is disposed or this process ends.
+ * Starts metrics-server for a cluster's simulated nodes, so that the cluster serves `metrics.k8s.io`. The
+ * server stops when the returned object is disposed or this process ends.
  */
 export async function startMetricsServer(cluster: Cluster, log: Log): Promise<AsyncDisposable> {
   const binary = await ensureMetricsServer(log);

@@ -7,7 +7,9 @@ import { condaForge } from './condaForge.ts';
 
 const run = promisify(execFile);
 
-/** Returns the command that starts MongoDB: `mongod` if it is installed, otherwise the one from conda-forge. */
+/**
+ * Returns the command that starts MongoDB: `mongod` if it is installed, otherwise the one from conda-forge.
+ */
 export async function ensureMongo(log: Log): Promise<string> {
   const isInstalled = await run('mongod', ['--version']).then(
     () => true,

@@ -83,7 +83,10 @@ export interface LiveNode {
   readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
 }
 
-/** Returns whether a node has this readiness, and the node lifecycle controller has updated the taints that keep new pods away. */
+/**
+ * Returns whether a node has this readiness, and the node lifecycle controller has updated the taints that
+ * keep new pods away.
+ */
 export function isSettled({ spec, status }: LiveNode, isReady = true): boolean {
   const { unschedulable = false, taints = [] } = spec;
   const has = (name: string): boolean =>

@@ -41,7 +41,10 @@ export class Objects {
       await this.api.create(`${await this.#pathOf(object, namespace)}?fieldValidation=Strict`, object);
   }
 
-  /** Returns an object, or undefined if it doesn't exist. `kind` is a name that kubectl accepts, such as `pod` or `pvc`. */
+  /**
+   * Returns an object, or undefined if it doesn't exist. `kind` is a name that kubectl accepts, such as `pod`
+   * or `pvc`.
+   */
   async get<T = Record<string, unknown>>(
     kind: string,
     name: string,

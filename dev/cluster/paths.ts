@@ -9,7 +9,10 @@ export const clusterSource = import.meta.dirname;
 /** The folder for builds and caches. Git ignores it. */
 export const cacheFolder = join(clusterSource, '..', '..', '.cache');
 
-/** The folder that holds each cluster's data folder. Keep the path short, because Unix socket paths are limited to about 100 characters. */
+/**
+ * The folder that holds each cluster's data folder. Keep the path short, because Unix socket paths are
+ * limited to about 100 characters.
+ */
 export const runsFolder = tmpdir();
 
 /** The clean-up recognizes data folders by this prefix. */

@@ -26,7 +26,10 @@ const rsa = {
 } as const;
 const day = 24 * 3600 * 1000;
 
-/** The subject of a certificate. Kubernetes reads the user from the common name and the groups from the organizations. */
+/**
+ * The subject of a certificate. Kubernetes reads the user from the common name and the groups from the
+ * organizations.
+ */
 export interface Subject {
   readonly name: string;
   readonly groups?: readonly string[];
@@ -83,7 +86,10 @@ export async function createAuthority(folder: string): Promise<void> {
   await writeKey(files.key, keys.privateKey);
 }
 
-/** Writes a certificate (`<file>.crt`) and key (`<file>.key`) for a server or client. The CA in `folder` signs the certificate. */
+/**
+ * Writes a certificate (`<file>.crt`) and key (`<file>.key`) for a server or client. The CA in `folder` signs
+ * the certificate.
+ */
 export async function issueCertificate(
   folder: string,
   file: string,
@@ -124,7 +130,10 @@ export async function issueCertificate(
   return files;
 }
 
-/** Writes `sa.key`, the RSA key that signs service account tokens. The server requires RSA or ECDSA in PKCS #8. */
+/**
+ * Writes `sa.key`, the RSA key that signs service account tokens. The server requires RSA or ECDSA in PKCS
+ * #8.
+ */
 export async function createServiceAccountKey(folder: string): Promise<string> {
   const keys = await crypto.subtle.generateKey(rsa, true, ['sign', 'verify']);
   const path = join(folder, 'sa.key');

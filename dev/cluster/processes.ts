@@ -45,7 +45,9 @@ async function listens(socket: EventEmitter): Promise<boolean> {
   }
 }
 
-/** Returns the arguments of a running process, or undefined. Reads /proc on Linux, and runs `ps` elsewhere. */
+/**
+ * Returns the arguments of a running process, or undefined. Reads /proc on Linux, and runs `ps` elsewhere.
+ */
 export async function commandLine(pid: number): Promise<string | undefined> {
   if (process.platform === 'linux') {
     try {
@@ -65,8 +67,8 @@ export async function commandLine(pid: number): Promise<string | undefined> {
 }
 
 /**
- * Returns whether a process belongs to the run whose data folder is `dir`. Looks for the folder's random name in the process's arguments,
- * so a reused PID never matches.
+ * Returns whether a process belongs to the run whose data folder is `dir`. Looks for the folder's random name
+ * in the process's arguments, so a reused PID never matches.
  */
 export async function belongsTo(pid: number, dir: string): Promise<boolean> {
   return (await commandLine(pid))?.includes(dir) ?? false;

@@ -1,4 +1,5 @@
-// Kubernetes has unit tests for its validation. This module records the objects that these tests validate, as test cases for our linter.
+// Kubernetes has unit tests for its validation. This module records the objects that these tests validate, as
+// test cases for our linter.
 import { spawn } from 'node:child_process';
 import { copyFile, cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -85,7 +86,8 @@ async function runGo(go: string, args: readonly string[], cwd: string, output: s
 }
 
 /**
- * Returns the recorded objects without duplicates, in a stable order that compresses well. Omits kinds that the linter doesn't validate.
+ * Returns the recorded objects without duplicates, in a stable order that compresses well. Omits kinds that
+ * the linter doesn't validate.
  */
 function unique(recording: string): readonly Manifest[] {
   return [...new Set(recording.split('\n'))]

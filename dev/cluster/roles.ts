@@ -4,8 +4,8 @@ import { eventually } from '../lib/waiting.ts';
 const apiVersion = 'rbac.authorization.k8s.io/v1';
 
 /**
- * Waits until all earlier changes of roles and bindings are in effect. The API server reads them from one watch for each kind, so they are
- * in effect as soon as a newer object of each kind is.
+ * Waits until all earlier changes of roles and bindings are in effect. The API server reads them from one
+ * watch for each kind, so they are in effect as soon as a newer object of each kind is.
  */
 export async function untilRolesApply(cluster: Objects): Promise<void> {
   await Promise.all(['Role', 'ClusterRole'].map((kind) => untilNewRoleApplies(cluster, kind)));

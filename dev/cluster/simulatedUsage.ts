@@ -18,7 +18,10 @@ const containerLabels = [
   { name: 'pod', value: 'pod.metadata.name' },
 ];
 
-/** Returns the KWOK configuration that makes simulated nodes report metrics to metrics-server, as a real kubelet would. */
+/**
+ * Returns the KWOK configuration that makes simulated nodes report metrics to metrics-server, as a real
+ * kubelet would.
+ */
 export function simulatedUsage(): readonly object[] {
   const usage = {
     cpu: annotated(usageAnnotations.cpu, '1m'),
@@ -58,7 +61,10 @@ export function simulatedUsage(): readonly object[] {
   ];
 }
 
-/** Returns a set whose pods report this usage. Each requests 100m CPU and 128Mi of memory, and is limited to 500m and 256Mi. */
+/**
+ * Returns a set whose pods report this usage. Each requests 100m CPU and 128Mi of memory, and is limited to
+ * 500m and 256Mi.
+ */
 export function measuredSet(
   kind: 'StatefulSet' | 'DaemonSet',
   name: string,

@@ -1,5 +1,6 @@
-// The supervisor of one cluster. Starts the control plane, and executes commands that it receives through a socket. When the process that
-// started the supervisor ends, the supervisor's standard input closes. The supervisor then stops all processes and removes the data folder.
+// The supervisor of one cluster. Starts the control plane, and executes commands that it receives through a
+// socket. When the process that started the supervisor ends, the supervisor's standard input closes. The
+// supervisor then stops all processes and removes the data folder.
 //
 //   node supervisor.ts <data folder> [--keep]      --keep: continues until the command `end`
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
@@ -92,7 +93,10 @@ async function serverReady(server: string): Promise<void> {
   );
 }
 
-/** Adds a line to the file every second, in the log format of container runtimes. `kubectl logs` shows this file for simulated pods. */
+/**
+ * Adds a line to the file every second, in the log format of container runtimes. `kubectl logs` shows this
+ * file for simulated pods.
+ */
 async function growLog(file: string): Promise<void> {
   let line = 0;
   const write = (): Promise<void> =>
@@ -102,8 +106,8 @@ async function growLog(file: string): Promise<void> {
 }
 
 /**
- * The memory of each simulated node when the cluster also has a real node. Databases request more (1Gi in the scaffolds), so they are
- * scheduled on the real node. DaemonSet pods fit on all nodes.
+ * The memory of each simulated node when the cluster also has a real node. Databases request more (1Gi in the
+ * scaffolds), so they are scheduled on the real node. DaemonSet pods fit on all nodes.
  */
 const small = '768Mi';
 
@@ -123,7 +127,8 @@ async function fill(cluster: Objects, folder: string, options: SupervisorOptions
   const podLog = join(folder, 'pod.log');
   const work = join(folder, 'exec');
   await mkdir(work);
-  // The shell of a simulated pod runs on this machine, because the pod has no container. Show this notice before the user types anything.
+  // The shell of a simulated pod runs on this machine, because the pod has no container. Show this notice
+  // before the user types anything.
   const notice = 'Simulated pod: this shell runs on your machine and can change your files.';
   const greeting = `printf '\\n%s\\n\\n' '${notice}'\nPS1='simulated \\w \\$ '\n`;
   await Promise.all(['.bashrc', '.shrc'].map((name) => writeFile(join(work, name), greeting)));

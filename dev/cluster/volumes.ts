@@ -14,8 +14,9 @@ interface VolumeList {
 }
 
 /**
- * Watches provisioned volumes until the process ends. Records their paths for the clean-up. Also makes them writable for all users.
- * Otherwise, only containers that run as root could write to them, because fsGroup has no effect on hostPath volumes.
+ * Watches provisioned volumes until the process ends. Records their paths for the clean-up. Also makes them
+ * writable for all users. Otherwise, only containers that run as root could write to them, because fsGroup
+ * has no effect on hostPath volumes.
  */
 export async function followVolumes(api: Api, dir: string): Promise<never> {
   const seen = new Set<string>();

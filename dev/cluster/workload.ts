@@ -2,7 +2,10 @@ interface WorkloadParts {
   readonly namespace?: string;
   /** Further fields of the workload's metadata. */
   readonly metadata?: object;
-  /** Further fields of the workload's spec, such as `replicas`. They can replace the selector and the template. */
+  /**
+   * Further fields of the workload's spec, such as `replicas`. They can replace the selector and the
+   * template.
+   */
   readonly spec?: object;
   /** The pods' labels, in addition to `app`. */
   readonly podLabels?: object;
@@ -10,7 +13,10 @@ interface WorkloadParts {
   readonly podSpec: object;
 }
 
-/** Returns the manifest of a StatefulSet, DaemonSet or Deployment that selects its pods by the label `app: <name>`. Adds no defaults. */
+/**
+ * Returns the manifest of a StatefulSet, DaemonSet or Deployment that selects its pods by the label
+ * `app: <name>`. Adds no defaults.
+ */
 export function workload(kind: string, name: string, parts: WorkloadParts) {
   const { namespace, metadata, spec, podLabels, podAnnotations, podSpec } = parts;
   const podMetadata = {

@@ -9,8 +9,9 @@ import { root } from '../lib/paths.ts';
 import { ensurePackages } from '../lib/systemPackages.ts';
 import { untilPasses } from '../lib/waiting.ts';
 
-// `npm run animation` records the README's animation and screenshots. It opens VS Code with a dedicated cluster. Each frame is captured
-// when the window is ready, so the result doesn't depend on the speed of the machine.
+// `npm run animation` records the README's animation and screenshots. It opens VS Code with a dedicated
+// cluster. Each frame is captured when the window is ready, so the result doesn't depend on the speed of the
+// machine.
 
 const images = join(root, 'docs/images');
 const budget = 3 * 1024 * 1024;
@@ -38,7 +39,8 @@ const why = noWindow() ?? (missing.includes('ffmpeg') ? 'Install ffmpeg.' : unde
 if (why) throw new Error(why);
 
 async function record(): Promise<void> {
-  if ((await runNode([join(root, 'scripts/package.ts')], { cwd: root })) !== 0) throw new Error('The build failed.');
+  if ((await runNode([join(root, 'scripts/package.ts')], { cwd: root })) !== 0)
+    throw new Error('The build failed.');
   const cluster = await startCluster({ nodes: 3, databases: true });
   atEnd(() => cluster.stop());
   const window = await openWindow({
@@ -56,7 +58,7 @@ async function record(): Promise<void> {
   });
   atEnd(() => window.close());
   try {
-    await animate(window, cluster);
+    await animate(window);
     await takePictures(window, cluster);
   } catch (error) {
     console.error(`Pictures and logs: ${await window.capture()}`);
@@ -64,7 +66,7 @@ async function record(): Promise<void> {
   }
 }
 
-async function animate(window: JourneyWindow, cluster: Cluster): Promise<void> {
+async function animate(window: JourneyWindow): Promise<void> {
   const { page } = window;
   await page.setViewportSize({ width: 900, height: 680 });
   await page.evaluate(overlay);
@@ -126,7 +128,12 @@ async function animate(window: JourneyWindow, cluster: Cluster): Promise<void> {
     await window.until(pod, /^Ready/, 120_000);
   }
   await caption('See its pods by ordinal and by node');
-  await window.view('Nodes').locator('.monaco-list-row', { hasText: /\d pod/ }).first().locator('.monaco-tl-twistie').click();
+  await window
+    .view('Nodes')
+    .locator('.monaco-list-row', { hasText: /\d pod/ })
+    .first()
+    .locator('.monaco-tl-twistie')
+    .click();
   await window.idle();
   await show(2.5);
 

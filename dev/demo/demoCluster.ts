@@ -11,8 +11,8 @@ import { atEnd } from '../lib/endings.ts';
 
 export interface DemoCluster {
   /**
-   * The path of a kubeconfig that can be used immediately. While the cluster is starting, the kubeconfig points to a placeholder server
-   * that reports progress.
+   * The path of a kubeconfig that can be used immediately. While the cluster is starting, the kubeconfig
+   * points to a placeholder server that reports progress.
    */
   readonly kubeconfig: string;
   readonly ready: Promise<Cluster>;

@@ -5,8 +5,8 @@ import { KubeConfig } from '@kubernetes/client-node';
 import { UserError } from '../../src/base/errors.ts';
 
 /**
- * Returns a KUBECONFIG value that selects `context` without changing the user's file. The value starts with an extra file in `temp`, which
- * sets the current context.
+ * Returns a KUBECONFIG value that selects `context` without changing the user's file. The value starts with
+ * an extra file in `temp`, which sets the current context.
  */
 export async function ownKubeconfig(
   file: string,

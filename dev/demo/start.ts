@@ -37,7 +37,10 @@ async function startDemo(temp: string): Promise<DemoCluster> {
   return startDemoCluster(temp, { nodes: Number(values.nodes), realNode: values['real-node'] });
 }
 
-/** Returns whether `code` opens a desktop window. In the terminal of a remote window, `code` is another program. */
+/**
+ * Returns whether `code` opens a desktop window. In the terminal of a remote window, `code` is another
+ * program.
+ */
 function hasDesktop(): boolean {
   if (values.web || process.env['VSCODE_IPC_HOOK_CLI'] !== undefined) return false;
   return spawnSync('code', ['--version'], { shell: process.platform === 'win32' }).status === 0;

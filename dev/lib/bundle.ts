@@ -17,7 +17,8 @@ export interface BundleReport {
 // Bundled CommonJS code loads Node's modules with `require`, which doesn't exist in ES modules.
 const banner = `const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);`;
 
-// Some editors that are based on VS Code, such as Cursor 2, can't load an ES module as an extension, and provide `vscode` only to `require`.
+// Some editors that are based on VS Code, such as Cursor 2, can't load an ES module as an extension, and
+// provide `vscode` only to `require`.
 const commonJsEntry = `exports.activate = async (context) => (await import('./extension.js')).activate(context);\n`;
 
 /** The oldest Node.js for the command line, which is the oldest that undici supports. */
@@ -99,7 +100,10 @@ function origin(input: string): string {
   return inPackage?.[1] ?? input.split('/').slice(0, 2).join('/');
 }
 
-/** Returns the output files that are read when `dist/<name>.js` is loaded: the file itself and its static imports. */
+/**
+ * Returns the output files that are read when `dist/<name>.js` is loaded: the file itself and its static
+ * imports.
+ */
 function startFiles(name: string, meta: Metafile): ReadonlySet<string> {
   const start = new Set([`dist/${name}.js`]);
   for (const file of start) {
@@ -130,9 +134,9 @@ function report(name: string, meta: Metafile): BundleReport {
 }
 
 /**
- * Bundles the extension, the worker, the webviews' script and the command-line linter into `dist`, and describes the bundles in `meta.json`. The
- * command-line linter isn't packaged. `production` minifies the code, omits source maps, and adds third-party licenses. `watch` rebuilds
- * after each change.
+ * Bundles the extension, the worker, the webviews' script and the command-line linter into `dist`, and
+ * describes the bundles in `meta.json`. The command-line linter isn't packaged. `production` minifies the
+ * code, omits source maps, and adds third-party licenses. `watch` rebuilds after each change.
  */
 export async function bundles(mode: {
   production: boolean;

@@ -16,8 +16,8 @@ export interface ChildOptions {
   /** The time limit in ms. A child that exceeds it is stopped, and its exit code is undefined. */
   readonly limit?: number;
   /**
-   * Receives the whole output after the child has exited. If this is set, the child can't read any input. By default, the child inherits
-   * all streams.
+   * Receives the whole output after the child has exited. If this is set, the child can't read any input. By
+   * default, the child inherits all streams.
    */
   readonly output?: Output | undefined;
   readonly stdout?: 'inherit' | 'stderr';

@@ -4,7 +4,9 @@ import { runChild } from './child.ts';
 
 const debian = existsSync('/etc/debian_version');
 
-/** Returns the packages that aren't installed. On systems other than Debian and Ubuntu, returns all of them. */
+/**
+ * Returns the packages that aren't installed. On systems other than Debian and Ubuntu, returns all of them.
+ */
 function missingPackages(packages: readonly string[]): string[] {
   if (!debian) return [...packages];
   const query = spawnSync('dpkg-query', ['--show', '--showformat=${Package} ${Status}\n', ...packages]);
@@ -21,10 +23,16 @@ function missingPackages(packages: readonly string[]): string[] {
 export const aptCommand = (packages: readonly string[]): string =>
   `sudo apt-get install --no-install-recommends ${packages.join(' ')}`;
 
-/** The most recent installation. Installations run in sequence, because apt-get fails while another apt-get is running. */
+/**
+ * The most recent installation. Installations run in sequence, because apt-get fails while another apt-get is
+ * running.
+ */
 let latest: Promise<unknown> = Promise.resolve();
 
-/** Installs missing packages if this process runs as root on Debian or Ubuntu. Returns the packages that are still missing. */
+/**
+ * Installs missing packages if this process runs as root on Debian or Ubuntu. Returns the packages that are
+ * still missing.
+ */
 export function ensurePackages(packages: readonly string[]): Promise<string[]> {
   const result = Promise.allSettled([latest]).then(() => installMissing(packages));
   latest = result;

@@ -2,14 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../src/base/timers.ts';
 import { poll } from '../../src/base/waiting.ts';
 
-// Tests and tools wait in real time with these functions. Unit tests have no time limits, and use test/unit/waiting.ts instead.
+// Tests and tools wait in real time with these functions. Unit tests have no time limits, and use
+// test/unit/waiting.ts instead.
 
 /** The default time limit in ms, which must suffice on a busy machine. */
 const TIMEOUT = 60_000;
 
 /**
- * Runs `check` every `interval` ms, and returns its first result other than `undefined` or `false`. Rejects immediately if `check`
- * throws, and after `timeout` ms with an error that mentions `what`.
+ * Runs `check` every `interval` ms, and returns its first result other than `undefined` or `false`. Rejects
+ * immediately if `check` throws, and after `timeout` ms with an error that mentions `what`.
  */
 export async function eventually<T>(
   what: string,
@@ -22,7 +23,10 @@ export async function eventually<T>(
   return result;
 }
 
-/** Repeats `assertion` until it no longer throws, and returns its result. Rejects with its last error after `timeout` ms. */
+/**
+ * Repeats `assertion` until it no longer throws, and returns its result. Rejects with its last error after
+ * `timeout` ms.
+ */
 export async function untilPasses<T>(assertion: () => Promise<T>, timeout = TIMEOUT): Promise<T> {
   const end = performance.now() + timeout;
   // Pauses grow, because many assertions start kubectl.

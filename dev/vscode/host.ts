@@ -41,7 +41,10 @@ export function hostSupport(): { ok: true } | { ok: false; why: string; remedy: 
 
 let installed: Promise<void> | undefined;
 
-/** Installs the server (about 330 MB) if it is missing or its lockfile has changed. npm writes to standard error. */
+/**
+ * Installs the server (about 330 MB) if it is missing or its lockfile has changed. npm writes to standard
+ * error.
+ */
 export function installHost(log: (line: string) => void): Promise<void> {
   return (installed ??= install(log));
 }
@@ -64,7 +67,9 @@ async function install(log: (line: string) => void): Promise<void> {
 export interface Server {
   /** The server's address, in the form `127.0.0.1:port`. */
   readonly authority: string;
-  /** The connection token. The server requires it, because anyone who can open a window can also open a shell. */
+  /**
+   * The connection token. The server requires it, because anyone who can open a window can also open a shell.
+   */
   readonly token: string;
   readonly exited: Promise<unknown>;
   stop(): Promise<void>;
@@ -100,8 +105,9 @@ function listening(child: ChildProcess, log: string): Promise<string> {
 }
 
 /**
- * Starts the server on the loopback address, in a separate process group. Stores data, sockets and the log (`server.log`) in `temp`, which
- * the caller removes. With `port` 0, it uses any free port. `env` contains additional environment variables for extensions.
+ * Starts the server on the loopback address, in a separate process group. Stores data, sockets and the log
+ * (`server.log`) in `temp`, which the caller removes. With `port` 0, it uses any free port. `env` contains
+ * additional environment variables for extensions.
  */
 export async function startServer(options: {
   temp: string;
@@ -132,7 +138,8 @@ export async function startServer(options: {
     ...(options.env?.['PATH'] === undefined ? [] : ['--force-disable-user-env']),
     ...options.args,
   ];
-  // Keep the sockets and downloaded charts in the temporary folder. `{}` disables the extension gallery and its requests.
+  // Keep the sockets and downloaded charts in the temporary folder. `{}` disables the extension gallery and
+  // its requests.
   const own = {
     EXTENSIONS_GALLERY: '{}',
     TMPDIR: options.temp,
@@ -159,7 +166,10 @@ export async function startServer(options: {
   }
 }
 
-/** Installs a VSIX with the server's own `--install-extension`. It registers the extensions that are linked by then, and no later ones. */
+/**
+ * Installs a VSIX with the server's own `--install-extension`. It registers the extensions that are linked by
+ * then, and no later ones.
+ */
 export async function installExtension(
   vsix: string,
   userDataDir: string,
@@ -177,7 +187,10 @@ export async function installExtension(
   await promisify(execFile)(node, args, { env: { ...process.env, EXTENSIONS_GALLERY: '{}' } });
 }
 
-/** Installs an extension under development by linking to its folder. The link has the name that VS Code expects. */
+/**
+ * Installs an extension under development by linking to its folder. The link has the name that VS Code
+ * expects.
+ */
 export async function linkExtension(extension: string, extensionsDir: string): Promise<void> {
   const manifest = JSON.parse(await readFile(join(extension, 'package.json'), 'utf8')) as Record<
     string,

@@ -1,5 +1,6 @@
-// Updates the dependencies in package.json. They must match the version of code-server there, and the VS Code that it contains. Run this
-// script in its folder. Then run `npm install --package-lock-only --ignore-scripts` and the tests.
+// Updates the dependencies in package.json. They must match the version of code-server there, and the VS Code
+// that it contains. Run this script in its folder. Then run
+// `npm install --package-lock-only --ignore-scripts` and the tests.
 import { execSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -13,14 +13,19 @@ export interface WindowOptions {
   readonly extensions?: readonly string[];
   /** A package to install. */
   readonly vsix?: string;
-  /** A test runner to load in the extension host. If this is set, VS Code rejects modal dialogs and hides notifications. */
+  /**
+   * A test runner to load in the extension host. If this is set, VS Code rejects modal dialogs and hides
+   * notifications.
+   */
   readonly suite?: string | undefined;
   readonly userDataDir?: string | undefined;
   readonly extensionsDir?: string | undefined;
   readonly settings?: Record<string, unknown>;
   readonly env?: NodeJS.ProcessEnv;
   readonly restricted?: boolean;
-  /** Saves processor time: loads only the built-in extensions that Kube Sets uses, and stops spinning icons. */
+  /**
+   * Saves processor time: loads only the built-in extensions that Kube Sets uses, and stops spinning icons.
+   */
   readonly lean?: boolean;
   readonly onLog?: (type: string, line: string) => void;
 }
@@ -29,7 +34,9 @@ export interface Window {
   readonly page: Page;
   /** The folder for the server's data and logs. `close` removes it. */
   readonly temp: string;
-  /** Resolves with the suite's exit code. The code is 3 if the browser crashed, and 4 if the server crashed. */
+  /**
+   * Resolves with the suite's exit code. The code is 3 if the browser crashed, and 4 if the server crashed.
+   */
   readonly exit: Promise<number>;
   close(): Promise<void>;
 }
@@ -62,7 +69,10 @@ const stopAnimations = `if (window === top) {
   document.adoptedStyleSheets.push(sheet);
 }`;
 
-/** Returns the path of Chromium or Chrome: `CHROMIUM`, or the first on PATH. Prefers the headless shell, which needs less processor time. */
+/**
+ * Returns the path of Chromium or Chrome: `CHROMIUM`, or the first on PATH. Prefers the headless shell, which
+ * needs less processor time.
+ */
 export function browserPath(): string | undefined {
   if (process.env['CHROMIUM']) return process.env['CHROMIUM'];
   const folders = (process.env['PATH'] ?? '').split(delimiter);

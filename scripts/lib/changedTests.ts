@@ -14,7 +14,10 @@ function areaOf(path: string): string | undefined {
   return inside?.split('/').slice(0, -1).slice(0, 2).join('/');
 }
 
-/** Selects the unit tests that mirror the changed files, and those at the top of `test/unit`, which check the whole project. */
+/**
+ * Selects the unit tests that mirror the changed files, and those at the top of `test/unit`, which check the
+ * whole project.
+ */
 export function testsFor(changed: readonly string[], tests: readonly string[]): readonly string[] {
   const areas = new Set(['', ...changed.map(areaOf)]);
   return tests.filter((test) => areas.has(areaOf(test)));

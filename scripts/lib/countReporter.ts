@@ -7,7 +7,10 @@ export type Counted =
   | { readonly type: 'skipped'; readonly name: string; readonly why: string }
   | { readonly type: 'end'; readonly passed: number; readonly tests: number };
 
-/** Returns whether a test stands for a whole file. node:test reports such a test if the file has no tests or fails to load. */
+/**
+ * Returns whether a test stands for a whole file. node:test reports such a test if the file has no tests or
+ * fails to load.
+ */
 function isFile(data: { readonly name: string; readonly nesting: number; readonly file?: string }): boolean {
   return data.nesting === 0 && data.file !== undefined && data.file.endsWith(data.name);
 }
@@ -37,8 +40,9 @@ function counted(event: TestEvent): Counted | undefined {
 }
 
 /**
- * A reporter for node:test. Writes a line of JSON ({@link Counted}) after each test, so that the results survive if the process is killed.
- * A suite counts as a failure only if the error is in the suite itself rather than in one of its tests.
+ * A reporter for node:test. Writes a line of JSON ({@link Counted}) after each test, so that the results
+ * survive if the process is killed. A suite counts as a failure only if the error is in the suite itself
+ * rather than in one of its tests.
  */
 async function* count(source: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   for await (const event of source) {

@@ -5,8 +5,9 @@ const furtherReading = /(?<=\.) \[[^\]]*\]\((?!https:)[^)]*\)$/gm;
 const relativeLink = /\[([^\]]*)\]\((?!https:)[^)]*\)/g;
 
 /**
- * Turns the README into the page of the installed extension. It omits the parts between `<!-- repository only -->` and `<!-- end -->`.
- * VS Code loads pictures and links only from the web, so without a repository to load them from, it omits those, too.
+ * Turns the README into the page of the installed extension. It omits the parts between
+ * `<!-- repository only -->` and `<!-- end -->`. VS Code loads pictures and links only from the web, so
+ * without a repository to load them from, it omits those, too.
  */
 export function extensionPage(readme: string, hasRepository: boolean): string {
   const page = readme.replace(forRepository, '');

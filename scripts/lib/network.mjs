@@ -1,15 +1,22 @@
 import { join, relative } from 'node:path';
 
-// An ESLint rule for a guarantee in docs/security.md: only the dialer opens connections, and only port forwards listen on ports.
+// An ESLint rule for a guarantee in docs/security.md: only the dialer opens connections, and only port
+// forwards listen on ports.
 
-/** The modules that can reach the network. `module` can load the others, and the root of the Kubernetes client has its own transport. */
+/**
+ * The modules that can reach the network. `module` can load the others, and the root of the Kubernetes client
+ * has its own transport.
+ */
 const networkModule =
   /^(?:(?:node:)?(?:net|tls|https?|http2|dgram|dns|inspector|module|_http_\w+|_tls_\w+)|undici|ws|socks)(?:\/|$)|^@kubernetes\/client-node$/;
 
 /** The exports of these modules that only inspect addresses. */
 const harmless = ['isIP', 'isIPv4', 'isIPv6', 'BlockList'];
 
-/** What else each file in src may import from these modules. Spaces separate names, and `*` stands for the whole module. */
+/**
+ * What else each file in src may import from these modules. Spaces separate names, and `*` stands for the
+ * whole module.
+ */
 const exceptions = {
   'kube/http/dialer.ts': {
     'node:net': '*',

@@ -9,7 +9,10 @@ import { root } from '../../dev/lib/paths.ts';
 
 export interface NodeTestOptions {
   readonly grep?: string | undefined;
-  /** One function for each process that may run in parallel. It is called once, before the first file, and returns the environment. */
+  /**
+   * One function for each process that may run in parallel. It is called once, before the first file, and
+   * returns the environment.
+   */
   readonly lanes: readonly (() => Promise<NodeJS.ProcessEnv>)[];
   /** The time limit for a process in ms, if the usual one is too short. */
   readonly limit?: number;
@@ -23,7 +26,10 @@ export interface NodeTestOptions {
   readonly progress: (line: string) => void;
 }
 
-/** Runs test files in the given order, each in its own process, so that no file can affect another. Paths are relative to the repository root. */
+/**
+ * Runs test files in the given order, each in its own process, so that no file can affect another. Paths are
+ * relative to the repository root.
+ */
 export async function nodeTests(files: readonly string[], options: NodeTestOptions): Promise<Counts> {
   const { lanes, job, progress } = options;
   const waiting = [...files];
@@ -88,7 +94,10 @@ async function runProcess(file: string, env: NodeJS.ProcessEnv, options: NodeTes
   return result;
 }
 
-/** Returns the test counts. Adds a failure if results are missing, or if the process failed although all tests passed. */
+/**
+ * Returns the test counts. Adds a failure if results are missing, or if the process failed although all tests
+ * passed.
+ */
 function judge(lines: readonly Counted[], code: number | undefined, file: string, output: Output): Counts {
   const number = (type: Counted['type']): number => lines.filter((line) => line.type === type).length;
   const failed = lines.filter((line) => line.type === 'failed');

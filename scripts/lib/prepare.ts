@@ -14,8 +14,8 @@ import { browserPath } from '../../dev/vscode/window.ts';
 import { atEnd } from '../../dev/lib/endings.ts';
 import { aptCommand, ensurePackages } from '../../dev/lib/systemPackages.ts';
 
-// Installs what the layers of tests need in advance, because tests would time out while they wait for it. Each function throws a UserError
-// if this machine can't have it.
+// Installs what the layers of tests need in advance, because tests would time out while they wait for it.
+// Each function throws a UserError if this machine can't have it.
 
 const missing = (message: string, remedy: string): UserError =>
   new UserError({ code: 'not-found', message, remedy });

@@ -44,8 +44,9 @@ function expandLongStrings(text: string): string {
 }
 
 /**
- * Returns the two manifests that a diff shows. The first character of a line is `-` if only the incorrect manifest has the line, `+` if
- * only the correct one has it, and a space if both have it. Throws if a line that isn't empty starts with anything else.
+ * Returns the two manifests that a diff shows. The first character of a line is `-` if only the incorrect
+ * manifest has the line, `+` if only the correct one has it, and a space if both have it. Throws if a line
+ * that isn't empty starts with anything else.
  */
 export function splitDiff(diff: string): Pick<RuleDocs, 'incorrect' | 'correct'> {
   const lines = diff.split('\n');

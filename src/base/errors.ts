@@ -1,6 +1,7 @@
 /**
- * An error as data that can be sent between threads. `code` is stable. `message` says what failed and why. `remedy` says what to
- * do. `reason` is a short code from the server or the operating system (`Forbidden`, `ECONNREFUSED`).
+ * An error as data that can be sent between threads. `code` is stable. `message` says what failed and why.
+ * `remedy` says what to do. `reason` is a short code from the server or the operating system (`Forbidden`,
+ * `ECONNREFUSED`).
  */
 export interface ErrorData {
   readonly code: ErrorCode;

@@ -1,7 +1,8 @@
 /**
- * Returns whether two values have the same JSON, in any order of keys. Comparing the text isn't enough: the API server writes the fields of
- * an object in the order of its Go type, but those of a ControllerRevision's data alphabetically.
- * A key whose value is undefined counts as missing, but null doesn't. The order of a list matters.
+ * Returns whether two values have the same JSON, in any order of keys. Comparing the text isn't enough: the
+ * API server writes the fields of an object in the order of its Go type, but those of a ControllerRevision's
+ * data alphabetically. A key whose value is undefined counts as missing, but null doesn't. The order of a
+ * list matters.
  */
 export function isSameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;

@@ -20,12 +20,12 @@ interface Field {
 }
 
 /**
- * Formats a JSON log line as `time LEVEL message  key=value …`, on one line and with all its fields. Returns any other text unchanged,
- * including JSON that lacks a message, or both a time and a level.
+ * Formats a JSON log line as `time LEVEL message  key=value …`, on one line and with all its fields. Returns
+ * any other text unchanged, including JSON that lacks a message, or both a time and a level.
  */
 export function formatJsonLine(line: string): string {
   if (!isObject(line)) return line;
-  const fields = fieldsOf(line);
+  const fields = splitFields(line);
   /** Removes the first field that has one of the names and a known format, and returns its text. */
   const take = (names: readonly string[], read: (field: Field) => string | undefined): string | undefined => {
     for (const [i, field] of fields.entries()) {
@@ -37,8 +37,8 @@ export function formatJsonLine(line: string): string {
     return undefined;
   };
   // A number can also be a duration.
-  const time = take(TIME, dateOf) ?? take(TIME, epochOf);
-  const [level, message] = [take(LEVEL, levelOf), take(MESSAGE, messageOf)];
+  const time = take(TIME, readDate) ?? take(TIME, readEpoch);
+  const [level, message] = [take(LEVEL, readLevel), take(MESSAGE, readMessage)];
   if (message === undefined || (time ?? level) === undefined) return line;
   const head = [time, level?.padEnd(5), message].filter(Boolean).join(' ');
   const rest = fields.map(({ key, value }) => `${unquoted(key)}=${unquoted(value)}`).join(' ');
@@ -57,7 +57,7 @@ function isObject(line: string): boolean {
 }
 
 /** Splits a valid JSON object into its fields. */
-function fieldsOf(json: string): Field[] {
+function splitFields(json: string): Field[] {
   const fields: Field[] = [];
   let [depth, start, colon] = [0, 1, 0];
   for (let i = 0; i < json.length; i++) {
@@ -80,25 +80,25 @@ function endOfString(json: string, quote: number): number {
 }
 
 /** Reads a date, or MongoDB's `{"$date": …}`. */
-function dateOf({ value }: Field): string | undefined {
+function readDate({ value }: Field): string | undefined {
   return /^(?:\{"\$date":)?"(\d{4}[-/][\d:.,TZ +/-]{5,35})"\}?$/.exec(value)?.[1];
 }
 
 /** Reads the seconds, ms, µs or ns since 1970. Keeps all digits. */
-function epochOf({ value }: Field): string | undefined {
+function readEpoch({ value }: Field): string | undefined {
   const [, seconds, digits] = /^(\d{10})(\.\d{1,9}|(?:\d{3}){0,3})$/.exec(value) ?? [];
   if (digits === undefined) return undefined;
   const fraction = digits.replace('.', '').padEnd(3, '0');
   return `${new Date(Number(seconds) * 1000).toISOString().slice(0, 19)}.${fraction}Z`;
 }
 
-function levelOf({ key, value }: Field): string | undefined {
+function readLevel({ key, value }: Field): string | undefined {
   // Outside MongoDB, a field named `s` can be anything.
   if (key === '"s"') return value.startsWith('"') ? LEVELS.get(value) : undefined;
   return LEVELS.get(value) ?? /^"([a-z][\w+-]{0,11})"$/i.exec(value)?.[1]?.toUpperCase();
 }
 
-function messageOf({ value }: Field): string | undefined {
+function readMessage({ value }: Field): string | undefined {
   return value.startsWith('"') ? (JSON.parse(value) as string) : undefined;
 }
 

@@ -1,5 +1,6 @@
-// Masks credentials in text from a cluster. This is a best effort: a password that nothing marks as one can't be recognized.
-// All expressions take linear time, because the text is untrusted and must be masked before it is shortened.
+// Masks credentials in text from a cluster. This is a best effort: a password that nothing marks as one can't
+// be recognized. All expressions take linear time, because the text is untrusted and must be masked before it
+// is shortened.
 
 import type { TextRange } from './text.ts';
 
@@ -7,14 +8,14 @@ export const MASK = '***';
 const TERMINAL_COLOR = /\u001b\[[\d;]*m/g;
 
 /**
- * Replaces recognizable credentials with `***`. Also removes terminal colors, which can separate a name from its value.
- * Call it before cutting or splitting a text: a part may no longer be recognizable.
+ * Replaces recognizable credentials with `***`. Also removes terminal colors, which can separate a name from
+ * its value. Call it before cutting or splitting a text: a part may no longer be recognizable.
  */
 export function maskCredentials(text: string): string {
   const plain = text.replace(TERMINAL_COLOR, '');
   // All rules read the original text, so that none of them hides the clue that another one needs.
   const credentials = [
-    ...CREDENTIAL_SHAPES.flatMap((shape) => matchesOf(plain, shape).map(rangeOf)),
+    ...CREDENTIAL_SHAPES.flatMap((shape) => findMatches(plain, shape).map(rangeOf)),
     ...CREDENTIAL_PREFIXES.flatMap((prefix) => credentialsAfter(plain, prefix, () => 'always')),
     ...credentialsAfter(plain, NAME_AND_SEPARATOR, whenToMaskAfter),
   ];
@@ -28,7 +29,7 @@ export function maskCredentials(text: string): string {
 }
 
 /** Searches first, because `matchAll` copies the expression, which is slow for thousands of messages. */
-function matchesOf(text: string, expression: RegExp): readonly RegExpExecArray[] {
+function findMatches(text: string, expression: RegExp): readonly RegExpExecArray[] {
   return text.search(expression) < 0 ? [] : [...text.matchAll(expression)];
 }
 
@@ -48,7 +49,8 @@ const CREDENTIAL_SHAPES = [
   /(?<=(?<![\w./:-])[\w.-]{1,64}:)(?!\/\/|\[\]|\w{1,20}:\/\/|\w{1,100},Value:)[^\s"]{1,200}(?=@(?!sha\d+:)(?:\w{0,8}\(|[\w.-]{0,100}(?:\/|:\d)))/g,
   // A JSON Web Token.
   /(?<![\w-])eyJ[\w-]{8,}\.[\w.-]{8,}/g,
-  // The tokens of AWS, Google, GitHub, GitLab, Slack, Stripe, Vault, npm, Hugging Face, DigitalOcean, SendGrid, EKS and OpenShift.
+  // The tokens of AWS, Google, GitHub, GitLab, Slack, Stripe, Vault, npm, Hugging Face, DigitalOcean,
+  // SendGrid, EKS and OpenShift.
   /(?<![\w-])(?:(?:AKIA|ASIA)[A-Z\d]{16}|(?:AIza|ya29\.|gh[oprsu]_|github_pat_|glpat-|xox[abeprs]-|[rs]k_(?:live|test)_|hv[bs]\.|npm_(?![a-z]+_)|hf_|do[opr]_v1_|SG\.|k8s-aws-v1\.|sha256~)[\w.-]{16,})/g,
   // The keys of OpenAI and Anthropic. Unlike the name of an object, they have capitals.
   /(?<![\w-])sk-(?=[\w-]{0,40}[A-Z])[\w-]{20,}/g,
@@ -194,7 +196,7 @@ function credentialsAfter(
   whenToMask: (match: RegExpExecArray) => WhenToMask | undefined,
 ): readonly TextRange[] {
   const credentials: TextRange[] = [];
-  for (const match of matchesOf(text, prefix)) {
+  for (const match of findMatches(text, prefix)) {
     const { end } = rangeOf(match);
     // Skipping the matches inside a credential keeps the time linear.
     if (end < (credentials.at(-1)?.end ?? 0)) continue;

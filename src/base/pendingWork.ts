@@ -4,8 +4,8 @@ import type { Clock } from './timers.ts';
 import { until } from './waiting.ts';
 
 /**
- * Counts the work that will change what users see, so that tests can wait for its end instead of guessing. Work that never ends, such as
- * a watch or the pause between polls, must not be tracked.
+ * Counts the work that will change what users see, so that tests can wait for its end instead of guessing.
+ * Work that never ends, such as a watch or the pause between polls, must not be tracked.
  */
 export class PendingWork {
   readonly #ended = new Emitter<void>();

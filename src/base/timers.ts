@@ -20,7 +20,7 @@ export const systemClock: Clock = {
 };
 
 /** Calls `run` right after the first `request()`, then at most once every `interval` ms. */
-export class Coalescer implements Disposable {
+export class Throttle implements Disposable {
   readonly #clock: Clock;
   readonly #interval: number;
   readonly #run: () => void;

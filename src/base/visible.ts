@@ -1,6 +1,6 @@
 /**
- * Makes text from a cluster or a file safe to display on one line. Replaces control characters and bidirectional formatting characters with
- * visible symbols, and removes invisible characters.
+ * Makes text from a cluster or a file safe to display on one line. Replaces control characters and
+ * bidirectional formatting characters with visible symbols, and removes invisible characters.
  */
 export function visible(text: string): string {
   return oneLine(text)
@@ -20,8 +20,8 @@ function oneLine(text: string): string {
 }
 
 /**
- * The maximum number of characters in a line of a notification or dialog. VS Code truncates notifications to this length, but it doesn't
- * truncate dialogs or prompts.
+ * The maximum number of characters in a line of a notification or dialog. VS Code truncates notifications to
+ * this length, but it doesn't truncate dialogs or prompts.
  */
 const LONGEST_LINE = 1000;
 
@@ -32,8 +32,8 @@ export function visibleLine(text: string): string {
 }
 
 /**
- * Like {@link visibleLine}, for notifications, progress and input boxes. There, VS Code turns `[text](command:…)` into a link
- * that runs the command.
+ * Like {@link visibleLine}, for notifications, progress and input boxes. There, VS Code turns
+ * `[text](command:…)` into a link that runs the command.
  */
 export function withoutLinks(text: string): string {
   return visibleLine(text).replaceAll('](', '] (');

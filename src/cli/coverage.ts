@@ -4,7 +4,7 @@ import { isValidated } from '../manifests/schema/kinds.ts';
 import { at, scalarsIn, stringAt, walk } from '../manifests/yaml/nodes.ts';
 import { setOf } from '../manifests/yaml/objects.ts';
 import type { KubeObject, Manifest } from '../manifests/yaml/parse.ts';
-import type { Gap } from '../render/protocol.ts';
+import type { SkippedSource } from '../render/protocol.ts';
 
 /** What a run has checked, and what it hasn't. The keys of the maps are reasons, except for `kinds`. */
 export interface CoverageReport {
@@ -20,7 +20,7 @@ export interface CoverageReport {
   /** The number of releases whose values were checked with their chart. */
   readonly releases: number;
   /** The charts that weren't rendered, once for each use. Their sets are unknown. */
-  readonly charts: ReadonlyMap<string, readonly Gap[]>;
+  readonly charts: ReadonlyMap<string, readonly SkippedSource[]>;
   /** The number of objects of each kind that the linter doesn't validate. */
   readonly kinds: ReadonlyMap<string, number>;
 }
@@ -37,7 +37,7 @@ export class Coverage {
   readonly #checked = new Set<string>();
   readonly #skipped = new Map<string, Skip>();
   readonly #objects = new Map<string, Pick<KubeObject, 'apiVersion' | 'kind'> & { isSet: boolean }>();
-  readonly #charts: Gap[] = [];
+  readonly #charts: SkippedSource[] = [];
 
   get isEmpty(): boolean {
     return this.#skipped.size === 0;
@@ -57,7 +57,7 @@ export class Coverage {
     if (sets > 0) this.#skipped.set(`${pathToFileURL(name).href}#part`, { name, reason, sets });
   }
 
-  skipCharts(gaps: readonly Gap[]): void {
+  skipCharts(gaps: readonly SkippedSource[]): void {
     this.#charts.push(...gaps);
   }
 

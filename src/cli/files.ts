@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { decodeText } from '../base/text.ts';
 import { ignoring } from '../manifests/workspace/gitIgnore.ts';
 import { parse } from '../manifests/yaml/parse.ts';
-import { filesBelow, isYaml, pathFrom, textOf } from '../render/files.worker.ts';
+import { filesBelow, isYaml, pathFrom, readTextFile } from '../render/files.worker.ts';
 import { Boundary, ifReadable } from '../render/links.worker.ts';
 import type { Repositories } from '../render/repository.worker.ts';
 import { setsInText, type Coverage } from './coverage.ts';
@@ -83,7 +83,11 @@ export class GivenFiles {
       else if (!isFolder && repository.skipsAsSnapshot(path))
         reason = 'test snapshots; name them to check them';
       if (reason !== undefined && (isFolder || isYaml(path)))
-        this.#coverage.skipPath(isFolder ? `${path}/` : path, reason, setsInText((await textOf(path)) ?? ''));
+        this.#coverage.skipPath(
+          isFolder ? `${path}/` : path,
+          reason,
+          setsInText((await readTextFile(path)) ?? ''),
+        );
       return reason === undefined;
     };
     const { files, outside } = await filesBelow(folder, await Boundary.of(this.workspace), isWanted);
@@ -97,7 +101,7 @@ export class GivenFiles {
   }
 
   async #countOtherSource(name: string): Promise<void> {
-    const sets = setsInText((await textOf(name)) ?? '');
+    const sets = setsInText((await readTextFile(name)) ?? '');
     const reason = name.endsWith('.json') ? 'JSON; name the file to check it' : 'a template of another tool';
     if (sets > 0) this.#coverage.skipPath(name, reason, sets);
   }

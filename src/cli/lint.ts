@@ -5,7 +5,7 @@ import { hasCode, UserError, withRemedy } from '../base/errors.ts';
 import { addTo } from '../base/multiMap.ts';
 import { LineMap } from '../base/text.ts';
 import { isForKubernetes, lint, type LintOptions } from '../manifests/lint/lint.ts';
-import { judgedByBuilds, mergedOverlays, type BuildVerdicts } from '../manifests/lint/sources.ts';
+import { reconcileWithBuilds, mergedOverlays, type BuildResults } from '../manifests/lint/sources.ts';
 import { isValidated } from '../manifests/schema/kinds.ts';
 import { newestVersion, versionText } from '../manifests/schema/versions.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
@@ -34,7 +34,8 @@ export interface LintResult extends CoverageReport {
 
 /**
  * Lints files, charts and kustomizations. References are resolved across all given files.
- * @throws UsageError or an error of the file system if a path is wrong, and UserError if a chart was given but Helm is missing
+ * @throws UsageError or an error of the file system if a path is wrong, and UserError if a chart was given
+ * but Helm is missing
  */
 export async function lintPaths(options: Options): Promise<LintResult> {
   const run = new LintRun(options);
@@ -52,7 +53,7 @@ class LintRun {
   readonly #renderer: Renderer;
   /** By URI, like the other maps. */
   readonly #findings = new Map<string, (NotedFinding & { readonly overlay?: string | undefined })[]>();
-  readonly #verdicts = new Map<string, BuildVerdicts[]>();
+  readonly #verdicts = new Map<string, BuildResults[]>();
   /** The files that are linted by themselves. */
   readonly #plain = new Map<string, NamedFile>();
   /** The folders of the charts that were rendered with the values of a release. */
@@ -140,7 +141,7 @@ class LintRun {
       const output = await this.#renderer.kustomization(dirname(fileURLToPath(uri)));
       this.#addBuild(output, this.#plain.has(uri));
       const kustomizations = kustomizationsIn([...output.build.sources.values()]);
-      const gap = output.gaps.find(({ chart }) => chart === undefined);
+      const gap = output.skippedSources.find(({ chart }) => chart === undefined);
       for (const file of output.build.sources.values()) {
         if (!gap && (this.#plain.has(uri) || this.#plain.has(file.uri)))
           this.#addBuilt(file, kustomizations.listsAsPatch(file.uri));
@@ -169,7 +170,7 @@ class LintRun {
       if (!finding.isInSource || !isLeftToSource) this.#addTraced(finding, output, overlay);
     }
     for (const [uri, verdicts] of output.verdicts) addTo(this.#verdicts, uri, verdicts);
-    this.#coverage.skipCharts(output.gaps.filter(({ chart }) => chart !== undefined));
+    this.#coverage.skipCharts(output.skippedSources.filter(({ chart }) => chart !== undefined));
     for (const [i, chart] of output.charts.entries()) {
       if (chart.error === undefined) this.#coverage.releases++;
       this.#released.add(resolve(fileURLToPath(chart.chart.uri)));
@@ -192,7 +193,7 @@ class LintRun {
     const mayBePatched = this.#hasFlux && own.some(({ severity }) => severity === 'error');
     if (isWhole && (mayBePatched || needsRendering(manifest)))
       this.#addBuild(await this.#renderer.manifest(file), true);
-    const findings = judgedByBuilds(file, own, kustomizations, this.#verdicts.get(uri) ?? []);
+    const findings = reconcileWithBuilds(file, own, kustomizations, this.#verdicts.get(uri) ?? []);
     for (const finding of findings) addTo(this.#findings, uri, finding);
     this.#countFile(file, findings.length > 0, kustomizations);
   }
@@ -237,7 +238,7 @@ class LintRun {
 
   #addChart(output: ChartOutput): void {
     for (const finding of output.lint(this.#lint)) this.#addTraced(finding, output);
-    this.#coverage.skipCharts(output.gaps);
+    this.#coverage.skipCharts(output.skippedSources);
     this.#countChart(output, output.chart.uri);
   }
 

@@ -103,7 +103,7 @@ function parseWords(args: readonly string[]) {
   }
 }
 
-function chartOf(address: string | undefined): RemoteChart | undefined {
+function parseChart(address: string | undefined): RemoteChart | undefined {
   if (address === undefined) return undefined;
   const chart = parseChartAddress(address);
   if (chart) return chart;
@@ -112,7 +112,7 @@ function chartOf(address: string | undefined): RemoteChart | undefined {
   );
 }
 
-function commandOf(positionals: readonly string[]): Pick<Options, 'command' | 'paths'> {
+function parseCommand(positionals: readonly string[]): Pick<Options, 'command' | 'paths'> {
   const [first = '', ...rest] = positionals;
   // `lint` is optional, and a folder can be named like a command.
   const isPath = existsSync(first) && rest.every((path) => first !== 'lint' && existsSync(path));
@@ -137,7 +137,7 @@ export function parseOptions(args: readonly string[]): Options {
       `Invalid Kubernetes version "${target}". Use a version such as ${versionText(newestVersion)}.`,
     );
   const wants = values.help ? 'help' : values.version ? 'version' : undefined;
-  const { command, paths } = commandOf(positionals);
+  const { command, paths } = parseCommand(positionals);
   if (command === 'lint' && paths.length === 0 && !wants && !(values.chart && values.values))
     throw new UsageError('No files specified. See --help.');
   return {
@@ -147,7 +147,7 @@ export function parseOptions(args: readonly string[]): Options {
     format,
     stdinName: values['stdin-filename'],
     values: values.values ?? [],
-    chart: chartOf(values.chart),
+    chart: parseChart(values.chart),
     downloadsCharts: values['download-charts'],
     version,
     severity,

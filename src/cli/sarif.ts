@@ -59,7 +59,7 @@ export function sarifLog(
             name: 'Kube Sets',
             version,
             ...(homepage === undefined ? {} : { informationUri: homepage }),
-            rules: described.map((rule) => ruleOf(rule, docs, homepage)),
+            rules: described.map((rule) => describeRule(rule, docs, homepage)),
           },
         },
         columnKind: 'utf16CodeUnits',
@@ -79,7 +79,7 @@ export function sarifLog(
   };
 }
 
-function ruleOf(
+function describeRule(
   { code, severity, basis }: RuleInfo,
   docs: ReadonlyMap<string, RuleDocs>,
   homepage: string | undefined,
@@ -97,8 +97,8 @@ function ruleOf(
 }
 
 /**
- * Returns a path relative to the working directory, which is the repository's root in CI. A file outside this directory gets a
- * complete URI.
+ * Returns a path relative to the working directory, which is the repository's root in CI. A file outside this
+ * directory gets a complete URI.
  */
 function uriOf({ name, uri }: NamedFile): string {
   const path = relative('', name);
@@ -118,8 +118,8 @@ function locationOf(file: NamedFile, { start, end, path }: LocatedFinding): obje
 }
 
 /**
- * Returns a function that computes a finding's fingerprint. Fingerprints ignore line numbers, so code scanning still recognizes a finding
- * after it moves.
+ * Returns a function that computes a finding's fingerprint. Fingerprints ignore line numbers, so code
+ * scanning still recognizes a finding after it moves.
  */
 function fingerprints({ manifest }: NamedFile): (finding: LocatedFinding) => string {
   const seen = new Map<string, number>();

@@ -35,7 +35,7 @@ export function parseQuantity(text: string): Nanos | undefined {
   const trimmed = text.trim();
   const [, sign, whole = '', fraction = '', suffix = ''] = form.exec(trimmed) ?? [];
   if (trimmed === '' || sign === undefined) return undefined;
-  const unit = powers.get(suffix) ?? exponentOf(suffix);
+  const unit = powers.get(suffix) ?? parseExponent(suffix);
   if (!unit) return undefined;
   const digits = `${whole}${fraction.slice(1)}`.slice(0, 4 * mostDigits);
   const amount = scaled(BigInt(digits === '' ? '0' : digits), unit, fraction.length - 1);
@@ -48,12 +48,12 @@ export function isQuantity(text: string): boolean {
   if (/^[0-9]+(?:m|[KMGT]i|k|M|G)?$/.test(text)) return true;
   const suffix = form.exec(text.trim())?.[4];
   return (
-    suffix !== undefined && text.trim() !== '' && (powers.has(suffix) || exponentOf(suffix) !== undefined)
+    suffix !== undefined && text.trim() !== '' && (powers.has(suffix) || parseExponent(suffix) !== undefined)
   );
 }
 
 /** Parses a decimal exponent: `e3`, `E-2`. */
-function exponentOf(suffix: string): readonly [bigint, number] | undefined {
+function parseExponent(suffix: string): readonly [bigint, number] | undefined {
   const match = /^[eE]([-+]?[0-9]+)$/.exec(suffix);
   if (!match) return undefined;
   return [10n, Math.max(-mostDigits, Math.min(mostDigits, Number(match[1])))];

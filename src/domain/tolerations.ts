@@ -30,8 +30,8 @@ export const HOST_NETWORK_TOLERATION: Toleration = exists(
 );
 
 /**
- * Follows core/v1/toleration.go. The operators `Lt` and `Gt` match nothing, because the feature gate TaintTolerationComparisonOperators is off
- * by default.
+ * Follows core/v1/toleration.go. The operators `Lt` and `Gt` match nothing, because the feature gate
+ * TaintTolerationComparisonOperators is off by default.
  */
 export function tolerates(toleration: Toleration, taint: Taint): boolean {
   if (toleration.effect && toleration.effect !== taint.effect) return false;

@@ -11,7 +11,8 @@ type RemoteChartChoice = Readonly<Record<'repository' | 'name' | 'version', stri
 
 /**
  * The user's choices for this workspace, such as the context, namespaces and scaffold answers.
- * VS Code stores them outside the workspace folders, so a repository can't change them. The kubeconfig is never modified.
+ * VS Code stores them outside the workspace folders, so a repository can't change them. The kubeconfig is
+ * never modified.
  */
 export class Choices {
   readonly #memento: vscode.Memento;
@@ -80,7 +81,10 @@ export class Choices {
     return this.#memento.get(`remoteChart.${file.toString()}`);
   }
 
-  /** Returns the paths of the selected values files, each with the path of their chart or with their remote chart. */
+  /**
+   * Returns the paths of the selected values files, each with the path of their chart or with their remote
+   * chart.
+   */
   get selectedValues(): readonly {
     readonly chart: string | RemoteChartChoice;
     readonly values: readonly string[];

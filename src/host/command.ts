@@ -69,13 +69,13 @@ interface Subject {
   readonly manager?: SetRow['manager'];
 }
 
-export function entriesOf<Deps = never>(
+export function commandEntries<Deps = never>(
   commands: Commands<NoInfer<Deps>>,
 ): readonly [CommandName, Command<Deps>][] {
   return Object.entries(commands) as [CommandName, Command<Deps>][];
 }
 
-export function permissionsOf(commands: Commands): readonly string[] {
+export function collectPermissions(commands: Commands): readonly string[] {
   const all = Object.values(commands).flatMap(({ needs = [] }) =>
     'length' in needs ? needs : Object.values(needs).flat(),
   );
@@ -101,13 +101,13 @@ function hasPermissions({ needs }: Command, access: Access, subject: Subject | u
  * Returns the names of the commands that a row offers, separated by spaces, for the `when` clauses of menus.
  * A remedy has the prefix `remedy:`. Sets and pods also have `isSet` or `isPod`, because their menus differ.
  */
-export function contextValueOf(commands: Commands, row: Row, access: Access, cause?: Cause): string {
+export function computeContextValue(commands: Commands, row: Row, access: Access, cause?: Cause): string {
   const subject = { ...row, namespace: namespaceOf(row) };
   const ofCause = cause?.object?.kind === 'Node' ? { ...subject, namespace: '' } : subject;
   const canRun = (name: CommandName): boolean =>
     commands[name].remedy?.(row) === true && isAllowed(commands[name], access, subject);
-  const remedies = cause ? remediesOf(cause, canRun) : [];
-  return entriesOf(commands)
+  const remedies = cause ? chooseRemedies(cause, canRun) : [];
+  return commandEntries(commands)
     .flatMap(([name, command]) => {
       if (remedies.includes(name) && command.remedy?.(row))
         return isAllowed(command, access, ofCause) ? `remedy:${name}` : [];
@@ -118,7 +118,7 @@ export function contextValueOf(commands: Commands, row: Row, access: Access, cau
 }
 
 /** A command that can remove a cause takes the place of its log, if the user may run it. */
-function remediesOf(cause: Cause, canRun: (name: CommandName) => boolean): readonly CommandName[] {
+function chooseRemedies(cause: Cause, canRun: (name: CommandName) => boolean): readonly CommandName[] {
   const remedies = [cause.fix && ('fixInEditor' as const), cause.command].filter(
     (name) => name !== undefined,
   );

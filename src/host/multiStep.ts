@@ -46,8 +46,9 @@ interface Heading {
 }
 
 /**
- * Asks questions one by one, with `1/3` in the title and a back button. Returns the answers by step ID. `next` gets the answers so
- * far, and returns the next question, or undefined if there are no more. `total` estimates the number of questions.
+ * Asks questions one by one, with `1/3` in the title and a back button. Returns the answers by step ID.
+ * `next` gets the answers so far, and returns the next question, or undefined if there are no more. `total`
+ * estimates the number of questions.
  * @throws `cancelled`
  */
 export async function askAll(

@@ -1,8 +1,9 @@
 import * as vscode from 'vscode';
 import { visibleLine, withoutIcons, withoutLinks } from '../base/visible.ts';
 
-// Every notification, dialog, progress report and status bar message goes through this file (ESLint enforces it), because any of them
-// may contain text from a cluster, a kubeconfig or a manifest. src/host/quickInput.ts does the same for input boxes and quick picks.
+// Every notification, dialog, progress report and status bar message goes through this file (ESLint enforces
+// it), because any of them may contain text from a cluster, a kubeconfig or a manifest.
+// src/host/quickInput.ts does the same for input boxes and quick picks.
 
 /** Shows a notification. Resolves with the chosen action, or undefined when it is dismissed. */
 export function notify(

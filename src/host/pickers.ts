@@ -164,7 +164,10 @@ async function pickMember(
 }
 
 /** Returns the pod that has the cause of a row, or undefined if it is gone. */
-export async function podOfCause(worker: WorkerClient, row: Row | undefined): Promise<PodFacts | undefined> {
+export async function findPodWithCause(
+  worker: WorkerClient,
+  row: Row | undefined,
+): Promise<PodFacts | undefined> {
   if (!isSetRow(row)) return row && isMember(row) ? row.pod : undefined;
   const { members } = await worker.request(viewRequests.members, row.set);
   return members.find(({ pod }) => pod?.ref.uid === row.unready?.podUid)?.pod;

@@ -64,20 +64,20 @@ export async function pickMany<T extends Choice>(
  * @throws `cancelled`
  */
 export async function askText({
-  problemOf,
+  validate,
   ...options
 }: {
   readonly title: string;
   readonly prompt: string;
   readonly value?: string;
   readonly ignoreFocusOut?: boolean;
-  readonly problemOf: (text: string) => string | undefined;
+  readonly validate: (text: string) => string | undefined;
 }): Promise<string> {
   const text = await vscode.window.showInputBox({
     ...options,
     prompt: withoutLinks(options.prompt),
     validateInput(value) {
-      const problem = problemOf(value);
+      const problem = validate(value);
       return problem === undefined ? undefined : withoutLinks(problem);
     },
   });
@@ -130,7 +130,8 @@ interface SearchOptions {
 }
 
 /**
- * Asks the user to choose among more items than a quick pick can hold. Runs one search at a time, for the latest text.
+ * Asks the user to choose among more items than a quick pick can hold. Runs one search at a time, for the
+ * latest text.
  * @throws `cancelled`, or any error of `search`
  */
 export function searchPick<T extends Choice>(

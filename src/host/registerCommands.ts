@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import type { Row } from '../views/rows/rows.ts';
-import { entriesOf, type Command, type Commands } from './command.ts';
+import { commandEntries, type Command, type Commands } from './command.ts';
 import type { CommandName } from './contributions.ts';
 import { showError } from './errors.ts';
 
@@ -32,7 +32,7 @@ export function registerCommands<Deps extends { readonly pages: PageSource }>(
   options: Options<Deps>,
 ): Disposable {
   const store = new DisposableStore();
-  for (const [name, command] of entriesOf<Deps>(commands)) {
+  for (const [name, command] of commandEntries<Deps>(commands)) {
     store.add(
       vscode.commands.registerCommand(`kubesets.${name}`, async (...args: unknown[]) => {
         try {
@@ -70,7 +70,8 @@ function missingRows(
   // Keybindings pass the name of their view instead of rows.
   if (clicked === 'sets') return views.chosenRows(clicked);
   if (!command.rows && !command.remedy) return undefined;
-  // VS Code passes undefined for a row that is gone, or whose parent it is reloading. The palette passes no arguments.
+  // VS Code passes undefined for a row that is gone, or whose parent it is reloading. The palette passes no
+  // arguments.
   if (Array.isArray(selected) && selected.includes(undefined)) return views.askForRows(name, !command.single);
   const isInTitle = command.menus?.some(({ menu }) => menu === 'view/title');
   if (args.length > 0 && clicked === undefined && !isInTitle) return views.askForRows(name, false);

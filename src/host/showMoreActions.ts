@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { viewRequests } from '../views/protocol.ts';
 import { pageCause } from '../views/rows/rowCause.ts';
-import { contextValueOf, entriesOf, type Commands } from './command.ts';
+import { computeContextValue, commandEntries, type Commands } from './command.ts';
 import type { LiveCluster } from './liveCluster.ts';
 import { selectedSet } from './pickers.ts';
 import { pick } from './quickInput.ts';
@@ -19,11 +19,11 @@ export async function showMoreActions(
   const { manager, ...unmanaged } = row;
   const others = manager && arg === undefined ? [unmanaged, ...members] : members;
   const values = [
-    contextValueOf(commands, row, access, pageCause(row)),
-    ...others.map((other) => contextValueOf(commands, other, access)),
+    computeContextValue(commands, row, access, pageCause(row)),
+    ...others.map((other) => computeContextValue(commands, other, access)),
   ];
   const offered = new Set(values.flatMap((value) => value.split(/[ :]/)));
-  const choices = entriesOf(commands)
+  const choices = commandEntries(commands)
     .filter(([name]) => offered.has(name))
     .map(([name, { title }]) => ({ label: title(), name }));
   const { name } = await pick(choices, { placeHolder: vscode.l10n.t('Select a command for {0}', set.name) });

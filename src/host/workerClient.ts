@@ -76,7 +76,10 @@ export class WorkerClient implements Disposable {
     return pendingWork.track(this.#send(type, params, token));
   }
 
-  /** Resolves when the worker has no pending work, and its earlier messages have arrived. Doesn't start the worker. */
+  /**
+   * Resolves when the worker has no pending work, and its earlier messages have arrived. Doesn't start the
+   * worker.
+   */
   async whenIdle(): Promise<void> {
     if (this.running) await this.#send(idle);
   }

@@ -22,7 +22,7 @@ import { Agents } from './http/agents.ts';
 import { Dialer, destroyWhenDead } from './http/dialer.ts';
 import { changeError, incompleteResponse } from './http/networkErrors.ts';
 import { proxyFor } from './http/proxy.ts';
-import { readBody, warningsOf } from './http/response.ts';
+import { readBody, parseWarnings } from './http/response.ts';
 import { ServerClock } from './http/serverClock.ts';
 import {
   ApiError,
@@ -53,9 +53,9 @@ export interface ClientDeps {
 }
 
 /**
- * Connects to one API server as one user. Most requests and all WebSockets use HTTP/1.1. Streams can be quiet for hours, so they use HTTP/2
- * if possible: its pings detect dead connections. Connections are reused until the client certificate changes. Every failure is a
- * UserError. A 401 renews the credentials once.
+ * Connects to one API server as one user. Most requests and all WebSockets use HTTP/1.1. Streams can be quiet
+ * for hours, so they use HTTP/2 if possible: its pings detect dead connections. Connections are reused until
+ * the client certificate changes. Every failure is a UserError. A 401 renews the credentials once.
  */
 export class Client implements Api {
   target: ClusterIdentity;
@@ -83,17 +83,18 @@ export class Client implements Api {
     this.clock = new ServerClock(deps.clock ?? systemClock);
     this.#base = new URL(target.cluster.server);
     this.#dialer = new Dialer(this.#base, proxyFor(this.#base, target.cluster.proxyUrl, deps.env));
-    // With HTTP/2, undici joins repeated headers with commas. The server would see two impersonated groups as one.
+    // With HTTP/2, undici joins repeated headers with commas. The server would see two impersonated groups as
+    // one.
     const { groups = [], extra = {} } = target.user.as ?? {};
     const repeatsHeaders = groups.length > 1 || Object.values(extra).flat().length > 1;
     this.#agents = new Agents(this.#dialer, () => this.isReachable(), !repeatsHeaders);
     // If the server is on this machine, compression costs more than it saves.
     const isLocal = /^(localhost|127\..*|\[::1\])$/.test(this.#base.hostname);
     this.#compress = !isLocal && !target.cluster.disableCompression;
-    this.#credentials = this.#credentialsOf(target, lender);
+    this.#credentials = this.#createCredentials(target, lender);
   }
 
-  #credentialsOf(target: ClusterIdentity, lender?: Client): Credentials {
+  #createCredentials(target: ClusterIdentity, lender?: Client): Credentials {
     const deps = this.#deps;
     const credentialsDeps: CredentialsDeps = {
       clock: deps.clock ?? systemClock,
@@ -118,7 +119,7 @@ export class Client implements Api {
   useCredentials(user: ClusterIdentity['user']): void {
     this.#credentials.dispose();
     this.target = { ...this.target, user };
-    this.#credentials = this.#credentialsOf(this.target);
+    this.#credentials = this.#createCredentials(this.target);
   }
 
   get server(): string {
@@ -167,7 +168,7 @@ export class Client implements Api {
     const { answer, body } = await this.#read(request);
     const status = answer.statusCode;
     try {
-      return { status, warnings: warningsOf(answer), body: parse(body, request) as T };
+      return { status, warnings: parseWarnings(answer), body: parse(body, request) as T };
     } catch {
       // A canceled HTTP/2 stream ends like a complete one.
       if (request.multiplexed && /json|protobuf/.test(String(answer.headers['content-type'])))
@@ -177,9 +178,9 @@ export class Client implements Api {
   }
 
   /**
-   * Returns the body in chunks, for as long as the server keeps the connection open. A dead connection fails within 20 s.
-   * Resolves after the headers have arrived, and rejects for an error response. The request ends when the iteration stops or the
-   * signal aborts.
+   * Returns the body in chunks, for as long as the server keeps the connection open. A dead connection fails
+   * within 20 s. Resolves after the headers have arrived, and rejects for an error response. The request ends
+   * when the iteration stops or the signal aborts.
    */
   async stream(request: ApiRequest): Promise<AsyncIterable<Uint8Array>> {
     const scope = this.#scope(request);
@@ -196,8 +197,8 @@ export class Client implements Api {
    * Opens a WebSocket, or else a SPDY connection with the same messages. The caller must close it.
    * If the server rejects the upgrade, the error has the server's message.
    * `signal` can cancel the opening, but doesn't close an open WebSocket.
-   * Pass `neverStalls` if the server keeps reading even when the pod doesn't. In that case, a silent connection is treated as
-   * dead.
+   * Pass `neverStalls` if the server keeps reading even when the pod doesn't. In that case, a silent
+   * connection is treated as dead.
    */
   async connect(
     path: string,
@@ -228,8 +229,8 @@ export class Client implements Api {
   }
 
   /**
-   * Falls back to SPDY, like kubectl (k8s.io/kubectl pkg/cmd/portforward `createDialer`). A WebSocket starts with a GET request and so
-   * needs the verb `get`, which most roles don't grant. SPDY needs only `create`.
+   * Falls back to SPDY, like kubectl (k8s.io/kubectl pkg/cmd/portforward `createDialer`). A WebSocket starts
+   * with a GET request and so needs the verb `get`, which most roles don't grant. SPDY needs only `create`.
    */
   async #upgrade(
     { path, query, subprotocols, neverStalls }: Upgrade,
@@ -350,7 +351,8 @@ export class Client implements Api {
         headersTimeout: 0,
         bodyTimeout,
       });
-      // Without a listener, an error could crash the thread. Code that reads the body also receives the error.
+      // Without a listener, an error could crash the thread. Code that reads the body also receives the
+      // error.
       answer.body.on('error', () => undefined);
       return answer;
     };

@@ -11,18 +11,18 @@ import { clusterRef, type ClusterRef } from '../state/objects/refs.ts';
 import type { DiffDocuments } from './apply/diffDocuments.ui.ts';
 import { objectLabel } from '../plans/model/changeText.ts';
 import type { Operation } from './operation.ts';
-import { definitionOf } from '../plans/model/savedSet.ts';
+import { parseDefinition } from '../plans/model/savedSet.ts';
 import {
   dialogText,
   dialogTitle,
   fittingLines,
-  headlineOf,
+  findHeadline,
   isRoutine,
-  namespaceOf,
-  placeOf,
+  commonNamespace,
+  describePlace,
 } from '../plans/dialog/dialogText.ts';
 import { kubectlText } from './kubectl/kubectl.ui.ts';
-import { losesData, planText, refusalOf } from '../plans/dialog/planText.ts';
+import { losesData, planText, findRefusal } from '../plans/dialog/planText.ts';
 import { planProgress, planRequests, type PlannedCluster } from './protocol.ts';
 import type { DescribedRisk } from '../plans/dialog/riskTypes.ts';
 import type { Failure, Plan, Progress, RunResult, StepResults } from '../plans/plan.ts';
@@ -73,7 +73,7 @@ export interface Decision {
 }
 
 /** Returns the cluster of the selected objects. @throws UserError (`invalid`) if there are several */
-export function targetOf([first, ...others]: readonly [ClusterRef, ...ClusterRef[]]): ClusterRef {
+export function commonTarget([first, ...others]: readonly [ClusterRef, ...ClusterRef[]]): ClusterRef {
   if (others.every(({ context, clusterId }) => context === first.context && clusterId === first.clusterId))
     return clusterRef(first);
   throw invalidError(
@@ -140,7 +140,7 @@ export async function assertPossible(
   samples: readonly Operation[],
 ): Promise<void> {
   const mayWork = (plan: Plan): boolean => {
-    const refusal = refusalOf(plan);
+    const refusal = findRefusal(plan);
     return refusal ? !FOR_EVERY_ANSWER.includes(refusal.code) : plan.steps.length > 0;
   };
   let first;
@@ -150,7 +150,7 @@ export async function assertPossible(
     first ??= result;
   }
   if (first?.status === 'rejected') throw first.reason;
-  const refusal = first && refusalOf(first.value.plan);
+  const refusal = first && findRefusal(first.value.plan);
   if (first && refusal) refuse(refusal, first.value.cluster);
 }
 
@@ -169,7 +169,7 @@ async function checked(deps: ConfirmDeps, asked: Asked): Promise<Asked> {
   const { question, plan, cluster } = asked;
   const instead = await question.onPlan?.(plan);
   if (instead) return planned(deps, { ...instead, target: cluster });
-  const refusal = refusalOf(plan);
+  const refusal = findRefusal(plan);
   return refusal ? refuse(refusal, cluster) : asked;
 }
 
@@ -177,7 +177,7 @@ async function checked(deps: ConfirmDeps, asked: Asked): Promise<Asked> {
 async function decided(deps: ConfirmDeps, asked: Asked, decision: Decision | undefined): Promise<Asked> {
   if (!decision || asked.plan.steps.length === 0) return asked;
   const { choices, placeHolder } = decision;
-  const { instead } = await pick(choices, { title: messageOf(asked), placeHolder });
+  const { instead } = await pick(choices, { title: questionText(asked), placeHolder });
   return instead ? { ...asked, ...(await planned(deps, { ...instead, target: asked.cluster })) } : asked;
 }
 
@@ -206,8 +206,8 @@ function retainDecision({ question, plan }: Asked): Decision | undefined {
   };
 }
 
-function messageOf({ question, plan, cluster }: Asked): string {
-  return question.message(placeOf(plan, cluster.label));
+function questionText({ question, plan, cluster }: Asked): string {
+  return question.message(describePlace(plan, cluster.label));
 }
 
 /** Offers to open the resource of an operator, and throws. */
@@ -225,7 +225,7 @@ function refuse({ code, message, objects: [set] = [] }: DescribedRisk, cluster: 
 /** Shows the dialog until the user has confirmed the plan. @throws UserError (`cancelled`) */
 async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
   const { question, plan, cluster, note } = asked;
-  const message = dialogTitle(messageOf(asked), plan);
+  const message = dialogTitle(questionText(asked), plan);
   const detail = [
     ...(note === undefined ? [] : [note]),
     ...dialogText(plan, { note: question.detail, knownPaths: question.knownPaths }),
@@ -233,7 +233,9 @@ async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
   const showPlan = vscode.l10n.t('Show Plan');
   // Enter chooses the first button.
   const actions =
-    headlineOf(plan) === undefined ? [...actionOf(asked), showPlan] : [showPlan, ...actionOf(asked)];
+    findHeadline(plan) === undefined
+      ? [...actionLabels(asked), showPlan]
+      : [showPlan, ...actionLabels(asked)];
   for (;;) {
     const answer = await showDialog({ message, detail, actions, isRoutine: isRoutine(plan) });
     if (answer === undefined) throw cancelled();
@@ -265,7 +267,7 @@ async function wantsBack(message: string): Promise<boolean> {
   }
 }
 
-function actionOf({ question, plan }: Asked): readonly string[] {
+function actionLabels({ question, plan }: Asked): readonly string[] {
   const { action } = question;
   if (action === undefined) return [];
   const extras = plan.extras.filter(({ type }) => type !== question.extraInAction?.(plan));
@@ -274,7 +276,7 @@ function actionOf({ question, plan }: Asked): readonly string[] {
 }
 
 function location({ plan, cluster: { context, server } }: Asked): string {
-  const namespace = namespaceOf(plan);
+  const namespace = commonNamespace(plan);
   return namespace === undefined
     ? vscode.l10n.t('Context {0} ({1})', context, server)
     : vscode.l10n.t('Context {0} ({1}), namespace {2}', context, server, namespace);
@@ -284,12 +286,12 @@ async function openPlan({ differences, settings }: ConfirmDeps, asked: Asked): P
   const { question, plan } = asked;
   const { operation } = question;
   const definition =
-    operation.type === 'resume' ? toYaml(definitionOf(operation.saved).spec).trimEnd().split('\n') : [];
+    operation.type === 'resume' ? toYaml(parseDefinition(operation.saved).spec).trimEnd().split('\n') : [];
   const text = planText(plan, [
     ['kubectl', kubectlLines(settings, asked)],
     [vscode.l10n.t('Saved definition'), definition],
   ]);
-  const title = dialogTitle(messageOf(asked), plan);
+  const title = dialogTitle(questionText(asked), plan);
   const hint = vscode.l10n.t('Nothing has changed yet. Close this editor to return to the dialog.');
   const header = [title, location(asked), question.detail ?? [], hint].flat().map(visible).join('\n');
   await question.showDiff?.();
@@ -319,7 +321,7 @@ export async function confirmByName(
     title,
     prompt: vscode.l10n.t('{0} is a protected context. Type {1} to continue.', label, name),
     ignoreFocusOut: true,
-    problemOf: (value) => (value === name ? undefined : vscode.l10n.t('Type {0} exactly.', name)),
+    validate: (value) => (value === name ? undefined : vscode.l10n.t('Type {0} exactly.', name)),
   });
   if (typed !== name) throw cancelled();
 }

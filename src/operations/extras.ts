@@ -6,7 +6,7 @@ import type { Extra } from '../plans/dialog/extrasText.ts';
 const POD_DELETIONS: readonly Operation['type'][] = ['deletePods', 'unblock', 'drill', 'replaceVolume'];
 
 /** Returns the writes of an operation that go beyond its kubectl equivalent. */
-export function extrasOf(operation: Operation, steps: readonly Step[]): readonly Extra[] {
+export function findExtras(operation: Operation, steps: readonly Step[]): readonly Extra[] {
   return [...Map.groupBy(steps, (step) => extraType(operation, step))].flatMap(([type, group]) =>
     type ? { type, names: group.map(({ object }) => object.name).sort() } : [],
   );

@@ -21,7 +21,7 @@ import {
 import { planScale } from './scale/planScale.worker.ts';
 import { planReplaceVolume } from './volumes/planReplace.worker.ts';
 import { planDiscard, planGrow, planResume } from './volumes/planVolumes.worker.ts';
-import { extrasOf } from './extras.ts';
+import { findExtras } from './extras.ts';
 
 type Planner<T extends Operation['type']> = (snapshot: Snapshot, operation: OperationOf<T>) => Promise<Draft>;
 
@@ -51,7 +51,8 @@ const planners: { readonly [T in Operation['type']]: Planner<T> } = {
 
 /**
  * Predicts what an operation will do, from the objects as they are now. Changes nothing.
- * @throws UserError if the server can't be reached, or an object of the operation can't be read or no longer exists
+ * @throws UserError if the server can't be reached, or an object of the operation can't be read or no longer
+ * exists
  */
 export async function makePlan(
   client: Client,
@@ -62,6 +63,6 @@ export async function makePlan(
   const snapshot = new Snapshot(client, signal, readSecrets);
   const planner = planners[operation.type] as Planner<Operation['type']>;
   const plan = await completePlan(snapshot, await planner(snapshot, operation), operation);
-  const extras = extrasOf(operation, plan.steps);
+  const extras = findExtras(operation, plan.steps);
   return { ...plan, extras, fingerprint: plan.fingerprint + JSON.stringify(extras) };
 }

@@ -12,7 +12,7 @@ import { replacePod, type ForwardList } from '../plans/steps/replacePod.worker.t
 import { isClaim } from '../plans/model/item.ts';
 import { savedSetChanged } from './volumes/protocol.ts';
 import { isConfirmed, withoutContents } from '../plans/plan.worker.ts';
-import { refusalOf } from '../plans/dialog/planText.ts';
+import { findRefusal } from '../plans/dialog/planText.ts';
 import { planProgress, planRequests, type PlanRequest, type RunRequest, deletionEnded } from './protocol.ts';
 import { readSet } from '../plans/steps/helpers/requests.worker.ts';
 import { runPlan, type Runner } from '../plans/run.worker.ts';
@@ -69,7 +69,7 @@ async function run(
   const { client, store } = session;
   const { readSecrets } = sessions.settings;
   const plan = await makePlan(client, operation, signal, readSecrets);
-  if (!isConfirmed(plan, confirmed) || refusalOf(plan)) return { changed: withoutContents(plan) };
+  if (!isConfirmed(plan, confirmed) || findRefusal(plan)) return { changed: withoutContents(plan) };
   if (operation.type === 'delete') store.keepClaims(plan.kept.filter(isClaim).map(({ uid = '' }) => uid));
   // Replacing pods needs the watches of their namespace, even if the window shows another context.
   const watched = new Set(stepObjects(plan.steps, 'replacePod').map(({ namespace }) => namespace));

@@ -1,21 +1,21 @@
 import { maskCredentials } from '../base/mask.ts';
 import { workloadsUsing } from '../state/session/claimUsers.ts';
 import { deletedUids, type Availability, type Effect } from './model/consequences.ts';
-import { availabilityOf, effectsOf, keptClaims } from './simulation/effects.ts';
+import { computeAvailability, computeEffects, keptClaims } from './simulation/effects.ts';
 import { hasType, isClaim, nameKey, refOf, stepObject, types } from './model/item.ts';
 import type { Model } from './model/model.ts';
 import { certainlyKept, findExternalDeletions, volumesAtRisk } from './risks/external/externalDeletions.ts';
 import { readRelatedObjects } from './preflight/relatedObjects.worker.ts';
 import { predict } from './preflight/predict.worker.ts';
 import type { Prediction } from './risks/prediction.ts';
-import { risksOf } from './risks/risks.ts';
+import { findRisks } from './risks/risks.ts';
 import type { Snapshot } from './preflight/snapshot.worker.ts';
 import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import { type Step, handlerOf } from './steps/table.worker.ts';
 import { type Draft, combined } from './draft.worker.ts';
 import { ownerRisks } from './preflight/ownerRisks.worker.ts';
 import { emptiedNamespaces, isDerived } from './dialog/planText.ts';
-import { permissionsOf, trySteps } from './preflight/trySteps.worker.ts';
+import { requiredPermissions, trySteps } from './preflight/trySteps.worker.ts';
 import { memo } from '../base/memo.ts';
 import { type Risk, confirmedValues, describeRisks, levelOf } from './dialog/riskTypes.ts';
 import { type FieldChange, describeChanges } from './model/changeText.ts';
@@ -44,7 +44,7 @@ export async function completePlan(
   const effects = describeEffects(prediction.effects);
   const availability = draft.stopsRollout ? [] : prediction.availability;
   const risks = [
-    ...risksOf(prediction).filter(({ code }) => code !== draft.intendedRisk),
+    ...findRisks(prediction).filter(({ code }) => code !== draft.intendedRisk),
     ...missingOwners,
     ...(draft.risks ?? []),
     ...stepRisks,
@@ -64,9 +64,9 @@ export async function completePlan(
     greeting: draft.greeting,
     kept: [...new Map(kept.map((object) => [object.uid, object])).values()],
     skipped: draft.kept?.map(refOf),
-    permissions: permissionsOf(steps),
-    kubectl: commandsOf(steps, draft),
-    fingerprint: fingerprintOf(prediction.model, effects, risks, draft),
+    permissions: requiredPermissions(steps),
+    kubectl: kubectlCommands(steps, draft),
+    fingerprint: computeFingerprint(prediction.model, effects, risks, draft),
   };
 }
 
@@ -103,7 +103,7 @@ export async function assess(
     await snapshot.reloadPodsAndClaims();
     outcome = await predict(snapshot, steps, options);
   }
-  const effects = effectsOf(outcome);
+  const effects = computeEffects(outcome);
   const isDeletion = steps.some(({ type }) => type === 'delete');
   const claims = effects.filter((effect) => isDeletion && effect.action === 'delete' && isClaim(effect));
   const claimUsers: Prediction['claimUsers'][number][] = [];
@@ -114,7 +114,7 @@ export async function assess(
   }
   const change = { ...outcome, steps };
   const externalDeletions = findExternalDeletions(change, related.operators);
-  const availability = availabilityOf(outcome);
+  const availability = computeAvailability(outcome);
   return { ...change, effects, availability, claimUsers, related, externalDeletions };
 }
 
@@ -129,7 +129,7 @@ async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<
   return volumes.map((volume) => ({ type: 'patch', object: stepObject(volume), patch }));
 }
 
-function commandsOf(steps: readonly Step[], { command }: Draft): readonly KubectlCommand[] {
+function kubectlCommands(steps: readonly Step[], { command }: Draft): readonly KubectlCommand[] {
   const all = steps.map(stepCommands);
   // Steps without commands of their own are covered by that of the draft.
   const covered = all.findLastIndex((commands) => commands?.length === 0);
@@ -144,8 +144,8 @@ function stepCommands(step: Step): readonly KubectlCommand[] | undefined {
 }
 
 /**
- * Returns whether the confirmation of an earlier plan also holds for this one. More ready pods don't need a new confirmation. Neither do
- * up to 2% fewer, because the nodes of a large cluster come and go all the time.
+ * Returns whether the confirmation of an earlier plan also holds for this one. More ready pods don't need a
+ * new confirmation. Neither do up to 2% fewer, because the nodes of a large cluster come and go all the time.
  */
 export function isConfirmed(plan: Plan, { fingerprint, availability }: Confirmed): boolean {
   const isKept = ({ set, fewest }: Availability): boolean =>
@@ -160,7 +160,7 @@ export function isConfirmed(plan: Plan, { fingerprint, availability }: Confirmed
  * deleted namespace except data, the names of pods that have no identity, and new values, which a webhook may
  * generate.
  */
-function fingerprintOf(
+function computeFingerprint(
   model: Model,
   effects: readonly DescribedEffect[],
   risks: readonly Risk[],

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { lint, type LintOptions } from '../manifests/lint/lint.ts';
-import { withDoubt } from '../manifests/lint/rule.ts';
-import { canChange, type BuildVerdicts } from '../manifests/lint/sources.ts';
+import { withUncertainty } from '../manifests/lint/rule.ts';
+import { canChange, type BuildResults } from '../manifests/lint/sources.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { nodeAt } from '../manifests/yaml/locate.ts';
 import type { YamlNode } from '../manifests/yaml/nodes.ts';
@@ -10,8 +10,15 @@ import type { Substituted } from './gitops/substitution.ts';
 import type { ChartOutput } from './helm/chartOutput.ts';
 import { buildFailures } from './kustomize/buildFailures.ts';
 import { kustomizationTracer } from './kustomize/traceKustomization.ts';
-import { failureFinding, moved, objectsOf, reported, type Output, type TracedFinding } from './output.ts';
-import type { Gap, RenderedKustomization } from './protocol.ts';
+import {
+  failureFinding,
+  moveToSource,
+  objectsOf,
+  selectReported,
+  type Output,
+  type TracedFinding,
+} from './output.ts';
+import type { SkippedSource, RenderedKustomization } from './protocol.ts';
 import { SourceFindings } from './sourceFindings.ts';
 import type { Trace, Sources } from './trace.ts';
 
@@ -30,7 +37,7 @@ export interface Build {
   readonly output: ManifestFile;
   readonly sources: Sources;
   readonly applied: readonly Applied[];
-  readonly gaps: readonly Gap[];
+  readonly skippedSources: readonly SkippedSource[];
 }
 
 const SEPARATOR = '\n---\n';
@@ -43,9 +50,9 @@ export class BuildOutput implements Output {
   readonly objects: readonly KubeObject[];
   readonly files: Sources;
   readonly error: string | undefined;
-  readonly gaps: readonly Gap[];
+  readonly skippedSources: readonly SkippedSource[];
   /** The verdicts of the last {@link lint}, by the URI of the source. Empty if nothing was built. */
-  verdicts: ReadonlyMap<string, BuildVerdicts> = new Map();
+  verdicts: ReadonlyMap<string, BuildResults> = new Map();
 
   constructor(build: Build) {
     this.build = build;
@@ -55,7 +62,10 @@ export class BuildOutput implements Output {
     this.objects = [...objectsOf(build.output.manifest), ...this.charts.flatMap(({ objects }) => objects)];
     this.files = new Map([...this.charts.flatMap(({ files }) => [...files]), ...build.sources]);
     this.error = build.kustomization?.error;
-    this.gaps = [...build.gaps, ...this.charts.flatMap(({ gaps }) => gaps)];
+    this.skippedSources = [
+      ...build.skippedSources,
+      ...this.charts.flatMap(({ skippedSources }) => skippedSources),
+    ];
   }
 
   lint(options: LintOptions): readonly TracedFinding[] {
@@ -83,7 +93,7 @@ export class BuildOutput implements Output {
       }
     }
     if (isBuilt) this.verdicts = own.verdicts((kustomization ?? output).uri);
-    return reported(findings, this.files, options, ({ message }) => message);
+    return selectReported(findings, this.files, options, ({ message }) => message);
   }
 
   #lintApplied({ file }: Applied, options: LintOptions): readonly TracedFinding[] {
@@ -103,9 +113,9 @@ export class BuildOutput implements Output {
     const isOfChart = finding.rendered?.object !== subject?.object;
     const path = isOfChart ? (subject?.path ?? '') : finding.path;
     const [cause, via] = trace({ ...finding, path, range: applied.original(finding.range) });
-    const traced = { ...moved(finding, file.manifest, cause, this.files), via: finding.via ?? via };
+    const traced = { ...moveToSource(finding, file.manifest, cause, this.files), via: finding.via ?? via };
     if (finding.severity === 'error' && canChange(applier, subject?.object?.kind, path))
-      return withDoubt(traced, l10n.t('Flux or Argo CD may patch this.'));
+      return withUncertainty(traced, l10n.t('Flux or Argo CD may patch this.'));
     return { ...traced, isInSource: own.confirm(finding, cause) };
   }
 }

@@ -17,8 +17,8 @@ interface Listing {
 }
 
 /**
- * Lists the files below a folder, except those in `node_modules` and `.git`. Follows symbolic links, but lists each file only once, if
- * possible under its own name.
+ * Lists the files below a folder, except those in `node_modules` and `.git`. Follows symbolic links, but
+ * lists each file only once, if possible under its own name.
  * @throws an error of the file system if a folder can't be read
  */
 export async function filesBelow(
@@ -61,7 +61,7 @@ export async function filesBelow(
 export const MAX_FILE_BYTES = 5 << 20;
 
 /** Returns the text of a regular file, or undefined if it is missing, unreadable or too large. */
-export async function textOf(path: string): Promise<string | undefined> {
+export async function readTextFile(path: string): Promise<string | undefined> {
   const found = await ifReadable(stat(path));
   if (!found?.isFile() || found.size > MAX_FILE_BYTES) return undefined;
   return ifReadable(readFile(path).then(decodeText));
@@ -86,10 +86,12 @@ export function isYaml(path: string): boolean {
 const MAX_CHART_ENTRIES = 20_000;
 
 /**
- * Returns the paths of all files that Helm may load from a chart: once for each symbolic link that leads to them.
- * @throws UserError if there are too many or a link leaves the boundary, or an error of the file system if a folder can't be read
+ * Returns the paths of all files that Helm may load from a chart: once for each symbolic link that leads to
+ * them.
+ * @throws UserError if there are too many or a link leaves the boundary, or an error of the file system if a
+ * folder can't be read
  */
-export async function filesOfChart(folder: string, boundary: Boundary): Promise<readonly string[]> {
+export async function listChartFiles(folder: string, boundary: Boundary): Promise<readonly string[]> {
   const ignored = await ignoredNames(join(folder, '.helmignore'), boundary);
   const files: string[] = [];
   let count = 0;

@@ -9,7 +9,8 @@ export function ifReadable<T>(read: Promise<T>): Promise<T | undefined> {
 }
 
 /**
- * Node.js replaces the bytes of a name that aren't UTF-8, and then can't find the file. Helm and Kustomize can.
+ * Node.js replaces the bytes of a name that aren't UTF-8, and then can't find the file. Helm and Kustomize
+ * can.
  * @throws UserError
  */
 export function assertValidName(path: string): void {
@@ -36,7 +37,8 @@ export class Boundary {
   }
 
   /**
-   * Returns the boundary for a chart or kustomization. One that is outside the workspace may have links within its own folder.
+   * Returns the boundary for a chart or kustomization. One that is outside the workspace may have links
+   * within its own folder.
    * @throws UserError if a link in the workspace leads to the folder
    */
   static async around(folder: string, workspace: readonly string[]): Promise<Boundary> {
@@ -53,7 +55,8 @@ export class Boundary {
   }
 
   /**
-   * Returns the path without links, or undefined if it doesn't exist. A path may be outside, such as `../base`, unless a link leads there.
+   * Returns the path without links, or undefined if it doesn't exist. A path may be outside, such as
+   * `../base`, unless a link leads there.
    * @throws UserError if the path passes through a link that leaves the boundary, or that can't be resolved
    */
   async resolve(path: string): Promise<string | undefined> {

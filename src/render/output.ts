@@ -6,7 +6,7 @@ import type { Finding, Fix, Severity } from '../manifests/lint/rule.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { documentAt } from '../manifests/yaml/locate.ts';
 import { parse, type KubeObject, type Manifest } from '../manifests/yaml/parse.ts';
-import type { Gap } from './protocol.ts';
+import type { SkippedSource } from './protocol.ts';
 import { renderFailed } from './rules.ts';
 import type { SourceLocation, Sources } from './trace.ts';
 
@@ -28,7 +28,7 @@ export interface Output {
   readonly files: Sources;
   /** The program's error message. */
   readonly error: string | undefined;
-  readonly gaps: readonly Gap[];
+  readonly skippedSources: readonly SkippedSource[];
   /** Returns the findings at their causes. A cause that affects several objects is reported once. */
   lint(options: LintOptions): readonly TracedFinding[];
 }
@@ -53,7 +53,7 @@ export function objectsOf({ documents }: Manifest): readonly KubeObject[] {
 }
 
 /** Moves a finding to a source. Keeps fixes that replace only the marked token, if the source has it. */
-export function moved<T extends Finding>(
+export function moveToSource<T extends Finding>(
   { related: _related, fixes, ...finding }: T,
   output: Manifest,
   { uri, range }: SourceLocation,
@@ -75,7 +75,7 @@ export function moved<T extends Finding>(
  * Applies the user's severities and ignore comments, and drops repetitions.
  * @param variantOf returns a text that tells apart findings with the same code and place
  */
-export function reported(
+export function selectReported(
   findings: readonly TracedFinding[],
   files: Sources,
   { severities }: LintOptions,

@@ -21,7 +21,7 @@ export interface RemoteChart {
 }
 
 /** A chart or kustomization that wasn't checked, or not completely. */
-export interface Gap {
+export interface SkippedSource {
   /** The name of the object that declares the release. */
   readonly owner?: string | undefined;
   /** The name of the chart. Absent for a kustomization. */
@@ -58,7 +58,7 @@ export interface RenderedKustomization extends Rendered {
   /** The URLs and Git repositories that the user must approve first. If there are any, nothing was built. */
   readonly remote: readonly string[];
   /** Why nothing was built although it may be valid, as when its downloads can't be determined. */
-  readonly doubt?: string;
+  readonly uncertainty?: string;
 }
 
 export const renderRequests = {

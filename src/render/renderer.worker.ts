@@ -11,13 +11,13 @@ import { scalarsIn, stringAt, type ScalarNode } from '../manifests/yaml/nodes.ts
 import { parse } from '../manifests/yaml/parse.ts';
 import { replacePlaceholders } from '../manifests/yaml/placeholders.ts';
 import { BuildOutput, type Applied, type Build } from './buildOutput.ts';
-import { foldersAround, textOf } from './files.worker.ts';
+import { foldersAround, readTextFile } from './files.worker.ts';
 import type { DeclaredRelease } from './gitops/declaredRelease.ts';
-import { appliersOf } from './gitops/appliers.worker.ts';
+import { findAppliers } from './gitops/appliers.worker.ts';
 import { helmChartsIn, releasesIn } from './gitops/releases.worker.ts';
 import { substituted } from './gitops/substitution.ts';
 import type { ChartCache } from './helm/chartCache.worker.ts';
-import type { ChartUse } from './helm/chartDoubts.ts';
+import type { ChartUse } from './helm/chartUncertainties.ts';
 import { ChartOutput } from './helm/chartOutput.ts';
 import { dependencyFinder } from './helm/findDependency.worker.ts';
 import { renderChart } from './helm/helm.worker.ts';
@@ -26,9 +26,9 @@ import { whyNotBuilt } from './kustomize/buildFailures.ts';
 import { kustomize } from './kustomize/kustomize.worker.ts';
 import { missingPath } from './kustomize/traceKustomization.ts';
 import { outputFile } from './output.ts';
-import type { Gap, Release, RemoteChart } from './protocol.ts';
+import type { SkippedSource, Release, RemoteChart } from './protocol.ts';
 import type { Repositories, Repository } from './repository.worker.ts';
-import { filesOf, lineAround, rootOf } from './trace.ts';
+import { indexSources, lineAround, rootOf } from './trace.ts';
 
 interface RendererDeps extends Pick<ChartRequest, 'workspace' | 'version'> {
   readonly env: Env;
@@ -41,8 +41,8 @@ interface RendererDeps extends Pick<ChartRequest, 'workspace' | 'version'> {
 const RELEASE_NAME = /^[a-z\d](?:[a-z\d.-]{0,51}[a-z\d])?$/;
 
 /**
- * Turns files into the objects that will be applied. The errors of Helm and Kustomize are part of the output. All methods throw a
- * UserError if the program that they need is missing, and paths are absolute.
+ * Turns files into the objects that will be applied. The errors of Helm and Kustomize are part of the output.
+ * All methods throw a UserError if the program that they need is missing, and paths are absolute.
  */
 export class Renderer {
   readonly #deps: RendererDeps;
@@ -55,7 +55,7 @@ export class Renderer {
     const { workspace, version, env, signal, repositories, cache } = this.#deps;
     const findDependency = dependencyFinder(await repositories.around(request.folder, workspace), cache);
     // A placeholder has the wrong type for a schema.
-    const skipsSchema = request.skipsSchema ?? (await valuesOf(request, request.folder)).hasUnknownValues;
+    const skipsSchema = request.skipsSchema ?? (await readValues(request, request.folder)).hasUnknownValues;
     return new ChartOutput(
       await renderChart({ ...request, workspace, version, skipsSchema }, { env, signal, findDependency }),
       use,
@@ -63,9 +63,13 @@ export class Renderer {
   }
 
   /** Renders a remote chart with values files. Findings that no value causes go to the last file's top. */
-  async values(chart: RemoteChart, paths: readonly string[], release?: Release): Promise<ChartOutput | Gap> {
+  async values(
+    chart: RemoteChart,
+    paths: readonly string[],
+    release?: Release,
+  ): Promise<ChartOutput | SkippedSource> {
     const last = paths.at(-1) ?? '';
-    const range = lineAround((await textOf(last)) ?? '', 0);
+    const range = lineAround((await readTextFile(last)) ?? '', 0);
     return this.#release(
       { chart, range, name: 'release-name', namespace: undefined, ...release, values: paths },
       pathToFileURL(last).href,
@@ -81,63 +85,64 @@ export class Renderer {
     if (missing !== undefined && repository.contains(missing) && (await repository.ignores(missing, true)))
       kustomization = {
         ...kustomization,
-        doubt: l10n.t('it needs a file that .gitignore keeps out of the repository'),
+        uncertainty: l10n.t('it needs a file that .gitignore keeps out of the repository'),
       };
     const output = outputFile(kustomization.uri, kustomization.text);
-    const sources = filesOf(kustomization.sources);
-    const obstacle = whyNotBuilt(kustomization);
-    const gaps: Gap[] = [];
-    if (obstacle) gaps.push({ reason: l10n.t('not built, because {0}', obstacle.reason) });
-    else if (kustomization.error !== undefined) gaps.push({ reason: l10n.t("Kustomize can't build it") });
-    return this.#applied({ kustomization, output, sources, gaps }, folder, folder);
+    const sources = indexSources(kustomization.sources);
+    const skipReason = whyNotBuilt(kustomization);
+    const skippedSources: SkippedSource[] = [];
+    if (skipReason) skippedSources.push({ reason: l10n.t('not built, because {0}', skipReason.reason) });
+    else if (kustomization.error !== undefined)
+      skippedSources.push({ reason: l10n.t("Kustomize can't build it") });
+    return this.#applied({ kustomization, output, sources, skippedSources }, folder, folder);
   }
 
   /** Renders a manifest that no kustomization uses. */
   manifest(file: ManifestFile): Promise<BuildOutput> {
     const path = fileURLToPath(file.uri);
     const sources = new Map([[file.uri, file]]);
-    return this.#applied({ output: file, sources, gaps: [] }, path, dirname(path));
+    return this.#applied({ output: file, sources, skippedSources: [] }, path, dirname(path));
   }
 
   /** Adds Flux's variables and the releases to a build. */
   async #applied(build: Omit<Build, 'applied'>, path: string, folder: string): Promise<BuildOutput> {
     const repository = await this.#deps.repositories.around(folder, this.#deps.workspace);
-    const appliers = await appliersOf(path, repository);
-    const gaps = [...build.gaps];
+    const appliers = await findAppliers(path, repository);
+    const skippedSources = [...build.skippedSources];
     const applied = new Map<string, Applied>();
     for (const applier of appliers.length > 0 ? appliers : [undefined]) {
       const result = substituted(build.output, applier?.variables);
       if (applied.has(result.file.manifest.text)) continue;
       const declared =
-        build.gaps.length === 0
-          ? await releasesOf(result.file, repository)
-          : await releasesOfSources(build, repository);
+        build.skippedSources.length === 0
+          ? await findDeclarations(result.file, repository)
+          : await findDeclarationsInSources(build, repository);
       const charts: ChartOutput[] = [];
       for (const { uri, release } of declared) {
         const namespace = release.namespace ?? stringAt(applier?.spec, 'targetNamespace');
         const isPatched = release.isPatched === true || canChange(applier?.spec, 'HelmRelease', '');
         const chart = await this.#release({ ...release, namespace, isPatched }, uri);
         if (chart instanceof ChartOutput) charts.push(chart);
-        else gaps.push(chart);
+        else skippedSources.push(chart);
       }
       const neighbors = [result.file, ...charts.map(({ file }) => file)];
-      if (build.gaps.length > 0) neighbors.push(...build.sources.values());
+      if (build.skippedSources.length > 0) neighbors.push(...build.sources.values());
       if (!build.kustomization && charts.length > 0) neighbors.push(...(await repository.filesIn(folder)));
       applied.set(result.file.manifest.text, { ...result, applier: applier?.spec, charts, neighbors });
     }
-    return new BuildOutput({ ...build, gaps, applied: [...applied.values()] });
+    return new BuildOutput({ ...build, skippedSources, applied: [...applied.values()] });
   }
 
   /** @param uri the file that declares the release */
-  async #release(declared: DeclaredRelease, uri: string): Promise<ChartOutput | Gap> {
+  async #release(declared: DeclaredRelease, uri: string): Promise<ChartOutput | SkippedSource> {
     const { chart, range, owner, isPatched } = declared;
     if (typeof chart !== 'string' && 'reason' in chart) return { owner, chart: declared.name, ...chart };
     const isRemote = typeof chart !== 'string';
     const name = isRemote ? chart.name : basename(chart);
     try {
-      const folder = isRemote ? await this.#deps.cache.folderOf(chart, this.#deps.signal) : chart;
+      const folder = isRemote ? await this.#deps.cache.findOrDownload(chart, this.#deps.signal) : chart;
       if (typeof folder !== 'string') return { owner, chart: name, ...folder };
-      const { values, hasUnknownValues } = await valuesOf(declared, folder);
+      const { values, hasUnknownValues } = await readValues(declared, folder);
       const release = {
         name: RELEASE_NAME.test(declared.name) ? declared.name : 'release-name',
         namespace: declared.namespace?.match(RELEASE_NAME)?.[0] ?? 'default',
@@ -157,12 +162,12 @@ interface Declaration {
   readonly release: DeclaredRelease;
 }
 
-async function releasesOf(file: ManifestFile, repository: Repository): Promise<readonly Declaration[]> {
+async function findDeclarations(file: ManifestFile, repository: Repository): Promise<readonly Declaration[]> {
   return (await releasesIn({ file, repository })).map((release) => ({ uri: file.uri, release }));
 }
 
 /** Returns the releases of a kustomization that wasn't built, as they are written. */
-async function releasesOfSources(
+async function findDeclarationsInSources(
   { sources }: Pick<Build, 'sources'>,
   repository: Repository,
 ): Promise<readonly Declaration[]> {
@@ -180,7 +185,7 @@ async function releasesOfSources(
   return found;
 }
 
-async function valuesOf(
+async function readValues(
   { filesInChart = [], values: others }: Pick<DeclaredRelease, 'filesInChart' | 'values'>,
   chart: string,
 ): Promise<Pick<ChartRequest, 'values'> & { readonly hasUnknownValues: boolean }> {
@@ -190,7 +195,7 @@ async function valuesOf(
   const values: ChartRequest['values'][number][] = [];
   let hasUnknownValues = false;
   for (const layer of [...inChart, ...others]) {
-    const text = typeof layer === 'string' ? await textOf(layer) : '';
+    const text = typeof layer === 'string' ? await readTextFile(layer) : '';
     const manifest = parse(text ?? '');
     if (layer === undefined || text === undefined || manifest.templated) {
       hasUnknownValues = true;

@@ -7,11 +7,11 @@ import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { GitIgnore } from '../manifests/workspace/gitIgnore.ts';
 import type { Located } from '../manifests/workspace/scope.ts';
 import { isSnapshot } from '../manifests/workspace/snapshots.ts';
-import { filesBelow, foldersAround, isYaml, pathFrom, textOf } from './files.worker.ts';
+import { filesBelow, foldersAround, isYaml, pathFrom, readTextFile } from './files.worker.ts';
 import { Boundary, ifReadable } from './links.worker.ts';
 import { objectsOf } from './output.ts';
 import type { SourceFile } from './protocol.ts';
-import { fileOf } from './trace.ts';
+import { parseLazily } from './trace.ts';
 
 /** The number of files that are read at a time. */
 const BATCH_SIZE = 32;
@@ -30,7 +30,7 @@ export class Repository {
     this.#skipsSnapshots = skipsSnapshots;
     this.isGit = isGit;
     this.root = root;
-    this.#gitIgnore = new GitIgnore((path) => textOf(join(root, path)));
+    this.#gitIgnore = new GitIgnore((path) => readTextFile(join(root, path)));
   }
 
   /** Returns whether a `.gitignore` matches a path below the root. */
@@ -56,7 +56,7 @@ export class Repository {
   /** Returns false if a Git URL matches no remote. Forks and mirrors keep only its last part. */
   async mayBeAt(url: string): Promise<boolean> {
     const nameIn = (address: string): string => basename(address.trim().toLowerCase(), '.git');
-    const lines = (await textOf(join(this.root, '.git', 'config')))?.split('\n') ?? [];
+    const lines = (await readTextFile(join(this.root, '.git', 'config')))?.split('\n') ?? [];
     const names = lines.filter((line) => /^\s*url = (?:\w+:\/\/\w|\w+@)/.test(line)).map(nameIn);
     return names.length === 0 || !url.includes('/') || names.includes(nameIn(url));
   }
@@ -82,8 +82,9 @@ export class Repository {
   }
 
   /**
-   * Resolves a path that Flux or Argo CD takes from the root of a Git repository. That root can be any folder around the file that has the
-   * path, because people copy whole repositories into others. Returns undefined if the path doesn't exist.
+   * Resolves a path that Flux or Argo CD takes from the root of a Git repository. That root can be any folder
+   * around the file that has the path, because people copy whole repositories into others. Returns undefined
+   * if the path doesn't exist.
    */
   async resolve(path: string, from: string): Promise<string | undefined> {
     const roots = foldersAround(resolve(fileURLToPath(new URL('.', from))));
@@ -106,8 +107,8 @@ export class Repository {
 
   async #read(paths: readonly string[]): Promise<readonly (SourceFile & ManifestFile)[]> {
     const read = async (path: string) => {
-      const text = await textOf(path);
-      return text === undefined ? undefined : fileOf({ uri: pathToFileURL(path).href, text });
+      const text = await readTextFile(path);
+      return text === undefined ? undefined : parseLazily({ uri: pathToFileURL(path).href, text });
     };
     const files = [];
     for (let start = 0; start < paths.length; start += BATCH_SIZE) {

@@ -1,7 +1,7 @@
 import { memo } from '../base/memo.ts';
 import { lint, type LintOptions } from '../manifests/lint/lint.ts';
 import type { Finding } from '../manifests/lint/rule.ts';
-import { verdictKey, type BuildVerdicts } from '../manifests/lint/sources.ts';
+import { findingKey, type BuildResults } from '../manifests/lint/sources.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { documentAt } from '../manifests/yaml/locate.ts';
 import { lineAround, type SourceLocation, type Sources } from './trace.ts';
@@ -41,12 +41,12 @@ export class SourceFindings {
     return same.length > 0;
   }
 
-  verdicts(overlay: string): ReadonlyMap<string, BuildVerdicts> {
+  verdicts(overlay: string): ReadonlyMap<string, BuildResults> {
     return new Map(
       this.#scope.map((file) => {
         const findings = [...this.#of(file).values()].flat();
         const remains = Object.fromEntries(
-          findings.map((own) => [verdictKey(own), this.#confirmed.has(own)]),
+          findings.map((own) => [findingKey(own), this.#confirmed.has(own)]),
         );
         return [file.uri, { overlay, remains }];
       }),

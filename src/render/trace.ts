@@ -16,7 +16,7 @@ export interface SourceLocation {
 export type Trace = (finding: Finding) => readonly [SourceLocation, ...SourceLocation[]];
 
 /** Parses a source on first use. */
-export function fileOf({ uri, text }: SourceFile): SourceFile & ManifestFile {
+export function parseLazily({ uri, text }: SourceFile): SourceFile & ManifestFile {
   let manifest: Manifest | undefined;
   return {
     uri,
@@ -35,12 +35,12 @@ export function rootOf(file: ManifestFile | undefined): YamlNode | undefined {
   return file?.manifest.documents[0]?.root;
 }
 
-export function filesOf(sources: readonly SourceFile[]): Sources {
-  return new Map(sources.map((source) => [source.uri, fileOf(source)]));
+export function indexSources(sources: readonly SourceFile[]): Sources {
+  return new Map(sources.map((source) => [source.uri, parseLazily(source)]));
 }
 
 /** Returns the node that a finding is about. Returns undefined for a syntax error. */
-export function subjectOf(output: Manifest, { code, range, path }: Finding): NodeAtOffset | undefined {
+export function findSubject(output: Manifest, { code, range, path }: Finding): NodeAtOffset | undefined {
   const found = code === 'yaml-syntax' ? undefined : nodeAt(output, range.start);
   const map = found?.onKey ? found.node.parent?.node : undefined;
   // An item of a list has no key, so its findings are shown on its first field.
@@ -54,8 +54,8 @@ export function mentions(message: string, value: string): boolean {
 }
 
 /**
- * Returns whether `written` can be the origin of `rendered`: the parts that both have are equal, and there is at least one. A string with
- * a template in it can become anything.
+ * Returns whether `written` can be the origin of `rendered`: the parts that both have are equal, and there is
+ * at least one. A string with a template in it can become anything.
  */
 export function agrees(written: YamlNode, rendered: YamlNode): boolean {
   if (written.type === 'scalar') {

@@ -86,8 +86,8 @@ export interface SetInManifest {
 export type Lookup<T> = T | null;
 
 /**
- * Requests that help users to edit manifests. They return data only while the window is connected, and never start a connection. Results
- * are cached for a few seconds.
+ * Requests that help users to edit manifests. They return data only while the window is connected, and never
+ * start a connection. Results are cached for a few seconds.
  */
 export const lookups = {
   /** The API server's version, e.g. `v1.34.4` */

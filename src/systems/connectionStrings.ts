@@ -1,7 +1,8 @@
-import { versionOf } from './images.ts';
+import { parseImageVersion } from './images.ts';
 import { expand, firstValue, isBitnami, type Server } from './server.ts';
 
-// The formats come from the documentation of MongoDB, libpq, MySQL Shell and redis-cli. The clients of the other systems take addresses.
+// The formats come from the documentation of MongoDB, libpq, MySQL Shell and redis-cli. The clients of the
+// other systems take addresses.
 
 interface Credentials {
   readonly username?: string | undefined;
@@ -100,7 +101,8 @@ const elasticsearch: UrlFormat = {
   write(authority, server) {
     const [http, security, bitnami] = elasticsearchTls.map((name) => server.env.get(name));
     // Since version 8, Elastic's image creates a certificate by itself.
-    const byDefault = !isBitnami(server) && (versionOf(server.image)?.[0] ?? 8) >= 8 && security !== 'false';
+    const byDefault =
+      !isBitnami(server) && (parseImageVersion(server.image)?.[0] ?? 8) >= 8 && security !== 'false';
     return `${(http ?? bitnami ?? String(byDefault)) === 'true' ? 'https' : 'http'}://${authority}`;
   },
 };
@@ -118,8 +120,8 @@ const urlFormats: Readonly<Record<string, UrlFormat>> = {
 /** The clients of these systems take comma-separated addresses, without credentials. */
 const addressLists = ['kafka', 'zookeeper', 'cassandra'];
 
-/** Returns the variables that {@link connectionStringOf} reads from a server. */
-export function variablesOf(server: Server): readonly string[] {
+/** Returns the variables that {@link formatConnectionString} reads from a server. */
+export function credentialVariableNames(server: Server): readonly string[] {
   const format = urlFormats[server.facts.system];
   if (!format) return [];
   const login = Object.values(server.facts.login).flat();
@@ -134,7 +136,7 @@ export interface ConnectionString {
 }
 
 /** Returns the connection string for `address` (`host:port`), if the system has a known format. */
-export function connectionStringOf(server: Server, address: string): ConnectionString | undefined {
+export function formatConnectionString(server: Server, address: string): ConnectionString | undefined {
   const { system } = server.facts;
   if (addressLists.includes(system)) return { text: address, hasPassword: false, isAddress: true };
   const format = urlFormats[system];
@@ -148,7 +150,10 @@ export interface Proxy {
   readonly password: string;
 }
 
-/** Returns the connection string of a MongoDB replica set behind a SOCKS proxy. `hosts` are the members' names and ports in the cluster. */
+/**
+ * Returns the connection string of a MongoDB replica set behind a SOCKS proxy. `hosts` are the members' names
+ * and ports in the cluster.
+ */
 export function replicaSetString(server: Server, hosts: readonly string[], proxy: Proxy): ConnectionString {
   const { commandLine, env } = server;
   const replicaSet =

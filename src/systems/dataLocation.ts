@@ -1,13 +1,21 @@
-import { argumentsOf } from './flags.ts';
+import { joinArguments } from './flags.ts';
 import { dataLayout, imageFacts, type DataLayout, type SystemFacts } from './images.ts';
-import { cleanPath, contains, isPersistent, mountAt, mountsOf, type Mount, type Storage } from './mounts.ts';
+import {
+  cleanPath,
+  contains,
+  isPersistent,
+  mountAt,
+  resolveMounts,
+  type Mount,
+  type Storage,
+} from './mounts.ts';
 import {
   fieldsOf,
   isBitnami,
   itemsOf,
-  serverOf,
+  detectServer,
   textOf,
-  variablesOf,
+  resolveContainerEnv,
   wordsOf,
   type PodIdentity,
   type Server,
@@ -51,7 +59,7 @@ export interface ContainerStorage {
  * Describes the containers and native sidecars of a pod spec, which is given as JSON. The claims of
  * `claimTemplates` replace the volumes of the same name.
  */
-export function storageOf(
+export function analyzeStorage(
   podSpec: unknown,
   claimTemplates: readonly string[],
   pod: PodIdentity,
@@ -104,21 +112,21 @@ function serverMounts({ image, data, mounts, paths }: ContainerStorage): readonl
 function describe(container: unknown, volumes: readonly unknown[], pod: PodIdentity): ContainerStorage {
   const fields = fieldsOf(container);
   const name = textOf(fields['name']) ?? '';
-  const env = variablesOf(container, pod);
-  const mounts = mountsOf(container, volumes, env);
-  const settings = settingsOf(wordsOf(container), env);
+  const env = resolveContainerEnv(container, pod);
+  const mounts = resolveMounts(container, volumes, env);
+  const settings = parseServerSettings(wordsOf(container), env);
   const paths = settings.flatMap(({ name, value }) =>
     value.startsWith('/') ? value.split(',').map((path) => ({ name, value: cleanPath(path) })) : [],
   );
-  const server = serverOf(container, pod);
+  const server = detectServer(container, pod);
   const isStateless = server !== undefined && hasStatelessRole(server, `${pod.name} ${name}`);
   const data = server && !isStateless ? locate({ server, fields, mounts, settings }) : undefined;
   return { name, image: textOf(fields['image']) ?? '', mounts, paths, isStateless, data };
 }
 
 /** Returns the variables, and then the arguments, which override them. */
-function settingsOf(words: readonly string[], env: Server['env']): readonly Setting[] {
-  const tokens = argumentsOf(words, env)
+function parseServerSettings(words: readonly string[], env: Server['env']): readonly Setting[] {
+  const tokens = joinArguments(words, env)
     .replace(
       /\$(?:\((\w+)\)|\{(\w+)\}|(\w+))/g,
       (all, ...names: (string | undefined)[]) => env.get(names.find(Boolean) ?? '') ?? all,
@@ -132,7 +140,7 @@ function settingsOf(words: readonly string[], env: Server['env']): readonly Sett
 }
 
 /** Returns the file names of the words that can be programs, unlike the last word of `psql -U postgres`. */
-function programsOf({ commandLine }: Server): readonly string[] {
+function findProgramNames({ commandLine }: Server): readonly string[] {
   const words = commandLine.split(/[\s"';&|]+/);
   const takesValue = (word = ''): boolean => /^--?\w[\w-]*$/.test(word) && !/^-[celux]+$/.test(word);
   return words
@@ -143,13 +151,13 @@ function programsOf({ commandLine }: Server): readonly string[] {
 /** Only the `names` of its pod and container show that a member with the official image is an arbiter. */
 function hasStatelessRole(server: Server, names: string): boolean {
   const { facts, words, env } = server;
-  const line = argumentsOf(words, env);
+  const line = joinArguments(words, env);
   switch (facts.system) {
     case 'mongodb':
       return /\barbiter\b/.test(`${names} ${env.get('MONGODB_REPLICA_SET_MODE')}`);
     case 'redis':
     case 'valkey': {
-      const isSentinel = programsOf(server).some((program) => /-sentinel$|sentinel\.sh$/.test(program));
+      const isSentinel = findProgramNames(server).some((program) => /-sentinel$|sentinel\.sh$/.test(program));
       const savesNothing =
         /--save(?![ ="']{1,3}[\d$])/.test(line) && !/--appendonly[ ="']{1,3}yes|\.conf\b/.test(line);
       return isSentinel || /--sentinel(?![\w-])/.test(line) || savesNothing;
@@ -178,7 +186,7 @@ function locate(container: ServerContainer): DataLocation | undefined {
     isBitnami(server),
     mounts.map(({ path }) => path),
   );
-  const directory = layout && directoryOf(container, layout);
+  const directory = layout && findDataDirectory(container, layout);
   if (!directory) return undefined;
   const { path, isSet, unresolved } = directory;
   const visible = mounts.filter((mount) => !isHidden(mount, path, layout));
@@ -195,7 +203,7 @@ function locate(container: ServerContainer): DataLocation | undefined {
 
 function mayRunServer(container: ServerContainer, layout: DataLayout, hasDirectory: boolean): boolean {
   if (startOf(container, layout) !== 'other') return layout.isExact || hasDirectory;
-  return hasDirectory && programsOf(container.server).some((name) => name.endsWith('.sh'));
+  return hasDirectory && findProgramNames(container.server).some((name) => name.endsWith('.sh'));
 }
 
 /** Returns whether a file, a ConfigMap or a setting suggests that a volume at another path has the data. */
@@ -203,7 +211,7 @@ function hasSignsOfMove(container: ServerContainer, layout: DataLayout): boolean
   const { server, fields, settings } = container;
   const isHiddenInScript =
     startOf(container, layout) !== 'direct' &&
-    !programsOf(server).some((name) => layout.programs.includes(name));
+    !findProgramNames(server).some((name) => layout.programs.includes(name));
   const envFrom = itemsOf(fields['envFrom']).filter((source) => !fieldsOf(source)['secretRef']);
   const others = settings.filter(({ value }) => !value.endsWith('.log'));
   return (
@@ -229,7 +237,7 @@ function startOf(
   { server, fields }: ServerContainer,
   { programs }: DataLayout,
 ): 'direct' | 'script' | 'other' {
-  const named = programsOf(server);
+  const named = findProgramNames(server);
   const [first = '-'] = server.words;
   const hasOnlyArguments = itemsOf(fields['command']).length === 0 && /^-|\.conf$/.test(first);
   if (hasOnlyArguments || programs.includes(named[0] ?? '')) return 'direct';
@@ -243,7 +251,7 @@ interface Directory extends Pick<DataLocation, 'path' | 'unresolved' | 'isCertai
   readonly isProbablyMoved?: boolean;
 }
 
-function directoryOf(container: ServerContainer, layout: DataLayout): Directory | undefined {
+function findDataDirectory(container: ServerContainer, layout: DataLayout): Directory | undefined {
   const { server, settings, fields } = container;
   const setting = layout.settings
     .map((name) => settings.findLast((other) => other.name === name))
@@ -278,7 +286,7 @@ function withKey(setting: Setting, { env }: ServerContainer['fields']): string {
 function hasConfigFile({ server: { words, env, image }, mounts }: ServerContainer): boolean {
   const file = /\.(?:conf|cnf|cfg|properties|ya?ml)(?![\w.-])/;
   const flag = /(?<!\S)(?:-f|--?config|--defaults|config_file)\b/;
-  const line = argumentsOf(words, env);
+  const line = joinArguments(words, env);
   if (file.test(line) || flag.test(line)) return true;
   // These images read only the file that an argument names.
   if (['mongodb', 'postgres', 'redis', 'valkey'].includes(imageFacts(image)?.system ?? '')) return false;

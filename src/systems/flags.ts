@@ -2,7 +2,10 @@
 const argumentVariable = /(?:^|_)(?:ARGS|FLAGS|OPTS|OPTIONS|CONF|CONFIG)(?:_|$)/;
 
 /** Joins a container's words with the variables that add arguments. Other variables never contain flags. */
-export function argumentsOf(words: readonly string[], env: ReadonlyMap<string, string | undefined>): string {
+export function joinArguments(
+  words: readonly string[],
+  env: ReadonlyMap<string, string | undefined>,
+): string {
   const line = words.join(' ');
   const referenced = new Set([...line.matchAll(/\$[({]?(\w+)/g)].map(([, name]) => name));
   const added = [...env].filter(([name]) => referenced.has(name) || argumentVariable.test(name));

@@ -1,8 +1,8 @@
 // Tags as of 2026-11-23, from the projects' websites and the sources of their images.
 
 /**
- * The variables from which a system's images read credentials. The first of each list belongs to the official image. Most also have a form
- * that ends in `_FILE`.
+ * The variables from which a system's images read credentials. The first of each list belongs to the official
+ * image. Most also have a form that ends in `_FILE`.
  */
 export type Login = Partial<
   Record<'username' | 'password' | 'database' | 'root-password', readonly string[]>
@@ -58,7 +58,7 @@ interface Row extends Partial<Omit<ImageFacts, 'endOfLife' | 'initEnv' | 'dataPa
    * Unmaintained release lines, written as `line=date`. A floating tag, such as `5`, has the date of its
    * newest line. Lines that had a release after their announced date aren't listed.
    */
-  readonly over?: string;
+  readonly unmaintainedLines?: string;
   readonly alpineGid?: number;
 }
 
@@ -99,7 +99,7 @@ const rows: readonly Row[] = [
     env: 'MONGO_INITDB_ROOT_USERNAME MONGO_INITDB_ROOT_PASSWORD MONGO_INITDB_DATABASE',
     tag: '8.0.29',
     // endoflife.date/mongodb, compared with the history of docker-library/mongo.
-    over: '3.4=2020-01-31 3.6=2021-04-30 3=2021-04-30 4.0=2022-04-30',
+    unmaintainedLines: '3.4=2020-01-31 3.6=2021-04-30 3=2021-04-30 4.0=2022-04-30',
   },
   {
     system: 'mysql',
@@ -117,7 +117,7 @@ const rows: readonly Row[] = [
     env: 'MYSQL_ROOT_PASSWORD MYSQL_ALLOW_EMPTY_PASSWORD MYSQL_RANDOM_ROOT_PASSWORD MYSQL_DATABASE MYSQL_USER MYSQL_PASSWORD MYSQL_ROOT_HOST',
     tag: '8.4.11',
     // endoflife.date/mysql, compared with the history of docker-library/mysql.
-    over: '5.6=2021-02-28 5.7=2023-10-31 5=2023-10-31 8.0=2026-04-30',
+    unmaintainedLines: '5.6=2021-02-28 5.7=2023-10-31 5=2023-10-31 8.0=2026-04-30',
   },
   {
     system: 'mariadb',
@@ -156,7 +156,7 @@ const rows: readonly Row[] = [
     env: 'POSTGRES_PASSWORD POSTGRES_USER POSTGRES_DB POSTGRES_INITDB_ARGS POSTGRES_INITDB_WALDIR POSTGRES_HOST_AUTH_METHOD',
     tag: '18.6',
     // endoflife.date/postgresql, compared with the history of docker-library/postgres.
-    over: '9.6=2021-11-11 9=2021-11-11 10=2022-11-10 11=2023-11-09 12=2024-11-21 13=2025-11-13',
+    unmaintainedLines: '9.6=2021-11-11 9=2021-11-11 10=2022-11-10 11=2023-11-09 12=2024-11-21 13=2025-11-13',
   },
   {
     system: 'cassandra',
@@ -407,8 +407,8 @@ const found = new Map<string, ImageFacts | undefined>();
 export function imageFacts(image: string | undefined): ImageFacts | undefined {
   if (image === undefined || image === '') return undefined;
   if (found.has(image)) return found.get(image);
-  const row = byRepository.get(imageOf(image).repository.replace(mirrors, 'docker.io/'));
-  const facts = row && factsOf(row, image);
+  const row = byRepository.get(parseImageReference(image).repository.replace(mirrors, 'docker.io/'));
+  const facts = row && toImageFacts(row, image);
   if (found.size > 1000) found.clear(); // each typed character adds an entry
   found.set(image, facts);
   return facts;
@@ -422,7 +422,7 @@ export type SystemFacts = Pick<ImageFacts, 'system' | 'title' | 'quorum' | 'port
 /** Like {@link imageFacts}, but also recognizes copies and rebuilds, such as `bitnami/zookeeper`. */
 export function systemFacts(image: string): SystemFacts | undefined {
   const row = rowByName(image);
-  return row && factsOf(row, image);
+  return row && toImageFacts(row, image);
 }
 
 const byName = new Map(
@@ -431,7 +431,8 @@ const byName = new Map(
   ),
 );
 
-const rowByName = (image: string): Row | undefined => byName.get(baseName(imageOf(image).repository));
+const rowByName = (image: string): Row | undefined =>
+  byName.get(baseName(parseImageReference(image).repository));
 
 /** How an image chooses its data directory. */
 export interface DataLayout {
@@ -470,13 +471,15 @@ export function dataLayout(
 
 /** Extensions have tags such as `0.8.0-pg17`. For a digest or an unknown tag, the mount shows the layout. */
 function postgresMajor(image: string, hasOldMount: boolean): number {
-  const { tag = 'latest', digest } = imageOf(image);
+  const { tag = 'latest', digest } = parseImageReference(image);
   const isLatest = digest === undefined && ['latest', 'alpine'].includes(tag);
-  return Number(/\bpg(\d+)/.exec(tag)?.[1] ?? versionOf(image)?.[0] ?? (hasOldMount && !isLatest ? 17 : 18));
+  return Number(
+    /\bpg(\d+)/.exec(tag)?.[1] ?? parseImageVersion(image)?.[0] ?? (hasOldMount && !isLatest ? 17 : 18),
+  );
 }
 
 /** The image that a scaffold uses. */
-export type Recommended = ImageFacts & {
+export type RecommendedImage = ImageFacts & {
   readonly tag: string;
   readonly uid: number;
   readonly grace: number;
@@ -484,22 +487,22 @@ export type Recommended = ImageFacts & {
 };
 
 /** Returns the facts about the recommended image and tag of a system. @throws Error if the table has none */
-export function recommended(system: string): Recommended {
+export function recommended(system: string): RecommendedImage {
   const row = rows.find((candidate) => candidate.system === system);
-  const facts = row && factsOf(row, '');
+  const facts = row && toImageFacts(row, '');
   const { tag, uid, grace = 60, dataPaths: [dataPath] = [] } = facts ?? {};
   if (!facts || tag === undefined || uid === undefined || dataPath === undefined)
     throw new Error(`No image for ${system}`);
   return { ...facts, tag, uid, grace, dataPath };
 }
 
-function factsOf(row: Row, image: string): ImageFacts {
-  const { tag } = imageOf(image);
+function toImageFacts(row: Row, image: string): ImageFacts {
+  const { tag } = parseImageReference(image);
   const { system, title, quorum = false, peers = false, order, alpineGid, grace } = row;
   const alpine = alpineGid !== undefined && tag?.includes('alpine');
   const postgres = system === 'postgres';
   // Since PostgreSQL 18, the image has a subdirectory for each version.
-  const data = postgres && (versionOf(image)?.[0] ?? 18) >= 18 ? '/var/lib/postgresql' : row.data;
+  const data = postgres && (parseImageVersion(image)?.[0] ?? 18) >= 18 ? '/var/lib/postgresql' : row.data;
   return {
     system,
     title,
@@ -519,23 +522,23 @@ function factsOf(row: Row, image: string): ImageFacts {
   };
 }
 
-function endOfLife({ system, over }: Row, image: string): ImageFacts['endOfLife'] {
-  const version = versionOf(image) ?? [];
+function endOfLife({ system, unmaintainedLines }: Row, image: string): ImageFacts['endOfLife'] {
+  const version = parseImageVersion(image) ?? [];
   const line = version.slice(0, system === 'postgres' && version[0] !== 9 ? 1 : 2).join('.');
-  const entry = words(over).find((word) => word.startsWith(`${line}=`));
+  const entry = words(unmaintainedLines).find((word) => word.startsWith(`${line}=`));
   return entry === undefined ? undefined : { line, day: entry.slice(line.length + 1) };
 }
 
 /** Returns the version in a tag: `[8, 0, 4]` for `8.0.4-noble`, `[3, 5, 1]` for `v3.5.1`. */
-export function versionOf(image: string): readonly number[] | undefined {
-  const digits = /^v?(\d+(?:\.\d+)*)(?![\w.])/.exec(imageOf(image).tag ?? '')?.[1];
+export function parseImageVersion(image: string): readonly number[] | undefined {
+  const digits = /^v?(\d+(?:\.\d+)*)(?![\w.])/.exec(parseImageReference(image).tag ?? '')?.[1];
   return digits?.split('.').map(Number);
 }
 
 export const nodeExporterTag = 'v1.12.1';
 
 /** Parses an image reference (distribution/reference). Expands `mongo` to `docker.io/library/mongo`. */
-export function imageOf(image: string): {
+export function parseImageReference(image: string): {
   repository: string;
   tag: string | undefined;
   digest: string | undefined;

@@ -1,7 +1,8 @@
 import { firstValue, isLoopbackHost, type Server } from './server.ts';
 
-// Kafka's clients use their first connection only to ask for the brokers' addresses. They then connect to the addresses that the brokers
-// advertise for the same listener (kafka.apache.org/documentation, "Listener Configuration").
+// Kafka's clients use their first connection only to ask for the brokers' addresses. They then connect to the
+// addresses that the brokers advertise for the same listener (kafka.apache.org/documentation, "Listener
+// Configuration").
 
 /** Returns the variables for a property such as `process.roles`: Apache's and Confluent's, then Bitnami's. */
 export function kafkaVariables(property: string): readonly string[] {

@@ -1,10 +1,19 @@
 import * as l10n from '@vscode/l10n';
-import { argumentsOf } from './flags.ts';
+import { joinArguments } from './flags.ts';
 import { imageFacts } from './images.ts';
 import { kafkaVariables } from './kafka.ts';
-import { fieldsOf, firstValue, isBitnami, isLoopbackHost, itemsOf, serverOf, type Server } from './server.ts';
+import {
+  fieldsOf,
+  firstValue,
+  isBitnami,
+  isLoopbackHost,
+  itemsOf,
+  detectServer,
+  type Server,
+} from './server.ts';
 
-// Patterns that identify a voting member by its arguments and variables. Only systems that also have non-voting members are listed.
+// Patterns that identify a voting member by its arguments and variables. Only systems that also have
+// non-voting members are listed.
 const voting: Readonly<Record<string, RegExp>> = {
   mongodb: /--replSet\b|\bMONGODB_REPLICA_SET_NAME\b/,
   kafka: /\bcontroller\b/i,
@@ -18,32 +27,34 @@ export function isVoter(server: Server): boolean {
   const { quorum, system } = server.facts;
   // Brokers mention the controllers, too.
   const roles = system === 'kafka' ? firstValue(server.env, kafkaVariables('process.roles')) : undefined;
-  return quorum && (voting[system]?.test(roles ?? settingsOf(server)) ?? true);
+  return quorum && (voting[system]?.test(roles ?? joinSettings(server)) ?? true);
 }
 
 /**
- * A shell command that succeeds only while a ZooKeeper member serves clients. In contrast, `ruok` and the admin server's commands also
- * succeed without a quorum.
+ * A shell command that succeeds only while a ZooKeeper member serves clients. In contrast, `ruok` and the
+ * admin server's commands also succeed without a quorum.
  */
 export const zookeeperReadiness = 'echo srvr | nc 127.0.0.1 2181 | grep -q Mode:';
 
 /** Returns the arguments and variable names, as in `--quiet NAME=`. Most values can be any text. */
-function settingsOf({ words, env }: Server): string {
-  return [argumentsOf(words, env), ...[...env.keys()].map((name) => `${name}=`)].join(' ');
+function joinSettings({ words, env }: Server): string {
+  return [joinArguments(words, env), ...[...env.keys()].map((name) => `${name}=`)].join(' ');
 }
 
 export function isRedisCluster(server: Server): boolean {
   return (
     ['redis', 'valkey'].includes(server.facts.system) &&
-    /--cluster-enabled[ =]"?yes|REDIS_NODES=/.test(settingsOf(server))
+    /--cluster-enabled[ =]"?yes|REDIS_NODES=/.test(joinSettings(server))
   );
 }
 
 /**
  * How the pods of a StatefulSet become members of one system.
- * - `separate`: they don't. Each pod is a server with its own data. Unless `isCertain`, a script or a file could change that.
+ * - `separate`: they don't. Each pod is a server with its own data. Unless `isCertain`, a script or a file
+ *   could change that.
  * - `listed`: `variable` lists all members, of which `count` are pods of the set.
- * - `registered`: members are recorded in the system's own data, so they stay members after their pods are gone.
+ * - `registered`: members are recorded in the system's own data, so they stay members after their pods are
+ *   gone.
  */
 export type Membership = { readonly server: Server } & (
   | { readonly type: 'separate'; readonly isCertain: boolean }
@@ -54,14 +65,14 @@ export type Membership = { readonly server: Server } & (
 type Fields = ReturnType<typeof fieldsOf>;
 
 /** Returns the membership of a StatefulSet, given as JSON, if its containers show it. */
-export function membershipOf(statefulSet: unknown): Membership | undefined {
+export function detectMembership(statefulSet: unknown): Membership | undefined {
   const { metadata, spec } = fieldsOf(statefulSet);
   const { template, volumeClaimTemplates } = fieldsOf(spec);
   const pod = fieldsOf(fieldsOf(template)['spec']);
   const container = itemsOf(pod['containers'])
     .map(fieldsOf)
-    .find((candidate) => serverOf(candidate));
-  const server = serverOf(container);
+    .find((candidate) => detectServer(candidate));
+  const server = detectServer(container);
   if (!container || !server) return undefined;
   const list = memberList(server, String(fieldsOf(metadata)['name']));
   if (list) return list;
@@ -95,7 +106,10 @@ function listVariables({ facts, env }: Server): { lists: readonly string[]; ids:
   };
 }
 
-/** Finds a list such as `server.1=zk-1.zk:2888:3888 …` or `0@kafka-0.kafka:9093,…`. It can also have members of other sets. */
+/**
+ * Finds a list such as `server.1=zk-1.zk:2888:3888 …` or `0@kafka-0.kafka:9093,…`. It can also have members
+ * of other sets.
+ */
 function memberList(server: Server, set: string): Membership | undefined {
   const { env, commandLine } = server;
   const { lists, ids } = listVariables(server);
@@ -166,7 +180,7 @@ function isPrimary(server: Server): boolean {
 /** Returns whether the arguments and variables have no settings for clustering. */
 function lacksClustering(server: Server): boolean {
   const { system } = server.facts;
-  const settings = settingsOf(server);
+  const settings = joinSettings(server);
   if (
     !(system in joins) ||
     joins[system]?.test(settings) ||
@@ -195,7 +209,7 @@ function mayBeConfigured(server: Server, container: Fields, pod: Fields, claims:
   if (
     command ||
     fieldsOf(lifecycle)['postStart'] ||
-    /--config|\.conf\b|\.cnf\b|config_file/.test(settingsOf(server))
+    /--config|\.conf\b|\.cnf\b|config_file/.test(joinSettings(server))
   )
     return true;
   // These images have no variables for replication.

@@ -1,6 +1,7 @@
 import { expand, isBitnami, type Server } from './server.ts';
 
-// From the start scripts of the images: zkEnv.sh, zookeeper-server-start, kafka-server-start.sh and cassandra-env.sh.
+// From the start scripts of the images: zkEnv.sh, zookeeper-server-start, kafka-server-start.sh and
+// cassandra-env.sh.
 
 interface HeapSetting {
   readonly variable: string;
@@ -26,7 +27,7 @@ export const heapSettings = {
   elasticsearch: { variable: 'ES_JAVA_OPTS', format: asOptions },
 } as const satisfies Readonly<Record<string, HeapSetting>>;
 
-function settingOf(server: Server): HeapSetting | undefined {
+function findHeapSetting(server: Server): HeapSetting | undefined {
   const { system } = server.facts;
   if (server.image.includes('cp-zookeeper')) return { ...heapSettings.kafka, byDefault: 512 };
   if (system === 'zookeeper' && isBitnami(server))
@@ -42,14 +43,14 @@ export interface Heap {
 }
 
 /** Converts a size such as `512m` or `4gb` to MiB. Without a unit, it is in bytes. */
-function mebibytesOf(size: string, unit = ''): number {
+function parseMebibytes(size: string, unit = ''): number {
   return Number(size) * 1024 ** (['', 'k', 'm', 'g'].indexOf(unit.toLowerCase()) - 2);
 }
 
 /** Returns the maximum heap of a server's JVM, unless it is unknown or depends on the available memory. */
-export function heapOf(server: Server): Heap | undefined {
+export function findMaxHeap(server: Server): Heap | undefined {
   const { env } = server;
-  const setting = settingOf(server);
+  const setting = findHeapSetting(server);
   if (!setting) return undefined;
   const given = [...(setting.options ?? []), setting.variable].filter((name) => env.has(name));
   for (const variable of given) {
@@ -58,7 +59,7 @@ export function heapOf(server: Server): Heap | undefined {
     const [, size, unit] = /(?:^|-Xmx)(\d+)([kmg])?(?:\s|$)/i.exec(value ?? '') ?? [];
     if (size)
       return {
-        mebibytes: mebibytesOf(size, isOwn && setting.format === String ? 'm' : unit),
+        mebibytes: parseMebibytes(size, isOwn && setting.format === String ? 'm' : unit),
         setting,
         variable,
       };
@@ -69,12 +70,12 @@ export function heapOf(server: Server): Heap | undefined {
 }
 
 /** Returns Redis's `maxmemory` in MiB: Infinity if unset, undefined if a file or variable may set it. */
-export function maxmemoryOf({ words, env }: Server): number | undefined {
+export function findMaxmemory({ words, env }: Server): number | undefined {
   const args = words.filter((word) => !/^(?:redis|valkey)-server$/.test(word));
   const line = expand(args.join(' '), env).replace(/--requirepass[ =]\S+/, '--');
   // The first argument can name a configuration file.
   if (/^[^-]|(?<!\S)--(?:include|sentinel)|\$\(/.test(line) || env.has('VALKEY_EXTRA_FLAGS'))
     return undefined;
   const [, size = '0', unit] = /(?<!\S)--maxmemory[ =](\d+)([kmg])?/i.exec(line) ?? [];
-  return mebibytesOf(size, unit) || Infinity;
+  return parseMebibytes(size, unit) || Infinity;
 }

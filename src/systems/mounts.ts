@@ -26,12 +26,12 @@ const SCRATCH_PATHS = [
 const READ_ONLY_SOURCES = ['configMap', 'secret', 'projected', 'downwardAPI', 'image'];
 
 /** Returns a container's mounts and devices. Of two volumes with the same name, the first counts. */
-export function mountsOf(container: unknown, volumes: readonly unknown[], env: Server['env']): Mount[] {
+export function resolveMounts(container: unknown, volumes: readonly unknown[], env: Server['env']): Mount[] {
   const { volumeMounts, volumeDevices } = fieldsOf(container);
   return [...itemsOf(volumeMounts), ...itemsOf(volumeDevices)].map((mount) => {
     const { name, mountPath, devicePath, subPath, subPathExpr, readOnly } = fieldsOf(mount);
     const volume = fieldsOf(volumes.find((other) => fieldsOf(other)['name'] === name));
-    const { storage, source } = sourceOf(volume);
+    const { storage, source } = classifyVolume(volume);
     const path = cleanPath(textOf(mountPath ?? devicePath));
     const { path: hostPath, type } = fieldsOf(volume['hostPath']);
     const isScratch =
@@ -49,7 +49,7 @@ export function mountsOf(container: unknown, volumes: readonly unknown[], env: S
   });
 }
 
-function sourceOf({ name: _, ...sources }: ReturnType<typeof fieldsOf>): {
+function classifyVolume({ name: _, ...sources }: ReturnType<typeof fieldsOf>): {
   storage: Storage;
   source?: string | undefined;
 } {
@@ -86,7 +86,7 @@ export function mountAt(mounts: readonly Mount[], path: string): Mount | undefin
 }
 
 /** Identifies the files at a path, however they are mounted. Returns undefined if they end with the pod. */
-export function addressOf(mounts: readonly Mount[], path: string): string | undefined {
+export function persistentLocation(mounts: readonly Mount[], path: string): string | undefined {
   const mount = mountAt(mounts, path);
   if (mount?.source === undefined) return undefined;
   return cleanPath([mount.storage, mount.source, mount.subPath, path.slice(mount.path.length)].join('/'));

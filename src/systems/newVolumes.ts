@@ -1,4 +1,4 @@
-import { imageOf, systemFacts, versionOf } from './images.ts';
+import { parseImageReference, systemFacts, parseImageVersion } from './images.ts';
 import { isBitnami, type Server } from './server.ts';
 import { isAtLeast } from './settings.ts';
 
@@ -29,14 +29,14 @@ const USERS: readonly { readonly images: RegExp; readonly uid: number; readonly 
 
 /** Returns the user of an image that is known not to take over its volumes as root. */
 export function imageUser(image: string, variables: readonly (string | undefined)[]): number | undefined {
-  const { repository } = imageOf(image);
-  const [major = Infinity] = versionOf(image) ?? [];
+  const { repository } = parseImageReference(image);
+  const [major = Infinity] = parseImageVersion(image) ?? [];
   // bitnami/containers, "As this is a non-root container" in the READMEs
   if (/\/bitnami(?:legacy)?\//.test(repository) && systemFacts(image)) return 1001;
   // elastic/dockerfiles, elasticsearch/bin/docker-entrypoint.sh
   if (major < 8 && variables.includes('TAKE_FILE_OWNERSHIP')) return undefined;
   const { uid, since = [] } = USERS.find(({ images }) => images.test(repository)) ?? {};
-  return !versionOf(image) || isAtLeast(image, since) ? uid : undefined;
+  return !parseImageVersion(image) || isAtLeast(image, since) ? uid : undefined;
 }
 
 /** Returns whether a server is known to fail if its new data directory contains lost+found. */
@@ -44,7 +44,7 @@ export function failsOnLostAndFound(server: Server): boolean {
   const { facts, image, env } = server;
   if (isBitnami(server)) return false;
   // Only 5.7 fails, according to docker-library/mysql#252 and a run of 8.4.
-  if (facts.system === 'mysql') return /^5(?:$|\.7)/.test(versionOf(image)?.join('.') ?? '');
+  if (facts.system === 'mysql') return /^5(?:$|\.7)/.test(parseImageVersion(image)?.join('.') ?? '');
   // A broker takes each directory for a partition (strimzi/strimzi-kafka-operator#1307).
   if (facts.system === 'kafka') return env.get('KAFKA_PROCESS_ROLES') !== 'controller';
   // initdb 18: "It contains a lost+found directory, perhaps due to it being a mount point."

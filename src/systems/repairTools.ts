@@ -46,6 +46,6 @@ const TOOLS: Readonly<Record<string, RepairTool>> = {
   },
 };
 
-export function repairToolOf(image: string): RepairTool | undefined {
+export function findRepairTool(image: string): RepairTool | undefined {
   return TOOLS[systemFacts(image)?.system ?? ''];
 }

@@ -35,15 +35,15 @@ export const textOf = (value: unknown): string | undefined =>
   typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
 
 /**
- * Returns the server in a container, which is given as JSON. Returns undefined for other images. With `pod`, variables have the values that
- * they would have in that pod.
+ * Returns the server in a container, which is given as JSON. Returns undefined for other images. With `pod`,
+ * variables have the values that they would have in that pod.
  */
-export function serverOf(container: unknown, pod?: PodIdentity): Server | undefined {
+export function detectServer(container: unknown, pod?: PodIdentity): Server | undefined {
   const image = textOf(fieldsOf(container)['image']) ?? '';
   const facts = systemFacts(image);
   if (!facts) return undefined;
   const words = wordsOf(container);
-  return { facts, image, env: variablesOf(container, pod), words, commandLine: words.join(' ') };
+  return { facts, image, env: resolveContainerEnv(container, pod), words, commandLine: words.join(' ') };
 }
 
 export function wordsOf(container: unknown): Server['words'] {
@@ -51,7 +51,7 @@ export function wordsOf(container: unknown): Server['words'] {
   return [...itemsOf(command), ...itemsOf(args)].flatMap((word) => textOf(word) ?? []);
 }
 
-export function variablesOf(container: unknown, pod?: PodIdentity): Server['env'] {
+export function resolveContainerEnv(container: unknown, pod?: PodIdentity): Server['env'] {
   const env = new Map<string, string | undefined>();
   for (const { name, value, valueFrom } of itemsOf(fieldsOf(container)['env']).map(fieldsOf)) {
     const path = textOf(fieldsOf(fieldsOf(valueFrom)['fieldRef'])['fieldPath']);

@@ -1,4 +1,4 @@
-import { imageFacts, imageOf, versionOf } from './images.ts';
+import { imageFacts, parseImageReference, parseImageVersion } from './images.ts';
 
 interface Names {
   readonly names: RegExp;
@@ -110,20 +110,20 @@ const serviceLinks: ByRepository<ServiceLink> = {
 };
 
 export const clashingServiceLink = (image: string): ServiceLink | undefined =>
-  serviceLinks[repositoryOf(image)];
+  serviceLinks[repositoryKey(image)];
 
 /** Returns the image's key in the tables above. */
-function repositoryOf(image: string): string {
+function repositoryKey(image: string): string {
   const bitnamiName = /\bbitnami(?:legacy)?\/([\w-]{1,40})/.exec(image)?.[1];
   if (bitnamiName) return `bitnami/${bitnamiName}`;
-  const repository = imageFacts(image)?.repository ?? imageOf(image).repository;
+  const repository = imageFacts(image)?.repository ?? parseImageReference(image).repository;
   return repository.replace(/^docker\.io\//, '').replace('quay.io/prometheus/', 'prom/');
 }
 
 /** Returns false if the tag or digest doesn't show the version. */
 export function isAtLeast(image: string, since: readonly number[]): boolean {
-  const version = versionOf(image);
-  const { tag = 'latest', digest } = imageOf(image);
+  const version = parseImageVersion(image);
+  const { tag = 'latest', digest } = parseImageReference(image);
   if (!version) return !digest && /^(?:latest|lts|alpine|management)\b/.test(tag);
   // A short tag such as 8 stands for its newest release.
   const differences = since.map((part, i) => (version[i] ?? part) - part);
@@ -131,17 +131,17 @@ export function isAtLeast(image: string, since: readonly number[]): boolean {
 }
 
 export function unsupportedNames(image: string): readonly Names[] {
-  const repository = repositoryOf(image);
+  const repository = repositoryKey(image);
   // github.com/docker-library/docs/pull/2183
-  const isOldMongo = repository === 'mongo' && versionOf(image) && !isAtLeast(image, [5]);
+  const isOldMongo = repository === 'mongo' && parseImageVersion(image) && !isAtLeast(image, [5]);
   const names = (removed[repository] ?? []).filter(({ since }) => isAtLeast(image, since));
   return isOldMongo ? [...names, { names: /^mongosh$/, use: 'mongo' }] : names;
 }
 
-export const foreignNames = (image: string): readonly Names[] => foreign[repositoryOf(image)] ?? [];
+export const foreignNames = (image: string): readonly Names[] => foreign[repositoryKey(image)] ?? [];
 
 /** Returns the name to use instead, or '' if there is none. Returns undefined if the name isn't listed. */
-export function replacementOf(name: string, list: readonly Names[]): string | undefined {
+export function findReplacementName(name: string, list: readonly Names[]): string | undefined {
   const row = list.find(({ names }) => names.test(name));
   return row && (row.use ? name.replace(row.names, row.use) : '');
 }
@@ -151,7 +151,7 @@ export function requiredKafkaVariables(
   image: string,
   given: ReadonlyMap<string, unknown>,
 ): readonly string[] {
-  if (repositoryOf(image) !== 'confluentinc/cp-kafka') return [];
+  if (repositoryKey(image) !== 'confluentinc/cp-kafka') return [];
   if (given.has('KAFKA_PROCESS_ROLES')) return isAtLeast(image, [7, 4]) ? ['CLUSTER_ID'] : [];
   // `unsupportedNames` covers ZooKeeper mode.
   return isAtLeast(image, [8]) && !given.has('KAFKA_ZOOKEEPER_CONNECT') ? ['KAFKA_PROCESS_ROLES'] : [];

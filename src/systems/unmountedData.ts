@@ -1,7 +1,7 @@
 import type { ContainerStorage } from './dataLocation.ts';
-import { dataLayout, imageFacts, imageOf } from './images.ts';
+import { dataLayout, imageFacts, parseImageReference } from './images.ts';
 import { fieldsOf, itemsOf, textOf } from './server.ts';
-import { addressOf, contains, isPersistent, mountAt, type Mount } from './mounts.ts';
+import { persistentLocation, contains, isPersistent, mountAt, type Mount } from './mounts.ts';
 
 /** A mount whose files still exist, but no longer where the container looks for them. */
 export interface UnmountedData {
@@ -52,14 +52,14 @@ function holdsData(container: ContainerStorage, mount: Mount, all: Containers): 
 }
 
 function hasSameImage(old: ContainerStorage, next: ContainerStorage): boolean {
-  return imageOf(old.image).repository === imageOf(next.image).repository;
+  return parseImageReference(old.image).repository === parseImageReference(next.image).repository;
 }
 
 /** Returns whether a container has any of a mount's files, at any path. */
 function reaches({ mounts }: ContainerStorage, mount: Mount): boolean {
-  const wanted = addressOf([mount], mount.path) ?? '';
+  const wanted = persistentLocation([mount], mount.path) ?? '';
   return mounts
-    .flatMap(({ path }) => addressOf(mounts, path) ?? [])
+    .flatMap(({ path }) => persistentLocation(mounts, path) ?? [])
     .some((address) => contains(address, wanted) || contains(wanted, address));
 }
 
@@ -134,8 +134,8 @@ function directoriesOf({ paths }: Pick<ContainerStorage, 'paths'>): readonly str
 function hasSameFiles(old: ContainerStorage, from: string, next: ContainerStorage, to: string): boolean {
   const inner = next.mounts.filter(({ path, mayHoldData }) => mayHoldData && contains(to, path));
   return ['', ...inner.map(({ path }) => path.slice(to.length))].every((rest) => {
-    const address = addressOf(old.mounts, from + rest);
-    return address === undefined || address === addressOf(next.mounts, to + rest);
+    const address = persistentLocation(old.mounts, from + rest);
+    return address === undefined || address === persistentLocation(next.mounts, to + rest);
   });
 }
 

@@ -1,5 +1,5 @@
 import { pendingWork } from '../base/pendingWork.ts';
-import { DeadlineTimer, Coalescer, type Clock } from '../base/timers.ts';
+import { DeadlineTimer, Throttle, type Clock } from '../base/timers.ts';
 import { DisposableStore, type Disposable } from '../base/disposable.ts';
 import { Emitter } from '../base/emitter.ts';
 import type { Log } from '../base/log.ts';
@@ -46,7 +46,7 @@ export class RowService implements Disposable {
   readonly #texts = new WeakMap<Row, string>();
   readonly #store = new DisposableStore();
   readonly #changed = this.#store.add(new Emitter<{ view: TreeName; changes: readonly RowChange[] }>());
-  readonly #push: Coalescer;
+  readonly #push: Throttle;
   readonly #deadline: DeadlineTimer;
   readonly #allPolls: readonly RowPoll[];
   readonly #hidden = new Set<TreeName>();
@@ -65,9 +65,7 @@ export class RowService implements Disposable {
   constructor(session: Session, clock: Clock, log: Log) {
     this.#session = session;
     this.#clock = clock;
-    this.#push = this.#store.add(
-      new Coalescer(pendingWork.trackTimers(clock), INTERVAL, () => this.#flush()),
-    );
+    this.#push = this.#store.add(new Throttle(pendingWork.trackTimers(clock), INTERVAL, () => this.#flush()));
     this.recorder = this.#store.add(new PodRecorder(session.store, clock));
     const changed = (): void => {
       for (const view of TREES) this.#stale.add(view);

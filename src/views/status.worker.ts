@@ -7,10 +7,10 @@ import { setResources, type SetKind } from '../state/objects/refs.ts';
 import type { VolumeUsage } from './polls/volumeUsage.worker.ts';
 import { explainSet, type Explanation } from './rows/explanations.ts';
 import type { RowSources } from './rows/rowSources.ts';
-import { podsOf, rowSeverity, type RowSeverity } from './rows/rowCause.ts';
+import { expectedPodCount, rowSeverity, type RowSeverity } from './rows/rowCause.ts';
 import type { SetRow } from './rows/rows.ts';
 import { setRow } from './rows/setRows.ts';
-import { MISSING_DELAY_MS, suspectsOf } from './polls/investigations.worker.ts';
+import { MISSING_DELAY_MS, findSuspects } from './polls/investigations.worker.ts';
 import { Investigator } from '../state/session/investigator.ts';
 import { allSets, type Session } from '../state/session/session.ts';
 import { resourceNames } from '../state/store/resources.ts';
@@ -36,7 +36,8 @@ const PARALLEL_READS = 8;
 const ROUNDS = 3;
 
 /**
- * Waits for the first lists of a running session, and returns the sets in its visible namespaces, sorted by name.
+ * Waits for the first lists of a running session, and returns the sets in its visible namespaces, sorted by
+ * name.
  * @throws UserError if the server can't be reached, or if the user may list no pods, or neither kind of set
  */
 export async function listedSets(session: Session, signal?: AbortSignal): Promise<readonly SetObject[]> {
@@ -65,13 +66,13 @@ export async function workloadStatuses(
   const rows = (): readonly SetRow[] => sets.map((set) => setRow(store.set(set.meta.uid) ?? set, sources()));
   for (const namespace of session.namespaces ?? [undefined])
     await new Investigator(session, log).evictions(namespace);
-  const suspects = rows().flatMap(suspectsOf);
+  const suspects = rows().flatMap(findSuspects);
   if (suspects.some(({ member }) => member !== undefined))
     await delay(client.clock, MISSING_DELAY_MS, signal);
   await volumes.read(rows());
   // This comes last, because a pod can restart at any time.
   await investigate(session, log, rows, signal);
-  return rows().map((row) => statusOf(volumes.addTo(row), sources()));
+  return rows().map((row) => toWorkloadStatus(volumes.addTo(row), sources()));
 }
 
 /** Investigates the rows, and then the pods that have changed in the meantime, such as by a restart. */
@@ -84,7 +85,7 @@ async function investigate(
   const done = new Set<string>();
   for (let round = 0; round < ROUNDS; round++) {
     const doneBefore = done.size;
-    const suspects = rows().flatMap(suspectsOf).values();
+    const suspects = rows().flatMap(findSuspects).values();
     const read = async (): Promise<void> => {
       for (const suspect of suspects) {
         const pod = session.store.pod(suspect.uid);
@@ -101,7 +102,7 @@ async function investigate(
   }
 }
 
-function statusOf(row: SetRow, sources: RowSources): WorkloadStatus {
+function toWorkloadStatus(row: SetRow, sources: RowSources): WorkloadStatus {
   const { ready, manager } = row;
   const { kind, namespace, name } = row.set;
   const [cause, ...otherCauses] = explainSet(row, sources).map(statusCause);
@@ -110,7 +111,7 @@ function statusOf(row: SetRow, sources: RowSources): WorkloadStatus {
     namespace,
     name,
     ready,
-    desired: podsOf(row),
+    desired: expectedPodCount(row),
     severity: rowSeverity(row),
     ...(cause && { cause }),
     ...(otherCauses.length > 0 && { otherCauses }),
@@ -118,7 +119,7 @@ function statusOf(row: SetRow, sources: RowSources): WorkloadStatus {
   };
 }
 
-function statusCause({ cause, logs, related, culprit }: Explanation): StatusCause {
+function statusCause({ cause, logs, related, responsibleObject }: Explanation): StatusCause {
   const { code, summary, evidence, remedy } = cause;
   const lines = [
     evidence,
@@ -129,6 +130,8 @@ function statusCause({ cause, logs, related, culprit }: Explanation): StatusCaus
     code,
     summary,
     evidence: lines.join('\n'),
-    remedy: culprit ? `${remedy}\n${culprit.object}: ${culprit.kubectl}` : remedy,
+    remedy: responsibleObject
+      ? `${remedy}\n${responsibleObject.object}: ${responsibleObject.kubectl}`
+      : remedy,
   };
 }

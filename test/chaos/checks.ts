@@ -62,7 +62,9 @@ export const checks: Readonly<Record<string, (world: World) => Promise<string | 
   },
 };
 
-/** Fields that can differ between two sessions. They depend on the session's history and the server's address. */
+/**
+ * Fields that can differ between two sessions. They depend on the session's history and the server's address.
+ */
 const own = new Set(['recreatedIn', 'clusterId']);
 
 /** Formats the rows with one field per line, so that differences are easy to read. */

@@ -16,7 +16,10 @@ interface Kind {
   draw(draw: Draw): Omit<Fault, 'ms'> & { readonly ms?: number };
 }
 
-/** How long a fault lasts if the worker is expected to detect it, in ms. The worker has 20 s to detect a dead connection. */
+/**
+ * How long a fault lasts if the worker is expected to detect it, in ms. The worker has 20 s to detect a dead
+ * connection.
+ */
 const long = 24_000;
 
 const network: readonly Kind[] = [

@@ -14,7 +14,10 @@ interface Link {
   readonly held: Set<Direction>;
   /** True if the connection is permanently dead but both sides consider it open. */
   lost: boolean;
-  /** The number of bytes that the worker can still receive. Then the connection ends, even in the middle of a message. */
+  /**
+   * The number of bytes that the worker can still receive. Then the connection ends, even in the middle of a
+   * message.
+   */
   left: number;
 }
 
@@ -75,7 +78,8 @@ export class FaultyNetwork implements AsyncDisposable {
   }
 
   /**
-   * Silently drops all data while both sides still consider the connection open. If `links` includes new connections, it affects those opened from now until {@link release}.
+   * Silently drops all data while both sides still consider the connection open. If `links` includes new
+   * connections, it affects those opened from now until {@link release}.
    */
   lose(links: Links, share = 1): void {
     if (links !== 'existing') this.#losesNew = true;

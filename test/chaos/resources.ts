@@ -4,11 +4,17 @@ import { limit, within } from './within.ts';
 
 /** The maximum number of idle tunnels per port forward. They stay open for half a minute. */
 const spareTunnels = 4;
-/** The number of extra timers and connections allowed for reading events. The worker reads events only while a pod isn't ready. */
+/**
+ * The number of extra timers and connections allowed for reading events. The worker reads events only while a
+ * pod isn't ready.
+ */
 const forEvents = 1;
 /** How long to wait for a port forward to release its idle tunnels, in ms. */
 const patience = limit + 10_000;
-/** The number of bytes by which the heap may grow over many rounds. Changed objects and compiled code need some memory. */
+/**
+ * The number of bytes by which the heap may grow over many rounds. Changed objects and compiled code need
+ * some memory.
+ */
 const growth = 10e6;
 
 type Counts = Readonly<Record<string, number>>;

@@ -16,7 +16,10 @@ interface Event {
   run(world: World): Promise<unknown>;
 }
 
-/** Returns the random steps of a round. They depend on the seed and on the objects that earlier rounds created. */
+/**
+ * Returns the random steps of a round. They depend on the seed and on the objects that earlier rounds
+ * created.
+ */
 export function drawRound(seed: number, workload: Workload): readonly Event[] {
   const draw = new Draw(seed);
   const steps = Array.from({ length: draw.int(1, 5) }, () => workload.draw(draw));

@@ -3,8 +3,8 @@ import { Workload } from './workload.ts';
 import { makeWorld } from './world.ts';
 
 /**
- * Starts a cluster, and runs random rounds in it. The seed determines the rounds. Prints a line for each round, and returns the number of
- * failed rounds.
+ * Starts a cluster, and runs random rounds in it. The seed determines the rounds. Prints a line for each
+ * round, and returns the number of failed rounds.
  */
 export async function runChaos(seed: number, rounds: number, print: (text: string) => void): Promise<number> {
   print(`npm run chaos -- --seed ${seed} --rounds ${rounds}\n`);
@@ -27,7 +27,8 @@ export async function runChaos(seed: number, rounds: number, print: (text: strin
     for (const text of wrong) print(`   ${text.slice(0, 1500)}\n`);
     if (wrong.length > 0) failed++;
   }
-  // Check for leaks only once, at the end. The check takes half a minute, and it also finds the leaks of earlier rounds.
+  // Check for leaks only once, at the end. The check takes half a minute, and it also finds the leaks of
+  // earlier rounds.
   const left = rounds < 10 ? undefined : await world.resources.end();
   if (left === undefined) return failed;
   print(`Not released after the last round: ${left}\n`);

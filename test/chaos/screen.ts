@@ -28,7 +28,10 @@ export class Screen {
     await Promise.all(rows.filter((row) => row.expandable).map((row) => this.open(row.key)));
   }
 
-  /** Reloads a row's children. Ignores errors, because the session may have ended. The later comparison catches other failures. */
+  /**
+   * Reloads a row's children. Ignores errors, because the session may have ended. The later comparison
+   * catches other failures.
+   */
   #again(key: string): void {
     this.open(key).catch(() => undefined);
   }

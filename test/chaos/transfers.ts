@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-// Test data for port forwards. Each byte depends on its position, so missing or repeated data can be detected.
+// Test data for port forwards. Each byte depends on its position, so missing or repeated data can be
+// detected.
 
 const block = randomBytes(65_521);
 
@@ -40,9 +41,9 @@ async function send(socket: Socket, total: number, ms: number): Promise<void> {
 }
 
 /**
- * Starts the server that acts as the pod. `down <bytes> <ms>` makes it send that many bytes over that time. `up <bytes>` makes it read that
- * many bytes and reply `done`. It then closes the connection. With a simulated kubelet, the client sees the close only after closing its
- * own side.
+ * Starts the server that acts as the pod. `down <bytes> <ms>` makes it send that many bytes over that time.
+ * `up <bytes>` makes it read that many bytes and reply `done`. It then closes the connection. With a
+ * simulated kubelet, the client sees the close only after closing its own side.
  */
 export async function patternServer(): Promise<{ readonly port: number; close(): void }> {
   const sockets = new Set<Socket>();

@@ -1,6 +1,7 @@
 import { MessageChannel, Worker } from 'node:worker_threads';
 
-// Runs the worker thread in a separate process that can be suspended, and forwards messages between it and the parent process.
+// Runs the worker thread in a separate process that can be suspended, and forwards messages between it and
+// the parent process.
 
 const { port1: handles, port2: port } = new MessageChannel();
 const thread = new Worker(new URL('workerThread.ts', import.meta.url), {

@@ -9,7 +9,10 @@ import { allConnections } from '../support/openSockets.ts';
 export interface Held {
   /** The heap size in bytes. */
   readonly heap: number;
-  /** Open sockets, timers and other resources, by their names in Node.js. Adds the totals of connections and HTTP/2 streams. */
+  /**
+   * Open sockets, timers and other resources, by their names in Node.js. Adds the totals of connections and
+   * HTTP/2 streams.
+   */
   readonly resources: Readonly<Record<string, number>>;
 }
 

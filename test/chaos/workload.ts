@@ -56,7 +56,10 @@ const template = (name: string) => ({
   spec: { containers: [{ name: 'main', image: 'main:1', ports: [{ containerPort: podPort }] }] },
 });
 
-/** Returns the StatefulSet used for the port forward and the log. It runs on a node that the steps never change. */
+/**
+ * Returns the StatefulSet used for the port forward and the log. It runs on a node that the steps never
+ * change.
+ */
 export function database(): object {
   const set = statefulSet({ name: 'db', replicas: 1, claims: true }) as {
     spec: { template: { spec: object } };

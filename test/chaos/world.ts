@@ -24,7 +24,9 @@ export interface World extends AsyncDisposable {
   /** A client with administrator permissions that bypasses the faulty network. */
   readonly api: Api;
   readonly network: FaultyNetwork;
-  /** Two kubeconfigs for the worker's user. One goes through the faulty network, and the other bypasses it. */
+  /**
+   * Two kubeconfigs for the worker's user. One goes through the faulty network, and the other bypasses it.
+   */
   readonly kubeconfig: { readonly faulty: string; readonly direct: string };
   readonly worker: TestWorker;
   readonly sleepy: SleepyWorker;

@@ -19,7 +19,10 @@ function isObserved({ metadata, status }: LiveSet): boolean {
   return status?.observedGeneration === metadata.generation;
 }
 
-/** Waits until the controllers have seen the latest spec of each set in a namespace. By then, they have created its revision. */
+/**
+ * Waits until the controllers have seen the latest spec of each set in a namespace. By then, they have
+ * created its revision.
+ */
 export async function untilObserved(cluster: Cluster, namespace: string): Promise<void> {
   for (const kind of ['statefulsets', 'daemonsets']) {
     await eventually(`the ${kind} in ${namespace} are observed`, async () =>
@@ -30,7 +33,10 @@ export async function untilObserved(cluster: Cluster, namespace: string): Promis
   }
 }
 
-/** Waits for the controllers in all namespaces that an operation names. A plan that is made earlier differs from one that is made later. */
+/**
+ * Waits for the controllers in all namespaces that an operation names. A plan that is made earlier differs
+ * from one that is made later.
+ */
 export async function untilPlannable(operation: Operation): Promise<void> {
   for (const namespace of new Set(namespacesIn(operation)))
     for (const cluster of clustersInUse()) await untilObserved(cluster, namespace);
@@ -44,8 +50,8 @@ function namespacesIn(value: unknown): readonly string[] {
 }
 
 /**
- * Waits until a StatefulSet has exactly its pods, all are ready, and its status describes them. The status alone isn't enough: it still
- * counts a pod as ready that a rollout has just deleted.
+ * Waits until a StatefulSet has exactly its pods, all are ready, and its status describes them. The status
+ * alone isn't enough: it still counts a pod as ready that a rollout has just deleted.
  */
 export function untilReady(cluster: Cluster, namespace: string, name: string): Promise<LiveSet> {
   return eventually(`the pods of ${name} are ready`, async () => {

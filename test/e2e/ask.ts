@@ -1,6 +1,9 @@
 import { connect } from 'node:net';
 
-/** Sends a line to a local port and returns the response. Returns undefined if the connection fails or closes without a response. */
+/**
+ * Sends a line to a local port and returns the response. Returns undefined if the connection fails or closes
+ * without a response.
+ */
 export function ask(port: number, line: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write(line));

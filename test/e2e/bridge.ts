@@ -4,10 +4,16 @@ import { join } from 'node:path';
 import type * as vscode from 'vscode';
 import { createMessageConnection, type MessageConnection } from 'vscode-jsonrpc/node';
 
-/** The folder of the extension that connects to a {@link Bridge}. It reads the path of the socket from `KUBESETS_BRIDGE`. */
+/**
+ * The folder of the extension that connects to a {@link Bridge}. It reads the path of the socket from
+ * `KUBESETS_BRIDGE`.
+ */
 export const bridgeExtension = join(import.meta.dirname, 'bridge');
 
-/** Calls VS Code's API in the extension host of a window. Unlike a keystroke, a call doesn't depend on the focus, and reports its end. */
+/**
+ * Calls VS Code's API in the extension host of a window. Unlike a keystroke, a call doesn't depend on the
+ * focus, and reports its end.
+ */
 export class Bridge {
   readonly #server: Server;
   #connection: MessageConnection | undefined;
@@ -32,7 +38,10 @@ export class Bridge {
     await once(this.#server, 'connection', { signal: AbortSignal.timeout(timeout) });
   }
 
-  /** Runs a function in the extension host. It can't use variables from outside, and its arguments and result must be JSON. */
+  /**
+   * Runs a function in the extension host. It can't use variables from outside, and its arguments and result
+   * must be JSON.
+   */
   async run<Args extends readonly unknown[], Result>(
     work: (api: typeof vscode, ...args: Args) => Result | PromiseLike<Result>,
     ...args: Args

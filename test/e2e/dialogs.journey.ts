@@ -5,7 +5,8 @@ import { journey } from './journey.ts';
 
 const namespace = 'dialogs';
 
-// The names of two contexts. The first is Markdown with HTML, and the second is a link that closes the window.
+// The names of two contexts. The first is Markdown with HTML, and the second is a link that closes the
+// window.
 const markup = '`|<b>bold</b> ![image](https://example.com/a.png) https://example.com';
 const link = '[Click here](command:workbench.action.closeWindow)';
 

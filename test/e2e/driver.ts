@@ -11,8 +11,8 @@ const whole = (text: string): RegExp => new RegExp(`^\\s*${escaped(text)}\\s*$`)
 const rowQuestion = ':has(input[placeholder="Select the row that you clicked"])';
 
 /**
- * Drives a VS Code window like a user. Each action waits for the elements it needs, up to the page's default timeout. Steps that only
- * involve VS Code, such as opening a file, use its API.
+ * Drives a VS Code window like a user. Each action waits for the elements it needs, up to the page's default
+ * timeout. Steps that only involve VS Code, such as opening a file, use its API.
  */
 export class Driver {
   readonly page: Page;
@@ -34,14 +34,17 @@ export class Driver {
     );
   }
 
-  /** Waits until the timers of up to `ms` that VS Code has already started have fired, however busy the machine is. */
+  /**
+   * Waits until the timers of up to `ms` that VS Code has already started have fired, however busy the
+   * machine is.
+   */
   async #afterTimers(ms: number): Promise<void> {
     await this.page.evaluate(`new Promise((resolve) => setTimeout(resolve, ${ms}))`);
   }
 
   /**
-   * Waits until Kube Sets has handled all earlier input: no request, update of a view, lint pass or rendering is pending. The cluster may
-   * still change, so first wait for the state that you expect.
+   * Waits until Kube Sets has handled all earlier input: no request, update of a view, lint pass or rendering
+   * is pending. The cluster may still change, so first wait for the state that you expect.
    */
   async idle(): Promise<void> {
     // VS Code asks for the children of an expanded row in a timer.
@@ -51,7 +54,10 @@ export class Driver {
     }, whenIdleCommand);
   }
 
-  /** Remembers the clicked row. Whether Kube Sets asks for it depends on the cluster's timing, so the answer is given in the background. */
+  /**
+   * Remembers the clicked row. Whether Kube Sets asks for it depends on the cluster's timing, so the answer
+   * is given in the background.
+   */
   #remember(label: string): void {
     if (this.#clicked === undefined) void this.#answerRowQuestions();
     this.#clicked = label;
@@ -87,8 +93,8 @@ export class Driver {
   }
 
   /**
-   * Runs a command by its title. Use `Title` for commands of Kube Sets, `Category: Title` for others, and `>Title` for commands
-   * without a category.
+   * Runs a command by its title. Use `Title` for commands of Kube Sets, `Category: Title` for others, and
+   * `>Title` for commands without a category.
    */
   async palette(title: string): Promise<void> {
     const full = title.startsWith('>')
@@ -120,7 +126,10 @@ export class Driver {
     return this.page.locator('.quick-input-widget:visible .quick-input-title', { hasText: `(${n}/` });
   }
 
-  /** Selects the item with the label `text` in the open quick pick. If there is none, selects the first item that contains the text. */
+  /**
+   * Selects the item with the label `text` in the open quick pick. If there is none, selects the first item
+   * that contains the text.
+   */
   async choose(text: string): Promise<void> {
     await this.choices.filter({ hasText: text }).first().waitFor();
     const label = this.page.locator('.label-name', { hasText: whole(text) });
@@ -229,7 +238,8 @@ export class Driver {
 
   async #setExpanded(label: string, isExpanded: boolean, level: number | undefined): Promise<void> {
     const rows = `.pane .monaco-list-row[aria-expanded]${level === undefined ? '' : `[aria-level="${level}"]`}`;
-    // Checks and clicks in one step. Otherwise, the click would collapse a row that the extension has just expanded.
+    // Checks and clicks in one step. Otherwise, the click would collapse a row that the extension has just
+    // expanded.
     await this.page.waitForFunction(
       `(() => {
       const row = [...document.querySelectorAll(${JSON.stringify(rows)})]
@@ -243,7 +253,10 @@ export class Driver {
     );
   }
 
-  /** Finds an item in the open menu by its label. The accessible name won't do, because it includes the keyboard shortcut. */
+  /**
+   * Finds an item in the open menu by its label. The accessible name won't do, because it includes the
+   * keyboard shortcut.
+   */
   menuItem(label: string): Locator {
     const text = this.page.locator('.action-label', { hasText: whole(label) });
     return this.page.locator('.monaco-menu [role=menuitem]').filter({ has: text });
@@ -260,7 +273,10 @@ export class Driver {
     await this.menuItem(label).click();
   }
 
-  /** Selects an item of a row's context menu. An open menu doesn't change, so first wait for the state of the row that the item needs. */
+  /**
+   * Selects an item of a row's context menu. An open menu doesn't change, so first wait for the state of the
+   * row that the item needs.
+   */
   async menu(label: string, item: string, view = 'Sets'): Promise<void> {
     this.#remember(label);
     await this.openMenu(label, view);
@@ -270,8 +286,8 @@ export class Driver {
   /**
    * Opens the context menu of a row.
    *
-   * After each update, VS Code focuses a view that had the focus, and it notices a lost focus only in a timer. An update in between would
-   * close the menu, so the view loses the focus first.
+   * After each update, VS Code focuses a view that had the focus, and it notices a lost focus only in a
+   * timer. An update in between would close the menu, so the view loses the focus first.
    */
   async openMenu(label: string, view = 'Sets'): Promise<void> {
     const pane = `.pane:has(.pane-header[aria-label^="${view} "])`;
@@ -292,7 +308,10 @@ export class Driver {
     await untilPasses(async () => assert.ok(await this.page.evaluate(open), `No row "${label}" in ${view}`));
   }
 
-  /** Follows a command for several rows that opens a dialog. Confirms the rows if a reload has made Kube Sets ask for them. */
+  /**
+   * Follows a command for several rows that opens a dialog. Confirms the rows if a reload has made Kube Sets
+   * ask for them.
+   */
   async confirmSelection(): Promise<void> {
     const question = this.page.locator(
       '.quick-input-widget:visible input[placeholder="Confirm the selected rows"]',
@@ -335,7 +354,10 @@ export class Driver {
     return message;
   }
 
-  /** Fails if there is a notification. Progress has a few seconds to disappear, which is less than VS Code shows a message. */
+  /**
+   * Fails if there is a notification. Progress has a few seconds to disappear, which is less than VS Code
+   * shows a message.
+   */
   async noToasts(): Promise<void> {
     const toasts = this.page.locator('.notification-toast:not(:has(.monaco-progress-container.active))');
     await untilPasses(async () => assert.deepEqual(await toasts.allInnerTexts(), []), 5_000);
@@ -397,7 +419,10 @@ export class Driver {
     await this.focusEditor();
   }
 
-  /** Waits until the cursor has a code action with a matching title, and opens the lightbulb menu. Returns the titles in the menu. */
+  /**
+   * Waits until the cursor has a code action with a matching title, and opens the lightbulb menu. Returns the
+   * titles in the menu.
+   */
   async lightbulb(title: string | RegExp): Promise<string[]> {
     await untilPasses(async () => {
       const titles = await this.bridge.run(async ({ commands, window }) => {
@@ -409,7 +434,8 @@ export class Driver {
       assert.match(titles.join('\n'), typeof title === 'string' ? new RegExp(escaped(title)) : title);
     });
     await this.idle();
-    // 250 ms after the cursor or the findings have changed, VS Code asks for code actions again, and cancels a menu that is opening.
+    // 250 ms after the cursor or the findings have changed, VS Code asks for code actions again, and cancels
+    // a menu that is opening.
     await this.#afterTimers(250);
     // If a menu was open before, VS Code applies that request 500 ms later, which cancels the menu, too.
     await this.#afterTimers(500);
@@ -433,7 +459,10 @@ export class Driver {
     return [...active, ...others];
   }
 
-  /** Returns the entries of the Problems view, which stays open. They appear with a delay: use {@link untilPasses}. */
+  /**
+   * Returns the entries of the Problems view, which stays open. They appear with a delay: use
+   * {@link untilPasses}.
+   */
   async problems(): Promise<string[]> {
     const panel = this.page.locator('.markers-panel');
     if (!(await panel.isVisible())) await this.command('workbench.panel.markers.view.focus');

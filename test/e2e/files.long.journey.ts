@@ -109,7 +109,8 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.focusEditor();
   await window.goTo(1);
   await page.keyboard.type('?');
-  // VS Code's own check misses a change that keeps the length. Comparing reads the file, but must not allow replacing it.
+  // VS Code's own check misses a change that keeps the length. Comparing reads the file, but must not allow
+  // replacing it.
   await exec('echo NAME=db-0 > /data/server.conf');
   await window.command('workbench.files.action.compareWithSaved');
   await page.locator('.monaco-diff-editor .view-line', { hasText: 'NAME=db-0' }).first().waitFor();

@@ -7,8 +7,8 @@ import { packagePath } from '../../dev/lib/paths.ts';
 import { helmFolder } from '../support/helm.ts';
 import { type JourneyWindow, noWindow, openWindow } from './window.ts';
 
-// The journeys of a process run one after the other, and share a window and a cluster, because starting them takes longer than most
-// journeys. After a failure, the next journey gets new ones.
+// The journeys of a process run one after the other, and share a window and a cluster, because starting them
+// takes longer than most journeys. After a failure, the next journey gets new ones.
 
 export interface JourneyOptions {
   /** The files in the open folder, by relative path. */
@@ -19,7 +19,10 @@ export interface JourneyOptions {
   readonly ownCluster?: () => Promise<Cluster>;
   /** Whether the window starts without a kubeconfig. */
   readonly noKubeconfig?: boolean;
-  /** Replaces the shared window. A journey that starts in Restricted Mode must trust the folder, because later journeys use its window. */
+  /**
+   * Replaces the shared window. A journey that starts in Restricted Mode must trust the folder, because later
+   * journeys use its window.
+   */
   readonly newWindow?: 'trusted' | 'restricted';
 }
 
@@ -31,7 +34,10 @@ export interface Journey {
   readonly t: TestContext;
 }
 
-/** Turns off features of VS Code that no journey needs. They use processor time, or appear at unpredictable moments. */
+/**
+ * Turns off features of VS Code that no journey needs. They use processor time, or appear at unpredictable
+ * moments.
+ */
 const plain = {
   'breadcrumbs.enabled': false,
   'editor.colorDecorators': false,
@@ -141,8 +147,9 @@ async function reset({ window, cluster }: Journey, options: JourneyOptions): Pro
 }
 
 /**
- * Defines a test that uses a window. It starts with the Explorer, no editors, and a cluster without workloads. `name` is a namespace that
- * is created for it, and the folder in test/artifacts that receives a screenshot and logs if it fails.
+ * Defines a test that uses a window. It starts with the Explorer, no editors, and a cluster without
+ * workloads. `name` is a namespace that is created for it, and the folder in test/artifacts that receives a
+ * screenshot and logs if it fails.
  */
 export function journey(
   name: string,

@@ -6,7 +6,8 @@ import { untilPasses } from '../../dev/lib/waiting.ts';
 import { statefulSet } from './sets.ts';
 import { journey } from './journey.ts';
 
-// Logs come from a file and the shell runs on this machine, but both go through the real API server and the kubelet's streaming code.
+// Logs come from a file and the shell runs on this machine, but both go through the real API server and the
+// kubelet's streaming code.
 const namespace = 'logs';
 
 journey(

@@ -145,7 +145,8 @@ journey(
     assert.match((await window.dialog('Cancel')).message, /^Delete 2 pods in /);
     await window.menu('web-0', 'Delete Pod');
     assert.match((await window.dialog('Cancel')).message, /^Delete pod web-0 in /);
-    // If several selected rows disappear, VS Code keeps hiding the menu items for a single row in later journeys.
+    // If several selected rows disappear, VS Code keeps hiding the menu items for a single row in later
+    // journeys.
     await select(window.row('db-0'));
     await window.noToasts();
   },

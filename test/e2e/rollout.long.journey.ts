@@ -131,7 +131,8 @@ journey(
     await window.milestone('drill');
     assert.deepEqual(await report.locator('td:first-child').allInnerTexts(), ['db-1', 'db-0']);
 
-    // VS Code passes no row to a command while it reloads the row's parent, so wait for the drill's last changes.
+    // VS Code passes no row to a command while it reloads the row's parent, so wait for the drill's last
+    // changes.
     await window.openView('Kube Sets');
     await window.until('db-0', /^Ready · re-created/);
     await window.until(namespace, /^1 set$/);

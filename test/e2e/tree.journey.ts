@@ -73,8 +73,8 @@ interface Gate {
 }
 
 /**
- * Holds back requests for the children of rows whose key contains `key`, like a worker that is busy with a large cluster. Runs `act` once
- * `cause` has led to such a request. Then waits until the rows are loaded.
+ * Holds back requests for the children of rows whose key contains `key`, like a worker that is busy with a
+ * large cluster. Runs `act` once `cause` has led to such a request. Then waits until the rows are loaded.
  */
 async function whileLoading(
   window: JourneyWindow,
@@ -120,7 +120,10 @@ async function addSet({ cluster }: Journey): Promise<string> {
   return name;
 }
 
-/** Makes VS Code reload the namespace, and runs `act` while it waits for the children of the row whose key contains `key`. */
+/**
+ * Makes VS Code reload the namespace, and runs `act` while it waits for the children of the row whose key
+ * contains `key`.
+ */
 function duringReload(context: Journey, key: string, act: () => Promise<void>): Promise<void> {
   return whileLoading(context.window, key, () => addSet(context), act);
 }
@@ -239,7 +242,8 @@ async function revealWhileExpanding(context: Journey): Promise<void> {
     () => window.expand(namespace),
     async () => {
       revealed = window.command('kubesets.revealSet', queue);
-      // The command begins with the same request, and VS Code answers in order. So afterwards, it is waiting for the row.
+      // The command begins with the same request, and VS Code answers in order. So afterwards, it is waiting
+      // for the row.
       await window.command('kubesets.sets.focus', { preserveFocus: true });
     },
   );
@@ -247,7 +251,9 @@ async function revealWhileExpanding(context: Journey): Promise<void> {
   await window.until('queue-0', 'Ready');
 }
 
-/** Apply expands the new set, but not a collapsed namespace. Its rows are current when the user expands it. */
+/**
+ * Apply expands the new set, but not a collapsed namespace. Its rows are current when the user expands it.
+ */
 async function changeWhileCollapsed({ window, cluster }: Journey): Promise<void> {
   await window.until('blog', '1/1 ready');
   await collapseNamespace(window);

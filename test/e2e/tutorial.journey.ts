@@ -14,8 +14,9 @@ import { observe } from './observe.ts';
 import { finishScaffold } from './scaffold.ts';
 import type { JourneyWindow } from './window.ts';
 
-// Runs the complete tutorial in one window, from an empty folder to a clean cluster. If this machine can run a real node, the database's
-// pods are real. Otherwise, the database runs as a local process that uses the claim's folder.
+// Runs the complete tutorial in one window, from an empty folder to a clean cluster. If this machine can run
+// a real node, the database's pods are real. Otherwise, the database runs as a local process that uses the
+// claim's folder.
 async function startDatabaseCluster(): Promise<Cluster> {
   const real = await realNodeSupport();
   if (!real.ok) console.error(`The database's pods are simulated: ${real.why} ${real.remedy}`);
@@ -144,7 +145,8 @@ journey(
     t.diagnostic(`From the first command to the first data, without typing: ${seconds} s`);
     const first = await identity(cluster, 'mongodb-0', 'mongodb');
 
-    // Delete the pod. It is re-created with a new UID and the same claim, so the data is still readable through the same port forward.
+    // Delete the pod. It is re-created with a new UID and the same claim, so the data is still readable
+    // through the same port forward.
     await window.menu('mongodb-0', 'Delete Pod');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete-pod');
@@ -226,7 +228,9 @@ async function runOnFolder(window: JourneyWindow, command: string): Promise<void
   await window.clickMenuItem(command);
 }
 
-/** Writes to mongodb-0 through its port forward, lets `deletePod` replace the pod, and reads the data again. */
+/**
+ * Writes to mongodb-0 through its port forward, lets `deletePod` replace the pod, and reads the data again.
+ */
 async function assertDataSurvives(
   { window, cluster }: Journey,
   deletePod: () => Promise<void>,

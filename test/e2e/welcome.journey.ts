@@ -5,7 +5,8 @@ import { plugin } from '../unit/kube/auth/plugins.ts';
 import { journey } from './journey.ts';
 import { statefulSet } from './sets.ts';
 
-// test/cluster/state/connectionProblems.test.ts has the text of each problem. This journey shows each way to present one.
+// test/cluster/state/connectionProblems.test.ts has the text of each problem. This journey shows each way to
+// present one.
 const namespace = 'welcome';
 
 journey(

@@ -39,7 +39,9 @@ interface Parts {
 
 export class JourneyWindow extends Driver {
   readonly folder: string;
-  /** The path in KUBECONFIG, unless the window was opened with another one. At first, the file doesn't exist. */
+  /**
+   * The path in KUBECONFIG, unless the window was opened with another one. At first, the file doesn't exist.
+   */
   readonly kubeconfig: string;
   /** Closes the window and removes its temporary folders. */
   readonly close: () => Promise<void>;
@@ -112,12 +114,18 @@ export class JourneyWindow extends Driver {
     await eventually('the backup', () => backups().some((path) => readFileSync(path, 'utf8').includes(text)));
   }
 
-  /** Reloads with VS Code's command, which saves the state of the workspace first. The browser's reload can lose it. */
+  /**
+   * Reloads with VS Code's command, which saves the state of the workspace first. The browser's reload can
+   * lose it.
+   */
   async reload(): Promise<void> {
     await Promise.all([this.bridge.nextConnection(startup), this.palette('Developer: Reload Window')]);
   }
 
-  /** Saves diagnostics after a failure: a screenshot, the browser's console, and the logs of VS Code and the extension. */
+  /**
+   * Saves diagnostics after a failure: a screenshot, the browser's console, and the logs of VS Code and the
+   * extension.
+   */
   async capture(): Promise<string> {
     const logs = join(this.#artifacts, 'logs');
     await mkdir(logs, { recursive: true });
@@ -166,8 +174,9 @@ export class JourneyWindow extends Driver {
 }
 
 /**
- * Opens VS Code in a window with the extension from `vsix`, or else from `dist`. `name` is the folder for its screenshots and logs in
- * test/artifacts. Without `folder`, it opens an empty one. The caller closes the window.
+ * Opens VS Code in a window with the extension from `vsix`, or else from `dist`. `name` is the folder for its
+ * screenshots and logs in test/artifacts. Without `folder`, it opens an empty one. The caller closes the
+ * window.
  */
 export async function openWindow(
   options: Pick<WindowOptions, 'folder' | 'settings' | 'env' | 'restricted' | 'lean' | 'vsix'> & {

@@ -19,8 +19,9 @@ const originalPaths: Plugin = {
 };
 
 /**
- * VS Code runs tests only for an extension in development. This one has no code, so that Kube Sets can be installed like any other. It is
- * also a fake of Red Hat's YAML extension, and of those that add the language `helm`.
+ * VS Code runs tests only for an extension in development. This one has no code, so that Kube Sets can be
+ * installed like any other. It is also a fake of Red Hat's YAML extension, and of those that add the language
+ * `helm`.
  */
 const stub = {
   name: 'vscode-yaml',
@@ -36,8 +37,8 @@ const stub = {
 };
 
 /**
- * Creates an empty extension in `outdir` that contains the runner and the test files, as CommonJS because not every extension host runs
- * TypeScript. Returns the runner's path.
+ * Creates an empty extension in `outdir` that contains the runner and the test files, as CommonJS because not
+ * every extension host runs TypeScript. Returns the runner's path.
  */
 export async function bundleTests(files: readonly string[], outdir: string): Promise<string> {
   await rm(outdir, { recursive: true, force: true });

@@ -4,8 +4,9 @@ import { format } from 'node:util';
 import Mocha from 'mocha';
 
 /**
- * Runs the suites in VS Code's extension host. Writes a report to the file in KUBESETS_SUITE_REPORT, because VS Code adds its own messages
- * to the console. The last line of the report proves that all tests have run. This is necessary because VS Code reports a crash as success.
+ * Runs the suites in VS Code's extension host. Writes a report to the file in KUBESETS_SUITE_REPORT, because
+ * VS Code adds its own messages to the console. The last line of the report proves that all tests have run.
+ * This is necessary because VS Code reports a crash as success.
  */
 export async function run(): Promise<void> {
   const report = process.env['KUBESETS_SUITE_REPORT'];
@@ -15,7 +16,8 @@ export async function run(): Promise<void> {
   const grep = process.env['KUBESETS_SUITE_GREP'];
   const mocha = new Mocha({ ui: 'bdd', color: false, timeout: 30_000, ...(grep ? { grep } : {}) });
   const suites = join(__dirname, 'suite');
-  // An extension activates once in each window, so only the first file can observe it. All others can run in any order.
+  // An extension activates once in each window, so only the first file can observe it. All others can run in
+  // any order.
   const rank = (file: string): number => (file === 'activation.test.cjs' ? 0 : 1);
   for (const file of readdirSync(suites).sort((a, b) => rank(a) - rank(b))) mocha.addFile(join(suites, file));
   const failed = await new Promise<number>((resolve) => {

@@ -40,8 +40,9 @@ const plain = {
 const downloadTimeout = 15_000;
 
 /**
- * Returns the VS Code to test with. Uses `VSCODE_EXECUTABLE` if it is set. Otherwise, downloads the desktop version, and falls back to the
- * server if that fails or there is no display. Set `VSCODE_TEST_HOST` to `desktop` or `server` to force either one.
+ * Returns the VS Code to test with. Uses `VSCODE_EXECUTABLE` if it is set. Otherwise, downloads the desktop
+ * version, and falls back to the server if that fails or there is no display. Set `VSCODE_TEST_HOST` to
+ * `desktop` or `server` to force either one.
  */
 export async function findHost(): Promise<Host> {
   const given = process.env['VSCODE_EXECUTABLE'];
@@ -96,7 +97,10 @@ function follow(file: string, say: (text: string) => void): () => Promise<void> 
   };
 }
 
-/** Installs the package with VS Code's command line. `profileArgs` name the folders for user data and extensions. */
+/**
+ * Installs the package with VS Code's command line. `profileArgs` name the folders for user data and
+ * extensions.
+ */
 async function installPackage(executable: string, profileArgs: readonly string[]): Promise<void> {
   const cli = executable === launcher ? launcher : resolveCliPathFromVSCodeExecutablePath(executable);
   const args = [`--install-extension=${packagePath}`, ...profileArgs];
@@ -125,8 +129,8 @@ export function runIntegration(options: RunOptions): Promise<Counts> {
 }
 
 /**
- * Installs the package in a new profile, and runs test files in its extension host. Ignores VS Code's exit code. `name` is the folder in
- * test/artifacts that receives the log.
+ * Installs the package in a new profile, and runs test files in its extension host. Ignores VS Code's exit
+ * code. `name` is the folder in test/artifacts that receives the log.
  */
 export async function runInVsCode(
   name: string,

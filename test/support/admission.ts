@@ -94,7 +94,8 @@ export async function startWebhook(
     async [Symbol.asyncDispose]() {
       await cluster.delete('mutatingwebhookconfiguration', namespace);
       try {
-        // Admission caches the configuration, and would reject the test's cleanup if the webhook didn't answer.
+        // Admission caches the configuration, and would reject the test's cleanup if the webhook didn't
+        // answer.
         await eventually('the webhook is no longer called', async () => !(await isCalled()));
       } finally {
         server.closeAllConnections();

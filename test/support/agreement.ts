@@ -34,7 +34,10 @@ export class Agreement {
   readonly missed: Difference[] = [];
   readonly elsewhere: Difference[] = [];
 
-  /** Compares the linter's and the server's results for one document. Skips documents that this cluster can't validate. */
+  /**
+   * Compares the linter's and the server's results for one document. Skips documents that this cluster can't
+   * validate.
+   */
   async add(judge: Judge, text: string, what: string): Promise<void> {
     const verdict = await judge.verdict(text);
     if (!verdict) return;
@@ -42,14 +45,16 @@ export class Agreement {
     const linter = errors.map(({ code, path, message }) => `${code} ${path}: ${message}`);
     const difference = { text, what, server: verdict.message, linter };
     if (verdict.accepted) {
-      // The dry run may have accepted an invalid document, because it doesn't check storage, IP addresses and ports.
+      // The dry run may have accepted an invalid document, because it doesn't check storage, IP addresses and
+      // ports.
       const really = errors.length > 0 ? await judge.verdict(text, true) : verdict;
       if (!really?.accepted) return;
       this.accepted++;
       if (errors.length > 0) this.falseAlarms.push(difference);
       return;
     }
-    // The server rejects duplicate keys. The linter only warns about them, because kubectl sends only the last one.
+    // The server rejects duplicate keys. The linter only warns about them, because kubectl sends only the
+    // last one.
     if (errors.length === 0 && /already set in map/.test(verdict.message)) return;
     this.rejected++;
     if (errors.length === 0) {
@@ -122,8 +127,8 @@ function apiErrors(text: string, version: Version): readonly Finding[] {
 }
 
 /**
- * Normalizes a field path from the server or the linter. The server may omit or shift indices, include the names of embedded Go structs,
- * and put keys in brackets.
+ * Normalizes a field path from the server or the linter. The server may omit or shift indices, include the
+ * names of embedded Go structs, and put keys in brackets.
  */
 function plain(path: string): string {
   return path
@@ -142,7 +147,10 @@ function isAt(path: string, field: string): boolean {
   return path === field || path.startsWith(`${field}.`) || (field.startsWith(`${path}.`) && path !== '');
 }
 
-/** Yields `count` manifests, each of which is a document from `bases` with one random change. The documents in `bases` must be valid. */
+/**
+ * Yields `count` manifests, each of which is a document from `bases` with one random change. The documents in
+ * `bases` must be valid.
+ */
 export function* mutants(bases: readonly string[], seed: number, count: number): Generator<Mutant> {
   const random = seeded(seed);
   const mutator = new Mutator(random, bases);

@@ -1,6 +1,9 @@
 import type { Answers, System } from '../../src/manifests/scaffold/system.ts';
 
-/** Returns every combination of answers to a system's multiple-choice questions. Text questions keep their defaults. */
+/**
+ * Returns every combination of answers to a system's multiple-choice questions. Text questions keep their
+ * defaults.
+ */
 export function allAnswers(system: System): readonly Answers[] {
   let all: Answers[] = [{}];
   for (const question of system.questions) {

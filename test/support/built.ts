@@ -5,7 +5,10 @@ import { root } from '../../dev/lib/paths.ts';
 import type * as cliParts from './cliParts.ts';
 import type * as workerParts from './workerParts.ts';
 
-/** Returns the path of a file in `dist`. Tests run what users get, because bundling can break code that works as source. */
+/**
+ * Returns the path of a file in `dist`. Tests run what users get, because bundling can break code that works
+ * as source.
+ */
 export function builtFile(name: string): string {
   const path = join(root, 'dist', name);
   if (!existsSync(path)) throw new Error(`dist/${name} is missing. Run "npm run build" first.`);

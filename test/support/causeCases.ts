@@ -25,7 +25,8 @@ export const READ_THE_LOG = /\bread the (?:[\w']+ ){0,3}logs?\b/i;
  * - `severity`: a pattern for the severity. The default is a warning or an error.
  * - `never`: a pattern that no summary may match, for as long as any case is being played.
  * - `never advises`: the same for remedies.
- * - `before` and `step`: commands to run before and after the manifest is applied. They can use the functions in `steps.sh`.
+ * - `before` and `step`: commands to run before and after the manifest is applied. They can use the functions
+ *   in `steps.sh`.
  * - `log`: a line that the pods have logged.
  */
 interface CauseCase {
@@ -116,7 +117,10 @@ function isExpected({ want, lines }: CauseCase, { cause, severity }: WorkloadSta
   );
 }
 
-/** Plays all cases, and waits up to `timeout` ms until `cli status` has named the cause of each. Returns all its answers. */
+/**
+ * Plays all cases, and waits up to `timeout` ms until `cli status` has named the cause of each. Returns all
+ * its answers.
+ */
 async function playAll(cluster: Cluster, cases: readonly CauseCase[], timeout: number) {
   const queue = cases.values();
   await Promise.all(

@@ -17,7 +17,10 @@ export interface ChartRepository extends AsyncDisposable {
   readonly requests: readonly string[];
 }
 
-/** Serves charts on loopback, packaged and indexed by the real Helm. Each repository has its own URL, so no cache has its charts. */
+/**
+ * Serves charts on loopback, packaged and indexed by the real Helm. Each repository has its own URL, so no
+ * cache has its charts.
+ */
 export async function chartRepository(...charts: readonly Files[]): Promise<ChartRepository> {
   const served = await packaged(charts);
   const requests: string[] = [];

@@ -19,7 +19,10 @@ resources:
   requests:
     storage: 1Gi`;
 
-/** Returns an example StatefulSet with a Service and a claim template named `data`. By default, it has no findings. */
+/**
+ * Returns an example StatefulSet with a Service and a claim template named `data`. By default, it has no
+ * findings.
+ */
 export function claimExample(parts: Parts = {}): string {
   const {
     image,

@@ -3,8 +3,9 @@ import { distroless } from '../../dev/cluster/realNode/images/distroless/image.t
 import { workload } from '../../dev/cluster/workload.ts';
 
 /**
- * Returns a StatefulSet for the real node whose container `main` has no shell. It meets the Pod Security level `restricted`. Only its user
- * can read `/data/answer` on its volume. The same file is mounted with `subPath` at `/etc/answer`.
+ * Returns a StatefulSet for the real node whose container `main` has no shell. It meets the Pod Security
+ * level `restricted`. Only its user can read `/data/answer` on its volume. The same file is mounted with
+ * `subPath` at `/etc/answer`.
  */
 export function distrolessSet(name: string, container: object = {}): object {
   const data = { name: 'data', mountPath: '/data' };

@@ -1,6 +1,7 @@
 /**
- * Expands a snippet with the defaults of all tab stops. Supports the parts of VS Code's syntax that our snippets use: `$1`, `${1}`,
- * `${1:default}` (nested), `${1|a,b|}`, and backslash escapes. Throws on anything else.
+ * Expands a snippet with the defaults of all tab stops. Supports the parts of VS Code's syntax that our
+ * snippets use: `$1`, `${1}`, `${1:default}` (nested), `${1|a,b|}`, and backslash escapes. Throws on anything
+ * else.
  */
 export function expandSnippet(snippet: string): string {
   const defaults = new Map<string, string>();

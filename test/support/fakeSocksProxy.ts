@@ -7,7 +7,10 @@ export interface FakeSocksProxy extends AsyncDisposable {
   readonly ports: readonly number[];
 }
 
-/** Starts a SOCKS5 proxy (RFC 1928) that supports only CONNECT, and connects to the requested port of 127.0.0.1, whatever the host is. */
+/**
+ * Starts a SOCKS5 proxy (RFC 1928) that supports only CONNECT, and connects to the requested port of
+ * 127.0.0.1, whatever the host is.
+ */
 export async function fakeSocksProxy(): Promise<FakeSocksProxy> {
   const ports: number[] = [];
   const open = new Set<Socket>();

@@ -1,8 +1,9 @@
 import { registerHooks } from 'node:module';
 import { Emitter } from '../../src/base/emitter.ts';
 
-// A fake of VS Code's API for testing commands in plain Node.js. It answers dialogs as configured and records what was shown. Journeys run
-// the same commands in the real editor. Import this file first, then the tested code with `await import()`.
+// A fake of VS Code's API for testing commands in plain Node.js. It answers dialogs as configured and records
+// what was shown. Journeys run the same commands in the real editor. Import this file first, then the tested
+// code with `await import()`.
 
 registerHooks({
   resolve: (specifier, context, next) =>
@@ -13,7 +14,10 @@ interface Item {
   readonly label: string;
 }
 
-/** The user's answers, and what was shown. Dialogs use the answers in order. A dialog without an answer is canceled. */
+/**
+ * The user's answers, and what was shown. Dialogs use the answers in order. A dialog without an answer is
+ * canceled.
+ */
 export const fake = {
   /** All shown messages and dialogs, as VS Code received them. */
   shown: [] as { readonly what: string; readonly text: string }[],

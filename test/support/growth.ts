@@ -12,8 +12,9 @@ async function timeOf(work: () => unknown): Promise<number> {
 const noise = 4;
 
 /**
- * Fails if quadrupling the input makes `work` take more than ten times as long. Quadratic algorithms take sixteen times as long. Uses the best of up to
- * four measurements, because garbage collection affects single runs.
+ * Fails if quadrupling the input makes `work` take more than ten times as long. Quadratic algorithms take
+ * sixteen times as long. Uses the best of up to four measurements, because garbage collection affects single
+ * runs.
  */
 export async function growsLinearly(title: string, work: (times: 1 | 4) => unknown): Promise<void> {
   let small = Infinity;

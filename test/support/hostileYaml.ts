@@ -1,6 +1,7 @@
 import { type Arbitrary, fc } from './fastCheck.ts';
 
-// Inputs that slow down code that uses backtracking regular expressions or repeated searches. `n` is the input length.
+// Inputs that slow down code that uses backtracking regular expressions or repeated searches. `n` is the
+// input length.
 
 const workload = (container: string): string => `apiVersion: apps/v1
 kind: StatefulSet
@@ -48,7 +49,10 @@ const pieces =
 export interface Hostile {
   readonly place: string;
   readonly piece: string;
-  /** The suffix after the repeated text. It can make a match fail, which forces a regular expression to backtrack. */
+  /**
+   * The suffix after the repeated text. It can make a match fail, which forces a regular expression to
+   * backtrack.
+   */
   readonly end: string;
 }
 

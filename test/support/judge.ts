@@ -36,7 +36,9 @@ export class Judge {
   readonly #created = new Set<string>();
   #version: Promise<Version> | undefined;
 
-  /** Requires a kubeconfig with administrator permissions, and an existing namespace that nothing else uses. */
+  /**
+   * Requires a kubeconfig with administrator permissions, and an existing namespace that nothing else uses.
+   */
   constructor(kubeconfig: string, namespace: string) {
     const { clusters, users } = load(readFileSync(kubeconfig, 'utf8')) as Kubeconfig;
     const { cluster } = clusters[0] ?? { cluster: {} };
@@ -64,8 +66,9 @@ export class Judge {
   }
 
   /**
-   * Validates a document, which must not specify a namespace. With `really`, creates and deletes the object instead of doing a dry run.
-   * Returns undefined if the kind has no field table, or if the error is specific to this cluster.
+   * Validates a document, which must not specify a namespace. With `really`, creates and deletes the object
+   * instead of doing a dry run. Returns undefined if the kind has no field table, or if the error is specific
+   * to this cluster.
    */
   async verdict(text: string, really = false): Promise<Verdict | undefined> {
     const document = parse(text).documents[0];

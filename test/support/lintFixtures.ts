@@ -48,7 +48,10 @@ function usualHints(name: string): ReadonlySet<string> {
   return new Set(correct.filter(({ severity }) => severity === 'hint').map(({ code }) => code));
 }
 
-/** Returns a fixture's snapshot files, keyed by file name. They contain the findings and the result of their first fixes. */
+/**
+ * Returns a fixture's snapshot files, keyed by file name. They contain the findings and the result of their
+ * first fixes.
+ */
 export function expectedFiles({ name, text }: LintFixture): ReadonlyMap<string, string> {
   const lines = new LineMap(text);
   const usual = usualHints(name);

@@ -11,7 +11,7 @@ import {
 } from '../../src/manifests/yaml/nodes.ts';
 import { parse, type KubeObject } from '../../src/manifests/yaml/parse.ts';
 import { fieldsOf, type Field } from '../../src/manifests/schema/fields.ts';
-import { typedOf, type Typed } from '../../src/manifests/schema/typed.ts';
+import { resolveTypes, type Typed } from '../../src/manifests/schema/typed.ts';
 
 /** A manifest with one change. The API server decides whether it is still valid. */
 export interface Mutant {
@@ -106,7 +106,9 @@ const oddities = [
 /** Changes a manifest at random. The same random numbers produce the same changes. */
 export class Mutator {
   readonly #random: () => number;
-  /** Replacement values, keyed by field name. They are either common mistakes or values from other manifests. */
+  /**
+   * Replacement values, keyed by field name. They are either common mistakes or values from other manifests.
+   */
   readonly #seen = new Map<string, string[]>();
 
   constructor(random: () => number, bases: readonly string[]) {
@@ -137,7 +139,7 @@ export class Mutator {
 
   #change(operator: Operator, text: string, object: KubeObject): Change | undefined {
     const nodes = [...walk(object.node)].filter((node) => node !== object.node);
-    const typed = typedOf(object).all;
+    const typed = resolveTypes(object).all;
     const maps = nodes.filter((node) => node.type === 'map');
     switch (operator) {
       case 'odd-value':

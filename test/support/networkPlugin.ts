@@ -29,7 +29,10 @@ export function pluginSpec(container: object = {}, path = '/etc/cni/net.d'): obj
   };
 }
 
-/** Waits until the descriptions of rows match. The key of `wanted` is a row's type and label, such as `node worker-1`. */
+/**
+ * Waits until the descriptions of rows match. The key of `wanted` is a row's type and label, such as
+ * `node worker-1`.
+ */
 export async function rowsMatch(worker: TestWorker, wanted: Readonly<Record<string, RegExp>>): Promise<void> {
   await worker.client.show('sets', true);
   let seen = new Map<string, string>();

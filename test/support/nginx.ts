@@ -16,7 +16,10 @@ export interface NginxOptions {
   readonly certificate?: { readonly cert: string; readonly key: string };
 }
 
-/** A real nginx in front of an API server. It terminates TLS, so clients need a token instead of a certificate. */
+/**
+ * A real nginx in front of an API server. It terminates TLS, so clients need a token instead of a
+ * certificate.
+ */
 export interface Nginx extends AsyncDisposable {
   /** The URL for a kubeconfig, in the form `https://127.0.0.1:port<prefix>`. */
   readonly server: string;
@@ -28,7 +31,10 @@ export interface Nginx extends AsyncDisposable {
   errorLog(): Promise<string>;
 }
 
-/** Installs nginx if necessary, and starts it on 127.0.0.1. It passes WebSockets on, and otherwise has nginx's defaults. */
+/**
+ * Installs nginx if necessary, and starts it on 127.0.0.1. It passes WebSockets on, and otherwise has nginx's
+ * defaults.
+ */
 export async function startNginx(cluster: Cluster, options: NginxOptions = {}): Promise<Nginx> {
   const installed = await condaForge('nginx', '1.30', (line) => process.stderr.write(`${line}\n`));
   const dir = await mkdtemp(join(cluster.dir, 'nginx-'));
@@ -39,7 +45,8 @@ export async function startNginx(cluster: Cluster, options: NginxOptions = {}): 
     key: join(pki, 'server.key'),
   };
 
-  // nginx inherits this socket, so no other program can take the port, and connections wait until nginx is ready.
+  // nginx inherits this socket, so no other program can take the port, and connections wait until nginx is
+  // ready.
   const listener = createServer().listen(0, '127.0.0.1');
   await once(listener, 'listening');
   const address = `127.0.0.1:${(listener.address() as AddressInfo).port}`;

@@ -1,5 +1,5 @@
-// Test cases for objects that are used alongside StatefulSets and DaemonSets. Each case changes one or two fields. The API server provides
-// the expected results.
+// Test cases for objects that are used alongside StatefulSets and DaemonSets. Each case changes one or two
+// fields. The API server provides the expected results.
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json };
 interface Draft {

@@ -1,13 +1,16 @@
 import { subscribe } from 'node:diagnostics_channel';
 import type { AddressInfo, Server, Socket } from 'node:net';
 
-// Observes the TCP sockets of this thread from the moment of the import, so that tests find leaks without help from the code under test.
-// Unlike `process.getActiveResourcesInfo()`, it knows the ports, and includes sockets that don't keep the process alive.
+// Observes the TCP sockets of this thread from the moment of the import, so that tests find leaks without
+// help from the code under test. Unlike `process.getActiveResourcesInfo()`, it knows the ports, and includes
+// sockets that don't keep the process alive.
 
 const listeners = new Set<Server>();
 /** The open sockets that servers have accepted, with their local ports. */
 const accepted = new Map<Socket, number | undefined>();
-/** The open sockets of clients, with their remote ports. The port is undefined until the socket has connected. */
+/**
+ * The open sockets of clients, with their remote ports. The port is undefined until the socket has connected.
+ */
 const connections = new Map<Socket, number | undefined>();
 
 subscribe('tracing:net.server.listen:asyncEnd', (message) => {
@@ -41,8 +44,8 @@ export function acceptedOn(port: number): number {
 }
 
 /**
- * Returns the number of open connections from this thread to a server. Includes all that are still being opened, because their port is
- * unknown. Ignores the pool of `cluster.api`, which stays open.
+ * Returns the number of open connections from this thread to a server. Includes all that are still being
+ * opened, because their port is unknown. Ignores the pool of `cluster.api`, which stays open.
  */
 export function connectionsTo(url: string): number {
   const port = Number(new URL(url).port);

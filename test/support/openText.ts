@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 
 /**
- * Shows the text in the active editor as an unsaved document. Uses a unique name, because VS Code can return the old content for a reused
- * name such as `Untitled-1`.
+ * Shows the text in the active editor as an unsaved document. Uses a unique name, because VS Code can return
+ * the old content for a reused name such as `Untitled-1`.
  */
 export async function openText(content: string, language = 'yaml'): Promise<vscode.TextEditor> {
   const uri = vscode.Uri.from({ scheme: 'untitled', path: `${crypto.randomUUID()}.yaml` });

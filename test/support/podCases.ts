@@ -15,7 +15,8 @@ import {
   volume,
 } from './podTexts.ts';
 
-// Boundary cases for pods, StatefulSets and DaemonSets, both valid and invalid. The API server provides the expected results.
+// Boundary cases for pods, StatefulSets and DaemonSets, both valid and invalid. The API server provides the
+// expected results.
 
 const cases: Readonly<Record<string, string>> = {
   ...containerCases,

@@ -7,7 +7,10 @@ import type { Cluster } from '../../dev/cluster/cluster.ts';
 export interface ProxiedCluster extends AsyncDisposable {
   readonly kubeconfig: string;
   readonly network: FaultyNetwork;
-  /** Resets all connections and refuses new ones, like a stopped API server. `network.listen()` ends the outage. */
+  /**
+   * Resets all connections and refuses new ones, like a stopped API server. `network.listen()` ends the
+   * outage.
+   */
   disconnect(): void;
 }
 

@@ -70,7 +70,9 @@ export const yamlText: Arbitrary<string> = fc
   )
   .map((documents) => documents.flat().join(''));
 
-/** A random edit that can be applied to any text. Its position and length are fractions of the text's length. */
+/**
+ * A random edit that can be applied to any text. Its position and length are fractions of the text's length.
+ */
 export interface RandomEdit {
   readonly at: number;
   readonly length: number;
@@ -93,7 +95,9 @@ export const yamlEdit: Arbitrary<RandomEdit> = fc.record({
   undone: fc.integer({ min: 0, max: 9 }).map((n) => n < 8),
 });
 
-/** If a text is longer than this, each edit replaces many characters, so that the text doesn't grow further. */
+/**
+ * If a text is longer than this, each edit replaces many characters, so that the text doesn't grow further.
+ */
 const longest = 400;
 
 function toEdit(text: string, { at, length, text: put }: RandomEdit): TextEdit {
@@ -116,8 +120,8 @@ export function* versions(start: string, edits: readonly RandomEdit[]): Generato
 }
 
 /**
- * Returns the number of runs for a property test, and the edits per run (`each`). The total is 5,000 edits, or 100,000 in a long run.
- * Expensive tests pass `share` to run a fraction of the total.
+ * Returns the number of runs for a property test, and the edits per run (`each`). The total is 5,000 edits,
+ * or 100,000 in a long run. Expensive tests pass `share` to run a fraction of the total.
  */
 export function amount(share = 1): { readonly numRuns: number; readonly each: number } {
   const each = 50;

@@ -20,7 +20,10 @@ export interface Change {
   readonly status: number;
 }
 
-/** A proxy that forwards requests from Kube Sets to a real API server as an administrator. It records all write requests. */
+/**
+ * A proxy that forwards requests from Kube Sets to a real API server as an administrator. It records all
+ * write requests.
+ */
 export class RecordingProxy implements AsyncDisposable {
   readonly changes: Change[] = [];
   /** The paths and queries of all GET requests. */

@@ -3,7 +3,10 @@ import { workload } from '../../dev/cluster/workload.ts';
 
 export const RESTRICTED = { 'pod-security.kubernetes.io/enforce': 'restricted' };
 
-/** Returns a container that meets the Pod Security level `restricted`, and mounts the volume `data` at `/data`. */
+/**
+ * Returns a container that meets the Pod Security level `restricted`, and mounts the volume `data` at
+ * `/data`.
+ */
 export function restrictedContainer(fields: object): object {
   return {
     name: 'main',

@@ -11,7 +11,9 @@ import type { Cluster } from '../../dev/cluster/cluster.ts';
 
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
 
-/** A generous time limit in ms. Operations that usually take seconds can take minutes during a whole test run. */
+/**
+ * A generous time limit in ms. Operations that usually take seconds can take minutes during a whole test run.
+ */
 const patience = 300_000;
 /** The pause between checks in ms. */
 const interval = 100;
@@ -44,7 +46,10 @@ function movedTo(answers: Answers, namespace: string): Answers {
   return { ...answers, namespace, elasticsearchNamespace: namespace };
 }
 
-/** Tests scaffolds with the linter, the API server and its controllers. Uses HTTP, because running kubectl each time would take minutes. */
+/**
+ * Tests scaffolds with the linter, the API server and its controllers. Uses HTTP, because running kubectl
+ * each time would take minutes.
+ */
 export class ScaffoldChecks {
   readonly #cluster: Cluster;
   readonly #api: Api;
@@ -62,8 +67,8 @@ export class ScaffoldChecks {
   }
 
   /**
-   * Validates all objects with a strict dry run in the existing namespace `namespace`. Throws the server's errors. Returns the
-   * number of objects.
+   * Validates all objects with a strict dry run in the existing namespace `namespace`. Throws the server's
+   * errors. Returns the number of objects.
    */
   async dryRun(system: System, answers: Answers, namespace: string): Promise<number> {
     const { text } = scaffold(system, movedTo(answers, namespace), random);
@@ -82,8 +87,8 @@ export class ScaffoldChecks {
   }
 
   /**
-   * Applies the scaffold, waits for its controllers, and returns a summary. Before returning, deletes everything and waits until the pods
-   * are gone, because the next scaffold may need the same port on a node.
+   * Applies the scaffold, waits for its controllers, and returns a summary. Before returning, deletes
+   * everything and waits until the pods are gone, because the next scaffold may need the same port on a node.
    */
   async run(system: System, answers: Answers): Promise<string> {
     const namespace = `scaffold-${crypto.randomUUID().slice(0, 6)}`;

@@ -1,5 +1,5 @@
-// All random tests get their seed and their length here. `npm test` always makes the same choices. `npm run test:long` sets both variables
-// and prints them, so that a failure can be repeated.
+// All random tests get their seed and their length here. `npm test` always makes the same choices.
+// `npm run test:long` sets both variables and prints them, so that a failure can be repeated.
 
 /** The seed of all random tests: `KUBESETS_SEED`, or a fixed number. */
 export const seed = Number(process.env['KUBESETS_SEED'] ?? 20_261_123);

@@ -5,7 +5,7 @@ import { enums } from '../../src/manifests/schema/enums.ts';
 import { fieldsOf, type Field } from '../../src/manifests/schema/fields.ts';
 import { ranges } from '../../src/manifests/schema/ranges.ts';
 import { requiredFields } from '../../src/manifests/schema/required.ts';
-import { typedOf } from '../../src/manifests/schema/typed.ts';
+import { resolveTypes } from '../../src/manifests/schema/typed.ts';
 
 /** A document with one changed field. The API server provides the expected result. */
 export interface ShapeCase {
@@ -154,8 +154,8 @@ spec:
 `;
 
 /**
- * The same objects, with each volume shadowed by a claim template of the same name. The API server only checks field types in a shadowed
- * volume.
+ * The same objects, with each volume shadowed by a claim template of the same name. The API server only
+ * checks field types in a shadowed volume.
  */
 const hidden = sets.replace(
   /  volumeClaimTemplates:\n(?:  - .*\n    .*\n)*/,
@@ -181,14 +181,15 @@ const odd: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Yields variants of the base documents. In each variant, one field is removed, empty, or set to a value at or beyond its limits.
+ * Yields variants of the base documents. In each variant, one field is removed, empty, or set to a value at
+ * or beyond its limits.
  */
 export function* shapeCases(): Generator<ShapeCase> {
   const seen = new Set<string>();
   for (const text of shapeBases) {
     const object = parse(text).documents[0]?.objects[0];
     if (!object) throw new Error('no object');
-    for (const part of typedOf(object).all) {
+    for (const part of resolveTypes(object).all) {
       const { type, node } = part;
       const inHidden = text === hidden;
       if (inHidden && !isHidden(part)) continue;

@@ -61,7 +61,9 @@ export class TestWorker {
     return this.client.request(viewRequests.children, { view, key });
   }
 
-  /** Returns all rows of a view, with all parents expanded. Omits incidents, which repeat the rows of sets. */
+  /**
+   * Returns all rows of a view, with all parents expanded. Omits incidents, which repeat the rows of sets.
+   */
   async all(view: ViewName, key = ''): Promise<readonly Row[]> {
     const rows = (await this.children(view, key)).filter(({ type }) => type !== 'incident');
     const below = await Promise.all(rows.map(async (row) => (row.expandable ? this.all(view, row.key) : [])));

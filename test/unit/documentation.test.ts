@@ -10,7 +10,8 @@ import { kinds } from '../../src/manifests/schema/kinds.ts';
 import releases from '../../src/manifests/schema/releases.json' with { type: 'json' };
 import { cases } from '../cluster/systems/cases.ts';
 
-// Compares the lists and numbers in the documentation with the code. packageJson.test.ts checks links and names.
+// Compares the lists and numbers in the documentation with the code. packageJson.test.ts checks links and
+// names.
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 const readme = read('README.md');

@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import ts from 'typescript';
 import { growsLinearly } from '../support/growth.ts';
 
-// Detects lookarounds and backreferences. ESLint (`redos/no-vulnerable`) can't check regular expressions that use them.
+// Detects lookarounds and backreferences. ESLint (`redos/no-vulnerable`) can't check regular expressions that
+// use them.
 const unchecked = /\(\?<?[=!]|\\[1-9]/;
 
 function literalsIn(file: string): readonly RegExp[] {
@@ -22,7 +23,10 @@ function literalsIn(file: string): readonly RegExp[] {
   return found;
 }
 
-/** Returns texts that an expression is likely to match repeatedly: its words, its characters, and pairs of these. */
+/**
+ * Returns texts that an expression is likely to match repeatedly: its words, its characters, and pairs of
+ * these.
+ */
 function piecesOf({ source }: RegExp): readonly string[] {
   const words = source.match(/[a-z]{2,}|\\?[^\w\s]|\w/gi) ?? [];
   const own = [...new Set([...words.map((word) => word.replace(/^\\(?=.)/, '')), 'a', '0', ' ', '\t'])];

@@ -9,7 +9,10 @@ import type * as Extension from '../../src/extension.ts';
 import type * as Worker from '../../src/host/workerClient.ts';
 import { stateRequests } from '../../src/state/protocol.ts';
 
-/** A fake for any value. Its properties, return values and instances are the fake itself. Iterating over it yields nothing. */
+/**
+ * A fake for any value. Its properties, return values and instances are the fake itself. Iterating over it
+ * yields nothing.
+ */
 const anything: unknown = new Proxy(function () {}, {
   get: (_, key) => (key === 'then' ? undefined : key === Symbol.toPrimitive ? () => '' : anything),
   set: (target, key, value, receiver) => receiver === anything || Reflect.set(target, key, value, receiver),

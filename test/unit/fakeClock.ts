@@ -24,7 +24,10 @@ export class FakeClock implements Clock {
     return this.#timers.size;
   }
 
-  /** Advances the clock, and runs each timer when it is due. This includes timers that are started by other timers. */
+  /**
+   * Advances the clock, and runs each timer when it is due. This includes timers that are started by other
+   * timers.
+   */
   advance(ms: number): void {
     const end = this.#now + ms;
     for (;;) {
@@ -39,8 +42,9 @@ export class FakeClock implements Clock {
   }
 
   /**
-   * Waits for a condition that needs both time and I/O. Advances the clock by `step` ms between checks, but only while a timer is pending.
-   * Time limits can expire in the meantime, so use `until` for results that must arrive in time.
+   * Waits for a condition that needs both time and I/O. Advances the clock by `step` ms between checks, but
+   * only while a timer is pending. Time limits can expire in the meantime, so use `until` for results that
+   * must arrive in time.
    */
   advanceUntil<T>(what: string, check: Check<T>, step = 100): Promise<T> {
     return until(what, async () => {

@@ -7,7 +7,7 @@ import texts from '../../package.nls.json' with { type: 'json' };
 import { root } from '../../dev/lib/paths.ts';
 import { generateContributions } from '../../scripts/contributions.ts';
 import { commands } from '../../src/commands.ts';
-import { entriesOf } from '../../src/host/command.ts';
+import { commandEntries } from '../../src/host/command.ts';
 import { filesViewId, problems, viewIds } from '../../src/host/contributions.ts';
 
 interface Entry {
@@ -33,7 +33,7 @@ const settings = new Map<string, Setting>(
 /** Destructive commands. They must not be inline buttons, which are easily clicked by mistake. */
 const destructive = ['kubesets.deletePod', 'kubesets.deleteManifest', 'kubesets.stopAllForwards'];
 
-const table = new Map(entriesOf(commands).map(([name, command]) => [`kubesets.${name}`, command]));
+const table = new Map(commandEntries(commands).map(([name, command]) => [`kubesets.${name}`, command]));
 const commandIds = [...table.keys()];
 
 const source = (pattern: string): string =>
@@ -148,7 +148,8 @@ describe('package.json', () => {
     for (const [name, { scope }] of settings)
       if (!/^kubesets\.(?:lint|completion|codeLens|kubernetesVersion)\b/.test(name))
         assert.match(String(scope), /^(?:application|machine)$/, name);
-    // A user's machine settings have no effect in remote windows, so a protected context wouldn't be protected there.
+    // A user's machine settings have no effect in remote windows, so a protected context wouldn't be
+    // protected there.
     for (const name of ['kubesets.protectedContexts', 'kubesets.readOnlyContexts', 'kubesets.readSecrets'])
       assert.equal(settings.get(name)?.scope, 'application', name);
   });

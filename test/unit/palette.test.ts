@@ -5,7 +5,10 @@ import manifest from '../../package.json' with { type: 'json' };
 
 const { commands, menus } = manifest.contributes;
 
-/** Returns the commands that the palette shows. `kubesets` has our own context keys. The `when` clauses become JavaScript. */
+/**
+ * Returns the commands that the palette shows. `kubesets` has our own context keys. The `when` clauses become
+ * JavaScript.
+ */
 function palette(kubesets: object, keys: object = {}): readonly string[] {
   const context = createContext({
     // VS Code sets this key late after a reload, so no command may depend on it.

@@ -1,12 +1,16 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 
-// Unit tests wait only with these functions, or for a promise or an event. This is the only file in test/unit that may use a real timer.
+// Unit tests wait only with these functions, or for a promise or an event. This is the only file in test/unit
+// that may use a real timer.
 
 /** Keeps working while a test mocks the timers. */
 const realTimeout = setTimeout;
 const PAUSE_MS = 2;
-/** Ends a test that waits in vain, after at least a minute. Counts checks instead of time, so that a busy machine gets longer. */
+/**
+ * Ends a test that waits in vain, after at least a minute. Counts checks instead of time, so that a busy
+ * machine gets longer.
+ */
 const MAX_CHECKS = 30_000;
 
 /** A condition. `undefined` and `false` mean "not yet". */
@@ -26,8 +30,9 @@ export async function until<T>(what: string, check: Check<T>): Promise<T> {
 const READ_SIZE = 64 << 10;
 
 /**
- * A barrier for tests of backpressure. Resolves when a loopback connection in this process has had the chance to transfer `bytes`.
- * Counts round trips on another connection instead of time: each one lets every socket read at least once.
+ * A barrier for tests of backpressure. Resolves when a loopback connection in this process has had the chance
+ * to transfer `bytes`. Counts round trips on another connection instead of time: each one lets every socket
+ * read at least once.
  */
 export async function chanceToTransfer(bytes: number): Promise<void> {
   const server = createServer((socket) => socket.pipe(socket));

@@ -54,7 +54,10 @@ const credential = JSON.stringify({
   },
 });
 
-/** A folder with the plugin `login.cmd`, which calls another program by its name, like the batch files of npm and gcloud. */
+/**
+ * A folder with the plugin `login.cmd`, which calls another program by its name, like the batch files of npm
+ * and gcloud.
+ */
 const plugins = windowsPath(
   await folderWith({
     'login.cmd': '@echo off\r\nif not "%~1"=="get-token" exit 3\r\ncall helper\r\n',

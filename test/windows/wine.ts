@@ -60,7 +60,8 @@ await createOnce(prefix, async () => {
   await wineTool('wine', 'winecfg', '-v', 'win10');
   await wineTool('wineserver', '--wait');
 });
-// Starting Wine takes seconds, so keep it running between programs. If this process is killed, it ends by itself after a minute.
+// Starting Wine takes seconds, so keep it running between programs. If this process is killed, it ends by
+// itself after a minute.
 await wineTool('wineserver', '--wait');
 await wineTool('wineserver', '--persistent=60');
 const scratch = await mkdtemp(join(driveC, 'test-'));
@@ -70,7 +71,10 @@ after(async () => {
   await rm(scratch, { recursive: true });
 });
 
-/** Returns the path by which Windows knows a file. The folders of {@link folderWith} are on drive C, and all others on Z. */
+/**
+ * Returns the path by which Windows knows a file. The folders of {@link folderWith} are on drive C, and all
+ * others on Z.
+ */
 export function windowsPath(path: string): string {
   const onDrive = path.startsWith(driveC) ? `C:/${relative(driveC, path)}` : `Z:${path}`;
   return onDrive.replaceAll('/', '\\');

@@ -2,7 +2,8 @@ import { connect } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { StreamMessageReader, StreamMessageWriter } from 'vscode-jsonrpc/node';
 
-// Runs in Windows Node.js. Starts the worker thread like the extension does, and relays its messages to the test.
+// Runs in Windows Node.js. Starts the worker thread like the extension does, and relays its messages to the
+// test.
 
 const [script, port] = process.argv.slice(2);
 const thread = new Worker(script, { execArgv: [] });

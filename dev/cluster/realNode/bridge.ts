@@ -29,7 +29,9 @@ function listening(server: Server, on: ListenOptions): Promise<void> {
   });
 }
 
-/** Forwards all connections from `on` to `target`. Unlike ports, Unix sockets work across network namespaces. */
+/**
+ * Forwards all connections from `on` to `target`. Unlike ports, Unix sockets work across network namespaces.
+ */
 export async function bridge(on: ListenOptions, target: Target): Promise<void> {
   if (on.path !== undefined) await rm(on.path, { force: true });
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
@@ -39,8 +41,8 @@ export async function bridge(on: ListenOptions, target: Target): Promise<void> {
 }
 
 /**
- * Starts the HTTP CONNECT proxy that the API server uses to reach kubelets. Connections to `address` go to the Unix socket `socket`. All
- * others go directly to their target.
+ * Starts the HTTP CONNECT proxy that the API server uses to reach kubelets. Connections to `address` go to
+ * the Unix socket `socket`. All others go directly to their target.
  */
 export async function egressProxy(path: string, address: string, socket: string): Promise<void> {
   const server = createHttpServer();

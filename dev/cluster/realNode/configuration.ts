@@ -77,7 +77,8 @@ export function networkConfiguration(folder: string, bridge: string): object {
 }
 
 /**
- * CoreDNS resolves the names of Services and their pods. It rejects other names, because the node has no access to external networks.
+ * CoreDNS resolves the names of Services and their pods. It rejects other names, because the node has no
+ * access to external networks.
  */
 export function coreDnsConfiguration(kubeconfig: string): string {
   return `${clusterDomain} {

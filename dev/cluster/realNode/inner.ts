@@ -1,5 +1,5 @@
-// Runs inside the private namespaces of the real node (see start.ts), and sets up mounts, the network, containerd and the kubelet. None of
-// this is visible from outside or outlives the namespaces.
+// Runs inside the private namespaces of the real node (see start.ts), and sets up mounts, the network,
+// containerd and the kubelet. None of this is visible from outside or outlives the namespaces.
 //
 //   node inner.ts <the run's data folder>
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
@@ -37,7 +37,10 @@ async function cover(path: string, name: string): Promise<void> {
   await run('mount', ['--bind', own, path]);
 }
 
-/** Kernel settings that the kubelet changes. It gets private copies, so that the changes don't affect the whole machine. */
+/**
+ * Kernel settings that the kubelet changes. It gets private copies, so that the changes don't affect the
+ * whole machine.
+ */
 const sysctls = [
   'vm/overcommit_memory',
   'vm/panic_on_oom',
@@ -48,8 +51,8 @@ const sysctls = [
 ];
 
 async function mounts(): Promise<void> {
-  // Mounts in this namespace are hidden from the host. They are shared within the namespace, because the kubelet and containerd use each
-  // other's mounts.
+  // Mounts in this namespace are hidden from the host. They are shared within the namespace, because the
+  // kubelet and containerd use each other's mounts.
   await run('mount', ['--make-rshared', '/']);
   await run('mount', ['-t', 'tmpfs', '-o', 'mode=755', 'tmpfs', '/run']);
   // Unpack the images in memory. On a busy disk, this can take minutes.
@@ -81,7 +84,10 @@ async function network(): Promise<void> {
   await writeFile(join(at.folder, 'resolv.conf'), `nameserver ${nodeAddress}\n`);
 }
 
-/** Creates a control group for this run in every hierarchy. cgroups v1 has several hierarchies, and v2 has one. */
+/**
+ * Creates a control group for this run in every hierarchy. cgroups v1 has several hierarchies, and v2 has
+ * one.
+ */
 async function controlGroups(): Promise<void> {
   const root = '/sys/fs/cgroup';
   const controllers = await readFile(join(root, 'cgroup.controllers'), 'utf8').catch(() => undefined);
@@ -95,7 +101,8 @@ async function controlGroups(): Promise<void> {
   await mkdir(join(root, at.controlGroup), { recursive: true });
   for (const controller of controllers.trim().split(' ')) {
     for (const group of [root, join(root, at.controlGroup)]) {
-      // Some machines can't delegate all controllers. If a required controller is missing, the kubelet reports it.
+      // Some machines can't delegate all controllers. If a required controller is missing, the kubelet
+      // reports it.
       await writeFile(join(group, 'cgroup.subtree_control'), `+${controller}`).catch((error: unknown) => {
         console.error(`cgroup ${group}, ${controller}: ${String(error)}`);
       });

@@ -1,6 +1,9 @@
 import { basename, join } from 'node:path';
 
-/** The node's address and kubelet port. The node has its own network namespace, so they can't conflict with the host. */
+/**
+ * The node's address and kubelet port. The node has its own network namespace, so they can't conflict with
+ * the host.
+ */
 export const nodeAddress = '10.244.0.1';
 export const kubeletPort = 10250;
 export const clusterDomain = 'cluster.local';

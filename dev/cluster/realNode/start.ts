@@ -7,7 +7,10 @@ import { certificateFiles, issueCertificate, kubeconfigText } from '../pki.ts';
 import { bridge, egressProxy } from './bridge.ts';
 import { kubeletPort, layout, nodeAddress, type NodeOptions } from './layout.ts';
 
-/** Prepares a proxy through which the API server connects to a kubelet in another network namespace. Returns the API server's flags. */
+/**
+ * Prepares a proxy through which the API server connects to a kubelet in another network namespace. Returns
+ * the API server's flags.
+ */
 export async function prepareEgress(dir: string): Promise<readonly string[]> {
   const at = layout(dir);
   await mkdir(at.folder, { recursive: true });
@@ -26,7 +29,10 @@ export async function prepareEgress(dir: string): Promise<readonly string[]> {
   return ['--egress-selector-config-file', at.egressConfig];
 }
 
-/** Starts the node in separate network, mount and process namespaces. The node ends with the process that created the namespaces. */
+/**
+ * Starts the node in separate network, mount and process namespaces. The node ends with the process that
+ * created the namespaces.
+ */
 export async function startRealNode(keeper: Keeper, options: NodeOptions): Promise<void> {
   const { dir, serverPort } = options;
   const at = layout(dir);

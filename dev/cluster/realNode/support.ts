@@ -2,7 +2,10 @@ import { constants } from 'node:fs';
 import { access, readFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 
-/** The Debian and Ubuntu packages that the real node requires. Without systemd, installing them starts no services. */
+/**
+ * The Debian and Ubuntu packages that the real node requires. Without systemd, installing them starts no
+ * services.
+ */
 export const realNodePackages: readonly string[] = [
   'containerd',
   'runc',

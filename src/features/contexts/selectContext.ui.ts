@@ -29,7 +29,8 @@ export async function selectContext({ worker, choices, views }: Deps): Promise<v
     title: vscode.l10n.t('Select Context'),
     placeHolder: vscode.l10n.t("For this window only. The kubeconfig doesn't change."),
   });
-  // Store the name even if it is the kubeconfig's current context, so that `kubectl config use-context` doesn't change the selection.
+  // Store the name even if it is the kubeconfig's current context, so that `kubectl config use-context`
+  // doesn't change the selection.
   await choices.setContext(answer.context.name);
   await worker.configure();
   views.reset();

@@ -37,7 +37,7 @@ async function typed(current: readonly string[] | undefined): Promise<readonly s
       "You don't have permission to list namespaces. Enter names separated by commas. If you enter nothing, the context's namespace is used.",
     ),
     value: current?.join(', ') ?? '',
-    problemOf: (value) =>
+    validate: (value) =>
       split(value).every((name) => /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name))
         ? undefined
         : vscode.l10n.t('Invalid namespace. Use lowercase letters, digits and "-", at most 63 characters.'),

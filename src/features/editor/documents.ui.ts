@@ -13,8 +13,8 @@ export function hasManifestLanguage({ languageId }: vscode.TextDocument): boolea
 }
 
 /**
- * Returns whether a document can contain an editable manifest. Compose files and playbooks have other language IDs, and the old
- * side of a diff has a read-only file system.
+ * Returns whether a document can contain an editable manifest. Compose files and playbooks have other
+ * language IDs, and the old side of a diff has a read-only file system.
  */
 function mayHoldManifest(document: vscode.TextDocument): boolean {
   return (

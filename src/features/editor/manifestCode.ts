@@ -1,4 +1,5 @@
-// The linter, completion, hovers and navigation. `CodeLoader` loads this file on demand, so import only types from it.
+// The linter, completion, hovers and navigation. `CodeLoader` loads this file on demand, so import only types
+// from it.
 import type { FieldDocs } from '../../manifests/language/hover.ts';
 
 export { complete } from '../../manifests/language/complete.ts';
@@ -8,7 +9,7 @@ export { rename, renameable } from '../../manifests/language/rename.ts';
 export { LintCache } from '../../manifests/lint/cache.ts';
 export { ignoreFixes } from '../../manifests/lint/ignore.ts';
 export { lint } from '../../manifests/lint/lint.ts';
-export { judgedByBuilds } from '../../manifests/lint/sources.ts';
+export { reconcileWithBuilds } from '../../manifests/lint/sources.ts';
 export { Names } from '../../manifests/workspace/names.ts';
 export { placeOf } from '../../manifests/workspace/occurrence.ts';
 export { Scope } from '../../manifests/workspace/scope.ts';

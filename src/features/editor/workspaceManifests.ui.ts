@@ -33,8 +33,8 @@ export function isExcluded(uri: vscode.Uri): boolean {
 }
 
 /**
- * Indexes the manifests on disk, so that references to other files can be resolved. The files are read when the first manifest
- * is opened, and again when they change.
+ * Indexes the manifests on disk, so that references to other files can be resolved. The files are read when
+ * the first manifest is opened, and again when they change.
  */
 export class WorkspaceManifests extends DisposableStore {
   readonly #files = new Map<string, ManifestFile>();

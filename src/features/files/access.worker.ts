@@ -13,7 +13,7 @@ import { volumeLabel } from './fileText.ts';
 import type { Change, PodContainer, Reachability, Volume } from './protocol.ts';
 import type { Access } from './runScript.worker.ts';
 import { PROBE } from './scripts.ts';
-import { podsOf, readClaim, recentPodsOf, type Scope } from './volumes.worker.ts';
+import { findVolumePods, readClaim, readRecentPods, type Scope } from './volumes.worker.ts';
 
 /** A container's mount of the volume. */
 interface Mount extends PodContainer, V1VolumeMount {
@@ -48,7 +48,8 @@ function mountsIn(
     status.initContainerStatuses,
     status.ephemeralContainerStatuses,
   ].flat();
-  // Repair and debug containers have the server's user. A sidecar may have another, which can't read the files.
+  // Repair and debug containers have the server's user. A sidecar may have another, which can't read the
+  // files.
   const [main, ...others] = own;
   return [main ?? [], spec.ephemeralContainers?.toReversed() ?? [], others].flat().flatMap((container) => {
     const { state, ready, restartCount, containerID } =
@@ -69,7 +70,11 @@ function mountsIn(
   });
 }
 
-async function mountsOf(scope: Scope, volume: Volume, findPods = podsOf): Promise<readonly Mount[]> {
+async function findMounts(
+  scope: Scope,
+  volume: Volume,
+  findPods = findVolumePods,
+): Promise<readonly Mount[]> {
   const pods = await findPods(scope, volume);
   return pods.flatMap((pod) => mountsIn(pod, volume, scope.client.clock.date()));
 }
@@ -140,7 +145,7 @@ function deniedRemedyOf({ pod, container }: Mount): string {
 /** Finds a container with the files, or else what to add. @throws UserError if there can be no files */
 export async function reach(scope: Scope, volume: Volume): Promise<Reachability> {
   if (volume.podVolume === undefined) await assertHasFiles(scope, volume);
-  const mounts = await mountsOf(scope, volume);
+  const mounts = await findMounts(scope, volume);
   if (await firstAccess(scope, volume, mounts)) return { type: 'reachable', volume };
   const own = mounts.filter(({ isWorkload }) => isWorkload);
   const [subPath, ...otherParts] = new Set(own.flatMap((mount) => mount.subPath ?? []));
@@ -174,15 +179,15 @@ function userAmong(mounts: readonly Mount[]): PodContainer | undefined {
   return mount && { pod: mount.pod, container: mount.container };
 }
 
-export async function userOf(scope: Scope, volume: Volume): Promise<PodContainer | undefined> {
-  return userAmong(await mountsOf(scope, volume));
+export async function findUsingContainer(scope: Scope, volume: Volume): Promise<PodContainer | undefined> {
+  return userAmong(await findMounts(scope, volume));
 }
 
 /** Looks for a container each time, so that editors outlast the re-creation of a pod. */
 export async function accessToRead(scope: Scope, volume: Volume): Promise<Access> {
   const access =
-    (await firstAccess(scope, volume, await mountsOf(scope, volume, recentPodsOf))) ??
-    (await firstAccess(scope, volume, await mountsOf(scope, volume)));
+    (await firstAccess(scope, volume, await findMounts(scope, volume, readRecentPods))) ??
+    (await firstAccess(scope, volume, await findMounts(scope, volume)));
   if (access) return access;
   throw new UserError({
     code: 'not-found',
@@ -193,7 +198,7 @@ export async function accessToRead(scope: Scope, volume: Volume): Promise<Access
 
 export async function accessToChange(scope: Scope, change: Change): Promise<Access> {
   const { volume, allowsInUse } = change;
-  const mounts = await mountsOf(scope, volume);
+  const mounts = await findMounts(scope, volume);
   const user = userAmong(mounts);
   if (user && !allowsInUse) {
     throw new UserError({

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
 import { HELPER_PREFIX } from '../../domain/names.ts';
 import { withProgress, withStatus } from '../../host/notify.ts';
-import { podOfCause, selectedPods } from '../../host/pickers.ts';
+import { findPodWithCause, selectedPods } from '../../host/pickers.ts';
 import { askText, pick } from '../../host/quickInput.ts';
 import { rowOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -36,7 +36,7 @@ async function selectedVolume(worker: WorkerClient, arg: unknown): Promise<Volum
   if (isSetRow(row) && row.fullVolume) return findClaim(row.set, row.fullVolume.claim);
   const title = vscode.l10n.t('Browse Files');
   const isFull = row && rowCause(row)?.code === 'disk-full';
-  const blamed = isFull ? await podOfCause(worker, row) : undefined;
+  const blamed = isFull ? await findPodWithCause(worker, row) : undefined;
   const pod = blamed ?? (await selectedPods(worker, [arg], title))[0]?.pod;
   if (!pod) throw cancelled();
   const volumes = await worker.request(fileRequests.volumesOfPod, pod.ref);
@@ -99,7 +99,7 @@ async function askForUser({ name }: Volume): Promise<number> {
       'Enter the ID of the user that owns the files, or 0 for root if the namespace allows it.',
     ),
     value: '999',
-    problemOf: (value) =>
+    validate: (value) =>
       /^\d{1,10}$/.test(value) ? undefined : vscode.l10n.t('Enter a number, such as 999.'),
   });
   return Number(text);

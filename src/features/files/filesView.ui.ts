@@ -115,7 +115,8 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     if (!parent) return [...this.#volumes.values()].map((open) => ({ open, path: '' }));
     const folders = memo(this.#folders, parent.open, () => new Map<string, Folder>());
     const folder = memo(folders, parent.path, () => ({}));
-    // VS Code passes no row to commands while it waits for this method. So a refresh keeps the old rows until it has new ones.
+    // VS Code passes no row to commands while it waits for this method. So a refresh keeps the old rows until
+    // it has new ones.
     do {
       const { token } = this.#reads;
       if (folder.read?.token !== token) {

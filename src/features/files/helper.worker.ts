@@ -13,7 +13,7 @@ import { LEASE_SECONDS } from '../../operations/browse/helperPod.ts';
 import { watchPodsWithClaims } from '../../state/session/claimUsers.ts';
 import type { Services } from '../../state/session/services.ts';
 import type { Volume } from './protocol.ts';
-import { podsOf, readClaim, type Scope } from './volumes.worker.ts';
+import { findVolumePods, readClaim, type Scope } from './volumes.worker.ts';
 
 const CHECK_INTERVAL = 3_000;
 const RENEW_INTERVAL = (LEASE_SECONDS * 1000) / 4;
@@ -27,7 +27,7 @@ export class Helper {
   readonly #abort = new AbortController();
   readonly #createdAt: number;
   #renewedAt: number;
-  #findPods = podsOf;
+  #findPods = findVolumePods;
 
   constructor(services: Services, volume: Volume, job: string) {
     this.#services = services;
@@ -38,9 +38,12 @@ export class Helper {
     this.#path = apiPath('batch/v1', 'jobs', { namespace: volume.namespace, name: job });
   }
 
-  /** Waits until the pod runs, and then keeps it running. `report` gets the latest warning. Deletes the Job if this fails or is cancelled. */
+  /**
+   * Waits until the pod runs, and then keeps it running. `report` gets the latest warning. Deletes the Job if
+   * this fails or is cancelled.
+   */
   async start(scope: Scope, report: (message: string) => void): Promise<void> {
-    this.#findPods = watchedPodsOf(scope.client, this.#volume, this.#services.log, this.#abort.signal);
+    this.#findPods = watchVolumePods(scope.client, this.#volume, this.#services.log, this.#abort.signal);
     const isRunning = async (): Promise<boolean> => {
       const { metadata, status } = (await this.#pod(scope)) ?? {};
       await this.#renew(scope);
@@ -146,7 +149,12 @@ export class Helper {
 }
 
 /** Returns a function that finds a claim's pods. It lists them only if a watch can't rule out changes. */
-function watchedPodsOf(client: Client, claim: Volume, log: Log, signal: AbortSignal): typeof podsOf {
+function watchVolumePods(
+  client: Client,
+  claim: Volume,
+  log: Log,
+  signal: AbortSignal,
+): typeof findVolumePods {
   const watched = watchPodsWithClaims(client, claim.namespace, log);
   let changes = 0;
   let listed = { changes: -1, pods: [] as readonly V1Pod[] };
@@ -157,7 +165,8 @@ function watchedPodsOf(client: Client, claim: Volume, log: Log, signal: AbortSig
   onAbort(signal, () => watched.stop());
   return async (scope) => {
     const isWatched = scope.client === client && watched.state.type === 'live' && !watched.state.polled;
-    if (!isWatched || listed.changes !== changes) listed = { changes, pods: await podsOf(scope, claim) };
+    if (!isWatched || listed.changes !== changes)
+      listed = { changes, pods: await findVolumePods(scope, claim) };
     return listed.pods;
   };
 }

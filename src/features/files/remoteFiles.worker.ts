@@ -19,7 +19,7 @@ const SLOWEST_WRITE = 2_000;
 const TYPES: Readonly<Record<number, Entry['type']>> = { 0x4: 'folder', 0x8: 'file', 0xa: 'link' };
 
 export async function statEntry(access: Access, path: string): Promise<Entry> {
-  const [entry] = parseEntries(await textOf(runScript(access, scripts.stat, path || '/')));
+  const [entry] = parseEntries(await collectText(runScript(access, scripts.stat, path || '/')));
   if (!entry) throw unexpectedOutput();
   return entry;
 }
@@ -27,7 +27,7 @@ export async function statEntry(access: Access, path: string): Promise<Entry> {
 export async function listFolder(access: Access, path: string): Promise<readonly Entry[]> {
   // A running server can delete a file while it is being listed.
   const tolerates = (error: string) => /^(?:stat|find): .*No such file/.test(error);
-  return parseEntries(await textOf(runScript(access, scripts.list, `${path}/`, { tolerates })));
+  return parseEntries(await collectText(runScript(access, scripts.list, `${path}/`, { tolerates })));
 }
 
 function unexpectedOutput(): UserError {
@@ -58,7 +58,9 @@ export async function folderSizes(access: Access, path: string): Promise<readonl
     unreadable.push(error);
     return /Permission denied|No such file/.test(error);
   };
-  const text = await textOf(runScript(access, scripts.folderSizes, `${path}/`, { ...SILENT, tolerates }));
+  const text = await collectText(
+    runScript(access, scripts.folderSizes, `${path}/`, { ...SILENT, tolerates }),
+  );
   // A name ends at the last line break before the next slash. The final line is the total.
   const lines = text.trimEnd().matchAll(/(\d+)\t\.\/([^/]*)\n/gy);
   return [...lines].map(([, kilobytes, name = '']) => ({
@@ -70,10 +72,13 @@ export async function folderSizes(access: Access, path: string): Promise<readonl
 
 /** Returns a text that changes with the name, size or modification time of any file at or below a path. */
 export function fingerprint(access: Access, path: string): Promise<string> {
-  return textOf(runScript(access, scripts.fingerprint, path || '/', SILENT));
+  return collectText(runScript(access, scripts.fingerprint, path || '/', SILENT));
 }
 
-/** Yields a regular file, without what is appended meanwhile. @throws UserError after the last chunk, if it has shrunk or its checksum is wrong */
+/**
+ * Yields a regular file, without what is appended meanwhile.
+ * @throws UserError after the last chunk, if it has shrunk or its checksum is wrong
+ */
 export function streamFile(access: Access, path: string): AsyncIterable<Uint8Array> {
   return runScript(access, scripts.read, path);
 }
@@ -152,14 +157,16 @@ async function assertSameVolume(access: Access, path: string): Promise<void> {
 
 /** Returns the paths within a folder, such as `/wal`, at which the container has other volumes. */
 export async function mountsBelow(access: Access, path: string): Promise<readonly string[]> {
-  const [top = '', ...lines] = (await textOf(runScript(access, scripts.mounts, '/'))).trimEnd().split('\n');
+  const [top = '', ...lines] = (await collectText(runScript(access, scripts.mounts, '/')))
+    .trimEnd()
+    .split('\n');
   const folder = top + path;
-  const points = lines.map(mountPointOf).filter((point) => point.startsWith(`${folder}/`));
+  const points = lines.map(parseMountPoint).filter((point) => point.startsWith(`${folder}/`));
   return points.map((point) => point.slice(folder.length));
 }
 
 /** Parses a line of /proc/self/mounts, where spaces are octal escapes. */
-function mountPointOf(line: string): string {
+function parseMountPoint(line: string): string {
   const [, point = ''] = line.split(' ');
   return point.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 }
@@ -194,6 +201,6 @@ export async function collect(chunks: Chunks): Promise<Buffer> {
   return Buffer.concat(all);
 }
 
-async function textOf(chunks: Chunks): Promise<string> {
+async function collectText(chunks: Chunks): Promise<string> {
   return (await collect(chunks)).toString();
 }

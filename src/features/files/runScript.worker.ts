@@ -39,8 +39,8 @@ export interface ScriptOptions {
 }
 
 /**
- * Runs one of `scripts` on a path, and yields its output. With a final slash, the script runs inside that folder. The output is valid only
- * if the iteration ends without an error.
+ * Runs one of `scripts` on a path, and yields its output. With a final slash, the script runs inside that
+ * folder. The output is valid only if the iteration ends without an error.
  * @throws UserError if the script fails, or if its output is incomplete or damaged
  */
 export async function* runScript(
@@ -72,7 +72,7 @@ export async function* runScript(
     const serious = errors.lines.filter((line) => !tolerates?.(line));
     const isTolerated = trailer.exitCode === 1 && errors.isComplete && serious.length === 0;
     if (trailer.exitCode !== 0 && !isTolerated)
-      throw failureOf(access, trailer.exitCode, path, serious.length > 0 ? serious : errors.lines);
+      throw scriptError(access, trailer.exitCode, path, serious.length > 0 ? serious : errors.lines);
     if (!trailer.isIntact) throw damaged(path);
   } finally {
     silence.dispose();
@@ -194,7 +194,7 @@ export function damaged(path: string): UserError {
   });
 }
 
-function failureOf(
+function scriptError(
   { deniedRemedy }: Access,
   exitCode: number,
   path: string,

@@ -1,5 +1,6 @@
-// The shell scripts that run in containers, with BusyBox or GNU tools. They are constants: names are only ever arguments.
-// $1 is the marker of the trailer, $2 the mount path, $3 a folder such as `/logs/`, and $4 a name such as `./today`, or `./` for the folder.
+// The shell scripts that run in containers, with BusyBox or GNU tools. They are constants: names are only
+// ever arguments. $1 is the marker of the trailer, $2 the mount path, $3 a folder such as `/logs/`, and $4 a
+// name such as `./today`, or `./` for the folder.
 
 /** The exit codes that have a message of their own. */
 export const exitCodes = {
@@ -25,8 +26,9 @@ done
 export const TRAILER_DIGITS = 3 + 32;
 
 /**
- * Defines `guarded`, which runs a program until the script's input closes. After a lost connection, the program would otherwise block
- * forever, and keep a deleted file's space. Every child is waited for, because PostgreSQL as process 1 restarts if it inherits a killed one.
+ * Defines `guarded`, which runs a program until the script's input closes. After a lost connection, the
+ * program would otherwise block forever, and keep a deleted file's space. Every child is waited for, because
+ * PostgreSQL as process 1 restarts if it inherits a killed one.
  */
 const GUARDED = `
 exec 7<&0
@@ -54,9 +56,9 @@ fail() {
 }`;
 
 /**
- * Enters the folder without following links, runs `body`, and appends the trailer. `body` writes its output to descriptor 3, and a copy
- * for the checksum to standard output. The script then waits for a byte, because runtimes can drop the unread output of a program that has
- * ended (kubernetes/kubernetes#124571).
+ * Enters the folder without following links, runs `body`, and appends the trailer. `body` writes its output
+ * to descriptor 3, and a copy for the checksum to standard output. The script then waits for a byte, because
+ * runtimes can drop the unread output of a program that has ended (kubernetes/kubernetes#124571).
  */
 function withTrailer(body: string, { hasInput = false } = {}): string {
   // If a program ends with unread input, its connection can hang.
@@ -102,7 +104,8 @@ export const scripts = {
   fingerprint: script(`{ guarded find "$4" -xdev -type f -exec stat -c '%i %s %y %n' {} +; } 2>&1 | md5sum`),
   remove: withTrailer(`${MUST_EXIST}; rm -rf "$4"`),
 
-  // Skips the paths from $5 on, and lost+found, which only root can read. BusyBox can lack --exclude, so this may send several archives.
+  // Skips the paths from $5 on, and lost+found, which only root can read. BusyBox can lack --exclude, so this
+  // may send several archives.
   archive: script(`
 pack() (
   entry=$1
@@ -131,7 +134,8 @@ if [ -d lost+found ] && [ ! -r lost+found ]; then
 fi
 pack . "$@"`),
 
-  // Sends a file up to the length at which it was opened, so a log may grow. BusyBox's head and tee are much slower than reading twice with dd.
+  // Sends a file up to the length at which it was opened, so a log may grow. BusyBox's head and tee are much
+  // slower than reading twice with dd.
   read: withTrailer(`
 ${MUST_BE_REGULAR}
 true <"$4" || fail "$4"
@@ -149,11 +153,11 @@ wait $copy || exit
 [ "$(stat -L -c %s /proc/self/fd/9)" -ge "$size" ] || exit ${exitCodes.incomplete}
 exit $sent`),
 
-  // Receives $5 bytes with the checksum $6. $7 is the file that may be replaced. The length is needed, because older servers can't close input.
-  // The file may also have the new content, from a save whose response was lost.
-  // Once the copy is checked, it prints a line, and waits for a line before it replaces anything.
-  // Unlike BusyBox's head, cat reports why it can't write.
-  // Many images run commands as root, but not their server. So root gives a new file to the owner of the folder, if it may.
+  // Receives $5 bytes with the checksum $6. $7 is the file that may be replaced. The length is needed,
+  // because older servers can't close input. The file may also have the new content, from a save whose
+  // response was lost. Once the copy is checked, it prints a line, and waits for a line before it replaces
+  // anything. Unlike BusyBox's head, cat reports why it can't write. Many images run commands as root, but
+  // not their server. So root gives a new file to the owner of the folder, if it may.
   write: withTrailer(
     `
 check() {

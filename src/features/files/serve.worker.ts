@@ -6,7 +6,7 @@ import { matchesContext } from '../../state/objects/contexts.ts';
 import type { ClusterRef } from '../../state/objects/refs.ts';
 import type { Services } from '../../state/session/services.ts';
 import type { Session } from '../../state/session/session.ts';
-import { accessToChange, accessToRead, reach, userOf } from './access.worker.ts';
+import { accessToChange, accessToRead, reach, findUsingContainer } from './access.worker.ts';
 import { sizeText, volumeLabel } from './fileText.ts';
 import { Helper } from './helper.worker.ts';
 import { fileProgress, fileRequests, type Location } from './protocol.ts';
@@ -21,7 +21,7 @@ import {
 } from './remoteFiles.worker.ts';
 import type { Access } from './runScript.worker.ts';
 import type { OnProgress } from './transfers.worker.ts';
-import { siblingsOf, volumeOfClaim, volumesOfPod, type Scope } from './volumes.worker.ts';
+import { findSiblings, volumeOfClaim, volumesOfPod, type Scope } from './volumes.worker.ts';
 
 const PROGRESS_INTERVAL = 200;
 
@@ -42,10 +42,10 @@ export function serveFiles(services: Services): void {
 
   on(fileRequests.claim, volumeOfClaim);
   on(fileRequests.volumesOfPod, volumesOfPod);
-  on(fileRequests.siblings, siblingsOf);
+  on(fileRequests.siblings, findSiblings);
   on(fileRequests.reach, reach);
   on(fileRequests.use, async (scope, volume, { target }) => ({
-    usedBy: await userOf(scope, volume),
+    usedBy: await findUsingContainer(scope, volume),
     contextLabel: sessions.labelOf(volume.context),
     isProtected: matchesContext(sessions.settings.protectedContexts ?? [], target.context),
   }));
@@ -84,15 +84,20 @@ export function serveFiles(services: Services): void {
   on(fileRequests.download, async (scope, { id, volume, path, localFolder }) => {
     const { download } = await import('./transfers.worker.ts');
     const local = { folder: localFolder, name: posix.basename(path) || volumeLabel(volume) };
-    return download(await accessToRead(scope, volume), path, local, progressOf(services, id));
+    return download(await accessToRead(scope, volume), path, local, createProgressReporter(services, id));
   });
   on(fileRequests.upload, async (scope, change) => {
     const { upload } = await import('./transfers.worker.ts');
-    await upload(await accessToChange(scope, change), change.path, change, progressOf(services, change.id));
+    await upload(
+      await accessToChange(scope, change),
+      change.path,
+      change,
+      createProgressReporter(services, change.id),
+    );
   });
 }
 
-function progressOf({ router, clock }: Services, id: string): OnProgress {
+function createProgressReporter({ router, clock }: Services, id: string): OnProgress {
   let reportedAt = -Infinity;
   return (done, total) => {
     if (clock.now() - reportedAt < PROGRESS_INTERVAL) return;

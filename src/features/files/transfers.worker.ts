@@ -23,8 +23,8 @@ import { scripts } from './scripts.ts';
 export type OnProgress = (done: number, total?: number) => void;
 
 /**
- * Downloads a file or folder into a local folder. It gets its name only once it is complete and checked, and never replaces anything.
- * No symbolic link is ever created, so no path can lead out of the folder.
+ * Downloads a file or folder into a local folder. It gets its name only once it is complete and checked, and
+ * never replaces anything. No symbolic link is ever created, so no path can lead out of the folder.
  */
 export function download(
   access: Access,

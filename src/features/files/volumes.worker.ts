@@ -53,7 +53,7 @@ export async function volumesOfPod(scope: Scope, pod: PodRef): Promise<readonly 
 const recentPods = new LRUCache<string, readonly string[]>({ max: 100 });
 
 /** Returns the volume's pods that haven't ended. @throws UserError if it was replaced or deleted */
-export async function podsOf(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
+export async function findVolumePods(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
   if (volume.podVolume !== undefined) return [await readSamePod(scope.client, volume, scope.signal)];
   const query = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' };
   const all = await podsWithClaims(scope.client, volume.namespace, { query, signal: scope.signal });
@@ -63,9 +63,9 @@ export async function podsOf(scope: Scope, volume: Volume): Promise<readonly V1P
 }
 
 /** Reads only the pods that had the volume last time. That saves listing a large namespace. */
-export function recentPodsOf(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
+export function readRecentPods(scope: Scope, volume: Volume): Promise<readonly V1Pod[]> {
   const names = recentPods.get(volume.uid);
-  return names ? readPods(scope, volume, names) : podsOf(scope, volume);
+  return names ? readPods(scope, volume, names) : findVolumePods(scope, volume);
 }
 
 async function readPods(scope: Scope, claim: Volume, names: readonly string[]): Promise<readonly V1Pod[]> {
@@ -79,7 +79,7 @@ async function readPods(scope: Scope, claim: Volume, names: readonly string[]): 
 }
 
 /** Returns the claims of the other ordinals, even retained ones, or this volume in the other pods. */
-export async function siblingsOf(scope: Scope, volume: Volume): Promise<readonly Volume[]> {
+export async function findSiblings(scope: Scope, volume: Volume): Promise<readonly Volume[]> {
   const { core } = await typedClients(scope.client, { signal: scope.signal });
   const { namespace } = volume;
   let siblings: readonly Pick<V1Pod, 'metadata'>[];

@@ -45,7 +45,7 @@ export async function typePorts(title: string, current?: Ports): Promise<Ports> 
     title,
     prompt: vscode.l10n.t("Enter the pod's port, such as 80. To also set the local port, enter 8080:80."),
     ...(current ? { value: `${current.localPort}:${current.remotePort}` } : {}),
-    problemOf: (value) =>
+    validate: (value) =>
       parsePorts(value) ? undefined : vscode.l10n.t('Enter numbers from 1 to 65535, such as 80 or 8080:80.'),
   });
   return parsePorts(text) as Ports;

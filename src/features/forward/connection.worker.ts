@@ -5,7 +5,7 @@ import { Backoff, type Clock } from '../../base/timers.ts';
 import { abortable, delay, onAbort } from '../../base/waiting.ts';
 import type { Carrier } from './tunnel/carrier.worker.ts';
 import type { Carriers } from './tunnel/carriers.worker.ts';
-import type { Occupancy } from './occupancy.worker.ts';
+import type { TargetSelector } from './targetSelector.worker.ts';
 import { endWith, type ProxyRequest } from './byName/proxyRequest.worker.ts';
 import { Pump } from './tunnel/pump.worker.ts';
 import type { PresentPod } from './types.ts';
@@ -14,7 +14,7 @@ import type { PortFacts } from '../../state/objects/objects.ts';
 /** The port forward that a connection belongs to. */
 export interface ConnectionHost {
   readonly remotePort: number | string;
-  readonly occupancy: Occupancy;
+  readonly targetSelector: TargetSelector;
   readonly carriers: Carriers;
   readonly clock: Clock;
   readonly limits: { readonly wait: number; readonly dial: number };
@@ -49,7 +49,8 @@ export class Connection {
       // A `close` event follows.
     });
     socket.on('close', this.#onGone);
-    // Buffer the client's data without consuming it. This detects a client that gives up before the pod is ready.
+    // Buffer the client's data without consuming it. This detects a client that gives up before the pod is
+    // ready.
     socket.on('readable', this.#onReadable).on('end', this.#onFin);
   }
 
@@ -73,10 +74,10 @@ export class Connection {
 
   /** A pending connection switches to the current pod. An open one keeps its pod until that is gone. */
   onMemberChange(): void {
-    const { occupancy } = this.#host;
-    if (this.#pod === undefined || this.#pod.uid === occupancy.present) return;
+    const { targetSelector } = this.#host;
+    if (this.#pod === undefined || this.#pod.uid === targetSelector.present) return;
     this.#connecting?.abort(MOVED);
-    if (!occupancy.keeps(this.#pod.uid)) this.#pump?.abandon();
+    if (!targetSelector.keeps(this.#pod.uid)) this.#pump?.abandon();
   }
 
   destroy(): void {
@@ -130,21 +131,21 @@ export class Connection {
   }
 
   async #nextPod(deadline: number): Promise<PresentPod> {
-    const { occupancy } = this.#host;
+    const { targetSelector } = this.#host;
     this.#abort.signal.throwIfAborted();
-    const now = occupancy.servable;
+    const now = targetSelector.servable;
     if (now) return now;
     if (!this.#host.mayWait()) {
       throw new UserError({
         code: 'timeout',
         reason: 'QueueFull',
-        message: l10n.t('Too many connections are waiting: {0}', occupancy.why),
+        message: l10n.t('Too many connections are waiting: {0}', targetSelector.why),
       });
     }
     if (this.#hungUp) throw cancelled();
     this.#waiting = true;
     try {
-      return await occupancy.wait(deadline, this.#abort.signal);
+      return await targetSelector.wait(deadline, this.#abort.signal);
     } finally {
       this.#waiting = false;
     }
@@ -184,7 +185,7 @@ export class Connection {
   async #carry(carrier: Carrier, pod: PresentPod, port: number): Promise<void> {
     const socket = this.#socket;
     // The pod may have been replaced in the meantime, or the client may be gone.
-    if (this.#abort.signal.aborted || this.#host.occupancy.present !== pod.uid) {
+    if (this.#abort.signal.aborted || this.#host.targetSelector.present !== pod.uid) {
       carrier.terminate();
       throw this.#abort.signal.aborted ? cancelled() : MOVED;
     }
@@ -250,8 +251,9 @@ function resolvePort(remotePort: number | string, pod: string, ports: readonly P
 }
 
 /**
- * Returns whether another attempt may succeed soon. The watch and the kubelet may briefly disagree about a re-created pod, or the API
- * server may be unavailable. A `server` error (a 5xx from the API server or the kubelet) is retried only a few times.
+ * Returns whether another attempt may succeed soon. The watch and the kubelet may briefly disagree about a
+ * re-created pod, or the API server may be unavailable. A `server` error (a 5xx from the API server or the
+ * kubelet) is retried only a few times.
  */
 function worthRetrying(error: unknown, tries: number): boolean {
   if (hasCode(error, 'server')) return tries < 5;

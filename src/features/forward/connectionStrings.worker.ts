@@ -8,14 +8,14 @@ import { podName } from '../../domain/names.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import {
-  connectionStringOf,
+  formatConnectionString,
   replicaSetString,
-  variablesOf,
+  credentialVariableNames,
   type ConnectionString,
 } from '../../systems/connectionStrings.ts';
 import type { Server } from '../../systems/server.ts';
 import type { ProxyCredentials } from './byName/protocol.ts';
-import { occupantAt } from './forwardsHost.worker.ts';
+import { findTargetPod } from './forwardsHost.worker.ts';
 import type { CopiedString } from './protocol.ts';
 import type { Forwards } from './registry.worker.ts';
 import { podIdentity, redirectText, serverAt, type ServedPort } from './servers.worker.ts';
@@ -30,8 +30,9 @@ interface Deps {
 }
 
 /**
- * Returns the connection string for a port forward at `address`, including the user name and password configured in the container.
- * These credentials are never stored, and a setting can prevent them from being read from Secrets.
+ * Returns the connection string for a port forward at `address`, including the user name and password
+ * configured in the container. These credentials are never stored, and a setting can prevent them from being
+ * read from Secrets.
  * @throws UserError if there is no pod, or if the image's protocol is unknown
  */
 export async function connectionString(
@@ -43,16 +44,16 @@ export async function connectionString(
   if (!identity) throw unavailable(l10n.t('This port forward has ended.'));
   const session = await sessions.openForCluster(identity);
   const { namespace, remotePort } = identity;
-  const occupant = occupantAt(session, identity, session.client.clock.date());
-  if (!occupant || occupant.type === 'absent')
-    throw unavailable(occupant?.why ?? l10n.t('The pods are still loading.'));
-  const pod = await readPod(session.client, { namespace, name: occupant.name }, signal);
-  if (!pod) throw unavailable(l10n.t('Pod {0} no longer exists.', occupant.name));
+  const targetPod = findTargetPod(session, identity, session.client.clock.date());
+  if (!targetPod || targetPod.type === 'absent')
+    throw unavailable(targetPod?.why ?? l10n.t('The pods are still loading.'));
+  const pod = await readPod(session.client, { namespace, name: targetPod.name }, signal);
+  if (!pod) throw unavailable(l10n.t('Pod {0} no longer exists.', targetPod.name));
   const containers = pod.spec?.containers ?? [];
-  const served = serverAt(containers, remotePort, podIdentity(identity, occupant.name));
+  const served = serverAt(containers, remotePort, podIdentity(identity, targetPod.name));
   const from = { sessions, client: session.client, namespace, spec: pod.spec ?? {}, signal };
   const copied =
-    served && (await withCredentials(from, served, (server) => connectionStringOf(server, address)));
+    served && (await withCredentials(from, served, (server) => formatConnectionString(server, address)));
   if (!copied) throw unknownProtocol(containers.map(({ image = '' }) => image).join(', '));
   // In a remote window, this port can differ from that of the forward.
   const clientPort = Number(address.slice(address.lastIndexOf(':') + 1));
@@ -61,7 +62,8 @@ export async function connectionString(
 }
 
 /**
- * Returns a connection string that reaches all pods of a StatefulSet through a proxy, using their cluster DNS names.
+ * Returns a connection string that reaches all pods of a StatefulSet through a proxy, using their cluster DNS
+ * names.
  * @throws UserError if clients of this image can't use a proxy
  */
 export async function setConnectionString(
@@ -141,7 +143,7 @@ async function withCredentials(
   const readSecrets = sessions.settings.readSecrets !== false;
   const variables = new Variables({ ...origin, readSecrets }, container, spec);
   const env = new Map(server.env);
-  for (const name of variablesOf(server)) env.set(name, await variables.read(name));
+  for (const name of credentialVariableNames(server)) env.set(name, await variables.read(name));
   const written = write({ ...server, env });
   if (!written) return undefined;
   const { text, isAddress, hasPassword } = written;

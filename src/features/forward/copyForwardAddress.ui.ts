@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { pick } from '../../host/quickInput.ts';
-import { singleForwardsOf } from './stopForward.ui.ts';
+import { selectedSingleForwards } from './stopForward.ui.ts';
 
 interface Listening {
   readonly address: string;
@@ -8,7 +8,7 @@ interface Listening {
 }
 
 export async function copyForwardAddress(_: object, ...args: readonly unknown[]): Promise<void> {
-  const forwards = singleForwardsOf(args);
+  const forwards = selectedSingleForwards(args);
   if (forwards.length === 0) return;
   const addresses = await chooseAddresses(forwards, { allowsUrls: true });
   await vscode.env.clipboard.writeText(addresses.join('\n'));
@@ -21,8 +21,8 @@ export function ownAddress({ address, localPort }: Listening): string {
 }
 
 /**
- * Returns an address for each forward. In a remote window, asks where the client runs if that makes a difference.
- * With `allowsUrls`, an address can be a URL that works only in a browser.
+ * Returns an address for each forward. In a remote window, asks where the client runs if that makes a
+ * difference. With `allowsUrls`, an address can be a URL that works only in a browser.
  * @throws `cancelled`
  */
 export async function chooseAddresses(
@@ -47,7 +47,8 @@ export async function chooseAddresses(
 
 /**
  * Returns the address at which programs on the user's computer can reach a forward of a remote window.
- * VS Code creates a tunnel, which may have a different port or a URL. The user can close the tunnel, so don't cache the result.
+ * VS Code creates a tunnel, which may have a different port or a URL. The user can close the tunnel, so don't
+ * cache the result.
  */
 async function tunnelAddress(forward: Listening): Promise<string> {
   const uri = await vscode.env.asExternalUri(vscode.Uri.parse(`http://localhost:${forward.localPort}`));

@@ -10,7 +10,7 @@ import { present } from '../../views/text/present.ts';
 import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
 import { nameRequests } from './byName/protocol.ts';
 import { chooseAddresses } from './copyForwardAddress.ui.ts';
-import { singleForwardsOf } from './stopForward.ui.ts';
+import { selectedSingleForwards } from './stopForward.ui.ts';
 import { type CopiedString, forwardRequests } from './protocol.ts';
 
 interface Copied extends CopiedString {
@@ -24,17 +24,17 @@ export async function copyForwardConnection(
   { worker }: { worker: WorkerClient },
   ...args: readonly unknown[]
 ): Promise<void> {
-  const rows = singleForwardsOf(args);
+  const rows = selectedSingleForwards(args);
   const addresses = await chooseAddresses(rows, { allowsUrls: false });
   const copied: Copied[] = [];
   try {
     await forEachSelected(
       rows,
       (row) => present(row).label,
-      async (row) => void copied.push(await stringOf(worker, row, addresses[rows.indexOf(row)] ?? '')),
+      async (row) => void copied.push(await requestString(worker, row, addresses[rows.indexOf(row)] ?? '')),
     );
   } finally {
-    if (copied.length > 0) await vscode.env.clipboard.writeText(linesOf(copied));
+    if (copied.length > 0) await vscode.env.clipboard.writeText(formatLines(copied));
   }
   if (copied.length === 0) return;
   const names = shortListText(copied.map(({ name }) => name));
@@ -51,7 +51,11 @@ export async function copyForwardConnection(
   else showStatus(vscode.l10n.t('Copied connection string of {0}', names));
 }
 
-async function stringOf(worker: WorkerClient, row: ForwardRow | NamesRow, address: string): Promise<Copied> {
+async function requestString(
+  worker: WorkerClient,
+  row: ForwardRow | NamesRow,
+  address: string,
+): Promise<Copied> {
   const { id } = row;
   if (row.type === 'forward') {
     const answer = await worker.request(forwardRequests.connectionString, { id, address });
@@ -63,7 +67,7 @@ async function stringOf(worker: WorkerClient, row: ForwardRow | NamesRow, addres
 }
 
 /** Returns one line for each URL. A set's addresses share a line, because clients take a list. */
-function linesOf(copied: readonly Copied[]): string {
+function formatLines(copied: readonly Copied[]): string {
   const lines = Map.groupBy(copied, (entry) => (entry.isAddress ? entry.group : entry)).values();
   return [...lines].map((line) => line.map(({ text }) => text).join(',')).join('\n');
 }

@@ -4,9 +4,9 @@ import { memberLabel } from '../../state/members/member.ts';
 import type { ForwardServer, PortConflict, ForwardRow } from '../../views/rows/rows.ts';
 import { LocalPort, type LocalPortOptions } from './localPort.worker.ts';
 import { isLoopback, type Listener } from './listener.worker.ts';
-import { Occupancy } from './occupancy.worker.ts';
+import { TargetSelector } from './targetSelector.worker.ts';
 import { Carriers } from './tunnel/carriers.worker.ts';
-import type { ForwardIdentity, Inspection, Occupant, MemberWatch, PresentPod } from './types.ts';
+import type { ForwardIdentity, Inspection, TargetPod, MemberWatch, PresentPod } from './types.ts';
 
 export interface ForwardOptions extends LocalPortOptions {
   readonly identity: ForwardIdentity;
@@ -19,14 +19,15 @@ export interface ForwardOptions extends LocalPortOptions {
 }
 
 /**
- * Forwards a local port to a pod that has a stable identity, such as `mongodb-0`. The port stays open when the pod is re-created.
- * A terminating pod keeps its open connections until it is gone. New connections wait for its successor.
+ * Forwards a local port to a pod that has a stable identity, such as `mongodb-0`. The port stays open when
+ * the pod is re-created. A terminating pod keeps its open connections until it is gone. New connections wait
+ * for its successor.
  */
 export class Forward extends LocalPort {
   readonly identity: ForwardIdentity;
   readonly label: string;
   readonly #options: ForwardOptions;
-  readonly #occupancy: Occupancy;
+  readonly #targetSelector: TargetSelector;
   readonly #carriers: Carriers;
   readonly #watching: Disposable;
   /** Why {@link wantedPort} was unavailable when the forward started. */
@@ -43,9 +44,9 @@ export class Forward extends LocalPort {
     this.#options = options;
     this.identity = identity;
     this.label = memberLabel(identity.member);
-    this.#occupancy = new Occupancy(member, clock);
+    this.#targetSelector = new TargetSelector(member, clock);
     this.#carriers = new Carriers(connector, identity.namespace, clock);
-    this.#watching = member.onDidChange((occupant) => this.#onMemberChange(occupant));
+    this.#watching = member.onDidChange((targetPod) => this.#onMemberChange(targetPod));
   }
 
   /** The requested local port, if it was unavailable. */
@@ -81,7 +82,7 @@ export class Forward extends LocalPort {
   /** Opens the local port. @throws UserError (`port-taken`, `invalid`), after which the forward is closed */
   async start(): Promise<void> {
     const { remotePort } = this.identity;
-    const target = { remotePort, occupancy: this.#occupancy, carriers: this.#carriers };
+    const target = { remotePort, occupancy: this.#targetSelector, carriers: this.#carriers };
     try {
       const listener = await this.listen((socket) => this.connect(socket, target));
       this.#conflict = this.#conflictOf(listener);
@@ -104,20 +105,20 @@ export class Forward extends LocalPort {
     this.#carriers.dispose();
   }
 
-  #onMemberChange(occupant: Occupant): void {
-    if (occupant.type === 'absent' && occupant.forGood) return this.close(occupant.why);
-    this.#occupancy.note();
+  #onMemberChange(targetPod: TargetPod): void {
+    if (targetPod.type === 'absent' && targetPod.forGood) return this.close(targetPod.why);
+    this.#targetSelector.note();
     for (const connection of [...this.clients]) connection.onMemberChange();
-    this.#carriers.keepOnly(this.#occupancy.present);
+    this.#carriers.keepOnly(this.#targetSelector.present);
     if (this.state.type !== 'starting') this.#followMember();
   }
 
   #followMember(): void {
     if (this.isClosed) return;
-    const { servable } = this.#occupancy;
-    const { occupant } = this.#options.member;
-    const gone = occupant.type === 'absent' && occupant.isGone ? { isGone: occupant.isGone } : {};
-    if (!servable) return this.setState({ type: 'waiting', why: this.#occupancy.why, ...gone });
+    const { servable } = this.#targetSelector;
+    const { targetPod } = this.#options.member;
+    const gone = targetPod.type === 'absent' && targetPod.isGone ? { isGone: targetPod.isGone } : {};
+    if (!servable) return this.setState({ type: 'waiting', why: this.#targetSelector.why, ...gone });
     if (this.state.type !== 'listening') this.#carriers.warm(servable);
     if (servable.uid !== this.#inspected) this.#inspection = this.#inspect(servable);
     this.setState({ type: 'listening' });

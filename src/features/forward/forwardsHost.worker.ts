@@ -20,7 +20,7 @@ import { Forwards, isForwardId } from './registry.worker.ts';
 import { inspectServer } from './servers.worker.ts';
 import type { SetForwards } from './setForwards.worker.ts';
 import { podConnector } from './tunnel/podConnector.worker.ts';
-import type { ForwardIdentity, Occupant, PodConnector, MemberWatch } from './types.ts';
+import type { ForwardIdentity, TargetPod, PodConnector, MemberWatch } from './types.ts';
 import { workloadOf } from './workload.ts';
 import { Emitter, type Event } from '../../base/emitter.ts';
 
@@ -37,18 +37,18 @@ export function makeForwards(sessions: Sessions, clock: Clock, proxies: () => re
       return watchMember(
         () => sessions.findForCluster(identity),
         sessions.onDidReplace,
-        (now) => (now ? occupantAt(now, identity, now.client.clock.date()) : ended(identity)),
+        (now) => (now ? findTargetPod(now, identity, now.client.clock.date()) : ended(identity)),
         keepAlive,
       );
     },
-    connector: (identity) => connectorOf(sessions, identity),
+    connector: (identity) => createConnector(sessions, identity),
     inspect: async (identity, pod, localPort) =>
       inspectServer(await sessions.openForCluster(identity), identity, pod, localPort),
   });
 }
 
 /** Looks up the target's session on each use, because sessions can be replaced. */
-export function connectorOf(sessions: Sessions, target: ClusterRef): PodConnector {
+export function createConnector(sessions: Sessions, target: ClusterRef): PodConnector {
   const client = (): Client => {
     const session = sessions.findForCluster(target);
     if (!session) throw clusterChanged(target.context);
@@ -57,7 +57,7 @@ export function connectorOf(sessions: Sessions, target: ClusterRef): PodConnecto
   return podConnector({ server: client().server, connect: async (...args) => client().connect(...args) });
 }
 
-function ended({ context }: ForwardIdentity): Occupant {
+function ended({ context }: ForwardIdentity): TargetPod {
   const why = [clusterChanged(context).message, l10n.t('Start the forward again.')].join(' ');
   return { type: 'absent', why, forGood: true };
 }
@@ -140,7 +140,8 @@ export async function assertMayForward(
 
 /**
  * Returns whether the verb `get` is enough. It is before Kubernetes 1.35, or if the feature gate
- * AuthorizePodWebsocketUpgradeCreatePermission is off. The server checks permissions before it looks for the pod.
+ * AuthorizePodWebsocketUpgradeCreatePermission is off. The server checks permissions before it looks for the
+ * pod.
  */
 async function acceptsTunnel(client: Client, namespace: string, name = 'permission-check'): Promise<boolean> {
   try {
@@ -153,19 +154,23 @@ async function acceptsTunnel(client: Client, namespace: string, name = 'permissi
 }
 
 /** Returns a forward's pod, or why there is none. Returns undefined while the lists are loading. */
-export function occupantAt(session: Session, identity: ForwardIdentity, now: number): Occupant | undefined {
+export function findTargetPod(
+  session: Session,
+  identity: ForwardIdentity,
+  now: number,
+): TargetPod | undefined {
   const { store } = session;
   if (!session.listed(['pods', ...SETS[identity.member.type]], identity.namespace)) return undefined;
   const pods = podsAt(store, identity.namespace, identity.member);
   const staying = pods.find((pod) => pod.meta.deleting === undefined);
   const leaving = pods.filter((pod) => pod.meta.deleting !== undefined);
-  const found: Occupant = staying ? occupant(staying, now) : absence(store, identity, leaving[0]);
+  const found: TargetPod = staying ? targetPod(staying, now) : absence(store, identity, leaving[0]);
   return leaving.length === 0 ? found : { ...found, leaving: leaving.map((pod) => pod.meta.uid) };
 }
 
 const SETS = { ordinal: ['statefulsets'], node: ['daemonsets'], pod: [] } as const;
 
-function absence(store: Store, { namespace, member }: ForwardIdentity, leaving: Pod | undefined): Occupant {
+function absence(store: Store, { namespace, member }: ForwardIdentity, leaving: Pod | undefined): TargetPod {
   const absent = (why: string) => ({ type: 'absent', why }) as const;
   if (leaving) return absent(l10n.t('pod {0} is terminating', leaving.meta.name));
   if (member.type === 'pod') return absent(l10n.t("pod {0} doesn't exist", member.name));
@@ -180,7 +185,7 @@ function absence(store: Store, { namespace, member }: ForwardIdentity, leaving: 
 }
 
 /** A pod accepts connections once it is Ready, even before minReadySeconds have passed. */
-function occupant(pod: Pod, now: number): Occupant {
+function targetPod(pod: Pod, now: number): TargetPod {
   const { name, uid } = pod.meta;
   const { state } = podState(pod, now, 0);
   if (state === 'ready') return { type: 'ready', name, uid, ports: pod.ports };
@@ -193,16 +198,17 @@ function occupant(pod: Pod, now: number): Occupant {
 /**
  * Watches a port forward's pod, even across a change of session, as long as the target stays the same.
  * `session` returns undefined if the context now has a different target.
- * `findTargetPod` returns undefined while the pods are being listed again. The last known pod is used in the meantime.
+ * `findTargetPod` returns undefined while the pods are being listed again. The last known pod is used in the
+ * meantime.
  */
 export function watchMember(
   session: () => Session | undefined,
   replaced: Event<void>,
-  occupantAt: (session: Session | undefined) => Occupant | undefined,
+  findTargetPod: (session: Session | undefined) => TargetPod | undefined,
   /** Released together with the watch. */
   keepAlive?: Disposable,
 ): MemberWatch {
-  const changed = new Emitter<Occupant>();
+  const changed = new Emitter<TargetPod>();
   let bound: Session | undefined;
   let subscriptions: readonly Disposable[] = [];
   const unbind = (): void => subscriptions.forEach((subscription) => subscription.dispose());
@@ -215,12 +221,12 @@ export function watchMember(
     return now;
   };
   const look = (): void => {
-    const next = occupantAt(bind()) ?? occupant;
-    if (isSameJson(next, occupant)) return;
-    occupant = next;
+    const next = findTargetPod(bind()) ?? targetPod;
+    if (isSameJson(next, targetPod)) return;
+    targetPod = next;
     changed.fire(next);
   };
-  let occupant = occupantAt(bind()) ?? { type: 'absent', why: l10n.t('the pods are still loading') };
+  let targetPod = findTargetPod(bind()) ?? { type: 'absent', why: l10n.t('the pods are still loading') };
   const following = replaced(look);
   const end = toDisposable(() => {
     following.dispose();
@@ -229,8 +235,8 @@ export function watchMember(
     keepAlive?.dispose();
   });
   return {
-    get occupant() {
-      return occupant;
+    get targetPod() {
+      return targetPod;
     },
     onDidChange: changed.event,
     dispose: () => end.dispose(),

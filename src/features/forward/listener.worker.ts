@@ -26,8 +26,8 @@ export function isLoopback(address: string): boolean {
 }
 
 /**
- * Listens on `port` and passes each client to `accept` without reading from it. Port 0 means any port that is free on every address.
- * Loopback means 127.0.0.1 and, if available, ::1.
+ * Listens on `port` and passes each client to `accept` without reading from it. Port 0 means any port that is
+ * free on every address. Loopback means 127.0.0.1 and, if available, ::1.
  * @throws UserError (`port-taken`, `invalid`)
  */
 async function listen(address: string, port: number, ...rest: Rest): Promise<Listener> {
@@ -76,8 +76,9 @@ async function bindAll(address: string, port: number, ...[accept, onFailure]: Re
 }
 
 /**
- * Returns whether a program accepts connections at a loopback address. On macOS and Windows, binding that address succeeds even though
- * a local database listens on all addresses. Its clients would then reach the cluster instead.
+ * Returns whether a program accepts connections at a loopback address. On macOS and Windows, binding that
+ * address succeeds even though a local database listens on all addresses. Its clients would then reach the
+ * cluster instead.
  */
 function accepts(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {

@@ -115,7 +115,7 @@ export abstract class LocalPort implements Disposable {
   /** Connects a client to a pod. When the pod changes, call `onMemberChange` on the result. */
   protected connect(
     socket: Socket,
-    target: Pick<ConnectionHost, 'remotePort' | 'occupancy' | 'carriers' | 'request'>,
+    target: Pick<ConnectionHost, 'remotePort' | 'targetSelector' | 'carriers' | 'request'>,
     onEnd?: () => void,
   ): Connection {
     const { clock, log } = this.#options;

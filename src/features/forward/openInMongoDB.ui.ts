@@ -6,14 +6,14 @@ import { shortName } from '../../state/objects/refs.ts';
 import { ownAddress } from './copyForwardAddress.ui.ts';
 import { MONGODB_EXTENSION } from './mongoDBExtension.ui.ts';
 import { forwardRequests } from './protocol.ts';
-import { singleForwardsOf } from './stopForward.ui.ts';
+import { selectedSingleForwards } from './stopForward.ui.ts';
 
 /** *Open in MongoDB* passes a forward's connection string to MongoDB's extension, which saves it. */
 export async function openInMongoDB(
   { worker }: { worker: WorkerClient },
   ...args: readonly unknown[]
 ): Promise<void> {
-  const [row] = singleForwardsOf(args);
+  const [row] = selectedSingleForwards(args);
   if (row?.type !== 'forward') return;
   // Any extension can register a command with this name, and would get the password.
   const extension = vscode.extensions.getExtension(MONGODB_EXTENSION);

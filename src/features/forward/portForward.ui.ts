@@ -18,7 +18,7 @@ import type { Views } from '../tree/views.ui.ts';
 import { askPorts, portsFor, typePorts, type Ports } from './askPorts.ui.ts';
 import type { ForwardClient } from './forwardClient.ts';
 import { forwardRequests, type AdvertisedPorts, type StartForward } from './protocol.ts';
-import { forwardsOf } from './stopForward.ui.ts';
+import { selectedForwards } from './stopForward.ui.ts';
 
 interface Deps {
   readonly worker: WorkerClient;
@@ -103,7 +103,7 @@ function explainTakenPort(error: unknown): never {
 
 export async function changeForwardPorts(deps: Deps, ...args: readonly unknown[]): Promise<Started> {
   const { forwards } = deps;
-  const [row] = forwardsOf(args);
+  const [row] = selectedForwards(args);
   const known = row && forwards.started.get(row.id);
   if (!known) return undefined;
   const { identity, localPort } = known;

@@ -43,8 +43,8 @@ export const forwardRequests = {
   stopForward: request<{ id: string }, void>('forward/stop'),
   forwards: request<void, readonly TopRow[]>('forward/all'),
   /**
-   * Returns a connection string for a client that connects to the forward at `address` (host and port). The string contains a password,
-   * so show it only to the user who requested it.
+   * Returns a connection string for a client that connects to the forward at `address` (host and port). The
+   * string contains a password, so show it only to the user who requested it.
    */
   connectionString: request<{ id: string; address: string }, CopiedString>('forward/connectionString'),
   /** Returns whether a forward's workload exists, and isn't being deleted. */

@@ -43,7 +43,8 @@ export class Forwards implements Disposable {
 
   /**
    * Starts a forward unless it already exists, and returns its ID.
-   * If the local port is in use, takes the next free port that isn't `reserved`. With `isExact`, fails instead.
+   * If the local port is in use, takes the next free port that isn't `reserved`. With `isExact`, fails
+   * instead.
    * @throws UserError
    */
   start(

@@ -9,7 +9,7 @@ import { advertisedPorts } from './servers.worker.ts';
 import { SetForwards } from './setForwards.worker.ts';
 import { DisposableStore } from '../../base/disposable.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
-import { Coalescer, type Clock } from '../../base/timers.ts';
+import { Throttle, type Clock } from '../../base/timers.ts';
 import { matchesContext } from '../../state/objects/contexts.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import type { ForwardRow, ForwardSetRow } from '../../views/rows/rows.ts';
@@ -92,14 +92,14 @@ interface Sources {
 /** Pushes the rows of the Port Forwards view, throttled. */
 class ForwardRows extends DisposableStore {
   readonly #sources: Sources;
-  readonly #push: Coalescer;
+  readonly #push: Throttle;
   /** The rows that were last pushed, serialized and indexed by key. */
   #pushed = new Map<string, string>();
 
   constructor(sources: Sources, clock: Clock, send: (changes: readonly RowChange[]) => void) {
     super();
     this.#sources = sources;
-    this.#push = new Coalescer(pendingWork.trackTimers(clock), 100, () => {
+    this.#push = new Throttle(pendingWork.trackTimers(clock), 100, () => {
       const before = this.#pushed;
       const rows = this.all();
       this.#pushed = new Map(rows.map((row) => [row.key, JSON.stringify(row)]));

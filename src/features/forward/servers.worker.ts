@@ -8,11 +8,12 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
 import { kafkaListeners } from '../../systems/kafka.ts';
 import { isRedisCluster } from '../../systems/members.ts';
-import { serverOf, type PodIdentity, type Server } from '../../systems/server.ts';
+import { detectServer, type PodIdentity, type Server } from '../../systems/server.ts';
 import type { AdvertisedPorts } from './protocol.ts';
 import type { ForwardIdentity, Inspection } from './types.ts';
 
-// Some servers send their clients to other addresses. A port forward is then useless, or works only on certain ports.
+// Some servers send their clients to other addresses. A port forward is then useless, or works only on
+// certain ports.
 
 /** The maximum number of pods to forward to. Each one needs a local port. */
 export const MAX_PODS = 100;
@@ -34,7 +35,7 @@ export function serverAt(
       ?.containerPort;
   const declaring = containers.filter((container) => portOf(container) !== undefined);
   for (const container of declaring.length > 0 ? declaring : containers) {
-    const server = serverOf(container, pod);
+    const server = detectServer(container, pod);
     if (!server) continue;
     const port = portOf(container) ?? Number(remotePort);
     const isOwn = declaring.length > 0 || containers.length === 1;
@@ -155,7 +156,9 @@ export async function advertisedPorts(
   const { replicas = 1, ordinals: { start = 0 } = {}, template } = live?.spec ?? {};
   const listeners = Array.from({ length: Math.min(replicas, MAX_PODS) }, (_, i) => {
     const pod = { name: podName(set.name, start + i), namespace: set.namespace, ordinal: start + i };
-    const servers = (template?.spec?.containers ?? []).flatMap((container) => serverOf(container, pod) ?? []);
+    const servers = (template?.spec?.containers ?? []).flatMap(
+      (container) => detectServer(container, pod) ?? [],
+    );
     return servers.flatMap(kafkaListeners).find(({ localPort }) => localPort !== undefined);
   });
   const localPorts = listeners.flatMap((listener) => listener?.localPort ?? []);

@@ -37,7 +37,7 @@ export class SetForwards implements Disposable {
     this.stop(id);
     const live = session.store.setNamed(identity.member.setKind, identity.namespace, identity.member.set);
     const replicas = live?.kind === 'StatefulSet' ? live.replicas : 0;
-    const count = Math.max(replicas, membersOf(session, identity)?.all.length ?? 0);
+    const count = Math.max(replicas, listMembers(session, identity)?.all.length ?? 0);
     if (count > MAX_PODS) throw tooMany(identity.member.set, count);
     const set = new SetForward(id, wanted, this.#deps, session);
     this.#sets.set(id, set);
@@ -148,7 +148,7 @@ class SetForward implements Disposable {
     const { sessions, forwards } = this.#deps;
     const { identity } = this.#wanted;
     const session = sessions.findForCluster(identity);
-    const found = session && membersOf(session, identity);
+    const found = session && listMembers(session, identity);
     if (!found) return;
     const members = new Map(found.all.slice(0, MAX_PODS).map((member) => [memberKey(member), member]));
     for (const [key, id] of found.isComplete ? this.#forwardIds : []) {
@@ -196,7 +196,7 @@ interface SetMembers {
 }
 
 /** Returns a set's ordinals or nodes, even without pods, or undefined if it is missing or loading. */
-function membersOf(
+function listMembers(
   session: Session,
   { namespace, member }: ForwardIdentity<AllMembers>,
 ): SetMembers | undefined {

@@ -16,7 +16,7 @@ interface Deps {
 }
 
 export async function stopForward({ worker, forwards }: Deps, ...args: readonly unknown[]): Promise<void> {
-  const selected = forwardsOf(args);
+  const selected = selectedForwards(args);
   if (selected.length > 0) await stopAll(forwards, selected);
   else await forwards.stop(await pickForwardId({ worker, forwards }));
 }
@@ -28,7 +28,7 @@ export async function stopAllForwards({ worker, forwards }: Deps): Promise<void>
 }
 
 /** Returns the selected rows that can be stopped. A set's forwards can only be stopped together. */
-export function forwardsOf([clicked, selected]: readonly unknown[]): readonly TopRow[] {
+export function selectedForwards([clicked, selected]: readonly unknown[]): readonly TopRow[] {
   return rowsOf(clicked, selected).filter(
     (row): row is TopRow =>
       row.type === 'names' ||
@@ -38,7 +38,7 @@ export function forwardsOf([clicked, selected]: readonly unknown[]): readonly To
 }
 
 /** Returns the selected forwards and proxies without duplicates, including those of selected sets. */
-export function singleForwardsOf([clicked, selected]: readonly unknown[]): readonly (
+export function selectedSingleForwards([clicked, selected]: readonly unknown[]): readonly (
   ForwardRow | NamesRow
 )[] {
   const forwards = rowsOf(clicked, selected).flatMap((row): readonly (ForwardRow | NamesRow)[] => {

@@ -39,9 +39,10 @@ export interface PresentPod {
  * - `absent`: the pod doesn't exist, hasn't started or is being deleted.
  * - `forGood`: there will never be a pod, so the forward ends.
  * - `isGone`: the pod's set doesn't exist. The forward keeps waiting, because the set may be applied again.
- * - `leaving`: the UIDs of terminating pods. They accept no new connections, but keep their open connections until they exit.
+ * - `leaving`: the UIDs of terminating pods. They accept no new connections, but keep their open connections
+ *   until they exit.
  */
-export type Occupant = (
+export type TargetPod = (
   | ({ readonly type: 'ready' } & PresentPod)
   | ({ readonly type: 'unready'; readonly why: string } & PresentPod)
   | { readonly type: 'absent'; readonly why: string; readonly forGood?: true; readonly isGone?: true }
@@ -49,14 +50,15 @@ export type Occupant = (
 
 /** Watches the worker's store for changes to a forward's pod. */
 export interface MemberWatch {
-  readonly occupant: Occupant;
-  readonly onDidChange: Event<Occupant>;
+  readonly targetPod: TargetPod;
+  readonly onDidChange: Event<TargetPod>;
   dispose(): void;
 }
 
 /**
- * Connects to pods through an API server. The WebSockets are open but **paused**, so that no early frame is lost. The caller must
- * resume them. Rejects with UserErrors: `not-found` and `gone` mean that the pod doesn't exist any more.
+ * Connects to pods through an API server. The WebSockets are open but **paused**, so that no early frame is
+ * lost. The caller must resume them. Rejects with UserErrors: `not-found` and `gone` mean that the pod
+ * doesn't exist any more.
  */
 export interface PodConnector {
   readonly server: string;

@@ -147,7 +147,8 @@ class LogFollower {
   async #read(run: ContainerRun): Promise<void> {
     if (run.number !== this.#run) await this.#switchTo(run);
     const { clock, range } = this.#options;
-    // Reading without `follow` shows whether the log is still available, and gets through a gateway that holds back streams.
+    // Reading without `follow` shows whether the log is still available, and gets through a gateway that
+    // holds back streams.
     const isPolled = this.#wasCut || this.#client.isBuffered;
     const follow = range?.until === undefined && !isPolled;
     const started = clock.now();
@@ -181,8 +182,9 @@ class LogFollower {
   }
 
   /**
-   * Reads the lines that haven't been received yet. After a broken connection, reads the latest lines again. If they don't overlap with
-   * the lines that were already received, reads all lines since the last known time.
+   * Reads the lines that haven't been received yet. After a broken connection, reads the latest lines again.
+   * If they don't overlap with the lines that were already received, reads all lines since the last known
+   * time.
    */
   async #resume(query: Query): Promise<void> {
     const { latest } = this.#lines;
@@ -230,7 +232,7 @@ class LogFollower {
     const splitter = new LineSplitter(LONGEST_LINE, CONTINUED);
     const { until = Infinity } = this.#options.range ?? {};
     let isFirst = true;
-    for await (const lines of linesOf(chunks, splitter)) {
+    for await (const lines of splitLines(chunks, splitter)) {
       const [first] = lines;
       if (isFirst && first !== undefined && gap !== 'ignore' && this.#hasGapBefore(first)) {
         if (gap === 'stop') return false;
@@ -279,7 +281,7 @@ class LogFollower {
 /** What to do if a response doesn't begin with lines that were already received. */
 type Gap = 'ignore' | 'report' | 'stop';
 
-async function* linesOf(
+async function* splitLines(
   chunks: AsyncIterable<Uint8Array>,
   splitter: LineSplitter,
 ): AsyncGenerator<readonly string[]> {
@@ -342,7 +344,7 @@ function containerRun({ status = {} }: V1Pod, name: string | undefined): Contain
     running: state?.running !== undefined,
     hasLog: !isWaiting || lastState?.terminated !== undefined,
     hasPrevious: restartCount > 0 && !isWaiting,
-    lastExit: exitOf(lastState),
+    lastExit: describeExit(lastState),
     waitingFor: isLast || !isWaiting ? undefined : whyWaiting(container, status),
     isLast,
   };
@@ -360,9 +362,9 @@ function whyWaiting({ state, lastState }: V1ContainerStatus, status: V1PodStatus
     ? [
         l10n.t('init container {0}', init.name),
         init.state?.waiting?.reason,
-        exitOf(init.state) ?? exitOf(init.lastState),
+        describeExit(init.state) ?? describeExit(init.lastState),
       ]
-    : [reason, exitOf(lastState)];
+    : [reason, describeExit(lastState)];
   return parts.filter(Boolean).join(', ');
 }
 
@@ -371,7 +373,7 @@ function isInitializing({ state }: V1ContainerStatus): boolean {
   return state?.waiting?.reason !== 'PodInitializing' && state?.terminated?.exitCode !== 0;
 }
 
-function exitOf(state: V1ContainerStatus['state']): string | undefined {
+function describeExit(state: V1ContainerStatus['state']): string | undefined {
   if (!state?.terminated) return undefined;
   const { exitCode, reason } = state.terminated;
   const code = l10n.t('exit code {0}', exitCode);

@@ -19,7 +19,7 @@ export async function filterLog({ podLogs }: Deps, arg?: unknown): Promise<void>
     title: vscode.l10n.t('Filter Log'),
     prompt: vscode.l10n.t('Text or /regular expression/. Start with ! to hide matching lines.'),
     value: log.view.filter,
-    problemOf: filterProblem,
+    validate: filterProblem,
   });
   await withStatus(vscode.l10n.t('Searching the log…'), () => podLogs.show(log, { filter }));
 }
@@ -89,7 +89,7 @@ async function pickRange(title: string): Promise<LogRange> {
   const text = await askText({
     title,
     prompt: vscode.l10n.t('Start and end, for example 10:15 - 10:30 or 2026-05-01 22:00 - 2026-05-02 06:00'),
-    problemOf: (value) =>
+    validate: (value) =>
       parseRange(value, Date.now())
         ? undefined
         : vscode.l10n.t('Enter a start time, or a start and an end time.'),

@@ -114,8 +114,9 @@ export class LogDocument {
   }
 
   /**
-   * An editor stops following the log when the user scrolls up, even if the end stays visible, and resumes when the user scrolls down to the end.
-   * All other scrolling comes from layout changes, for example when a panel opens.
+   * An editor stops following the log when the user scrolls up, even if the end stays visible, and resumes
+   * when the user scrolls down to the end. All other scrolling comes from layout changes, for example when a
+   * panel opens.
    */
   scrolled(editor: vscode.TextEditor): void {
     const top = topOf(editor);
@@ -140,7 +141,8 @@ export class LogDocument {
   #revealEnd(editor: vscode.TextEditor): void {
     this.#scrolling.push(editor);
     reveal(editor, editor.document.lineCount - 1);
-    // `revealRange` returns no promise. The window handles requests in order, so it has scrolled when it responds to the next one.
+    // `revealRange` returns no promise. The window handles requests in order, so it has scrolled when it
+    // responds to the next one.
     const done = (): void => void this.#scrolling.shift();
     vscode.commands.executeCommand('noop').then(done, done);
   }

@@ -25,7 +25,8 @@ const NEWLINE = 10;
 
 /**
  * Stores up to 1 GB of a log's latest lines in a temporary file.
- * The file is unlinked as soon as it is opened, so other programs can't open it and the system frees the space even after a crash.
+ * The file is unlinked as soon as it is opened, so other programs can't open it and the system frees the
+ * space even after a crash.
  */
 export class LogFile implements Disposable {
   readonly #file: FileHandle;
@@ -145,7 +146,8 @@ function split(bytes: Buffer): readonly string[] {
 }
 
 /**
- * Writes the text to a file that the user has chosen. An existing file is unchanged until the text is complete, unless its folder is read-only.
+ * Writes the text to a file that the user has chosen. An existing file is unchanged until the text is
+ * complete, unless its folder is read-only.
  * @throws UserError with the reason
  */
 export async function save(path: string, parts: AsyncIterable<string>): Promise<void> {

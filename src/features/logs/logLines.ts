@@ -17,8 +17,8 @@ export interface LogLine {
 }
 
 /**
- * Reads a log's lines. After a reconnect, omits lines that were already received. Timestamps alone don't identify a line, because
- * they can repeat or go backwards.
+ * Reads a log's lines. After a reconnect, omits lines that were already received. Timestamps alone don't
+ * identify a line, because they can repeat or go backwards.
  */
 export class LogLines {
   readonly #name: string;
@@ -49,13 +49,13 @@ export class LogLines {
   }
 
   isRepeated(line: string): boolean {
-    return (this.#repeated.get(keyOf(line)) ?? 0) > 0;
+    return (this.#repeated.get(hashLine(line)) ?? 0) > 0;
   }
 
   take(lines: readonly string[]): readonly LogLine[] {
     const taken: LogLine[] = [];
     for (const raw of lines) {
-      const key = keyOf(raw);
+      const key = hashLine(raw);
       const repeated = this.#repeated.get(key) ?? 0;
       if (repeated > 0) {
         this.#repeated.set(key, repeated - 1);
@@ -93,7 +93,7 @@ export function parseLine(raw: string): { readonly time: string; readonly text: 
 }
 
 /** Returns a 53-bit hash of a line. It fits in a number, which saves memory. */
-function keyOf(line: string): number {
+function hashLine(line: string): number {
   let high = 0;
   let low = 0;
   for (let i = 0; i < line.length; i++) {

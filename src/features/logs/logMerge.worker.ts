@@ -34,8 +34,8 @@ interface Source {
 }
 
 /**
- * Merges logs by time. A line is delivered once each of the other logs has either sent a newer line or been quiet for a moment.
- * Keeps the order within each log, and buffers a limited number of lines.
+ * Merges logs by time. A line is delivered once each of the other logs has either sent a newer line or been
+ * quiet for a moment. Keeps the order within each log, and buffers a limited number of lines.
  */
 export class LogMerge implements Disposable {
   readonly #clock: Clock;

@@ -26,8 +26,9 @@ interface PodLog extends LogOptions {
 }
 
 /**
- * Follows the log of a pod. When the pod is re-created, continues with the log of the new pod. Resolves only if `range` ends in the past.
- * Rejects when the signal aborts. Also rejects if the log can't be read and there is no `onError`.
+ * Follows the log of a pod. When the pod is re-created, continues with the log of the new pod. Resolves only
+ * if `range` ends in the past. Rejects when the signal aborts. Also rejects if the log can't be read and
+ * there is no `onError`.
  */
 export async function followMember(session: Session, log: PodLog, signal: AbortSignal): Promise<void> {
   const { onLines, range } = log;
@@ -66,7 +67,8 @@ async function followPod(
   let isActive = true;
   let isWriting = false;
   let error: UserError | undefined;
-  // If a node is lost, the logs of its deleted pods don't end by themselves. End them when no more lines arrive.
+  // If a node is lost, the logs of its deleted pods don't end by themselves. End them when no more lines
+  // arrive.
   const check = setInterval(() => {
     // While the pods are being listed again, a missing pod may still exist.
     const isGone = member && !store.pod(pod.uid) && session.listed(['pods'], pod.namespace);

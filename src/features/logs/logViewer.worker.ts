@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { Disposable } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
-import { Coalescer, type Clock } from '../../base/timers.ts';
+import { Throttle, type Clock } from '../../base/timers.ts';
 import { cutLine } from '../../kube/api/lines.ts';
 import { formatJsonLine } from '../../base/jsonLine.ts';
 import { CONTINUED, parseLine, type LogLine } from './logLines.ts';
@@ -108,14 +108,14 @@ interface Shown {
 /** Stores the lines of a log, and sends the editor the latest lines that match the user's filter. */
 export class LogViewer implements Disposable {
   readonly #deps: Deps;
-  readonly #soon: Coalescer;
+  readonly #soon: Throttle;
   /** The current view. Undefined after `dispose`. */
   #shown: Shown | undefined;
   #sending = Promise.resolve();
 
   constructor(deps: Deps, view: LogView) {
     this.#deps = deps;
-    this.#soon = new Coalescer(deps.clock, INTERVAL, () => void this.flush());
+    this.#soon = new Throttle(deps.clock, INTERVAL, () => void this.flush());
     this.#shown = { view, filter: compileFilter(view.filter, deps.clock) };
   }
 
@@ -145,7 +145,7 @@ export class LogViewer implements Disposable {
     const filter = compileFilter(view.filter, this.#deps.clock);
     try {
       for await (const records of this.#deps.file.forwards()) {
-        if (records) yield textOf(await this.#select(records, { view, filter }));
+        if (records) yield joinLines(await this.#select(records, { view, filter }));
         else yield `[${l10n.t('Earlier lines are no longer stored.')}]\n`;
       }
     } finally {
@@ -187,8 +187,8 @@ export class LogViewer implements Disposable {
   }
 
   /**
-   * Returns the next part for the editor. If too many lines arrive at once, the part contains only the latest lines.
-   * Once the editor has caught up, the next part contains the whole text, including the skipped lines.
+   * Returns the next part for the editor. If too many lines arrive at once, the part contains only the latest
+   * lines. Once the editor has caught up, the next part contains the whole text, including the skipped lines.
    */
   async #next(shown: Shown): Promise<LogPart> {
     const wasBehind = shown.isBehind;
@@ -210,9 +210,9 @@ export class LogViewer implements Disposable {
       const selected = await this.#select(records, shown);
       const found = selected.flatMap((line) => cutLine(line, LONGEST_LINE, mark)).concat(lines);
       lines = latestLines(found, limit);
-      if (lines.length < found.length) return { text: textOf(lines), starts: 'later' };
+      if (lines.length < found.length) return { text: joinLines(lines), starts: 'later' };
     }
-    return { text: textOf(lines), starts: begin === 0 && file.isCut ? 'later' : 'first' };
+    return { text: joinLines(lines), starts: begin === 0 && file.isCut ? 'later' : 'first' };
   }
 
   /** Returns the lines that match the filter, and all notices. */
@@ -249,6 +249,6 @@ interface StoredLine {
   readonly isNotice: boolean;
 }
 
-function textOf(lines: readonly string[]): string {
+function joinLines(lines: readonly string[]): string {
   return lines.length === 0 ? '' : `${lines.join('\n')}\n`;
 }

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { containersPicker } from '../../host/pickContainer.ts';
-import { podOfCause, selectedPods, selectedSet, setOf } from '../../host/pickers.ts';
+import { findPodWithCause, selectedPods, selectedSet, setOf } from '../../host/pickers.ts';
 import { pickSome } from '../../host/quickInput.ts';
 import { rowOf, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -27,7 +27,7 @@ export async function showPodLogs(
   const rows = rowsOf(args[0], args[1]);
   const pods = rows.flatMap((row) => (isMember(row) && row.pod ? [row.pod] : []));
   const choices: Choice[] = pods.length > 0 ? [{ pods }] : [];
-  for (const set of rows.flatMap(setOf)) choices.push({ set, ...(await contentOf(worker, set)) });
+  for (const set of rows.flatMap(setOf)) choices.push({ set, ...(await requestMembers(worker, set)) });
   const containers = rows.filter((row) => row.type === 'container');
   for (const container of containers) await openContainer(podLogs, container);
   if (choices.length + containers.length === 0) choices.push(await choose(worker, args, title));
@@ -45,7 +45,7 @@ export async function showPreviousLog(
   const row = rowOf(arg);
   if (row?.type === 'container') return openPrevious(podLogs, row.pod, row.name, row.restarts);
   const object = row && rowCause(row)?.object;
-  const pod = await podOfCause(worker, row);
+  const pod = await findPodWithCause(worker, row);
   if (!pod || object?.kind !== 'Container') {
     const message = vscode.l10n.t('The pod has changed in the meantime. Use Show Pod Logs.');
     throw new UserError({ code: 'conflict', message });
@@ -71,7 +71,7 @@ function openPrevious(podLogs: PodLogs, pod: PodRef, container: string, restarts
   });
 }
 
-async function contentOf(worker: WorkerClient, set: SetRef) {
+async function requestMembers(worker: WorkerClient, set: SetRef) {
   const { kind, namespace, name } = set;
   const { members, containers } = await worker.request(viewRequests.members, {
     kind,
@@ -90,7 +90,7 @@ async function choose(worker: WorkerClient, args: readonly unknown[], title: str
   if (isOnePod || rowsOf(arg, args[1]).length > 0)
     return { pods: (await selectedPods(worker, args, title)).map(({ pod }) => pod) };
   const set = await selectedSet(worker, arg, title);
-  const { members, containers } = await contentOf(worker, set);
+  const { members, containers } = await requestMembers(worker, set);
   const choices = members.flatMap((row) => {
     const { label, description } = present(row);
     return row.pod ? [{ label, description, pod: row.pod }] : [];

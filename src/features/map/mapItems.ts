@@ -7,7 +7,7 @@ import { isNodeReady, strandedSince, type StateFacts, failedAt } from '../../sta
 import { ZONE } from '../../domain/names.ts';
 import type { DaemonSet, Node, Pod } from '../../state/objects/objects.ts';
 import { podStateOnNode, compareOnNode } from '../../views/rows/nodeRows.ts';
-import { nodeMembersOf, expectStateChange, podSources } from '../../views/rows/setRows.ts';
+import { getNodeMembers, expectStateChange, podSources } from '../../views/rows/setRows.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { Tile } from './map.ts';
 
@@ -76,7 +76,7 @@ function nodeProblem({ conditions }: Node): Pick<Tile, 'since' | 'reason'> {
 }
 
 export function daemonSetTiles(set: DaemonSet, groupBy: string, sources: RowSources): readonly Tile[] {
-  return nodeMembersOf(set, sources).members.map((member) => {
+  return getNodeMembers(set, sources).members.map((member) => {
     const { node: name, pod, state } = member;
     const node = sources.view.node(name);
     const since = pod && isProblem(member) ? { since: strandedSince(pod, node) ?? failedAt(pod) } : {};

@@ -27,7 +27,7 @@ export function eventLines(events: readonly TypedEvent[], now: number): readonly
   const unique = new Map(
     events.filter((event) => !isFromRepair(event)).map((event) => [event.meta.uid, event]),
   );
-  return [...Map.groupBy(unique.values(), keyOf).values()]
+  return [...Map.groupBy(unique.values(), mergeKey).values()]
     .map((all) => ({ all, newest: all.reduce((a, b) => (b.last >= a.last ? b : a)) }))
     .sort(({ newest: a }, { newest: b }) => ORDER.indexOf(a.type) - ORDER.indexOf(b.type) || b.last - a.last)
     .map(({ all, newest: { type, reason, message, last } }) => ({
@@ -41,7 +41,7 @@ export function eventLines(events: readonly TypedEvent[], now: number): readonly
 }
 
 /** Ignores the object's name in the message, and the pods and claims in a set's routine events. */
-function keyOf({ type, reason, message, involved: { kind, name, uid } }: TypedEvent): string {
+function mergeKey({ type, reason, message, involved: { kind, name, uid } }: TypedEvent): string {
   const isRoutine = type === 'normal' && isSetKind(kind);
   const text = isRoutine
     ? message.split(' ').filter((word) => !word.includes(name))

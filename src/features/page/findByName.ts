@@ -6,8 +6,9 @@ import type { NameMatch } from './protocol.ts';
 const MAX_MATCHES = 100;
 
 /**
- * Returns the sets and pods whose namespace or name contains each word of `text`. Exact names come first, then sets, then pods. Without
- * words, returns only sets. Sorts only the pods that it may return, because there can be 150,000.
+ * Returns the sets and pods whose namespace or name contains each word of `text`. Exact names come first,
+ * then sets, then pods. Without words, returns only sets. Sorts only the pods that it may return, because
+ * there can be 150,000.
  */
 export function findByName(
   text: string,

@@ -3,8 +3,8 @@ import { shortListText } from '../../base/listText.ts';
 import { topProblems, type Page } from './page.ts';
 
 /**
- * Returns the causes to show below the lines of a page, by the `id` of their member. Each cause appears once: at the top of the page, or
- * else on its first line, which names the others.
+ * Returns the causes to show below the lines of a page, by the `id` of their member. Each cause appears once:
+ * at the top of the page, or else on its first line, which names the others.
  */
 export function lineCauses(page: Page): ReadonlyMap<string, string> {
   const atTop = topProblems(page).map(({ summary }) => summary);

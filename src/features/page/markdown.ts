@@ -12,8 +12,9 @@ const MAX_WARNINGS = 5;
 const HARMLESS_WORD = /^["(]?[\p{L}\p{N}·]+(?:(?:[-/']|(?<=\d):(?=\d))[\p{L}\p{N}]+)*[%")]*[.,:;]?$/u;
 
 /**
- * Summarizes a page for a chat. Uses lists, because few chats show tables. Text from the cluster can't become a link or
- * mention somebody. Omits the log of the selected pod. `connection` says why the page is outdated, if it is.
+ * Summarizes a page for a chat. Uses lists, because few chats show tables. Text from the cluster can't become
+ * a link or mention somebody. Omits the log of the selected pod. `connection` says why the page is outdated,
+ * if it is.
  */
 export function pageMarkdown(page: Page, date: Date, connection = ''): string {
   const { kind, name, status, origin, fullContext, members, total, events = [] } = page;
@@ -38,11 +39,15 @@ function problemLines({ summary, since, evidence, remedy }: PageProblem): readon
   return [`**${l10n.t('Cause')}:** ${inert(summary)}`, ...items.filter(Boolean).map((item) => `- ${item}`)];
 }
 
-function evidenceBlocks({ logs = [], related, culprit }: PageProblem): readonly (readonly string[])[] {
+function evidenceBlocks({
+  logs = [],
+  related,
+  responsibleObject,
+}: PageProblem): readonly (readonly string[])[] {
   return [
     ...logs.map(({ label, lines }) => fenced([`# ${label}`, ...lines])),
     related ? [code(related.text)] : [],
-    culprit ? fenced([`# ${culprit.object}`, culprit.kubectl]) : [],
+    responsibleObject ? fenced([`# ${responsibleObject.object}`, responsibleObject.kubectl]) : [],
   ];
 }
 

@@ -1,4 +1,4 @@
-import type { Culprit } from '../../state/causes/culprit.ts';
+import type { ResponsibleObject } from '../../state/causes/responsibleObject.ts';
 import type { Phase } from '../../state/members/podHistory.ts';
 import type { NodeRef, SetRef } from '../../state/objects/refs.ts';
 import type { Row } from '../../views/rows/rows.ts';
@@ -43,7 +43,7 @@ export interface PageProblem {
   readonly node?: string;
   /** The end of the log of each container that has started and isn't ready. */
   readonly logs?: readonly Fact[];
-  readonly culprit?: Culprit | undefined;
+  readonly responsibleObject?: ResponsibleObject | undefined;
   /** A set with a problem that the logs name. `id` is that of its entry in {@link PageRows}. */
   readonly related?: { readonly id: string; readonly name: string; readonly text: string } | undefined;
   /** The other causes of the set. */

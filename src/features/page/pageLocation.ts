@@ -7,7 +7,7 @@ import type { PageQuery } from './page.ts';
 export type PageLocation = Pick<PageQuery, 'subject' | 'selected'>;
 
 /** Returns the page that shows a row. A pod whose set is unknown is shown on the page of its node. */
-export function pageLocationOf(row: Row): PageLocation | undefined {
+export function toPageLocation(row: Row): PageLocation | undefined {
   if (isSetRow(row)) return { subject: row.set };
   switch (row.type) {
     case 'ordinal':

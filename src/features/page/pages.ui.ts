@@ -3,7 +3,7 @@ import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { timeText } from '../../base/duration.ts';
 import { UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
-import { contextValueOf, type Commands } from '../../host/command.ts';
+import { computeContextValue, type Commands } from '../../host/command.ts';
 import { showError } from '../../host/errors.ts';
 import { showStatus } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -15,7 +15,7 @@ import { pageHtml } from './html.ts';
 import { pageMarkdown } from './markdown.ts';
 import type { Button, PageChoices, Page, PageMessage, PageQuery, PageRequest, PageUpdate } from './page.ts';
 import { topProblems } from './page.ts';
-import { pageLocationOf, type PageLocation } from './pageLocation.ts';
+import { toPageLocation, type PageLocation } from './pageLocation.ts';
 import { pageChanged, pagesShown } from './protocol.ts';
 
 interface Deps {
@@ -119,7 +119,7 @@ export class Pages implements Disposable {
   }
 
   #contextValue(row: Row): string {
-    return contextValueOf(this.#deps.commands, row, this.#connection ?? {}, pageCause(row));
+    return computeContextValue(this.#deps.commands, row, this.#connection ?? {}, pageCause(row));
   }
 
   #create(name: 'map' | 'page', preserveFocus: boolean): Editor {
@@ -242,7 +242,7 @@ export class Pages implements Disposable {
       }
       case 'showSet': {
         const row = editor.rows.get(request.member);
-        const location = row && pageLocationOf(row);
+        const location = row && toPageLocation(row);
         return location && this.show(location, false);
       }
     }
@@ -279,7 +279,12 @@ function pageChangedError(): UserError {
 
 /** Copies a command only if the page offers it. */
 async function copyKubectl(page: Page | undefined, kubectl: string): Promise<void> {
-  if (!topProblems(page).some(({ culprit }) => culprit && culprit.kubectl === kubectl)) return;
+  if (
+    !topProblems(page).some(
+      ({ responsibleObject }) => responsibleObject && responsibleObject.kubectl === kubectl,
+    )
+  )
+    return;
   await vscode.env.clipboard.writeText(kubectl);
   showStatus(vscode.l10n.t('Copied the kubectl command.'));
 }

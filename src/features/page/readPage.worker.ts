@@ -69,8 +69,8 @@ export function readVersions(
 }
 
 /**
- * Returns the images of a revision by container. Prefers a pod to the ControllerRevision, because more users may read pods. The revision
- * label of a StatefulSet's pod is the name of that object.
+ * Returns the images of a revision by container. Prefers a pod to the ControllerRevision, because more users
+ * may read pods. The revision label of a StatefulSet's pod is the name of that object.
  */
 function readImages(
   namespace: string,

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { DisposableStore } from '../../base/disposable.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
-import { Coalescer, DeadlineTimer } from '../../base/timers.ts';
+import { Throttle, DeadlineTimer } from '../../base/timers.ts';
 import type { DeniedPermissions } from '../../operations/deniedPermissions.worker.ts';
 import type { Node, SetObject } from '../../state/objects/objects.ts';
 import { setKinds, setResources, type ClusterRef } from '../../state/objects/refs.ts';
@@ -12,7 +12,7 @@ import type { ViewServices } from '../../views/services.ts';
 import { MapView } from '../map/mapView.worker.ts';
 import { findByName } from './findByName.ts';
 import type { PageQuery, PageRows, PageUpdate, Subject } from './page.ts';
-import { pageOf } from './pageOf.worker.ts';
+import { buildPage } from './buildPage.worker.ts';
 import { pageChanged, pageRequests, pagesShown } from './protocol.ts';
 import { Reads } from './reads.worker.ts';
 
@@ -44,7 +44,7 @@ export function servePages(services: ViewServices, denied: DeniedPermissions): v
 class VisiblePages extends DisposableStore {
   readonly #services: ViewServices;
   readonly #denied: DeniedPermissions;
-  readonly #update: Coalescer;
+  readonly #update: Throttle;
   readonly #tick: DeadlineTimer;
   #queries: readonly PageQuery[] = [];
   #shown = new Map<number, Shown>();
@@ -59,7 +59,7 @@ class VisiblePages extends DisposableStore {
     const request = (): void => {
       if (this.#queries.length > 0) this.#update.request();
     };
-    this.#update = this.add(new Coalescer(pendingWork.trackTimers(clock), INTERVAL, () => this.#flush()));
+    this.#update = this.add(new Throttle(pendingWork.trackTimers(clock), INTERVAL, () => this.#flush()));
     this.#tick = this.add(new DeadlineTimer(clock, request));
     this.add(sessions.onDidChange(request));
     this.add(sessions.onDidReplace(request));
@@ -84,10 +84,10 @@ class VisiblePages extends DisposableStore {
     for (const query of this.#queries) {
       const shown = before.get(query.id) ?? { rows: [] };
       this.#shown.set(query.id, shown);
-      const object = query.subject && objectOf(query.subject, sources);
+      const object = query.subject && findSubject(query.subject, sources);
       const page = object
-        ? pageOf(object, query, { session, contextLabel, service, sources, reads })
-        : { notice: noticeOf(query.subject, sources, session.namespaces, contextLabel), rows: [] };
+        ? buildPage(object, query, { session, contextLabel, service, sources, reads })
+        : { notice: noticeText(query.subject, sources, session.namespaces, contextLabel), rows: [] };
       const text = JSON.stringify(page);
       const update = { ...(text === shown.text ? {} : page), ...mapUpdate(query, object, shown, sources) };
       Object.assign(shown, { text, rows: page.rows });
@@ -144,7 +144,7 @@ function isIn({ context, clusterId }: Subject, cluster: ClusterRef): boolean {
 }
 
 /** Finds the subject by cluster and name, so that its page continues when it is re-created. */
-function objectOf(subject: Subject, { view }: RowSources): SetObject | Node | undefined {
+function findSubject(subject: Subject, { view }: RowSources): SetObject | Node | undefined {
   if (!isIn(subject, view)) return undefined;
   return subject.kind === 'Node'
     ? view.node(subject.name)
@@ -152,7 +152,7 @@ function objectOf(subject: Subject, { view }: RowSources): SetObject | Node | un
 }
 
 /** Explains why there is nothing to show. Returns '' for a map that can be shown. */
-function noticeOf(
+function noticeText(
   subject: Subject | undefined,
   sources: RowSources,
   namespaces: readonly string[] | undefined,

@@ -4,7 +4,7 @@ import { rowOf } from '../../host/selection.ts';
 import { requireTrust } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { Pages } from './pages.ui.ts';
-import { pageLocationOf } from './pageLocation.ts';
+import { toPageLocation } from './pageLocation.ts';
 
 /** *Show Details* opens the page of a set or node. A pod is selected on the page of its set. */
 export async function showDetails(
@@ -12,7 +12,7 @@ export async function showDetails(
   ...[clicked, , options]: readonly unknown[]
 ): Promise<void> {
   const row = rowOf(clicked);
-  const location = (row && pageLocationOf(row)) ?? {
+  const location = (row && toPageLocation(row)) ?? {
     subject: await selectedSet(worker, clicked, vscode.l10n.t('Show Details')),
   };
   await pages.show(location, (options as { preserveFocus?: boolean } | undefined)?.preserveFocus === true);

@@ -4,7 +4,7 @@ import type { OrdinalMember } from '../../state/members/ordinalMembers.ts';
 import { podKey, type PodHistory } from '../../state/members/podHistory.ts';
 import type { StatefulSet } from '../../state/objects/objects.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
-import { expectStateChange, podSources, ordinalMembersOf } from '../../views/rows/setRows.ts';
+import { expectStateChange, podSources, getOrdinalMembers } from '../../views/rows/setRows.ts';
 import type { Timeline } from './page.ts';
 
 /** Returns the timelines of a StatefulSet's ordinals, and records their current phases. */
@@ -16,7 +16,7 @@ export function timelines(
 ): readonly Timeline[] {
   const { view, now } = sources;
   const { namespace } = set.meta;
-  return ordinalMembersOf(set, sources)
+  return getOrdinalMembers(set, sources)
     .ordinals.filter(({ name }) => isWanted(name))
     .map((found) => {
       const member = found.pod ? found : { ...found, ...orphan(set, found, sources) };

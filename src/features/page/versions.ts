@@ -1,11 +1,12 @@
-import { imageOf } from '../../systems/images.ts';
+import { parseImageReference } from '../../systems/images.ts';
 
 /** The length of an abbreviated hash. */
 const SHORT = 7;
 
 /**
- * Returns a label for each revision, given the images of its containers. The label is the tag of the first image that differs between the
- * revisions, with its name if that differs, too. The revision's hash is added if the tags don't tell revisions apart, and is used alone if the images are unknown.
+ * Returns a label for each revision, given the images of its containers. The label is the tag of the first
+ * image that differs between the revisions, with its name if that differs, too. The revision's hash is added
+ * if the tags don't tell revisions apart, and is used alone if the images are unknown.
  */
 export function versionLabels(
   images: ReadonlyMap<string, readonly string[] | undefined>,
@@ -30,11 +31,11 @@ export function versionLabels(
 }
 
 function nameOf(image: string): string {
-  return imageOf(image).repository.split('/').at(-1) ?? '';
+  return parseImageReference(image).repository.split('/').at(-1) ?? '';
 }
 
 /** Returns the start of the digest if there is no tag. */
 function tagOf(image: string): string {
-  const { tag, digest } = imageOf(image);
+  const { tag, digest } = parseImageReference(image);
   return tag ?? (digest ? `@${digest.slice(digest.indexOf(':') + 1).slice(0, SHORT)}` : 'latest');
 }

@@ -5,13 +5,13 @@ import type { Settings } from '../../host/settings.ts';
 import { catalogue, type ListedSystem } from '../../manifests/scaffold/catalogue.ts';
 import { installGuides } from '../../manifests/scaffold/installGuides.ts';
 import {
-  existingObject,
+  nameConflictWarning,
   initialAnswer,
-  objectsOf,
+  listExistingObjects,
   suggestions,
   type ExistingObject,
 } from '../../manifests/scaffold/existingObjects.ts';
-import { problemOf, scaffold } from '../../manifests/scaffold/scaffold.ts';
+import { validateAnswer, scaffold } from '../../manifests/scaffold/scaffold.ts';
 import type { Answers, ScaffoldQuestion, System } from '../../manifests/scaffold/system.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { showInstallGuide } from './installGuide.ui.ts';
@@ -47,7 +47,7 @@ export async function runScaffold(
   const variants = catalogue(kind).flatMap(listVariants);
   const guides = kind === 'DaemonSet' ? installGuides() : [];
   const objectsInFiles = (): readonly ExistingObject[] =>
-    objectsOf(
+    listExistingObjects(
       [...deps.manifests()].map(({ uri, manifest }) => ({
         where: vscode.workspace.asRelativePath(vscode.Uri.parse(uri)),
         manifest,
@@ -117,7 +117,7 @@ function lastAnswers(system: System, { choices }: ScaffoldDeps): Answers {
   const last = choices.scaffold(system.id);
   const valid = system.questions.filter((question) => {
     const answer = last[question.id];
-    return answer !== undefined && problemOf(question, answer) === undefined;
+    return answer !== undefined && validateAnswer(question, answer) === undefined;
   });
   return Object.fromEntries(valid.map(({ id }) => [id, last[id] ?? '']));
 }
@@ -167,7 +167,7 @@ async function questionStep(
     const changed = { ...answers, [id]: text };
     const objects = await findObjects(changed['namespace']);
     // Scaffolds often share a namespace, so an existing one isn't worth a warning.
-    return existingObject(
+    return nameConflictWarning(
       system,
       changed,
       objects.filter(({ kind }) => kind !== 'Namespace'),

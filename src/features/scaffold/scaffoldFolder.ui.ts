@@ -5,8 +5,9 @@ import { poll } from '../../base/waiting.ts';
 import type { Scaffold } from '../../manifests/scaffold/scaffold.ts';
 
 /**
- * Returns the folder for new files: the selected folder, or the folder of the selected file. Without a selection, returns the
- * folder of the file in the editor, or else the workspace folder. Returns undefined if no folder is open.
+ * Returns the folder for new files: the selected folder, or the folder of the selected file. Without a
+ * selection, returns the folder of the file in the editor, or else the workspace folder. Returns undefined if
+ * no folder is open.
  */
 export async function targetFolder(selected: vscode.Uri | undefined): Promise<vscode.Uri | undefined> {
   if (selected) {

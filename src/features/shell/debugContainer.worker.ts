@@ -21,14 +21,17 @@ export async function untilDebuggerRuns(
     const hasEnded = ['Succeeded', 'Failed'].includes(live.status?.phase ?? '');
     if (live.metadata?.deletionTimestamp || hasEnded) throw podGone(pod);
     const status = live.status?.ephemeralContainerStatuses?.find(({ name }) => name === container);
-    const failure = status && failureOf(status);
+    const failure = status && findStartError(status);
     if (failure) throw failure;
     return status?.state?.running !== undefined;
   };
   await poll(isRunning, { clock: client.clock, interval: 500, signal });
 }
 
-function failureOf({ image, state: { waiting, terminated } = {} }: V1ContainerStatus): UserError | undefined {
+function findStartError({
+  image,
+  state: { waiting, terminated } = {},
+}: V1ContainerStatus): UserError | undefined {
   const { reason = 'ContainerCreating', message = reason } = waiting ?? {};
   // The kubelet may report a failed start before it reports the container as terminated.
   if (terminated || reason === 'RunContainerError') {

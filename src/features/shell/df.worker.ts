@@ -29,7 +29,7 @@ export async function measureWithDf(
   signal: AbortSignal,
 ): Promise<Measurement> {
   let problem = l10n.t('No running container mounts it.');
-  const mounts = mountsOf(await readSamePod(client, pod, signal), claim);
+  const mounts = findMounts(await readSamePod(client, pod, signal), claim);
   for (const { container, path } of mounts) {
     const df = (...args: string[]) => runProgram(client, { pod, container }, ['df', ...args], signal);
     // GNU and BusyBox share these options. -P prints one line for each path.
@@ -52,7 +52,7 @@ export async function measureWithDf(
   });
 }
 
-function mountsOf({ metadata, spec, status }: V1Pod, claim: string): readonly Mount[] {
+function findMounts({ metadata, spec, status }: V1Pod, claim: string): readonly Mount[] {
   const volumes = (spec?.volumes ?? [])
     .filter((volume) => claimOfVolume(metadata?.name ?? '', volume) === claim)
     .map(({ name }) => name);

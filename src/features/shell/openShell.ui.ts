@@ -73,7 +73,8 @@ class Shell implements vscode.Pseudoterminal {
       this.#worker.on(shellData, async ({ id, text }) => {
         if (id !== this.#id) return;
         this.#write.fire(text);
-        // Extension terminals have no flow control. As a substitute, send a no-op command after the text and wait for its response.
+        // Extension terminals have no flow control. As a substitute, send a no-op command after the text and
+        // wait for its response.
         await vscode.commands.executeCommand('noop').then(undefined, () => undefined);
       }),
       this.#worker.on(streamEnded, ({ id, error }) => {

@@ -6,7 +6,7 @@ import { systemClock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import {
   ERROR,
-  frameOf,
+  parseFrame,
   parseStatus,
   PROTOCOLS,
   RESIZE,
@@ -122,7 +122,7 @@ export class Shell {
 
   #receive(data: RawData): void {
     if (this.#ended) return;
-    const { channel, payload } = frameOf(data);
+    const { channel, payload } = parseFrame(data);
     if (channel === STDOUT || channel === STDERR) this.#emit(this.#decoder.decode(payload, { stream: true }));
     else if (channel === ERROR && payload.length > 0) this.#status = parseStatus(payload.toString('utf8'));
   }
@@ -169,16 +169,16 @@ export class Shell {
     if (this.#ended) return;
     this.#showRest();
     this.#ended = true;
-    this.#listener.onEnd(endOf(this.#status, this.#head));
+    this.#listener.onEnd(parseEnd(this.#status, this.#head));
   }
 }
 
-function endOf(status: V1Status | undefined, output: string): { exitCode: number } | { error: UserError } {
+function parseEnd(status: V1Status | undefined, output: string): { exitCode: number } | { error: UserError } {
   if (status?.status === 'Success') return { exitCode: 0 };
   const [firstLine = ''] = output.trimStart().split('\n');
   if ([status?.message ?? '', firstLine].some((text) => MISSING_SHELL.test(text)))
     return { error: noShell(l10n.t('This container has no shell.')) };
-  const exitCode = exitCodeOf(status);
+  const exitCode = parseExitCode(status);
   if (exitCode !== undefined) return { exitCode };
   if (!status) {
     return {
@@ -189,7 +189,7 @@ function endOf(status: V1Status | undefined, output: string): { exitCode: number
   return { error: new UserError({ code: 'server', message: l10n.t("Can't start a shell: {0}", message) }) };
 }
 
-function exitCodeOf(status: V1Status | undefined): number | undefined {
+function parseExitCode(status: V1Status | undefined): number | undefined {
   const cause = status?.details?.causes?.find((c) => c.reason === 'ExitCode')?.message;
   // Some kubelets mention the exit code only in the message.
   const code = cause ?? /\bexit (?:status|code) (\d+)$/.exec(status?.message ?? '')?.[1];

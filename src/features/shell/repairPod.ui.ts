@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
-import { podOfCause, selectedMembers } from '../../host/pickers.ts';
+import { findPodWithCause, selectedMembers } from '../../host/pickers.ts';
 import { rowOf } from '../../host/selection.ts';
 import { confirmPlan, type ConfirmDeps } from '../../operations/confirm.ui.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
@@ -31,7 +31,7 @@ async function containerToRepair(
   const row = rowOf(arg);
   if (row?.type === 'container') return row;
   const cause = row && rowCause(row);
-  const blamed = row && cause?.command === 'repairPod' && (await podOfCause(deps.worker, row));
+  const blamed = row && cause?.command === 'repairPod' && (await findPodWithCause(deps.worker, row));
   if (blamed && cause.object) return { pod: blamed.ref, name: cause.object.name };
   const [member] = await selectedMembers(deps.worker, [arg], {
     title: vscode.l10n.t('Repair Pod'),

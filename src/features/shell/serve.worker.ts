@@ -7,7 +7,7 @@ import { openShell, type Shell, type ShellListener } from './openShell.worker.ts
 import { shellData, shellRequests } from './protocol.ts';
 import { watchRepair } from './repairAlarm.worker.ts';
 import type { Disposable } from '../../base/disposable.ts';
-import { Coalescer, type Clock } from '../../base/timers.ts';
+import { Throttle, type Clock } from '../../base/timers.ts';
 
 /** The interval (ms) between messages when there is little output. The delay must not be noticeable. */
 const INTERVAL = 10;
@@ -58,19 +58,20 @@ export function serveShells(services: ViewServices): void {
 const ROOM = 64 << 10;
 
 /**
- * Sends a stream's text to the main thread, and combines small pieces into one message. Sends one message at a time, and waits `interval`
- * ms between them unless a lot of text is waiting. `send` resolves once the text has been processed. It must not reject.
+ * Sends a stream's text to the main thread, and combines small pieces into one message. Sends one message at
+ * a time, and waits `interval` ms between them unless a lot of text is waiting. `send` resolves once the text
+ * has been processed. It must not reject.
  */
 export class TextSender implements Disposable {
   readonly #send: (text: string) => Promise<void>;
-  readonly #soon: Coalescer;
+  readonly #soon: Throttle;
   #waiting = '';
   #sending = Promise.resolve();
   #disposed = false;
 
   constructor(clock: Clock, interval: number, send: (text: string) => Promise<void>) {
     this.#send = send;
-    this.#soon = new Coalescer(clock, interval, () => void this.flush());
+    this.#soon = new Throttle(clock, interval, () => void this.flush());
   }
 
   /** Returns a promise if the source must wait before it writes more. */

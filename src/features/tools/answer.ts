@@ -39,8 +39,9 @@ export function answerText({ overview, items }: Answer, limits: Limits): string 
 }
 
 /**
- * Masks credentials, and shortens the longest strings until the line fits. A string can't end its field, its line or the block, because quotes, line breaks and `<`
- * are escaped. Invisible characters are replaced, because they can hide instructions from the user.
+ * Masks credentials, and shortens the longest strings until the line fits. A string can't end its field, its
+ * line or the block, because quotes, line breaks and `<` are escaped. Invisible characters are replaced,
+ * because they can hide instructions from the user.
  */
 function jsonLine(value: object, limit: number): string {
   const masked = JSON.parse(stringify(value, maskCredentials)) as object;

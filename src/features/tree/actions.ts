@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import type { CommandId } from '../../host/contributions.ts';
 
 /**
- * A tree row that runs a command. Used instead of a welcome view button, because VS Code hides the welcome view while the tree shows a
- * message.
+ * A tree row that runs a command. Used instead of a welcome view button, because VS Code hides the welcome
+ * view while the tree shows a message.
  */
 export interface Action {
   readonly label: string;

@@ -10,8 +10,8 @@ export interface Candidate {
 }
 
 /**
- * Asks for the rows that VS Code has failed to pass to a command. Never guesses, not even if there is only one candidate: the clicked row
- * may be gone.
+ * Asks for the rows that VS Code has failed to pass to a command. Never guesses, not even if there is only
+ * one candidate: the clicked row may be gone.
  * @throws UserError if there are no candidates, or `cancelled`
  */
 export async function askForRows(

@@ -1,6 +1,6 @@
 import { isProblem } from '../../state/causes/podReasons.ts';
 import { SETTLED, WORST_FIRST, type MemberState } from '../../state/members/memberState.ts';
-import { podsOf, rowSeverity } from '../../views/rows/rowCause.ts';
+import { expectedPodCount, rowSeverity } from '../../views/rows/rowCause.ts';
 import { isSetRow, type Row } from '../../views/rows/rows.ts';
 
 /** Returns the rows that *Show Only Problems* keeps, with the worst first. */
@@ -11,8 +11,9 @@ export function onlyProblems<T extends { readonly row: Row }>(nodes: readonly T[
 }
 
 /**
- * Returns whether a row is listed before its siblings while all rows are shown. Pods that start or terminate don't count, so that rows
- * stay in place during a rollout. The pods of a StatefulSet keep their order. `children` is undefined if they aren't known.
+ * Returns whether a row is listed before its siblings while all rows are shown. Pods that start or terminate
+ * don't count, so that rows stay in place during a rollout. The pods of a StatefulSet keep their order.
+ * `children` is undefined if they aren't known.
  */
 export function comesFirst(row: Row, children?: readonly Row[]): boolean {
   switch (row.type) {
@@ -58,7 +59,7 @@ function readinessRank(row: Row): number | undefined {
       return row.notReady > 0 ? 1 / row.notReady : undefined;
     case 'statefulset':
     case 'daemonset':
-      return row.unready || row.ready < podsOf(row) ? stateRank(row.unready?.state) : undefined;
+      return row.unready || row.ready < expectedPodCount(row) ? stateRank(row.unready?.state) : undefined;
     case 'ordinal':
     case 'nodeMember':
     case 'nodePod':

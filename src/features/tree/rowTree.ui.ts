@@ -1,9 +1,9 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
-import { Coalescer, systemClock } from '../../base/timers.ts';
+import { Throttle, systemClock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
-import { contextValueOf, type Access, type Commands } from '../../host/command.ts';
+import { computeContextValue, type Access, type Commands } from '../../host/command.ts';
 import type { CommandName } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
@@ -48,8 +48,9 @@ interface Marker {
 /**
  * Displays rows from the worker and updates only those that change.
  *
- * For each update, VS Code forgets the descendants of the row and loads them again. Until then, it drops their events, omits them from the
- * selection, and passes undefined to their commands. Therefore, only one update runs at a time, and is followed by a repair.
+ * For each update, VS Code forgets the descendants of the row and loads them again. Until then, it drops
+ * their events, omits them from the selection, and passes undefined to their commands. Therefore, only one
+ * update runs at a time, and is followed by a repair.
  */
 export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly #view: ViewName;
@@ -73,8 +74,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly #rootLoaded = new vscode.EventEmitter<void>();
   /** The rows to update next. `undefined` stands for all rows. */
   readonly #outdated = new Set<TreeNode | undefined>();
-  readonly #updates: Coalescer = this.#store.add(
-    new Coalescer(pendingWork.trackTimers(systemClock), UPDATE_INTERVAL, () => {
+  readonly #updates: Throttle = this.#store.add(
+    new Throttle(pendingWork.trackTimers(systemClock), UPDATE_INTERVAL, () => {
       if (this.#lock()) this.#unlockAfter(this.#reload()).catch(this.#onFailure);
       else this.#updates.request();
     }),
@@ -189,8 +190,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   }
 
   /**
-   * Resolves when VS Code has shown all updates. There is no event for that, but `reveal` waits for it before it asks for the parent of its
-   * element. A marker gets no answer, so nothing is revealed.
+   * Resolves when VS Code has shown all updates. There is no event for that, but `reveal` waits for it before
+   * it asks for the parent of its element. A marker gets no answer, so nothing is revealed.
    */
   #reloaded(view: vscode.TreeView<TreeNode | Marker>): Promise<void> {
     return new Promise((reach, reject) => void view.reveal({ reach }).then(reach, reject));
@@ -201,7 +202,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     const isOpen = (node: RowNode): boolean => view.visible && this.#isExpanded(node) && this.#isShown(node);
     for (const node of this.#nodes.values()) {
       if (!node.isDropped || node.isToggled || !isOpen(node)) continue;
-      // VS Code hasn't asked for the children, so it has dropped the event of a collapse. If not, the update makes it ask.
+      // VS Code hasn't asked for the children, so it has dropped the event of a collapse. If not, the update
+      // makes it ask.
       this.#collapse(node);
       this.#update(node);
     }
@@ -231,7 +233,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   }
 
   #contextValue(row: Row): string {
-    return contextValueOf(this.#commands, commandRow(row), this.#access, this.#code.rowCause(row));
+    return computeContextValue(this.#commands, commandRow(row), this.#access, this.#code.rowCause(row));
   }
 
   #arrange(nodes: RowNode[]): RowNode[] {

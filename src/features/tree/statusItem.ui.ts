@@ -37,7 +37,9 @@ export class StatusItem extends DisposableStore {
     ].join(' ');
     const command: CommandId = isOutdated ? 'kubesets.refresh' : 'kubesets.selectContext';
     this.#item.command = command;
-    const hint = isOutdated ? vscode.l10n.t('The kubeconfig has changed. Refresh to use it.') : hintOf(state);
+    const hint = isOutdated
+      ? vscode.l10n.t('The kubeconfig has changed. Refresh to use it.')
+      : hintText(state);
     this.#item.tooltip = `${vscode.l10n.t('Context {0}', withoutIcons(context))}\n${hint}`;
     this.#item.accessibilityInformation = {
       label: [vscode.l10n.t('Kubernetes context {0}', location(context)), ...notes].join(', '),
@@ -50,7 +52,7 @@ export class StatusItem extends DisposableStore {
   }
 }
 
-function hintOf({ namespace, namespaces }: ConnectionState): string {
+function hintText({ namespace, namespaces }: ConnectionState): string {
   const command = vscode.l10n.t('Kube Sets: Select Context');
   if (namespaces !== undefined || namespace === undefined) return command;
   return `${command}\n${vscode.l10n.t('Showing all namespaces. The default namespace is {0}.', namespace)}`;

@@ -108,8 +108,8 @@ export class Views extends DisposableStore {
   }
 
   /**
-   * Returns the selected rows. If the focused row is outside the selection, returns only that row. Extensions can't read the focus, so this
-   * method finds the focused row by toggling its selection.
+   * Returns the selected rows. If the focused row is outside the selection, returns only that row. Extensions
+   * can't read the focus, so this method finds the focused row by toggling its selection.
    */
   async chosenRows(name: ViewName): Promise<readonly RowNode[]> {
     const { tree, view } = this.#trees[name];

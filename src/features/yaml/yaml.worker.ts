@@ -19,7 +19,10 @@ import { yamlRequests, type RowRef } from './protocol.ts';
 
 type Deps = Pick<ViewServices, 'sessions' | 'rows' | 'clock'>;
 
-/** How long (ms) a session keeps running after a response. A visible document sends its next request within this time. */
+/**
+ * How long (ms) a session keeps running after a response. A visible document sends its next request within
+ * this time.
+ */
 const SESSION_LEASE_MS = 20_000;
 
 /** Answers requests for the YAML of a pod, set or node. Reads no Secrets. */
@@ -30,25 +33,28 @@ export function serveYaml({ router, ...deps }: ViewServices): void {
     if (!path) assertListed(session, wanted);
     const raw = path && (await getObject(session.client, path, signal));
     if (!raw) throw new UserError({ code: 'not-found', message: l10n.t("The object doesn't exist.") });
-    return yamlOf(raw);
+    return formatYaml(raw);
   });
   router.on(yamlRequests.managerYaml, async ({ set, isRefresh }, signal) => {
     const { kind, namespace, name } = set;
     const wanted = { target: clusterRef(set), namespace, isRefresh };
     const session = await open(deps, wanted, signal);
     const found = session.store.setNamed(kind, namespace, name);
-    if (found) return yamlOf(await readManager(session.client, found, signal));
+    if (found) return formatYaml(await readManager(session.client, found, signal));
     assertListed(session, wanted);
     throw new UserError({ code: 'not-found', message: l10n.t("{0} {1} doesn't exist.", kind, name) });
   });
 }
 
-function yamlOf(raw: RawObject): string {
+function formatYaml(raw: RawObject): string {
   const { managedFields: _, ...metadata } = raw.metadata ?? {};
   return toYaml({ ...raw, metadata });
 }
 
-/** @throws UserError if the set has no operator, or if the operator's resource is missing, forbidden or a Secret */
+/**
+ * @throws UserError if the set has no operator, or if the operator's resource is missing, forbidden or a
+ * Secret
+ */
 async function readManager(client: Client, set: SetObject, signal: AbortSignal): Promise<RawObject> {
   if (set.manager?.type !== 'operator') {
     const message = l10n.t("{0} {1} isn't managed by an operator.", set.kind, set.meta.name);
@@ -80,7 +86,10 @@ async function readManager(client: Client, set: SetObject, signal: AbortSignal):
   });
 }
 
-/** Returns the running session of a row. A user's request may open a login page, but an automatic refresh may not. */
+/**
+ * Returns the running session of a row. A user's request may open a login page, but an automatic refresh may
+ * not.
+ */
 async function open(
   { sessions, clock }: Deps,
   wanted: Omit<RowRef, 'key'>,

@@ -23,10 +23,11 @@ export function forgetResources(client: Client): void {
 }
 
 /**
- * Looks up the resource for a kind with the discovery API. Refreshes the cache before reporting a kind as unknown.
+ * Looks up the resource for a kind with the discovery API. Refreshes the cache before reporting a kind as
+ * unknown.
  * @throws UserError (`invalid`) for an unknown apiVersion or kind
  */
-export async function resourceOf(
+export async function discoverResource(
   client: Client,
   object: { readonly apiVersion: string; readonly kind: string },
   signal?: AbortSignal,
@@ -59,7 +60,7 @@ export async function objectPath(
   defaultNamespace: string,
   signal?: AbortSignal,
 ): Promise<{ readonly path: string; readonly namespace: string | undefined }> {
-  const resource = await resourceOf(client, object, signal);
+  const resource = await discoverResource(client, object, signal);
   for (const part of [object.name, object.namespace]) if (part !== undefined) assertPathSegment(part);
   const namespace = resource.namespaced ? (object.namespace ?? defaultNamespace) : undefined;
   return { path: apiPath(object.apiVersion, resource.name, { namespace, name: object.name }), namespace };
@@ -73,8 +74,8 @@ export interface CollectedResource {
 }
 
 /**
- * Returns the resources that the garbage collector handles, each in one version. `failures` has the API versions that don't answer, for
- * example because an extension server is down.
+ * Returns the resources that the garbage collector handles, each in one version. `failures` has the API
+ * versions that don't answer, for example because an extension server is down.
  */
 export async function collectedResources(
   client: Client,

@@ -52,7 +52,7 @@ export async function startProgram(
   let errors = '';
   let status = '';
   socket.on('message', (data) => {
-    const { channel, payload } = frameOf(data);
+    const { channel, payload } = parseFrame(data);
     if (channel === STDOUT && !output.push(payload)) socket.pause();
     if (channel === STDERR) errors = (errors + payload.toString()).slice(0, MAX_ERROR_CHARS);
     if (channel === ERROR) status = (status + payload.toString()).slice(0, MAX_ERROR_CHARS);
@@ -92,7 +92,10 @@ export async function runProgram(
   return { ...(await program.ended), output };
 }
 
-export function frameOf(data: RawData): { readonly channel: number | undefined; readonly payload: Buffer } {
+export function parseFrame(data: RawData): {
+  readonly channel: number | undefined;
+  readonly payload: Buffer;
+} {
   const frame = Array.isArray(data) ? Buffer.concat(data) : (data as Buffer);
   return { channel: frame[0], payload: frame.subarray(1) };
 }

@@ -14,7 +14,8 @@ import {
 import { MERGE_PATCH, type Api, type ApiRequest } from './api.ts';
 import { assertPathSegment } from './paths.ts';
 
-// Connects the library's generated clients to our transport. The library is large, so only typedClients.ts imports this file, on demand.
+// Connects the library's generated clients to our transport. The library is large, so only typedClients.ts
+// imports this file, on demand.
 
 export type RequestOptions = Pick<ApiRequest, 'signal' | 'timeout' | 'accept' | 'contentType'>;
 

@@ -13,8 +13,8 @@ export class LineSplitter {
   #rest = '';
 
   /**
-   * Cuts lines into pieces of at most `cutAt` characters (at least 2 more than `mark`). If `cutAt` is undefined, {@link push} throws a UserError
-   * for lines over 64 MB. For `mark`, see {@link cutLine}.
+   * Cuts lines into pieces of at most `cutAt` characters (at least 2 more than `mark`). If `cutAt` is
+   * undefined, {@link push} throws a UserError for lines over 64 MB. For `mark`, see {@link cutLine}.
    */
   constructor(cutAt?: number, mark = '') {
     this.#mark = mark;
@@ -42,7 +42,10 @@ export class LineSplitter {
   }
 }
 
-/** Splits a line into pieces of up to `most` UTF-16 code units. All but the first start with `mark`. Never splits a surrogate pair. */
+/**
+ * Splits a line into pieces of up to `most` UTF-16 code units. All but the first start with `mark`. Never
+ * splits a surrogate pair.
+ */
 export function cutLine(line: string, most: number, mark = ''): readonly string[] {
   const pieces: string[] = [];
   let from = 0;

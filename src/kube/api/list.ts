@@ -21,15 +21,16 @@ export interface ListPage<T> {
 const FIRST_PAGE_SIZE = 500;
 /**
  * The size of later pages.
- * Larger pages would save round trips, but a page of this size already reaches `MAX_BYTES` if objects average 64 KB.
+ * Larger pages would save round trips, but a page of this size already reaches `MAX_BYTES` if objects average
+ * 64 KB.
  */
 const PAGE_SIZE = 2_000;
 /** How long (ms) objects are decoded without a pause. */
 const DECODE_SLICE_MS = 1;
 
 /**
- * Lists up to `most` objects page by page, and trims them immediately to save memory. Prefetches the next page.
- * Never sets `resourceVersion=0`, because the server would then ignore the page size.
+ * Lists up to `most` objects page by page, and trims them immediately to save memory. Prefetches the next
+ * page. Never sets `resourceVersion=0`, because the server would then ignore the page size.
  */
 export async function* listPages<T>(
   { client, trim, ...request }: ListOptions<T>,
@@ -55,7 +56,10 @@ export async function* listPages<T>(
   }
 }
 
-/** Pauses regularly, so that the worker can answer requests and receive the next page. It reads one request per turn of the event loop. */
+/**
+ * Pauses regularly, so that the worker can answer requests and receive the next page. It reads one request
+ * per turn of the event loop.
+ */
 async function trimAll<T>(items: Iterable<unknown>, trim: ListOptions<T>['trim']): Promise<readonly T[]> {
   const objects: T[] = [];
   let pauseAt = performance.now() + DECODE_SLICE_MS;

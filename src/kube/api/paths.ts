@@ -24,7 +24,8 @@ export function podPath(
 }
 
 /**
- * Validates a name with the same rules as `ValidatePathSegmentName` in k8s.io/apimachinery/pkg/api/validation/path.
+ * Validates a name with the same rules as `ValidatePathSegmentName` in
+ * k8s.io/apimachinery/pkg/api/validation/path.
  * @throws UserError (`invalid`) with the reason `BadName`
  */
 export function assertPathSegment(name: string): void {

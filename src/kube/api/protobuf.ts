@@ -10,8 +10,8 @@ export type Message = Readonly<Record<number, Field>>;
 type Field = readonly [name: string, type: Type, repeated?: 'repeated'];
 
 /**
- * A `time` is decoded to ms since 1970, and a `range` to its position in the response. `strings` and `quantities` are maps. Empty values
- * are omitted, except for a `stringOrEmpty`.
+ * A `time` is decoded to ms since 1970, and a `range` to its position in the response. `strings` and
+ * `quantities` are maps. Empty values are omitted, except for a `stringOrEmpty`.
  */
 type Type =
   'string' | 'stringOrEmpty' | 'number' | 'boolean' | 'time' | 'strings' | 'quantities' | 'range' | Message;
@@ -62,10 +62,10 @@ export function isProtobuf(response: Buffer): boolean {
  */
 export function decodeList(response: Buffer, item: Message): Value {
   const reader = new Reader(response);
-  const raw = reader.read(decodersOf(LIST), [PREFIX.length, response.length])['raw'] as Value | undefined;
+  const raw = reader.read(createDecoders(LIST), [PREFIX.length, response.length])['raw'] as Value | undefined;
   if (!raw) throw malformed();
   const ranges = (raw['items'] ?? []) as readonly Range[];
-  const fields = decodersOf(item);
+  const fields = createDecoders(item);
   function* items(): Generator<Value> {
     for (const range of ranges) yield reader.read(fields, range);
   }
@@ -74,7 +74,7 @@ export function decodeList(response: Buffer, item: Message): Value {
 
 /** Returns an error response as JSON. */
 export function decodeStatus(response: Buffer): string {
-  const { raw } = new Reader(response).read(decodersOf(STATUS), [PREFIX.length, response.length]);
+  const { raw } = new Reader(response).read(createDecoders(STATUS), [PREFIX.length, response.length]);
   return JSON.stringify({ kind: 'Status', ...(raw as Value) });
 }
 
@@ -86,14 +86,14 @@ function malformed(): UserError {
   });
 }
 
-function decodersOf(message: Message): FieldDecoders {
+function createDecoders(message: Message): FieldDecoders {
   const fields: FieldDecoder[] = [];
   for (const [number, [name, type, repeated]] of Object.entries(message)) {
     fields[Number(number)] = {
       name,
       type: typeof type === 'string' ? type : 'message',
       repeated: repeated !== undefined,
-      fields: decodersOf(typeof type === 'string' ? (NESTED[type] ?? {}) : type),
+      fields: createDecoders(typeof type === 'string' ? (NESTED[type] ?? {}) : type),
     };
   }
   return fields;

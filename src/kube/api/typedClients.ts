@@ -8,11 +8,12 @@ import type { Permission, RawObject } from './types.ts';
 export type TypedClients = ReturnType<typeof createClients>;
 
 /**
- * Returns the generated clients of `@kubernetes/client-node`. They send each request through `api` with `options`, and reject with its
- * errors. Patches are merge patches unless `contentType` is set. The first call loads the library.
+ * Returns the generated clients of `@kubernetes/client-node`. They send each request through `api` with
+ * `options`, and reject with its errors. Patches are merge patches unless `contentType` is set. The first
+ * call loads the library.
  *
- * The clients turn times into Dates and drop unknown fields, except in patches. To read an object that is shown as YAML or sent back to
- * the server, use `getObject`.
+ * The clients turn times into Dates and drop unknown fields, except in patches. To read an object that is
+ * shown as YAML or sent back to the server, use `getObject`.
  */
 export async function typedClients(api: Api, options: RequestOptions = {}): Promise<TypedClients> {
   return (await import('./httpApi.ts')).createClients(api, options);

@@ -175,7 +175,8 @@ class WatchRun<T> {
   }
 
   hurry(): void {
-    // Ignore frequent calls. Otherwise, watches that keep failing could make each other retry without a delay.
+    // Ignore frequent calls. Otherwise, watches that keep failing could make each other retry without a
+    // delay.
     const now = this.#options.clock.now();
     if (now - this.#hurried < STABLE_AFTER_MS) return;
     this.#hurried = now;
@@ -299,7 +300,8 @@ class WatchRun<T> {
       const object = this.#options.trim(event.object);
       this.#sink.delta(object === undefined ? { type: 'remove', uid } : { type: 'put', object });
     }
-    // Update the version only after the delta was handled. If a listener fails, the server then sends the delta again.
+    // Update the version only after the delta was handled. If a listener fails, the server then sends the
+    // delta again.
     this.#version = resourceVersion ?? this.#version;
     this.#expired = 0;
   }
@@ -327,7 +329,8 @@ class WatchRun<T> {
     if (what.code === 'bug') this.#version = undefined;
     this.#live = false;
     if (what.code === 'forbidden' && (!this.#wasAllowed || ++this.#denials >= MAX_DENIALS)) {
-      // Perhaps only `watch` was revoked, so a list decides. It is needed anyway: the store drops denied objects.
+      // Perhaps only `watch` was revoked, so a list decides. It is needed anyway: the store drops denied
+      // objects.
       const wasWatch = this.#version !== undefined;
       this.#version = undefined;
       if (wasWatch) return;

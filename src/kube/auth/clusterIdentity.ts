@@ -2,11 +2,13 @@ import { createHash } from 'node:crypto';
 import type { ClusterEntry, ClusterIdentity, UserEntry } from './types.ts';
 
 /**
- * Returns a fingerprint of a server and user. An operation must stop if the fingerprint changes, even if the context keeps its name.
+ * Returns a fingerprint of a server and user. An operation must stop if the fingerprint changes, even if the
+ * context keeps its name.
  *
- * When in doubt, two targets are considered different. For example, a new token in the kubeconfig counts as a different user.
- * The fingerprint omits credentials that tools renew automatically (auth provider tokens, exec plugin output and file contents).
- * It also omits passwords, because the fingerprint leaves this thread and could be used to check guesses.
+ * When in doubt, two targets are considered different. For example, a new token in the kubeconfig counts as a
+ * different user. The fingerprint omits credentials that tools renew automatically (auth provider tokens,
+ * exec plugin output and file contents). It also omits passwords, because the fingerprint leaves this thread
+ * and could be used to check guesses.
  */
 export function clusterId({ cluster, user }: ClusterIdentity): string {
   const text = JSON.stringify([server(cluster), account(user)]);

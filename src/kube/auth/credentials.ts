@@ -79,7 +79,8 @@ export class Credentials {
 
   /**
    * Returns a credential with only the impersonation headers, which grant nothing by themselves.
-   * Like client-go, this method reads no secrets and runs no plugin, because anyone could intercept credentials over plain HTTP.
+   * Like client-go, this method reads no secrets and runs no plugin, because anyone could intercept
+   * credentials over plain HTTP.
    */
   #anonymous(): Credential {
     const { user, cluster } = this.#target;
@@ -91,8 +92,8 @@ export class Credentials {
   }
 
   /**
-   * Returns the previous object if the content is the same. Callers can then compare credentials by identity, and connections are
-   * reused.
+   * Returns the previous object if the content is the same. Callers can then compare credentials by identity,
+   * and connections are reused.
    */
   #keep(next: Credential): Credential {
     const kept = this.#kept;

@@ -3,8 +3,8 @@ import { delimiter, isAbsolute, join } from 'node:path';
 import type { Env } from './types.ts';
 
 /**
- * Merges variables. Later ones win. On Windows, names become uppercase: the system ignores their case, but plain objects don't, and
- * neither does `process.env` in a worker thread.
+ * Merges variables. Later ones win. On Windows, names become uppercase: the system ignores their case, but
+ * plain objects don't, and neither does `process.env` in a worker thread.
  */
 export function mergeEnv(...layers: readonly Env[]): Env {
   const isWindows = process.platform === 'win32';

@@ -49,7 +49,8 @@ export interface ExecDeps {
  * Runs a credential plugin once, and returns its credential. Only batch files on Windows run in a shell.
  * Aborting the signal kills the plugin and, except on Windows, its child processes.
  * @throws UserError (`credentials`) with the plugin's install hint and the end of its error output
- * Contract: https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins
+ * Contract:
+ * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins
  */
 export async function runExecPlugin(
   entry: ExecEntry,
@@ -71,7 +72,8 @@ export async function runExecPlugin(
   const command = (await findPlugin(entry.command, deps.env)) ?? (await findPlugin(entry.command, env));
   if (command === undefined) throw failed(entry, l10n.t('command not found'));
   await deps.check?.(command);
-  // A batch file parses its arguments again when it passes them on, so no escaping keeps these characters from starting another command.
+  // A batch file parses its arguments again when it passes them on, so no escaping keeps these characters
+  // from starting another command.
   if (isBatchFile(command) && entry.args.some((arg) => /["\r\n]/.test(arg))) {
     const remedy = l10n.t('Remove these characters, or use the program that the batch file starts.');
     const why = l10n.t("arguments of a batch file can't contain quotes or line breaks");

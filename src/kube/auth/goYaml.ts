@@ -41,9 +41,9 @@ const SCHEMA = FAILSAFE_SCHEMA.withTags(
 );
 
 /**
- * Parses YAML or JSON like client-go (sigs.k8s.io/yaml): only the first document counts, the last of two equal keys wins, `yes` is a
- * Boolean, and lines inside quotes or brackets need no indentation. Bytes are UTF-8, or UTF-16 with a byte order mark. Returns undefined
- * if there is no content.
+ * Parses YAML or JSON like client-go (sigs.k8s.io/yaml): only the first document counts, the last of two
+ * equal keys wins, `yes` is a Boolean, and lines inside quotes or brackets need no indentation. Bytes are
+ * UTF-8, or UTF-16 with a byte order mark. Returns undefined if there is no content.
  * @throws YAMLException, whose message quotes the text
  */
 export function parseGoYaml(content: string | Uint8Array): unknown {

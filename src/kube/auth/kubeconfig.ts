@@ -34,9 +34,9 @@ export async function modifiedAt(paths: readonly string[]): Promise<string> {
 }
 
 /**
- * Reads and merges the files by kubectl's rules: each value and each entry comes from the first file that has it. Missing files
- * are ignored if at least one file exists.
- * Rules: https://kubernetes.io/docs/concepts/configuration/organize-cluster-access-kubeconfig/#merging-kubeconfig-files
+ * Reads and merges the files by kubectl's rules: each value and each entry comes from the first file that has
+ * it. Missing files are ignored if at least one file exists. Rules:
+ * https://kubernetes.io/docs/concepts/configuration/organize-cluster-access-kubeconfig/#merging-kubeconfig-files
  * @throws UserError `no-kubeconfig` if there is no file or no content, `bad-kubeconfig` for an invalid file
  */
 export async function loadKubeconfig(paths: readonly string[], deps: KubeconfigDeps): Promise<Kubeconfig> {
@@ -136,7 +136,8 @@ function shownServer(cluster: ClusterEntry | undefined): string {
   return cluster && URL.canParse(cluster.server) ? cluster.server : '';
 }
 
-// kubectl rejects the same combinations of fields, but only in the context that it uses (client-go, tools/clientcmd/validation.go).
+// kubectl rejects the same combinations of fields, but only in the context that it uses (client-go,
+// tools/clientcmd/validation.go).
 
 function clusterProblem({ name, server, insecure, caData, caFile }: ClusterEntry): string | undefined {
   if (caData && caFile) {

@@ -16,10 +16,11 @@ export interface KubeconfigFile {
 }
 
 /**
- * Parses a kubeconfig file. `file` is its absolute path. Returns undefined if it is empty. Like kubectl, ignores unknown fields, and
- * rejects the whole file if a field has the wrong type.
- * Fields: https://kubernetes.io/docs/reference/config-api/kubeconfig.v1/
- * @throws UserError (`bad-kubeconfig`) with the path, and the line or field. It never quotes values, which may be secrets.
+ * Parses a kubeconfig file. `file` is its absolute path. Returns undefined if it is empty. Like kubectl,
+ * ignores unknown fields, and rejects the whole file if a field has the wrong type. Fields:
+ * https://kubernetes.io/docs/reference/config-api/kubeconfig.v1/
+ * @throws UserError (`bad-kubeconfig`) with the path, and the line or field. It never quotes values, which
+ * may be secrets.
  */
 export function parseKubeconfigFile(file: string, text: string | Uint8Array): KubeconfigFile | undefined {
   const content = parse(file, text);

@@ -27,9 +27,9 @@ interface Renewed {
 const logins = new Map<string, Renewed>();
 
 /**
- * Returns the ID token of an `auth-provider`. An expired token is renewed in memory, unless the refresh token is known to work only once.
- * Only `oidc` is supported, because kubectl 1.26 removed the others. `authority` returns the provider's CA as PEM.
- * Rules: client-go, plugin/pkg/client/auth/oidc
+ * Returns the ID token of an `auth-provider`. An expired token is renewed in memory, unless the refresh token
+ * is known to work only once. Only `oidc` is supported, because kubectl 1.26 removed the others. `authority`
+ * returns the provider's CA as PEM. Rules: client-go, plugin/pkg/client/auth/oidc
  * @throws UserError (`credentials`, or a network error)
  */
 export async function oidcToken(
@@ -46,7 +46,7 @@ export async function oidcToken(
       l10n.t('Correct the kubeconfig, or sign in to the cluster again.'),
     );
   }
-  const isValid = (token: string): boolean => deps.clock.date() + RENEW_BEFORE_MS < expiryOf(token);
+  const isValid = (token: string): boolean => deps.clock.date() + RENEW_BEFORE_MS < readExpiry(token);
   if (isValid(saved)) return saved;
   const refreshToken = config['refresh-token'];
   if (!refreshToken || worksOnlyOnce(config)) {
@@ -69,8 +69,9 @@ export async function oidcToken(
 }
 
 /**
- * Returns whether the provider is expected to revoke a refresh token when it is used, which would sign kubectl out. No provider announces
- * this. It is recommended for clients without a secret (RFC 9700, section 4.14.2), and some providers do it for all clients.
+ * Returns whether the provider is expected to revoke a refresh token when it is used, which would sign
+ * kubectl out. No provider announces this. It is recommended for clients without a secret (RFC 9700, section
+ * 4.14.2), and some providers do it for all clients.
  */
 function worksOnlyOnce(config: Config): boolean {
   const { 'idp-issuer-url': issuer = '', 'refresh-token': token = '' } = config;
@@ -182,7 +183,7 @@ function objectIn(json: Buffer): Readonly<Record<string, unknown>> {
 }
 
 /** Returns the time at which a JWT expires, in ms, or 0 if it has none. Doesn't check its signature. */
-function expiryOf(token: string): number {
+function readExpiry(token: string): number {
   return (Number(objectIn(Buffer.from(token.split('.')[1] ?? '', 'base64url'))['exp']) || 0) * 1000;
 }
 

@@ -34,7 +34,7 @@ const MIN_CREDENTIAL_AGE_MS = 60_000;
 
 export type PluginSource = Pick<PluginCredential, 'current' | 'reject' | 'allow' | 'dispose' | 'cached'>;
 
-interface Kept {
+interface CachedCredential {
   readonly credential: ExecCredential;
   readonly at: number;
   /** Whether this credential replaces one that the server rejected. */
@@ -42,16 +42,17 @@ interface Kept {
 }
 
 /**
- * Gets a credential from an exec plugin, and caches it until it expires or is rejected. Concurrent callers share one run.
- * A plugin may open a login page each time it runs, so a failed plugin isn't retried for a few minutes.
- * If the plugin seemed to be waiting for the user, it isn't retried until the user's next action ({@link allow}).
+ * Gets a credential from an exec plugin, and caches it until it expires or is rejected. Concurrent callers
+ * share one run. A plugin may open a login page each time it runs, so a failed plugin isn't retried for a few
+ * minutes. If the plugin seemed to be waiting for the user, it isn't retried until the user's next action
+ * ({@link allow}).
  */
 export class PluginCredential {
   readonly #entry: ExecEntry;
   readonly #cluster: ClusterEntry;
   readonly #deps: CredentialsDeps;
   readonly #abort = new AbortController();
-  #kept: Kept | undefined;
+  #kept: CachedCredential | undefined;
   #running: Promise<ExecCredential> | undefined;
   #failed: { readonly error: Error; readonly until: number } | undefined;
   #replacing = false;
@@ -133,7 +134,7 @@ export class PluginCredential {
    * Treats every credential as valid for at least five seconds.
    * Otherwise, a short-lived credential would make every request run the plugin.
    */
-  #isGood({ credential, at }: Kept): boolean {
+  #isGood({ credential, at }: CachedCredential): boolean {
     const { clock } = this.#deps;
     const { expires = Infinity } = credential;
     return clock.date() < expires - RENEW_BEFORE_MS || clock.now() < at + 5_000;
@@ -166,7 +167,7 @@ async function assertPluginAllowed(path: string, { env, readFile }: CredentialsD
   const policy = preference?.credentialPluginPolicy ?? '';
   const allowlist = preference?.credentialPluginAllowlist ?? undefined;
   if (policy === 'Allowlist') {
-    for (const command of commandsOf(allowlist, file)) {
+    for (const command of parseAllowlist(allowlist, file)) {
       if ((await findPlugin(command, env)) === path) return;
     }
     throw denied(path, file);
@@ -207,7 +208,7 @@ async function read(
 }
 
 /** Returns the allowed commands. The field `command` was formerly called `name`. */
-function commandsOf(allowlist: unknown, file: string): readonly string[] {
+function parseAllowlist(allowlist: unknown, file: string): readonly string[] {
   const entries = Array.isArray(allowlist) ? (allowlist as readonly unknown[]) : [];
   const commands = entries.map((entry) => {
     const { command, name } = (entry ?? {}) as { readonly command?: unknown; readonly name?: unknown };

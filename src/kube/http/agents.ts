@@ -52,7 +52,8 @@ export class Agents {
       connect: (_options, callback) => {
         this.#dialer.dial(tls, this.#abort.signal, allowH2 ? ['h2', 'http/1.1'] : undefined).then(
           (socket) => {
-            // undici closes a connection whose ping isn't answered. But it sends no pings with HTTP/1.1, or after the server's GOAWAY.
+            // undici closes a connection whose ping isn't answered. But it sends no pings with HTTP/1.1, or
+            // after the server's GOAWAY.
             if (forStreams) destroyWhenSilent(socket, this.#isReachable);
             callback(null, socket);
           },

@@ -51,7 +51,8 @@ export class Dialer {
   }
 
   /**
-   * Returns a connected socket that uses one of `protocols` (ALPN). Rejects with the system's error, a UserError, or the signal's reason.
+   * Returns a connected socket that uses one of `protocols` (ALPN). Rejects with the system's error, a
+   * UserError, or the signal's reason.
    */
   async dial(tls: TlsMaterial, signal?: AbortSignal, protocols = ['http/1.1']): Promise<Socket> {
     const controller = new AbortController();
@@ -66,7 +67,8 @@ export class Dialer {
       this.#keep(socket);
       await ready(socket, secure ? 'secureConnect' : 'connect', controller.signal);
       socket.setNoDelay(true);
-      // Detect a dead connection even when it is idle. After 8 s, the system sends up to 10 probes, one per second.
+      // Detect a dead connection even when it is idle. After 8 s, the system sends up to 10 probes, one per
+      // second.
       socket.setKeepAlive(true, 8_000);
       return socket;
     } finally {
@@ -93,7 +95,7 @@ export class Dialer {
   }
 
   #sharedBy(tls: TlsMaterial): Shared {
-    if (this.#shared?.of !== tls) this.#shared = { of: tls, secureContext: secureContextOf(tls) };
+    if (this.#shared?.of !== tls) this.#shared = { of: tls, secureContext: buildSecureContext(tls) };
     return this.#shared;
   }
 
@@ -183,10 +185,11 @@ export class Dialer {
 }
 
 /**
- * Trusts what Go's crypto/x509 trusts: each certificate in `ca`, even if it isn't a root, or else the roots of the system.
+ * Trusts what Go's crypto/x509 trusts: each certificate in `ca`, even if it isn't a root, or else the roots
+ * of the system.
  * @throws UserError (`bad-kubeconfig`, `credentials`) for invalid certificates or keys
  */
-function secureContextOf({ ca, cert, key, insecure }: TlsMaterial): SecureContext {
+function buildSecureContext({ ca, cert, key, insecure }: TlsMaterial): SecureContext {
   const roots = (): string[] =>
     insecure ? [] : [...getCACertificates('default'), ...getCACertificates('system')];
   const trust = ca ? { ca: certificatesIn(ca), allowPartialTrustChain: true } : { ca: roots() };
@@ -280,7 +283,8 @@ export const PING_INTERVAL = 4_000;
 /**
  * Destroys a connection that has gone silent because the network is down.
  * If neither side sends pings, `isAlive` decides whether to keep it.
- * Counts checks rather than elapsed time, so the connection gets a chance to receive data after the computer wakes from sleep.
+ * Counts checks rather than elapsed time, so the connection gets a chance to receive data after the computer
+ * wakes from sleep.
  */
 export function destroyWhenSilent(
   socket: Socket,
@@ -310,9 +314,9 @@ const SMALL = 256 << 10;
 
 /**
  * Pings a WebSocket, and destroys its connection when the network is down.
- * Missing pongs don't prove an outage, because pongs also stop while either side isn't reading. A paused WebSocket therefore stays open.
- * If a lot of data is on its way to the pod, the connection stays open as long as `isReachable` returns true.
- * Omit `isReachable` if the client never sends much data.
+ * Missing pongs don't prove an outage, because pongs also stop while either side isn't reading. A paused
+ * WebSocket therefore stays open. If a lot of data is on its way to the pod, the connection stays open as
+ * long as `isReachable` returns true. Omit `isReachable` if the client never sends much data.
  */
 export function destroyWhenDead(
   ws: PodSocket,

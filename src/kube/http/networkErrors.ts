@@ -122,7 +122,7 @@ function networkRemedy({ code, address = '' }: Partial<Failure>): string {
 
 /** Explains network and TLS errors. Returns undefined for all others, which are bugs. */
 export function networkError(error: unknown, server: string): UserError | undefined {
-  for (const failure of failuresOf(error)) {
+  for (const failure of collectFailures(error)) {
     const data = explainFailure(failure, server);
     if (data) return new UserError({ ...data, reason: failure.code }, { cause: error });
   }
@@ -162,12 +162,12 @@ export function changeError(error: unknown): unknown {
   return new UserError({ ...error.toData(), remedy }, { cause: error });
 }
 
-function failuresOf(error: unknown, depth = 0): Failure[] {
+function collectFailures(error: unknown, depth = 0): Failure[] {
   if (!(error instanceof Error) || depth > 4) return [];
   const own = (error as NodeJS.ErrnoException).code;
   const inner = error instanceof AggregateError ? error.errors : [];
   return [
     ...(typeof own === 'string' ? [error as Failure] : []),
-    ...[error.cause, ...(inner as unknown[])].flatMap((e) => failuresOf(e, depth + 1)),
+    ...[error.cause, ...(inner as unknown[])].flatMap((e) => collectFailures(e, depth + 1)),
   ];
 }

@@ -4,9 +4,10 @@ import { UserError } from '../../base/errors.ts';
 import type { Env } from '../auth/types.ts';
 
 /**
- * Returns the proxy for `server`. Like kubectl, uses the cluster's `proxy-url`, or else HTTPS_PROXY or HTTP_PROXY, depending on
- * the server's scheme. These variables are ignored for loopback addresses and for the hosts in NO_PROXY (names, .suffixes,
- * addresses, CIDR blocks, `*`, each with an optional port). Rules: golang.org/x/net/http/httpproxy.
+ * Returns the proxy for `server`. Like kubectl, uses the cluster's `proxy-url`, or else HTTPS_PROXY or
+ * HTTP_PROXY, depending on the server's scheme. These variables are ignored for loopback addresses and for
+ * the hosts in NO_PROXY (names, .suffixes, addresses, CIDR blocks, `*`, each with an optional port). Rules:
+ * golang.org/x/net/http/httpproxy.
  * @throws UserError (`bad-kubeconfig`) for an invalid proxy address
  */
 export function proxyFor(server: URL, proxyUrl: string | undefined, env: Env): URL | undefined {

@@ -35,7 +35,7 @@ function tooLarge(): UserError {
 }
 
 /** Returns the texts of `Warning: 299 - "text"` headers (RFC 7234, section 5.5). */
-export function warningsOf(answer: Dispatcher.ResponseData): readonly string[] {
+export function parseWarnings(answer: Dispatcher.ResponseData): readonly string[] {
   const headers = [answer.headers.warning ?? []].flat();
   return headers.flatMap((line) =>
     [...line.matchAll(/\b299 \S+ "((?:[^"\\]|\\.)*)"/g)].map((m) => (m[1] ?? '').replace(/\\(.)/g, '$1')),

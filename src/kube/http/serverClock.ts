@@ -5,8 +5,8 @@ import type { Clock } from '../../base/timers.ts';
 const MAX_CLOCK_JUMP_MS = 5_000;
 
 /**
- * A clock that follows the API server's time. Use it to interpret object timestamps, because the local clock can be wrong.
- * Returns the local time until the server has responded.
+ * A clock that follows the API server's time. Use it to interpret object timestamps, because the local clock
+ * can be wrong. Returns the local time until the server has responded.
  */
 export class ServerClock implements Clock {
   readonly #clock: Clock;
@@ -21,7 +21,8 @@ export class ServerClock implements Clock {
   update(header: string | undefined): void {
     const ahead = Date.parse(header ?? '') - this.#clock.now();
     if (Number.isNaN(ahead)) return;
-    // The header is rounded down to seconds and delayed by the network. The largest difference is therefore the most accurate.
+    // The header is rounded down to seconds and delayed by the network. The largest difference is therefore
+    // the most accurate.
     if (this.#ahead === undefined || ahead > this.#ahead || ahead < this.#ahead - MAX_CLOCK_JUMP_MS)
       this.#ahead = ahead;
   }

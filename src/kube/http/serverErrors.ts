@@ -51,8 +51,8 @@ export function fromFailure(error: unknown, server: string, signal?: AbortSignal
 }
 
 /**
- * Returns whether a stream may have failed only because a gateway cut it or held it back, as gateways do with quiet streams.
- * The API server may well be available.
+ * Returns whether a stream may have failed only because a gateway cut it or held it back, as gateways do with
+ * quiet streams. The API server may well be available.
  */
 export function isCut(error: unknown): error is UserError {
   if (error instanceof ApiError) return !error.body && GATEWAY_STATUSES.includes(error.status);
@@ -78,7 +78,8 @@ const WEBHOOK_DENIAL = /^admission webhook "[^"]*" denied the request/;
 function explain(status: number, body: V1Status, server: string): ErrorData {
   // Validation and webhooks can quote the values of an object.
   const message = maskCredentials(body.message ?? body.reason ?? String(status));
-  // A webhook can choose any status for its denial, even those that otherwise mean that the object is gone or has changed.
+  // A webhook can choose any status for its denial, even those that otherwise mean that the object is gone or
+  // has changed.
   if ((status === 404 || status === 409) && WEBHOOK_DENIAL.test(message)) return { code: 'invalid', message };
   if (INVALID_STATUSES.includes(status)) return { code: 'invalid', message };
   switch (status) {

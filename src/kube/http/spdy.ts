@@ -45,8 +45,9 @@ export function finFrame(stream: number): Buffer {
 }
 
 /**
- * Returns the two frames that open a connection to a pod's port. One opens the error stream and immediately half-closes it. The other opens
- * the data stream. Pass `first` for a session's first connection, to start the zlib stream that all header blocks share.
+ * Returns the two frames that open a connection to a pod's port. One opens the error stream and immediately
+ * half-closes it. The other opens the data stream. Pass `first` for a session's first connection, to start
+ * the zlib stream that all header blocks share.
  * Source: k8s.io/client-go tools/portforward `handleConnection`.
  */
 export function openFrames(

@@ -19,8 +19,9 @@ export function spdyProtocol(path: string, subprotocols: readonly string[]): str
 }
 
 /**
- * Upgrades a connection to SPDY, and returns a socket with the same messages as the WebSocket that it replaces.
- * If the server rejects the upgrade, returns the server's response instead. `query` must be that of `request.url`.
+ * Upgrades a connection to SPDY, and returns a socket with the same messages as the WebSocket that it
+ * replaces. If the server rejects the upgrade, returns the server's response instead. `query` must be that of
+ * `request.url`.
  * Source: k8s.io/client-go transport/spdy `Negotiate`.
  */
 export function openSpdy(

@@ -44,14 +44,15 @@ export function openWebSocket(request: WebSocketRequest): Promise<Attempt<WebSoc
   const target = new URL(url);
   // `ws` must not add TLS to a connection that already has it.
   target.protocol = 'ws:';
-  // `ws` accepts only HTTP tokens as names of subprotocols. SPDY/3.1+… isn't a token, so this module sets and checks the header itself.
+  // `ws` accepts only HTTP tokens as names of subprotocols. SPDY/3.1+… isn't a token, so this module sets and
+  // checks the header itself.
   const plain = subprotocols.every((name) => !name.includes('/'));
   return new Promise((resolve, reject) => {
     const ws = new WebSocket(target, plain ? [...subprotocols] : [], {
       headers: plain ? headers : { ...headers, 'sec-websocket-protocol': subprotocols.join(', ') },
       perMessageDeflate: false,
-      // Masks prevent proxies from interpreting the data as HTTP (RFC 6455, section 10.3). With TLS, proxies can't read the
-      // data, so a mask of zeros is enough. This doubles the throughput.
+      // Masks prevent proxies from interpreting the data as HTTP (RFC 6455, section 10.3). With TLS, proxies
+      // can't read the data, so a mask of zeros is enough. This doubles the throughput.
       ...(url.protocol === 'https:' ? { generateMask: (mask: Buffer) => void mask.fill(0) } : {}),
       createConnection: () => socket,
     });
@@ -64,7 +65,8 @@ export function openWebSocket(request: WebSocketRequest): Promise<Attempt<WebSoc
     });
     ws.once('open', () => {
       done();
-      // Frames can arrive together with the response. Hold them back until the caller has added its listeners.
+      // Frames can arrive together with the response. Hold them back until the caller has added its
+      // listeners.
       ws.pause();
       setImmediate(() => ws.resume());
       resolve({ open: ws });

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import { eolOf, insertAt, lineStart, scalarText, sequencesAtKey } from '../yaml/edits.ts';
+import { detectEol, insertAt, lineStart, scalarText, sequencesAtKey } from '../yaml/edits.ts';
 import { documentAt } from '../yaml/locate.ts';
 import { mapAt, stringAt } from '../yaml/nodes.ts';
 import { enums } from '../schema/enums.ts';
 import { fieldsOf, type Field } from '../schema/fields.ts';
-import { gapOf } from '../schema/gaps.ts';
+import { findVersionLimit } from '../schema/versionLimits.ts';
 import { objectType, placeAt, type SchemaPlace, isRequired, typeText } from '../schema/places.ts';
 import { newestVersion, type Version } from '../schema/versions.ts';
 import { labelsIn } from '../workspace/workloads.ts';
-import { literal, type Completion, type Sources, type SuggestedValue, type Writing } from './sources.ts';
+import { literal, type Completion, type Sources, type SuggestedValue, type EditedObject } from './sources.ts';
 import { cursorAt, type Cursor } from './cursor.ts';
-import { labelPairs, labelPlace, nodeLabels, valuesOf } from './values.ts';
+import { labelPairs, labelPlace, nodeLabels, suggestValues } from './values.ts';
 import type { TextEdit } from '../../base/text.ts';
 import { kinds } from '../schema/kinds.ts';
 import kubernetes from '../../../snippets/kubernetes.json' with { type: 'json' };
@@ -28,7 +28,7 @@ export async function complete(request: CompletionRequest): Promise<readonly Com
   const { text } = request.file.manifest;
   const cursor = cursorAt(text, request.offset);
   if (!cursor) return [];
-  const eol = eolOf(text);
+  const eol = detectEol(text);
   if (isBegun(text, cursor) && cursor.object.length === 0 && !cursor.flow) {
     const other = request.fields && cursor.expects === 'key' ? fieldsAt(cursor, request, eol) : [];
     return [...wholeObjects(text, cursor, eol), ...other];
@@ -53,8 +53,8 @@ function placeOf(cursor: Cursor): SchemaPlace | undefined {
 }
 
 /**
- * Returns the fields and enum values to offer at the cursor. If the cursor is directly below a list item's dash, that item's fields come
- * first.
+ * Returns the fields and enum values to offer at the cursor. If the cursor is directly below a list item's
+ * dash, that item's fields come first.
  */
 function fieldsAt(cursor: Cursor, request: CompletionRequest, eol: string): readonly Completion[] {
   const own = ownFields(cursor, request, eol);
@@ -101,7 +101,7 @@ function keysOf(
   const keys = begins
     ? fieldKeys({ ...cursor, keys: new Map() }, type, layout, '- ')
     : fieldKeys(cursor, type, layout);
-  return keys.filter(({ label }) => !gapOf(type, label, version));
+  return keys.filter(({ label }) => !findVersionLimit(type, label, version));
 }
 
 /** Returns whether a new list item, including its dash, can be inserted here. */
@@ -135,7 +135,8 @@ async function references(cursor: Cursor, request: CompletionRequest): Promise<r
   if (field.holds === 'map') return labels(cursor, place, writing, request);
   if (cursor.expects === 'key') return [];
   const context = { cursor, sources: request, writing };
-  const values = await (valuesOf(`${owner}.${field.name}`, context) ?? valuesOf(holderOf(cursor), context));
+  const values = await (suggestValues(`${owner}.${field.name}`, context) ??
+    suggestValues(holderOf(cursor), context));
   return (values ?? []).map((value, i) => named(cursor, value, i, place.type));
 }
 
@@ -156,7 +157,7 @@ function named(cursor: Cursor, { value, from }: SuggestedValue, i: number, type:
   };
 }
 
-function writingAt({ document, object: steps }: Cursor, { file: { manifest } }: Sources): Writing {
+function writingAt({ document, object: steps }: Cursor, { file: { manifest } }: Sources): EditedObject {
   const found = manifest.documents.find(
     ({ range }) => range.start < document.end && document.start < range.end,
   );
@@ -169,7 +170,7 @@ function writingAt({ document, object: steps }: Cursor, { file: { manifest } }: 
 async function labels(
   cursor: Cursor,
   { owner, field, holds }: SchemaPlace,
-  writing: Writing,
+  writing: EditedObject,
   request: CompletionRequest,
 ): Promise<readonly Completion[]> {
   const map = cursor.expects === 'key' && !cursor.colon && holds === 'map';
@@ -214,8 +215,8 @@ function pair(cursor: Cursor, key: string, value: string): Omit<Completion, 'sor
 }
 
 /**
- * Returns a completion that replaces the typed text, keeping or adding quotes as needed. Set `plain` for non-string values, which are never
- * quoted.
+ * Returns a completion that replaces the typed text, keeping or adding quotes as needed. Set `plain` for
+ * non-string values, which are never quoted.
  */
 function replacing(
   cursor: Cursor,
@@ -330,8 +331,8 @@ interface Whole {
 }
 
 /**
- * Snippets that insert a whole object. The last word of each snippet's name is the object's kind. These snippets have no prefix, because VS
- * Code would otherwise suggest them everywhere in a YAML file.
+ * Snippets that insert a whole object. The last word of each snippet's name is the object's kind. These
+ * snippets have no prefix, because VS Code would otherwise suggest them everywhere in a YAML file.
  */
 const wholes: readonly Whole[] = Object.entries({ ...kubernetes, ...parts }).flatMap(
   ([name, { description, body }]) =>

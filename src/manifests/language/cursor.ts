@@ -1,7 +1,7 @@
 import type { TextRange } from '../../base/text.ts';
 import type { Path, PathStep } from '../yaml/nodes.ts';
 import { splitDocuments } from '../yaml/split.ts';
-import { linesOf, opensBlock, opensText, unquoted, withoutComment, type Line } from './lines.ts';
+import { parseLines, opensBlock, opensText, unquoted, withoutComment, type Line } from './lines.ts';
 import { closingQuote } from '../yaml/scalars.ts';
 
 /** The YAML structure around an offset. It doesn't rely on the parser, so syntax errors don't matter. */
@@ -37,7 +37,7 @@ interface Frame {
   readonly column: number;
 }
 
-interface Climbed {
+interface Ancestry {
   readonly path: Path;
   /** The enclosing maps, the innermost first. */
   readonly frames: readonly Frame[];
@@ -48,7 +48,7 @@ interface Climbed {
 /** Returns undefined where nothing can be completed, such as in comments and block scalars. */
 export function cursorAt(text: string, offset: number): Cursor | undefined {
   const document = documentAround(text, offset);
-  const lines = linesOf(text, document);
+  const lines = parseLines(text, document);
   const index = lines.findLastIndex((line) => line.start <= offset);
   const line = lines[index];
   if (!line || isComment(text, line, offset)) return undefined;
@@ -171,12 +171,12 @@ function onValue(here: Here): Cursor | undefined {
   return complete(here, own, { expects: 'value', range, colon: false, column: line.column, lead });
 }
 
-function inBrackets(here: Here, climbed: Climbed): Cursor | undefined {
+function inBrackets(here: Here, climbed: Ancestry): Cursor | undefined {
   const line = here.lines[climbed.bracket ?? -1];
   return line && inFlow(here, climbed, line.valueStart);
 }
 
-function inFlow(here: Here, climbed: Climbed, start: number): Cursor | undefined {
+function inFlow(here: Here, climbed: Ancestry, start: number): Cursor | undefined {
   const place = flowAt(here.text, start, here.document.end, here.offset);
   if (!place) return undefined;
   const { steps, keys, ...rest } = place;
@@ -186,7 +186,7 @@ function inFlow(here: Here, climbed: Climbed, start: number): Cursor | undefined
 
 function complete(
   here: Here,
-  { path, frames }: Climbed,
+  { path, frames }: Ancestry,
   place: Pick<Cursor, 'expects' | 'range' | 'colon' | 'column'> & { readonly lead?: string },
 ): Cursor {
   const { text, document, lines, offset } = here;
@@ -221,7 +221,7 @@ function* linesAbove(lines: readonly Line[], from: number): Generator<readonly [
 }
 
 /** Finds the path to the map whose keys start at column `at`, unless the indentation is invalid. */
-function climb({ lines }: Here, from: number, at: number): Climbed | undefined {
+function climb({ lines }: Here, from: number, at: number): Ancestry | undefined {
   const steps: PathStep[] = [];
   const frames: Frame[] = [{ line: from, column: at }];
   let bracket: number | undefined;
@@ -231,7 +231,7 @@ function climb({ lines }: Here, from: number, at: number): Climbed | undefined {
   // The parser rejects lists that are nested this deeply.
   if (dashes.length > 100) return undefined;
   for (;;) {
-    const up = dashes.length > 0 ? listOf(lines, index, dashes) : ownerOf(lines, index, column);
+    const up = dashes.length > 0 ? findList(lines, index, dashes) : findOwner(lines, index, column);
     if (!up) return undefined;
     if (up.count !== undefined) steps.push(up.count);
     if (up.owner === 'none') return { path: steps.reverse(), frames, bracket };
@@ -264,7 +264,7 @@ interface Up {
 }
 
 /** Finds the key or list item that contains the map at this column. */
-function ownerOf(lines: readonly Line[], from: number, column: number): Up | undefined {
+function findOwner(lines: readonly Line[], from: number, column: number): Up | undefined {
   for (const [line, owner] of linesAbove(lines, from)) {
     if (line.dashes.length > 0 && line.column === column) return { owner, same: true };
     if (line.indent >= column) continue;
@@ -274,7 +274,7 @@ function ownerOf(lines: readonly Line[], from: number, column: number): Up | und
 }
 
 /** Returns the index of a list item, and the line where the list's parent starts. */
-function listOf(lines: readonly Line[], from: number, dashes: readonly number[]): Up {
+function findList(lines: readonly Line[], from: number, dashes: readonly number[]): Up {
   if (dashes.length > 1) return { owner: from, count: 0, same: true, dashes: dashes.slice(0, -1) };
   const [dash = 0] = dashes;
   let count = 0;
@@ -288,7 +288,7 @@ function listOf(lines: readonly Line[], from: number, dashes: readonly number[])
 
 function keysAt(lines: readonly Line[], { line: from, column }: Frame): ReadonlyMap<string, string> {
   const keys = new Map<string, string>();
-  const first = firstOf(lines, from, column);
+  const first = findFirstLine(lines, from, column);
   for (let i = first; i < lines.length; i++) {
     const line = lines[i];
     if (!line || line.indent < 0) continue;
@@ -300,7 +300,7 @@ function keysAt(lines: readonly Line[], { line: from, column }: Frame): Readonly
 }
 
 /** Returns the first line of the map that contains the line `from`. */
-function firstOf(lines: readonly Line[], from: number, column: number): number {
+function findFirstLine(lines: readonly Line[], from: number, column: number): number {
   let first = from;
   for (const [line, index] of linesAbove(lines, from + 1)) {
     if (line.indent < column && line.column !== column) break;
@@ -311,7 +311,7 @@ function firstOf(lines: readonly Line[], from: number, column: number): number {
 }
 
 /** Returns whether a key can be inserted at this column without changing the surrounding structure. */
-function fits({ lines, index }: Here, column: number, { frames }: Climbed): boolean {
+function fits({ lines, index }: Here, column: number, { frames }: Ancestry): boolean {
   const after = lines.slice(index + 1).find((line) => line.indent >= 0);
   if (after && after.indent > column) return false;
   if (after && after.indent === column && after.dashes.length > 0) return isList(lines, index, column);

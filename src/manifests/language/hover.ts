@@ -29,7 +29,7 @@ interface Numbers {
 
 const most = 5;
 
-function numbersOf({ name, spec }: SetView): Numbers | undefined {
+function readNumbers({ name, spec }: SetView): Numbers | undefined {
   if (name === undefined || !spec) return undefined;
   const replicas = integerIn(spec, 'replicas', 1);
   const start = integerIn(mapAt(spec, 'ordinals'), 'start', 0);
@@ -62,7 +62,7 @@ const explanations: Readonly<
 
 function explainStatefulSet(set: SetView, field: string, domain: string): string | undefined {
   const explain = Object.hasOwn(explanations, field) ? explanations[field] : undefined;
-  const numbers = explain && numbersOf(set);
+  const numbers = explain && readNumbers(set);
   if (!explain || !numbers) return undefined;
   if (numbers.replicas <= 0) return l10n.t('No pods run, because replicas is 0.');
   return explain(numbers, set, domain);
@@ -212,7 +212,7 @@ export function hoverAt(
   const field = schema?.field.name === path.findLast((step) => typeof step === 'string') ? schema : undefined;
   const parts = [
     field ? fieldText(field, docs) : undefined,
-    effectOf(object, path, place.node, clusterDomain(domain)),
+    describeEffect(object, path, place.node, clusterDomain(domain)),
   ];
   const markdown = parts.filter((part) => part !== undefined);
   return markdown.length > 0 ? { range, markdown } : undefined;
@@ -242,7 +242,7 @@ export function docText(name: string, docs: FieldDocs): string | undefined {
   return text === undefined ? undefined : prose(text);
 }
 
-function effectOf(object: KubeObject, path: Path, node: YamlNode, domain: string): string | undefined {
+function describeEffect(object: KubeObject, path: Path, node: YamlNode, domain: string): string | undefined {
   if (object.kind === 'Secret') return secretText(path, node);
   const tolerations = path.indexOf('tolerations');
   if (tolerations >= 0 && path.length > tolerations + 1) {
@@ -320,7 +320,8 @@ function explainToleration(node: YamlNode | undefined, kind: string): string | u
 }
 
 /**
- * Returns whether the DaemonSet controller overwrites a toleration (AddOrUpdateTolerationInPodSpec in pkg/apis/core/v1/helper).
+ * Returns whether the DaemonSet controller overwrites a toleration (AddOrUpdateTolerationInPodSpec in
+ * pkg/apis/core/v1/helper).
  */
 function isSame(own: Toleration, written: Toleration): boolean {
   return own.key === written.key && own.effect === written.effect && written.operator === 'Exists';

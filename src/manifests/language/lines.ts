@@ -2,8 +2,8 @@ import type { TextRange } from '../../base/text.ts';
 import { closingQuote } from '../yaml/scalars.ts';
 
 /**
- * A line in YAML's block style. The document can contain syntax errors. Columns start at 0. Offsets count from the start of the
- * file.
+ * A line in YAML's block style. The document can contain syntax errors. Columns start at 0. Offsets count
+ * from the start of the file.
  */
 export interface Line extends TextRange {
   /** The column where the line's text starts, or -1 for blank lines, comments and document markers. */
@@ -24,20 +24,20 @@ const plainKey = /^[^\s#'"[\]{},&*!|>%@`]/;
 /** Matches the colon after a plain key, or the start of a comment. */
 const keyEnd = /:(?=[ \t]|$)|(?<=\s)#/;
 
-export function linesOf(text: string, { start, end }: TextRange): Line[] {
+export function parseLines(text: string, { start, end }: TextRange): Line[] {
   const lines: Line[] = [];
   for (let at = start; at <= end;) {
     const found = text.indexOf('\n', at);
     const next = found < 0 || found >= end ? end + 1 : found + 1;
     let stop = Math.min(next - 1, end);
     if (text.charAt(stop - 1) === '\r' && stop > at) stop--;
-    lines.push(lineOf(text, at, stop));
+    lines.push(parseLine(text, at, stop));
     at = next;
   }
   return lines;
 }
 
-function lineOf(text: string, start: number, end: number): Line {
+function parseLine(text: string, start: number, end: number): Line {
   const whole = text.slice(start, end);
   const indent = whole.search(/[^ \uFEFF]/);
   const rest = indent < 0 ? '' : whole.slice(indent);
@@ -64,7 +64,7 @@ function lineOf(text: string, start: number, end: number): Line {
       break;
     }
   }
-  const { colon = 0, written } = keyOf(whole.slice(column)) ?? {};
+  const { colon = 0, written } = parseKey(whole.slice(column)) ?? {};
   const from = column + colon;
   const blanks = colon > 0 ? (/^[ \t]*/.exec(whole.slice(from))?.[0].length ?? 0) : 0;
   const valueStart = Math.min(start + from + blanks, end);
@@ -82,7 +82,7 @@ function lineOf(text: string, start: number, end: number): Line {
 }
 
 /** Returns the key that `text` starts with, and the offset just past the colon. */
-function keyOf(text: string): { readonly written: string; readonly colon: number } | undefined {
+function parseKey(text: string): { readonly written: string; readonly colon: number } | undefined {
   const quoted = quotedKey.exec(text);
   if (quoted) return { written: quoted[1] ?? '', colon: quoted[0].length };
   if (!plainKey.test(text)) return undefined;
@@ -112,7 +112,8 @@ export function withoutComment(text: string): string {
 }
 
 /**
- * Returns whether a key's value can start on the next line. This is possible if `value` is empty, or has only an anchor or tag.
+ * Returns whether a key's value can start on the next line. This is possible if `value` is empty, or has only
+ * an anchor or tag.
  */
 export function opensBlock(value: string): boolean {
   return /^(?:[&!]\S*(?:\s+|$))*$/.test(value);

@@ -90,8 +90,8 @@ function assertNotShared(target: Occurrence, same: readonly Occurrence[]): void 
 }
 
 /**
- * Renames the name at an offset in all files. Throws a {@link UserError} if the new name is invalid or already used. `files` must include
- * every file that can contain the name.
+ * Renames the name at an offset in all files. Throws a {@link UserError} if the new name is invalid or
+ * already used. `files` must include every file that can contain the name.
  */
 export function rename(files: readonly ManifestFile[], uri: string, offset: number, name: string): Renaming {
   const names = new Names(files);

@@ -23,7 +23,7 @@ export interface Sources {
 }
 
 /** The object being edited. It may be only partly parsed. */
-export interface Writing {
+export interface EditedObject {
   readonly object: KubeObject | undefined;
   readonly node: MapNode | undefined;
   readonly namespace: string | undefined;

@@ -18,7 +18,7 @@ import { keysIn } from '../workspace/references.ts';
 import { labelsIn, workloadOf } from '../workspace/workloads.ts';
 import type { Cursor } from './cursor.ts';
 import { unquoted } from './lines.ts';
-import { distinct, fileName, type Sources, type SuggestedValue, type Writing } from './sources.ts';
+import { distinct, fileName, type Sources, type SuggestedValue, type EditedObject } from './sources.ts';
 import { mayShareNamespace } from '../workspace/scope.ts';
 import { memo } from '../../base/memo.ts';
 
@@ -46,10 +46,14 @@ export function labelPlace(owner: string, field: string, path: Path): LabelPlace
 }
 
 /**
- * Returns the labels to suggest. A selector gets pod labels, and a pod template gets the labels that selectors look for. The current
- * object's labels come first.
+ * Returns the labels to suggest. A selector gets pod labels, and a pod template gets the labels that
+ * selectors look for. The current object's labels come first.
  */
-export function labelPairs(place: 'selects' | 'has', sources: Sources, writing: Writing): readonly Pair[] {
+export function labelPairs(
+  place: 'selects' | 'has',
+  sources: Sources,
+  writing: EditedObject,
+): readonly Pair[] {
   const pairs: Pair[] = [];
   const add = (map: MapNode | undefined, from: string): void => {
     for (const [key, value] of labelsIn(map)) pairs.push({ key, value, from });
@@ -59,19 +63,23 @@ export function labelPairs(place: 'selects' | 'has', sources: Sources, writing: 
   if (place === 'selects') {
     if (own) add(own.labelsNode, fileName(sources.file.uri));
     for (const { object: other, file, workload } of sources.scope.workloads()) {
-      if (mayShareNamespace(other.namespace, namespace)) add(workload.labelsNode, fromOf(other, file.uri));
+      if (mayShareNamespace(other.namespace, namespace))
+        add(workload.labelsNode, describeOrigin(other, file.uri));
     }
   } else {
     if (own) add(mapAt(own.selector, 'matchLabels'), fileName(sources.file.uri));
     for (const { object: service, file } of sources.scope.all('Service')) {
       if (!mayShareNamespace(service.namespace, namespace)) continue;
-      add(mapAt(service.node, 'spec', 'selector'), fromOf(service, file.uri));
+      add(mapAt(service.node, 'spec', 'selector'), describeOrigin(service, file.uri));
     }
   }
   return [...new Map(pairs.reverse().map((pair) => [`${pair.key}=${pair.value}`, pair])).values()].reverse();
 }
 
-function fromOf(object: { readonly kind: string; readonly name: string | undefined }, uri: string): string {
+function describeOrigin(
+  object: { readonly kind: string; readonly name: string | undefined },
+  uri: string,
+): string {
   return `${object.kind} ${object.name ?? ''} · ${fileName(uri)}`;
 }
 
@@ -123,7 +131,7 @@ function* termsOf(podSpec: MapNode | undefined): Generator<MapNode> {
 interface Context {
   readonly cursor: Cursor;
   readonly sources: Sources;
-  readonly writing: Writing;
+  readonly writing: EditedObject;
 }
 
 type Source = (context: Context) => Promise<readonly SuggestedValue[]> | readonly SuggestedValue[];
@@ -144,7 +152,7 @@ const byField: Readonly<Record<string, Source>> = {
 };
 
 /** Returns the known values of `Type.field`, or undefined if it doesn't refer to anything. */
-export function valuesOf(field: string, context: Context): ReturnType<Source> | undefined {
+export function suggestValues(field: string, context: Context): ReturnType<Source> | undefined {
   const reference = references[field];
   if (reference) return objects(reference, context);
   return byField[field]?.(context) ?? (field.endsWith('.key') ? keys(context) : undefined);
@@ -170,7 +178,7 @@ async function objects(
 }
 
 /** Yields the cluster-wide objects that other manifests refer to. They rarely have their own manifest. */
-function* used(kind: string, { scope }: Sources, writing: Writing): Generator<SuggestedValue> {
+function* used(kind: string, { scope }: Sources, writing: EditedObject): Generator<SuggestedValue> {
   for (const { object, file } of scope.objects()) {
     if (object === writing.object) continue;
     for (const mention of mentionsIn(object, file.manifest.text)) {

@@ -9,7 +9,7 @@ import { addTo } from '../../base/multiMap.ts';
 /** The maximum number of problems that a rule reports for one object. */
 const maxProblems = 100;
 
-function problemsOf(rule: Rule, context: ObjectContext): readonly LintProblem[] {
+function runRule(rule: Rule, context: ObjectContext): readonly LintProblem[] {
   const problems: LintProblem[] = [];
   for (const problem of rule.check(context)) if (problems.push(problem) === maxProblems) break;
   return problems;
@@ -90,12 +90,13 @@ class DocumentCache {
     if (found) {
       // Cached fixes might not match the current text, so run the rule again when fixes are requested.
       let current: readonly LintProblem[] | undefined;
-      const currentProblems = (): readonly LintProblem[] => (current ??= problemsOf(rule, context));
+      const currentProblems = (): readonly LintProblem[] => (current ??= runRule(rule, context));
       return found.map((problem, i) => this.#moved(problem, () => currentProblems()[i]?.fixes?.() ?? []));
     }
     context.usedOutside = false;
-    const problems = problemsOf(rule, context);
-    // Ranges in the cache are based on the document's original offset, so don't cache the problems of a document that has moved.
+    const problems = runRule(rule, context);
+    // Ranges in the cache are based on the document's original offset, so don't cache the problems of a
+    // document that has moved.
     if (!context.usedOutside && this.#shift === 0) cached.problems[n] = problems;
     return problems;
   }

@@ -2,9 +2,9 @@ import { memo } from '../../base/memo.ts';
 import type { TextRange } from '../../base/text.ts';
 import { setOf, type SetView } from '../yaml/objects.ts';
 import type { KubeObject, Manifest, ManifestDocument } from '../yaml/parse.ts';
-import { missingFields, validatedParts, type Missing } from '../schema/gaps.ts';
+import { unavailableFields, validatedParts, type UnavailableField } from '../schema/versionLimits.ts';
 import { given } from '../schema/given.ts';
-import { groupByType, typedOf, type Typed } from '../schema/typed.ts';
+import { groupByType, resolveTypes, type Typed } from '../schema/typed.ts';
 import { newestVersion, type Version } from '../schema/versions.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import type { Scope } from '../workspace/scope.ts';
@@ -38,7 +38,7 @@ export class ObjectContext implements RuleContext {
   readonly file: ManifestFile;
   readonly text: string;
   readonly version: Version;
-  readonly missingFields: readonly Missing[];
+  readonly unavailableFields: readonly UnavailableField[];
   readonly parts: readonly Typed[];
   readonly typed: RuleContext['typed'];
   readonly #scope: Scope;
@@ -55,9 +55,10 @@ export class ObjectContext implements RuleContext {
     this.file = file;
     this.text = file.manifest.text;
     this.version = options.version ?? newestVersion;
-    const written = typedOf(object);
-    this.missingFields = missingFields(written, this.version);
-    const parts = this.missingFields.length === 0 ? written : validatedParts(written, this.missingFields);
+    const written = resolveTypes(object);
+    this.unavailableFields = unavailableFields(written, this.version);
+    const parts =
+      this.unavailableFields.length === 0 ? written : validatedParts(written, this.unavailableFields);
     const hasHidden = parts.byType.get('Volume')?.some(isHidden);
     const { all, byType } = hasHidden ? groupByType(parts.all.filter((part) => !isHidden(part))) : parts;
     this.parts = all;
@@ -67,12 +68,12 @@ export class ObjectContext implements RuleContext {
   }
 
   /**
-   * Returns whether a range is inside an unsupported field. If the target version lacks a field, the linter reports that field but not the
-   * problems inside it.
+   * Returns whether a range is inside an unsupported field. If the target version lacks a field, the linter
+   * reports that field but not the problems inside it.
    */
   isUnsupported({ start }: TextRange): boolean {
-    return this.missingFields.some(({ owner, field, gap }) => {
-      const range = 'gate' in gap ? undefined : owner.node.byKey.get(field)?.value.range;
+    return this.unavailableFields.some(({ owner, field, versionLimit }) => {
+      const range = 'gate' in versionLimit ? undefined : owner.node.byKey.get(field)?.value.range;
       return range !== undefined && range.start <= start && start < range.end;
     });
   }
@@ -96,7 +97,7 @@ export class ObjectContext implements RuleContext {
 /** Returns whether a Deployment, ReplicaSet, Job or CronJob is incomplete, as in a patch. */
 function isPartialWorkload(object: KubeObject): boolean {
   if (!/^(?:Deployment|ReplicaSet|Job|CronJob)$/.test(object.kind)) return false;
-  const { byType } = typedOf(object);
+  const { byType } = resolveTypes(object);
   const selects = [...(byType.get('DeploymentSpec') ?? []), ...(byType.get('ReplicaSetSpec') ?? [])];
   return (
     !(byType.get('Container') ?? []).some(({ node }) => given(node, 'image')) &&

@@ -10,7 +10,7 @@ export function changeTo(node: ScalarNode, value: Scalar, title?: string): Fix {
   return { title: title ?? l10n.t('Change to "{0}"', String(value)), edits: setScalar(node, value) };
 }
 
-export function changeMaybe(node: ScalarNode, value: Scalar | undefined): readonly Fix[] {
+export function changeIfKnown(node: ScalarNode, value: Scalar | undefined): readonly Fix[] {
   return value === undefined ? [] : [changeTo(node, value)];
 }
 
@@ -75,7 +75,7 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
   let least = Math.max(1, Math.floor(word.length / 3)) + 1;
   for (const candidate of candidates) {
     if (Math.abs(candidate.length - word.length) >= least) continue;
-    const distance = distanceOf(word, candidate);
+    const distance = editDistance(word, candidate);
     if (distance < least) {
       least = distance;
       best = candidate;
@@ -89,27 +89,27 @@ export function isTypo(written: string, meant: string, candidates: Iterable<stri
   const digits = (word: string): string => word.replace(/\D/g, '');
   const limit = written.length > 4 ? 1 : 0;
   const near = [...candidates].filter(
-    (word) => distanceOf(written.toLowerCase(), word.toLowerCase()) <= limit,
+    (word) => editDistance(written.toLowerCase(), word.toLowerCase()) <= limit,
   );
   return near.length === 1 && near[0] === meant && digits(written) === digits(meant);
 }
 
 /** Returns whether a name is probably misspelled, or differs by a suffix (`web`, `web-client`). */
-export function isSlip(written: string, meant: string | undefined): boolean {
+export function isMisspellingOrSuffix(written: string, meant: string | undefined): boolean {
   // `web-1` and `web-2` are different names.
   if (meant === undefined || meant === '' || written.replace(/\d/g, '') === meant.replace(/\d/g, ''))
     return false;
   // The words that `mysql-secret` and `mongo-secret` share don't make them similar.
   const [a, b] = [written.toLowerCase(), meant.toLowerCase()];
   return (
-    (nearest(a, [b]) !== undefined && distanceOf(a, b) <= Math.max(2, Math.abs(a.length - b.length))) ||
+    (nearest(a, [b]) !== undefined && editDistance(a, b) <= Math.max(2, Math.abs(a.length - b.length))) ||
     meant.startsWith(`${written}-`) ||
     written.startsWith(`${meant}-`)
   );
 }
 
 /** Returns the Levenshtein distance. */
-function distanceOf(a: string, b: string): number {
+function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {
     const next = [i];

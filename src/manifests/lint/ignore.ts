@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { LineMap, type TextEdit } from '../../base/text.ts';
-import { columnOf, eolOf, insertAt, lineEnd, lineStart } from '../yaml/edits.ts';
+import { columnOf, detectEol, insertAt, lineEnd, lineStart } from '../yaml/edits.ts';
 import { nodeAt } from '../yaml/locate.ts';
 import type { Manifest, ManifestDocument } from '../yaml/parse.ts';
 import type { Finding, Fix } from './rule.ts';
@@ -12,8 +12,9 @@ const comment = /#[ \t]*kubesets-ignore:[ \t]*([\w-]+(?:[ \t]*,[ \t]*[\w-]+)*)/;
 export type Ignored = (document: ManifestDocument, code: string, offset: number) => boolean;
 
 /**
- * Reads comments such as `# kubesets-ignore: code, code`. A comment applies to the line it is on. A comment on a line by itself also covers
- * the next line, and a comment before the first field covers the whole document.
+ * Reads comments such as `# kubesets-ignore: code, code`. A comment applies to the line it is on. A comment
+ * on a line by itself also covers the next line, and a comment before the first field covers the whole
+ * document.
  */
 export function ignores(manifest: Manifest): Ignored {
   const { text } = manifest;
@@ -67,7 +68,8 @@ export function ignoreFixes(manifest: Manifest, { code, document, range }: Findi
   const top = own.root.range.start;
   const indent = ' '.repeat(columnOf(text, top));
   const edit =
-    addCode(text, own.lead, top, code) ?? insertAt(top, `# kubesets-ignore: ${code}${eolOf(text)}${indent}`);
+    addCode(text, own.lead, top, code) ??
+    insertAt(top, `# kubesets-ignore: ${code}${detectEol(text)}${indent}`);
   const title =
     documents.length === 1
       ? l10n.t('Ignore {0} in this file', code)

@@ -11,7 +11,7 @@ import { LintCache } from './cache.ts';
 import { ObjectContext, type Environment } from './context.ts';
 import { ignores } from './ignore.ts';
 import {
-  withDoubt,
+  withUncertainty,
   type Finding,
   type LintProblem,
   type Rule,
@@ -21,7 +21,7 @@ import {
 import { rules } from './rules.ts';
 import { syntaxProblems, yamlSyntax } from './syntax.ts';
 import { typeProblems, untyped } from './typeMeta.ts';
-import { markerDoubt, Unknowns } from './unknowns.ts';
+import { markerUncertainty, Unknowns } from './unknowns.ts';
 
 export interface LintOptions extends Environment {
   /** Severity overrides by rule code. Unlisted rules keep their default severity. */
@@ -51,7 +51,7 @@ export function lint(
     if (setting === 'off') return;
     const { code, basis } = rule;
     const finding = { ...problem, code, basis, severity: setting, document: document.index };
-    found.push(withDoubt(finding, markerDoubt(finding, manifest.text)));
+    found.push(withUncertainty(finding, markerUncertainty(finding, manifest.text)));
   };
   for (const document of manifest.documents) {
     for (const problem of syntaxProblems(document, manifest.text)) add(yamlSyntax, document, problem);
@@ -64,7 +64,7 @@ export function lint(
       // Custom resources aren't checked.
       if (!isKnown(object.apiVersion, object.kind)) continue;
       const context = new ObjectContext(object, file, around, options);
-      cached.check(rulesOf(object.kind), i, context, isOff, (rule, problem) => {
+      cached.check(rulesForKind(object.kind), i, context, isOff, (rule, problem) => {
         if (!appliesTo(problem, context.version) || context.isUnsupported(problem.range)) return;
         if (!unknowns.affect(object, rule.code, problem))
           add(rule, document, withVersion(problem, options.version));
@@ -106,8 +106,9 @@ function withoutRepeats(findings: readonly Finding[], { uri, manifest }: Manifes
 const rank = ({ severity }: Finding): number => ['error', 'warning', 'info', 'hint'].indexOf(severity);
 
 /**
- * Adds a note to the message about which Kubernetes versions are affected. If no target version is set and only the newest version is
- * affected, the problem becomes a warning, because many clusters are still one version behind.
+ * Adds a note to the message about which Kubernetes versions are affected. If no target version is set and
+ * only the newest version is affected, the problem becomes a warning, because many clusters are still one
+ * version behind.
  */
 function withVersion(problem: LintProblem, target: Version | undefined): LintProblem {
   const { since, until, message } = problem;
@@ -124,7 +125,7 @@ function withVersion(problem: LintProblem, target: Version | undefined): LintPro
 
 const byKind = new Map<string, readonly Rule[]>();
 
-function rulesOf(kind: string): readonly Rule[] {
+function rulesForKind(kind: string): readonly Rule[] {
   return memo(byKind, kind, () => {
     const validated = kindNamed(kind)?.validated ?? true;
     return rules.filter((rule) => (rule.kinds === 'any' ? validated : rule.kinds.includes(kind)));

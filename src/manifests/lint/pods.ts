@@ -21,10 +21,10 @@ export interface PodParts {
 const computed = new WeakMap<Typed, PodParts>();
 
 export function podsOf(context: Pick<RuleContext, 'typed'>): readonly PodParts[] {
-  return context.typed('PodSpec').map((spec) => memo(computed, spec, () => podOf(context, spec)));
+  return context.typed('PodSpec').map((spec) => memo(computed, spec, () => createPodParts(context, spec)));
 }
 
-function podOf(context: Pick<RuleContext, 'typed'>, spec: Typed): PodParts {
+function createPodParts(context: Pick<RuleContext, 'typed'>, spec: Typed): PodParts {
   const own = [...context.typed('Container'), ...context.typed('EphemeralContainer')].filter(
     (container) => container.owner === spec,
   );
@@ -60,8 +60,8 @@ export function isSidecar(container: Typed): boolean {
 }
 
 /**
- * Returns whether a part belongs to a volume that has the same name as a claim template. The claim template replaces such a
- * volume, so the API server doesn't validate it (`ValidateStatefulSetSpec`).
+ * Returns whether a part belongs to a volume that has the same name as a claim template. The claim template
+ * replaces such a volume, so the API server doesn't validate it (`ValidateStatefulSetSpec`).
  */
 export function isHidden(part: Typed): boolean {
   const volume = within(part, 'Volume');
@@ -78,7 +78,7 @@ export interface HostPort {
 }
 
 /** Returns the ports that a container occupies on its node: with `hostNetwork`, all of them. */
-export function hostPortsOf(container: Typed, hostNetwork: boolean): readonly HostPort[] {
+export function findHostPorts(container: Typed, hostNetwork: boolean): readonly HostPort[] {
   const ports: HostPort[] = [];
   for (const { map } of mapsAt(container.node, 'ports')) {
     const host = integerIn(map, 'hostPort', 0);
@@ -110,7 +110,7 @@ export function probesOf(container: MapNode): readonly { readonly name: string; 
 }
 
 /** Returns the name or number of the first TCP port, for use in a probe. */
-export function portOf({ ports }: ContainerView): string | number | undefined {
+export function firstTcpPort({ ports }: ContainerView): string | number | undefined {
   const tcp = ports.filter(({ protocol = 'TCP' }) => protocol === 'TCP');
   return tcp.flatMap(({ name, port }) => name ?? port ?? [])[0];
 }

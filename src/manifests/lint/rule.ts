@@ -1,7 +1,7 @@
 import type { TextEdit, TextRange } from '../../base/text.ts';
 import type { SetView } from '../yaml/objects.ts';
 import type { KubeObject, ManifestDocument } from '../yaml/parse.ts';
-import type { Missing } from '../schema/gaps.ts';
+import type { UnavailableField } from '../schema/versionLimits.ts';
 import type { Typed } from '../schema/typed.ts';
 import type { Version, Versioned } from '../schema/versions.ts';
 import type { ManifestFile } from '../workspace/file.ts';
@@ -22,8 +22,8 @@ export type Severity = 'error' | 'warning' | 'info' | 'hint';
 export type SeveritySetting = Severity | 'off';
 
 /**
- * The reason for a rule. `api` means that the API server rejects the object, `runtime` that the object won't work as intended, and `policy`
- * that the rule is only a recommendation.
+ * The reason for a rule. `api` means that the API server rejects the object, `runtime` that the object won't
+ * work as intended, and `policy` that the rule is only a recommendation.
  */
 export type Basis = 'api' | 'runtime' | 'policy';
 
@@ -86,7 +86,7 @@ export interface RuleContext {
   readonly scope: Scope;
   readonly version: Version;
   /** The fields that the object sets but the target version doesn't support. */
-  readonly missingFields: readonly Missing[];
+  readonly unavailableFields: readonly UnavailableField[];
   readonly facts: ClusterFacts | undefined;
   /** The previous version of the object, if known. */
   readonly before: KubeObject | undefined;
@@ -110,13 +110,18 @@ export function apiRule(code: string, kinds: Rule['kinds'], check: Rule['check']
   return { code, severity: 'error', basis: 'api', kinds, check };
 }
 
-type More = Partial<Omit<LintProblem, 'message'>>;
+type ProblemDetails = Partial<Omit<LintProblem, 'message'>>;
 
-export function problemAt(node: YamlNode, message: string, more: More = {}): LintProblem {
+export function problemAt(node: YamlNode, message: string, more: ProblemDetails = {}): LintProblem {
   return { range: tokenOf(node), path: pathOf(node), message, ...more };
 }
 
-export function problemAtKey(map: MapNode, entry: MapEntry, message: string, more: More = {}): LintProblem {
+export function problemAtKey(
+  map: MapNode,
+  entry: MapEntry,
+  message: string,
+  more: ProblemDetails = {},
+): LintProblem {
   return { range: entry.keyRange, path: pathOf(map, entry.key), message, ...more };
 }
 
@@ -135,25 +140,31 @@ export function relatedObject({ object, file }: Located, message: string): Relat
 }
 
 /** Reports a missing field. The problem is shown at the innermost existing map on the field's path. */
-export function problemWithout(map: MapNode, field: string, message: string, more: More = {}): LintProblem {
+export function problemWithout(
+  map: MapNode,
+  field: string,
+  message: string,
+  more: ProblemDetails = {},
+): LintProblem {
   let place = map;
   for (const key of field.split('.')) place = mapAt(place, key) ?? place;
   return problemAt(place, message, { path: inputAt(map, field), ...more });
 }
 
 /**
- * Returns whether an object is a kustomize patch. Incomplete objects (`context.partial`) always count as patches. So do files that a
- * kustomization lists as patches, and files in the kustomization's directory that aren't listed as resources.
+ * Returns whether an object is a kustomize patch. Incomplete objects (`context.partial`) always count as
+ * patches. So do files that a kustomization lists as patches, and files in the kustomization's directory that
+ * aren't listed as resources.
  */
 export function isPatch({ file, scope, partial }: Pick<RuleContext, 'file' | 'scope' | 'partial'>): boolean {
   return partial || scope.kustomizations.isPatch(file.uri);
 }
 
 /** Turns an error into a warning if there is an uncertainty: a sentence about why it may not apply. */
-export function withDoubt<T extends Pick<Finding, 'severity' | 'message'>>(
+export function withUncertainty<T extends Pick<Finding, 'severity' | 'message'>>(
   finding: T,
-  doubt: string | undefined,
+  uncertainty: string | undefined,
 ): T {
-  if (doubt === undefined || finding.severity !== 'error') return finding;
-  return { ...finding, severity: 'warning', message: `${finding.message} ${doubt}` };
+  if (uncertainty === undefined || finding.severity !== 'error') return finding;
+  return { ...finding, severity: 'warning', message: `${finding.message} ${uncertainty}` };
 }

@@ -1,8 +1,9 @@
 /**
- * Fields that a rule's findings depend on, apart from the places that they point to. A finding isn't reported if one of them is unknown.
+ * Fields that a rule's findings depend on, apart from the places that they point to. A finding isn't reported
+ * if one of them is unknown.
  *
- * A field is any part of a path without indexes, and includes everything below it. `labels.*` means only the keys of `labels`.
- * `Service:selector` is a field of the Services nearby.
+ * A field is any part of a path without indexes, and includes everything below it. `labels.*` means only the
+ * keys of `labels`. `Service:selector` is a field of the Services nearby.
  */
 type Inputs = readonly string[];
 

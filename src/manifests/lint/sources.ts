@@ -1,47 +1,49 @@
-// A file that a kustomization uses is never applied as it is written, so the builds decide about its findings.
+// A file that a kustomization uses is never applied as it is written, so the builds decide about its
+// findings.
 import * as l10n from '@vscode/l10n';
 import { shortListText } from '../../base/listText.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import type { Kustomizations } from '../workspace/kustomizations.ts';
 import { TRANSFORMERS } from '../yaml/kustomization.ts';
 import { at, mapsAt, seqAt, stringAt, type YamlNode } from '../yaml/nodes.ts';
-import { withDoubt, type Finding } from './rule.ts';
+import { withUncertainty, type Finding } from './rule.ts';
 import { ruleInputs } from './ruleInputs.ts';
 
 /** What one build has shown about the findings that a source has by itself. */
-export interface BuildVerdicts {
+export interface BuildResults {
   /** The URI of the kustomization's folder, with a slash at the end. */
   readonly overlay: string;
-  /** For each {@link verdictKey}, true if the built object still has the finding. */
+  /** For each {@link findingKey}, true if the built object still has the finding. */
   readonly remains: Readonly<Record<string, boolean>>;
 }
 
 /** Identifies a finding, even after other lines of its file were edited. */
-export function verdictKey({ code, document, path, message }: Finding): string {
+export function findingKey({ code, document, path, message }: Finding): string {
   return JSON.stringify([code, document, path, message]);
 }
 
 /**
- * Drops the findings of a source that all builds repair. An error that no build has confirmed is at most a warning if a kustomization could repair it.
+ * Drops the findings of a source that all builds repair. An error that no build has confirmed is at most a
+ * warning if a kustomization could repair it.
  * @param builds the successful builds that use the file
  */
-export function judgedByBuilds(
+export function reconcileWithBuilds(
   { uri, manifest }: ManifestFile,
   findings: readonly Finding[],
   kustomizations: Kustomizations,
-  builds: readonly BuildVerdicts[],
+  builds: readonly BuildResults[],
 ): readonly Finding[] {
   const around = kustomizations.around(uri);
   if (around.length + builds.length === 0) return findings;
   const areAllBuilt = builds.length > 0 && builds.length >= kustomizations.outermost(uri).length;
-  const doubted = (finding: Finding): Finding => {
-    const shown = withDoubt(finding, l10n.t('A kustomization may change this.'));
+  const downgrade = (finding: Finding): Finding => {
+    const shown = withUncertainty(finding, l10n.t('A kustomization may change this.'));
     const isLeftToOverlays = finding.code === 'field-required' && around.length > 1 && !areAllBuilt;
-    const isLikely = isLeftToOverlays || builds.some(({ remains }) => remains[verdictKey(finding)] === false);
+    const isLikely = isLeftToOverlays || builds.some(({ remains }) => remains[findingKey(finding)] === false);
     return isLikely && finding.severity === 'error' ? { ...shown, severity: 'hint' } : shown;
   };
   return findings.flatMap((finding) => {
-    const key = verdictKey(finding);
+    const key = findingKey(finding);
     const failing = builds.filter(({ remains }) => remains[key]).map(({ overlay }) => overlay);
     if (failing.length > 0)
       return failing.length < builds.length ? inOverlays(finding, uri, failing) : finding;
@@ -54,7 +56,7 @@ export function judgedByBuilds(
     const isRepaired = areAllBuilt && builds.every(({ remains }) => remains[key] === false);
     // A warning can be about the YAML itself, which Kustomize rewrites.
     if (isRepaired && (isRepairable || finding.severity === 'error')) return [];
-    return isRepairable ? doubted(finding) : finding;
+    return isRepairable ? downgrade(finding) : finding;
   });
 }
 

@@ -22,7 +22,7 @@ export function* syntaxProblems(document: ManifestDocument, text: string): Gener
     return;
   }
   for (const problem of document.problems) {
-    yield { range: problem.range, path: '', message: messageOf(problem) };
+    yield { range: problem.range, path: '', message: describeProblem(problem) };
   }
 }
 
@@ -31,7 +31,7 @@ function fixes(document: ManifestDocument, text: string): readonly Fix[] {
   return edits ? [{ title: l10n.t('Indent with spaces'), edits }] : [];
 }
 
-function messageOf({ code, token }: YamlProblem): string {
+function describeProblem({ code, token }: YamlProblem): string {
   switch (code) {
     case 'unknown-alias':
       return l10n.t('Unknown alias {0}. Define its anchor earlier in the document.', token);
@@ -55,11 +55,11 @@ interface Indented {
 }
 
 /**
- * Replaces tabs at the start of lines with spaces. Chooses the tab width that aligns the most lines. Returns undefined if there are no such
- * tabs, or if no width results in valid YAML.
+ * Replaces tabs at the start of lines with spaces. Chooses the tab width that aligns the most lines. Returns
+ * undefined if there are no such tabs, or if no width results in valid YAML.
  */
 export function spacesForTabs(file: string, { start, end }: TextRange): readonly TextEdit[] | undefined {
-  const lines = linesOf(file.slice(start, end));
+  const lines = splitLines(file.slice(start, end));
   const tabbed = lines.filter(({ indent }) => indent.includes('\t'));
   if (tabbed.length === 0) return undefined;
   const columns = new Set(lines.filter(({ indent }) => !indent.includes('\t')).flatMap(columnsOf));
@@ -79,7 +79,7 @@ export function spacesForTabs(file: string, { start, end }: TextRange): readonly
   return best;
 }
 
-function linesOf(text: string): readonly Indented[] {
+function splitLines(text: string): readonly Indented[] {
   return [...text.matchAll(/^([ \t]*)(\S[^\r\n]*)/gm)].map((match) => ({
     start: match.index,
     indent: match[1] ?? '',

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit } from '../../base/text.ts';
-import { setScalar, columnOf, eolOf, insertAt, markedStart } from '../yaml/edits.ts';
+import { setScalar, columnOf, detectEol, insertAt, markedStart } from '../yaml/edits.ts';
 import { mapAt, tokenOf, type MapEntry, type MapNode, type ScalarNode } from '../yaml/nodes.ts';
 import type { KubeObject, ManifestDocument } from '../yaml/parse.ts';
 import { hasPlaceholder } from '../yaml/placeholders.ts';
@@ -100,7 +100,7 @@ function atTop(text: string, root: MapNode, key: string, value: string): readonl
   if (!first) return [];
   const start = markedStart(text, first.keyRange.start);
   const quoted = text.charAt(start) === '"' ? `"${key}": "${value}"` : `${key}: ${value}`;
-  const between = root.flow ? ', ' : eolOf(text) + ' '.repeat(columnOf(text, start));
+  const between = root.flow ? ', ' : detectEol(text) + ' '.repeat(columnOf(text, start));
   return [insertAt(start, quoted + between)];
 }
 

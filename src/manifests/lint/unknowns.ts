@@ -85,7 +85,7 @@ function isInOtherContainer(problem: LintProblem, placeholder: Placeholder): boo
 const MARKER_RULES = new Set(['wrong-type', 'not-base64', 'quantity-invalid', 'image-unreadable']);
 
 /** Returns an uncertainty if a finding is about a word such as `CA_BUNDLE`, probably a marker for sed. */
-export function markerDoubt({ code, path, range }: Finding, text: string): string | undefined {
+export function markerUncertainty({ code, path, range }: Finding, text: string): string | undefined {
   if (!MARKER_RULES.has(code) && !/\.(?:namespace|nodeName|storageClassName)$/.test(path)) return undefined;
   const words = text.slice(range.start, range.end).split(/\W/);
   const marker = words.find((word) =>

@@ -115,8 +115,9 @@ ${podLabels(destination.name, undefined, 8)}    spec:
 export const logAgentName = 'node-log-agent';
 
 /**
- * Returns a pattern for the log files of all log agents. The kubelet names them `<pod>_<namespace>_<container>-<ID>.log`. `wildcard`
- * matches any text: `*` in a glob, `[^_]*` in a regular expression.
+ * Returns a pattern for the log files of all log agents. The kubelet names them
+ * `<pod>_<namespace>_<container>-<ID>.log`. `wildcard` matches any text: `*` in a glob, `[^_]*` in a regular
+ * expression.
  */
 export function agentLogs(wildcard = '*'): string {
   return `/var/log/containers/${wildcard}_${wildcard}_${logAgentName}-${wildcard}.log`;

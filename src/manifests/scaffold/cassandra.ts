@@ -10,8 +10,9 @@ const cql = parts.namedPort(facts, 'cql');
 const ports = [cql, parts.namedPort(facts, 'intra-node', 1)];
 
 /**
- * Cassandra from the official image. Its `docker-entrypoint.sh` (docker-library/cassandra) writes the CASSANDRA_* variables to
- * cassandra.yaml. The data center and rack settings require GossipingPropertyFileSnitch. Nodes must join one at a time.
+ * Cassandra from the official image. Its `docker-entrypoint.sh` (docker-library/cassandra) writes the
+ * CASSANDRA_* variables to cassandra.yaml. The data center and rack settings require
+ * GossipingPropertyFileSnitch. Nodes must join one at a time.
  */
 export function cassandra(): System {
   return {

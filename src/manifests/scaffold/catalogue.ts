@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { genericDaemonSet } from './agent.ts';
+import { genericDaemonSet } from './genericDaemonSet.ts';
 import { cassandra } from './cassandra.ts';
 import type { System } from './system.ts';
 import { elasticsearch } from './elasticsearch.ts';

@@ -3,8 +3,8 @@ import { nameScalar, validateName, type ScaffoldNameKind, pieces } from './templ
 import type { Objects, ScaffoldQuestion, TextQuestion } from './system.ts';
 
 /**
- * Asks for the name and the namespace. The name must be valid for all `kinds`. `suffixLength` reserves room for the longest suffix that the
- * scaffold appends to the name.
+ * Asks for the name and the namespace. The name must be valid for all `kinds`. `suffixLength` reserves room
+ * for the longest suffix that the scaffold appends to the name.
  */
 export function destinationQuestions(
   kinds: readonly ScaffoldNameKind[],

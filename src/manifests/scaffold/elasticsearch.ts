@@ -23,8 +23,8 @@ export function elasticsearchAccess(
 }
 
 /**
- * Elasticsearch from Elastic's image, as documented on elastic.co (install with Docker, bootstrap checks, discovery). Security is on by
- * default, so a cluster with several nodes requires certificates.
+ * Elasticsearch from Elastic's image, as documented on elastic.co (install with Docker, bootstrap checks,
+ * discovery). Security is on by default, so a cluster with several nodes requires certificates.
  */
 export function elasticsearch(): System {
   return {

@@ -3,7 +3,7 @@ import { systemFacts } from '../../systems/images.ts';
 import { mapAt, type MapNode } from '../yaml/nodes.ts';
 import { containersOf } from '../yaml/objects.ts';
 import type { Manifest } from '../yaml/parse.ts';
-import { previewObjects, problemOf } from './scaffold.ts';
+import { previewObjects, validateAnswer } from './scaffold.ts';
 import type { Answers, ScaffoldQuestion, SuggestedKind, System } from './system.ts';
 
 export interface ExistingObject {
@@ -18,7 +18,7 @@ export interface ExistingObject {
 }
 
 /** Returns every named object in the manifests. `where` identifies each object's file. */
-export function objectsOf(
+export function listExistingObjects(
   files: Iterable<{ readonly where: string; readonly manifest: Manifest }>,
 ): readonly ExistingObject[] {
   return [...files].flatMap(({ where, manifest }) =>
@@ -26,7 +26,7 @@ export function objectsOf(
       objects.flatMap(({ kind, name, namespace, node }) => {
         if (name === undefined) return [];
         const keys = kind === 'Secret' ? keysOf(node) : [];
-        const systems = kind === 'StatefulSet' ? systemsOf(node) : [];
+        const systems = kind === 'StatefulSet' ? detectSystems(node) : [];
         return { kind, name, namespace, where, keys, systems };
       }),
     ),
@@ -38,7 +38,7 @@ function keysOf(secret: MapNode): readonly string[] {
   return [...new Set(entries.map(({ key }) => key))];
 }
 
-function systemsOf(set: MapNode): readonly string[] {
+function detectSystems(set: MapNode): readonly string[] {
   return containersOf(mapAt(set, 'spec', 'template', 'spec')).flatMap(
     ({ image }) => systemFacts(image ?? '')?.system ?? [],
   );
@@ -86,13 +86,13 @@ export function suggestions(
 }
 
 /** Returns a warning if all answers are valid and one of the scaffold's objects already exists. */
-export function existingObject(
+export function nameConflictWarning(
   system: System,
   answers: Answers,
   objects: readonly ExistingObject[],
 ): string | undefined {
   if (objects.length === 0) return undefined;
-  const valid = system.questions.every((q) => problemOf(q, answers[q.id] ?? q.default) === undefined);
+  const valid = system.questions.every((q) => validateAnswer(q, answers[q.id] ?? q.default) === undefined);
   if (!valid) return undefined;
   const created = previewObjects(system, answers);
   const { namespace: target } = created.find(({ namespace }) => namespace !== undefined) ?? {};

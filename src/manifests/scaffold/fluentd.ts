@@ -84,7 +84,8 @@ const readyWhileRunning = `          readinessProbe:
             periodSeconds: 10
 `;
 
-// The image has no curl. The metric is 0 unless a retry is pending (fluent-plugin-prometheus, in_prometheus_output_monitor.rb).
+// The image has no curl. The metric is 0 unless a retry is pending (fluent-plugin-prometheus,
+// in_prometheus_output_monitor.rb).
 const readyWhileSending = `          # Fails while Fluentd waits to retry a request to Elasticsearch.
           readinessProbe:
             exec:

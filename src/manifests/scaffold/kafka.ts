@@ -21,8 +21,9 @@ const firstBroker = 100;
 const combined = 'combined';
 
 /**
- * Kafka in KRaft mode from the official image (apache/kafka, docker/). `KAFKA_A_B` sets the property `a.b`. If any property is set, the
- * image ignores its default configuration. Therefore, all required properties must be set.
+ * Kafka in KRaft mode from the official image (apache/kafka, docker/). `KAFKA_A_B` sets the property `a.b`.
+ * If any property is set, the image ignores its default configuration. Therefore, all required properties
+ * must be set.
  */
 export function kafka(): System {
   return {
@@ -175,8 +176,8 @@ function identity(clusterId: string): string {
 }
 
 /**
- * Returns the variables for a broker's listeners. `forwarded` is its port on the user's machine. A variable must be defined before another
- * one refers to it with `$(…)`.
+ * Returns the variables for a broker's listeners. `forwarded` is its port on the user's machine. A variable
+ * must be defined before another one refers to it with `$(…)`.
  */
 function listeners(
   { domain }: Destination,

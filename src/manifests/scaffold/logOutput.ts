@@ -18,7 +18,10 @@ export interface LogStore {
 const usesScaffold = ({ output }: Answers): boolean => output === 'scaffold';
 const usesOther = ({ output }: Answers): boolean => output === 'other';
 
-/** Returns the questions of a log agent. Pods can only use Secrets in their own namespace, so the agent joins a scaffolded Elasticsearch. */
+/**
+ * Returns the questions of a log agent. Pods can only use Secrets in their own namespace, so the agent joins
+ * a scaffolded Elasticsearch.
+ */
 export function logAgentQuestions(name: string): Pick<System, 'questions' | 'sharedNamespace'> {
   const destination = destinationQuestions(['DaemonSet'], name, 'logging').map((question) =>
     question.id === 'namespace' ? { ...question, when: (all: Answers) => !usesScaffold(all) } : question,
@@ -84,7 +87,7 @@ function storeQuestions(): readonly ScaffoldQuestion[] {
       default: 'https://elasticsearch.example.com:9200',
       when: usesOther,
       validate: (text) =>
-        addressOf(text) ? undefined : l10n.t('Enter a URL such as https://host:9200, without a path.'),
+        parseStoreUrl(text) ? undefined : l10n.t('Enter a URL such as https://host:9200, without a path.'),
     },
     {
       type: 'text',
@@ -98,7 +101,7 @@ function storeQuestions(): readonly ScaffoldQuestion[] {
   ];
 }
 
-function addressOf(url: string): Omit<LogStore, 'env'> | undefined {
+function parseStoreUrl(url: string): Omit<LogStore, 'env'> | undefined {
   const [, scheme, host, written] = /^(https?):\/\/([\w.-]+)(?::([1-9]\d{0,4}))?\/?$/.exec(url) ?? [];
   const port = Number(written ?? (scheme === 'https' ? 443 : 80));
   return scheme && host && port <= 65535 ? { scheme, host, port } : undefined;
@@ -117,7 +120,7 @@ export function logStore({ destination, answer }: ScaffoldInput): LogStore | und
 ${fromSecret('ELASTICSEARCH_PASSWORD', secret, key)}`;
     return { ...address, env };
   }
-  const address = answer('output') === 'other' ? addressOf(answer('url')) : undefined;
+  const address = answer('output') === 'other' ? parseStoreUrl(answer('url')) : undefined;
   const env =
     fromSecret('ELASTICSEARCH_USERNAME', answer('secret'), 'username') +
     fromSecret('ELASTICSEARCH_PASSWORD', answer('secret'), 'password');

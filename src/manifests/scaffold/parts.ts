@@ -1,9 +1,10 @@
-import type { Recommended } from '../../systems/images.ts';
+import type { RecommendedImage } from '../../systems/images.ts';
 import { heapSettings } from '../../systems/memory.ts';
 import type { Destination } from './system.ts';
 import { nameScalar, pieces, stop, type Piece } from './template.ts';
 
-// YAML fragments that most manifests share. Each fragment is already indented for the place where it is inserted.
+// YAML fragments that most manifests share. Each fragment is already indented for the place where it is
+// inserted.
 
 export interface Port {
   readonly name: string;
@@ -11,13 +12,13 @@ export interface Port {
 }
 
 /** Returns one of an image's ports under a name. The first is the port for clients. */
-export function namedPort({ ports, system }: Recommended, name: string, index = 0): Port {
+export function namedPort({ ports, system }: RecommendedImage, name: string, index = 0): Port {
   const port = ports[index];
   if (port === undefined) throw new Error(`${system} has no port ${index}`);
   return { name, port };
 }
 
-export function image({ repository, tag }: Recommended): readonly Piece[] {
+export function image({ repository, tag }: RecommendedImage): readonly Piece[] {
   return pieces`${repository}:${stop('tag', tag)}`;
 }
 
@@ -121,7 +122,7 @@ export function fromSecret(variable: string, secretName: string, key: string): s
 }
 
 /** Returns the variables for an image's credentials. The Secret has the same keys as `login`. */
-export function loginVariables({ login }: Recommended, secretName: string): string {
+export function loginVariables({ login }: RecommendedImage, secretName: string): string {
   return Object.entries(login)
     .map(([key, [variable = '']]) => fromSecret(variable, secretName, key))
     .join('');
@@ -190,7 +191,7 @@ ${podLabels(name, component, 14)}`;
 }
 
 /** Returns the security fields of a pod whose image runs as `uid`. */
-export function podSecurity({ uid }: Recommended, user: string): string {
+export function podSecurity({ uid }: RecommendedImage, user: string): string {
   return `      enableServiceLinks: false
       automountServiceAccountToken: false
       securityContext:

@@ -13,7 +13,8 @@ export interface Scaffold {
 }
 
 /**
- * Returns the manifest for `system` as a single string. The same answers produce the same output, except for generated passwords and IDs.
+ * Returns the manifest for `system` as a single string. The same answers produce the same output, except for
+ * generated passwords and IDs.
  * @throws `UserError` ('invalid') if an answer isn't valid
  */
 export function scaffold(system: System, answers: Answers, random: RandomBytes): Scaffold {
@@ -48,7 +49,7 @@ function renderObjects(system: System, answers: Answers, random: RandomBytes): O
 
 function answerTo(question: ScaffoldQuestion, answers: Answers): string {
   const text = answers[question.id] ?? question.default;
-  const problem = problemOf(question, text);
+  const problem = validateAnswer(question, text);
   if (problem === undefined) return text;
   throw new UserError({
     code: 'invalid',
@@ -57,7 +58,7 @@ function answerTo(question: ScaffoldQuestion, answers: Answers): string {
   });
 }
 
-export function problemOf(question: ScaffoldQuestion, text: string): string | undefined {
+export function validateAnswer(question: ScaffoldQuestion, text: string): string | undefined {
   if (question.type === 'text') return question.validate(text);
   const values = question.options.map(({ value }) => value);
   if (values.includes(text)) return undefined;

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
 
 /** An editor tab stop with its default text. */
-export interface Stop {
+export interface TabStop {
   /** The tab stop's ID. Tab stops that share an ID are edited together. */
   readonly id: string;
   readonly text: string;
 }
 
 /** A fragment of a scaffold: literal text or a tab stop. */
-export type Piece = string | Stop;
+export type Piece = string | TabStop;
 
-export function stop(id: string, text: string): Stop {
+export function stop(id: string, text: string): TabStop {
   return { id, text };
 }
 
@@ -67,8 +67,9 @@ function escapeSnippet(text: string): string {
 export type ScaffoldNameKind = 'Namespace' | 'StatefulSet' | 'DaemonSet' | 'Service' | 'Secret';
 
 /**
- * The maximum name length for each kind. Each StatefulSet pod has a label made of the StatefulSet's name, a hyphen and a hash of up to 10
- * characters. Label values are limited to 63 characters, so a name longer than 52 can prevent pods from being created.
+ * The maximum name length for each kind. Each StatefulSet pod has a label made of the StatefulSet's name, a
+ * hyphen and a hash of up to 10 characters. Label values are limited to 63 characters, so a name longer than
+ * 52 can prevent pods from being created.
  */
 const maxLength: Readonly<Record<ScaffoldNameKind, number>> = {
   Namespace: 63,
@@ -79,8 +80,8 @@ const maxLength: Readonly<Record<ScaffoldNameKind, number>> = {
 };
 
 /**
- * Returns an error message, or undefined if the name is valid. `suffixLength` reserves room for the longest suffix that the scaffold
- * appends to the name.
+ * Returns an error message, or undefined if the name is valid. `suffixLength` reserves room for the longest
+ * suffix that the scaffold appends to the name.
  */
 export function validateName(kind: ScaffoldNameKind, text: string, suffixLength = 0): string | undefined {
   if (text === '') return l10n.t('Enter a name.');

@@ -1,8 +1,8 @@
 import type { ByField } from './fields.ts';
 
 /**
- * Default values of fields (k8s.io/kubernetes pkg/apis/…/v1/defaults.go). Defaults that depend on other fields aren't listed. File modes
- * are strings, because they are octal.
+ * Default values of fields (k8s.io/kubernetes pkg/apis/…/v1/defaults.go). Defaults that depend on other
+ * fields aren't listed. File modes are strings, because they are octal.
  */
 export const defaults = {
   StatefulSetSpec: {

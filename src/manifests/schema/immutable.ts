@@ -1,7 +1,7 @@
 import { at, mapAt, pathOf, scalarAt, stringAt, type MapNode, type Path } from '../yaml/nodes.ts';
 import type { KubeObject } from '../yaml/parse.ts';
-import { quantityOf } from './formats/quantity.ts';
-import { differences, type YamlDifference } from './same.ts';
+import { readQuantity } from './formats/quantity.ts';
+import { differences, type YamlDifference } from './differences.ts';
 
 /** A change that the API server rejects when an existing object is updated. */
 export interface ImmutableChange extends YamlDifference {
@@ -72,8 +72,8 @@ export function mayBeImmutable(kind: string, [root, field]: Path): boolean {
 }
 
 /**
- * Returns the changes from `before` to `after` that the API server rejects. Ignores changes that are valid in some clusters, such
- * as increasing the size of a claim.
+ * Returns the changes from `before` to `after` that the API server rejects. Ignores changes that are valid in
+ * some clusters, such as increasing the size of a claim.
  */
 export function immutableChanges(before: KubeObject, after: KubeObject): readonly ImmutableChange[] {
   const rejects = Object.hasOwn(rejectsByKind, after.kind) ? rejectsByKind[after.kind] : undefined;
@@ -122,8 +122,8 @@ function rejectsForService(change: YamlDifference, before: MapNode, after: MapNo
   const now = addressOf(after);
   switch (path[1]) {
     case 'clusterIP':
-      // Removing the field is allowed, because the API server keeps the address. If the field was never set, the API server assigned an
-      // address, and that address can't be changed to `None`.
+      // Removing the field is allowed, because the API server keeps the address. If the field was never set,
+      // the API server assigned an address, and that address can't be changed to `None`.
       return now !== undefined && now !== old && (old !== undefined || now === 'None');
     case 'clusterIPs':
       return (
@@ -155,8 +155,8 @@ function rejectsForClaim({ path, before, after }: YamlDifference, old: MapNode):
       return false;
     case 'resources': {
       if (path[2] !== 'requests' || path[3] !== 'storage') return true;
-      const was = quantityOf(before);
-      const is = quantityOf(after);
+      const was = readQuantity(before);
+      const is = readQuantity(after);
       return was !== undefined && is !== undefined && is < was;
     }
     default:

@@ -13,8 +13,8 @@ export interface NumberRange {
   /** True if the number is usually written in octal. */
   readonly octal?: boolean;
   /**
-   * If present, the API server accepts numbers below the minimum. With `one-second`, such a number is treated as one second. With
-   * `keeps-all`, it causes all revisions to be kept.
+   * If present, the API server accepts numbers below the minimum. With `one-second`, such a number is treated
+   * as one second. With `keeps-all`, it causes all revisions to be kept.
    */
   readonly lax?: 'one-second' | 'keeps-all';
 }
@@ -28,7 +28,8 @@ const weight: NumberRange = { min: 1, max: 100 };
 const byte: NumberRange = { min: 0, max: 255 };
 
 /**
- * The numbers that the API server's validation accepts (k8s.io/kubernetes pkg/apis/…/validation). For a list, these are the valid items.
+ * The numbers that the API server's validation accepts (k8s.io/kubernetes pkg/apis/…/validation). For a list,
+ * these are the valid items.
  */
 export const ranges: ByField<NumberRange> = {
   ContainerPort: { containerPort: port, hostPort: { ...port, orZero: true } },

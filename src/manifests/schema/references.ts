@@ -1,12 +1,13 @@
 /**
- * A field that names another object. Each entry in {@link references} enables completion, Go to Definition, Rename, lookups in
- * the cluster and the finding `reference-missing`.
+ * A field that names another object. Each entry in {@link references} enables completion, Go to Definition,
+ * Rename, lookups in the cluster and the finding `reference-missing`.
  */
 export interface Reference {
   /** The kind of the referenced object. If there are several, the sibling field `kind` selects one. */
   readonly kind: string | readonly string[];
   /**
-   * What breaks if the object is missing. Pods don't start (`pods`), claims stay pending (`claims`), or pods get no DNS names (`names`).
+   * What breaks if the object is missing. Pods don't start (`pods`), claims stay pending (`claims`), or pods
+   * get no DNS names (`names`).
    */
   readonly breaks?: 'pods' | 'claims' | 'names';
   /** The field that selects keys of the object: `key`, or the `key` of each of the `items`. */
@@ -66,8 +67,8 @@ export const references: Readonly<Record<string, Reference>> = {
 };
 
 /**
- * Returns the kind that a field refers to, or undefined if that kind isn't in the table. `selected` is the value of the sibling field
- * `kind`.
+ * Returns the kind that a field refers to, or undefined if that kind isn't in the table. `selected` is the
+ * value of the sibling field `kind`.
  */
 export function kindOf({ kind }: Reference, selected: string | undefined): string | undefined {
   if (typeof kind === 'string') return kind;

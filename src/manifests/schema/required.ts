@@ -1,6 +1,7 @@
 /**
- * The fields that must have a non-empty value, by type (k8s.io/kubernetes pkg/apis/…/validation). The API reference marks more fields as
- * required, but the API server accepts objects without them. Conditionally required fields are defined as constraints instead.
+ * The fields that must have a non-empty value, by type (k8s.io/kubernetes pkg/apis/…/validation). The API
+ * reference marks more fields as required, but the API server accepts objects without them. Conditionally
+ * required fields are defined as constraints instead.
  */
 export const requiredFields: Readonly<Record<string, readonly string[]>> = {
   Container: ['name', 'image'],

@@ -15,7 +15,7 @@ export interface ServiceParts {
 
 const types = new Set<string>(['ClusterIP', 'NodePort', 'LoadBalancer', 'ExternalName']);
 
-export function serviceOf(node: MapNode): ServiceParts {
+export function readServiceSpec(node: MapNode): ServiceParts {
   const type = textIn(node, 'type');
   const many = textsIn(node, 'clusterIPs');
   const clusterIPs = many.length > 0 ? many : textsIn(node, 'clusterIP').filter(({ value }) => value !== '');
@@ -28,8 +28,10 @@ export function serviceOf(node: MapNode): ServiceParts {
   };
 }
 
-export function servicesOf(context: { typed(type: string): readonly Typed[] }): readonly ServiceParts[] {
-  return context.typed('ServiceSpec').map(({ node }) => serviceOf(node));
+export function readServiceSpecs(context: {
+  typed(type: string): readonly Typed[];
+}): readonly ServiceParts[] {
+  return context.typed('ServiceSpec').map(({ node }) => readServiceSpec(node));
 }
 
 /** Returns whether a Service is reachable from outside the cluster, as `externalTrafficPolicy` requires. */

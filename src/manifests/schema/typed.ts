@@ -25,7 +25,7 @@ const none: TypedObject = { all: [], byType: new Map() };
 const computed = new WeakMap<KubeObject, TypedObject>();
 
 /** Returns the object's maps with their Kubernetes types; none for unknown kinds. The result is cached. */
-export function typedOf(object: KubeObject): TypedObject {
+export function resolveTypes(object: KubeObject): TypedObject {
   return memo(computed, object, () => compute(object));
 }
 
@@ -57,8 +57,8 @@ function collect(typed: Typed, all: Typed[], seen: Set<MapNode>): void {
 }
 
 /**
- * Returns the items of a list, the values of a map, or a single value, depending on the field's schema. Returns an empty list if the value
- * has the wrong shape.
+ * Returns the items of a list, the values of a map, or a single value, depending on the field's schema.
+ * Returns an empty list if the value has the wrong shape.
  */
 export function held(field: Field, value: YamlNode): readonly YamlNode[] {
   if (field.holds === 'one') return [value];

@@ -87,7 +87,8 @@ function inValue(object: KubeObject, node: ScalarNode): readonly Placeholder[] {
 function isOrdinaryText(object: KubeObject, field: string, { text, parent }: ScalarNode): boolean {
   if (secretReference.test(text)) return false;
   if (object.kind === 'Secret' && field.startsWith('data.')) return false;
-  // A Secret can hold a script or a random password, but neither is only a placeholder, or one line with `${NAME}`.
+  // A Secret can hold a script or a random password, but neither is only a placeholder, or one line with
+  // `${NAME}`.
   if (object.kind === 'Secret' && field.startsWith('stringData.'))
     return !isPlaceholder(text) && (text.trim().includes('\n') || !/\$\{\w+[:}]/.test(text));
   const replacesList = /(?:ontainers|\.exec)\.(?:command|args)$/.test(field) && parent?.node.type === 'map';

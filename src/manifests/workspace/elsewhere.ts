@@ -11,7 +11,8 @@ import { folderOf } from './scope.ts';
 const workloads: readonly NameKind[] = ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet'];
 const labels: readonly NameKind[] = ['labelKey', 'labelValue'];
 
-// For each kustomization field, the kinds of names that it can contain. Fields that aren't listed contain files, images and so on.
+// For each kustomization field, the kinds of names that it can contain. Fields that aren't listed contain
+// files, images and so on.
 const fields = new Map<string, readonly NameKind[] | 'anything'>([
   ['commonLabels', labels],
   ['labels', labels],
@@ -26,8 +27,8 @@ const fields = new Map<string, readonly NameKind[] | 'anything'>([
 const patches: ReadonlySet<string> = new Set(['patches', 'patchesStrategicMerge', 'patchesJson6902']);
 
 /**
- * Finds a file that probably uses the name but can't be updated by a rename. Searches templates and invalid YAML files in the same folder,
- * as well as kustomizations and their patches.
+ * Finds a file that probably uses the name but can't be updated by a rename. Searches templates and invalid
+ * YAML files in the same folder, as well as kustomizations and their patches.
  */
 export function namedElsewhere(
   occurrence: Occurrence,
@@ -37,7 +38,7 @@ export function namedElsewhere(
   const uris = new Set(same.map(({ file }) => file.uri));
   const folders = new Set([...uris].map(folderOf));
   const word = wholeWord(occurrence.name, '.-');
-  const unread = names.files.find((file) => folders.has(folderOf(file.uri)) && word.test(unreadOf(file)));
+  const unread = names.files.find((file) => folders.has(folderOf(file.uri)) && word.test(unparsedText(file)));
   if (unread) return unread;
   for (const kustomization of new Set([...uris].flatMap((uri) => names.kustomizations.around(uri)))) {
     const { uri, patches: patching } = kustomization;
@@ -52,7 +53,7 @@ export function namedElsewhere(
 }
 
 /** Returns the parts of a file that aren't valid YAML. */
-function unreadOf({ manifest }: ManifestFile): string {
+function unparsedText({ manifest }: ManifestFile): string {
   if (manifest.templated) return manifest.text;
   const broken = manifest.documents.filter(({ error, template }) => error ?? template);
   return broken.map(({ range }) => manifest.text.slice(range.start, range.end)).join('\n');

@@ -18,8 +18,8 @@ interface Kustomization extends WrittenKustomization {
 }
 
 /**
- * The relations between files and kustomizations. Paths are relative to the URI of the kustomization. Remote and unknown resources are
- * ignored.
+ * The relations between files and kustomizations. Paths are relative to the URI of the kustomization. Remote
+ * and unknown resources are ignored.
  */
 export class Kustomizations {
   /** The objects of all generators, such as `secretGenerator/db`. */
@@ -42,7 +42,7 @@ export class Kustomizations {
       if (known) return known;
       const applied = new Set<string>();
       const bases: Kustomization[] = [];
-      const { resources, patches } = filesOf({ uri, node });
+      const { resources, patches } = findNamedFiles({ uri, node });
       const kustomization = { node, uri, applied, resources, patches, bases };
       built.set(uri, kustomization); // Prevents infinite recursion if bases form a cycle.
       for (const path of resources) {
@@ -56,7 +56,7 @@ export class Kustomizations {
     };
     for (const layer of [...byUri.values()].map(build)) {
       for (const uri of new Set([...layer.resources, ...layer.patches])) addTo(this.#naming, uri, layer);
-      for (const uri of filesOf(layer).inputs) addTo(this.#reading, uri, layer);
+      for (const uri of findNamedFiles(layer).inputs) addTo(this.#reading, uri, layer);
       for (const key of ['configMapGenerator', 'secretGenerator'])
         for (const { map } of mapsAt(layer.node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
       for (const base of new Set(layer.bases)) addTo(this.#above, base, layer);
@@ -65,8 +65,8 @@ export class Kustomizations {
   }
 
   /**
-   * Returns one predicate for each level of kustomizations that include the file, innermost first. Each predicate tests whether another
-   * file is applied at that level.
+   * Returns one predicate for each level of kustomizations that include the file, innermost first. Each
+   * predicate tests whether another file is applied at that level.
    */
   beside(uri: string): readonly ((other: string) => boolean)[] {
     return this.#levelsAround(uri).map((level) => (other) => level.some(({ applied }) => applied.has(other)));
@@ -140,7 +140,7 @@ export class Kustomizations {
 let last: { readonly nodes: ReadonlyMap<string, YamlNode>; readonly relations: Kustomizations } | undefined;
 
 /** Reuses the last result, because the scopes of all open files have the same kustomizations. */
-export function kustomizationsOf(found: readonly WrittenKustomization[]): Kustomizations {
+export function relateKustomizations(found: readonly WrittenKustomization[]): Kustomizations {
   const known = last;
   if (known?.nodes.size === found.length && found.every(({ uri, node }) => known.nodes.get(uri) === node))
     return known.relations;
@@ -161,15 +161,15 @@ interface NamedFiles extends Pick<Kustomization, 'resources' | 'patches'> {
 // A workspace can have thousands of kustomizations, and an edit changes only one.
 const namedFiles = new WeakMap<YamlNode, NamedFiles>();
 
-function filesOf(written: WrittenKustomization): NamedFiles {
+function findNamedFiles(written: WrittenKustomization): NamedFiles {
   return memo(namedFiles, written.node, () => ({
     resources: new Set(filesIn(written, ['resources', 'bases', 'components', 'crds'])),
     patches: new Set(filesIn(written, ['patches', 'patchesStrategicMerge', 'patchesJson6902'])),
-    inputs: inputsOf(written),
+    inputs: findInputs(written),
   }));
 }
 
-function inputsOf({ node, uri }: WrittenKustomization): readonly string[] {
+function findInputs({ node, uri }: WrittenKustomization): readonly string[] {
   const entries = ['configMapGenerator', 'secretGenerator', 'helmCharts'].flatMap((key) => mapsAt(node, key));
   const paths = entries.flatMap(({ map }) =>
     ['files', 'valuesFile', 'additionalValuesFiles'].flatMap((key) => scalarsIn(at(map, key))),

@@ -13,7 +13,7 @@ import {
   type HostCondition,
   type NameKind,
   type Occurrence,
-  type Selecting,
+  type PodSelection,
 } from './occurrence.ts';
 import { closest, folderOf, kustomizationsIn, mayShareNamespace } from './scope.ts';
 import { workloadOf } from './workloads.ts';
@@ -28,7 +28,7 @@ export class Names {
   readonly files: readonly ManifestFile[];
   readonly kustomizations: Kustomizations;
   readonly #files: readonly FileNames[];
-  readonly #selected = new Map<Selecting, ReadonlySet<KubeObject>>();
+  readonly #selected = new Map<PodSelection, ReadonlySet<KubeObject>>();
   readonly #definitionsByOccurrence = new Map<Occurrence, readonly Occurrence[]>();
   readonly #definitions = new Map<string, readonly Occurrence[]>();
   readonly #near = new Map<string, readonly Occurrence[]>();
@@ -83,8 +83,8 @@ export class Names {
   }
 
   /**
-   * Returns all occurrences that refer to the same thing, including the given occurrence. If the name has no definition, only occurrences
-   * in the same namespace or folder count.
+   * Returns all occurrences that refer to the same thing, including the given occurrence. If the name has no
+   * definition, only occurrences in the same namespace or folder count.
    */
   same(occurrence: Occurrence): readonly Occurrence[] {
     const all = this.#ofKey(keyOf(occurrence)).filter((other) => this.#isName(other));
@@ -157,11 +157,11 @@ export class Names {
     );
   }
 
-  #selectedBy(selecting: Selecting, file: ManifestFile): ReadonlySet<KubeObject> {
+  #selectedBy(selecting: PodSelection, file: ManifestFile): ReadonlySet<KubeObject> {
     return memo(this.#selected, selecting, () => new Set(this.#select(selecting, file)));
   }
 
-  #select({ own, pairs, namespaces, matches }: Selecting, file: ManifestFile): readonly KubeObject[] {
+  #select({ own, pairs, namespaces, matches }: PodSelection, file: ManifestFile): readonly KubeObject[] {
     if (own) return [own];
     const found = this.#labelled(pairs).filter(({ object }) => {
       const workload = workloadOf(object);
@@ -179,10 +179,10 @@ export class Names {
   }
 
   /**
-   * Narrows the search to workloads that have the first label in `pairs`. The caller checks the rest of the selector. If `pairs` is empty,
-   * returns all workloads that have labels.
+   * Narrows the search to workloads that have the first label in `pairs`. The caller checks the rest of the
+   * selector. If `pairs` is empty, returns all workloads that have labels.
    */
-  #labelled(pairs: Selecting['pairs']): readonly Occurrence[] {
+  #labelled(pairs: PodSelection['pairs']): readonly Occurrence[] {
     for (const [of, name] of pairs) {
       if (name !== '') return this.#definitionsOf(keyOf({ kind: 'labelValue', name, of }));
     }

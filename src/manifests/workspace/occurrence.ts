@@ -8,12 +8,13 @@ import type { ManifestFile } from './file.ts';
 export type NameKind =
   'SecretKey' | 'ConfigMapKey' | 'volume' | 'container' | 'port' | 'labelKey' | 'labelValue' | (string & {});
 
-export interface Selecting {
+export interface PodSelection {
   /** The labels that every selected pod has. */
   readonly pairs: ReadonlyMap<string, string>;
   readonly matches: (labels: ReadonlyMap<string, string>) => boolean;
   /**
-   * The namespaces that the selector applies to, or undefined for all namespaces. An undefined item matches objects without a namespace.
+   * The namespaces that the selector applies to, or undefined for all namespaces. An undefined item matches
+   * objects without a namespace.
    */
   readonly namespaces: readonly (string | undefined)[] | undefined;
   /** If present, the selector applies only to the pods of this object. */
@@ -27,8 +28,8 @@ export interface Mention {
   readonly role: 'definition' | 'reference';
   readonly object: KubeObject;
   /**
-   * The range of the name. It excludes quotes, unless the name contains escapes or line breaks. For an alias, this is the name's range at
-   * the anchor.
+   * The range of the name. It excludes quotes, unless the name contains escapes or line breaks. For an alias,
+   * this is the name's range at the anchor.
    */
   readonly range: TextRange;
   /** The range of `*anchor`. */
@@ -44,7 +45,7 @@ export interface Mention {
   /** For a key, the name of its Secret or ConfigMap. For the value of a label, the label's key. */
   readonly of?: string;
   /** For a reference to a label or port, the pods that may define it match one of these selectors. */
-  readonly selecting?: readonly Selecting[];
+  readonly selecting?: readonly PodSelection[];
   /** For a possible host name, the condition under which it counts as one. */
   readonly host?: HostCondition;
 }

@@ -30,7 +30,7 @@ export function* namedObjects(
 ): Generator<NamedObject> {
   for (const { type, field, reference } of rows) {
     for (const { node } of typed(type)) {
-      for (const place of membersOf(node, field)) {
+      for (const place of findNameFields(node, field)) {
         const name = stringAt(place.holder, place.field);
         const kind = kindOf(reference, stringAt(place.holder, 'kind'));
         if (name === undefined || name === '' || kind === undefined) continue;
@@ -45,7 +45,7 @@ export function* namedObjects(
 }
 
 /** Returns the location of each name in a field, which holds a name or objects with a `name`. */
-function membersOf(node: MapNode, field: string): readonly Pick<NamedObject, 'holder' | 'field'>[] {
+function findNameFields(node: MapNode, field: string): readonly Pick<NamedObject, 'holder' | 'field'>[] {
   const value = node.byKey.get(field)?.value;
   if (value?.type === 'scalar') return [{ holder: node, field }];
   const held = value?.type === 'map' ? [value] : mapsAt(value).map(({ map }) => map);
@@ -103,7 +103,7 @@ const classOfVolume: KeysOf = ({ node }) => [stringAt(node, 'spec', 'storageClas
 type Field = readonly [kind: string, path: readonly string[]];
 
 /** The custom resource fields that tell an operator which Secret to create. */
-export const makersOfSecrets: readonly Field[] = [
+export const secretCreators: readonly Field[] = [
   ['SealedSecret', ['metadata', 'name']],
   ['ExternalSecret', ['metadata', 'name']],
   ['ExternalSecret', ['spec', 'target', 'name']],
@@ -118,7 +118,7 @@ const certificateAnnotations = [
   'kubernetes.io/tls-acme',
 ];
 
-const kindsOfMakers: ReadonlySet<string> = new Set(makersOfSecrets.map(([kind]) => kind));
+const kindsOfMakers: ReadonlySet<string> = new Set(secretCreators.map(([kind]) => kind));
 
 const madeSecrets: KeysOf = ({ kind, node }) =>
-  makersOfSecrets.map(([maker, path]) => (maker === kind ? stringAt(node, ...path) : undefined));
+  secretCreators.map(([maker, path]) => (maker === kind ? stringAt(node, ...path) : undefined));

@@ -5,7 +5,7 @@ import { mapAt, stringAt, walk, type MapNode } from '../yaml/nodes.ts';
 import { setOf, type SetView } from '../yaml/objects.ts';
 import type { KubeObject, Manifest, ManifestDocument } from '../yaml/parse.ts';
 import type { ManifestFile } from './file.ts';
-import { kustomizationsOf, type Kustomizations, type WrittenKustomization } from './kustomizations.ts';
+import { relateKustomizations, type Kustomizations, type WrittenKustomization } from './kustomizations.ts';
 import { hasAll, labelsIn, selects, workloadOf, type Workload } from './workloads.ts';
 
 export interface Located {
@@ -50,7 +50,7 @@ class Index {
   #kustomizations: Kustomizations | undefined;
 
   get kustomizations(): Kustomizations {
-    return (this.#kustomizations ??= kustomizationsOf(this.writtenKustomizations));
+    return (this.#kustomizations ??= relateKustomizations(this.writtenKustomizations));
   }
 
   constructor(files: readonly ManifestFile[]) {
@@ -111,10 +111,11 @@ interface Indexed {
   readonly index: Index;
 }
 
-// A cache of indexes, keyed by the first file's manifest. An edit creates a new array of files, but usually keeps the first manifest.
+// A cache of indexes, keyed by the first file's manifest. An edit creates a new array of files, but usually
+// keeps the first manifest.
 const indexes = new WeakMap<Manifest, Indexed>();
 
-function indexOf(files: readonly ManifestFile[]): Index {
+function indexFiles(files: readonly ManifestFile[]): Index {
   const first = files[0]?.manifest;
   const known = first && indexes.get(first);
   if (known && areSame(known.files, files)) return known.index;
@@ -146,19 +147,19 @@ export class Scope {
   #together: readonly Located[] | undefined;
 
   /**
-   * Creates the scope of the file `own`. Lookups return that file's objects first. `files` may include `own`. Pass the same files to each
-   * scope, so that they are indexed only once.
+   * Creates the scope of the file `own`. Lookups return that file's objects first. `files` may include `own`.
+   * Pass the same files to each scope, so that they are indexed only once.
    */
   constructor(own: ManifestFile, files: readonly ManifestFile[]) {
-    this.#own = indexOf([own]);
-    this.#all = indexOf(files);
+    this.#own = indexFiles([own]);
+    this.#all = indexFiles(files);
     this.#uri = own.uri;
     const manifest = this.#all.manifests.get(own.uri);
     const written = this.#own.writtenKustomizations;
     this.kustomizations =
       manifest === own.manifest || (manifest === undefined && written.length === 0)
         ? this.#all.kustomizations
-        : kustomizationsOf([
+        : relateKustomizations([
             ...written,
             ...this.#all.writtenKustomizations.filter(({ uri }) => uri !== own.uri),
           ]);
@@ -196,8 +197,8 @@ export class Scope {
   }
 
   /**
-   * Returns the objects with this kind and name that can be in `namespace`, as seen from the file `from`. An object without a namespace can
-   * be in any namespace.
+   * Returns the objects with this kind and name that can be in `namespace`, as seen from the file `from`. An
+   * object without a namespace can be in any namespace.
    */
   named(kind: string, namespace: string | undefined, name: string, from = this.#uri): readonly Located[] {
     const asked = [kind, name, namespace, from].join(' ');
@@ -228,9 +229,9 @@ export class Scope {
   }
 
   /**
-   * Selects the candidates that a file most likely refers to, because environments in a workspace often reuse the same names. Prefers
-   * candidates in the same file, then in the nearest kustomization that includes the file, then in the same folder. Otherwise, accepts a
-   * candidate only if there are no others.
+   * Selects the candidates that a file most likely refers to, because environments in a workspace often reuse
+   * the same names. Prefers candidates in the same file, then in the nearest kustomization that includes the
+   * file, then in the same folder. Otherwise, accepts a candidate only if there are no others.
    */
   closest<T extends { readonly file: ManifestFile }>(found: readonly T[], from = this.#uri): readonly T[] {
     return closest(found, from, this.kustomizations);
@@ -313,7 +314,7 @@ export function closest<T extends { readonly file: ManifestFile }>(
 }
 
 export function kustomizationsIn(files: readonly ManifestFile[]): Kustomizations {
-  return kustomizationsOf(files.flatMap((file) => kustomizationIn(file) ?? []));
+  return relateKustomizations(files.flatMap((file) => kustomizationIn(file) ?? []));
 }
 
 export function folderOf(uri: string): string {

@@ -5,8 +5,8 @@ import type { ManifestDocument } from '../yaml/parse.ts';
 const mostPlaces = 100_000;
 
 /**
- * Counts the uses of each scalar or key, and returns the counts by offset. A node with an anchor can be used several times. Returns
- * undefined if there are too many nodes, or if an alias is used as a key.
+ * Counts the uses of each scalar or key, and returns the counts by offset. A node with an anchor can be used
+ * several times. Returns undefined if there are too many nodes, or if an alias is used as a key.
  */
 export function placesByOffset(
   text: string,

@@ -58,8 +58,8 @@ export function hasAll(labels: ReadonlyMap<string, string>, wanted: ReadonlyMap<
 }
 
 /**
- * Returns whether a selector matches, like `metav1.LabelSelectorAsSelector`. An empty selector matches everything, and a missing one
- * matches nothing.
+ * Returns whether a selector matches, like `metav1.LabelSelectorAsSelector`. An empty selector matches
+ * everything, and a missing one matches nothing.
  */
 export function selects(selector: MapNode | undefined, labels: ReadonlyMap<string, string>): boolean {
   if (!selector) return false;

@@ -35,8 +35,8 @@ export class TooComplex extends Error {
 const maxDepth = 100;
 
 /**
- * Parses one document into events. Like Kubernetes' parser, but unlike js-yaml, it accepts any indentation inside `[…]`, `{…}` and
- * quotes.
+ * Parses one document into events. Like Kubernetes' parser, but unlike js-yaml, it accepts any indentation
+ * inside `[…]`, `{…}` and quotes.
  *
  * @throws YAMLException, TooComplex
  */
@@ -304,8 +304,8 @@ export class Composer {
   }
 
   /**
-   * Applies a merge key (`<<`). If it lists several maps, earlier maps take precedence. Keys written after `<<` override all merged keys
-   * (goyaml.v2 `merge`).
+   * Applies a merge key (`<<`). If it lists several maps, earlier maps take precedence. Keys written after
+   * `<<` override all merged keys (goyaml.v2 `merge`).
    */
   #merge(into: OpenMap, { value, alias }: SeqItem, keyRange: TextRange): void {
     const sources = value.type === 'seq' ? value.items.map((item) => item.value).reverse() : [value];

@@ -18,8 +18,8 @@ import {
 import { type ManifestDocument, movedRange, parse, type KubeObject } from './parse.ts';
 import { type Scalar, skipTrivia, toYaml } from './scalars.ts';
 
-// Each edit preserves the surrounding comments, quotes, order and indentation. `text` is usually the whole file, and nodes must
-// have been parsed from exactly this text.
+// Each edit preserves the surrounding comments, quotes, order and indentation. `text` is usually the whole
+// file, and nodes must have been parsed from exactly this text.
 
 function replace(start: number, end: number, text: string): TextEdit {
   return { range: { start, end }, text };
@@ -61,7 +61,7 @@ export function insertKey(
   value: JsonValue,
   position: Position = {},
 ): TextEdit[] {
-  const style = styleOf(text, map);
+  const style = detectStyle(text, map);
   const last = map.entries.findLast((entry) => entry.key === position.after) ?? map.entries.at(-1);
   if (map.flow)
     return insertIntoFlow(text, map, last, flowText({ [key]: value }).slice(1, -1), { [key]: value }, style);
@@ -73,7 +73,7 @@ export function insertKey(
 
 /** Appends items to a sequence, matching the sequence's style. */
 export function insertItem(text: string, seq: SeqNode, ...values: JsonValue[]): TextEdit[] {
-  const style = styleOf(text, seq);
+  const style = detectStyle(text, seq);
   const last = seq.items.at(-1);
   if (seq.flow)
     return insertIntoFlow(text, seq, last, values.map((value) => flowText(value)).join(', '), values, style);
@@ -123,8 +123,8 @@ function nestUnder(text: string, entry: MapEntry, value: JsonValue, style: Style
 }
 
 /**
- * Sets the value at `path` below `map`. Creates missing maps and replaces an existing scalar. `position` applies to the first key
- * that is created. Returns [] if the path leads through a value that isn't a map.
+ * Sets the value at `path` below `map`. Creates missing maps and replaces an existing scalar. `position`
+ * applies to the first key that is created. Returns [] if the path leads through a value that isn't a map.
  */
 export function putIn(
   text: string,
@@ -147,7 +147,7 @@ export function putIn(
 function replaceValue(text: string, map: MapNode, entry: MapEntry, value: JsonValue): TextEdit[] {
   const whole = typeof value === 'object' && value !== null;
   if (entry.value.type === 'scalar' && !entry.alias && !whole) return setScalar(entry.value, value);
-  if (whole && !inFlow(map)) return [nestUnder(text, entry, value, styleOf(text, map))];
+  if (whole && !inFlow(map)) return [nestUnder(text, entry, value, detectStyle(text, map))];
   const from = skipTrivia(text, entry.keyRange.end) + 1;
   return [replace(from, endOf(entry), ` ${whole ? flowText(value) : scalarText(value, inFlow(map))}`)];
 }
@@ -221,8 +221,8 @@ function markerEnd(text: string, document: ManifestDocument): number | undefined
 
 /** Inserts a document before an existing one. Comments at the start of the existing document stay with it. */
 export function insertDocumentBefore(text: string, document: ManifestDocument, value: JsonValue): TextEdit[] {
-  const eol = eolOf(text);
-  const added = blockText(value, 0, document.root ? styleOf(text, document.root) : { eol, atKey: true });
+  const eol = detectEol(text);
+  const added = blockText(value, 0, document.root ? detectStyle(text, document.root) : { eol, atKey: true });
   const after = markerEnd(text, document);
   if (after !== undefined) return [insertAt(after, `${added}${eol}---${eol}`)];
   const start = document.range.start + (text.charAt(document.range.start) === '\uFEFF' ? 1 : 0);
@@ -231,16 +231,16 @@ export function insertDocumentBefore(text: string, document: ManifestDocument, v
 }
 
 export function insertDocumentAfter(text: string, document: ManifestDocument, value: JsonValue): TextEdit[] {
-  const eol = eolOf(text);
-  const added = blockText(value, 0, document.root ? styleOf(text, document.root) : { eol, atKey: true });
+  const eol = detectEol(text);
+  const added = blockText(value, 0, document.root ? detectStyle(text, document.root) : { eol, atKey: true });
   const { end } = document.range;
   const lead = /[\r\n]$/.test(text.slice(0, end)) ? '' : eol;
   return [insertAt(end, `${lead}---${eol}${added}${eol}`)];
 }
 
 /**
- * Returns the edits of one step. `text` and `root` (the object's map) include the changes of previous steps. After the first change,
- * `text` is only the object's document.
+ * Returns the edits of one step. `text` and `root` (the object's map) include the changes of previous steps.
+ * After the first change, `text` is only the object's document.
  */
 export type EditStep = (text: string, root: MapNode) => readonly TextEdit[];
 
@@ -248,8 +248,8 @@ export type EditStep = (text: string, root: MapNode) => readonly TextEdit[];
 const mostParsed = 5_000_000;
 
 /**
- * Combines several changes to one object, even if they affect the same lines. Returns [] if nothing changes, if a step removes the
- * object, or if the steps would take too long.
+ * Combines several changes to one object, even if they affect the same lines. Returns [] if nothing changes,
+ * if a step removes the object, or if the steps would take too long.
  */
 export function inSteps(text: string, object: KubeObject, steps: readonly EditStep[]): TextEdit[] {
   const { range } = object.document;
@@ -274,7 +274,7 @@ export function movedEdits(edits: readonly TextEdit[], by: number): TextEdit[] {
   return edits.map(({ range, text }) => ({ range: movedRange(range, by), text }));
 }
 
-export function eolOf(text: string): string {
+export function detectEol(text: string): string {
   return /\r\n|\n|\r/.exec(text)?.[0] ?? '\n';
 }
 
@@ -344,9 +344,9 @@ export interface Style {
 }
 
 /** Returns the style of the document that contains `node`. */
-export function styleOf(text: string, node: YamlNode): Style {
-  if (node.parent) return styleOf(text, node.parent.node);
-  return { eol: eolOf(text), atKey: sequencesAtKey(text, node) };
+export function detectStyle(text: string, node: YamlNode): Style {
+  if (node.parent) return detectStyle(text, node.parent.node);
+  return { eol: detectEol(text), atKey: sequencesAtKey(text, node) };
 }
 
 /** Formats a value in block style. Every line except the first is indented to `column`. */

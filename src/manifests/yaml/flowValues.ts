@@ -7,7 +7,8 @@ const token =
   /"(?:[^"\\]|\\[^])*"|'(?:[^']|'')*'|#.*|[&!][^\s,\]}]*|[^\s"',:?[\]{}](?:(?!:\s|\s#)[^,[\]{}])*|[^"']/gy;
 
 /**
- * Puts each quoted text, `[…]` and `{…}` of a document on one line. Spaces replace line breaks and comments, so that offsets stay the same.
+ * Puts each quoted text, `[…]` and `{…}` of a document on one line. Spaces replace line breaks and comments,
+ * so that offsets stay the same.
  */
 export function joinFlowValues(text: string): string {
   let joined = '';

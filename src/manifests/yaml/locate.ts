@@ -76,10 +76,11 @@ export function stepsWithin(object: KubeObject, node: YamlNode): Path {
 }
 
 /**
- * Finds the token that a field path in an API server error points to. If the field is missing, returns the key of its nearest existing
- * ancestor. Example paths are `spec.template.spec.containers[0].image`, `data[a.b]` and `.spec.ports[port=80,protocol="TCP"].name`.
+ * Finds the token that a field path in an API server error points to. If the field is missing, returns the
+ * key of its nearest existing ancestor. Example paths are `spec.template.spec.containers[0].image`,
+ * `data[a.b]` and `.spec.ports[port=80,protocol="TCP"].name`.
  */
-export function rangeOf(object: KubeObject, serverPath: string): TextRange {
+export function findFieldRange(object: KubeObject, serverPath: string): TextRange {
   let node: YamlNode = object.node;
   let rest = shiftVolumes(object, serverPath.trim().replace(/^\./, ''));
   while (rest !== '') {
@@ -113,13 +114,13 @@ function step(node: YamlNode, path: string): Walked | undefined {
   const bracket = /^\.?\[((?:"(?:[^"\\]|\\.)*"|[^\]"])*)\]/.exec(path);
   if (bracket) {
     const inside = bracket[1] ?? '';
-    const found = node.type === 'seq' ? itemOf(node, inside) : at(node, inside.replace(/^"(.*)"$/, '$1'));
+    const found = node.type === 'seq' ? findItem(node, inside) : at(node, inside.replace(/^"(.*)"$/, '$1'));
     return found && { node: found, rest: path.slice(bracket[0].length) };
   }
-  return node.type === 'map' ? fieldOf(node, path.replace(/^\./, '')) : undefined;
+  return node.type === 'map' ? findField(node, path.replace(/^\./, '')) : undefined;
 }
 
-function itemOf(seq: SeqNode, inside: string): YamlNode | undefined {
+function findItem(seq: SeqNode, inside: string): YamlNode | undefined {
   if (/^\d+$/.test(inside)) return at(seq, Number(inside));
   // Server-side apply identifies an item by its keys: name="x", or port=80,protocol="TCP".
   const wanted = [...inside.matchAll(/(?<![\w-])([\w-]+)=("(?:[^"\\]|\\.)*"|[^,]*)/g)];
@@ -135,7 +136,7 @@ function itemOf(seq: SeqNode, inside: string): YamlNode | undefined {
 }
 
 /** Finds the longest matching key, because keys can contain dots (`metadata.annotations.a.b/c`). */
-function fieldOf(map: MapNode, path: string): Walked | undefined {
+function findField(map: MapNode, path: string): Walked | undefined {
   let best: string | undefined;
   for (const key of map.byKey.keys()) {
     const fits = path === key || path.startsWith(`${key}.`) || path.startsWith(`${key}[`);

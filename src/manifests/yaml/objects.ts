@@ -71,10 +71,10 @@ export function setOf(object: KubeObject): SetView | undefined {
   if (object.kind !== 'StatefulSet' && object.kind !== 'DaemonSet') return undefined;
   if (!/^(?:apps|extensions)\//.test(object.apiVersion)) return undefined;
   const { kind } = object;
-  return memo(views, object, () => viewOf(object, kind));
+  return memo(views, object, () => createSetView(object, kind));
 }
 
-function viewOf(object: KubeObject, kind: SetView['kind']): SetView {
+function createSetView(object: KubeObject, kind: SetView['kind']): SetView {
   const spec = mapAt(object.node, 'spec');
   const template = mapAt(spec, 'template');
   const podSpec = mapAt(template, 'spec');
@@ -104,12 +104,12 @@ function viewOf(object: KubeObject, kind: SetView['kind']): SetView {
 /** Returns a pod spec's regular containers, followed by its init containers. */
 export function containersOf(podSpec: YamlNode | undefined): readonly ContainerView[] {
   return [
-    ...mapsAt(podSpec, 'containers').map(({ map }) => containerOf(map, false)),
-    ...mapsAt(podSpec, 'initContainers').map(({ map }) => containerOf(map, true)),
+    ...mapsAt(podSpec, 'containers').map(({ map }) => readContainer(map, false)),
+    ...mapsAt(podSpec, 'initContainers').map(({ map }) => readContainer(map, true)),
   ];
 }
 
-function containerOf(node: MapNode, init: boolean): ContainerView {
+function readContainer(node: MapNode, init: boolean): ContainerView {
   const mounts = (key: string, device: boolean): MountView[] =>
     mapsAt(node, key).map(({ map }) => ({ node: map, device, name: scalarAt(map, 'name') }));
   return {
@@ -117,13 +117,13 @@ function containerOf(node: MapNode, init: boolean): ContainerView {
     init,
     name: stringAt(node, 'name'),
     image: stringAt(node, 'image'),
-    ports: mapsAt(node, 'ports').map(({ map }) => portOf(map)),
-    env: mapsAt(node, 'env').map(({ map }) => envOf(map)),
+    ports: mapsAt(node, 'ports').map(({ map }) => readPort(map)),
+    env: mapsAt(node, 'env').map(({ map }) => readVariable(map)),
     mounts: [...mounts('volumeMounts', false), ...mounts('volumeDevices', true)],
   };
 }
 
-function portOf(node: MapNode): PortView {
+function readPort(node: MapNode): PortView {
   const port = scalarAt(node, 'containerPort')?.value;
   return {
     name: stringAt(node, 'name'),
@@ -132,7 +132,7 @@ function portOf(node: MapNode): PortView {
   };
 }
 
-function envOf(node: MapNode): EnvView {
+function readVariable(node: MapNode): EnvView {
   const reference = mapAt(node, 'valueFrom', 'secretKeyRef');
   const name = stringAt(reference, 'name');
   const key = stringAt(reference, 'key');

@@ -135,8 +135,8 @@ export interface Manifest {
 }
 
 /**
- * Parses a file. Never throws; errors are recorded in the returned documents. Unchanged documents are reused from `before`, even if they
- * have moved.
+ * Parses a file. Never throws; errors are recorded in the returned documents. Unchanged documents are reused
+ * from `before`, even if they have moved.
  */
 export function parse(text: string, before?: Manifest): Manifest {
   const known =
@@ -166,7 +166,7 @@ function moveDocument(document: ManifestDocument, piece: DocumentRange, index: n
 
 function complete(parts: Omit<ManifestDocument, 'objects'>): ManifestDocument {
   const document = { ...parts, objects: [] as KubeObject[] };
-  if (parts.root) document.objects.push(...objectsOf(parts.root, document));
+  if (parts.root) document.objects.push(...readObjects(parts.root, document));
   return document;
 }
 
@@ -245,8 +245,8 @@ function syntaxError(thrown: unknown): SyntaxFault {
 }
 
 /**
- * Returns the range of the invalid token. Prefers an unclosed bracket on an earlier line, because the parser reports where parsing stopped,
- * not where the mistake is.
+ * Returns the range of the invalid token. Prefers an unclosed bracket on an earlier line, because the parser
+ * reports where parsing stopped, not where the mistake is.
  */
 function faultAt(text: string, fault: SyntaxFault, offset: number, base: number): TextRange {
   const flow = /\bflow (?:collection|sequence|mapping)\b/.test(fault.reason);
@@ -291,16 +291,16 @@ function tokenAt(text: string, offset: number): TextRange {
   return { start, end };
 }
 
-function objectsOf(root: YamlNode, document: ManifestDocument): KubeObject[] {
-  const object = objectOf(root, document);
+function readObjects(root: YamlNode, document: ManifestDocument): KubeObject[] {
+  const object = readObject(root, document);
   if (!object) return [];
   // Like kubectl, treat an object as a list if its kind ends in `List` and it has `items` (meta.IsListType).
   const items = object.kind.endsWith('List') ? seqAt(root, 'items') : undefined;
   if (!items) return [object];
-  return items.items.filter(({ alias }) => !alias).flatMap(({ value }) => objectOf(value, document) ?? []);
+  return items.items.filter(({ alias }) => !alias).flatMap(({ value }) => readObject(value, document) ?? []);
 }
 
-function objectOf(node: YamlNode, document: ManifestDocument): KubeObject | undefined {
+function readObject(node: YamlNode, document: ManifestDocument): KubeObject | undefined {
   const apiVersion = stringAt(node, 'apiVersion');
   const kind = stringAt(node, 'kind');
   if (node.type !== 'map' || apiVersion === undefined || kind === undefined) return undefined;
@@ -317,8 +317,8 @@ function objectOf(node: YamlNode, document: ManifestDocument): KubeObject | unde
 }
 
 /**
- * Recovers from a syntax error by blanking the invalid line, the line before it, or both. Offsets stay the same. Also returns the error's
- * likely `offset`, because parsers report a missing colon one line too late.
+ * Recovers from a syntax error by blanking the invalid line, the line before it, or both. Offsets stay the
+ * same. Also returns the error's likely `offset`, because parsers report a missing colon one line too late.
  */
 function recover(text: string, fault: SyntaxFault, base: number): { value?: YamlNode; offset: number } {
   const read = (patched: string) => tryCompose(patched, base);
@@ -342,8 +342,8 @@ function recover(text: string, fault: SyntaxFault, base: number): { value?: Yaml
 }
 
 /**
- * Returns whether a line seems to be missing a colon, or missing the space after a colon or dash. In that case, the parser treats the next
- * line as part of the same scalar and reports the error there.
+ * Returns whether a line seems to be missing a colon, or missing the space after a colon or dash. In that
+ * case, the parser treats the next line as part of the same scalar and reports the error there.
  */
 function lacksColon(line: string): boolean {
   if (/^\s*-\s[^:]*$/.test(line)) return false;

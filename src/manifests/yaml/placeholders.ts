@@ -13,7 +13,8 @@ const forms = [
   // Kustomize, BOSH and Concourse
   /\$\([^()\n]+\)/g,
   /\(\([^()\n]+\)\)/g,
-  // ERB and argocd-vault-plugin, but not what Go prints for a missing value, or a note for people such as `<your password>`
+  // ERB and argocd-vault-plugin, but not what Go prints for a missing value, or a note for people such as
+  // `<your password>`
   /<%[^<\n]*%>/g,
   /<(?!nil>|\w+ \w)[A-Za-z+][^<>\n]*>/g,
   // sed and build tools, but not the paths `/__heartbeat__` and `/caf%C3%A9`

@@ -19,7 +19,7 @@ const float = /^[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?$/;
 const largestUnsigned = 18446744073709551615n;
 const largestSigned = 9223372036854775808n;
 
-function integerOf(text: string): number | undefined {
+function parseInteger(text: string): number | undefined {
   if (!integer.test(text)) return undefined;
   const negative = text.startsWith('-');
   const digits = text.replace(/^[-+]/, '');
@@ -31,27 +31,31 @@ function integerOf(text: string): number | undefined {
   return negative ? -Number(size) + 0 : Number(size);
 }
 
-function floatOf(text: string): number | undefined {
+function parseDecimal(text: string): number | undefined {
   if (!float.test(text)) return undefined;
   const value = Number(text);
   return Number.isFinite(value) ? value + 0 : undefined;
 }
 
 /**
- * Resolves a plain (unquoted) scalar like kubectl and the API server: YAML 1.1 without base-60 numbers and dates (sigs.k8s.io/yaml,
- * goyaml.v2 `resolve.go`). Kubernetes rejects `.inf` and `.nan`, because JSON has no such numbers.
+ * Resolves a plain (unquoted) scalar like kubectl and the API server: YAML 1.1 without base-60 numbers and
+ * dates (sigs.k8s.io/yaml, goyaml.v2 `resolve.go`). Kubernetes rejects `.inf` and `.nan`, because JSON has no
+ * such numbers.
  */
 export function resolvePlain(text: string): Scalar {
   const word = words.get(text);
   if (word !== undefined) return word;
   const first = text.charAt(0);
-  if (first === '.') return floatOf(text) ?? text;
+  if (first === '.') return parseDecimal(text) ?? text;
   if ((first < '0' || first > '9') && first !== '+' && first !== '-') return text;
   const plain = text.replaceAll('_', '');
-  return integerOf(plain) ?? floatOf(plain) ?? text;
+  return parseInteger(plain) ?? parseDecimal(plain) ?? text;
 }
 
-/** js-yaml quotes the strings that match a tag. Kubernetes reads more of them as numbers than YAML does, such as `0X1F` and `1_e3`. */
+/**
+ * js-yaml quotes the strings that match a tag. Kubernetes reads more of them as numbers than YAML does, such
+ * as `0X1F` and `1_e3`.
+ */
 const schema = DUMP_SCHEMA.withTags(
   defineScalarTag('!kubernetes', {
     implicit: true,
@@ -77,7 +81,7 @@ export function resolveTagged(tag: string, text: string): Scalar | undefined {
     case '!!bool':
       return typeof value === 'boolean' ? value : undefined;
     case '!!int':
-      return integerOf(text.replaceAll('_', ''));
+      return parseInteger(text.replaceAll('_', ''));
     case '!!float':
       return typeof value === 'number' ? value : undefined;
     default:

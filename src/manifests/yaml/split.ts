@@ -9,8 +9,9 @@ const marker = /^(?:---|\.\.\.)(?=[ \t\r\n]|$)/gm;
 const nothing = /(?:---|\.\.\.|\uFEFF)?[ \t]*(?:#[^\r\n]*)?(?:\r|\n|$)/y;
 
 /**
- * Splits a file into documents that can be parsed separately. Each starts with its `---` line. Comment-only documents are left out. In
- * YAML, `---` at the start of a line always separates documents, even inside block scalars and quotes.
+ * Splits a file into documents that can be parsed separately. Each starts with its `---` line. Comment-only
+ * documents are left out. In YAML, `---` at the start of a line always separates documents, even inside block
+ * scalars and quotes.
  */
 export function splitDocuments(text: string): DocumentRange[] {
   const cuts = [0];

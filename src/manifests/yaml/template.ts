@@ -3,8 +3,8 @@ import { scalarsIn, type YamlNode } from './nodes.ts';
 import { closingQuote } from './scalars.ts';
 
 /**
- * Evidence that a document is a template. `line` means that a line or value starts with `{{`, which only happens in templates. `fault`
- * means that template code appears only on the line with the syntax error.
+ * Evidence that a document is a template. `line` means that a line or value starts with `{{`, which only
+ * happens in templates. `fault` means that template code appears only on the line with the syntax error.
  */
 export type TemplateSign = 'line' | 'fault';
 
@@ -13,8 +13,8 @@ const actionAsValue = /^\s*(?:- +)*[\w./-]+:[ \t]+\{\{/;
 const quoted = /"(?:[^"\\]|\\[^])*(?:"|\\?$)|'[^']*(?:'|$)/g;
 
 /**
- * Looks for evidence that an unparsable document is a Helm or Go template. Ignores `{{ }}` inside quotes and block scalars, because alerts
- * and configuration files often use it there. `isYaml` checks a single line.
+ * Looks for evidence that an unparsable document is a Helm or Go template. Ignores `{{ }}` inside quotes and
+ * block scalars, because alerts and configuration files often use it there. `isYaml` checks a single line.
  */
 export function templateSign(
   text: string,

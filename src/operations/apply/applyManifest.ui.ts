@@ -68,7 +68,13 @@ function question(
   const objects = manifests.flatMap((manifest) => manifest.objects);
   return {
     target: where,
-    operation: { type: 'apply', objects, namespace: where.namespace, problems, files: filesOf(manifests) },
+    operation: {
+      type: 'apply',
+      objects,
+      namespace: where.namespace,
+      problems,
+      files: fileArguments(manifests),
+    },
     message: (place) =>
       objects.length === 1
         ? vscode.l10n.t('Apply 1 object to {0}?', place)
@@ -91,7 +97,7 @@ function assertUnedited(manifests: readonly OpenManifest[]): void {
 }
 
 /** Returns kubectl's arguments for the manifests, or undefined unless all are saved files. */
-function filesOf(manifests: readonly OpenManifest[]): readonly string[] | undefined {
+function fileArguments(manifests: readonly OpenManifest[]): readonly string[] | undefined {
   // kubectl can't apply a kustomization together with other manifests.
   const folder = manifests.length === 1 ? manifests[0]?.folder : undefined;
   if (folder) return ['-k', folder.fsPath];

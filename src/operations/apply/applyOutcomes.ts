@@ -6,7 +6,7 @@ import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 import { objectLabel } from '../../plans/model/changeText.ts';
 
 /** Returns the error of the first object that the server rejected. */
-export function failureOf(
+export function firstFailure(
   objects: readonly ManifestObject[],
   outcomes: readonly ApplyOutcome[],
 ): ErrorData | undefined {

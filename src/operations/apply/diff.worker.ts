@@ -41,8 +41,8 @@ function unvalidated(object: ManifestObject, mask: Mask): Comparison {
 }
 
 /**
- * Replaces a value with its length and a hash, e.g. `12 bytes, 9f3c01de`. Each comparison uses a new random key for the hash, so
- * that nobody can check a guessed value against it.
+ * Replaces a value with its length and a hash, e.g. `12 bytes, 9f3c01de`. Each comparison uses a new random
+ * key for the hash, so that nobody can check a guessed value against it.
  */
 function secretMask(): Mask {
   const key = randomBytes(32);

@@ -6,7 +6,7 @@ import type { ManifestObject } from '../../kube/api/types.ts';
 import { shortName } from '../../state/objects/refs.ts';
 import { type Where, stateRequests } from '../../state/protocol.ts';
 import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
-import { conflictLines, failureOf } from './applyOutcomes.ts';
+import { conflictLines, firstFailure } from './applyOutcomes.ts';
 import type { DiffDocuments } from './diffDocuments.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import { applyRequests } from './protocol.ts';
@@ -44,7 +44,7 @@ export async function diffManifest(deps: DiffDeps, ...args: readonly unknown[]):
   const { outcomes, differs } = await showDiff(deps, where, objects);
   showFindings(deps, manifests, outcomes);
   // Report failures after the other objects are shown.
-  const failure = failureOf(objects, outcomes);
+  const failure = firstFailure(objects, outcomes);
   if (failure) throw new UserError(failure);
   const conflicts = conflictLines(objects, outcomes);
   if (conflicts.length > 0) {

@@ -22,8 +22,8 @@ export interface OpenManifest {
 }
 
 /**
- * Returns the manifests on which a command runs: the files and folders selected in the Explorer, or else the active editor.
- * Builds kustomizations.
+ * Returns the manifests on which a command runs: the files and folders selected in the Explorer, or else the
+ * active editor. Builds kustomizations.
  * @throws UserError if there is none, or if one isn't valid or has placeholders
  */
 export async function openManifests(
@@ -80,7 +80,7 @@ async function openUri(
       return [await buildKustomization(vscode.Uri.joinPath(uri, '..'), worker, needs)];
     assertValid(document, manifest);
     assertNoPlaceholders(manifest, needs);
-    return [{ document, manifest, objects: objectsOf(manifest) }];
+    return [{ document, manifest, objects: extractObjects(manifest) }];
   }
   const files = (await vscode.workspace.fs.readDirectory(uri)).map(([name]) =>
     vscode.Uri.joinPath(uri, name),
@@ -123,7 +123,7 @@ async function buildKustomization(
   }
   const manifest = parse(built.text);
   assertNoPlaceholders(manifest, needs);
-  return { folder, manifest, objects: objectsOf(manifest) };
+  return { folder, manifest, objects: extractObjects(manifest) };
 }
 
 /** Calls `run`, and prefixes its error message with the file name. */
@@ -137,7 +137,7 @@ async function named<T>(uri: vscode.Uri, run: () => Promise<T>): Promise<T> {
   }
 }
 
-function objectsOf(manifest: Manifest): readonly ManifestObject[] {
+function extractObjects(manifest: Manifest): readonly ManifestObject[] {
   const objects = manifest.documents.flatMap((doc) =>
     doc.objects.map((object) => ({
       // Send documents unchanged. Items of a List have no text of their own.

@@ -10,7 +10,8 @@ export type Needs = 'values' | 'names';
 const nameFields = new Set(['apiVersion', 'kind', 'metadata', 'metadata.name', 'metadata.namespace']);
 
 /**
- * Rejects a manifest that another tool has to complete. The API server would store many placeholders as they are.
+ * Rejects a manifest that another tool has to complete. The API server would store many placeholders as they
+ * are.
  * @throws UserError that names the field, but not its value, which may contain a secret
  */
 export function assertNoPlaceholders({ documents }: Manifest, needs: Needs): void {

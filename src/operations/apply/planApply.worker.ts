@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { withRemedy, type ErrorData } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
-import { resourceOf } from '../../kube/api/discovery.ts';
+import { discoverResource } from '../../kube/api/discovery.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import { applyOrder } from '../../plans/model/deleteOrder.ts';
 import { objectLabel } from '../../plans/model/changeText.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import type { OperationOf } from '../operation.ts';
 import type { StepObject } from '../../plans/model/refs.ts';
-import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
+import { parseDefinition, REPLACEABLE } from '../../plans/model/savedSet.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
 import { diff } from '../../plans/model/diff.ts';
 import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
@@ -25,12 +25,12 @@ import {
 import type { RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
 import { tryAll, type Trial } from '../../plans/steps/helpers/serverSideApply.worker.ts';
 import { withUnblocking } from '../rollout/unblocking.worker.ts';
-import { failureOf } from './applyOutcomes.ts';
+import { firstFailure } from './applyOutcomes.ts';
 import {
   CLIENT_SIDE_MANAGER,
   hasClientSideFields,
 } from '../../plans/steps/helpers/clientSideFields.worker.ts';
-import { written } from '../../plans/steps/helpers/provided.ts';
+import { parseDocument } from '../../plans/steps/helpers/provided.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 
@@ -47,17 +47,18 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   const all: Planned[] = [];
   for (const trial of tried) all.push((await withRecreation(snapshot, trial, namespace)) ?? trial);
   const outcomes = all.map(({ outcome }) => outcome);
-  const failure = failureOf(objects, outcomes);
+  const failure = firstFailure(objects, outcomes);
   if (failure) return rejected(failure, outcomes);
   if (all.every(({ outcome, recreation }) => outcome.type === 'unchanged' && !recreation))
     return { steps: [], outcomes };
   const steps: Step[] = [];
   const documents = new Map<string, ManifestObject>();
   for (const planned of applyOrder(all.map((trial) => ({ ...trial, kind: trial.object.kind })))) {
-    const more = await stepsOf(snapshot, planned, namespace);
+    const more = await planSteps(snapshot, planned, namespace);
     const [{ object }] = more as [Step];
     const earlier = documents.get(nameKey(object));
-    if (earlier && !isSameJson(written(earlier), written(planned.object))) return refusedDuplicate(object);
+    if (earlier && !isSameJson(parseDocument(earlier), parseDocument(planned.object)))
+      return refusedDuplicate(object);
     if (!earlier) steps.push(...more);
     documents.set(nameKey(object), planned.object);
   }
@@ -85,7 +86,7 @@ function refusedDuplicate(object: StepObject): Draft {
   return refused('duplicate', message);
 }
 
-async function stepsOf(
+async function planSteps(
   snapshot: Snapshot,
   planned: Planned,
   defaultNamespace: string,
@@ -94,12 +95,16 @@ async function stepsOf(
   const { apiVersion, kind, name } = manifest;
   // The server knows the resource and the scope of a new kind only after its definition was applied.
   const resource =
-    isKindNew && !planned.after ? undefined : await resourceOf(snapshot.client, manifest, snapshot.signal);
+    isKindNew && !planned.after
+      ? undefined
+      : await discoverResource(snapshot.client, manifest, snapshot.signal);
   const namespace = resource?.namespaced === false ? undefined : (manifest.namespace ?? defaultNamespace);
   const named = { apiVersion, kind, namespace, name, resource: resource?.name ?? kind.toLowerCase() };
   const live = before && stepObject(snapshot.include(named, before));
-  const after = merged(planned.after ?? written(manifest), { metadata: { namespace, name } }) as RawObject;
-  const current = recreation ? { ...before, spec: definitionOf(recreation.saved).spec } : before;
+  const after = merged(planned.after ?? parseDocument(manifest), {
+    metadata: { namespace, name },
+  }) as RawObject;
+  const current = recreation ? { ...before, spec: parseDefinition(recreation.saved).spec } : before;
   const changes = outcome.type === 'configured' ? diff(current, after) : [];
   const group = objectLabel(named);
   const object = live && !recreation ? live : named;
@@ -152,9 +157,10 @@ function applyCommand(
 }
 
 /**
- * Plans to re-create a StatefulSet if the server has rejected a change of its immutable fields, and tries the other changes without them.
- * Returns undefined if that wouldn't help.
- * @throws UserError if the new set is invalid, or if the selector changes, because it may not match the existing pods
+ * Plans to re-create a StatefulSet if the server has rejected a change of its immutable fields, and tries the
+ * other changes without them. Returns undefined if that wouldn't help.
+ * @throws UserError if the new set is invalid, or if the selector changes, because it may not match the
+ * existing pods
  */
 async function withRecreation(
   snapshot: Snapshot,
@@ -170,7 +176,7 @@ async function withRecreation(
   if (!isImmutable || !hasType(object, types.StatefulSet)) return undefined;
   const { namespace = defaultNamespace, name } = object;
   const set = await snapshot.set({ kind: 'StatefulSet', namespace, name });
-  const manifest: AnySet = written(object);
+  const manifest: AnySet = parseDocument(object);
   const [old, next] = [set.raw.spec ?? {}, manifest.spec ?? {}];
   if (next.selector !== undefined && !isSameJson(old.selector, next.selector)) {
     throw invalidError(
@@ -188,7 +194,7 @@ async function withRecreation(
   const mutable = standIns.removeFrom(rest.after);
   const step = await planRecreation(snapshot, set, { ...mutable.spec, ...immutablePart(next, fields) });
   if (!step) return undefined;
-  const after = { ...mutable, spec: { ...mutable.spec, ...immutablePart(definitionOf(step.saved).spec) } };
+  const after = { ...mutable, spec: { ...mutable.spec, ...immutablePart(parseDefinition(step.saved).spec) } };
   return { ...rest, object, after, conflict: trial.conflict, recreation: step };
 }
 

@@ -14,8 +14,8 @@ const lower = (a: Nanos, b: Nanos): Nanos => (a < b ? a : b);
 const higher = (a: Nanos, b: Nanos): Nanos => (a > b ? a : b);
 
 /**
- * Returns resources for the temporary pod that fit the LimitRanges, and what is left of the quotas. It has one
- * container, so the rules for pods and for containers mean the same.
+ * Returns resources for the temporary pod that fit the LimitRanges, and what is left of the quotas. It has
+ * one container, so the rules for pods and for containers mean the same.
  */
 export function helperResources(
   rules: readonly V1LimitRangeItem[],

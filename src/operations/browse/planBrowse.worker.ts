@@ -7,12 +7,12 @@ import { typedClients } from '../../kube/api/typedClients.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { canReach } from '../../state/needs/volumeNodes.ts';
-import { hasType, isPod, isSet, types, type Item } from '../../plans/model/item.ts';
+import { hasType, isPod, isSet, types, type SimulatedObject } from '../../plans/model/item.ts';
 import { Model } from '../../plans/model/model.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
-import { denied, permissionsOf } from '../../plans/preflight/trySteps.worker.ts';
+import { checkPermissions, requiredPermissions } from '../../plans/preflight/trySteps.worker.ts';
 import { helperResources } from './helperResources.ts';
 import { helperJob, helperPod, identityOf, LEASE_SECONDS, MAX_HOURS, type Origin } from './helperPod.ts';
 import { createObject } from '../../plans/steps/helpers/requests.worker.ts';
@@ -29,9 +29,12 @@ export async function planBrowse(snapshot: Snapshot, operation: OperationOf<'bro
     return refused('no-browsing', l10n.t('Pod {0} now uses {1}. Run Browse Files again.', other.name, claim));
   const object = { ...types.Job, namespace, name };
   // This comes first, because the next refusal makes the command ask for a user.
-  const missing = await denied(snapshot, permissionsOf([{ type: 'createHelper', object, job: {} }]));
+  const missing = await checkPermissions(
+    snapshot,
+    requiredPermissions([{ type: 'createHelper', object, job: {} }]),
+  );
   if (missing.length > 0) return { steps: [], risks: missing };
-  const origin = originOf(snapshot, claim);
+  const origin = findOrigin(snapshot, claim);
   const user = operation.user ?? identityOf(origin).runAsUser;
   if (user === undefined)
     return refused('unknown-user', l10n.t('The owner of the files in {0} is unknown.', claim));
@@ -59,7 +62,7 @@ async function resourcesIn({ client, signal, items }: Snapshot, namespace: strin
   return helperResources(ranges?.items.flatMap(({ spec }) => spec?.limits ?? []) ?? [], quotas);
 }
 
-function originOf({ items }: Snapshot, claim: string): Origin | undefined {
+function findOrigin({ items }: Snapshot, claim: string): Origin | undefined {
   for (const set of [...items.values()].filter(isSet)) {
     const volume = claimTemplatesOf(set).find((template) => isTemplateClaim(claim, set, [template]));
     if (volume !== undefined) return { spec: set.raw.spec?.template?.spec ?? {}, volume };
@@ -68,7 +71,7 @@ function originOf({ items }: Snapshot, claim: string): Origin | undefined {
 }
 
 /** Returns the custom taints of the only node that can reach a claim's volume. */
-async function taintsAround(snapshot: Snapshot, claim: Item): Promise<Taint[]> {
+async function taintsAround(snapshot: Snapshot, claim: SimulatedObject): Promise<Taint[]> {
   await snapshot.loadVolumes([claim]);
   const terms = new Model(snapshot).volumeTermsOf(claim);
   if (!terms) return [];

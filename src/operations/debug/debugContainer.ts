@@ -36,9 +36,9 @@ const NON_ROOT = 65532;
 const UNSTABLE_MS = 60_000;
 
 /**
- * Returns an ephemeral container, without a name, with the volumes and the security context of `target`. The risks describe it.
- * `now` is the server's time in ms since 1970. The API server's rules are in `validateEphemeralContainers` in
- * k8s.io/kubernetes/pkg/apis/core/validation.
+ * Returns an ephemeral container, without a name, with the volumes and the security context of `target`. The
+ * risks describe it. `now` is the server's time in ms since 1970. The API server's rules are in
+ * `validateEphemeralContainers` in k8s.io/kubernetes/pkg/apis/core/validation.
  */
 export function debugContainerFor(
   pod: Json<V1Pod>,
@@ -51,9 +51,9 @@ export function debugContainerFor(
   const status = [...containerStatuses, ...initContainerStatuses].find(
     (container) => container.name === name,
   );
-  const processes = processesOf(name, status, now);
-  const mounts = mountsOf(volumeMounts);
-  const security = securityOf(pod, target, status);
+  const processes = shareProcesses(name, status, now);
+  const mounts = copyMounts(volumeMounts);
+  const security = copySecurityContext(pod, target, status);
   return {
     container: {
       image,
@@ -73,7 +73,7 @@ export function debugContainerFor(
 }
 
 /** Only a running container can be joined. Its end kills everything in its process namespace. */
-function processesOf(name: string, status: Status, now: number): Explained<string | undefined> {
+function shareProcesses(name: string, status: Status, now: number): Explained<string | undefined> {
   const running = status?.state?.running;
   const hasJustRestarted =
     Boolean(status?.restartCount) && now - new Date(running?.startedAt ?? 0).getTime() < UNSTABLE_MS;
@@ -92,7 +92,7 @@ export function mountPathText({ mountPath = '', readOnly }: Mount): string {
   return readOnly ? l10n.t('{0} (read-only)', mountPath) : mountPath;
 }
 
-function mountsOf(all: readonly Mount[]): Explained<Mount[]> {
+function copyMounts(all: readonly Mount[]): Explained<Mount[]> {
   const fits = ({ subPath, subPathExpr, mountPath = '' }: Mount): boolean =>
     !subPath && !subPathExpr && !PROGRAMS.test(mountPath);
   const same = all.filter(fits);
@@ -121,10 +121,10 @@ function mountsOf(all: readonly Mount[]): Explained<Mount[]> {
 }
 
 /**
- * Copies the target's security context, which Pod Security and other policies have accepted. The same user and capabilities also give
- * access to the target's files through `/proc/<pid>/root`.
+ * Copies the target's security context, which Pod Security and other policies have accepted. The same user
+ * and capabilities also give access to the target's files through `/proc/<pid>/root`.
  */
-function securityOf(
+function copySecurityContext(
   { spec }: Json<V1Pod>,
   { name = '', securityContext = {} }: Json<V1Container>,
   status: Status,

@@ -74,8 +74,9 @@ function notRunning(snapshot: Snapshot, item: PodItem, { status }: Pod): string 
 }
 
 /**
- * Returns the first name for this definition that no ended container has, because ephemeral containers never restart. The name has a hash
- * of the definition, so that we recognize the container even if a webhook has changed its image.
+ * Returns the first name for this definition that no ended container has, because ephemeral containers never
+ * restart. The name has a hash of the definition, so that we recognize the container even if a webhook has
+ * changed its image.
  */
 export function ephemeralName({ status }: Pod, prefix: string, definition: object): string {
   const hash = createHash('sha256').update(JSON.stringify(definition)).digest('hex').slice(0, 6);

@@ -10,7 +10,7 @@ import { openManifests } from '../apply/manifestDocument.ui.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
 import type { ObjectRef } from '../../plans/model/refs.ts';
 import type { OperationOf } from '../operation.ts';
-import { confirmPlan, targetOf, type ConfirmDeps, type Decision, type Question } from '../confirm.ui.ts';
+import { confirmPlan, commonTarget, type ConfirmDeps, type Decision, type Question } from '../confirm.ui.ts';
 import { losesData, hasRisk } from '../../plans/dialog/planText.ts';
 import type { Plan } from '../../plans/plan.ts';
 
@@ -48,7 +48,7 @@ export async function deleteRows(deps: ConfirmDeps, ...args: readonly unknown[])
   }));
   let pods: PodChoice = claims.length === 0 ? 'ask' : 'delete';
   if (isManifestSelection(args[0]) && args[0].keepsPods) pods = 'keep';
-  await deleteObjects(deps, targetOf(all), { objects, namespace: all[0].namespace }, pods);
+  await deleteObjects(deps, commonTarget(all), { objects, namespace: all[0].namespace }, pods);
 }
 
 type PodChoice = 'delete' | 'keep' | 'ask';

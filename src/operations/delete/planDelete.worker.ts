@@ -1,5 +1,5 @@
 import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
-import { written } from '../../plans/steps/helpers/provided.ts';
+import { parseDocument } from '../../plans/steps/helpers/provided.ts';
 import { missingError } from '../../plans/model/errors.ts';
 import type { OperationOf } from '../operation.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
@@ -9,12 +9,12 @@ import {
   isClaim,
   isPod,
   isSet,
-  itemOf,
+  createItem,
   stepObject,
   types,
   isOwnedBy,
 } from '../../plans/model/item.ts';
-import type { Item, SetItem } from '../../plans/model/item.ts';
+import type { SimulatedObject, SetItem } from '../../plans/model/item.ts';
 import type { ClusterState } from '../../plans/model/model.ts';
 import { predict } from '../../plans/preflight/predict.worker.ts';
 import { simulate } from '../../plans/simulation/simulate.worker.ts';
@@ -29,7 +29,7 @@ import { isTemplateClaim, deletesClaims } from '../../plans/model/sets.ts';
 export async function planDelete(snapshot: Snapshot, operation: OperationOf<'delete'>): Promise<Draft> {
   const { found, sets, risks } = await findObjects(snapshot, operation);
   const { all } = snapshot;
-  const isOfSets = ({ namespace, name }: Item): boolean =>
+  const isOfSets = ({ namespace, name }: SimulatedObject): boolean =>
     sets.some((set) => set.namespace === namespace && isTemplateClaim(name, set));
   const claims = all.filter(isClaim).filter(isOfSets);
   if (operation.keep === 'pods') {
@@ -46,12 +46,12 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
   const { model } = await predict(snapshot, objects.map(deletion));
   if (operation.keep === 'data') {
     // Each object is simulated, so leave out the many that none of them affects.
-    const affected = new Set([...model.fates.keys()].map(({ uid }) => uid));
-    const isRelevant = (item: Item): boolean =>
+    const affected = new Set([...model.changed.keys()].map(({ uid }) => uid));
+    const isRelevant = (item: SimulatedObject): boolean =>
       affected.has(item.uid) || isPod(item) || 'metadata' in item.raw;
-    const { nodes, hasAllNodes, unchecked, verdicts, minorVersion, date } = snapshot;
+    const { nodes, hasAllNodes, unchecked, checkResults, minorVersion, date } = snapshot;
     const items = new Map([...snapshot.items].filter(([, item]) => isRelevant(item)));
-    const state: ClusterState = { items, nodes, hasAllNodes, unchecked, verdicts, minorVersion, date };
+    const state: ClusterState = { items, nodes, hasAllNodes, unchecked, checkResults, minorVersion, date };
     const candidates = objects.filter((item) => !isClaim(item) || !item.isTerminating);
     return { ...keepingData(state, candidates), risks };
   }
@@ -70,7 +70,7 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
   return { steps: [...shared.flatMap((set) => retention(snapshot, set)), ...deletions], risks };
 }
 
-function deletion(item: Item): DeleteStep {
+function deletion(item: SimulatedObject): DeleteStep {
   return { type: 'delete', object: { ...stepObject(item), generation: undefined } };
 }
 
@@ -78,10 +78,10 @@ function deletion(item: Item): DeleteStep {
 function retention(
   { items }: ClusterState,
   set: SetItem,
-  others: readonly Item[] = [],
+  others: readonly SimulatedObject[] = [],
 ): readonly RetainClaimsStep[] {
   const claims = others.map(({ uid }) => uid);
-  const isOwned = (item: Item): boolean =>
+  const isOwned = (item: SimulatedObject): boolean =>
     isClaim(item) &&
     item.namespace === set.namespace &&
     retainedOwners(set, item, claims).length < item.owners.length;
@@ -91,16 +91,19 @@ function retention(
 }
 
 /** Skips each object whose deletion would delete data in any way. A set's claims are detached instead. */
-function keepingData(state: ClusterState, objects: readonly Item[]): Pick<Draft, 'steps' | 'kept'> {
+function keepingData(
+  state: ClusterState,
+  objects: readonly SimulatedObject[],
+): Pick<Draft, 'steps' | 'kept'> {
   const retentions: Step[] = [];
   const deletions: Step[] = [];
-  const kept: Item[] = [];
+  const kept: SimulatedObject[] = [];
   for (const item of objects) {
-    const lostWith = (more: readonly Step[]): readonly Item[] =>
+    const lostWith = (more: readonly Step[]): readonly SimulatedObject[] =>
       lostData(state, [...retentions, ...more, ...deletions, deletion(item)]);
     let lost = lostWith([]);
     // Another StatefulSet would take its claims back.
-    const isFree = (claim: Item): boolean =>
+    const isFree = (claim: SimulatedObject): boolean =>
       isClaim(claim) && claim.owners.every(({ kind, uid }) => kind !== 'StatefulSet' || uid === item.uid);
     const detaching = isSet(item) ? retention(state, item, lost.filter(isFree)) : [];
     if (detaching.length > 0) lost = lostWith(detaching);
@@ -117,9 +120,9 @@ function keepingData(state: ClusterState, objects: readonly Item[]): Pick<Draft,
 }
 
 /** Returns the data that the steps delete, except ephemeral and terminating claims, which can't be kept. */
-function lostData(state: ClusterState, steps: readonly Step[]): readonly Item[] {
+function lostData(state: ClusterState, steps: readonly Step[]): readonly SimulatedObject[] {
   const { model } = simulate(state, steps);
-  const ephemeral = new Set([...model.fates.keys()].filter(isPod).flatMap((pod) => pod.ephemeralClaims));
+  const ephemeral = new Set([...model.changed.keys()].filter(isPod).flatMap((pod) => pod.ephemeralClaims));
   const lost = model.deleted({ exceptTerminating: true }).filter((item) => {
     const { cause } = model.changeOf(item);
     if (cause === 'reclaim') return false;
@@ -133,8 +136,8 @@ function lostData(state: ClusterState, steps: readonly Step[]): readonly Item[] 
 async function findObjects(
   snapshot: Snapshot,
   { objects, namespace: defaultNamespace }: OperationOf<'delete'>,
-): Promise<{ found: readonly Item[]; sets: readonly SetItem[]; risks: readonly Risk[] }> {
-  const found = new Set<Item>();
+): Promise<{ found: readonly SimulatedObject[]; sets: readonly SetItem[]; risks: readonly Risk[] }> {
+  const found = new Set<SimulatedObject>();
   const sets: SetItem[] = [];
   const unknown: string[] = [];
   for (const object of objects) {
@@ -151,7 +154,7 @@ async function findObjects(
     if (namespace !== undefined) await snapshot.loadNamespace(namespace);
     if (!hasType(ref, types.StatefulSet)) continue;
     const metadata = { namespace, name: ref.name };
-    sets.push((live ?? itemOf(types.StatefulSet, { ...written(object), metadata })) as SetItem);
+    sets.push((live ?? createItem(types.StatefulSet, { ...parseDocument(object), metadata })) as SetItem);
   }
   const risks: Risk[] = unknown.length > 0 ? [{ code: 'unknown-kind', names: unknown }] : [];
   return { found: [...found], sets, risks };

@@ -11,7 +11,7 @@ import type { Question } from '../confirm.ui.ts';
 import { restart } from '../rollout/restart.ui.ts';
 import { confirmRecreation } from '../volumes/resume.ui.ts';
 import { editable } from './editable.ts';
-import { tabsOf, uriOf, type LiveEdit, type LiveEdits } from './liveEdits.ui.ts';
+import { findTabs, uriOf, type LiveEdit, type LiveEdits } from './liveEdits.ui.ts';
 import { mergeChanges } from './mergeChanges.ts';
 import { editRequests, type EditableSet } from './protocol.ts';
 import { invalidError } from '../../plans/model/errors.ts';
@@ -52,7 +52,7 @@ export async function applyEdit(deps: Deps, uri?: unknown): Promise<void> {
       if (hasCode(error, 'cancelled')) throw error;
       // Reopens the editor, like `kubectl edit`. After a save on closing, its tab can still be listed.
       liveEdits.put(liveEdits.get(document.uri) ?? { ...edit, text });
-      const viewColumn = tabsOf(edit)[0]?.group.viewColumn;
+      const viewColumn = findTabs(edit)[0]?.group.viewColumn;
       await vscode.window.showTextDocument(document.uri, { viewColumn, preview: false });
       return offerReload(error, edit);
     });
@@ -64,7 +64,7 @@ export async function applyEdit(deps: Deps, uri?: unknown): Promise<void> {
   if (plan.steps.length === 0) return;
   // The user can type while the plan runs.
   const current = liveEdits.get(document.uri);
-  if (current?.text === text && !document.isDirty) await vscode.window.tabGroups.close(tabsOf(current));
+  if (current?.text === text && !document.isDirty) await vscode.window.tabGroups.close(findTabs(current));
   else if (current) liveEdits.put({ ...current, base: text });
   offerRestart(deps, edit, plan).catch((error: unknown) => showError(error, deps.log));
 }
@@ -98,14 +98,14 @@ async function question(deps: Deps, edit: LiveEdit, document: vscode.TextDocumen
     action: vscode.l10n.t('Apply'),
     detail: replaces && vscode.l10n.t('Your text from before the reload is discarded.'),
     showDiff() {
-      wasOpen = tabsOf(edit).length > 0;
+      wasOpen = findTabs(edit).length > 0;
       const title = vscode.l10n.t('Your Changes to {0}', set.name);
       return deps.differences.show(title, [{ object: set, comparison }]);
     },
     onPlan: (plan) => void deps.showServerFindings({ document, manifest }, plan.outcomes ?? []),
     beforeRun() {
       const current = deps.liveEdits.get(document.uri);
-      if (!current || (wasOpen && tabsOf(edit).length === 0)) throw cancelled();
+      if (!current || (wasOpen && findTabs(edit).length === 0)) throw cancelled();
       if (current.text === manifest.text && !document.isDirty) return;
       const message = vscode.l10n.t('The manifest was edited in the meantime. Nothing was applied.');
       throw invalidError(message, vscode.l10n.t('Save it again.'));
@@ -140,8 +140,8 @@ function offerReload(error: unknown, edit: LiveEdit): never {
 }
 
 /**
- * *Reload from Cluster* starts a new edit with the live set and the user's changes. Where they conflict, it has the live value. The old text
- * stays beside it until the new edit ends.
+ * *Reload from Cluster* starts a new edit with the live set and the user's changes. Where they conflict, it
+ * has the live value. The old text stays beside it until the new edit ends.
  */
 export async function reloadEdit({ worker, liveEdits }: Deps, uri?: unknown): Promise<void> {
   const { edit, document } = await openEdit(liveEdits, uri);
@@ -162,7 +162,7 @@ export async function reloadEdit({ worker, liveEdits }: Deps, uri?: unknown): Pr
   if (isChanged)
     await vscode.commands.executeCommand('vscode.diff', document.uri, uriOf(next), title, { preview: false });
   else await vscode.window.showTextDocument(uriOf(next), { preview: false });
-  await vscode.window.tabGroups.close(tabsOf(edit));
+  await vscode.window.tabGroups.close(findTabs(edit));
 }
 
 async function openEdit(

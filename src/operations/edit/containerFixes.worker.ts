@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { formatQuantity, parseQuantity } from '../../domain/quantity.ts';
 import { isProbeWrong } from '../../state/causes/stages/containers.ts';
-import { revisionsOf } from '../../plans/simulation/revisions.ts';
+import { findRevisions } from '../../plans/simulation/revisions.ts';
 import { containersIn, POD_SPEC, type FixContext, type LocatedContainer } from './fixContext.worker.ts';
 import type { Fix } from './protocol.ts';
 import { claimTemplatesOf } from '../../plans/model/sets.ts';
@@ -65,7 +65,7 @@ export function imageFix(
   { snapshot, set, cause }: FixContext,
 ): Fix {
   const path = [...base, 'image'];
-  const [latest, previous] = revisionsOf(set, snapshot.items.values()).map(
+  const [latest, previous] = findRevisions(set, snapshot.items.values()).map(
     ({ template }) => findContainer(template.spec, container)?.image,
   );
   const { currentRevision, updateRevision } = set.raw.status ?? {};

@@ -19,8 +19,8 @@ import { pageCause } from '../../views/rows/rowCause.ts';
 import { isMember, isSetRow } from '../../views/rows/rows.ts';
 import { newEdit } from './applyEdit.ui.ts';
 import { differencesText, fixText, needsLiveEdit, sourceText } from './editText.ts';
-import { hasChanges, tabsOf, uriOf, type LiveEdits } from './liveEdits.ui.ts';
-import { editRequests, type EditableSet, type Fix, type Problem, type WantedSet } from './protocol.ts';
+import { hasChanges, findTabs, uriOf, type LiveEdits } from './liveEdits.ui.ts';
+import { editRequests, type EditableSet, type Fix, type FixRequest, type WantedSet } from './protocol.ts';
 
 interface Deps {
   readonly worker: WorkerClient;
@@ -48,7 +48,7 @@ export async function fixInEditor(deps: Deps, arg?: unknown): Promise<void> {
   await open(deps, row.set, cause && { cause, podUid });
 }
 
-async function read({ worker }: Deps, set: WantedSet, problem?: Problem): Promise<EditableSet> {
+async function read({ worker }: Deps, set: WantedSet, problem?: FixRequest): Promise<EditableSet> {
   const status = vscode.l10n.t('Reading {0}…', set.name);
   return withStatus(status, () => worker.request(editRequests.read, { set, problem }));
 }
@@ -58,11 +58,11 @@ async function openConfigMap(deps: Deps, usedBy: SetRef, name: string, fix?: Fix
   await openLive(deps, { ...target, fix });
 }
 
-async function open(deps: Deps, set: SetRef, problem?: Problem): Promise<void> {
+async function open(deps: Deps, set: SetRef, problem?: FixRequest): Promise<void> {
   const target = await read(deps, set, problem);
   if (target.fix?.configMap) return openConfigMap(deps, set, target.fix.configMap, target.fix);
   const isUnfinished = deps.liveEdits.of(target.set).some(hasChanges);
-  const source = isUnfinished ? undefined : await chooseSource(await sourcesOf(deps, target), target);
+  const source = isUnfinished ? undefined : await chooseSource(await findSources(deps, target), target);
   if (!source) return openLive(deps, target);
 
   const document = await vscode.workspace.openTextDocument(vscode.Uri.parse(source.uri));
@@ -105,7 +105,7 @@ async function undoIfLast(document: vscode.TextDocument, version: number): Promi
 }
 
 /** The search must never stand between the user and the live set, so a failure is only shown. */
-async function sourcesOf(
+async function findSources(
   { worker, choices, log }: Deps,
   { set, live, manager, fix, version }: EditableSet,
 ): Promise<readonly SetSource[]> {
@@ -163,7 +163,7 @@ async function openLive({ liveEdits }: Deps, target: EditableSet): Promise<void>
   }
   const edit = unfinished ?? newEdit(target);
   if (!unfinished) {
-    await vscode.window.tabGroups.close(earlier.flatMap(tabsOf));
+    await vscode.window.tabGroups.close(earlier.flatMap(findTabs));
     liveEdits.put(edit);
   }
   const document = await vscode.workspace.openTextDocument(uriOf(edit));

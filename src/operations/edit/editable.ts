@@ -29,8 +29,9 @@ const probe = select('Probe', 'successThreshold');
 const files = select('ConfigMapVolumeSource', 'defaultMode');
 
 /**
- * The defaults that nobody wants to read, by the key of the map or list that has them. The server must restore each of them if a request
- * omits it (pkg/apis/core/v1/defaults.go), or else hiding it would be a change.
+ * The defaults that nobody wants to read, by the key of the map or list that has them. The server must
+ * restore each of them if a request omits it (pkg/apis/core/v1/defaults.go), or else hiding it would be a
+ * change.
  */
 const HIDDEN_DEFAULTS = new Map<string, Readonly<Record<string, unknown>>>(
   Object.entries({

@@ -3,14 +3,14 @@ import { ifForbidden } from '../../base/errors.ts';
 import { getObject } from '../../kube/api/typedClients.ts';
 import type { FixType } from '../../state/causes/causeType.ts';
 import { namesText } from '../../plans/model/changeText.ts';
-import { itemOf, types, type PodItem, type SetItem } from '../../plans/model/item.ts';
+import { createItem, types, type PodItem, type SetItem } from '../../plans/model/item.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { pathOf } from '../../plans/steps/helpers/requests.worker.ts';
 import { defaultClass } from '../volumes/planReplace.worker.ts';
 import { configurationFix, keyFix } from './configFixes.worker.ts';
 import { fsGroupFix, imageFix, memoryLimitFix, probeFieldOf, probeFix } from './containerFixes.worker.ts';
 import { containersIn, POD_SPEC, type FixContext, type LocatedContainer } from './fixContext.worker.ts';
-import type { Fix, Problem } from './protocol.ts';
+import type { Fix, FixRequest } from './protocol.ts';
 import { nodeSelectorFix, requestFix, tolerationFix } from './schedulingFixes.worker.ts';
 import { isTemplateClaim } from '../../plans/model/sets.ts';
 
@@ -51,7 +51,7 @@ const proposers: Readonly<Record<FixType, Proposer>> = {
  * Returns the field whose change may remove a cause, with a value if the cluster suggests one. Only reads.
  * @throws UserError if the server can't be reached
  */
-export async function proposeFix(snapshot: Snapshot, set: SetItem, problem: Problem): Promise<Fix> {
+export async function proposeFix(snapshot: Snapshot, set: SetItem, problem: FixRequest): Promise<Fix> {
   const cause = problem.cause.mistake ? problem.cause : (problem.cause.inner ?? problem.cause);
   const type = problem.cause.fix;
   const pod = await wholePod(snapshot, problem.podUid);
@@ -64,7 +64,7 @@ export async function proposeFix(snapshot: Snapshot, set: SetItem, problem: Prob
 async function wholePod({ client, items, signal }: Snapshot, uid = ''): Promise<PodItem | undefined> {
   const listed = items.get(uid);
   const raw = listed && (await getObject(client, pathOf(listed), signal).catch(ifForbidden(undefined)));
-  return raw && (itemOf(types.Pod, raw) as PodItem);
+  return raw && (createItem(types.Pod, raw) as PodItem);
 }
 
 /** Finds the template's container that the cause names, or else the only one that can have the cause. */

@@ -72,7 +72,7 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   /** Returns the open edits of a set and of its predecessors with the same name, the newest first. */
   of({ context, clusterId, kind, namespace, name }: EditedRef): readonly LiveEdit[] {
     return [...this.#edits.values()]
-      .filter((edit) => tabsOf(edit).length > 0)
+      .filter((edit) => findTabs(edit).length > 0)
       .filter(({ set }) => set.context === context && set.clusterId === clusterId)
       .filter(({ set }) => set.kind === kind && set.namespace === namespace && set.name === name)
       .sort((a, b) => b.savedAt - a.savedAt);
@@ -154,11 +154,11 @@ export function uriOf({ id, set, contextLabel }: LiveEdit): vscode.Uri {
 /** Returns whether an edit has text of the user, saved or not. */
 export function hasChanges(edit: LiveEdit): boolean {
   return (
-    edit.text !== edit.base || edit.replaces !== undefined || tabsOf(edit).some(({ isDirty }) => isDirty)
+    edit.text !== edit.base || edit.replaces !== undefined || findTabs(edit).some(({ isDirty }) => isDirty)
   );
 }
 
-export function tabsOf({ id }: LiveEdit): readonly vscode.Tab[] {
+export function findTabs({ id }: LiveEdit): readonly vscode.Tab[] {
   return allTabs().filter((tab) => editIdsIn(tab).at(-1) === id);
 }
 

@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import { rejected } from '../apply/planApply.worker.ts';
 import { namesText } from '../../plans/model/changeText.ts';
-import { isSet, stepObject, types, type AnySet, type Item } from '../../plans/model/item.ts';
-import { contentOf, difference, merged } from '../../plans/model/mergePatch.ts';
+import { isSet, stepObject, types, type AnySet, type SimulatedObject } from '../../plans/model/item.ts';
+import { stableContent, difference, merged } from '../../plans/model/mergePatch.ts';
 import type { OperationOf } from '../operation.ts';
 import { REPLACEABLE } from '../../plans/model/savedSet.ts';
 import { combined, refused, type Draft } from '../../plans/draft.worker.ts';
@@ -70,7 +70,7 @@ function identityOf({ apiVersion, kind, metadata, spec }: AnySet): object {
 }
 
 /** @throws UserError if the server rejects the change */
-async function planChange(snapshot: Snapshot, set: Item, wanted: AnySet): Promise<Draft> {
+async function planChange(snapshot: Snapshot, set: SimulatedObject, wanted: AnySet): Promise<Draft> {
   const before = set.raw;
   const { spec: old }: AnySet = editable(before);
   const isMutable =
@@ -80,7 +80,7 @@ async function planChange(snapshot: Snapshot, set: Item, wanted: AnySet): Promis
   const patch = patchFor(before, wanted);
   const trial = { object: stepObject(set), patch: patchFor(before, standIns.addTo(wanted)), before };
   const response = standIns.removeFrom(await sendEdit(snapshot.dryRun, trial, snapshot.signal));
-  const result = difference(contentOf(before), contentOf(response)) as object;
+  const result = difference(stableContent(before), stableContent(response)) as object;
   const isPatched = !isSameJson(result, {}) && !isSameJson(merged(before, patch), before);
   // The UID of the new set is unknown.
   const object = { ...stepObject(set), ...(recreating && { uid: undefined, generation: undefined }) };
@@ -96,7 +96,8 @@ function patchFor(before: AnySet, wanted: AnySet): object {
   const recreated = before.kind === 'StatefulSet' ? REPLACEABLE : [];
   const mutablePart = (set: AnySet): unknown => {
     const { serviceAccountName, serviceAccount = serviceAccountName } = set.spec?.template?.spec ?? {};
-    // The server would restore a removed name from the deprecated field. Removing all annotations must spare the hidden ones.
+    // The server would restore a removed name from the deprecated field. Removing all annotations must spare
+    // the hidden ones.
     const complete = merged(set, {
       metadata: { annotations: {} },
       spec: { template: { spec: { serviceAccount } } },

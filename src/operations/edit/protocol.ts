@@ -16,7 +16,7 @@ export interface Fix extends Proposal {
   readonly configMap?: string;
 }
 
-export interface Problem {
+export interface FixRequest {
   readonly cause: Cause;
   /** The pod that has the cause. Absent for a cause of the whole set. */
   readonly podUid?: string;
@@ -46,7 +46,7 @@ export type WantedSet = Omit<EditedRef, 'uid'> & { readonly uid?: string };
 
 export const editRequests = {
   /** Changes nothing. @throws UserError if the set was replaced or deleted */
-  read: request<{ set: WantedSet; problem?: Problem }, EditableSet>('edit/read'),
+  read: request<{ set: WantedSet; problem?: FixRequest }, EditableSet>('edit/read'),
   /** Searches the workspace. Sends and downloads nothing. */
   sources: request<SourceSearch, readonly SetSource[]>('edit/sources'),
 };

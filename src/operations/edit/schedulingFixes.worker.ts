@@ -3,13 +3,13 @@ import { ifForbidden } from '../../base/errors.ts';
 import { formatQuantity, parseQuantity, type Nanos } from '../../domain/quantity.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
-import { exclusionsOf, placementOn } from '../../state/needs/placement.ts';
+import { findExclusions, placementOn } from '../../state/needs/placement.ts';
 import { isUsableNode } from '../../state/needs/usableNodes.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import { itemOf, types, type PodItem } from '../../plans/model/item.ts';
+import { createItem, types, type PodItem } from '../../plans/model/item.ts';
 import { Model } from '../../plans/model/model.ts';
-import { usageOf } from '../../plans/model/quotaUsage.ts';
+import { computeUsage } from '../../plans/model/quotaUsage.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { containersIn, POD_SPEC, type FixContext, type LocatedContainer } from './fixContext.worker.ts';
 import type { Fix } from './protocol.ts';
@@ -39,7 +39,7 @@ export async function requestFix(context: FixContext): Promise<Fix | undefined> 
   const step = parseQuantity(SMALLEST_REQUESTS.get(resource) ?? '');
   const room = step && pod && (await roomFor(context, pod, resource).catch(ifForbidden(undefined)));
   if (!room) return { path, note: cause.remedy };
-  const others = (usageOf(pod).get(resource) ?? 0n) - requestOf(largest);
+  const others = (computeUsage(pod).get(resource) ?? 0n) - requestOf(largest);
   for (let steps = requestOf(largest) / step / 2n; steps > 0n && others >= 0n; steps /= 2n) {
     const fitting = room.free.reduce(
       (sum, free) => sum + (free * USABLE_PERCENT) / 100n / (steps * step + others),
@@ -74,7 +74,7 @@ async function roomFor(
   const model = new Model(snapshot);
   const volumes = claims.map((claim) => ({ name: '', claim: claim.name, terms: model.volumeTermsOf(claim) }));
   const placement = placementSpec(pod.spec);
-  const usable = (await nodesOf(snapshot)).filter((node) => isUsableNode(placement, volumes, node));
+  const usable = (await readNodes(snapshot)).filter((node) => isUsableNode(placement, volumes, node));
   if (usable.length === 0) return undefined;
   const free = await Promise.all(
     usable.slice(0, MAX_NODES).map(({ meta }) => unrequested(snapshot, meta.name, resource)),
@@ -92,11 +92,11 @@ async function unrequested({ client, signal }: Snapshot, name: string, resource:
     core.listPodForAllNamespaces({ ...page, fieldSelector: `spec.nodeName=${name}` }),
   );
   let free = parseQuantity(status?.allocatable?.[resource] ?? '') ?? 0n;
-  for (const pod of pods) free -= usageOf(itemOf(types.Pod, pod as RawObject)).get(resource) ?? 0n;
+  for (const pod of pods) free -= computeUsage(createItem(types.Pod, pod as RawObject)).get(resource) ?? 0n;
   return free > 0n ? free : 0n;
 }
 
-async function nodesOf(snapshot: Snapshot): Promise<readonly Node[]> {
+async function readNodes(snapshot: Snapshot): Promise<readonly Node[]> {
   await snapshot.loadNodes();
   return [...snapshot.nodes.values()].filter((node) => node !== undefined);
 }
@@ -109,9 +109,9 @@ const RESERVED_TAINT =
 export async function tolerationFix({ snapshot, set, spec, cause }: FixContext): Promise<Fix> {
   const path = [...POD_SPEC, 'tolerations'];
   const placement = placementSpec(spec);
-  const candidates = (await nodesOf(snapshot)).flatMap((node) => {
+  const candidates = (await readNodes(snapshot)).flatMap((node) => {
     const reasons =
-      set.kind === 'DaemonSet' ? placementOn(placement, node).reasons : exclusionsOf(placement, node);
+      set.kind === 'DaemonSet' ? placementOn(placement, node).reasons : findExclusions(placement, node);
     const taints = reasons
       .filter((reason) => reason.type === 'taint')
       .filter(({ key }) => !RESERVED_TAINT.test(key));

@@ -2,20 +2,20 @@ import * as l10n from '@vscode/l10n';
 import { withRemedy } from '../../base/errors.ts';
 import { readOnlyError } from '../../kube/api/api.ts';
 import type { Env } from '../../kube/auth/types.ts';
-import { managerOf } from '../../state/objects/managers.ts';
+import { detectManager } from '../../state/objects/managers.ts';
 import { clusterRef } from '../../state/objects/refs.ts';
 import type { Services } from '../../state/session/services.ts';
 import type { Session } from '../../state/session/session.ts';
 import { isAllowed } from '../../plans/draft.worker.ts';
 import { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
-import { isSet, types, type Item } from '../../plans/model/item.ts';
+import { isSet, types, type SimulatedObject } from '../../plans/model/item.ts';
 import { proposeFix } from './fixes.worker.ts';
 import { editRequests } from './protocol.ts';
 import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
 import { permissionOn } from '../../plans/steps/helpers/requests.worker.ts';
 
 export function serveEdits({ router, sessions }: Services, env: Env): void {
-  const denialOf = async ({ target: { context } }: Session, snapshot: Snapshot, set: Item) => {
+  const denialOf = async ({ target: { context } }: Session, snapshot: Snapshot, set: SimulatedObject) => {
     if (sessions.isReadOnly(context)) return withRemedy(readOnlyError(context.name));
     if (set.raw['immutable']) return l10n.t('It is immutable. Use a new ConfigMap in the pod template.');
     if (await isAllowed(snapshot, permissionOn(set, 'patch'))) return undefined;
@@ -34,7 +34,7 @@ export function serveEdits({ router, sessions }: Services, env: Env): void {
         contextLabel: sessions.labelOf(session.store.context),
         version: `1.${snapshot.minorVersion}`,
         live: set.raw,
-        manager: managerOf(set.kind, set.raw.metadata),
+        manager: detectManager(set.kind, set.raw.metadata),
         denial: await denialOf(session, snapshot, set),
         fix: problem && isSet(set) ? await proposeFix(snapshot, set, problem) : undefined,
       };

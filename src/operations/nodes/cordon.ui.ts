@@ -8,7 +8,7 @@ import { viewRequests } from '../../views/protocol.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import type { Row } from '../../views/rows/rows.ts';
 import type { Named } from '../../plans/model/refs.ts';
-import { confirmPlan, targetOf, type ConfirmDeps } from '../confirm.ui.ts';
+import { confirmPlan, commonTarget, type ConfirmDeps } from '../confirm.ui.ts';
 
 export async function cordonNode(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
   await change(deps, await selectedNodes(deps, args, vscode.l10n.t('Cordon'), false), true);
@@ -66,7 +66,7 @@ async function change(deps: ConfirmDeps, nodes: Nodes, unschedulable: boolean): 
   const what =
     name === undefined ? vscode.l10n.t('{0} nodes', nodes.length) : vscode.l10n.t('node {0}', name);
   await confirmPlan(deps, {
-    target: targetOf(nodes),
+    target: commonTarget(nodes),
     operation: { type: 'cordon', nodes: nodes.map(({ name, uid }) => ({ name, uid })), unschedulable },
     message: (place) =>
       unschedulable

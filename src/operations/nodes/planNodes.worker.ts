@@ -5,7 +5,7 @@ import { ApiError } from '../../kube/http/serverErrors.ts';
 import type { OperationOf } from '../operation.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
 import { controllerOf, metadataItem, stepObject, types } from '../../plans/model/item.ts';
-import type { Item, AnySet } from '../../plans/model/item.ts';
+import type { SimulatedObject, AnySet } from '../../plans/model/item.ts';
 import { inParallel, type Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 
@@ -44,8 +44,8 @@ export async function planDrain(snapshot: Snapshot, { node }: OperationOf<'drain
   const podsOnNode = await allItems((page) => core.listPodForAllNamespaces({ fieldSelector, ...page }));
   const objects = podsOnNode.map(({ metadata }) => metadataItem(types.Pod, { metadata }));
   const pods = objects.filter((pod) => !['DaemonSet', 'Node'].includes(controllerOf(pod)?.kind ?? ''));
-  const problems = new Map<Item, string | undefined>();
-  await inParallel(pods, async (pod) => problems.set(pod, await evictionProblem(snapshot, pod)));
+  const problems = new Map<SimulatedObject, string | undefined>();
+  await inParallel(pods, async (pod) => problems.set(pod, await tryEviction(snapshot, pod)));
   const risks: Risk[] = pods.length === 0 ? [{ code: 'no-pods' }] : [];
   for (const [problem, objects] of Map.groupBy(pods, (pod) => problems.get(pod))) {
     if (problem === UNCHECKED) risks.push({ code: 'unchecked', type: 'eviction', objects });
@@ -58,9 +58,9 @@ export async function planDrain(snapshot: Snapshot, { node }: OperationOf<'drain
 const UNCHECKED = '';
 
 /** Returns why the server or a webhook rejects the dry run of an eviction, or `UNCHECKED`. */
-async function evictionProblem(
+async function tryEviction(
   { client, signal }: Snapshot,
-  { namespace = '', name }: Item,
+  { namespace = '', name }: SimulatedObject,
 ): Promise<string | undefined> {
   const { core } = await typedClients(dryRun(client), { signal });
   try {
@@ -70,11 +70,11 @@ async function evictionProblem(
   } catch (error) {
     // If a pod has several disruption budgets, the server rejects its eviction with status 500.
     if (!(error instanceof ApiError) || error.status === 401 || error.status > 500) throw error;
-    return error.status === 404 ? undefined : problemOf(error);
+    return error.status === 404 ? undefined : describeRejection(error);
   }
 }
 
-function problemOf({ status, body = {}, message }: ApiError): string {
+function describeRejection({ status, body = {}, message }: ApiError): string {
   // A 403 from admission control applies to every user.
   if (status === 403 && !/denied (the )?request/.test(body.message ?? '')) return UNCHECKED;
   return body.details?.causes?.flatMap((cause) => cause.message ?? []).join('; ') || message;

@@ -2,17 +2,17 @@ import * as vscode from 'vscode';
 import { selectedPods } from '../../host/pickers.ts';
 import { completeStep } from '../../host/walkthrough.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
-import { confirmPlan, targetOf, type ConfirmDeps, type Question } from '../confirm.ui.ts';
+import { confirmPlan, commonTarget, type ConfirmDeps, type Question } from '../confirm.ui.ts';
 
 /** *Delete Pod* deletes the selected pods by UID, so that it can't delete a re-created one. */
 export async function deletePod(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
-  await confirmPlan(deps, question(await podsOf(deps, args, vscode.l10n.t('Delete Pod'))));
+  await confirmPlan(deps, question(await selectPods(deps, args, vscode.l10n.t('Delete Pod'))));
   completeStep('delete');
 }
 
 /** *Force Delete Pod* doesn't wait for the pods' nodes. Offers a normal deletion if a node is ready. */
 export async function forceDeletePod(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
-  const pods = await podsOf(deps, args, vscode.l10n.t('Force Delete Pod'));
+  const pods = await selectPods(deps, args, vscode.l10n.t('Force Delete Pod'));
   const normal = question(pods);
   await confirmPlan(deps, {
     ...normal,
@@ -39,14 +39,14 @@ export async function forceDeletePod(deps: ConfirmDeps, ...args: readonly unknow
 
 type Pods = readonly [PodRef, ...PodRef[]];
 
-async function podsOf({ worker }: ConfirmDeps, args: readonly unknown[], title: string): Promise<Pods> {
+async function selectPods({ worker }: ConfirmDeps, args: readonly unknown[], title: string): Promise<Pods> {
   return (await selectedPods(worker, args, title)).map(({ pod }) => pod.ref) as unknown as Pods;
 }
 
 function question(pods: Pods): Question {
   const name = pods.length === 1 ? pods[0].name : undefined;
   return {
-    target: targetOf(pods),
+    target: commonTarget(pods),
     operation: { type: 'deletePods', pods },
     message: (place) =>
       name === undefined

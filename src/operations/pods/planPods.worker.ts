@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
-import { roleOf } from '../../state/objects/managers.ts';
+import { detectRole } from '../../state/objects/managers.ts';
 import { compareNames } from '../../domain/names.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { missingError } from '../../plans/model/errors.ts';
@@ -28,7 +28,7 @@ export async function planDeletePods(
 export async function planDrill(snapshot: Snapshot, operation: OperationOf<'drill'>): Promise<Draft> {
   const set = await snapshot.set(operation.set);
   if (set.isTerminating) return refused('terminating', l10n.t('{0} is being deleted.', set.name));
-  const members = await membersOf(snapshot, set);
+  const members = await readMembers(snapshot, set);
   const unready = members.find((pod) => !isAvailable(pod));
   if (unready || members.length < Math.max(1, desiredPods(set))) {
     const name = (unready ?? set).name;
@@ -47,7 +47,7 @@ export async function planDrill(snapshot: Snapshot, operation: OperationOf<'dril
  * Returns the pods that a set would re-create, without leftover and misscheduled pods.
  * @throws UserError (`forbidden`) if pods can't be listed
  */
-export async function membersOf(snapshot: Snapshot, set: SetItem): Promise<readonly PodItem[]> {
+export async function readMembers(snapshot: Snapshot, set: SetItem): Promise<readonly PodItem[]> {
   if (isUnchecked(snapshot, types.Pod, set.namespace)) {
     throw new UserError({
       code: 'forbidden',
@@ -73,7 +73,7 @@ function desiredPods({ kind, raw }: SetItem): number {
 /** Returns the steps that replace pods one at a time: the highest ordinal first, but a primary last. */
 export function replacements(set: SetItem, pods: readonly PodItem[]): readonly Step[] {
   const fixed = set.raw.spec?.template?.metadata?.labels;
-  const rank = ({ labels }: PodItem): number => Number(roleOf(labels, fixed) === 'primary');
+  const rank = ({ labels }: PodItem): number => Number(detectRole(labels, fixed) === 'primary');
   const position = ({ name, node = '' }: PodItem): string => (set.kind === 'StatefulSet' ? name : node);
   const common = {
     type: 'replacePod',

@@ -10,7 +10,7 @@ import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
 import { trySteps } from '../../plans/preflight/trySteps.worker.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
-import { rolloutOf } from '../rollout/planRollout.worker.ts';
+import { createRollout } from '../rollout/planRollout.worker.ts';
 import { readyRefusal, type BeginRepairStep } from '../../plans/steps/beginRepair.worker.ts';
 import { isReadyForRepair } from '../../plans/steps/helpers/podContainers.ts';
 import { repairContainerFor, repairGreeting } from './repairContainer.ts';
@@ -64,7 +64,10 @@ export async function planFinishRepair(
   return { steps: [{ type: 'endRepair', object: stepObject(item) }], risks: [{ code: 'repair-terminal' }] };
 }
 
-/** The kubelet lets an init container finish, whatever its image (`computeInitContainerActions`). One that has just failed will probably end. */
+/**
+ * The kubelet lets an init container finish, whatever its image (`computeInitContainerActions`). One that has
+ * just failed will probably end.
+ */
 function unstoppableInit(pod: Pod, now: number): string | undefined {
   const isRetrying = ({ state, lastState }: Json<V1ContainerStatus>): boolean =>
     Boolean(lastState?.terminated?.exitCode) && now < (time(state?.running?.startedAt) ?? 0) + LONGEST_RETRY;
@@ -90,7 +93,7 @@ function comingReplacement(snapshot: Snapshot, pod: PodItem): string | undefined
       set.name,
       pod.name,
     );
-  if (revisionOf(pod) === rolloutOf(snapshot, set).update || !replacesUnready(set, pod)) return undefined;
+  if (revisionOf(pod) === createRollout(snapshot, set).update || !replacesUnready(set, pod)) return undefined;
   return l10n.t(
     'The rollout of {0} would replace {1} during the repair. Let it finish, roll back, or delete the pod first.',
     set.name,

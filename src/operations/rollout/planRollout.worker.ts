@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import type { OperationOf } from '../operation.ts';
 import { combined, patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
-import { membersOf, replacements } from '../pods/planPods.worker.ts';
-import { stepObject, types, type Item, type SetItem } from '../../plans/model/item.ts';
+import { readMembers, replacements } from '../pods/planPods.worker.ts';
+import { stepObject, types, type SimulatedObject, type SetItem } from '../../plans/model/item.ts';
 import { isUnchecked, Model } from '../../plans/model/model.ts';
 import { Rollout } from '../../plans/simulation/rollout.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
@@ -11,7 +11,7 @@ import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
 import { isStuck, recoveryHint, replaceBroken, withUnblocking, podsInRange } from './unblocking.worker.ts';
 import { offsetIn, revisionOf } from '../../plans/model/sets.ts';
 
-export function rolloutOf(snapshot: Snapshot, set: SetItem): Rollout {
+export function createRollout(snapshot: Snapshot, set: SetItem): Rollout {
   return new Rollout(new Model(snapshot), set, set);
 }
 
@@ -22,7 +22,7 @@ export async function planRestart(snapshot: Snapshot, { sets }: OperationOf<'res
 
 async function restart(snapshot: Snapshot, set: SetItem): Promise<Draft> {
   if (set.raw.spec?.updateStrategy?.type === 'OnDelete') {
-    const members = await membersOf(snapshot, set);
+    const members = await readMembers(snapshot, set);
     if (members.length === 0) return refused('no-pods', l10n.t('{0} currently has no pod.', set.name));
     const first = await replaceBroken(snapshot, members, [], { group: set.uid });
     const deleted = new Set(first.map(({ object }) => object.uid));
@@ -39,7 +39,7 @@ async function restart(snapshot: Snapshot, set: SetItem): Promise<Draft> {
   return patchSet(set, { patch, kubectl });
 }
 
-export function unlistedRevisions({ name }: Item): string {
+export function unlistedRevisions({ name }: SimulatedObject): string {
   return l10n.t(
     "Can't list the revisions of {0}. Ask your cluster administrator for permission to list controllerrevisions.",
     name,
@@ -50,7 +50,7 @@ export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'r
   const set = await snapshot.set(operation.set);
   if (isUnchecked(snapshot, types.Revision, set.namespace))
     return refused('forbidden', unlistedRevisions(set));
-  const { revisions, update } = rolloutOf(snapshot, set);
+  const { revisions, update } = createRollout(snapshot, set);
   const wanted = operation.revision;
   const revision = revisions.find(({ name, label }) =>
     wanted === undefined ? label !== update : name === wanted,
@@ -74,7 +74,7 @@ export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'r
 export async function planUnblock(snapshot: Snapshot, operation: OperationOf<'unblock'>): Promise<Draft> {
   const set = await snapshot.set(operation.set);
   const { partition } = trimStatefulSet(set.raw);
-  const { current, update } = rolloutOf(snapshot, set);
+  const { current, update } = createRollout(snapshot, set);
   const pods = podsInRange(snapshot, set).filter(
     (pod) => isStuck(pod) && revisionOf(pod) !== (offsetIn(set, pod) < partition ? current : update),
   );
@@ -90,7 +90,7 @@ export async function planUnblock(snapshot: Snapshot, operation: OperationOf<'un
 export async function planHold(snapshot: Snapshot, operation: OperationOf<'hold'>): Promise<Draft> {
   const set = await snapshot.set(operation.set);
   const { partition, replicas } = trimStatefulSet(set.raw);
-  const { update } = rolloutOf(snapshot, set);
+  const { update } = createRollout(snapshot, set);
   const pods = podsInRange(snapshot, set);
   const last = pods.findLast((pod) => !pod.isTerminating && revisionOf(pod) !== update);
   const to = last ? offsetIn(set, last) + 1 : replicas;

@@ -4,12 +4,12 @@ import { toYaml } from '../../manifests/yaml/scalars.ts';
 import { blockedRollout } from '../../state/members/rollout.ts';
 import { setResources, type SetRef } from '../../state/objects/refs.ts';
 import { everyMemberRow } from '../../views/rows/memberRows.ts';
-import { ordinalMembersOf } from '../../views/rows/setRows.ts';
+import { getOrdinalMembers } from '../../views/rows/setRows.ts';
 import { sameCluster } from '../../state/session/sessions.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { types } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
-import { revisionsOf, templateChanges } from '../../plans/simulation/revisions.ts';
+import { findRevisions, templateChanges } from '../../plans/simulation/revisions.ts';
 import { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { unlistedRevisions } from './planRollout.worker.ts';
 import { rolloutRequests, type RevisionSummary } from './protocol.ts';
@@ -27,7 +27,7 @@ export async function listRevisions(
   if (isUnchecked(snapshot, types.Revision, ref.namespace))
     throw new UserError({ code: 'forbidden', message: unlistedRevisions(set) });
   const pods = snapshot.podsOf(set);
-  return revisionsOf(set, snapshot.items.values()).map(
+  return findRevisions(set, snapshot.items.values()).map(
     ({ name, label, number, created, template }, i, all) => ({
       name,
       number,
@@ -49,7 +49,7 @@ export function serveRollout({ router, sessions, rows }: ViewServices): void {
     const live = sameCluster(session, set).store.set(set.uid);
     const { sources } = rows.of(session);
     if (live?.kind !== 'StatefulSet') return null;
-    const blocked = blockedRollout(live, ordinalMembersOf(live, sources).ordinals, sources.now);
+    const blocked = blockedRollout(live, getOrdinalMembers(live, sources).ordinals, sources.now);
     if (!blocked) return null;
     const names = new Set(blocked.pods.map(({ name }) => name));
     const ordinals = everyMemberRow(live, sources).filter((row) => row.type === 'ordinal');

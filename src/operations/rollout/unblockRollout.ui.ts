@@ -10,8 +10,8 @@ import { rollBack } from './revisions.ui.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 
 /**
- * *Unblock Rollout*: deletes outdated pods that aren't ready. The StatefulSet controller would wait for them and never replace
- * them. If the new pod template itself doesn't work, offers to roll back instead.
+ * *Unblock Rollout*: deletes outdated pods that aren't ready. The StatefulSet controller would wait for them
+ * and never replace them. If the new pod template itself doesn't work, offers to roll back instead.
  */
 export async function unblockRollout(deps: ConfirmDeps, arg?: unknown): Promise<void> {
   const { worker } = deps;

@@ -2,7 +2,7 @@ import { isSameJson } from '../../base/json.ts';
 import { combined, type Draft } from '../../plans/draft.worker.ts';
 import { isFailing } from '../../plans/model/failingPod.ts';
 import { hasType, isClaim, nameKey, refOf, stepObject, types, isOwnedBy } from '../../plans/model/item.ts';
-import type { AnySet, Item, PodItem, SetItem } from '../../plans/model/item.ts';
+import type { AnySet, SimulatedObject, PodItem, SetItem } from '../../plans/model/item.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import { Model, volumeOf } from '../../plans/model/model.ts';
 import { predict } from '../../plans/preflight/predict.worker.ts';
@@ -98,7 +98,7 @@ export async function replaceBroken(
       if (!isOwnedBy(pod, rollout.set)) return false;
       const [next] = successors.get(rollout.memberOf(pod)) ?? [];
       if (!next || revisionOf(next) !== rollout.update) return false;
-      return !model.changeOf(next).isDelayed && !model.blockages.has(next);
+      return !model.changeOf(next).isDelayed && !model.obstacles.has(next);
     });
   return broken.filter(helps).map(deletion);
 }
@@ -130,7 +130,7 @@ export function isStuck({ isReady, isTerminating, hasEnded }: PodItem): boolean 
 }
 
 /** Returns the unbound claims whose template gets another class, except those prepared for a restore. */
-function claimsOfOldClass(snapshot: Snapshot, set: SetItem): readonly Item[] {
+function claimsOfOldClass(snapshot: Snapshot, set: SetItem): readonly SimulatedObject[] {
   const before: AnySet | undefined = snapshot.items.get(set.uid)?.raw;
   const unbound = snapshot.all.filter(
     (item) => isClaim(item) && item.namespace === set.namespace && !volumeOf(item),

@@ -13,7 +13,7 @@ export async function scaleSet(deps: ConfirmDeps, arg?: unknown): Promise<void> 
     title: vscode.l10n.t('Scale {0}', set.name),
     prompt: vscode.l10n.t('Number of pods. Currently: {0}', current),
     value: String(current),
-    problemOf: (value) =>
+    validate: (value) =>
       /^\d{1,4}$/.test(value.trim()) ? undefined : vscode.l10n.t('Enter a number from 0 to 9999.'),
   });
   const replicas = Number(text);

@@ -17,8 +17,8 @@ import { confirmRecreation, type RecreateDeps } from './resume.ui.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 
 /**
- * *Grow Volumes* grows the existing claims of a StatefulSet, then re-creates the set with the new size. Its pods keep running.
- * After an interruption, the user can run the command again to continue.
+ * *Grow Volumes* grows the existing claims of a StatefulSet, then re-creates the set with the new size. Its
+ * pods keep running. After an interruption, the user can run the command again to continue.
  */
 export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<void> {
   const row = rowOf(arg);
@@ -44,7 +44,7 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
       template.storage,
     ),
     value: growth?.size ?? template.storage,
-    problemOf: (value) => sizeProblem(value.trim(), template.storage),
+    validate: (value) => sizeProblem(value.trim(), template.storage),
   });
   const size = text.trim();
   let hasBegun = false;

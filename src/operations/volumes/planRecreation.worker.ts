@@ -2,12 +2,12 @@ import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
 import { stepObject, type AnySet, type SetItem } from '../../plans/model/item.ts';
-import { definitionOf, REPLACEABLE } from '../../plans/model/savedSet.ts';
+import { parseDefinition, REPLACEABLE } from '../../plans/model/savedSet.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import { tryCreation, replaceableFields } from '../../plans/steps/recreateSet.worker.ts';
 import type { RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
-import { rolloutOf } from '../rollout/planRollout.worker.ts';
+import { createRollout } from '../rollout/planRollout.worker.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 import { offsetIn } from '../../plans/model/sets.ts';
@@ -43,7 +43,7 @@ export function immutablePart(spec: Spec = {}, fields: readonly (keyof Spec)[] =
 export function recreation(snapshot: Snapshot, set: SetItem, fields: object): RecreateSetStep {
   const { client } = snapshot;
   const { kind, namespace = '', name, uid, raw } = set;
-  const rollout = rolloutOf(snapshot, set);
+  const rollout = createRollout(snapshot, set);
   const spec = { ...raw.spec, ...fields };
   assertTemplatesKept(set, spec);
   const isHeld = Boolean(spec.updateStrategy?.rollingUpdate?.partition) && rollout.current !== rollout.update;
@@ -83,8 +83,8 @@ function assertTemplatesKept({ name, raw }: SetItem, { volumeClaimTemplates }: S
 }
 
 /**
- * A dry run on the old set would reject the mounts of new claim templates. Returns functions that add a volume
- * for each to the request, and remove them from the response.
+ * A dry run on the old set would reject the mounts of new claim templates. Returns functions that add a
+ * volume for each to the request, and remove them from the response.
  */
 export function standInVolumes(old: Spec = {}, wanted: Spec = {}) {
   const volumesOf = (spec: Spec = {}) => spec.template?.spec?.volumes ?? [];
@@ -112,14 +112,15 @@ export function standInVolumes(old: Spec = {}, wanted: Spec = {}) {
 
 /** Says that a set is re-created, and what that means for its claims. */
 export function recreationRisk({ object, saved }: RecreateSetStep, { spec: old = {} }: AnySet = {}): Risk {
-  const { spec = {} } = definitionOf(saved);
+  const { spec = {} } = parseDefinition(saved);
   const [from, to] = [old, spec].map((version) => replaceableFields(version).volumeClaimTemplates);
   const addsTemplate = claimTemplateNames(spec).length > claimTemplateNames(old).length;
   return { code: 'immutable', set: object.name, addsTemplate, changesTemplate: !isSameJson(from, to) };
 }
 
 /**
- * A re-created set gets its other changes in a second step. With `Parallel`, it would finish a blocked scale-down before that.
+ * A re-created set gets its other changes in a second step. With `Parallel`, it would finish a blocked
+ * scale-down before that.
  * @throws UserError if it could then delete pods or claims that `wanted` keeps
  */
 function assertNoScaleDownBetween(snapshot: Snapshot, set: SetItem, wanted: Spec): void {

@@ -7,13 +7,20 @@ import type { Json } from '../../kube/api/types.ts';
 import { isInRange } from '../../state/members/ordinalMembers.ts';
 import { claimName, podName } from '../../domain/names.ts';
 import { trimStatefulSet, time } from '../../state/objects/trim.ts';
-import { membershipOf } from '../../systems/members.ts';
+import { detectMembership } from '../../systems/members.ts';
 import { bytes } from '../../plans/steps/growClaim.worker.ts';
 import { objectsText } from '../../plans/model/changeText.ts';
 import type { OperationOf } from '../operation.ts';
 import { combined, isAllowed, refused, type Draft } from '../../plans/draft.worker.ts';
-import { membersOf } from '../pods/planPods.worker.ts';
-import { refOf, stepObject, types, type Item, type PodItem, type SetItem } from '../../plans/model/item.ts';
+import { readMembers } from '../pods/planPods.worker.ts';
+import {
+  refOf,
+  stepObject,
+  types,
+  type SimulatedObject,
+  type PodItem,
+  type SetItem,
+} from '../../plans/model/item.ts';
 import { Model, reclaimPolicyOf } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
@@ -24,7 +31,7 @@ import { permissionOn } from '../../plans/steps/helpers/requests.worker.ts';
 type Template = Json<V1PersistentVolumeClaim>;
 
 /** A risk of a new claim, or its contents. */
-type Finding = Risk | NewClaim;
+type ClaimCheck = Risk | NewClaim;
 
 /** The ordinal whose claims are replaced. */
 interface Member {
@@ -38,8 +45,9 @@ interface Member {
 }
 
 /**
- * Retains the volumes, deletes the claims, and then the pod. If the pod went first, the controller would re-create it with the old claims.
- * It creates no pod while a claim is Terminating, and creates new claims once they are gone. Planning again continues after any step.
+ * Retains the volumes, deletes the claims, and then the pod. If the pod went first, the controller would
+ * re-create it with the old claims. It creates no pod while a claim is Terminating, and creates new claims
+ * once they are gone. Planning again continues after any step.
  */
 export async function planReplaceVolume(
   snapshot: Snapshot,
@@ -73,7 +81,7 @@ export async function planReplaceVolume(
 
 async function readMember(snapshot: Snapshot, set: SetItem, ordinal: number): Promise<Member> {
   const name = podName(set.name, ordinal);
-  const pods = await membersOf(snapshot, set);
+  const pods = await readMembers(snapshot, set);
   const templates = new Map(
     (set.raw.spec?.volumeClaimTemplates ?? []).map((template) => [
       claimName(template.metadata?.name ?? '', set.name, ordinal),
@@ -96,9 +104,10 @@ function isServing(model: Model, pod: PodItem | undefined): boolean {
   return pod !== undefined && model.wasServing(pod) && !isOnLostNode(model, pod);
 }
 
-const specOf = (volume: Item | undefined) => (volume?.raw as Json<V1PersistentVolume> | undefined)?.spec;
+const specOf = (volume: SimulatedObject | undefined) =>
+  (volume?.raw as Json<V1PersistentVolume> | undefined)?.spec;
 
-function refusalFor(member: Member, claim: Item): Draft | undefined {
+function refusalFor(member: Member, claim: SimulatedObject): Draft | undefined {
   const { model, set, name, pod, templates, hasReadyPeer } = member;
   const template = templates.get(claim.name);
   if (!template) {
@@ -137,7 +146,11 @@ function refusalFor(member: Member, claim: Item): Draft | undefined {
 }
 
 /** Makes the volume outlast its claim, and keeps the new claim from binding to it. */
-async function keepVolume(snapshot: Snapshot, claim: Item, volume: Item | undefined): Promise<Draft> {
+async function keepVolume(
+  snapshot: Snapshot,
+  claim: SimulatedObject,
+  volume: SimulatedObject | undefined,
+): Promise<Draft> {
   if (!volume) return { steps: [] };
   const object = stepObject(volume);
   const { namespace, name, uid } = claim;
@@ -155,7 +168,11 @@ async function keepVolume(snapshot: Snapshot, claim: Item, volume: Item | undefi
 }
 
 /** Finds out what the controller makes of the claim template today. */
-async function checkNewClaim(snapshot: Snapshot, member: Member, claim: Item): Promise<Finding[]> {
+async function checkNewClaim(
+  snapshot: Snapshot,
+  member: Member,
+  claim: SimulatedObject,
+): Promise<ClaimCheck[]> {
   const { spec = {} } = member.templates.get(claim.name) ?? {};
   const { spec: old = {} } = claim.raw as Template;
   const oldClass = old.storageClassName ?? '';
@@ -170,8 +187,8 @@ async function checkNewClaim(snapshot: Snapshot, member: Member, claim: Item): P
 }
 
 /**
- * Returns the class that admission gives a claim without one: the newest default class (`GetDefaultClass` in pkg/volume/util), or '' if there
- * is none. Returns undefined if classes can't be listed.
+ * Returns the class that admission gives a claim without one: the newest default class (`GetDefaultClass` in
+ * pkg/volume/util), or '' if there is none. Returns undefined if classes can't be listed.
  */
 export async function defaultClass(snapshot: Snapshot): Promise<string | undefined> {
   const classes = await snapshot.listIfAllowed(types.StorageClass);
@@ -191,9 +208,9 @@ export async function defaultClass(snapshot: Snapshot): Promise<string | undefin
 async function checkNewVolume(
   { client, signal }: Snapshot,
   member: Member,
-  claim: Item,
+  claim: SimulatedObject,
   name: string,
-): Promise<Finding> {
+): Promise<ClaimCheck> {
   const { spec = {} } = member.templates.get(claim.name) ?? {};
   const { storage } = await typedClients(client, { signal });
   const found = name && (await ifExists(storage.readStorageClass({ name })).catch(ifForbidden(null)));
@@ -204,12 +221,12 @@ async function checkNewVolume(
   return { claim: claim.name, source, unreadClass: found ? undefined : name };
 }
 
-function* dataRisks({ model, set, name, pod, hasReadyPeer }: Member, findings: Finding[]): Iterable<Risk> {
-  yield* findings.filter((finding) => 'code' in finding);
-  const claims = findings.filter((finding): finding is NewClaim => !('code' in finding));
+function* dataRisks({ model, set, name, pod, hasReadyPeer }: Member, checks: ClaimCheck[]): Iterable<Risk> {
+  yield* checks.filter((check) => 'code' in check);
+  const claims = checks.filter((check): check is NewClaim => !('code' in check));
   const names = { pod: name, set: set.name };
   const isAlone = !hasReadyPeer && set.raw.spec?.replicas === 1;
-  const membership = membershipOf(set.raw);
+  const membership = detectMembership(set.raw);
   const separate = membership?.type === 'separate' && {
     title: membership.server.facts.title,
     isCertain: membership.isCertain,
@@ -222,11 +239,12 @@ function* dataRisks({ model, set, name, pod, hasReadyPeer }: Member, findings: F
 /** Finds the member's other claims that are lost with the same node or zone. */
 function* claimsInSamePlace(
   { model, set, name, templates }: Member,
-  claims: readonly Item[],
+  claims: readonly SimulatedObject[],
 ): Iterable<Risk> {
-  const placeOf = (claim: Item) => specOf(model.boundVolume(claim))?.nodeAffinity;
+  const placeOf = (claim: SimulatedObject) => specOf(model.boundVolume(claim))?.nodeAffinity;
   const places = claims.flatMap((claim) => placeOf(claim) ?? []);
-  const isInSamePlace = (other: Item): boolean => places.some((place) => isSameJson(place, placeOf(other)));
+  const isInSamePlace = (other: SimulatedObject): boolean =>
+    places.some((place) => isSameJson(place, placeOf(other)));
   const others = [...templates.keys()]
     .flatMap((claim) => model.named(types.Claim, set.namespace, claim) ?? [])
     .filter((other) => isInSamePlace(other) && !claims.some(({ uid }) => uid === other.uid));

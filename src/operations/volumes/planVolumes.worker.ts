@@ -7,11 +7,11 @@ import type { Json } from '../../kube/api/types.ts';
 import { compareNames } from '../../domain/names.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import type { OperationOf } from '../operation.ts';
-import { definitionOf, type SavedSet } from '../../plans/model/savedSet.ts';
+import { parseDefinition, type SavedSet } from '../../plans/model/savedSet.ts';
 import { patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
 import { isRejection } from '../../plans/preflight/trySteps.worker.ts';
 import { isClaim, isPod, stepObject, types } from '../../plans/model/item.ts';
-import type { AnySet, Item, SetItem } from '../../plans/model/item.ts';
+import type { AnySet, SimulatedObject, SetItem } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { bytes, hasGrown, resize, sizePatch } from '../../plans/steps/growClaim.worker.ts';
@@ -24,8 +24,8 @@ import { isTemplateClaim } from '../../plans/model/sets.ts';
 type Claim = Json<V1PersistentVolumeClaim>;
 
 /**
- * Plans to grow the volumes created from one claim template, including those of removed pods. Also re-creates the StatefulSet, so that future
- * claims get the new size.
+ * Plans to grow the volumes created from one claim template, including those of removed pods. Also re-creates
+ * the StatefulSet, so that future claims get the new size.
  * @throws UserError if the storage class of a claim doesn't allow it to grow
  */
 export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'>): Promise<Draft> {
@@ -63,7 +63,11 @@ function requested({ spec }: Claim): bigint {
 }
 
 /** Returns the size in canonical form. Adds the storage class to an error, because the server omits it. */
-async function tryResize({ client, signal }: Snapshot, claim: Item, size: string): Promise<string> {
+async function tryResize(
+  { client, signal }: Snapshot,
+  claim: SimulatedObject,
+  size: string,
+): Promise<string> {
   try {
     return await resize(dryRun(client), claim, size, signal);
   } catch (error) {
@@ -89,7 +93,7 @@ async function tryResize({ client, signal }: Snapshot, claim: Item, size: string
 export async function planResume(snapshot: Snapshot, { saved }: OperationOf<'resume'>): Promise<Draft> {
   const { namespace, name, uid } = saved.set;
   const live = await liveSet(snapshot, saved);
-  const definition = definitionOf(saved);
+  const definition = parseDefinition(saved);
   if (!live) {
     const object = { ...types.StatefulSet, namespace, name };
     return {
@@ -130,7 +134,7 @@ async function liveSet(snapshot: Snapshot, { set }: SavedSet): Promise<SetItem |
 
 /** Returns the saved retention policy if our own change to `Retain` is the only one since. */
 function ownPolicyChange({ raw }: SetItem, saved: SavedSet): object | undefined {
-  const definition = definitionOf(saved);
+  const definition = parseDefinition(saved);
   const ignored = { ...immutablePart({}), persistentVolumeClaimRetentionPolicy: undefined };
   const rest = ({ spec }: AnySet): object => ({ ...spec, ...ignored });
   // A resumed run saves the set again, with the generation that already has this change.

@@ -3,7 +3,7 @@ import { cancelled, UserError } from '../../base/errors.ts';
 import { showError } from '../../host/errors.ts';
 import { notify, showDialog } from '../../host/notify.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
-import { definitionOf, type SavedSet } from '../../plans/model/savedSet.ts';
+import { parseDefinition, type SavedSet } from '../../plans/model/savedSet.ts';
 import { confirmPlan, type ConfirmDeps, type Question } from '../confirm.ui.ts';
 import { planRequests } from '../protocol.ts';
 import type { SavedSets } from './savedSets.ui.ts';
@@ -89,7 +89,7 @@ async function discard(deps: RecreateDeps, saved: SavedSet): Promise<void> {
   const detail = [warning, vscode.l10n.t('The definition opens in an editor. Save it if you still need it.')];
   const actions = [vscode.l10n.t('Open and Discard')];
   if (!(await showDialog({ message: message(place), detail, actions }))) throw cancelled();
-  const { metadata: { namespace, labels, annotations } = {}, spec } = definitionOf(saved);
+  const { metadata: { namespace, labels, annotations } = {}, spec } = parseDefinition(saved);
   const metadata = { name, namespace, labels, annotations };
   // JSON drops the undefined fields.
   const json = JSON.stringify({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata, spec });

@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { sentence } from '../../base/text.ts';
-import { causeOf } from '../../state/causes/cause.ts';
+import { lookUpCause } from '../../state/causes/cause.ts';
 import { type MemberCommands, listMismatchText } from '../../systems/members.ts';
 import { type FieldChange, changeText, namesText, objectsText } from '../model/changeText.ts';
-import type { Blockage } from '../model/inquiries.ts';
+import type { Obstacle } from '../model/checks.ts';
 import { type Names, type Objects, defineRisk, sentences } from './riskType.ts';
 
 /** Pods with the same obstacle. `positions` has their names, or for a DaemonSet their nodes. */
-interface BlockedPods extends Blockage {
+interface BlockedPods extends Obstacle {
   readonly daemonSet: string | undefined;
   readonly positions: Names;
   readonly isLost: boolean;
@@ -125,7 +125,7 @@ export const availabilityRiskTypes = {
       sentences(
         obstacleText(pods),
         pods.peer && l10n.t('{0} already fails this way.', pods.peer),
-        pods.reason.type !== 'waitsForOrdinal' && causeOf(pods.reason).remedy,
+        pods.reason.type !== 'waitsForOrdinal' && lookUpCause(pods.reason).remedy,
       ),
   }),
   excluded: defineRisk<{ set: string; nodes: Names }>({
@@ -273,7 +273,7 @@ function obstacleText({ daemonSet, positions, reason, peer, lacksNode, isLost }:
   const subject = daemonSet === undefined ? names : l10n.t('{0} on {1}', daemonSet, names);
   if (reason.type === 'waitsForOrdinal')
     return l10n.t("{0} won't come back until {1} is ready.", subject, reason.pod);
-  const cause = sentence(causeOf(reason).summary);
+  const cause = sentence(lookUpCause(reason).summary);
   if (peer !== undefined) {
     return isLost
       ? l10n.t("{0} probably won't come back: {1}", subject, cause)

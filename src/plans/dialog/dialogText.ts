@@ -21,7 +21,7 @@ const MAX_PLACE_NAME_LENGTH = 50;
 const MAX_NAMES = 3;
 
 /** Returns the worst consequence of a dangerous plan, or undefined for any other plan. */
-export function headlineOf(plan: Plan): string | undefined {
+export function findHeadline(plan: Plan): string | undefined {
   const [worst] = plan.risks.filter(isDangerous).sort((a, b) => a.rank - b.rank);
   if (worst) return worst.headline ?? l10n.t('Data is at risk.');
   return endedPodsText(plan);
@@ -46,15 +46,15 @@ function isDangerous({ headline, level }: DescribedRisk): boolean {
 }
 
 /** Returns the namespace of a plan's steps, or undefined if there are none or several. */
-export function namespaceOf({ steps }: Plan): string | undefined {
+export function commonNamespace({ steps }: Plan): string | undefined {
   const [namespace, ...others] = new Set(steps.flatMap(({ object }) => object.namespace ?? []));
   return others.length === 0 ? namespace : undefined;
 }
 
 /** Returns where a plan makes its changes, such as `prod (namespace shop)`. */
-export function placeOf(plan: Plan, label: string): string {
+export function describePlace(plan: Plan, label: string): string {
   const cluster = shortened(label, MAX_PLACE_NAME_LENGTH);
-  const namespace = namespaceOf(plan);
+  const namespace = commonNamespace(plan);
   if (namespace === undefined) return cluster;
   return l10n.t('{0} (namespace {1})', cluster, shortened(namespace, MAX_PLACE_NAME_LENGTH));
 }
@@ -62,14 +62,14 @@ export function placeOf(plan: Plan, label: string): string {
 /** Returns the question with its extras, and the worst consequence if the plan is dangerous. */
 export function dialogTitle(question: string, plan: Plan): string {
   const start = questionWith(plan.extras, shortened(question, MAX_QUESTION_LENGTH));
-  const headline = headlineOf(plan);
+  const headline = findHeadline(plan);
   return headline === undefined ? start : `${sentence(start)} ${shortened(headline, MAX_HEADLINE_LENGTH)}`;
 }
 
 /**
- * Returns the paragraphs of a dialog: the serious risks, the effects, then the other risks and `note`. Without a serious risk, and with at
- * most one other, there are at most three lines. What stays as it is only fills free lines. If anything else is left out or shortened, the
- * last line says so.
+ * Returns the paragraphs of a dialog: the serious risks, the effects, then the other risks and `note`.
+ * Without a serious risk, and with at most one other, there are at most three lines. What stays as it is only
+ * fills free lines. If anything else is left out or shortened, the last line says so.
  */
 export function dialogText(
   plan: Plan,
@@ -101,7 +101,7 @@ export function dialogText(
 
 /** Removes the start of a message if the title has it in full. */
 function withoutHeadline(message: string, plan: Plan): string {
-  const headline = headlineOf(plan) ?? '';
+  const headline = findHeadline(plan) ?? '';
   const isInTitle = headline.length <= MAX_HEADLINE_LENGTH && message.startsWith(headline);
   return isInTitle ? message.slice(headline.length).trimStart() : message;
 }

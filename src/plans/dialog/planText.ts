@@ -27,12 +27,12 @@ export function losesData(plan: Pick<Plan, 'risks'>): boolean {
   return hasRisk(plan, 'data-loss');
 }
 
-export function refusalOf({ risks }: Pick<Plan, 'risks'>): DescribedRisk | undefined {
+export function findRefusal({ risks }: Pick<Plan, 'risks'>): DescribedRisk | undefined {
   return risks.find(({ level }) => level === 'refusal');
 }
 
 /** Returns a plan in paragraphs, for a language model. The most serious risks come first. */
-export function summaryOf(plan: Plan): readonly (readonly string[])[] {
+export function summarizePlan(plan: Plan): readonly (readonly string[])[] {
   const risks = (level: DescribedRisk['level']): readonly string[] =>
     plan.risks.filter((risk) => risk.level === level).map(({ message }) => message);
   const { changed, deleted, added, kept } = effectLines(plan);

@@ -7,7 +7,7 @@ import type {
 import type { Json } from '../../kube/api/types.ts';
 import { NORMAL_WAITS } from '../../state/members/podState.ts';
 import { repairSince } from '../../state/objects/repair.ts';
-import { serverOf } from '../../systems/server.ts';
+import { detectServer } from '../../systems/server.ts';
 
 type Status = Json<V1ContainerStatus>;
 
@@ -43,7 +43,7 @@ function mayServe({ containers = [], volumes = [] }: Json<V1PodSpec> = {}, name?
   const container = containers.find((other) => other.name === name);
   const claims = volumes.filter((volume) => volume.persistentVolumeClaim).map((volume) => volume.name);
   const writes = container?.volumeMounts?.some((mount) => !mount.readOnly && claims.includes(mount.name));
-  return container === containers[0] || writes === true || serverOf(container) !== undefined;
+  return container === containers[0] || writes === true || detectServer(container) !== undefined;
 }
 
 /** A crash loop begins with the second crash, and passes through all three states. */

@@ -20,7 +20,7 @@ export interface OwnerRef {
 }
 
 /** An object, reduced to what controllers base their decisions on. A simulation changes its own copies. */
-export interface Item<Raw = RawObject> extends ObjectRef {
+export interface SimulatedObject<Raw = RawObject> extends ObjectRef {
   readonly uid: string;
   /** The plural name in the API. */
   readonly resource: string;
@@ -34,7 +34,7 @@ export interface Item<Raw = RawObject> extends ObjectRef {
   raw: Raw;
 }
 
-export interface PodItem extends Item {
+export interface PodItem extends SimulatedObject {
   /** Lists have only the fields in preflight/podMessage.worker.ts. */
   readonly spec: Json<V1PodSpec>;
   /** The node that the pod runs on, or that its DaemonSet has selected. */
@@ -60,9 +60,9 @@ export interface PodItem extends Item {
 
 /** A StatefulSet or a DaemonSet. The fields of the other kind are missing. */
 export type AnySet = Json<V1StatefulSet> & Json<V1DaemonSet>;
-export type SetItem = Item<AnySet> & Item & { readonly kind: SetKind };
+export type SetItem = SimulatedObject<AnySet> & SimulatedObject & { readonly kind: SetKind };
 
-export type Type = Pick<Item, 'apiVersion' | 'kind' | 'resource'>;
+export type Type = Pick<SimulatedObject, 'apiVersion' | 'kind' | 'resource'>;
 
 function type(apiVersion: string, kind: string, resource = `${kind.toLowerCase()}s`): Type {
   return { apiVersion, kind, resource };
@@ -105,10 +105,10 @@ export function hasType(object: Omit<Type, 'resource'>, wanted: Type): boolean {
   return object.kind === wanted.kind && groupOf(object) === groupOf(wanted);
 }
 
-export const isPod = (item: Item): item is PodItem => 'claims' in item;
+export const isPod = (item: SimulatedObject): item is PodItem => 'claims' in item;
 export const isClaim = (object: ObjectRef): boolean => hasType(object, types.Claim);
 
-export function isSet(item: Item): item is SetItem {
+export function isSet(item: SimulatedObject): item is SetItem {
   return (hasType(item, types.StatefulSet) || hasType(item, types.DaemonSet)) && 'spec' in item.raw;
 }
 
@@ -122,7 +122,7 @@ export function refOf({ apiVersion, kind, namespace, name, uid }: ObjectRef): Ob
 }
 
 /** Returns the object of a step. The step on a set fails if its spec changes after it was read. */
-export function stepObject(item: Item): StepObject {
+export function stepObject(item: SimulatedObject): StepObject {
   const generation = isSet(item) ? item.raw.metadata?.generation : undefined;
   return { ...refOf(item), resource: item.resource, generation };
 }
@@ -136,7 +136,10 @@ export function ownerRef(reference: Json<V1OwnerReference>): Required<OwnerRef> 
 }
 
 /** Keeps only the metadata of an object. */
-export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = {} }: RawObject): Item {
+export function metadataItem(
+  { apiVersion, kind, resource }: Type,
+  { metadata = {} }: RawObject,
+): SimulatedObject {
   const { namespace, name = '', uid = '', labels = {}, finalizers = [], ownerReferences = [] } = metadata;
   const owners = ownerReferences.map(ownerRef);
   // The token controller deletes a token with its ServiceAccount, as if that were its owner.
@@ -157,14 +160,14 @@ export function metadataItem({ apiVersion, kind, resource }: Type, { metadata = 
   };
 }
 
-export function itemOf(itemType: Type, raw: RawObject): Item {
+export function createItem(itemType: Type, raw: RawObject): SimulatedObject {
   const item = metadataItem(itemType, raw);
   if (hasType(itemType, types.Pod)) return podItem(item, raw);
   // The items of a list have no type.
   return { ...item, raw: { ...raw, apiVersion: item.apiVersion, kind: item.kind } };
 }
 
-function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
+function podItem(item: SimulatedObject, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
   const { nodeName, terminationGracePeriodSeconds: seconds } = spec;
   const ready = status.conditions?.find(({ type }) => type === 'Ready') ?? {};
   const hasRestarted = status.containerStatuses?.some(({ restartCount }) => restartCount);
@@ -182,22 +185,22 @@ function podItem(item: Item, { metadata, spec = {}, status = {} }: Json<V1Pod>):
     isScheduled: Boolean(nodeName),
     isReady: status.phase === 'Running' && ready.status === 'True',
     readySince: new Date(ready.lastTransitionTime ?? 0).getTime(),
-    failures: ready.status === 'True' ? [] : failuresOf({ metadata, spec, status }),
+    failures: ready.status === 'True' ? [] : findFailures({ metadata, spec, status }),
     unsettled: ready.status !== 'True' || hasRestarted ? { metadata, spec, status } : undefined,
   };
 }
 
-function failuresOf(raw: Json<V1Pod>): readonly Reason[] {
+function findFailures(raw: Json<V1Pod>): readonly Reason[] {
   if (!raw.status?.phase || repairSince(raw.metadata?.labels) !== undefined) return [];
   const { conditions, containers } = trimPod(raw);
   const message = conditions.find(({ reason }) => reason === 'Unschedulable')?.message;
   return message ? [{ type: 'unschedulable', message }] : containers.flatMap(containerFailure);
 }
 
-export function controllerOf({ owners }: Item): OwnerRef | undefined {
+export function controllerOf({ owners }: SimulatedObject): OwnerRef | undefined {
   return owners.find(({ controller }) => controller);
 }
 
-export function isOwnedBy({ owners }: Item, owner: Item): boolean {
+export function isOwnedBy({ owners }: SimulatedObject, owner: SimulatedObject): boolean {
   return owners.some(({ uid }) => uid === owner.uid);
 }

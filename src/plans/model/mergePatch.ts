@@ -22,7 +22,7 @@ export function difference(from: unknown, to: unknown): unknown {
 }
 
 /** Returns an object without the fields that the server changes with each write. */
-export function contentOf({ status: _status, ...object }: RawObject): unknown {
+export function stableContent({ status: _status, ...object }: RawObject): unknown {
   return merged(object, { metadata: { managedFields: null, resourceVersion: null, generation: null } });
 }
 

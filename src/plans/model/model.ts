@@ -8,7 +8,7 @@ import { networkFault } from '../../state/objects/network.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import type { DeletionCause } from './consequences.ts';
 import { type Change, affects, diff } from './diff.ts';
-import type { Blockage, Inquiry, Verdict } from './inquiries.ts';
+import type { Obstacle, PreflightCheck, PreflightResult } from './checks.ts';
 import {
   controllerOf,
   groupOf,
@@ -16,12 +16,12 @@ import {
   isClaim,
   isPod,
   isSet,
-  itemOf,
+  createItem,
   metadataItem,
   nameKey,
   types,
 } from './item.ts';
-import type { Item, PodItem, SetItem, Type } from './item.ts';
+import type { SimulatedObject, PodItem, SetItem, Type } from './item.ts';
 import { Quotas } from './quotas.ts';
 import type { Usage } from './quotaUsage.ts';
 import type { ObjectRef } from './refs.ts';
@@ -38,13 +38,13 @@ export interface Unchecked {
 /** What was read from the server. */
 export interface ClusterState {
   /** By UID. */
-  readonly items: ReadonlyMap<string, Item>;
+  readonly items: ReadonlyMap<string, SimulatedObject>;
   /** By name. The value is undefined for a node that doesn't exist. */
   readonly nodes: ReadonlyMap<string, Node | undefined>;
   readonly hasAllNodes: boolean;
   readonly unchecked: readonly Unchecked[];
   /** By the key of their check. */
-  readonly verdicts: ReadonlyMap<string, Verdict>;
+  readonly checkResults: ReadonlyMap<string, PreflightResult>;
   /** The minor version of Kubernetes, or 0 if it wasn't read. */
   readonly minorVersion: number;
   /** When the objects were read, in ms since 1970. */
@@ -56,7 +56,7 @@ export function isUnchecked({ unchecked }: ClusterState, { resource }: Type, nam
 }
 
 /** What a simulation did to an object. */
-export interface Fate {
+export interface ObjectChange {
   isCreated?: true;
   isDeleted?: true;
   isGone?: true;
@@ -71,34 +71,35 @@ export interface Fate {
   /** For a new pod: identifies its ordinal or node, and its revision. */
   member?: string;
   revision?: string;
-  successor?: Item;
+  successor?: SimulatedObject;
 }
 
 /** Something that makes controllers wait, and that can end without this change. */
-export type Blocker =
+export type WaitReason =
   | { readonly type: 'pod' | 'node'; readonly name: string }
   | { readonly type: 'finalizer'; readonly name: string; readonly object: ObjectRef };
 
 /**
- * A copy of a part of the cluster, with the rules of the API server, the garbage collector (pkg/controller/garbagecollector), and the
- * controllers for namespaces, volume protection and reclaiming. `simulate` adds the controllers of sets, and lets time pass.
+ * A copy of a part of the cluster, with the rules of the API server, the garbage collector
+ * (pkg/controller/garbagecollector), and the controllers for namespaces, volume protection and reclaiming.
+ * `simulate` adds the controllers of sets, and lets time pass.
  */
 export class Model {
   readonly state: ClusterState;
   /** The objects that exist, by UID. */
-  readonly items = new Map<string, Item>();
-  readonly fates = new Map<Item, Fate>();
+  readonly items = new Map<string, SimulatedObject>();
+  readonly changed = new Map<SimulatedObject, ObjectChange>();
   /** The sets whose controllers react, because they or their pods were changed. */
   readonly active = new Set<SetItem>();
   /** Each time that a pod started or stopped serving, in order. */
   readonly timeline: { readonly pod: PodItem; readonly change: 1 | -1 }[] = [];
-  readonly blockers = new Map<string, Blocker>();
+  readonly waitReasons = new Map<string, WaitReason>();
   /** The nodes that a drain closes to new pods. */
   readonly drained = new Set<string | undefined>();
   /** The new pods that can't start. */
-  readonly blockages = new Map<PodItem, Blockage>();
+  readonly obstacles = new Map<PodItem, Obstacle>();
   /** The checks that the simulation needs, by key. */
-  readonly inquiries = new Map<string, Inquiry>();
+  readonly checks = new Map<string, PreflightCheck>();
   readonly quotas: Quotas;
   /** True once all pods and nodes are assumed to be ready, and all finalizers to be removed. */
   isRecovered = false;
@@ -107,18 +108,18 @@ export class Model {
   /** Increases with each change. */
   version = 0;
 
-  readonly #byName = new Map<string, Item>();
-  readonly #dependents = new MultiMap<Item>();
+  readonly #byName = new Map<string, SimulatedObject>();
+  readonly #dependents = new MultiMap<SimulatedObject>();
   readonly #claimUsers = new MultiMap<PodItem>();
-  readonly #terminating = new Set<Item>();
+  readonly #terminating = new Set<SimulatedObject>();
   /** The UIDs of the owners that no longer keep their dependents. */
   readonly #released = new Set<string>();
   readonly #starting = new Set<PodItem>();
   readonly #serving = new Set<PodItem>();
-  readonly #prepare: (pod: PodItem) => Blockage | undefined;
+  readonly #prepare: (pod: PodItem) => Obstacle | undefined;
 
   /** `prepare` does what the cluster does before a new pod runs, and returns what stands in its way. */
-  constructor(state: ClusterState, prepare: (pod: PodItem) => Blockage | undefined = () => undefined) {
+  constructor(state: ClusterState, prepare: (pod: PodItem) => Obstacle | undefined = () => undefined) {
     this.state = state;
     this.#prepare = prepare;
     for (const item of state.items.values()) this.#index({ ...item });
@@ -130,18 +131,18 @@ export class Model {
   }
 
   /** Returns the result of a check. If there is none yet, `predict` gets it and simulates again. */
-  ask(inquiry: Inquiry, key = JSON.stringify(inquiry)): Verdict | undefined {
-    if (!this.inquiries.has(key)) this.inquiries.set(key, inquiry);
-    return this.state.verdicts.get(key);
+  ask(check: PreflightCheck, key = JSON.stringify(check)): PreflightResult | undefined {
+    if (!this.checks.has(key)) this.checks.set(key, check);
+    return this.state.checkResults.get(key);
   }
 
   /** Returns the object with this UID, unless it is gone. */
-  find({ uid = '' }: Pick<ObjectRef, 'uid'>): Item | undefined {
+  find({ uid = '' }: Pick<ObjectRef, 'uid'>): SimulatedObject | undefined {
     return this.items.get(uid);
   }
 
   /** Returns an object as it was read, or undefined if it is new. */
-  original<T extends Pick<Item, 'uid'>>(item: T): T | undefined {
+  original<T extends Pick<SimulatedObject, 'uid'>>(item: T): T | undefined {
     return this.state.items.get(item.uid) as T | undefined;
   }
 
@@ -159,7 +160,7 @@ export class Model {
   }
 
   /** Returns the deleted objects that existed at the start. Some may have been terminating already. */
-  deleted({ exceptTerminating = false } = {}): readonly Item[] {
+  deleted({ exceptTerminating = false } = {}): readonly SimulatedObject[] {
     return this.marked('isDeleted').filter((item) => {
       const { isCreated, cause } = this.changeOf(item);
       return !isCreated && !(exceptTerminating && cause === 'terminating');
@@ -167,42 +168,46 @@ export class Model {
   }
 
   /** Returns the objects whose change has this field. */
-  marked(field: keyof Fate): readonly Item[] {
-    return [...this.fates.keys()].filter((item) => this.changeOf(item)[field]);
+  marked(field: keyof ObjectChange): readonly SimulatedObject[] {
+    return [...this.changed.keys()].filter((item) => this.changeOf(item)[field]);
   }
 
   /** The change is empty if the simulation hasn't touched the object. */
-  changeOf(item: Item): Readonly<Fate> {
-    return this.fates.get(item) ?? {};
+  changeOf(item: SimulatedObject): Readonly<ObjectChange> {
+    return this.changed.get(item) ?? {};
   }
 
-  named(type: Omit<Type, 'resource'>, namespace: string | undefined, name: string): Item | undefined {
+  named(
+    type: Omit<Type, 'resource'>,
+    namespace: string | undefined,
+    name: string,
+  ): SimulatedObject | undefined {
     return this.#byName.get(nameKey({ ...type, namespace, name }));
   }
 
-  dependentsOf({ uid }: Item): readonly Item[] {
+  dependentsOf({ uid }: SimulatedObject): readonly SimulatedObject[] {
     return [...this.#dependents.get(uid)];
   }
 
-  podsOf(owner: Item): readonly PodItem[] {
+  podsOf(owner: SimulatedObject): readonly PodItem[] {
     return this.dependentsOf(owner).filter(isPod);
   }
 
-  usersOf(claim: Item): readonly PodItem[] {
+  usersOf(claim: SimulatedObject): readonly PodItem[] {
     return [...this.#claimUsers.get(nameKey(claim))];
   }
 
   /** Returns the claims of a pod that exist. */
-  claimsOf({ namespace, claims }: PodItem): readonly Item[] {
+  claimsOf({ namespace, claims }: PodItem): readonly SimulatedObject[] {
     return claims.flatMap((name) => this.named(types.Claim, namespace, name) ?? []);
   }
 
-  boundVolume(claim: Item): Item | undefined {
+  boundVolume(claim: SimulatedObject): SimulatedObject | undefined {
     return this.named(types.Volume, undefined, volumeOf(claim) ?? '');
   }
 
   /** Returns where a claim's volume can be used. An unread volume counts as reachable everywhere. */
-  volumeTermsOf(claim: Item): VolumeTerms {
+  volumeTermsOf(claim: SimulatedObject): VolumeTerms {
     const volume = this.boundVolume(claim);
     return volume && volumeTermsOf(volume.raw);
   }
@@ -239,14 +244,14 @@ export class Model {
   }
 
   /** Records a change of an object. */
-  note(item: Item, more: Fate): void {
+  note(item: SimulatedObject, more: ObjectChange): void {
     this.version++;
-    this.fates.set(item, { ...this.changeOf(item), ...more, ...(this.isRecovered && { isDelayed: true }) });
+    this.changed.set(item, { ...this.changeOf(item), ...more, ...(this.isRecovered && { isDelayed: true }) });
   }
 
   /** Creates an object. A pod becomes ready in {@link startPods}. `usage` overrides its quota usage. */
-  create(type: Type, raw: RawObject, more: Fate = {}, usage?: Usage): Item {
-    const item = itemOf(type, { ...raw, metadata: { ...raw.metadata, uid: `created-${this.version}` } });
+  create(type: Type, raw: RawObject, more: ObjectChange = {}, usage?: Usage): SimulatedObject {
+    const item = createItem(type, { ...raw, metadata: { ...raw.metadata, uid: `created-${this.version}` } });
     this.#index(item);
     this.note(item, { ...more, isCreated: true });
     this.#charge(item, usage);
@@ -255,7 +260,7 @@ export class Model {
     return item;
   }
 
-  update(item: Item, raw: RawObject, changes = diff(item.raw, raw)): void {
+  update(item: SimulatedObject, raw: RawObject, changes = diff(item.raw, raw)): void {
     item.raw = raw;
     if (affects(changes, 'metadata', 'ownerReferences')) this.setOwners(item, metadataItem(item, raw).owners);
     if (affects(changes, 'metadata', 'finalizers')) {
@@ -270,7 +275,7 @@ export class Model {
     if ((item.raw as Json<V1PersistentVolume>).status?.phase === 'Released') this.#reclaim(item, undefined);
   }
 
-  setOwners(item: Item, owners: Item['owners']): void {
+  setOwners(item: SimulatedObject, owners: SimulatedObject['owners']): void {
     for (const { uid } of item.owners) this.#dependents.delete(uid, item);
     item.owners = owners;
     for (const { uid } of owners) this.#dependents.add(uid, item);
@@ -285,12 +290,12 @@ export class Model {
   }
 
   /** Lets the controllers finish a deletion that began before the simulation. */
-  follow(item: Item): void {
+  follow(item: SimulatedObject): void {
     if (item.isTerminating) this.#terminating.add(item);
   }
 
   /** Marks an object and its dependents for deletion. They disappear in {@link finishDeletions}. */
-  delete(item: Item, cause?: DeletionCause): void {
+  delete(item: SimulatedObject, cause?: DeletionCause): void {
     if (this.changeOf(item).isDeleted) return;
     this.note(item, { isDeleted: true, cause: item.isTerminating ? 'terminating' : cause });
     item.isTerminating = true;
@@ -320,7 +325,7 @@ export class Model {
   }
 
   /** Removes these terminating objects, unless something holds them. Returns whether all are gone. */
-  endNow(items: readonly Item[]): boolean {
+  endNow(items: readonly SimulatedObject[]): boolean {
     return items.filter((item) => !this.#tryToRemove(item)).length === 0;
   }
 
@@ -331,12 +336,12 @@ export class Model {
   /** Makes the new pods ready, unless something stands in their way. */
   startPods(only?: readonly PodItem[]): void {
     for (const pod of only ?? [...this.#starting]) {
-      const blockage = this.#prepare(pod);
-      if (blockage) {
-        this.blockages.set(pod, blockage);
+      const obstacle = this.#prepare(pod);
+      if (obstacle) {
+        this.obstacles.set(pod, obstacle);
         continue;
       }
-      this.blockages.delete(pod);
+      this.obstacles.delete(pod);
       this.#starting.delete(pod);
       this.#makeReady(pod);
     }
@@ -354,7 +359,7 @@ export class Model {
     }
   }
 
-  #index(item: Item): void {
+  #index(item: SimulatedObject): void {
     this.items.set(item.uid, item);
     this.#byName.set(nameKey(item), item);
     this.setOwners(item, item.owners);
@@ -368,11 +373,11 @@ export class Model {
     for (const name of pod.claims.filter((claim) => !this.named(types.Claim, namespace, claim))) {
       const ownerReferences = pod.ephemeralClaims.includes(name) ? [{ ...pod, controller: true }] : [];
       const metadata = { namespace, name, uid: `assumed-${namespace}/${name}`, ownerReferences };
-      this.#index(itemOf(types.Claim, { metadata, spec: { volumeName: '' } }));
+      this.#index(createItem(types.Claim, { metadata, spec: { volumeName: '' } }));
     }
   }
 
-  #charge(item: Item, usage?: Usage): void {
+  #charge(item: SimulatedObject, usage?: Usage): void {
     const exceeded = this.quotas.exceededBy(item, usage);
     if (exceeded.length > 0) this.note(item, { exceeded });
     this.quotas.charge(item, usage);
@@ -395,7 +400,7 @@ export class Model {
   }
 
   /** Deletes the dependents that have no other owner. An owner that wasn't read is assumed to stay. */
-  #collect(owner: Item): void {
+  #collect(owner: SimulatedObject): void {
     this.#released.add(owner.uid);
     for (const item of this.dependentsOf(owner)) {
       // The garbage collector never deletes a cluster-scoped object because of a namespaced owner.
@@ -405,14 +410,15 @@ export class Model {
   }
 
   /** Deletes what goes with an object although it isn't its dependent. Returns these objects. */
-  #deleteContents(item: Item): readonly Item[] {
-    let [cause, contents]: [DeletionCause, readonly Item[]] = ['owner', []];
+  #deleteContents(item: SimulatedObject): readonly SimulatedObject[] {
+    let [cause, contents]: [DeletionCause, readonly SimulatedObject[]] = ['owner', []];
     if (hasType(item, types.Namespace)) {
       const all = [...this.items.values()].filter(({ namespace }) => namespace === item.name);
       // The namespace controller deletes the other objects only when all pods are gone.
       [cause, contents] = ['namespace', all.some(isPod) ? all.filter(isPod) : all];
     } else if (hasType(item, types.Definition)) {
-      const isInstance = (other: Item): boolean => `${other.resource}.${groupOf(other)}` === item.name;
+      const isInstance = (other: SimulatedObject): boolean =>
+        `${other.resource}.${groupOf(other)}` === item.name;
       [cause, contents] = ['definition', [...this.items.values()].filter(isInstance)];
     } else if (hasType(item, types.Service)) {
       contents = [this.named(types.Endpoints, item.namespace, item.name) ?? []].flat();
@@ -421,18 +427,22 @@ export class Model {
     return contents;
   }
 
-  #tryToRemove(item: Item): boolean {
+  #tryToRemove(item: SimulatedObject): boolean {
     if (this.#deleteContents(item).length > 0 || this.#isHeld(item)) return false;
     this.#remove(item);
     return true;
   }
 
-  #isHeld(item: Item): boolean {
-    const blockers = item.finalizers.map((name): Blocker => ({ type: 'finalizer', name, object: item }));
+  #isHeld(item: SimulatedObject): boolean {
+    const waitReasons = item.finalizers.map((name): WaitReason => ({
+      type: 'finalizer',
+      name,
+      object: item,
+    }));
     if (isPod(item) && item.isScheduled && item.hasGracePeriod && !item.hasEnded && this.isStuck(item))
-      blockers.push({ type: 'node', name: item.node ?? '' });
-    for (const blocker of blockers) this.#block(blocker);
-    if (blockers.length > 0 && !this.isRecovered) return true;
+      waitReasons.push({ type: 'node', name: item.node ?? '' });
+    for (const reason of waitReasons) this.#block(reason);
+    if (waitReasons.length > 0 && !this.isRecovered) return true;
     // The pvc-protection controller ignores pods that aren't scheduled.
     if (isClaim(item)) return this.usersOf(item).some(({ isScheduled }) => isScheduled);
     if (hasType(item, types.Volume)) {
@@ -442,12 +452,12 @@ export class Model {
     return !isPod(item) && this.podsOf(item).some(({ isTerminating }) => isTerminating);
   }
 
-  #block(blocker: Blocker): void {
-    const uid = blocker.type === 'finalizer' ? blocker.object.uid : '';
-    this.blockers.set(`${blocker.type} ${blocker.name} ${uid}`, blocker);
+  #block(reason: WaitReason): void {
+    const uid = reason.type === 'finalizer' ? reason.object.uid : '';
+    this.waitReasons.set(`${reason.type} ${reason.name} ${uid}`, reason);
   }
 
-  #remove(item: Item): void {
+  #remove(item: SimulatedObject): void {
     this.note(item, this.changeOf(item).isDeleted ? { isGone: true } : TERMINATED);
     this.quotas.release(item);
     this.#terminating.delete(item);
@@ -466,18 +476,18 @@ export class Model {
     this.#reclaim(volume, 'reclaim');
   }
 
-  #reclaim(volume: Item, cause: DeletionCause | undefined): void {
+  #reclaim(volume: SimulatedObject, cause: DeletionCause | undefined): void {
     if (reclaimPolicyOf(volume) === 'Delete') this.delete(volume, cause);
   }
 }
 
-const TERMINATED: Fate = { isDeleted: true, isGone: true, cause: 'terminating' };
+const TERMINATED: ObjectChange = { isDeleted: true, isGone: true, cause: 'terminating' };
 
 /** Returns the name of a claim's volume: undefined if it has none, and '' if it is unknown. */
-export function volumeOf(claim: Item | undefined): string | undefined {
+export function volumeOf(claim: SimulatedObject | undefined): string | undefined {
   return (claim?.raw as Json<V1PersistentVolumeClaim> | undefined)?.spec?.volumeName;
 }
 
-export function reclaimPolicyOf(volume: Item | undefined): string | undefined {
+export function reclaimPolicyOf(volume: SimulatedObject | undefined): string | undefined {
   return (volume?.raw as Json<V1PersistentVolume> | undefined)?.spec?.persistentVolumeReclaimPolicy;
 }

@@ -1,7 +1,7 @@
 import type { V1PersistentVolumeClaim, V1PodSpec } from '@kubernetes/client-node';
 import { nano, parseQuantity, type Nanos } from '../../domain/quantity.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { groupOf, isClaim, isPod, type Item } from './item.ts';
+import { groupOf, isClaim, isPod, type SimulatedObject } from './item.ts';
 import { podTotal } from '../../state/needs/requests.ts';
 
 // What an object counts for in a ResourceQuota. Follows pkg/quota/v1/evaluator/core.
@@ -15,7 +15,7 @@ export function parseUsage(quantities: Quantities = {}): Usage {
   return new Map(Object.entries(quantities).map(([name, text = '0']) => [name, parseQuantity(text) ?? 0n]));
 }
 
-export function usageOf(item: Item): Usage {
+export function computeUsage(item: SimulatedObject): Usage {
   const group = groupOf(item);
   const resource = group === '' ? item.resource : `${item.resource}.${group}`;
   const usage = new Map([[`count/${resource}`, nano]]);

@@ -2,8 +2,8 @@ import type { V1ResourceQuota, V1ScopedResourceSelectorRequirement } from '@kube
 import type { Nanos } from '../../domain/quantity.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { matchesLabels } from '../../state/needs/placement.ts';
-import { hasType, isPod, types, type Item, type PodItem } from './item.ts';
-import { parseUsage, usageOf, type Usage } from './quotaUsage.ts';
+import { hasType, isPod, types, type SimulatedObject, type PodItem } from './item.ts';
+import { parseUsage, computeUsage, type Usage } from './quotaUsage.ts';
 
 type Quota = Json<V1ResourceQuota>;
 
@@ -12,13 +12,13 @@ const NOTHING: Usage = new Map();
 /** Adds up a simulation's use of ResourceQuotas. Dry runs can't: each sees only the current usage. */
 export class Quotas {
   /** The objects as they were read, by UID. */
-  readonly #initial: ReadonlyMap<string, Item>;
-  readonly #used = new Map<Item, Map<string, Nanos>>();
+  readonly #initial: ReadonlyMap<string, SimulatedObject>;
+  readonly #used = new Map<SimulatedObject, Map<string, Nanos>>();
   /** The usage of the objects that have changed, by UID. */
   readonly #recorded = new Map<string, Usage>();
 
   /** `items` are the simulation's own copies, so that a change of a quota takes effect. */
-  constructor(initial: ReadonlyMap<string, Item>, items: Iterable<Item>) {
+  constructor(initial: ReadonlyMap<string, SimulatedObject>, items: Iterable<SimulatedObject>) {
     this.#initial = initial;
     for (const item of items) {
       if (hasType(item, types.Quota))
@@ -27,10 +27,10 @@ export class Quotas {
   }
 
   /** Returns the resources whose quota an object would exceed. `known` overrides its computed usage. */
-  exceededBy(item: Item, known = NOTHING): readonly string[] {
+  exceededBy(item: SimulatedObject, known = NOTHING): readonly string[] {
     return this.#applyingTo(item).flatMap(([quota, used]) => {
       const hard = parseUsage((quota.raw as Quota).spec?.hard);
-      const growth = this.#growth(item, new Map([...usageOf(item), ...known]));
+      const growth = this.#growth(item, new Map([...computeUsage(item), ...known]));
       const exceeds = ([name, amount]: [string, Nanos]): boolean =>
         amount > 0n && (used.get(name) ?? 0n) + amount > (hard.get(name) ?? Infinity);
       return [...growth].filter(exceeds).map(([name]) => name);
@@ -38,16 +38,16 @@ export class Quotas {
   }
 
   /** Records a new or changed object. */
-  charge(item: Item, known = NOTHING): void {
-    if (this.#used.size > 0) this.#record(item, new Map([...usageOf(item), ...known]));
+  charge(item: SimulatedObject, known = NOTHING): void {
+    if (this.#used.size > 0) this.#record(item, new Map([...computeUsage(item), ...known]));
   }
 
   /** Records that an object is gone. */
-  release(item: Item): void {
+  release(item: SimulatedObject): void {
     if (this.#used.size > 0) this.#record(item, NOTHING);
   }
 
-  #record(item: Item, usage: Usage): void {
+  #record(item: SimulatedObject, usage: Usage): void {
     const growth = this.#growth(item, usage);
     for (const [, used] of this.#applyingTo(item)) {
       for (const [name, amount] of growth) used.set(name, (used.get(name) ?? 0n) + amount);
@@ -55,22 +55,24 @@ export class Quotas {
     this.#recorded.set(item.uid, usage);
   }
 
-  #growth({ uid }: Item, usage: Usage): Usage {
+  #growth({ uid }: SimulatedObject, usage: Usage): Usage {
     const initial = this.#initial.get(uid);
-    const before = this.#recorded.get(uid) ?? (initial ? usageOf(initial) : NOTHING);
+    const before = this.#recorded.get(uid) ?? (initial ? computeUsage(initial) : NOTHING);
     const growth = new Map(usage);
     for (const [name, amount] of before) growth.set(name, (usage.get(name) ?? 0n) - amount);
     return growth;
   }
 
-  #applyingTo(item: Item): readonly (readonly [quota: Item, used: Map<string, Nanos>])[] {
+  #applyingTo(
+    item: SimulatedObject,
+  ): readonly (readonly [quota: SimulatedObject, used: Map<string, Nanos>])[] {
     return [...this.#used].filter(
       ([quota]) => quota.namespace === item.namespace && !quota.isTerminating && isInScope(quota.raw, item),
     );
   }
 }
 
-function isInScope({ spec = {} }: Quota, item: Item): boolean {
+function isInScope({ spec = {} }: Quota, item: SimulatedObject): boolean {
   const scopes = (spec.scopes ?? []).map((scopeName) => ({ scopeName, operator: 'Exists' }));
   const requirements = [...scopes, ...(spec.scopeSelector?.matchExpressions ?? [])];
   return requirements.every((requirement) => isPod(item) && matchesScope(requirement, item));
@@ -97,6 +99,6 @@ function matchesScope(requirement: Json<V1ScopedResourceSelectorRequirement>, po
 }
 
 function isBestEffort(pod: PodItem): boolean {
-  const usage = usageOf(pod);
+  const usage = computeUsage(pod);
   return !usage.get('cpu') && !usage.get('memory');
 }

@@ -14,7 +14,7 @@ export interface SavedSet {
   readonly savedAt?: number;
 }
 
-export function definitionOf({ manifest }: SavedSet): Json<V1StatefulSet> {
+export function parseDefinition({ manifest }: SavedSet): Json<V1StatefulSet> {
   return JSON.parse(manifest) as Json<V1StatefulSet>;
 }
 

@@ -3,7 +3,14 @@ import type { Json } from '../../kube/api/types.ts';
 import { matchesLabels } from '../../state/needs/placement.ts';
 import { parseOrdinal, claimBase } from '../../domain/names.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
-import { controllerOf, isSet, type AnySet, type Item, type PodItem, type SetItem } from './item.ts';
+import {
+  controllerOf,
+  isSet,
+  type AnySet,
+  type SimulatedObject,
+  type PodItem,
+  type SetItem,
+} from './item.ts';
 
 export function claimTemplatesOf({ raw }: SetItem): readonly string[] {
   return claimTemplateNames(raw.spec);
@@ -15,18 +22,18 @@ export function isTemplateClaim(claim: string, set: SetItem, templates = claimTe
 }
 
 /** Returns the offset of a pod from a StatefulSet's first ordinal, or -1 if it is outside the set's range. */
-export function offsetIn({ name, raw }: SetItem, pod: Pick<Item, 'name'>): number {
+export function offsetIn({ name, raw }: SetItem, pod: Pick<SimulatedObject, 'name'>): number {
   const { replicas = 1, ordinals: { start = 0 } = {} } = raw.spec ?? {};
   const offset = (parseOrdinal(name, pod.name) ?? -1) - start;
   return offset >= 0 && offset < replicas ? offset : -1;
 }
 
-export function revisionOf({ labels }: Item): string {
+export function revisionOf({ labels }: SimulatedObject): string {
   return labels['controller-revision-hash'] ?? '';
 }
 
 /** A missing selector selects nothing, and an empty one everything. */
-export function selects(selector: Json<V1LabelSelector> | undefined, { labels }: Item): boolean {
+export function selects(selector: Json<V1LabelSelector> | undefined, { labels }: SimulatedObject): boolean {
   if (!selector) return false;
   const { matchLabels = {}, matchExpressions = [] } = selector;
   return (
@@ -38,7 +45,7 @@ export function selects(selector: Json<V1LabelSelector> | undefined, { labels }:
 }
 
 /** Converts a number or a percentage of `total` to a number, like `GetScaledValueFromIntOrPercent`. */
-export function scaled(value: number | string, total: number, round = Math.ceil): number {
+export function resolvePercentage(value: number | string, total: number, round = Math.ceil): number {
   return typeof value === 'number' ? value : round((parseInt(value) * total) / 100);
 }
 
@@ -48,7 +55,10 @@ export function isAvailable(pod: PodItem | undefined): boolean {
 }
 
 /** Returns the set that controls a pod. `items` are by UID. */
-export function controllingSet(items: ReadonlyMap<string, Item>, pod: Item): SetItem | undefined {
+export function controllingSet(
+  items: ReadonlyMap<string, SimulatedObject>,
+  pod: SimulatedObject,
+): SetItem | undefined {
   const owner = items.get(controllerOf(pod)?.uid ?? '');
   return owner && isSet(owner) ? owner : undefined;
 }

@@ -3,7 +3,7 @@ import { hasCode } from '../../base/errors.ts';
 import { getObject, ifExists, METADATA } from '../../kube/api/typedClients.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import type { Manager } from '../../state/objects/managers.ts';
-import { groupOf, type Item } from '../model/item.ts';
+import { groupOf, type SimulatedObject } from '../model/item.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import type { Snapshot } from './snapshot.worker.ts';
 import type { OperatorState } from '../dialog/managerRiskTypes.ts';
@@ -21,7 +21,7 @@ const TIMEOUT = 8_000;
  */
 export async function readOperatorState(
   snapshot: Snapshot,
-  set: Item,
+  set: SimulatedObject,
   { apiVersion = '', kind, name }: Manager,
 ): Promise<OperatorState | undefined> {
   const resource = await readResource(snapshot, { apiVersion, kind, name, namespace: set.namespace });

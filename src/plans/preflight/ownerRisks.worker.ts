@@ -8,7 +8,7 @@ import { namesText, objectLabel } from '../model/changeText.ts';
 import { hasType, isClaim, types, ownerRef } from '../model/item.ts';
 import type { Prediction } from '../risks/prediction.ts';
 import type { Snapshot } from './snapshot.worker.ts';
-import { written } from '../steps/helpers/provided.ts';
+import { parseDocument } from '../steps/helpers/provided.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { affects } from '../model/diff.ts';
@@ -65,11 +65,16 @@ function newOwners(step: Step) {
   if (step.type !== 'apply') return (step.mutation as RawObject | undefined)?.metadata?.ownerReferences ?? [];
   const isChanged = affects(step.changes, 'metadata', 'ownerReferences');
   const isSet =
-    isChanged || step.object.uid === undefined || written(step.manifest).metadata?.ownerReferences?.length;
+    isChanged ||
+    step.object.uid === undefined ||
+    parseDocument(step.manifest).metadata?.ownerReferences?.length;
   return isSet ? (step.after.metadata?.ownerReferences ?? []) : [];
 }
 
-/** A volume counts as released if no claim has the UID in its `claimRef`, as in a backup (`syncVolume` in pkg/controller/volume/persistentvolume). */
+/**
+ * A volume counts as released if no claim has the UID in its `claimRef`, as in a backup (`syncVolume` in
+ * pkg/controller/volume/persistentvolume).
+ */
 async function staleClaimRef(snapshot: Snapshot, step: Step): Promise<readonly Risk[]> {
   if (step.type !== 'apply' || !hasType(step.object, types.Volume)) return [];
   const { claimRef = {}, persistentVolumeReclaimPolicy } =

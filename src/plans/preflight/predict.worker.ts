@@ -1,15 +1,16 @@
-import { hasType, isClaim, isPod, types, type Item } from '../model/item.ts';
+import { hasType, isClaim, isPod, types, type SimulatedObject } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Step } from '../steps/table.worker.ts';
 import { simulate, type Outcome } from '../simulation/simulate.worker.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
-import { verdictOn } from './verdicts.worker.ts';
+import { runCheck } from './runCheck.worker.ts';
 
 /**
- * Simulates the steps on the current state of the cluster. Each simulation shows what else has to be read or asked, such as the dependents
- * of a deleted object or whether a new pod is admitted, so it repeats until nothing is missing.
- * With `skipsDependents`, it reads only pods, claims, sets and the like.
- * @throws UserError if the server can't be reached. What the user may not read is noted in `snapshot.unchecked`.
+ * Simulates the steps on the current state of the cluster. Each simulation shows what else has to be read or
+ * asked, such as the dependents of a deleted object or whether a new pod is admitted, so it repeats until
+ * nothing is missing. With `skipsDependents`, it reads only pods, claims, sets and the like.
+ * @throws UserError if the server can't be reached. What the user may not read is noted in
+ * `snapshot.unchecked`.
  */
 export async function predict(
   snapshot: Snapshot,
@@ -30,23 +31,23 @@ export async function predict(
       ]);
     }
     if (snapshot.loads !== loads) continue;
-    const open = [...outcome.model.inquiries].filter(([key]) => !snapshot.verdicts.has(key));
+    const open = [...outcome.model.checks].filter(([key]) => !snapshot.checkResults.has(key));
     if (open.length === 0) return outcome;
-    await inParallel(open, async ([key, inquiry]) =>
-      snapshot.verdicts.set(key, await verdictOn(snapshot, inquiry, steps)),
+    await inParallel(open, async ([key, check]) =>
+      snapshot.checkResults.set(key, await runCheck(snapshot, check, steps)),
     );
   }
 }
 
 async function loadAffected(snapshot: Snapshot, { model, rollouts }: Outcome): Promise<void> {
   const deleted = model.deleted();
-  const namespaces = new Set(deleted.flatMap((item) => namespaceOf(item) ?? []));
+  const namespaces = new Set(deleted.flatMap((item) => affectedNamespace(item) ?? []));
   const pods = [...deleted.filter(isPod), ...rollouts.flatMap(({ initialPods }) => initialPods)];
   const hasDaemonSet = rollouts.some(({ set }) => set.kind === 'DaemonSet' && !set.isTerminating);
   // A volume can tie a new pod to a node.
   const claims = [...deleted.filter(isClaim), ...model.newPods.flatMap((pod) => model.claimsOf(pod))];
   // A node's new labels or taints can exclude its network plugin.
-  const changesNode = [...model.fates].some(
+  const changesNode = [...model.changed].some(
     ([item, { changes = [] }]) =>
       hasType(item, types.Node) && changes.some(({ path }) => path.at(-1) !== 'unschedulable'),
   );
@@ -60,7 +61,7 @@ async function loadAffected(snapshot: Snapshot, { model, rollouts }: Outcome): P
 }
 
 /** Returns the namespace that the deletion of an object affects. */
-function namespaceOf(item: Item): string | undefined {
+function affectedNamespace(item: SimulatedObject): string | undefined {
   if (hasType(item, types.Namespace)) return item.name;
   if (!hasType(item, types.Volume)) return item.namespace;
   const { claimRef } = (item.raw['spec'] ?? {}) as { claimRef?: { namespace?: string } };

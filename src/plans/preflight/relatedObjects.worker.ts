@@ -1,4 +1,4 @@
-import type { Item } from '../model/item.ts';
+import type { SimulatedObject } from '../model/item.ts';
 import { podsLeavingHostPaths } from '../risks/localDataRisks.ts';
 import { managedChanges } from '../risks/managerRisks.ts';
 import { claimsIn, findExternalDeletions } from '../risks/external/externalDeletions.ts';
@@ -27,7 +27,7 @@ export async function readRelatedObjects(
     [...changed, ...change.model.deleted({ exceptTerminating: true })].some(isGitOps) &&
       snapshot.loadDependents(undefined),
   ]);
-  const findClaims = (): readonly Item[] => claimsIn(findExternalDeletions(change, operators));
+  const findClaims = (): readonly SimulatedObject[] => claimsIn(findExternalDeletions(change, operators));
   // Of the objects in other namespaces, only the metadata has been read so far.
   await inParallel(findClaims(), ({ namespace = '' }) => snapshot.loadNamespace(namespace));
   await snapshot.loadVolumes(findClaims());

@@ -1,7 +1,7 @@
 import { hasCode, ifForbidden, UserError } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
-import { collectedResources, resourceOf, objectPath } from '../../kube/api/discovery.ts';
+import { collectedResources, discoverResource, objectPath } from '../../kube/api/discovery.ts';
 import { listAll, listFirst, METADATA_LIST, type ListOptions } from '../../kube/api/list.ts';
 import { apiPath, assertPathSegment } from '../../kube/api/paths.ts';
 import { getObject, ifExists, METADATA, typedClients } from '../../kube/api/typedClients.ts';
@@ -18,14 +18,14 @@ import {
   isClaim,
   isPod,
   isSet,
-  itemOf,
+  createItem,
   metadataItem,
   nameKey,
   types,
   isOwnedBy,
 } from '../model/item.ts';
-import type { Item, OwnerRef, PodItem, SetItem, Type } from '../model/item.ts';
-import type { Verdict } from '../model/inquiries.ts';
+import type { SimulatedObject, OwnerRef, PodItem, SetItem, Type } from '../model/item.ts';
+import type { PreflightResult } from '../model/checks.ts';
 import { missingError } from '../model/errors.ts';
 import { isUnchecked, type ClusterState, type Unchecked, volumeOf } from '../model/model.ts';
 import { POD } from './podMessage.worker.ts';
@@ -57,10 +57,10 @@ const PARALLEL_REQUESTS = 16;
 export class Snapshot implements ClusterState {
   readonly client: Client;
   readonly signal: AbortSignal | undefined;
-  readonly items = new Map<string, Item>();
+  readonly items = new Map<string, SimulatedObject>();
   readonly nodes = new Map<string, Node | undefined>();
   readonly unchecked: Unchecked[] = [];
-  readonly verdicts = new Map<string, Verdict>();
+  readonly checkResults = new Map<string, PreflightResult>();
   /** Sends each change as a dry run, and adds the server's warnings to `warnings`. */
   readonly dryRun: Api;
   readonly warnings = new Set<string>();
@@ -88,7 +88,7 @@ export class Snapshot implements ClusterState {
   }
 
   /** The objects that have been read so far. */
-  get all(): readonly Item[] {
+  get all(): readonly SimulatedObject[] {
     return [...this.items.values()];
   }
 
@@ -98,7 +98,7 @@ export class Snapshot implements ClusterState {
   }
 
   /** Like {@link set}, for any object. */
-  async existing(type: Type, { namespace, name, uid }: Named): Promise<Item> {
+  async existing(type: Type, { namespace, name, uid }: Named): Promise<SimulatedObject> {
     const found = await this.find({ ...type, namespace, name });
     if (!found || (uid !== undefined && uid !== found.uid)) throw missingError({ ...type, name, uid }, found);
     if (namespace !== undefined) await this.loadNamespace(namespace);
@@ -106,15 +106,15 @@ export class Snapshot implements ClusterState {
   }
 
   /** Reads the object with this name. @throws UserError if its kind is unknown or it can't be read */
-  find(ref: ObjectRef & { readonly resource?: string }): Promise<Item | undefined> {
+  find(ref: ObjectRef & { readonly resource?: string }): Promise<SimulatedObject | undefined> {
     return this.#once(nameKey(ref), async () => {
       const { client, signal } = this;
       for (const part of [ref.name, ref.namespace]) if (part !== undefined) assertPathSegment(part);
-      const type = { ...ref, resource: ref.resource ?? (await resourceOf(client, ref, signal)).name };
+      const type = { ...ref, resource: ref.resource ?? (await discoverResource(client, ref, signal)).name };
       const isWhole = READ_WHOLE.some((whole) => hasType(ref, whole));
       const path = apiPath(type.apiVersion, type.resource, ref);
       const raw = await getObject(client, path, signal, isWhole ? undefined : METADATA);
-      return raw && this.#add(isWhole ? itemOf(type, raw) : metadataItem(type, raw), !isWhole);
+      return raw && this.#add(isWhole ? createItem(type, raw) : metadataItem(type, raw), !isWhole);
     });
   }
 
@@ -130,12 +130,12 @@ export class Snapshot implements ClusterState {
   }
 
   /** Adds an object that was read by other means. */
-  include(type: Type, raw: RawObject): Item {
-    return this.#add(itemOf(type, raw), false);
+  include(type: Type, raw: RawObject): SimulatedObject {
+    return this.#add(createItem(type, raw), false);
   }
 
   /** Returns the pods that a set owns. */
-  podsOf(set: Item): readonly PodItem[] {
+  podsOf(set: SimulatedObject): readonly PodItem[] {
     return this.all.filter(isPod).filter((pod) => isOwnedBy(pod, set));
   }
 
@@ -183,7 +183,7 @@ export class Snapshot implements ClusterState {
     await this.#once(`metadata ${groupOf(type)}/${type.resource} ${namespace}`, async () => {
       if (type.kind === 'Secret' && !this.#readSecrets)
         return void this.unchecked.push({ resource: type.resource, namespace });
-      const trim = (raw: unknown): Item => metadataItem(type, raw as RawObject);
+      const trim = (raw: unknown): SimulatedObject => metadataItem(type, raw as RawObject);
       const timeout = isExtension(type) ? { timeout: EXTENSION_TIMEOUT } : {};
       const options = { trim, accept: METADATA_LIST, ...timeout };
       for (const item of await this.#list(type, namespace, options, MAX_DEPENDENTS)) this.#add(item, true);
@@ -263,7 +263,7 @@ export class Snapshot implements ClusterState {
     });
   }
 
-  async loadVolumes(claims: readonly Item[]): Promise<void> {
+  async loadVolumes(claims: readonly SimulatedObject[]): Promise<void> {
     const names = claims.flatMap((claim) => volumeOf(claim) || []);
     const wanted = new Set(names.filter((name) => !this.#loads.has(`volume ${name}`)));
     const isListed = wanted.size > FEW ? this.#listVolumes(wanted) : false;
@@ -282,15 +282,20 @@ export class Snapshot implements ClusterState {
   }
 
   /** Lists objects without adding them to the snapshot. Returns undefined if the user may not do so. */
-  async listIfAllowed(type: Type, namespace?: string, keep = (_item: Item) => true) {
-    const trim = (raw: unknown): Item | undefined => [itemOf(type, raw as RawObject)].find(keep);
+  async listIfAllowed(type: Type, namespace?: string, keep = (_item: SimulatedObject) => true) {
+    const trim = (raw: unknown): SimulatedObject | undefined =>
+      [createItem(type, raw as RawObject)].find(keep);
     const { client, signal } = this;
     const path = apiPath(type.apiVersion, type.resource, { namespace });
     return (await listAll({ client, path, signal, trim }).catch(ifForbidden(undefined)))?.objects;
   }
 
   /** Like {@link listIfAllowed}, but notes a missing permission in `unchecked`. */
-  async list(type: Type, namespace?: string, keep?: (item: Item) => boolean): Promise<readonly Item[]> {
+  async list(
+    type: Type,
+    namespace?: string,
+    keep?: (item: SimulatedObject) => boolean,
+  ): Promise<readonly SimulatedObject[]> {
     const items = await this.listIfAllowed(type, namespace, keep);
     if (!items) this.unchecked.push({ resource: type.resource, namespace, isForbidden: true });
     return items ?? [];
@@ -307,7 +312,7 @@ export class Snapshot implements ClusterState {
   async #loadKind(apiVersion: string, kind: string, namespace: string): Promise<void> {
     if (NAMESPACED.some((type) => hasType({ apiVersion, kind }, type))) return;
     try {
-      const { name, namespaced } = await resourceOf(this.client, { apiVersion, kind }, this.signal);
+      const { name, namespaced } = await discoverResource(this.client, { apiVersion, kind }, this.signal);
       if (namespaced) await this.loadMetadata({ apiVersion, kind, resource: name }, namespace);
     } catch (error) {
       if (!hasCode(error, 'invalid', 'server', 'timeout', 'forbidden')) throw error;
@@ -315,8 +320,8 @@ export class Snapshot implements ClusterState {
     }
   }
 
-  #listItems(type: Type, namespace: string | undefined): Promise<readonly Item[]> {
-    const trim = (raw: unknown): Item => itemOf(type, raw as RawObject);
+  #listItems(type: Type, namespace: string | undefined): Promise<readonly SimulatedObject[]> {
+    const trim = (raw: unknown): SimulatedObject => createItem(type, raw as RawObject);
     return this.#list(type, namespace, { trim, protobuf: type === types.Pod ? POD : undefined });
   }
 
@@ -325,7 +330,7 @@ export class Snapshot implements ClusterState {
   }
 
   /** Keeps the first version of an object, so that a step's precondition and its prediction agree. */
-  #add(item: Item, isPartial: boolean): Item {
+  #add(item: SimulatedObject, isPartial: boolean): SimulatedObject {
     const known = this.items.get(item.uid);
     if (known && (isPartial || !this.#partial.delete(item.uid))) return known;
     if (isPartial) this.#partial.add(item.uid);

@@ -11,13 +11,13 @@ import { permissionText } from '../dialog/planText.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 
 /**
- * Checks the permissions of the steps, and sends each of their writes as a dry run. Returns the steps with what the server would add to
- * them, and a refusal if one of them would fail.
+ * Checks the permissions of the steps, and sends each of their writes as a dry run. Returns the steps with
+ * what the server would add to them, and a refusal if one of them would fail.
  * @throws UserError if the server can't be reached
  */
 export async function trySteps(snapshot: Snapshot, steps: readonly Step[]): Promise<Draft> {
   const checked = steps.filter((step) => !handlerOf(step).skipsAccessReview);
-  const refusals = await denied(snapshot, permissionsOf(checked));
+  const refusals = await checkPermissions(snapshot, requiredPermissions(checked));
   if (refusals.length > 0) return { steps, risks: refusals };
   const removal = steps.findIndex(
     ({ type, object }) => type === 'delete' && groupOf(object) === 'admissionregistration.k8s.io',
@@ -58,12 +58,12 @@ export function isRejection(error: unknown): error is UserError {
   return error instanceof ApiError && (hasCode(error, 'forbidden', 'invalid') || isFromWebhook);
 }
 
-export function permissionsOf(steps: readonly Step[]): readonly Permission[] {
+export function requiredPermissions(steps: readonly Step[]): readonly Permission[] {
   const all = steps.flatMap((step) => handlerOf(step).permissions(step));
   return [...new Map(all.map((permission) => [JSON.stringify(permission), permission])).values()];
 }
 
-export async function denied(
+export async function checkPermissions(
   snapshot: Snapshot,
   permissions: readonly Permission[],
 ): Promise<readonly Risk[]> {

@@ -22,7 +22,7 @@ export function* exceededQuotas({ model, steps }: SimulatedChange): Iterable<Ris
 
 /** Says what admission changes beyond the steps. The effects already include it. */
 export function* mutationRisks({ model }: Outcome): Iterable<Risk> {
-  for (const [{ kind, name }, { mutations = [] }] of model.fates) {
+  for (const [{ kind, name }, { mutations = [] }] of model.changed) {
     const changes = mutations.filter((change) => !isDefault(change));
     if (changes.length === 0) continue;
     const isInSpec = affects(changes, 'spec');

@@ -2,9 +2,9 @@ import type { V1PodSpec } from '@kubernetes/client-node';
 import { parsePodName } from '../../domain/names.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { exclusionsOf } from '../../state/needs/placement.ts';
+import { findExclusions } from '../../state/needs/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import { dataMounts, storageOf, type ContainerStorage } from '../../systems/dataLocation.ts';
+import { dataMounts, analyzeStorage, type ContainerStorage } from '../../systems/dataLocation.ts';
 import type { Mount, Storage } from '../../systems/mounts.ts';
 import type { FieldChange } from '../model/changeText.ts';
 import { controllerOf, isPod, type PodItem } from '../model/item.ts';
@@ -20,7 +20,7 @@ import { revisionOf } from '../model/sets.ts';
 type PodSpec = Json<V1PodSpec>;
 
 /** A deleted pod. */
-interface Leaving {
+interface DeletedPod {
   readonly pod: PodItem;
   /** From the template of the pod's own revision, if that is known. */
   readonly spec: PodSpec | undefined;
@@ -28,7 +28,7 @@ interface Leaving {
   readonly nextSpec: PodSpec | undefined;
 }
 
-export function leavingPods(rollout: Rollout): readonly Leaving[] {
+export function leavingPods(rollout: Rollout): readonly DeletedPod[] {
   const { model } = rollout;
   const specOf = (pod: PodItem): PodSpec | undefined => rollout.templateOf(revisionOf(pod))?.spec;
   const created = rollout.pods.filter((pod) => model.changeOf(pod).isCreated);
@@ -46,7 +46,7 @@ function statefulSetsOf({ rollouts }: Outcome): readonly Rollout[] {
 }
 
 /** Groups the deleted pods that may have data by their controller's name, or else by their own. */
-function podsWithState(outcome: Outcome): readonly (readonly [name: string, pods: readonly Leaving[]])[] {
+function podsWithState(outcome: Outcome): readonly (readonly [name: string, pods: readonly DeletedPod[]])[] {
   const ofSets = new Set(outcome.rollouts.flatMap(({ initialPods }) => initialPods));
   const others = outcome.model
     .deleted({ exceptTerminating: true })
@@ -65,7 +65,7 @@ export function storageIn(
   spec: PodSpec | undefined,
   claimTemplates: readonly string[],
 ): readonly ContainerStorage[] {
-  return storageOf(spec, claimTemplates, { name, namespace, ordinal: parsePodName(name)?.ordinal });
+  return analyzeStorage(spec, claimTemplates, { name, namespace, ordinal: parsePodName(name)?.ordinal });
 }
 
 /** A pod can be older than its set's claim templates, so only its own claims count. */
@@ -77,7 +77,7 @@ export function currentStorage(pod: PodItem, spec = pod.spec): readonly Containe
 }
 
 /** An unknown image is assumed to have data only in a StatefulSet. */
-function dataIn(storage: Storage, { pod, spec }: Leaving): readonly Mount[] {
+function dataIn(storage: Storage, { pod, spec }: DeletedPod): readonly Mount[] {
   const isStateful =
     controllerOf(pod)?.kind === 'StatefulSet' || pod.labels['statefulset.kubernetes.io/pod-name'];
   const containers = currentStorage(pod, spec).filter(({ data }) => isStateful || data?.mount);
@@ -110,26 +110,26 @@ function hasFailure({ failures }: PodItem, container: string): boolean {
   return failures.some((reason) => reason.type === 'container' && reason.name === container);
 }
 
-function hostPathsOf(leaving: Leaving): readonly string[] {
+function findHostPaths(leaving: DeletedPod): readonly string[] {
   return dataIn('hostPath', leaving).flatMap(({ source }) => source ?? []);
 }
 
 /** Returns the re-created pods of StatefulSets whose data is in a `hostPath` volume. */
-export function podsLeavingHostPaths(outcome: Outcome): readonly Leaving[] {
+export function podsLeavingHostPaths(outcome: Outcome): readonly DeletedPod[] {
   return statefulSetsOf(outcome)
     .flatMap(leavingPods)
-    .filter((leaving) => leaving.nextSpec !== undefined && hostPathsOf(leaving).length > 0);
+    .filter((leaving) => leaving.nextSpec !== undefined && findHostPaths(leaving).length > 0);
 }
 
 /** Without a list of all nodes, only a template that names the node rules out the others. */
-function canMove(model: Model, { pod, nextSpec }: Leaving): boolean {
+function canMove(model: Model, { pod, nextSpec }: DeletedPod): boolean {
   const placement = placementSpec(nextSpec);
   const { nodes, hasAllNodes } = model.state;
   if (!hasAllNodes)
     return (placement.nodeName ?? placement.nodeSelector?.['kubernetes.io/hostname']) !== pod.node;
   return [...nodes].some(
     ([name, node]) =>
-      node && name !== pod.node && !model.isClosed(name) && exclusionsOf(placement, node).length === 0,
+      node && name !== pod.node && !model.isClosed(name) && findExclusions(placement, node).length === 0,
   );
 }
 
@@ -140,7 +140,7 @@ export function* hostPaths(outcome: Outcome): Iterable<Risk> {
   for (const [isClosed, all] of Map.groupBy(moving, ({ pod }) => model.isClosed(pod.node))) {
     const objects = all.map(({ pod }) => pod);
     const nodes = [...new Set(objects.map(({ node = '' }) => node))];
-    yield { code: 'host-path', objects, paths: [...new Set(all.flatMap(hostPathsOf))], nodes, isClosed };
+    yield { code: 'host-path', objects, paths: [...new Set(all.flatMap(findHostPaths))], nodes, isClosed };
   }
 }
 
@@ -151,14 +151,14 @@ export function* lostResizes(outcome: Outcome): Iterable<Risk> {
     // Only a resize increases the generation. Changes by admission apply to the successor, too.
     .filter(({ pod }) => pod.generation > 1);
   for (const all of Map.groupBy(resized, (leaving) => JSON.stringify(revertedAmounts(leaving))).values()) {
-    const changes = revertedAmounts(all[0] as Leaving);
+    const changes = revertedAmounts(all[0] as DeletedPod);
     if (changes.length > 0) yield { code: 'resize-lost', objects: all.map(({ pod }) => pod), changes };
   }
 }
 
-function revertedAmounts({ pod, spec, nextSpec }: Leaving): readonly FieldChange[] {
-  const [old, next] = [amountsOf(spec ?? nextSpec ?? {}), amountsOf(nextSpec ?? {})];
-  return [...amountsOf(pod.spec)].flatMap(([field, amount]) => {
+function revertedAmounts({ pod, spec, nextSpec }: DeletedPod): readonly FieldChange[] {
+  const [old, next] = [listResources(spec ?? nextSpec ?? {}), listResources(nextSpec ?? {})];
+  return [...listResources(pod.spec)].flatMap(([field, amount]) => {
     const differs = (other: string | undefined): boolean =>
       other !== undefined && parseQuantity(other) !== parseQuantity(amount);
     const isLost = differs(old.get(field)) && differs(next.get(field));
@@ -166,7 +166,7 @@ function revertedAmounts({ pod, spec, nextSpec }: Leaving): readonly FieldChange
   });
 }
 
-function amountsOf({ containers = [], initContainers = [] }: PodSpec): ReadonlyMap<string, string> {
+function listResources({ containers = [], initContainers = [] }: PodSpec): ReadonlyMap<string, string> {
   const amounts = new Map<string, string>();
   for (const { name, resources = {} } of [...containers, ...initContainers]) {
     for (const type of ['requests', 'limits'] as const) {

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import { managerOf, managerText, type Manager } from '../../state/objects/managers.ts';
-import { isSet, nameKey, type AnySet, type Item } from '../model/item.ts';
+import { detectManager, managerText, type Manager } from '../../state/objects/managers.ts';
+import { isSet, nameKey, type AnySet, type SimulatedObject } from '../model/item.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Prediction, SimulatedChange } from './prediction.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import type { Managed } from '../dialog/managerRiskTypes.ts';
-import type { Model, Fate } from '../model/model.ts';
+import type { Model, ObjectChange } from '../model/model.ts';
 import { deletesClaims } from '../model/sets.ts';
 import { sentences } from '../dialog/riskType.ts';
 
 interface ManagedChange extends Managed {
-  readonly item: Item;
+  readonly item: SimulatedObject;
   readonly before: AnySet;
   /** False for a manifest or an edit, which may have fields that an operator leaves alone, and for Resume. */
   readonly fightsOperator: boolean;
@@ -21,21 +21,21 @@ export function* managedChanges({ steps, model }: SimulatedChange): Iterable<Man
   const writes = Map.groupBy(steps, ({ object }) => object.uid);
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
   const isApply = steps.some(({ type }) => type === 'apply');
-  for (const [item, change] of model.fates) {
+  for (const [item, change] of model.changed) {
     const ownSteps = writes.get(item.uid);
     const before = model.original(item)?.raw;
     const action = actionOf(change);
     if (!ownSteps || !before || !action || ownSteps.some(isRestart)) continue;
     const isSetOrEdited = isSet(item) || ownSteps.some(({ type }) => type === 'editSet');
     const mayConflict = isSetOrEdited && action !== 'delete' && !isApply;
-    const manager = managerOf(item.kind, item.raw.metadata) ?? (mayConflict && serverSideKubectl(before));
+    const manager = detectManager(item.kind, item.raw.metadata) ?? (mayConflict && serverSideKubectl(before));
     if (!manager || !isConcerned(model, manager, isSetOrEdited)) continue;
     const fightsOperator = !isResumed && (action !== 'update' || ownSteps.some(steersPods));
     yield { item, before, manager, action, fightsOperator };
   }
 }
 
-function actionOf({ isDeleted, successor, changes = [] }: Fate): ManagedChange['action'] | undefined {
+function actionOf({ isDeleted, successor, changes = [] }: ObjectChange): ManagedChange['action'] | undefined {
   if (isDeleted) return 'delete';
   if (successor) return 'recreate';
   return changes.length > 0 ? 'update' : undefined;
@@ -63,7 +63,8 @@ function serverSideKubectl({ metadata }: AnySet): ManagedChange['manager'] | und
 /** An owner counts as an operator only for a set or a live edit, and only if the change doesn't delete it. */
 function isConcerned(model: Model, manager: ManagedChange['manager'], isSetOrEdited: boolean): boolean {
   if (manager.type !== 'operator') return true;
-  const isOwner = ({ kind, name }: Item): boolean => kind === manager.kind && name === manager.name;
+  const isOwner = ({ kind, name }: SimulatedObject): boolean =>
+    kind === manager.kind && name === manager.name;
   return isSetOrEdited && !model.marked('isDeleted').some(isOwner);
 }
 
@@ -86,7 +87,7 @@ export function* managerRisks(prediction: Prediction): Iterable<Risk> {
 /** Names the managers of the sets of which only pods are replaced. */
 export function* managedPods({ rollouts, steps }: Prediction): Iterable<Risk> {
   for (const { set } of rollouts) {
-    const manager = managerOf(set.kind, set.raw.metadata);
+    const manager = detectManager(set.kind, set.raw.metadata);
     const isChanged = steps.some((step) => nameKey(step.object) === nameKey(set) && !isRestart(step));
     if (manager && !isChanged && !set.isTerminating)
       yield { code: 'managed', manager, action: 'replacePods' };

@@ -1,4 +1,4 @@
-import { membershipOf, type Membership, memberCommands } from '../../systems/members.ts';
+import { detectMembership, type Membership, memberCommands } from '../../systems/members.ts';
 import type { AnySet } from '../model/item.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
@@ -9,7 +9,7 @@ export function* memberRisks({ model, rollouts }: Outcome): Iterable<Risk> {
     const before: AnySet | undefined = model.original(set)?.raw;
     if (!before || set.kind !== 'StatefulSet' || set.isTerminating) continue;
     const [from, to] = [before.spec?.replicas ?? 1, set.raw.spec?.replicas ?? 1];
-    const membership = to > 0 && to !== from && membershipOf(set.raw);
+    const membership = to > 0 && to !== from && detectMembership(set.raw);
     if (membership) yield* scalingRisks(set.name, membership, from, to);
   }
 }

@@ -1,10 +1,10 @@
 import type { V1CronJob, V1PodSpec, V1Service } from '@kubernetes/client-node';
 import { isSameJson } from '../../base/json.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { referencesOf } from '../../state/needs/references.ts';
+import { findPodReferences } from '../../state/needs/references.ts';
 import type { Effect } from '../model/consequences.ts';
 import { groupOf, hasType, isPod, isSet, types } from '../model/item.ts';
-import type { AnySet, Item, PodItem, Type } from '../model/item.ts';
+import type { AnySet, SimulatedObject, PodItem, Type } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Prediction, SimulatedChange } from './prediction.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
@@ -13,11 +13,11 @@ import { selects } from '../model/sets.ts';
 
 // What a change breaks in objects that it doesn't touch.
 
-type Labels = Item['labels'];
+type Labels = SimulatedObject['labels'];
 
 /** Returns the lists that the risks in this file need. Sets have already been read. */
 export function neighborsToRead(outcome: SimulatedChange): readonly { type: Type; namespace: string }[] {
-  const lists = (items: readonly Item[], ...wanted: readonly Type[]) => {
+  const lists = (items: readonly SimulatedObject[], ...wanted: readonly Type[]) => {
     const namespaces = new Set(items.flatMap(({ namespace }) => namespace ?? []));
     return [...namespaces].flatMap((namespace) => wanted.map((type) => ({ type, namespace })));
   };
@@ -28,7 +28,7 @@ export function neighborsToRead(outcome: SimulatedChange): readonly { type: Type
 }
 
 /** Returns the deleted objects that a workload can refer to. */
-function deletedReferences(outcome: Outcome): readonly Item[] {
+function deletedReferences(outcome: Outcome): readonly SimulatedObject[] {
   return outcome.model.deleted({ exceptTerminating: true }).filter((item) => {
     if (groupOf(item) !== '' || outcome.model.changeOf(item).cause === 'namespace') return false;
     // A controller creates this ServiceAccount again.
@@ -37,23 +37,23 @@ function deletedReferences(outcome: Outcome): readonly Item[] {
   });
 }
 
-function editedConfigMaps({ steps, model }: SimulatedChange): readonly Item[] {
+function editedConfigMaps({ steps, model }: SimulatedChange): readonly SimulatedObject[] {
   const edits = steps.filter(({ type, object }) => type === 'editSet' && hasType(object, types.ConfigMap));
   return edits.flatMap(({ object }) => model.find(object) ?? []);
 }
 
-function podSpecOf({ kind, raw }: Item): Json<V1PodSpec> {
+function podSpecOf({ kind, raw }: SimulatedObject): Json<V1PodSpec> {
   const spec = kind === 'CronJob' ? (raw as Json<V1CronJob>).spec?.jobTemplate?.spec : (raw as AnySet).spec;
   return spec?.template?.spec ?? {};
 }
 
-function refersTo(workload: Item, { kind, namespace, name }: Item): boolean {
+function refersTo(workload: SimulatedObject, { kind, namespace, name }: SimulatedObject): boolean {
   if (workload.namespace !== namespace) return false;
   if (kind === 'Service') return (workload.raw as AnySet).spec?.serviceName === name;
   const spec = podSpecOf(workload);
   if (kind === 'ServiceAccount') return spec.serviceAccountName === name;
   const others = kind === 'Secret' ? (spec.imagePullSecrets ?? []) : [];
-  const references = referencesOf(spec).filter((reference) => reference.kind === kind);
+  const references = findPodReferences(spec).filter((reference) => reference.kind === kind);
   return [...references, ...others].some((reference) => reference.name === name);
 }
 
@@ -79,24 +79,27 @@ export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
   }
 }
 
-function missingKeys({ kind, name, raw }: Item, users: readonly Item[]): readonly string[] {
+function missingKeys(
+  { kind, name, raw }: SimulatedObject,
+  users: readonly SimulatedObject[],
+): readonly string[] {
   const existing = Object.keys({ ...(raw['data'] as object), ...(raw['binaryData'] as object) });
-  const references = users.flatMap((user) => referencesOf(podSpecOf(user)));
+  const references = users.flatMap((user) => findPodReferences(podSpecOf(user)));
   const required = references.filter((use) => use.kind === kind && use.name === name && !use.isOptional);
   return [...new Set(required.flatMap(({ key }) => key ?? []))].filter((key) => !existing.includes(key));
 }
 
-function templateLabelsOf(workload: Item | undefined): Labels {
+function templateLabelsOf(workload: SimulatedObject | undefined): Labels {
   return (workload?.raw as AnySet | undefined)?.spec?.template?.metadata?.labels ?? {};
 }
 
-function isWorkload(item: Item): boolean {
+function isWorkload(item: SimulatedObject): boolean {
   return isSet(item) || hasType(item, types.Deployment);
 }
 
 /** Returns the workloads whose pod template loses or changes a label. */
-function relabeledWorkloads(model: Model): readonly Item[] {
-  return [...model.fates.keys()].filter(isWorkload).filter((workload) => {
+function relabeledWorkloads(model: Model): readonly SimulatedObject[] {
+  return [...model.changed.keys()].filter(isWorkload).filter((workload) => {
     const after = templateLabelsOf(workload);
     const before = templateLabelsOf(model.original(workload));
     return Object.entries(before).some(([key, value]) => after[key] !== value);
@@ -104,7 +107,7 @@ function relabeledWorkloads(model: Model): readonly Item[] {
 }
 
 /** Returns a pod's labels after its update. Labels that aren't from the template are assumed to return. */
-function updatedLabels(model: Model, pod: Item, relabeled: readonly Item[]): Labels {
+function updatedLabels(model: Model, pod: SimulatedObject, relabeled: readonly SimulatedObject[]): Labels {
   const workload = relabeled.find(
     ({ namespace, raw }) => namespace === pod.namespace && selects((raw as AnySet).spec?.selector, pod),
   );
@@ -114,7 +117,7 @@ function updatedLabels(model: Model, pod: Item, relabeled: readonly Item[]): Lab
   return { ...Object.fromEntries(others), ...templateLabelsOf(workload) };
 }
 
-function selectorOf(service: Item | undefined): Labels {
+function selectorOf(service: SimulatedObject | undefined): Labels {
   return (service?.raw as Json<V1Service> | undefined)?.spec?.selector ?? {};
 }
 
@@ -126,7 +129,7 @@ function matches(selector: Labels, labels: Labels): boolean {
 
 /** Finds the Services that stop selecting pods, because labels or their selector change. */
 export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
-  const isService = (item: Item): boolean => hasType(item, types.Service);
+  const isService = (item: SimulatedObject): boolean => hasType(item, types.Service);
   const relabeled = relabeledWorkloads(model);
   const changed = model
     .marked('changes')
@@ -136,11 +139,12 @@ export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
   );
   const created = model.marked('isCreated').filter(isWorkload);
   for (const service of [...changed, ...unchanged]) {
-    const isNear = ({ namespace }: Item): boolean => namespace === service.namespace;
+    const isNear = ({ namespace }: SimulatedObject): boolean => namespace === service.namespace;
     const after = selectorOf(service);
     const before = changed.includes(service) ? selectorOf(model.original(service)) : after;
     const pods = [...model.state.items.values()].filter(isPod).filter(isNear);
-    const staysSelected = (pod: Item): boolean => matches(after, updatedLabels(model, pod, relabeled));
+    const staysSelected = (pod: SimulatedObject): boolean =>
+      matches(after, updatedLabels(model, pod, relabeled));
     const dropped = pods.filter((pod) => matches(before, pod.labels) && !staysSelected(pod));
     if (dropped.length === 0 || Object.keys(after).length === 0) continue;
     const hasOthers =

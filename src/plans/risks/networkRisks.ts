@@ -2,24 +2,34 @@ import { compareNames } from '../../domain/names.ts';
 import { placementOn } from '../../state/needs/placement.ts';
 import { isNetworkPlugin } from '../../state/objects/network.ts';
 import { placementSpec, trimNode } from '../../state/objects/trim.ts';
-import { controllerOf, isPod, isSet, types, type Item, type PodItem, type SetItem } from '../model/item.ts';
+import {
+  controllerOf,
+  isPod,
+  isSet,
+  types,
+  type SimulatedObject,
+  type PodItem,
+  type SetItem,
+} from '../model/item.ts';
 import { isUnchecked, type Model } from '../model/model.ts';
 import { isPlacementChange } from '../simulation/daemonSetController.ts';
 import type { Prediction } from './prediction.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 
 /**
- * Says what happens to the network of nodes that lose the pod of their network plugin, for good or for a while.
- * The kernel keeps forwarding without that pod, but its routes and policies go stale. Traffic through Cilium's proxies is interrupted
- * ("Upgrade Impact" in its Upgrade Guide), and Calico marks the node as NetworkUnavailable (node/pkg/lifecycle/shutdown).
+ * Says what happens to the network of nodes that lose the pod of their network plugin, for good or for a
+ * while. The kernel keeps forwarding without that pod, but its routes and policies go stale. Traffic through
+ * Cilium's proxies is interrupted ("Upgrade Impact" in its Upgrade Guide), and Calico marks the node as
+ * NetworkUnavailable (node/pkg/lifecycle/shutdown).
  */
 export function* networkRisks({ model, rollouts }: Prediction): Iterable<Risk> {
   for (const set of [...model.state.items.values()].filter(isSet)) {
     if (set.kind !== 'DaemonSet' || !isNetworkPlugin(set.raw)) continue;
-    const isOwn = (item: Item): item is PodItem => isPod(item) && controllerOf(item)?.uid === set.uid;
+    const isOwn = (item: SimulatedObject): item is PodItem =>
+      isPod(item) && controllerOf(item)?.uid === set.uid;
     const deleted = model.deleted({ exceptTerminating: true }).filter(isOwn);
     const remaining = model.pods.filter(isOwn).filter((pod) => !pod.isTerminating);
-    const covered = new Set(remaining.filter((pod) => !model.blockages.has(pod)).map(({ node }) => node));
+    const covered = new Set(remaining.filter((pod) => !model.obstacles.has(pod)).map(({ node }) => node));
     const vacated = deleted.map(({ node = '' }) => node).filter((node) => !covered.has(node));
     const lost = [...new Set([...vacated, ...newlyExcluded(model, set)])].sort(compareNames);
     const isDeleted = !set.isTerminating && (model.find(set)?.isTerminating ?? true);
@@ -39,6 +49,6 @@ function newlyExcluded(model: Model, set: SetItem): readonly string[] {
   return [...model.state.nodes].flatMap(([name, node]) => {
     if (!node || !placementOn(before, node).shouldRun) return [];
     const item = model.named(types.Node, undefined, name);
-    return placementOn(after, item && model.fates.has(item) ? trimNode(item.raw) : node).keep ? [] : name;
+    return placementOn(after, item && model.changed.has(item) ? trimNode(item.raw) : node).keep ? [] : name;
   });
 }

@@ -1,6 +1,6 @@
 import type { ClaimUser } from '../../state/session/claimUsers.ts';
 import type { Availability, Effect } from '../model/consequences.ts';
-import type { Item } from '../model/item.ts';
+import type { SimulatedObject } from '../model/item.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { KnownRule, OperatorState } from '../dialog/managerRiskTypes.ts';
@@ -29,7 +29,7 @@ interface UnknownController {
 
 /** Objects that somebody else may delete as a result of a change. */
 export type ExternalDeletion = (KnownRule | UnknownController) & {
-  readonly objects: readonly Item[];
+  readonly objects: readonly SimulatedObject[];
   /** True if it may reach claims that weren't read. */
   readonly isIncomplete?: boolean;
 };
@@ -39,5 +39,5 @@ export interface RelatedObjects {
   /** By the UID of a set. Running operators are missing. */
   readonly operators: ReadonlyMap<string, OperatorState>;
   /** The Services and the workloads other than sets that the change can break. */
-  readonly neighbors: readonly Item[];
+  readonly neighbors: readonly SimulatedObject[];
 }

@@ -1,18 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import type { V1HorizontalPodAutoscaler, V1PodDisruptionBudget } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
-import { referencesOf } from '../../state/needs/references.ts';
+import { findPodReferences } from '../../state/needs/references.ts';
 import { repairSince } from '../../state/objects/repair.ts';
-import { roleOf } from '../../state/objects/managers.ts';
+import { detectRole } from '../../state/objects/managers.ts';
 import { isVoter } from '../../systems/members.ts';
-import { serverOf } from '../../systems/server.ts';
+import { detectServer } from '../../systems/server.ts';
 import { describeChanges } from '../model/changeText.ts';
 import type { Effect } from '../model/consequences.ts';
 import { exceededQuotas, mutationRisks, obstacleRisks } from './admissionRisks.ts';
 import { contestedPort } from '../simulation/daemonSetController.ts';
 import { hasLostVolume, hasUnknownContents, readyPods } from '../simulation/effects.ts';
 import { controllerOf, hasType, isClaim, isPod, isSet, types } from '../model/item.ts';
-import type { Item, PodItem, SetItem } from '../model/item.ts';
+import type { SimulatedObject, PodItem, SetItem } from '../model/item.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { shiftedOrdinals, unmountedVolumes, reconfiguredDirectories } from './unmountRisks.ts';
@@ -27,7 +27,7 @@ import type { Refusal, Risk } from '../dialog/riskTypes.ts';
 import { affects } from '../model/diff.ts';
 import type { Step } from '../steps/table.worker.ts';
 import { uncheckedKinds, uncheckedPods } from './uncheckedRisks.ts';
-import { offsetIn, revisionOf, selects, scaled } from '../model/sets.ts';
+import { offsetIn, revisionOf, selects, resolvePercentage } from '../model/sets.ts';
 import { stepObjects } from '../model/refs.ts';
 
 /** To add a risk to every plan, dialog and `cli plan`, add a function here. */
@@ -76,7 +76,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
 ];
 
 /** Returns the risks of a change, as values. `describeRisks` adds the texts. */
-export function risksOf(prediction: Prediction): readonly Risk[] {
+export function findRisks(prediction: Prediction): readonly Risk[] {
   return checks.flatMap((check) => [...check(prediction)]);
 }
 
@@ -118,7 +118,7 @@ export function* claimsInUse({ steps, model, claimUsers }: Prediction): Iterable
 
 function* dataLoss({ effects, model, rollouts }: Prediction): Iterable<Risk> {
   const lost = effects.filter(({ losesData, cause }) => losesData && cause !== 'reclaim');
-  const ephemeral = new Set([...model.fates.keys()].filter(isPod).flatMap((pod) => pod.ephemeralClaims));
+  const ephemeral = new Set([...model.changed.keys()].filter(isPod).flatMap((pod) => pod.ephemeralClaims));
   const claims = Map.groupBy(lost.filter(isClaim), ({ cause, name }) => {
     if (cause === 'terminating') return 'terminating';
     return ephemeral.has(name) ? 'ephemeral' : 'claims';
@@ -163,7 +163,7 @@ function* retention({ model, rollouts }: Prediction): Iterable<Risk> {
         yield { code: 'retention', name: set.name, policy };
     }
   }
-  for (const [volume, { isCreated, isDeleted }] of model.fates) {
+  for (const [volume, { isCreated, isDeleted }] of model.changed) {
     const policy = reclaimPolicyOf(volume);
     if (isCreated || isDeleted || policy === reclaimPolicyOf(model.original(volume))) continue;
     if (policy === 'Delete' || policy === 'Recycle') yield { code: 'retention', name: volume.name, policy };
@@ -213,12 +213,12 @@ function* readiness({ availability, rollouts, model }: Prediction): Iterable<Ris
 }
 
 function votingSystem({ raw }: SetItem): string | undefined {
-  const servers = raw.spec?.template?.spec?.containers?.flatMap((container) => serverOf(container) ?? []);
+  const servers = raw.spec?.template?.spec?.containers?.flatMap((container) => detectServer(container) ?? []);
   return servers?.find(isVoter)?.facts.system;
 }
 
 /** Returns the other sets that may vote with this one, such as an arbiter, and that keep a ready pod. */
-function votingPeers(model: Model, set: SetItem): readonly Item[] {
+function votingPeers(model: Model, set: SetItem): readonly SimulatedObject[] {
   const instanceOf = ({ labels }: SetItem) => labels['app.kubernetes.io/instance'];
   // MongoDB keeps its members in its data. Other systems list them, unless a release's files do.
   const mayBeListed = ({ name }: SetItem) =>
@@ -252,8 +252,8 @@ function* budgets({ model, steps }: Prediction): Iterable<Risk> {
     const { minAvailable = 0, maxUnavailable } = spec;
     const needed =
       maxUnavailable === undefined
-        ? scaled(minAvailable, expected)
-        : expected - scaled(maxUnavailable, expected);
+        ? resolvePercentage(minAvailable, expected)
+        : expected - resolvePercentage(maxUnavailable, expected);
     if (fewest >= now || fewest >= needed) continue;
     yield { code: 'budget', budget: budget.name, needed, ready: fewest, isDrain };
   }
@@ -284,8 +284,8 @@ function* primaries({ model, steps, rollouts }: Prediction): Iterable<Risk> {
       rollout.initialPods.map((pod) => [pod.uid, rollout.templateOf(revisionOf(pod)) ?? rollout.template]),
     ),
   );
-  const isPrimary = ({ uid, labels }: Item) =>
-    roleOf(labels, templates.get(uid)?.metadata?.labels) === 'primary';
+  const isPrimary = ({ uid, labels }: SimulatedObject) =>
+    detectRole(labels, templates.get(uid)?.metadata?.labels) === 'primary';
   const pods = model.deleted().filter(isPod).filter(isPrimary);
   if (pods.length > 0) yield { code: 'primary', objects: pods };
 }
@@ -336,12 +336,12 @@ function delaysSuccessor({ model, effects, steps }: Prediction): boolean {
 function* delays(prediction: Prediction): Iterable<Risk> {
   const { model, effects } = prediction;
   if (!effects.some(({ isDelayed }) => isDelayed)) return;
-  const blockers = [...model.blockers.values()];
-  const nodes = blockers.filter(({ type }) => type === 'node').map(({ name }) => name);
+  const reasons = [...model.waitReasons.values()];
+  const nodes = reasons.filter(({ type }) => type === 'node').map(({ name }) => name);
   if (nodes.length > 0) yield { code: 'waits-for-node', nodes, delaysSuccessor: delaysSuccessor(prediction) };
-  const pods = blockers.filter(({ type }) => type === 'pod').map(({ name }) => name);
+  const pods = reasons.filter(({ type }) => type === 'pod').map(({ name }) => name);
   if (pods.length > 0) yield { code: 'waits-for-pod', pods };
-  const finalizers = blockers.filter((blocker) => blocker.type === 'finalizer');
+  const finalizers = reasons.filter((reason) => reason.type === 'finalizer');
   for (const [finalizer, held] of Map.groupBy(finalizers, ({ name }) => name))
     yield { code: 'finalizer', finalizer, objects: held.map(({ object }) => object) };
 }
@@ -396,13 +396,13 @@ function* staleEnvironment({ effects, model }: Prediction): Iterable<Risk> {
     if (action !== 'update' || keys.length === 0 || !['ConfigMap', 'Secret'].includes(kind)) continue;
     const sets = model.sets
       .filter((set) => set.namespace === namespace && readsAtStart(set, kind, name, keys))
-      .filter((set) => model.podsOf(set).some((pod) => !model.fates.has(pod)));
+      .filter((set) => model.podsOf(set).some((pod) => !model.changed.has(pod)));
     if (sets.length > 0) yield { code: 'stale-environment', kind, name, objects: sets };
   }
 }
 
 function readsAtStart({ raw }: SetItem, kind: string, name: string, keys: readonly unknown[]): boolean {
-  return referencesOf(raw.spec?.template?.spec)
+  return findPodReferences(raw.spec?.template?.spec)
     .filter((reference) => reference.isReadOnce && reference.kind === kind && reference.name === name)
     .some(({ key }) => key === undefined || keys.includes(key));
 }

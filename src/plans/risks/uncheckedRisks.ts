@@ -13,9 +13,9 @@ export function* uncheckedPods({ model, rollouts }: Outcome): Iterable<Risk> {
     if ((set.raw.spec?.replicas ?? 0) > MAX_REPLICAS)
       yield { code: 'unchecked', type: 'replicas', objects: [set] };
   }
-  const unanswered = [...model.inquiries]
-    .map(([key, { type }]) => ({ type, ...state.verdicts.get(key) }))
-    .filter((verdict) => verdict.isUnchecked);
+  const unanswered = [...model.checks]
+    .map(([key, { type }]) => ({ type, ...state.checkResults.get(key) }))
+    .filter((result) => result.isUnchecked);
   const missing = new Set(unanswered.flatMap(({ missingPermission }) => missingPermission ?? []));
   const hasVolumes = model.newPods.some((pod) => model.claimsOf(pod).some(volumeOf));
   if (hasVolumes && isUnchecked(state, types.Volume)) missing.add(`get ${types.Volume.resource}`);

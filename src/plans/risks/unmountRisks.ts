@@ -1,5 +1,5 @@
 import { claimName } from '../../domain/names.ts';
-import { configMapsOf } from '../../state/needs/references.ts';
+import { findConfigMaps } from '../../state/needs/references.ts';
 import type { ContainerStorage } from '../../systems/dataLocation.ts';
 import { unmountedData, dataDirectoryKeys, directorySettings } from '../../systems/unmountedData.ts';
 import { isPod, types, isSet, type PodItem, type SetItem } from '../model/item.ts';
@@ -22,7 +22,7 @@ interface Replacement {
 
 export function* unmountedVolumes({ model, rollouts }: Outcome): Iterable<Risk> {
   const ofSets = new Set(rollouts.flatMap(({ initialPods }) => initialPods));
-  const others = [...model.fates].flatMap(([pod, { successor }]) =>
+  const others = [...model.changed].flatMap(([pod, { successor }]) =>
     isPod(pod) && !ofSets.has(pod) && successor && isPod(successor)
       ? { pod, before: currentStorage(pod), after: currentStorage(successor) }
       : [],
@@ -85,7 +85,7 @@ export function* shiftedOrdinals({ model, rollouts }: Outcome): Iterable<Risk> {
 
 /** Finds the sets whose data directory changes in a ConfigMap or Secret. */
 export function* reconfiguredDirectories({ model }: Outcome): Iterable<Risk> {
-  for (const [item, { changes }] of model.fates) {
+  for (const [item, { changes }] of model.changed) {
     const { kind, namespace, name } = item;
     if (!changes || (kind !== 'ConfigMap' && kind !== 'Secret')) continue;
     const isInFile =
@@ -95,7 +95,7 @@ export function* reconfiguredDirectories({ model }: Outcome): Iterable<Risk> {
       const keys = spec.containers?.flatMap((container) => dataDirectoryKeys(container, kind, name));
       const isChanged =
         changes.some(({ path }) => keys?.includes(path[1])) ||
-        (isInFile && configMapsOf(spec).includes(name));
+        (isInFile && findConfigMaps(spec).includes(name));
       const volumes = claimsUsedBy(model.state, set).map((claim) => claim.name);
       if (set.namespace === namespace && volumes.length > 0 && isChanged)
         yield { code: 'data-unmounted', pods: [set.name], volumes, isCertain: false };

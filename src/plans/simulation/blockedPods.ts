@@ -1,9 +1,9 @@
-import type { Blockage } from '../model/inquiries.ts';
+import type { Obstacle } from '../model/checks.ts';
 import type { PodItem } from '../model/item.ts';
 import type { Rollout } from './rollout.ts';
 
 /** An ordinal or node whose new pod won't exist, or won't start. */
-export interface BlockedPod extends Blockage, Pick<PodItem, 'name' | 'node'> {
+export interface BlockedPod extends Obstacle, Pick<PodItem, 'name' | 'node'> {
   /** Whether the change deletes its current pod. */
   readonly isLost: boolean;
 }
@@ -27,9 +27,9 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
     if (isBlocked) blocked.set(member, { ...pod, reason, isLost: old !== undefined });
   }
   for (const [member, pod] of created) {
-    const blockage = model.blockages.get(pod);
-    if (blockage)
-      blocked.set(member, { name: pod.name, node: pod.node, ...blockage, isLost: deleted.has(member) });
+    const obstacle = model.obstacles.get(pod);
+    if (obstacle)
+      blocked.set(member, { name: pod.name, node: pod.node, ...obstacle, isLost: deleted.has(member) });
   }
   return blocked;
 }

@@ -4,7 +4,7 @@ import { placementSpec } from '../../state/objects/trim.ts';
 import { diff } from '../model/diff.ts';
 import type { PodItem } from '../model/item.ts';
 import type { Rollout } from './rollout.ts';
-import { revisionOf, scaled, isAvailable } from '../model/sets.ts';
+import { revisionOf, resolvePercentage, isAvailable } from '../model/sets.ts';
 
 // Follows pkg/controller/daemon in Kubernetes 1.33 to 1.37.
 
@@ -27,13 +27,15 @@ export function syncDaemonSet(rollout: Rollout): void {
   const failed = nodes.filter((node) => !manage(rollout, node, surges));
   // After an error on any node, `updateDaemonSet` skips the rolling update.
   if (type === 'OnDelete' || failed.length > 0 || model.version !== version) return;
-  if (surges) surge(rollout, nodes, Math.max(1, scaled(rollingUpdate.maxSurge ?? 1, desired)));
-  else replace(rollout, nodes, Math.max(1, scaled(rollingUpdate.maxUnavailable ?? 1, desired)));
+  if (surges) surge(rollout, nodes, Math.max(1, resolvePercentage(rollingUpdate.maxSurge ?? 1, desired)));
+  else replace(rollout, nodes, Math.max(1, resolvePercentage(rollingUpdate.maxUnavailable ?? 1, desired)));
 }
 
 function hasSurge({ set }: Rollout): boolean {
   const { type, rollingUpdate } = set.raw.spec?.updateStrategy ?? {};
-  return set.kind === 'DaemonSet' && type !== 'OnDelete' && scaled(rollingUpdate?.maxSurge ?? 0, 1) > 0;
+  return (
+    set.kind === 'DaemonSet' && type !== 'OnDelete' && resolvePercentage(rollingUpdate?.maxSurge ?? 0, 1) > 0
+  );
 }
 
 /** Returns the host port that a pod and its successor both need (kubernetes/kubernetes#106417). */

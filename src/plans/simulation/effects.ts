@@ -1,13 +1,13 @@
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { causeOf } from '../../state/causes/cause.ts';
+import { lookUpCause } from '../../state/causes/cause.ts';
 import { deletedUids, type Availability, type Effect } from '../model/consequences.ts';
 import type { Change } from '../model/diff.ts';
 import { groupOf, hasType, isClaim, isPod, refOf, types, isOwnedBy } from '../model/item.ts';
-import type { Item, PodItem } from '../model/item.ts';
+import type { SimulatedObject, PodItem } from '../model/item.ts';
 import { isUnchecked, reclaimPolicyOf, volumeOf } from '../model/model.ts';
-import type { ClusterState, Unchecked, Fate, Model } from '../model/model.ts';
+import type { ClusterState, Unchecked, ObjectChange, Model } from '../model/model.ts';
 import { blockedPods, type BlockedPod } from './blockedPods.ts';
 import { templateChanges } from './revisions.ts';
 import type { Rollout } from './rollout.ts';
@@ -15,7 +15,7 @@ import type { Outcome } from './simulate.worker.ts';
 import { revisionOf } from '../model/sets.ts';
 
 /** Returns the effects. Of those that an obstacle delays, it includes only lost claims and data. */
-export function effectsOf(outcome: Outcome): readonly Effect[] {
+export function computeEffects(outcome: Outcome): readonly Effect[] {
   const effects = differences(outcome);
   if (!outcome.unblocked) return effects;
   const [blocked] = outcome.rollouts.flatMap((rollout) => [...blockedPods(rollout).values()]);
@@ -32,19 +32,20 @@ export function deletesClaimOrData(effect: Effect): boolean {
 
 /** Compares the end of a simulation with its beginning. Objects that exist only in between have no effect. */
 function differences({ model, rollouts }: Outcome): readonly Effect[] {
-  const isLasting = (item: Item): boolean =>
+  const isLasting = (item: SimulatedObject): boolean =>
     !(model.changeOf(item).isCreated && model.changeOf(item).isDeleted);
   const newPods = new Map(model.newPods.filter(isLasting).map((pod) => [model.changeOf(pod).member, pod]));
   const rolloutOf = new Map(
     rollouts.flatMap((rollout) => rollout.initialPods.map((pod) => [pod, rollout] as const)),
   );
   const blocked = new Map(rollouts.flatMap((rollout) => [...blockedPods(rollout)]));
-  const memberOf = (item: Item): string => (isPod(item) && rolloutOf.get(item)?.memberOf(item)) || '';
-  const successorOf = (item: Item): Item | undefined =>
+  const memberOf = (item: SimulatedObject): string =>
+    (isPod(item) && rolloutOf.get(item)?.memberOf(item)) || '';
+  const successorOf = (item: SimulatedObject): SimulatedObject | undefined =>
     model.changeOf(item).successor ?? newPods.get(memberOf(item));
   const successors = new Set(model.deleted().map(successorOf));
   const known = new Map<string, readonly Change[]>();
-  return [...model.fates.keys()].filter(isLasting).flatMap((item): readonly Effect[] => {
+  return [...model.changed.keys()].filter(isLasting).flatMap((item): readonly Effect[] => {
     const change = model.changeOf(item);
     const base = { ...refOf(item), losesData: false, ...nodeOf(item), ...delayOf(change) };
     if (change.isCreated) {
@@ -70,22 +71,22 @@ function differences({ model, rollouts }: Outcome): readonly Effect[] {
 
 function obstacleOf(pod: BlockedPod | undefined): Pick<Effect, 'obstacle'> {
   if (!pod) return {};
-  const { code, summary } = causeOf(pod.reason);
+  const { code, summary } = lookUpCause(pod.reason);
   return { obstacle: { code, summary } };
 }
 
-function nodeOf(item: Item): Pick<Effect, 'node'> {
+function nodeOf(item: SimulatedObject): Pick<Effect, 'node'> {
   return isPod(item) && item.owners.some(({ kind }) => kind === 'DaemonSet') ? { node: item.node } : {};
 }
 
-function delayOf({ isDelayed, isDeleted, isGone }: Fate): Pick<Effect, 'isDelayed'> {
+function delayOf({ isDelayed, isDeleted, isGone }: ObjectChange): Pick<Effect, 'isDelayed'> {
   return isDelayed || (isDeleted && !isGone) ? { isDelayed: true } : {};
 }
 
 function revisionChanges(
   rollout: Rollout | undefined,
-  pod: Item,
-  successor: Item,
+  pod: SimulatedObject,
+  successor: SimulatedObject,
   known: Map<string, readonly Change[]>,
 ): readonly Change[] {
   const [from, to] = [revisionOf(pod), revisionOf(successor)];
@@ -97,12 +98,12 @@ function revisionChanges(
   });
 }
 
-export function isSnapshot(item: Pick<Item, 'apiVersion' | 'kind'>): boolean {
+export function isSnapshot(item: Pick<SimulatedObject, 'apiVersion' | 'kind'>): boolean {
   return groupOf(item) === 'snapshot.storage.k8s.io' && /^VolumeSnapshot(Content)?$/.test(item.kind);
 }
 
 /** Returns whether deleting a cluster-scoped object can delete data that couldn't be read. */
-export function hasUnknownContents(state: ClusterState, item: Item): boolean {
+export function hasUnknownContents(state: ClusterState, item: SimulatedObject): boolean {
   if (item.namespace !== undefined || hasType(item, types.Volume)) return false;
   // The pods of a deleted node are deleted, too (pkg/controller/podgc).
   if (hasType(item, types.Node)) return true;
@@ -117,7 +118,7 @@ export function hasUnknownContents(state: ClusterState, item: Item): boolean {
 }
 
 /** Returns whether a claim's volume is known to be gone. Lost can also mean that it has another claim. */
-export function hasLostVolume(state: ClusterState, claim: Item | undefined): boolean {
+export function hasLostVolume(state: ClusterState, claim: SimulatedObject | undefined): boolean {
   const name = volumeOf(claim);
   return (
     (claim?.raw as Json<V1PersistentVolumeClaim> | undefined)?.status?.phase === 'Lost' &&
@@ -127,7 +128,7 @@ export function hasLostVolume(state: ClusterState, claim: Item | undefined): boo
 }
 
 /** Returns whether deleting an object loses data. An unread volume is assumed to go with its claim. */
-function holdsData(model: Model, item: Item): boolean {
+function holdsData(model: Model, item: SimulatedObject): boolean {
   if (hasType(item, types.Volume)) return reclaimPolicyOf(item) !== 'Retain';
   if (!isClaim(item)) return isSnapshot(item) || model.changeOf(item).cause === 'definition';
   if (hasLostVolume(model.state, item)) return false;
@@ -145,14 +146,14 @@ export function readyPods(model: Model, isSelected: (pod: PodItem) => boolean): 
 }
 
 /** Returns the availability of the sets that stay. */
-export function availabilityOf({ model, rollouts }: Outcome): readonly Availability[] {
+export function computeAvailability({ model, rollouts }: Outcome): readonly Availability[] {
   return rollouts
     .filter(({ set }) => !set.isTerminating && !model.changeOf(set).isCreated)
     .map(({ set }) => ({ set: refOf(set), ...readyPods(model, (pod) => isOwnedBy(pod, set)) }));
 }
 
 /** Returns the claims of deleted pods that stay. */
-export function keptClaims({ model }: Outcome): readonly Item[] {
+export function keptClaims({ model }: Outcome): readonly SimulatedObject[] {
   const pods = model.marked('isDeleted').filter(isPod);
   const claims = new Set(pods.flatMap((pod) => model.claimsOf(pod)));
   return [...claims].filter((claim) => !claim.isTerminating && model.original(claim));

@@ -1,24 +1,25 @@
 import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
-import { causeOf, found } from '../../state/causes/cause.ts';
+import { lookUpCause, found } from '../../state/causes/cause.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { claimObstacle, claimOfVolume } from '../../state/needs/claims.ts';
-import { referencesOf } from '../../state/needs/references.ts';
+import { findPodReferences } from '../../state/needs/references.ts';
 import { isUsableNode, usableNodes } from '../../state/needs/usableNodes.ts';
 import type { Node } from '../../state/objects/objects.ts';
 import { placementSpec, trimClaim } from '../../state/objects/trim.ts';
-import type { Blockage } from '../model/inquiries.ts';
-import { controllerOf, types, type Item, type PodItem } from '../model/item.ts';
+import type { Obstacle } from '../model/checks.ts';
+import { controllerOf, types, type SimulatedObject, type PodItem } from '../model/item.ts';
 import { volumeOf, type Model } from '../model/model.ts';
 import { createIfAdmitted } from './admission.ts';
 import type { Rollout } from './rollout.ts';
 import { revisionOf } from '../model/sets.ts';
 
 /**
- * Creates the ephemeral claims of a new pod, and returns the first thing that keeps it from starting: a claim, the nodes, an object that
- * it refers to, or the failure of a peer. Ignores free resources and pod affinity. Without a `rollout`, only the claims are checked.
+ * Creates the ephemeral claims of a new pod, and returns the first thing that keeps it from starting: a
+ * claim, the nodes, an object that it refers to, or the failure of a peer. Ignores free resources and pod
+ * affinity. Without a `rollout`, only the claims are checked.
  */
-export function preparePod(model: Model, pod: PodItem, rollout: Rollout | undefined): Blockage | undefined {
+export function preparePod(model: Model, pod: PodItem, rollout: Rollout | undefined): Obstacle | undefined {
   const rejection = createEphemeralClaims(model, pod);
   // A pod that started now would keep the ephemeral claim of its predecessor forever.
   const awaitsOwnClaim = model.unusableClaims(pod).some((name) => pod.ephemeralClaims.includes(name));
@@ -56,7 +57,7 @@ function unusableClaim(model: Model, pod: PodItem): Reason | undefined {
   return exists ? { type: 'claim', name, phase: 'Bound', deleting: true } : found('claim-missing', { name });
 }
 
-function missingVolume(model: Model, claim: Item): Reason | undefined {
+function missingVolume(model: Model, claim: SimulatedObject): Reason | undefined {
   const { spec, status } = claim.raw as Json<V1PersistentVolumeClaim>;
   // Without a status, the server hasn't seen the claim, and may still add the default class.
   if (volumeOf(claim) !== undefined || !status) return claimObstacle(trimClaim(claim.raw));
@@ -90,15 +91,15 @@ function missingReference(rollout: Rollout, pod: PodItem): Reason | undefined {
   const { spec } = rollout.templateOf(revisionOf(pod)) ?? {};
   // This driver creates Secrets when it mounts a volume.
   const createsSecrets = spec?.volumes?.some(({ csi }) => csi?.driver === 'secrets-store.csi.k8s.io');
-  const required = referencesOf(spec).filter(
+  const required = findPodReferences(spec).filter(
     ({ kind, isOptional }) => !isOptional && !(createsSecrets && kind === 'Secret'),
   );
   return firstReason(required, (reference) => {
-    const verdict = model.ask({ type: 'reference', namespace, reference });
-    if (!verdict || verdict.isUnchecked) return undefined;
+    const result = model.ask({ type: 'reference', namespace, reference });
+    if (!result || result.isUnchecked) return undefined;
     const { kind, name } = reference;
     return model.named(types[kind], namespace, name)
-      ? verdict.obstacle
+      ? result.obstacle
       : found('object-missing', { kind, name });
   });
 }
@@ -109,7 +110,7 @@ function firstReason<T>(values: readonly T[], check: (value: T) => Reason | unde
 }
 
 /** Finds a pod of the set whose failure shows that the new pod's image or revision doesn't work. */
-function failingPeer(rollout: Rollout, pod: PodItem): Blockage | undefined {
+function failingPeer(rollout: Rollout, pod: PodItem): Obstacle | undefined {
   const { servingMembers, servingRevisions } = rollout;
   // The pod replaces a working one, with a revision that works nowhere.
   const isUnproven = servingMembers.has(rollout.memberOf(pod)) && !servingRevisions.has(revisionOf(pod));
@@ -126,7 +127,7 @@ function hasSameBadImage(pod: PodItem, peer: PodItem, failure: Reason): boolean 
   if (failure.type !== 'container') return false;
   const { image } = containersOf(peer).find(({ name }) => name === failure.name) ?? {};
   if (!containersOf(pod).some((container) => container.image === image)) return false;
-  const { code } = causeOf(failure);
+  const { code } = lookUpCause(failure);
   if (code === 'image-not-found' || code === 'image-name-invalid') return true;
   // Another revision may have a pull secret, and another node other credentials.
   const isOnOtherNode = pod.node !== undefined && pod.node !== peer.node;

@@ -1,7 +1,7 @@
 import type { V1ControllerRevision, V1PodTemplateSpec } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 import { type Change, diff } from '../model/diff.ts';
-import { controllerOf, hasType, types, type Item, type SetItem } from '../model/item.ts';
+import { controllerOf, hasType, types, type SimulatedObject, type SetItem } from '../model/item.ts';
 import { revisionOf, selects } from '../model/sets.ts';
 
 export type Template = Json<V1PodTemplateSpec>;
@@ -21,14 +21,14 @@ export interface Revision {
 export const NEW_REVISION = 'new';
 
 /** Returns whether a set owns an object, or will adopt it. */
-export function belongsTo(set: SetItem, item: Item): boolean {
+export function belongsTo(set: SetItem, item: SimulatedObject): boolean {
   if (item.namespace !== set.namespace) return false;
   const owner = controllerOf(item);
   return owner ? owner.uid === set.uid : selects(set.raw.spec?.selector, item);
 }
 
 /** Returns the revisions of a set among `items`, newest first. */
-export function revisionsOf(set: SetItem, items: Iterable<Item>): readonly Revision[] {
+export function findRevisions(set: SetItem, items: Iterable<SimulatedObject>): readonly Revision[] {
   return [...items]
     .filter((item) => hasType(item, types.Revision) && 'data' in item.raw && belongsTo(set, item))
     .map((item) => {

@@ -6,7 +6,7 @@ import { controllerOf, nameKey, types, type PodItem, type SetItem } from '../mod
 import type { Model } from '../model/model.ts';
 import { merged } from '../model/mergePatch.ts';
 import { createIfAdmitted } from './admission.ts';
-import { belongsTo, NEW_REVISION, revisionsOf, templateChanges } from './revisions.ts';
+import { belongsTo, NEW_REVISION, findRevisions, templateChanges } from './revisions.ts';
 import type { Revision, Template } from './revisions.ts';
 import { revisionOf, claimTemplatesOf } from '../model/sets.ts';
 
@@ -36,7 +36,7 @@ export class Rollout {
   constructor(model: Model, set: SetItem, before: SetItem) {
     this.model = model;
     this.set = set;
-    this.revisions = revisionsOf(before, model.state.items.values());
+    this.revisions = findRevisions(before, model.state.items.values());
     if (!set.isTerminating) this.#adoptPods();
     this.initialPods = this.pods;
     this.failingPods = this.pods.filter(({ failures }) => failures.length > 0).slice(0, MAX_FAILING_PODS);
@@ -111,7 +111,7 @@ export class Rollout {
       spec,
       ownFields:
         typeof position === 'string' ? nodeFields(position, spec) : this.#ordinalFields(position, spec),
-      fate: { member: this.memberOf({ name, node }), revision },
+      change: { member: this.memberOf({ name, node }), revision },
     });
     if ('reason' in result) return void this.uncreated.set(position, result.reason);
     const created = result.item as PodItem;

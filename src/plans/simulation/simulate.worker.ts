@@ -1,6 +1,6 @@
 import { memo } from '../../base/memo.ts';
 import type { RawObject } from '../../kube/api/types.ts';
-import { types, type Item, type PodItem, type SetItem } from '../model/item.ts';
+import { types, type SimulatedObject, type PodItem, type SetItem } from '../model/item.ts';
 import { diff } from '../model/diff.ts';
 import { merged } from '../model/mergePatch.ts';
 import { isUnchecked, Model, type ClusterState } from '../model/model.ts';
@@ -22,15 +22,16 @@ export interface Outcome {
 }
 
 /**
- * Simulates the steps and all reactions of the controllers. It assumes that new pods become ready unless `preparePod` finds an obstacle, and that
- * controllers act at the worst moment for availability. Where they wait for something that is broken now, it continues as if that had been
- * repaired, and marks all later effects as delayed. So are the effects of the steps that follow one which may never end.
+ * Simulates the steps and all reactions of the controllers. It assumes that new pods become ready unless
+ * `preparePod` finds an obstacle, and that controllers act at the worst moment for availability. Where they
+ * wait for something that is broken now, it continues as if that had been repaired, and marks all later
+ * effects as delayed. So are the effects of the steps that follow one which may never end.
  */
 export function simulate(state: ClusterState, steps: readonly Step[]): Outcome {
   const { model, rollouts } = run(state, steps, false);
   const isRejected = ({ uncreated }: Rollout): boolean =>
     [...uncreated.values()].some(({ type }) => type === 'found');
-  if (model.blockages.size === 0 && !rollouts.some(isRejected)) return { model, rollouts };
+  if (model.obstacles.size === 0 && !rollouts.some(isRejected)) return { model, rollouts };
   return { model, rollouts, unblocked: run(state, steps, true) };
 }
 
@@ -59,7 +60,7 @@ const MAX_CHANGED = 200_000;
 
 class ControllerSimulation implements Simulation, Outcome {
   readonly model: Model;
-  readonly #rollouts = new Map<Item, Rollout>();
+  readonly #rollouts = new Map<SimulatedObject, Rollout>();
 
   constructor(state: ClusterState, ignoresObstacles: boolean) {
     this.model = new Model(state, (pod) => preparePod(this.model, pod, this.#rolloutWith(pod)));
@@ -88,7 +89,7 @@ class ControllerSimulation implements Simulation, Outcome {
       return model.version !== version;
     };
     while (phases.some(changes))
-      if (model.fates.size > MAX_CHANGED) throw new Error("The simulated controllers don't settle");
+      if (model.changed.size > MAX_CHANGED) throw new Error("The simulated controllers don't settle");
   }
 
   #sync(): void {

@@ -2,10 +2,10 @@ import { claimName, parseOrdinal } from '../../domain/names.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import type { StatefulSet } from '../../state/objects/objects.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
-import { nameKey, types, type Item, type PodItem } from '../model/item.ts';
+import { nameKey, types, type SimulatedObject, type PodItem } from '../model/item.ts';
 import { createIfAdmitted } from './admission.ts';
 import type { Rollout } from './rollout.ts';
-import { offsetIn, revisionOf, scaled, isAvailable, claimTemplatesOf } from '../model/sets.ts';
+import { offsetIn, revisionOf, resolvePercentage, isAvailable, claimTemplatesOf } from '../model/sets.ts';
 
 // Follows pkg/controller/statefulset in Kubernetes 1.33 to 1.37.
 
@@ -78,7 +78,7 @@ function hasStaleClaim(sync: Sync, offset: number): boolean {
 }
 
 /** Returns the existing claims of an ordinal. */
-function claimsAt({ rollout: { model, set }, spec }: Sync, ordinal: number): readonly Item[] {
+function claimsAt({ rollout: { model, set }, spec }: Sync, ordinal: number): readonly SimulatedObject[] {
   const names = spec.claimTemplates.map(({ name }) => claimName(name, set.name, ordinal));
   return names.flatMap((name) => model.named(types.Claim, set.namespace, name) ?? []);
 }
@@ -134,7 +134,8 @@ function createPod(sync: Sync, offset: number): PodItem | undefined {
   if (claimFailure) return void rollout.uncreated.set(ordinal, claimFailure);
   const other = model.named(types.Pod, namespace, `${set.name}-${ordinal}`);
   if (other) return void model.follow(other);
-  // `newVersionedStatefulSetPod`. Without `rollingUpdate`, which has no default if `type` is set, the pods that aren't updated act as the partition.
+  // `newVersionedStatefulSetPod`. Without `rollingUpdate`, which has no default if `type` is set, the pods
+  // that aren't updated act as the partition.
   const hasPartition = set.raw.spec?.updateStrategy?.rollingUpdate || spec.updateStrategy !== 'RollingUpdate';
   const partition =
     hasPartition || rollout.current === rollout.update
@@ -149,7 +150,7 @@ function createPod(sync: Sync, offset: number): PodItem | undefined {
 function updateClaimOwners(sync: Sync, pod: PodItem, isCondemned: boolean): void {
   const { rollout, spec } = sync;
   const { model, set } = rollout;
-  let owner: Item | undefined = spec.whenDeleted === 'Delete' ? set : undefined;
+  let owner: SimulatedObject | undefined = spec.whenDeleted === 'Delete' ? set : undefined;
   if (isCondemned && spec.whenScaled === 'Delete') owner = pod;
   for (const claim of claimsAt(sync, ordinalOf(rollout, pod))) {
     const others = claim.owners.filter(({ uid }) => uid !== set.uid && uid !== pod.uid);
@@ -189,7 +190,7 @@ function updatePods(sync: Sync): void {
   if (model.state.minorVersion >= 37 && !isOrdered)
     for (const pod of candidates.filter(isOutdated).filter(isStuck)) model.delete(pod, 'controller');
   const unavailable = replicas.filter((pod) => !isAvailable(pod)).length;
-  const budget = Math.max(1, scaled(most, spec.replicas, Math.floor)) - unavailable;
+  const budget = Math.max(1, resolvePercentage(most, spec.replicas, Math.floor)) - unavailable;
   const outdated = candidates.filter(isOutdated);
   for (let at = 0; budget > 0 && at < outdated.length; at += budget)
     if (!replace(sync, outdated.slice(at, at + budget))) return;

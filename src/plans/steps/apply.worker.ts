@@ -9,11 +9,11 @@ import type { Client } from '../../kube/client.ts';
 import type { ApplyOutcome } from '../model/applyOutcome.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { type Change, affects } from '../model/diff.ts';
-import { controllerOf, hasType, types, type Item, type PodItem } from '../model/item.ts';
+import { controllerOf, hasType, types, type SimulatedObject, type PodItem } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { isDefinition } from './helpers/provided.ts';
 import { readSame, permissionOn } from './helpers/requests.worker.ts';
-import { attempt } from './helpers/serverSideApply.worker.ts';
+import { applyOnce } from './helpers/serverSideApply.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 import { selects } from '../model/sets.ts';
 
@@ -43,7 +43,7 @@ export const applyHandler: StepHandler<ApplyStep> = {
     const item = model.named(object, object.namespace, object.name);
     if (!item) model.create(object, after);
     else if (changes.length > 0) model.update(item, after, changes);
-    if (item && hasType(item, types.Deployment)) updatePodsOf(model, item, changes);
+    if (item && hasType(item, types.Deployment)) simulateDeployment(model, item, changes);
   },
   run: (step, { client, signal }) => applyDocument(client, step, signal),
 };
@@ -68,7 +68,7 @@ async function applyDocument(
   const options = { dryRun: false, force, defaultNamespace: object.namespace ?? '', signal };
   const began = clock.now();
   const check = async (): Promise<ApplyOutcome | false> => {
-    const { outcome } = await attempt(client, manifest, options);
+    const { outcome } = await applyOnce(client, manifest, options);
     if (outcome.type !== 'failed' || !isKindNew) return outcome;
     const unserved = ['UnknownKind', 'UnknownVersion', 'NotFound'].includes(outcome.error.reason ?? '');
     return clock.now() - began > (unserved ? KIND_TIMEOUT : SCHEMA_TIMEOUT) && outcome;
@@ -79,7 +79,7 @@ async function applyDocument(
 }
 
 /** Approximates a Deployment's rollout, to find the claims that go with its pods. Real pods may differ. */
-function updatePodsOf(model: Model, deployment: Item, changes: readonly Change[]): void {
+function simulateDeployment(model: Model, deployment: SimulatedObject, changes: readonly Change[]): void {
   const { selector, template, replicas = 1 } = (deployment.raw as Json<V1Deployment>).spec ?? {};
   const hasNewTemplate = affects(changes, 'spec', 'template');
   if (!hasNewTemplate && !affects(changes, 'spec', 'replicas')) return;

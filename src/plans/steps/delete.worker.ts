@@ -9,7 +9,7 @@ import { allItems, getObject, METADATA, typedClients } from '../../kube/api/type
 import type { Json } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { isWorkload } from '../model/deleteOrder.ts';
-import { groupOf, hasType, isClaim, isPod, types, type Item } from '../model/item.ts';
+import { groupOf, hasType, isClaim, isPod, types, type SimulatedObject } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
 import { kubectlPath } from './helpers/kubectl.ts';
@@ -62,7 +62,8 @@ interface Workload {
 
 /**
  * Deletes an object by UID, and waits until it and its pods are gone. `timeout` is in ms.
- * @throws UserError `timeout` (the message says what blocks the deletion), or `conflict` if the object was replaced
+ * @throws UserError `timeout` (the message says what blocks the deletion), or `conflict` if the object was
+ * replaced
  */
 export async function deleteObject(
   client: Api,
@@ -73,7 +74,7 @@ export async function deleteObject(
   const { object } = step;
   const what = `${object.kind} ${object.name}`;
   const deleted = await sendDeletion(client, step, signal);
-  const selector = isWorkload(object.kind) && !step.orphan ? selectorOf(deleted) : undefined;
+  const selector = isWorkload(object.kind) && !step.orphan ? formatSelector(deleted) : undefined;
   const isGone = async (): Promise<boolean> => {
     const live = await getObject(client, pathOf(object), signal, METADATA);
     const pods = (await ownedPods(client, object, selector, { signal, accept: METADATA_LIST })).length;
@@ -82,11 +83,11 @@ export async function deleteObject(
     return live?.metadata?.uid !== object.uid && pods === 0;
   };
   if (await poll(isGone, { clock: client.clock, interval: new Backoff(100, 3_000), timeout, signal })) return;
-  const blockers = (await blockersOf(client, object, selector)).join('; ') || '—';
+  const reasons = (await readWaitReasons(client, object, selector)).join('; ') || '—';
   const seconds = Math.round(timeout / 1000);
   throw new UserError({
     code: 'timeout',
-    message: l10n.t('{0} still exists after {1} s. Blocked by: {2}.', what, seconds, blockers),
+    message: l10n.t('{0} still exists after {1} s. Blocked by: {2}.', what, seconds, reasons),
     remedy: l10n.t(
       'It remains marked for deletion. Fix the cause (for example a node that is down or a missing controller), then run the command again.',
     ),
@@ -122,7 +123,7 @@ export async function sendDeletion(
 }
 
 /** Returns a query value that selects at least the pods of a workload, or undefined if it has no selector. */
-function selectorOf(workload: Workload | undefined): string | undefined {
+function formatSelector(workload: Workload | undefined): string | undefined {
   const selector = workload?.spec?.selector;
   const labels = Object.entries(selector?.matchLabels ?? {});
   return selector && labels.map(([key, value]) => `${key}=${value}`).join(',');
@@ -142,7 +143,7 @@ async function ownedPods(
   ).catch(ifForbidden([]));
 }
 
-async function blockersOf(
+async function readWaitReasons(
   client: Api,
   object: StepObject,
   selector: string | undefined,
@@ -165,7 +166,7 @@ async function blockersOf(
   ];
 }
 
-function orphanDependents(model: Model, owner: Item): void {
+function orphanDependents(model: Model, owner: SimulatedObject): void {
   for (const item of model.dependentsOf(owner)) {
     const others = item.owners.filter(({ uid }) => uid !== owner.uid);
     model.setOwners(item, others);

@@ -59,8 +59,8 @@ export const deletePodHandler: StepHandler<DeletePodStep> = {
 };
 
 /**
- * Deletes exactly this pod, never its successor of the same name. Resolves when the server has marked the pod for deletion. With
- * `condition`, it skips a pod that doesn't meet it or no longer exists.
+ * Deletes exactly this pod, never its successor of the same name. Resolves when the server has marked the pod
+ * for deletion. With `condition`, it skips a pod that doesn't meet it or no longer exists.
  * @throws UserError `conflict` if the pod was replaced, `not-found` if it is gone
  */
 export async function deletePod(

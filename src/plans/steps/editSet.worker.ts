@@ -40,7 +40,8 @@ export const editSetHandler: StepHandler<EditSetStep> = {
 
 /**
  * Patches a set, and returns the server's response.
- * @throws UserError if the server rejects the patch, or (`conflict`) if someone else has changed one of its fields
+ * @throws UserError if the server rejects the patch, or (`conflict`) if someone else has changed one of its
+ * fields
  */
 export function sendEdit(
   api: Api,

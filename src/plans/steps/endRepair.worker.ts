@@ -10,8 +10,9 @@ import { waitForKubelet } from './helpers/waitForKubelet.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
 /**
- * Ends all containers of a pod, and only then deletes it. After a deletion alone, the successor could start beside the repair container: if
- * the grace period is 0, or if a DaemonSet has `maxSurge`. If the step is interrupted, the controller deletes the ended pod.
+ * Ends all containers of a pod, and only then deletes it. After a deletion alone, the successor could start
+ * beside the repair container: if the grace period is 0, or if a DaemonSet has `maxSurge`. If the step is
+ * interrupted, the controller deletes the ended pod.
  */
 export interface EndRepairStep extends BaseStep {
   readonly type: 'endRepair';
@@ -46,7 +47,10 @@ export const endRepairHandler: StepHandler<EndRepairStep> = {
   },
 };
 
-/** The kubelet kills a pod after its deadline. It reports the phase `Failed` only when no container runs (`mergePodStatus` in pkg/kubelet/status). */
+/**
+ * The kubelet kills a pod after its deadline. It reports the phase `Failed` only when no container runs
+ * (`mergePodStatus` in pkg/kubelet/status).
+ */
 async function expire(api: Api, pod: StepObject, signal: AbortSignal | undefined): Promise<void> {
   await patchSame(api, pod, () => ({ spec: { activeDeadlineSeconds: 1 } }), { signal });
 }

@@ -104,8 +104,8 @@ export async function resize(client: Api, claim: Named, size: string, signal?: A
 }
 
 /**
- * Returns whether the volume has grown as far as it can without a pod. An unbound claim gets its size later, when it is bound.
- * Some file systems grow only when a pod uses them.
+ * Returns whether the volume has grown as far as it can without a pod. An unbound claim gets its size later,
+ * when it is bound. Some file systems grow only when a pod uses them.
  */
 export function hasGrown({ status }: Claim, wanted: bigint): boolean {
   const isPending = status?.conditions?.some(

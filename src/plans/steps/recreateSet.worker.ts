@@ -13,14 +13,14 @@ import type { AnySet, SetItem } from '../model/item.ts';
 import { merged, SERVER_METADATA } from '../model/mergePatch.ts';
 import { missingError } from '../model/errors.ts';
 import type { StepObject } from '../model/refs.ts';
-import { definitionOf, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
+import { parseDefinition, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import { sendDeletion } from './delete.worker.ts';
 import { bytes } from './growClaim.worker.ts';
 import { CLIENT_SIDE_MANAGER } from './helpers/clientSideFields.worker.ts';
 import { kubectlPath, specPatch, type KubectlCommand } from './helpers/kubectl.ts';
 import {
   FIELD_MANAGER,
-  mutationOf,
+  findMutation,
   patchSame,
   pathOf,
   readSame,
@@ -64,8 +64,8 @@ export function isHalfDone({ metadata }: AnySet, { set }: SavedSet): boolean {
 }
 
 /**
- * Re-creates a StatefulSet to change fields that are immutable. Its pods and claims are kept, and the new set adopts them. The set is stored
- * from the first change until it is complete or was left as it was.
+ * Re-creates a StatefulSet to change fields that are immutable. Its pods and claims are kept, and the new set
+ * adopts them. The set is stored from the first change until it is complete or was left as it was.
  * @throws UserError (`conflict`) if someone else has changed, deleted or created the set
  */
 export async function recreateSet(
@@ -78,7 +78,7 @@ export async function recreateSet(
   if (object.uid === saved.set.uid) {
     const live = await readLiving(client, object, signal);
     // Labels and annotations can have changed without a new generation.
-    saved = { ...saved, manifest: JSON.stringify({ ...live, spec: definitionOf(saved).spec }) };
+    saved = { ...saved, manifest: JSON.stringify({ ...live, spec: parseDefinition(saved).spec }) };
     await tryCreation(client, object, saved, signal);
     await savedSets.save(saved);
     // In a resumed run, the policy can already be `Retain`.
@@ -122,11 +122,11 @@ async function tryRecreation(
     ...(saved.heldTemplate && { template: null, updateStrategy: null }),
   };
   const comparable = ({ spec }: AnySet) => ({ spec: merged(spec, ignored) });
-  const onCreation = mutationOf(comparable(toCreate(saved)), comparable(created));
+  const onCreation = findMutation(comparable(toCreate(saved)), comparable(created));
   // The new set is completed with an update. Until it exists, the old one stands in for it.
   const onUpdate = object.uid === undefined ? undefined : await tryPatch(api, object, {}, { signal });
   const expected = toCreate(saved);
-  return mutationOf(expected, merged(merged(expected, onCreation ?? {}), onUpdate ?? {}) as AnySet);
+  return findMutation(expected, merged(merged(expected, onCreation ?? {}), onUpdate ?? {}) as AnySet);
 }
 
 /** Validates the new set before the old one is deleted. The server checks some fields only on creation. */
@@ -192,7 +192,7 @@ async function deleteOld(
 /** Reverts the change of `retainClaims`, unless someone else has changed the set since. */
 async function restorePolicy(client: Client, object: StepObject, saved: SavedSet): Promise<void> {
   const live = (await getObject<AnySet>(client, pathOf(object))) ?? {};
-  const before = definitionOf(saved);
+  const before = parseDefinition(saved);
   const { uid, generation, deletionTimestamp } = live.metadata ?? {};
   if (uid !== object.uid || generation !== object.generation || deletionTimestamp) return;
   if (!retainsAll(live) || retainsAll(before)) return;
@@ -205,7 +205,7 @@ async function createNew(client: Client, object: StepObject, saved: SavedSet): P
   const live = await getObject<AnySet>(client, pathOf(object));
   if (!live) await create(client, object, toCreate(saved));
   if (!live || live.metadata?.uid === saved.set.uid) return false;
-  const { spec = {}, metadata = {} } = definitionOf(saved);
+  const { spec = {}, metadata = {} } = parseDefinition(saved);
   if (!isHalfDone(live, saved)) {
     // The response to the last request may have been lost.
     const isSame = isSameJson(replaceableFields(live.spec), replaceableFields(spec));
@@ -241,11 +241,12 @@ export function replaceableFields(spec: AnySet['spec'] = {}): Record<(typeof REP
 }
 
 /**
- * Returns the definition without the fields that the server sets. A new set takes its first template as the revision for the pods below the
- * partition. So a held set starts with the old template, and with a partition that keeps all pods.
+ * Returns the definition without the fields that the server sets. A new set takes its first template as the
+ * revision for the pods below the partition. So a held set starts with the old template, and with a partition
+ * that keeps all pods.
  */
 function toCreate(saved: SavedSet): AnySet {
-  const { metadata = {}, status: _status, spec = {}, ...rest } = definitionOf(saved);
+  const { metadata = {}, status: _status, spec = {}, ...rest } = parseDefinition(saved);
   const held = saved.heldTemplate && {
     template: saved.heldTemplate,
     updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: spec.replicas } },
@@ -279,15 +280,15 @@ async function retrying({ clock }: Client, advance: () => Promise<boolean>): Pro
 }
 
 /**
- * Saves the set to a file, in case re-creating it fails. The first commands fail unless the set is still the planned one, so that pasting
- * the commands again doesn't overwrite the file.
+ * Saves the set to a file, in case re-creating it fails. The first commands fail unless the set is still the
+ * planned one, so that pasting the commands again doesn't overwrite the file.
  */
 function recreationCommands(step: RecreateSetStep): readonly KubectlCommand[] | undefined {
   const { object, saved, isResumed } = step;
   if (isResumed || saved.heldTemplate) return undefined;
   const path = kubectlPath(object);
   const { uid = '', generation = 0 } = object;
-  const { spec = {} } = definitionOf(saved);
+  const { spec = {} } = parseDefinition(saved);
   const file = `${object.name}-${uid.slice(0, 8)}.yaml`;
   const waitFor = (condition: string) => ['wait', path, `--for=jsonpath=${condition}`];
   const fields = Object.fromEntries(REPLACEABLE.map((field) => [field, spec[field] ?? null]));
@@ -310,7 +311,7 @@ function recreationCommands(step: RecreateSetStep): readonly KubectlCommand[] | 
 
 /** The set keeps its item, because its successor adopts the same pods and revisions. */
 function simulateRecreation({ object, saved }: RecreateSetStep, { model }: Simulation): void {
-  const definition = definitionOf(saved);
+  const definition = parseDefinition(saved);
   const item = model.named(object, object.namespace, object.name);
   if (!item) {
     model.create(object, definition);

@@ -5,7 +5,15 @@ import { METADATA_LIST } from '../../kube/api/list.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { objectLabel } from '../model/changeText.ts';
-import { isClaim, itemOf, metadataItem, types, type AnySet, type Item, type SetItem } from '../model/item.ts';
+import {
+  isClaim,
+  createItem,
+  metadataItem,
+  types,
+  type AnySet,
+  type SimulatedObject,
+  type SetItem,
+} from '../model/item.ts';
 import { merged } from '../model/mergePatch.ts';
 import type { Model } from '../model/model.ts';
 import {
@@ -48,11 +56,11 @@ export const retainClaimsHandler: StepHandler<RetainClaimsStep> = {
 };
 
 /**
- * Ensures that deleting a set keeps its claims, and returns the set's generation. With `whenDeleted: Delete`, a StatefulSet owns its claims.
- * With `whenScaled: Delete`, a pod that is being removed owns its claims.
+ * Ensures that deleting a set keeps its claims, and returns the set's generation. With `whenDeleted: Delete`,
+ * a StatefulSet owns its claims. With `whenScaled: Delete`, a pod that is being removed owns its claims.
  *
- * This function changes the policy to `Retain`, waits until the controller has seen it, and then removes the owner references. The
- * controller removes them, too, but only from the claims of ready pods.
+ * This function changes the policy to `Retain`, waits until the controller has seen it, and then removes the
+ * owner references. The controller removes them, too, but only from the claims of ready pods.
  * @throws UserError if this fails. In that case, nothing has been deleted.
  */
 export async function retainClaims(
@@ -60,7 +68,7 @@ export async function retainClaims(
   { object, claims: others }: Pick<RetainClaimsStep, 'object' | 'claims'>,
   signal: AbortSignal | undefined,
 ): Promise<number> {
-  const set = itemOf(object, await readSame(client, object, signal)) as SetItem;
+  const set = createItem(object, await readSame(client, object, signal)) as SetItem;
   let generation = set.raw.metadata?.generation ?? 0;
   if (!retainsAll(set.raw)) {
     const patched = await patchSame(client, { ...object, generation }, () => RETAINING, { signal });
@@ -89,7 +97,7 @@ export async function tryRetention(
   { object, claims, keepsPods }: Omit<RetainClaimsStep, 'type'>,
   signal: AbortSignal | undefined,
 ): Promise<object | undefined> {
-  const set = itemOf(object, await readSame(api, object, signal)) as SetItem;
+  const set = createItem(object, await readSame(api, object, signal)) as SetItem;
   const mutation: AnySet | undefined = retainsAll(set.raw)
     ? undefined
     : await tryPatch(api, object, RETAINING, { signal });
@@ -125,7 +133,7 @@ async function detachClaims(
   const { namespace = '' } = set;
   const { core } = await typedClients(client, { signal, accept: METADATA_LIST });
   const claims = await allItems((page) => core.listNamespacedPersistentVolumeClaim({ namespace, ...page }));
-  const isAttached = (claim: Item): boolean =>
+  const isAttached = (claim: SimulatedObject): boolean =>
     retainedOwners(set, claim, others).length < claim.owners.length;
   for (const claim of claims.map(toItem).filter(isAttached)) {
     const patchOf = (live: RawObject) => {
@@ -148,7 +156,11 @@ export const RETAIN = { whenDeleted: 'Retain', whenScaled: 'Retain' };
 const RETAINING = { spec: { persistentVolumeClaimRetentionPolicy: RETAIN } };
 
 /** Returns the owners that a claim keeps in the step `retainClaims`. */
-export function retainedOwners(set: SetItem, claim: Item, others: readonly string[]): Item['owners'] {
+export function retainedOwners(
+  set: SetItem,
+  claim: SimulatedObject,
+  others: readonly string[],
+): SimulatedObject['owners'] {
   if (others.includes(claim.uid)) return [];
   const isOwn = isTemplateClaim(claim.name, set);
   return claim.owners.filter(({ uid, kind }) => uid !== set.uid && !(isOwn && kind === 'Pod'));

@@ -27,14 +27,17 @@ export interface StepHandler<S extends BaseStep> {
   text(step: S): string;
   permissions(step: S): readonly Permission[];
   /**
-   * Returns the equivalent commands without `-n`, or undefined if kubectl can't do the same safely. Steps that one command covers together
-   * have no commands of their own.
+   * Returns the equivalent commands without `-n`, or undefined if kubectl can't do the same safely. Steps
+   * that one command covers together have no commands of their own.
    */
   kubectl(step: S): readonly KubectlCommand[] | undefined;
   /**
-   * Decides whether the effects are predicted again before the step runs, so that it loses no more data than the user has confirmed.
-   * - `directly`: it deletes a claim, or the pod or namespace that holds one. The step is always checked, on its own.
-   * - `indirectly`: controllers may delete data because of it. All remaining steps are checked, unless that has just happened.
+   * Decides whether the effects are predicted again before the step runs, so that it loses no more data than
+   * the user has confirmed.
+   * - `directly`: it deletes a claim, or the pod or namespace that holds one. The step is always checked, on
+   *   its own.
+   * - `indirectly`: controllers may delete data because of it. All remaining steps are checked, unless that
+   *   has just happened.
    */
   canDeleteData(step: S): 'directly' | 'indirectly' | false;
   /** Makes the step's own change in the model. The simulation adds the reactions of the controllers. */

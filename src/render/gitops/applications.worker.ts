@@ -5,19 +5,19 @@ import { at, mapsAt, scalarsIn, stringAt, tokenOf, type YamlNode } from '../../m
 import type { KubeObject } from '../../manifests/yaml/parse.ts';
 import { chartAt } from '../helm/remoteChart.ts';
 import { textAt, valuesIn, type DeclaredRelease } from './declaredRelease.ts';
-import { localChart, type Surroundings } from './references.worker.ts';
+import { localChart, type LookupScope } from './references.worker.ts';
 
 /** Reads the charts of an Application of Argo CD, or of the template of an ApplicationSet. */
 export async function applicationReleases(
   { kind, node, name = '' }: KubeObject,
-  around: Surroundings,
+  around: LookupScope,
 ): Promise<readonly DeclaredRelease[]> {
   const isTemplate = kind === 'ApplicationSet';
   const spec = isTemplate ? at(node, 'spec', 'template', 'spec') : at(node, 'spec');
   const sources = mapsAt(spec, 'sources').map(({ map }) => map);
   const releases: DeclaredRelease[] = [];
   for (const source of sources.length > 0 ? sources : [at(spec, 'source')]) {
-    const chart = await chartOf(source, around);
+    const chart = await findChart(source, around);
     if (!source || chart === undefined) continue;
     const hasParameters = isTemplate && scalarsIn(source).some(({ text }) => text.includes('{{'));
     const paths = scalarsIn(at(source, 'helm', 'valueFiles')).map(({ text }) => text);
@@ -41,9 +41,9 @@ export async function applicationReleases(
 }
 
 /** Returns undefined for a source that doesn't seem to be a chart. */
-async function chartOf(
+async function findChart(
   source: YamlNode | undefined,
-  around: Surroundings,
+  around: LookupScope,
 ): Promise<DeclaredRelease['chart'] | undefined> {
   const url = textAt(source, 'repoURL');
   const version = textAt(source, 'targetRevision').replace(/^HEAD$/, '');
@@ -60,13 +60,13 @@ async function chartOf(
 function valuesFile(
   path: string,
   source: YamlNode,
-  { file, repository }: Surroundings,
+  { file, repository }: LookupScope,
 ): Promise<string | undefined> {
   const fromRoot = /^[$/]/.test(path) ? path.slice(path.indexOf('/')) : join(textAt(source, 'path'), path);
   return repository.resolve(fromRoot, file.uri);
 }
 
-function inlineValues(helm: YamlNode | undefined, { file }: Surroundings): DeclaredRelease['values'] {
+function inlineValues(helm: YamlNode | undefined, { file }: LookupScope): DeclaredRelease['values'] {
   const parameters = mapsAt(helm, 'parameters').map(({ map }) => {
     const root = at(map, 'value');
     const parameter = { name: textAt(map, 'name'), isString: textAt(map, 'forceString') === 'true' };

@@ -8,7 +8,7 @@ import { at, mapAt, mapsAt, stringAt, type YamlNode } from '../../manifests/yaml
 import { foldersAround } from '../files.worker.ts';
 import { ifReadable } from '../links.worker.ts';
 import type { Repository } from '../repository.worker.ts';
-import { referenced } from './references.worker.ts';
+import { findReferenced } from './references.worker.ts';
 import type { Variables } from './substitution.ts';
 
 /** What a Flux Kustomization or an Argo CD Application does to the objects at its path. */
@@ -22,16 +22,16 @@ interface Applier {
 const indexes = new WeakMap<Repository, Promise<ReadonlyMap<string, readonly Located[]>>>();
 
 /**
- * Returns the objects that apply a kustomization's folder, or a manifest that no kustomization uses. If their path has no
- * `kustomization.yaml`, they apply everything below it.
+ * Returns the objects that apply a kustomization's folder, or a manifest that no kustomization uses. If their
+ * path has no `kustomization.yaml`, they apply everything below it.
  */
-export async function appliersOf(path: string, repository: Repository): Promise<readonly Applier[]> {
-  const byPath = await memo(indexes, repository, () => indexOf(repository));
+export async function findAppliers(path: string, repository: Repository): Promise<readonly Applier[]> {
+  const byPath = await memo(indexes, repository, () => indexAppliers(repository));
   if (byPath.size === 0) return [];
   for (const folder of foldersAround(path)) {
     if (folder !== path && (await hasKustomization(folder))) break;
     const found = byPath.get(folder);
-    if (found) return Promise.all(found.map((applier) => described(applier, repository)));
+    if (found) return Promise.all(found.map((applier) => readApplier(applier, repository)));
   }
   return [];
 }
@@ -41,7 +41,7 @@ export async function hasKustomization(folder: string): Promise<boolean> {
   return found.some(Boolean);
 }
 
-async function indexOf(repository: Repository): Promise<ReadonlyMap<string, readonly Located[]>> {
+async function indexAppliers(repository: Repository): Promise<ReadonlyMap<string, readonly Located[]>> {
   const byPath = new Map<string, Located[]>();
   const all = [...(await repository.objects('Kustomization')), ...(await repository.objects('Application'))];
   for (const located of all) {
@@ -53,7 +53,7 @@ async function indexOf(repository: Repository): Promise<ReadonlyMap<string, read
   return byPath;
 }
 
-async function described({ object, file }: Located, repository: Repository): Promise<Applier> {
+async function readApplier({ object, file }: Located, repository: Repository): Promise<Applier> {
   const spec = at(object.node, 'spec');
   if (object.kind === 'Application') return { spec: at(spec, 'source', 'kustomize'), variables: undefined };
   if (!at(spec, 'postBuild')) return { spec, variables: undefined };
@@ -66,7 +66,7 @@ async function described({ object, file }: Located, repository: Repository): Pro
   for (const { map } of mapsAt(spec, 'postBuild', 'substituteFrom')) {
     // Findings quote values, so Secrets stay unknown.
     const isConfigMap = stringAt(map, 'kind') === 'ConfigMap';
-    const found = isConfigMap ? await referenced(map, object.namespace, { file, repository }) : undefined;
+    const found = isConfigMap ? await findReferenced(map, object.namespace, { file, repository }) : undefined;
     if (found) add(at(found.object.node, 'data'));
     else isComplete = false;
   }

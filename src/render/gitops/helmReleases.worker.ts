@@ -4,20 +4,20 @@ import { at, mapsAt, scalarsIn, stringAt, tokenOf, type YamlNode } from '../../m
 import { parse, type KubeObject } from '../../manifests/yaml/parse.ts';
 import { chartAt } from '../helm/remoteChart.ts';
 import { textAt, valuesIn, type DeclaredRelease } from './declaredRelease.ts';
-import { localChart, referenced, type Surroundings } from './references.worker.ts';
+import { localChart, findReferenced, type LookupScope } from './references.worker.ts';
 
 /** Reads a HelmRelease of Flux. */
 export async function helmRelease(
   { node, name = '', namespace }: KubeObject,
-  around: Surroundings,
+  around: LookupScope,
 ): Promise<DeclaredRelease> {
   const spec = at(node, 'spec');
-  const referent = (await referenced(at(spec, 'chartRef'), namespace, around))?.object;
+  const referent = (await findReferenced(at(spec, 'chartRef'), namespace, around))?.object;
   const chartSpec = referent ? at(referent.node, 'spec') : at(spec, 'chart', 'spec');
   const chart =
     referent?.kind === 'OCIRepository'
       ? ociChart(chartSpec)
-      : await chartOf(chartSpec, referent?.namespace ?? namespace, around);
+      : await findChart(chartSpec, referent?.namespace ?? namespace, around);
   const referencedValues = await Promise.all(
     mapsAt(spec, 'valuesFrom').map(({ map }) => valuesFrom(map, namespace, around)),
   );
@@ -41,13 +41,13 @@ export async function helmRelease(
   };
 }
 
-async function chartOf(
+async function findChart(
   spec: YamlNode | undefined,
   namespace: string | undefined,
-  around: Surroundings,
+  around: LookupScope,
 ): Promise<DeclaredRelease['chart']> {
   const name = textAt(spec, 'chart');
-  const source = at((await referenced(at(spec, 'sourceRef'), namespace, around))?.object.node, 'spec');
+  const source = at((await findReferenced(at(spec, 'sourceRef'), namespace, around))?.object.node, 'spec');
   const repository = stringAt(source, 'url');
   if (textAt(spec, 'sourceRef', 'kind') === 'GitRepository') {
     const revision = textAt(source, 'ref', 'tag') || textAt(source, 'ref', 'commit');
@@ -67,7 +67,7 @@ function ociChart(spec: YamlNode | undefined): DeclaredRelease['chart'] {
 async function valuesFrom(
   reference: YamlNode,
   namespace: string | undefined,
-  around: Surroundings,
+  around: LookupScope,
 ): Promise<DeclaredRelease['values']> {
   const name = stringAt(reference, 'targetPath');
   if (name !== undefined) {
@@ -75,7 +75,7 @@ async function valuesFrom(
     const root = parse('${UNKNOWN}').documents[0]?.root;
     return [root && { root, parameter: { name, isString: true } }];
   }
-  const found = await referenced(reference, namespace, around);
+  const found = await findReferenced(reference, namespace, around);
   // Findings quote values, so the encoded ones of a Secret stay unknown.
   const field = found?.object.kind === 'Secret' ? 'stringData' : 'data';
   const text = at(found?.object.node, field, stringAt(reference, 'valuesKey') ?? 'values.yaml');

@@ -7,20 +7,21 @@ import type { Unavailable } from '../helm/renderedChart.ts';
 import { nearestTo, objectsIn, type Repository } from '../repository.worker.ts';
 
 /** Where an object looks for the others that it names. */
-export interface Surroundings {
+export interface LookupScope {
   /** The file or build that has the object. */
   readonly file: ManifestFile;
   readonly repository: Repository;
 }
 
 /**
- * Finds the object that a map with `kind`, `name` and perhaps `namespace` refers to: in the same file or build, or else in the repository.
- * Returns undefined if it is missing or encrypted, or if the nearest ones differ.
+ * Finds the object that a map with `kind`, `name` and perhaps `namespace` refers to: in the same file or
+ * build, or else in the repository. Returns undefined if it is missing or encrypted, or if the nearest ones
+ * differ.
  */
-export async function referenced(
+export async function findReferenced(
   reference: YamlNode | undefined,
   defaultNamespace: string | undefined,
-  { file, repository }: Surroundings,
+  { file, repository }: LookupScope,
 ): Promise<Located | undefined> {
   const kind = stringAt(reference, 'kind');
   if (kind === undefined) return undefined;
@@ -36,12 +37,12 @@ export async function referenced(
   const inNamespace = named.filter(({ object }) => mayShareNamespace(object.namespace, namespace));
   const found = nearestTo(file.uri, inNamespace.length > 0 ? inNamespace : named);
   const [first] = found;
-  const isClear = new Set(found.map(contentOf)).size === 1;
+  const isClear = new Set(found.map(serializeContent)).size === 1;
   return isClear && !at(first?.object.node, 'sops') ? first : undefined;
 }
 
 /** Returns the fields that we read from ConfigMaps, Secrets and Flux's sources. */
-function contentOf({ object: { node } }: Located): string {
+function serializeContent({ object: { node } }: Located): string {
   const inSpec = ['url', 'ref', 'chart', 'version'].map((key) => at(node, 'spec', key));
   return JSON.stringify(
     [at(node, 'data'), at(node, 'stringData'), ...inSpec].map((field) => field && toJs(field)),
@@ -54,7 +55,7 @@ const PINNED = /\d\.\d|^[\da-f]{7,}$/;
 /** Returns the folder of the chart at a path of a Git repository, if that is this repository. */
 export async function localChart(
   { path, url, revision }: Readonly<Record<'path' | 'url' | 'revision', string>>,
-  { file, repository }: Surroundings,
+  { file, repository }: LookupScope,
 ): Promise<string | Unavailable> {
   const isHere = !PINNED.test(revision) && (await repository.mayBeAt(url));
   const found = isHere ? await repository.resolve(join(path, 'Chart.yaml'), file.uri) : undefined;

@@ -10,11 +10,11 @@ import { rootOf } from '../trace.ts';
 import { applicationReleases } from './applications.worker.ts';
 import { textAt, valuesIn, type DeclaredRelease } from './declaredRelease.ts';
 import { helmRelease } from './helmReleases.worker.ts';
-import type { Surroundings } from './references.worker.ts';
+import type { LookupScope } from './references.worker.ts';
 import { declaresRelease } from './releaseKinds.ts';
 
 /** Returns the releases that the objects of a file or build declare. */
-export async function releasesIn(around: Surroundings): Promise<readonly DeclaredRelease[]> {
+export async function releasesIn(around: LookupScope): Promise<readonly DeclaredRelease[]> {
   const releases: DeclaredRelease[] = [];
   for (const object of objectsOf(around.file.manifest).filter(declaresRelease)) {
     if (object.kind === 'HelmRelease') releases.push(await helmRelease(object, around));
@@ -25,7 +25,7 @@ export async function releasesIn(around: Surroundings): Promise<readonly Declare
 }
 
 /** docs.k3s.io/add-ons/helm */
-function k3sRelease({ node, name = '', namespace }: KubeObject, { file }: Surroundings): DeclaredRelease {
+function k3sRelease({ node, name = '', namespace }: KubeObject, { file }: LookupScope): DeclaredRelease {
   const spec = at(node, 'spec');
   const chart = textAt(spec, 'chart');
   const inRegistry = chart.startsWith('oci://') ? parseChartAddress(chart) : undefined;
@@ -40,11 +40,12 @@ function k3sRelease({ node, name = '', namespace }: KubeObject, { file }: Surrou
 }
 
 /**
- * Returns the `helmCharts` of a kustomization (kubectl.docs.kubernetes.io/references/kustomize/builtins/#_helmchartinflationgenerator_).
+ * Returns the `helmCharts` of a kustomization
+ * (kubectl.docs.kubernetes.io/references/kustomize/builtins/#_helmchartinflationgenerator_).
  * @param kustomizations the roots of all kustomizations in the build
  */
 export function helmChartsIn(
-  { file, repository }: Surroundings,
+  { file, repository }: LookupScope,
   kustomizations: readonly (YamlNode | undefined)[],
 ): Promise<readonly DeclaredRelease[]> {
   const root = rootOf(file);
@@ -54,7 +55,7 @@ export function helmChartsIn(
     const paths = scalarsIn(node).map(({ text }) => resolve(folder, text));
     return Promise.all(paths.map(async (path) => ((await repository.has(path)) ? path : undefined)));
   };
-  const chartOf = async (entry: YamlNode): Promise<DeclaredRelease['chart']> => {
+  const findChart = async (entry: YamlNode): Promise<DeclaredRelease['chart']> => {
     const name = textAt(entry, 'name');
     if (at(entry, 'repo'))
       return { repository: textAt(entry, 'repo'), name, version: textAt(entry, 'version') };
@@ -68,7 +69,7 @@ export function helmChartsIn(
       const merged = mergedValues(textAt(map, 'valuesMerge'), files, inline);
       return {
         range: tokenOf(at(map, 'name') ?? map),
-        chart: await chartOf(map),
+        chart: await findChart(map),
         name: stringAt(map, 'releaseName') ?? 'release-name',
         namespace: stringAt(map, 'namespace') ?? stringAt(root, 'namespace'),
         values: [...merged, ...(await filesAt(at(map, 'additionalValuesFiles')))],

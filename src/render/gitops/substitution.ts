@@ -21,7 +21,10 @@ export interface Substituted {
 /** `$${NAME}` is an escape. The other functions, such as `${NAME/a/b}`, stay unknown. */
 const VARIABLE = /(?<!\$)\$\{(\w+)(?:(?::=|:-|=)([^${}\n]*))?\}/g;
 
-/** Replaces the known variables in values (fluxcd.io/flux/components/kustomize/kustomizations/#post-build-variable-substitution). */
+/**
+ * Replaces the known variables in values
+ * (fluxcd.io/flux/components/kustomize/kustomizations/#post-build-variable-substitution).
+ */
 export function substituted(file: ManifestFile, variables: Variables | undefined): Substituted {
   const { manifest } = file;
   const unchanged = { file, original: (range: TextRange) => range };

@@ -14,8 +14,8 @@ interface ArchiveEntry {
 }
 
 /**
- * Returns the files in an archive like those of `helm package`. Returns undefined for any other format, because Helm could read that
- * differently. Helm doesn't follow links in archives.
+ * Returns the files in an archive like those of `helm package`. Returns undefined for any other format,
+ * because Helm could read that differently. Helm doesn't follow links in archives.
  */
 export async function readArchive(file: string): Promise<readonly ArchiveEntry[] | undefined> {
   const unzip = (bytes: Buffer) => promisify(gunzip)(bytes, { maxOutputLength: MAX_ARCHIVE_BYTES });
@@ -41,7 +41,8 @@ function entriesIn(tar: Buffer): readonly ArchiveEntry[] | undefined {
       longPath = undefined;
       continue;
     }
-    // An extended header has the next file's path if that is long or isn't ASCII. Its other records can change how the archive is read.
+    // An extended header has the next file's path if that is long or isn't ASCII. Its other records can
+    // change how the archive is read.
     longPath = type === 'x' ? /^\d+ path=([^\n]*)\n$/.exec(content.toString())?.[1] : undefined;
     if (longPath === undefined) return undefined;
   }

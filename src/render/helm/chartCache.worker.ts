@@ -40,7 +40,7 @@ export class ChartCache {
    * Returns the folder of the unpacked chart, or why there is none.
    * @throws UserError if a download needs Helm and that is missing, or if the cache can't be written
    */
-  async folderOf(chart: RemoteChart, signal?: AbortSignal): Promise<string | Unavailable> {
+  async findOrDownload(chart: RemoteChart, signal?: AbortSignal): Promise<string | Unavailable> {
     if (!isDownloadable(chart)) return { reason: l10n.t('the chart has no plain HTTP or OCI address') };
     const folder = join(
       this.#root,

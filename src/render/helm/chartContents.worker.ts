@@ -6,7 +6,7 @@ import { UserError } from '../../base/errors.ts';
 import { decodeText } from '../../base/text.ts';
 import { mapsAt, scalarAt, type YamlNode } from '../../manifests/yaml/nodes.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
-import { filesOfChart, MAX_FILE_BYTES, pathFrom, textOf } from '../files.worker.ts';
+import { listChartFiles, MAX_FILE_BYTES, pathFrom, readTextFile } from '../files.worker.ts';
 import { textAt } from '../gitops/declaredRelease.ts';
 import { Boundary, ifReadable } from '../links.worker.ts';
 import type { RemoteChart, SourceFile } from '../protocol.ts';
@@ -65,7 +65,7 @@ export class ChartContents {
 
   /** @throws UserError if the chart is too large or a link leaves the workspace, or a file system error */
   async read(folder = this.#folder, prefix = ''): Promise<void> {
-    const loaded = await filesOfChart(folder, await Boundary.around(folder, this.#workspace));
+    const loaded = await listChartFiles(folder, await Boundary.around(folder, this.#workspace));
     this.loaded.push(...loaded);
     const paths = loaded.map((file) => pathFrom(folder, file)).filter((path) => !OF_OTHER_TOOLS.test(path));
     for (const path of paths) await this.#addFile(prefix + path, join(folder, path));
@@ -82,7 +82,7 @@ export class ChartContents {
     this.#count(size);
     this.files.set(path, file);
     if (ARCHIVE.test(path)) await this.#addArchive(path, file);
-    else this.#addText(path, await textOf(file));
+    else this.#addText(path, await readTextFile(file));
   }
 
   async #addArchive(path: string, file: string): Promise<void> {

@@ -1,25 +1,25 @@
 import * as l10n from '@vscode/l10n';
 import { lint, type LintOptions } from '../../manifests/lint/lint.ts';
-import { withDoubt, type Finding } from '../../manifests/lint/rule.ts';
+import { withUncertainty, type Finding } from '../../manifests/lint/rule.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { nodeAt } from '../../manifests/yaml/locate.ts';
 import { setOf } from '../../manifests/yaml/objects.ts';
 import type { KubeObject } from '../../manifests/yaml/parse.ts';
 import {
   failureFinding,
-  moved,
+  moveToSource,
   objectsOf,
   outputFile,
-  reported,
+  selectReported,
   type Output,
   type RenderFailure,
   type TracedFinding,
 } from '../output.ts';
-import type { Gap } from '../protocol.ts';
+import type { SkippedSource } from '../protocol.ts';
 import { versionImmutable } from '../rules.ts';
 import { SourceFindings } from '../sourceFindings.ts';
-import { filesOf, type SourceLocation, type Sources } from '../trace.ts';
-import { ChartDoubts, type ChartUse } from './chartDoubts.ts';
+import { indexSources, type SourceLocation, type Sources } from '../trace.ts';
+import { ChartUncertainties, type ChartUse } from './chartUncertainties.ts';
 import { helmFailures, whyNotInstallable } from './helmErrors.ts';
 import { MISPLACED } from './indentation.ts';
 import { MisspelledValues } from './misspelledValues.ts';
@@ -37,7 +37,7 @@ export class ChartOutput implements Output {
   readonly use: ChartUse | undefined;
   readonly tracer: ChartTracer;
   readonly file: ManifestFile;
-  readonly #doubts: ChartDoubts;
+  readonly #uncertainties: ChartUncertainties;
 
   /** @param use absent if the chart is checked by itself */
   constructor(chart: RenderedChart, use?: ChartUse) {
@@ -48,18 +48,21 @@ export class ChartOutput implements Output {
     this.file = outputFile(chart.uri, chart.text);
     this.objects = objectsOf(this.file.manifest);
     const inline = chart.values.flatMap((values) => (typeof values === 'string' ? [] : (values.file ?? [])));
-    this.files = new Map([...filesOf(chart.sources), ...inline.map((file) => [file.uri, file] as const)]);
+    this.files = new Map([
+      ...indexSources(chart.sources),
+      ...inline.map((file) => [file.uri, file] as const),
+    ]);
     this.tracer = new ChartTracer(chart, this.files, this.file.manifest, (uri) => this.isForeign(uri));
-    this.#doubts = new ChartDoubts(this.tracer, use);
+    this.#uncertainties = new ChartUncertainties(this.tracer, use);
   }
 
-  get gaps(): readonly Gap[] {
+  get skippedSources(): readonly SkippedSource[] {
     const owner = this.use?.owner;
-    const gaps = this.chart.foreign.flatMap(({ name, missing }) =>
+    const skippedSources = this.chart.foreign.flatMap(({ name, missing }) =>
       missing ? { owner, chart: name, ...missing } : [],
     );
-    if (!this.use || this.error === undefined) return gaps;
-    return [...gaps, { owner, chart: this.use.name, reason: this.whyNotRendered() }];
+    if (!this.use || this.error === undefined) return skippedSources;
+    return [...skippedSources, { owner, chart: this.use.name, reason: this.whyNotRendered() }];
   }
 
   whyNotRendered(): string {
@@ -67,8 +70,10 @@ export class ChartOutput implements Output {
       return l10n.t(
         'the chart requires another Kubernetes version; set yours in the settings or with --kubernetes-version',
       );
-    const asking = this.#failures().filter((failure) => this.#doubts.asksForValue(failure));
-    const needed = asking.map((failure) => this.#doubts.neededValue(failure) || failure.message.slice(0, -1));
+    const asking = this.#failures().filter((failure) => this.#uncertainties.asksForValue(failure));
+    const needed = asking.map(
+      (failure) => this.#uncertainties.neededValue(failure) || failure.message.slice(0, -1),
+    );
     if (needed.length > 0 && this.use) return l10n.t('the chart requires more values');
     if (needed.length > 0)
       return l10n.t('the chart requires more values ({0}); use --values', needed.sort().join(', '));
@@ -126,7 +131,7 @@ export class ChartOutput implements Output {
       ...inOutput.map((finding) => this.#traced(finding)).filter((finding) => this.#concernsUser(finding)),
       ...this.#misspelledValues(),
     ];
-    const distinct = reported(findings, this.files, options, (finding) => this.#variantOf(finding));
+    const distinct = selectReported(findings, this.files, options, (finding) => this.#variantOf(finding));
     const inSources = new SourceFindings(this.files, [], options);
     const shown = distinct.map((finding) => {
       // A template can be a plain manifest.
@@ -136,7 +141,7 @@ export class ChartOutput implements Output {
         isInSource: isOwnTemplate && inSources.confirm(finding, finding),
       };
     });
-    return reported(shown, this.files, options, ({ message }) => message);
+    return selectReported(shown, this.files, options, ({ message }) => message);
   }
 
   #traced(finding: Finding): TracedFinding {
@@ -146,11 +151,13 @@ export class ChartOutput implements Output {
         ? [this.tracer.inIncludingTemplate(finding.range)]
         : this.tracer.trace(finding);
     const traced = {
-      ...moved(finding, manifest, cause, this.files),
+      ...moveToSource(finding, manifest, cause, this.files),
       via: via && { uri: via.uri, range: via.range },
       rendered: { range: finding.range, object: nodeAt(manifest, finding.range.start)?.object },
     };
-    return finding.severity === 'error' ? withDoubt(traced, this.#doubts.aboutFinding(traced)) : traced;
+    return finding.severity === 'error'
+      ? withUncertainty(traced, this.#uncertainties.aboutFinding(traced))
+      : traced;
   }
 
   /** Advice about someone else's templates would bury the findings on the user's values. */
@@ -183,10 +190,10 @@ export class ChartOutput implements Output {
   }
 
   #misspelledValues(): readonly TracedFinding[] {
-    if (this.chart.otherTemplates === undefined || this.#doubts.lacksHelpers) return [];
+    if (this.chart.otherTemplates === undefined || this.#uncertainties.lacksHelpers) return [];
     const misspelled = new MisspelledValues(this.tracer);
     const layers = this.tracer.values.layers.filter(({ uri }) => !this.isForeign(uri));
-    return layers.flatMap((layer) => misspelled.in(layer, this.#doubts.unknownKeys));
+    return layers.flatMap((layer) => misspelled.in(layer, this.#uncertainties.unknownKeys));
   }
 
   #failures({ version }: LintOptions = {}): readonly TracedFinding[] {
@@ -194,7 +201,9 @@ export class ChartOutput implements Output {
     const failures = helmFailures(this.error, this.tracer).map(failureFinding);
     if (this.chart.wasStopped) return failures.map((failure) => ({ ...failure, severity: 'warning' }));
     const isAssumed = version === undefined && this.error.includes('chart requires kubeVersion');
-    return failures.map((found) => (isAssumed ? { ...found, severity: 'hint' } : this.#doubts.judged(found)));
+    return failures.map((found) =>
+      isAssumed ? { ...found, severity: 'hint' } : this.#uncertainties.judged(found),
+    );
   }
 
   /** Says which parts of the chart weren't used as they will be. */

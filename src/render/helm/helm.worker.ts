@@ -8,7 +8,7 @@ import { findCommand } from '../../kube/auth/execPlugin.ts';
 import type { Env } from '../../kube/auth/types.ts';
 import { kinds } from '../../manifests/schema/kinds.ts';
 import { scalarAt, toJs } from '../../manifests/yaml/nodes.ts';
-import { pathFrom, textOf } from '../files.worker.ts';
+import { pathFrom, readTextFile } from '../files.worker.ts';
 import { Boundary } from '../links.worker.ts';
 import type { SourceFile } from '../protocol.ts';
 import { run } from '../run.worker.ts';
@@ -39,8 +39,8 @@ export async function findHelm(env: Env): Promise<string> {
 }
 
 /**
- * Renders a chart with the user's `helm`, without plugins, downloads or access to a cluster. Helm's errors are part of the result,
- * and so is a symbolic link that leaves the workspace.
+ * Renders a chart with the user's `helm`, without plugins, downloads or access to a cluster. Helm's errors
+ * are part of the result, and so is a symbolic link that leaves the workspace.
  * @throws UserError if Helm is missing or a file can't be read or written
  */
 export async function renderChart(
@@ -77,7 +77,7 @@ async function render(
   const remoteSchema = schema && (inChart ?? pathFrom(folder, schema));
   const temporary = await mkdtemp(join(tmpdir(), 'kubesets-chart-'));
   try {
-    const flags = [...flagsOf(request)];
+    const flags = [...templateFlags(request)];
     if (request.skipsSchema || schema !== undefined) flags.push('--skip-schema-validation');
     for (const [i, layer] of values.entries())
       flags.push(await valuesFlag(layer, join(temporary, `values-${i}.json`)));
@@ -119,7 +119,7 @@ async function load(request: ChartRequest, contents: ChartContents): Promise<Ren
     const boundary = await Boundary.around(folder, workspace);
     const read = async (file: string): Promise<SourceFile> => {
       await boundary.resolve(file);
-      return { uri: pathToFileURL(file).href, text: (await textOf(file)) ?? '' };
+      return { uri: pathToFileURL(file).href, text: (await readTextFile(file)) ?? '' };
     };
     own = await read(metadata);
     const files = await Promise.all(values.filter((layer) => typeof layer === 'string').map(read));
@@ -135,10 +135,11 @@ async function load(request: ChartRequest, contents: ChartContents): Promise<Ren
   }
 }
 
-function flagsOf({ release, version }: ChartRequest): readonly string[] {
+function templateFlags({ release, version }: ChartRequest): readonly string[] {
   return [
     `--kube-version=${version}`,
-    // Without a cluster, Helm knows API versions, but not their kinds. Charts then fall back to removed versions.
+    // Without a cluster, Helm knows API versions, but not their kinds. Charts then fall back to removed
+    // versions.
     ...kinds.map(({ apiVersion, kind }) => `--api-versions=${apiVersion}/${kind}`),
     `--namespace=${release?.namespace ?? 'default'}`,
     // Not --is-upgrade: without `lookup`, charts then fail because they can't read their current passwords.

@@ -33,7 +33,7 @@ export function helmFailures(stderr: string, tracer: ChartTracer): readonly Rend
     return [{ ...tracer.dependency(undefined), severity: 'warning', message }];
   }
   if (error.startsWith("values don't meet the specifications")) return schemaFailures(error, tracer);
-  return [templateFailure(error, tracer) ?? { ...fileOf(error, tracer), message: oneLine(error) }];
+  return [templateFailure(error, tracer) ?? { ...locateError(error, tracer), message: oneLine(error) }];
 }
 
 function oneLine(text: string): string {
@@ -58,7 +58,7 @@ function templateFailure(error: string, tracer: ChartTracer): RenderFailure | un
   const value = quoted && tracer.values.withText(quoted.replaceAll('\\n', '\n').replaceAll('\\"', '"'));
   if (value) return { ...value, message };
   for (const [, path = '', line] of places.reverse()) {
-    const source = tracer.templates.sourceOf(path);
+    const source = tracer.templates.findSource(path);
     if (source) return { ...atLine(source, Number(line)), message };
   }
   return { ...tracer.dependency(last[1]?.split('/')[2]), message: `${last[1]}: ${message}` };
@@ -94,13 +94,13 @@ function lists(chartFile: string, name: string): boolean {
 }
 
 /** Returns the file that an error names, or else `Chart.yaml`. */
-function fileOf(error: string, tracer: ChartTracer): SourceLocation {
+function locateError(error: string, tracer: ChartTracer): SourceLocation {
   const [, rendered, own, given] =
     /YAML parse error on ([^:]{1,500}):|cannot load ([^:]{1,500}):|^failed to parse (.+?): /.exec(error) ??
     [];
   const source =
     given === undefined
-      ? tracer.templates.sourceOf(rendered ?? `chart/${own ?? 'Chart.yaml'}`)
+      ? tracer.templates.findSource(rendered ?? `chart/${own ?? 'Chart.yaml'}`)
       : tracer.chart.sources.find(({ uri }) => decodeURIComponent(uri).endsWith(given.replaceAll('\\', '/')));
   if (!source) return tracer.dependency(undefined);
   const field = /chart\.metadata\.(\w+)|requires (kubeVersion)/.exec(error)?.slice(1).find(Boolean);

@@ -1,4 +1,5 @@
-// A block with the wrong indentation gives findings about its content, or about the line after it. The cause is the action that prints it.
+// A block with the wrong indentation gives findings about its content, or about the line after it. The cause
+// is the action that prints it.
 import type { Finding } from '../../manifests/lint/rule.ts';
 import { nodeAt } from '../../manifests/yaml/locate.ts';
 import { stepsOf } from '../../manifests/yaml/nodes.ts';

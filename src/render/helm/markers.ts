@@ -1,5 +1,6 @@
-// Helm has no source maps. To get one, we render a copy of the chart whose lines end with comments that name their origin. The linter never
-// sees that output, because a comment can change a checksum or a multi-line string.
+// Helm has no source maps. To get one, we render a copy of the chart whose lines end with comments that name
+// their origin. The linter never sees that output, because a comment can change a checksum or a multi-line
+// string.
 import { addTo } from '../../base/multiMap.ts';
 import { applyEdits, LineMap, type TextEdit } from '../../base/text.ts';
 import { indents, OUTPUT, templateLines, type TemplateLine } from './goTemplate.ts';
@@ -64,12 +65,12 @@ interface Line {
 const LOOKAHEAD = 20;
 
 /** Returns a function that finds the origin of an offset in `text`. */
-export function originsOf(text: string, marked: string): (offset: number) => Origin {
+export function mapOrigins(text: string, marked: string): (offset: number) => Origin {
   const origins = new Map<number, Origin>();
   const markedLines = linesByTemplate(marked);
   for (const [template, lines] of linesByTemplate(text)) {
     const others = markedLines.get(template) ?? [];
-    const markers = markersOf(others);
+    const markers = assignMarkers(others);
     let next = 0;
     for (const { index, key } of lines) {
       const skipped = others.slice(next, next + LOOKAHEAD).findIndex((other) => other.key === key);
@@ -86,7 +87,7 @@ export function originsOf(text: string, marked: string): (offset: number) => Ori
 }
 
 /** The marker of a block is on its last line, so this goes backward. */
-function markersOf(lines: readonly Line[]): readonly (readonly Marker[])[] {
+function assignMarkers(lines: readonly Line[]): readonly (readonly Marker[])[] {
   const found: Marker[][] = [];
   let block: Marker | undefined;
   let include: Marker | undefined;

@@ -1,6 +1,6 @@
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import type { YamlNode } from '../../manifests/yaml/nodes.ts';
-import type { Gap, Release, Rendered } from '../protocol.ts';
+import type { SkippedSource, Release, Rendered } from '../protocol.ts';
 
 /** Values that are part of another file, such as a HelmRelease. */
 export interface InlineValues {
@@ -25,7 +25,7 @@ export interface ChartRequest {
 }
 
 /** The reason why a chart isn't available. */
-export type Unavailable = Pick<Gap, 'reason' | 'download'>;
+export type Unavailable = Pick<SkippedSource, 'reason' | 'download'>;
 
 /** A dependency that isn't unpacked in the chart's folder. Its sources have URIs as if it were. */
 export interface ForeignDependency {

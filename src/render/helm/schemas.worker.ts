@@ -3,7 +3,8 @@ import { basename } from 'node:path';
 import { ifReadable } from '../links.worker.ts';
 import { readArchive } from './archive.worker.ts';
 
-// Helm downloads the documents that a schema refers to. Whatever these functions can't read counts as such a reference.
+// Helm downloads the documents that a schema refers to. Whatever these functions can't read counts as such a
+// reference.
 
 const SCHEMA_FILE = 'values.schema.json';
 
@@ -13,8 +14,9 @@ const REFERENCE_KEYWORDS = new Set(['$ref', '$dynamicRef', '$recursiveRef']);
 const DRAFT = /^https?:\/\/json-schema\.org\/(?:draft-0[467]\/|draft\/(?:2019-09|2020-12)\/)?schema#?$/;
 
 /**
- * An ID is the base of references such as `#/a`, and Helm may download it. These forms can't name a loopback address, which is the only
- * kind that bypasses the unreachable proxy: a fragment, a file name, and a URL with a domain name.
+ * An ID is the base of references such as `#/a`, and Helm may download it. These forms can't name a loopback
+ * address, which is the only kind that bypasses the unreachable proxy: a fragment, a file name, and a URL
+ * with a domain name.
  */
 const HARMLESS_ID = /^(?:#|[\w.-]*$|https?:\/\/(?:[a-z\d-]+\.)+[a-z]+\/)/;
 

@@ -25,7 +25,7 @@ export class Templates {
   }
 
   /** Returns the source for a path in Helm's output, such as `db/charts/cache/templates/a.yaml`. */
-  sourceOf(path: string): SourceFile | undefined {
+  findSource(path: string): SourceFile | undefined {
     const inner = path.slice(path.indexOf('/') + 1);
     const pathOf = ({ names }: ChartPart): string => names.map((name) => `charts/${name}/`).join('');
     const part = this.#parts.findLast((part) => inner.startsWith(pathOf(part)));
@@ -43,10 +43,10 @@ export class Templates {
   }
 
   /**
-   * Returns the words that may name the values that lines print. The number is the distance: 0 for the actions on the lines and around
-   * them, and 1 more for each variable or named template in between.
+   * Returns the words that may name the values that lines print. The number is the distance: 0 for the
+   * actions on the lines and around them, and 1 more for each variable or named template in between.
    */
-  wordsOf(lines: readonly SourceLine[]): ReadonlyMap<string, number> {
+  collectWords(lines: readonly SourceLine[]): ReadonlyMap<string, number> {
     const words = new Map<string, number>();
     const seen = new Set(lines);
     let ring = lines;

@@ -6,11 +6,11 @@ import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { chartsIn, dependenciesIn, type ChartPart } from './dependencies.ts';
 import { indents, OUTPUT } from './goTemplate.ts';
 import { misindented, MISPLACED } from './indentation.ts';
-import { originsOf, type Origin } from './markers.ts';
+import { mapOrigins, type Origin } from './markers.ts';
 import type { SourceFile } from '../protocol.ts';
 import type { RenderedChart } from './renderedChart.ts';
 import { Templates, type SourceLine } from './templates.ts';
-import { lineAround, subjectOf, type SourceLocation, type Trace, type Sources } from '../trace.ts';
+import { lineAround, findSubject, type SourceLocation, type Trace, type Sources } from '../trace.ts';
 import { Values, type ChartValue } from './values.ts';
 
 /** Finds the template lines and values from which the output of a chart comes. */
@@ -30,7 +30,7 @@ export class ChartTracer {
     this.chart = chart;
     this.files = files;
     this.#output = output;
-    this.#originAt = originsOf(chart.text, chart.marked);
+    this.#originAt = mapOrigins(chart.text, chart.marked);
     this.parts = chartsIn(chart.uri, files);
     this.templates = new Templates(chart, this.parts);
     this.values = new Values(chart, files, this.parts);
@@ -41,7 +41,7 @@ export class ChartTracer {
     const block = misindented(finding, this.#output, (offset) => this.#markedLines(offset));
     if (block && !this.#isLibrary(block, finding.range.start)) return [wholeLine(block)];
     const template = this.inTemplate(finding.range);
-    const subject = subjectOf(this.#output, finding);
+    const subject = findSubject(this.#output, finding);
     const value = this.#valueOf(finding, subject, token);
     if (!value) return [template];
     const isInTemplate = needsQuotesChanged(finding, token, value, this.linesAt(finding.range.start)[0]);
@@ -56,7 +56,7 @@ export class ChartTracer {
     if (line)
       return { uri: line.source.uri, range: tokenIn(line, this.chart.text.slice(range.start, range.end)) };
     if (source) return { uri: source.uri, range: lineAround(source.text, 0) };
-    return this.dependency(dependenciesOf(this.#originAt(range.start).template)[0]);
+    return this.dependency(parseDependencyNames(this.#originAt(range.start).template)[0]);
   }
 
   /** Like {@link inTemplate}, but prefers the line that includes a named template to the line in it. */
@@ -68,7 +68,7 @@ export class ChartTracer {
   /** Returns the template that has printed an offset of the output. */
   templateAt(offset: number): SourceFile | undefined {
     const { template } = this.#originAt(offset);
-    return this.templates.sourceOf(template);
+    return this.templates.findSource(template);
   }
 
   #markedLines(offset: number): readonly SourceLine[] {
@@ -123,8 +123,8 @@ export class ChartTracer {
     return this.values.find({
       subject,
       line: lines.some(indents) ? this.chart.text.slice(start, end) : undefined,
-      words: lines.length > 0 ? this.templates.wordsOf(lines) : undefined,
-      dependencies: dependenciesOf(this.#originAt(range.start).template),
+      words: lines.length > 0 ? this.templates.collectWords(lines) : undefined,
+      dependencies: parseDependencyNames(this.#originAt(range.start).template),
       message,
     });
   }
@@ -138,7 +138,7 @@ function isBlock(node: YamlNode): boolean {
   return node.type !== 'scalar' && !node.flow;
 }
 
-function dependenciesOf(template: string): readonly string[] {
+function parseDependencyNames(template: string): readonly string[] {
   const steps = template.split('/templates/')[0]?.split('/') ?? [];
   return steps.filter((_, i) => i > 0 && i % 2 === 0);
 }

@@ -1,5 +1,5 @@
-// Finds out which values templates can read, without running them. A value is known only by its last key, so it can count as read although
-// it isn't.
+// Finds out which values templates can read, without running them. A value is known only by its last key, so
+// it can count as read although it isn't.
 import { addTo } from '../../base/multiMap.ts';
 import { templateLines, type TemplateLine } from './goTemplate.ts';
 
@@ -101,7 +101,8 @@ function withFields(action: string): string {
 }
 
 /**
- * Returns the names of the operands in some code. The dot of a named template has that template's name, and variables have it as a prefix.
+ * Returns the names of the operands in some code. The dot of a named template has that template's name, and
+ * variables have it as a prefix.
  * @param scopes the actions around the code, outermost first
  */
 function namesIn(code: string, scopes: readonly string[], file: number): readonly string[] {

@@ -108,8 +108,8 @@ export class Values {
     let best: { found: ChartValue & SourceLocation; rank: Rank } | undefined;
     for (const value of this.effective) {
       const inString = lineIn(value, line, this.#files);
-      const match = inString ? 'line' : subject && matchOf(value, subject);
-      const rank = match && rankOf(value, match, clues, rendered, near);
+      const match = inString ? 'line' : subject && matchValue(value, subject);
+      const rank = match && rankMatch(value, match, clues, rendered, near);
       if (rank && (!best || isHigher(rank, best.rank)))
         best = { found: { ...value, range: inString ?? rangeOf(value, match) }, rank };
     }
@@ -178,7 +178,7 @@ function printedAs({ value, text }: ScalarNode): string {
 /** `part`: the rendered string contains the value, like an image its tag. `line`: a line of a string. */
 type Match = 'value' | 'key' | 'part' | 'line';
 
-function matchOf(
+function matchValue(
   { node: written, entry }: ChartValue,
   { node, onKey }: NonNullable<Clues['subject']>,
 ): Match | undefined {
@@ -187,10 +187,10 @@ function matchOf(
   if (node.type !== 'scalar') return written.type !== 'scalar' && agrees(written, node) ? 'key' : undefined;
   // A loop over a map can print its keys as values.
   if (key === node.text) return 'key';
-  return written.type === 'scalar' ? matchOfScalar(written, node) : undefined;
+  return written.type === 'scalar' ? matchScalar(written, node) : undefined;
 }
 
-function matchOfScalar(written: ScalarNode, { text, value }: ScalarNode): Match | undefined {
+function matchScalar(written: ScalarNode, { text, value }: ScalarNode): Match | undefined {
   if (written.text === text || written.value === value) return 'value';
   if (written.text === '') return value === null ? 'value' : undefined;
   const printed = printedAs(written).toLowerCase();
@@ -228,7 +228,7 @@ function isHigher(rank: Rank, other: Rank): boolean {
 }
 
 /** Returns undefined if the match is probably a coincidence. */
-function rankOf(
+function rankMatch(
   { keys, node }: ChartValue,
   match: Match,
   { words, dependencies, message }: Clues,

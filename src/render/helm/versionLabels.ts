@@ -26,7 +26,7 @@ export function versionFindings(objects: readonly KubeObject[], tracer: ChartTra
     if (lines[0]?.literal.includes(OUTPUT) === false) return false;
     const isConventional = VERSION_LABELS.has(String(parent?.step));
     if (lines.length === 0) return hasVersion(text) && (isConventional || /\d\.\d/.test(text));
-    const words = tracer.templates.wordsOf(lines.slice(0, 1));
+    const words = tracer.templates.collectWords(lines.slice(0, 1));
     if (!['Version', 'AppVersion', 'tag'].some((word) => words.has(word))) return false;
     return isConventional || hasVersion(text);
   };

@@ -7,7 +7,7 @@ import type { Sources } from '../trace.ts';
 import { kustomizeFailure, missingPath } from './traceKustomization.ts';
 
 /** Why a kustomization wasn't built although it may be valid. */
-interface Obstacle {
+interface SkipReason {
   /** Completes "because …". */
   readonly reason: string;
   /** The URL or file. */
@@ -15,9 +15,9 @@ interface Obstacle {
 }
 
 /** Checks whether a kustomization needs a download, or a flag to run programs or read other files. */
-export function whyNotBuilt(built: RenderedKustomization): Obstacle | undefined {
-  const { error = '', remote, doubt, sources } = built;
-  if (doubt !== undefined) return { reason: doubt };
+export function whyNotBuilt(built: RenderedKustomization): SkipReason | undefined {
+  const { error = '', remote, uncertainty, sources } = built;
+  if (uncertainty !== undefined) return { reason: uncertainty };
   if (remote.length > 0) return { reason: l10n.t('it needs a download'), subject: remote[0] };
   if (error.includes('must specify --enable-helm'))
     return { reason: l10n.t('it has "helmCharts", which are checked separately') };
@@ -35,13 +35,13 @@ export function whyNotBuilt(built: RenderedKustomization): Obstacle | undefined 
 /** Returns why a kustomization has no output, if so. */
 export function buildFailures(built: RenderedKustomization, files: Sources): readonly RenderFailure[] {
   if (built.error === undefined && built.remote.length === 0) return [];
-  const obstacle = whyNotBuilt(built);
-  if (!obstacle)
+  const skipReason = whyNotBuilt(built);
+  if (!skipReason)
     return [
       { ...kustomizeFailure(files, built.error ?? ''), severity: built.wasStopped ? 'warning' : 'error' },
     ];
-  const reason = [obstacle.reason, obstacle.subject].filter(Boolean).join(': ');
+  const reason = [skipReason.reason, skipReason.subject].filter(Boolean).join(': ');
   const clue = built.error?.includes('--enable-helm') ? 'field "helmCharts"' : (built.error ?? reason);
   const message = l10n.t("The built result isn't checked, because {0}.", reason);
-  return [{ ...kustomizeFailure(files, clue, obstacle.subject), message, severity: 'hint' }];
+  return [{ ...kustomizeFailure(files, clue, skipReason.subject), message, severity: 'hint' }];
 }

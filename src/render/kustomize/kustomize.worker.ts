@@ -12,9 +12,9 @@ import { run } from '../run.worker.ts';
 const TIMEOUT = 120_000;
 
 /**
- * Builds the kustomization in a folder with `kustomize`, or else with `kubectl`. If it has remote references that aren't in `approved`,
- * builds nothing, and returns all of them. The errors of Kustomize are part of the result, and so is a symbolic link that leaves the
- * workspace.
+ * Builds the kustomization in a folder with `kustomize`, or else with `kubectl`. If it has remote references
+ * that aren't in `approved`, builds nothing, and returns all of them. The errors of Kustomize are part of the
+ * result, and so is a symbolic link that leaves the workspace.
  * @throws UserError if both programs are missing, or if a reference could run a command
  */
 export async function kustomize(
@@ -22,12 +22,12 @@ export async function kustomize(
   env: Env,
   signal?: AbortSignal,
 ): Promise<RenderedKustomization> {
-  const { remote, sources, doubt, refusal } = await kustomizeReferences(folder, workspace);
+  const { remote, sources, uncertainty, refusal } = await kustomizeReferences(folder, workspace);
   const result = { uri: pathToFileURL(join(folder, '/')).href, sources };
   for (const reference of remote) assertHarmless(reference);
   if (refusal) return { ...result, text: '', remote: [], error: withRemedy(refusal) };
-  if (doubt !== undefined)
-    return { ...result, text: '', remote: [], doubt, error: `${doubt}. ${buildYourself()}` };
+  if (uncertainty !== undefined)
+    return { ...result, text: '', remote: [], uncertainty, error: `${uncertainty}. ${buildYourself()}` };
   if (!remote.every((reference) => approved.includes(reference))) return { ...result, text: '', remote };
   const [own, kubectl] = await Promise.all([findCommand('kustomize', env), findCommand('kubectl', env)]);
   const command = own ?? kubectl;
@@ -72,8 +72,8 @@ function assertHarmless(reference: string): void {
 }
 
 /**
- * Returns variables that keep Git from fetching more than `remote` needs. This also covers the references inside a fetched
- * repository, and those that weren't recognized.
+ * Returns variables that keep Git from fetching more than `remote` needs. This also covers the references
+ * inside a fetched repository, and those that weren't recognized.
  */
 function restrictions(remote: readonly string[]): Env {
   if (remote.length === 0) return { GIT_ALLOW_PROTOCOL: 'none' };

@@ -11,8 +11,8 @@ import { Boundary, ifReadable } from '../links.worker.ts';
 import type { SourceFile } from '../protocol.ts';
 import { unambiguousYaml } from './unambiguousYaml.ts';
 
-// The fields whose values Kustomize loads, in kustomizations and in the configurations of built-in plugins. They follow the calls of
-// `Loader.Load` and `Loader.New` in sigs.k8s.io/kustomize/api.
+// The fields whose values Kustomize loads, in kustomizations and in the configurations of built-in plugins.
+// They follow the calls of `Loader.Load` and `Loader.New` in sigs.k8s.io/kustomize/api.
 const RESOURCE_FIELDS = ['resources', 'bases', 'components'];
 const PLUGIN_FIELDS = ['generators', 'transformers', 'validators'];
 const FILE_FIELDS = [
@@ -40,7 +40,7 @@ export interface References {
   /** The YAML files. A kustomization comes before the files that it refers to. */
   readonly sources: readonly SourceFile[];
   /** Why `remote` may be incomplete. */
-  readonly doubt?: string | undefined;
+  readonly uncertainty?: string | undefined;
   /** Why the kustomization must not be built. */
   readonly refusal?: UserError;
 }
@@ -51,7 +51,7 @@ export async function kustomizeReferences(folder: string, workspace: readonly st
   try {
     walk = new Walk(await Boundary.around(folder, workspace));
     await walk.visit(folder, false);
-    return { remote: [...walk.remote], sources: [...walk.sources.values()], doubt: walk.doubt };
+    return { remote: [...walk.remote], sources: [...walk.sources.values()], uncertainty: walk.uncertainty };
   } catch (refusal) {
     if (!(refusal instanceof UserError)) throw refusal;
     const unread = { uri: pathToFileURL(join(folder, 'kustomization.yaml')).href, text: '' };
@@ -67,7 +67,7 @@ interface Reference {
 class Walk {
   readonly remote = new Set<string>();
   readonly sources = new Map<string, SourceFile>();
-  doubt: string | undefined;
+  uncertainty: string | undefined;
   readonly #boundary: Boundary;
   readonly #visited = new Set<string>();
 
@@ -91,7 +91,7 @@ class Walk {
       const file = join(path, name);
       const roots = this.#parse((await this.#read(file)) ?? '', file);
       if (hasPlugins && roots.some(changesObjects))
-        this.doubt ??= l10n.t('{0} can change what a generator or transformer loads', file);
+        this.uncertainty ??= l10n.t('{0} can change what a generator or transformer loads', file);
       for (const { field, target } of roots.flatMap(referencesIn)) {
         const isPlugin = PLUGIN_FIELDS.includes(field);
         if (isPlugin && target.includes(':') && !REMOTE.test(target)) this.#notePlugins(target, file);
@@ -126,14 +126,15 @@ class Walk {
     const uri = pathToFileURL(file).href;
     if (bytes && (isKustomization(uri) || /\.(?:ya?ml|json)$/i.test(uri)))
       this.sources.set(uri, { uri, text: decodeText(bytes) });
-    // Kustomize's parsers may differ in how they read UTF-16, so the search for downloads must see it, and reject it.
+    // Kustomize's parsers may differ in how they read UTF-16, so the search for downloads must see it, and
+    // reject it.
     return bytes?.toString();
   }
 
   #parse(text: string, file: string): readonly YamlNode[] {
     try {
       const roots = unambiguousYaml(text);
-      if (!roots) this.doubt ??= l10n.t('{0} has unusual YAML that could hide a download', file);
+      if (!roots) this.uncertainty ??= l10n.t('{0} has unusual YAML that could hide a download', file);
       return roots ?? [];
     } catch (error) {
       if (!(error instanceof YAMLException)) throw error;

@@ -27,7 +27,7 @@ import {
   lineAround,
   lineInBlock,
   mentions,
-  subjectOf,
+  findSubject,
   type SourceLocation,
   type Trace,
   type Sources,
@@ -63,13 +63,13 @@ export function kustomizationTracer(
   const patches = listed(files, PATCHES);
   const resourcesOf = resourceIndex(listed(files, ['resources']));
   const madeBy = (object: KubeObject, subject: NodeAtOffset): SourceLocation =>
-    generatorOf(kustomizations, object, subject) ?? topOf(files);
+    findGenerator(kustomizations, object, subject) ?? topOf(files);
   return (finding) => {
-    const subject = subjectOf(output, finding);
+    const subject = findSubject(output, finding);
     const object = subject?.object;
     if (!subject || !object) return [topOf(files)];
     const hits = (parts: readonly Part[]): Hit[] =>
-      parts.filter((part) => targets(part, object)).flatMap((part) => hitsOf(part, object, subject));
+      parts.filter((part) => targets(part, object)).flatMap((part) => findHits(part, object, subject));
     const inFile = inGeneratorFile(files, output, subject.node, finding.range);
     if (inFile) return [inFile];
     const [resource] = hits(resourcesOf(object));
@@ -78,10 +78,10 @@ export function kustomizationTracer(
     const isChanged = !resource?.isExact;
     const own = patches.filter((part) => targets(part, object));
     const cause = [
-      isChanged && transformerOf(kustomizations, subject, finding.message),
+      isChanged && findTransformer(kustomizations, subject, finding.message),
       patched.find(({ isExact }) => isExact),
-      isChanged && replacementOf(files, subject),
-      deletionOf(own, subject.node),
+      isChanged && findReplacement(files, subject),
+      findDeletion(own, subject.node),
       // A patch can also break an object by removing or changing something else.
       finding.severity === 'error' && patched[0],
     ].find(Boolean);
@@ -163,7 +163,7 @@ function sameColumns({ text }: Manifest, range: TextRange, line: TextRange): Tex
 
 function listed(files: Sources, fields: readonly string[]): readonly Part[] {
   const kustomizations = [...files.values()].filter(({ uri }) => isKustomization(uri));
-  return kustomizations.flatMap((file) => partsOf(file, fields, files));
+  return kustomizations.flatMap((file) => listParts(file, fields, files));
 }
 
 function topOf(files: Sources): SourceLocation {
@@ -173,7 +173,7 @@ function topOf(files: Sources): SourceLocation {
 
 /** Places Kustomize's error on the field or patch that it names, or else on the last value it quotes. */
 export function kustomizeFailure(files: Sources, error: string, pathOrUrl?: string): RenderFailure {
-  const message = messageOf(error);
+  const message = cleanMessage(error);
   const nodes = [...files.values()].flatMap(({ uri, manifest }) => {
     const root = isKustomization(uri) ? manifest.documents[0]?.root : undefined;
     return root ? [...walk(root)].map((node) => ({ uri, node, range: tokenOf(node) })) : [];
@@ -207,7 +207,7 @@ export function kustomizeFailure(files: Sources, error: string, pathOrUrl?: stri
 }
 
 /** Removes warnings, and the log format of some versions of kubectl. */
-function messageOf(error: string): string {
+function cleanMessage(error: string): string {
   const message = error.replace(/^(?:#|W\d{4} ).*\n/gm, '').replace(/^error: /i, '');
   const logged = /^E\d{4} [^\]]*\] "command failed" err=["<](.*)[">]$/s.exec(message)?.[1];
   // Each level of bases escapes the quotes again, and the address differs in each run.
@@ -236,7 +236,7 @@ function failedPatch(patches: readonly Part[], message: string): SourceLocation 
 }
 
 /** Returns the documents in some lists of a kustomization, by falling precedence. */
-function partsOf(
+function listParts(
   { uri, manifest }: ManifestFile,
   fields: readonly string[],
   files: Sources,
@@ -275,7 +275,7 @@ function targets(part: Part, { kind, name = '' }: KubeObject): boolean {
   return isNamed && (stringAt(part.target ?? part.root, 'kind') ?? kind) === kind;
 }
 
-function hitsOf(part: Part, object: KubeObject, subject: NodeAtOffset): readonly Hit[] {
+function findHits(part: Part, object: KubeObject, subject: NodeAtOffset): readonly Hit[] {
   const path = stepsWithin(object, subject.node);
   const hit = (start: YamlNode, from: number): Hit => {
     const { node, depth } = follow(start, object.node, path, from);
@@ -308,7 +308,7 @@ function onlyChange(node: YamlNode): YamlNode {
 }
 
 /** Finds the `$patch: delete` of the item that a name refers to. */
-function deletionOf(patches: readonly Part[], name: YamlNode): SourceLocation | undefined {
+function findDeletion(patches: readonly Part[], name: YamlNode): SourceLocation | undefined {
   if (name.type !== 'scalar') return undefined;
   for (const part of patches) {
     const found = scalarsIn(part.root).find(
@@ -320,7 +320,7 @@ function deletionOf(patches: readonly Part[], name: YamlNode): SourceLocation | 
 }
 
 /** Finds the target of a replacement that has set a field. */
-function replacementOf(files: Sources, { node }: NodeAtOffset): SourceLocation | undefined {
+function findReplacement(files: Sources, { node }: NodeAtOffset): SourceLocation | undefined {
   const keys = stepsOf(node)
     .filter((step) => typeof step === 'string')
     .join('.');
@@ -335,7 +335,7 @@ function replacementOf(files: Sources, { node }: NodeAtOffset): SourceLocation |
 }
 
 /** Finds the entry of a generator that has created a key, or else the name of the generator. */
-function generatorOf(
+function findGenerator(
   kustomizations: readonly ManifestFile[],
   { kind, name = '' }: KubeObject,
   { node }: NodeAtOffset,
@@ -381,7 +381,7 @@ function itemLike(list: YamlNode, rendered: YamlNode): YamlNode | undefined {
 }
 
 /** Finds a value such as `newTag` that a kustomization has put into a rendered string. */
-function transformerOf(
+function findTransformer(
   kustomizations: readonly ManifestFile[],
   { node, path }: NodeAtOffset,
   message: string,

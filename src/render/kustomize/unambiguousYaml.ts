@@ -11,7 +11,8 @@ const MAX_REPAIRS = 50;
 const INDENTATION = ' '.repeat(40);
 
 /**
- * Returns the roots of the documents, with `<<` as an ordinary key. Returns undefined if Kustomize's parser could read other values from the text than ours.
+ * Returns the roots of the documents, with `<<` as an ordinary key. Returns undefined if Kustomize's parser
+ * could read other values from the text than ours.
  * @throws YAMLException
  */
 export function unambiguousYaml(original: string): readonly YamlNode[] | undefined {

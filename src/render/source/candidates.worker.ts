@@ -8,7 +8,7 @@ import { mapsAt, stringAt } from '../../manifests/yaml/nodes.ts';
 import type { BuildOutput } from '../buildOutput.ts';
 import { foldersAround, pathFrom } from '../files.worker.ts';
 import type { ChartOutput } from '../helm/chartOutput.ts';
-import type { Gap, Release } from '../protocol.ts';
+import type { SkippedSource, Release } from '../protocol.ts';
 import type { Renderer } from '../renderer.worker.ts';
 import type { Repository } from '../repository.worker.ts';
 import type { SetSource, SourceSearch } from './setSource.ts';
@@ -17,7 +17,7 @@ import type { SetSource, SourceSearch } from './setSource.ts';
 export interface Candidate extends Pick<SetSource, 'type'> {
   /** The paths of a manifest, a kustomization's folder, or a chart's folder and values files. */
   readonly inputs: readonly string[];
-  render(renderer: Renderer): Promise<BuildOutput | ChartOutput | Gap>;
+  render(renderer: Renderer): Promise<BuildOutput | ChartOutput | SkippedSource>;
   /** The object to open if nothing can be rendered. It has the exact name of the set or its manager. */
   readonly named?: Located | undefined;
   /** True for a chart with a values file that the user hasn't selected. */
@@ -38,7 +38,8 @@ export async function buildCandidates(
     // Argo CD can put the namespace before the name, with an underscore.
     .filter(({ object }) => object.name === manager?.split('_').at(-1))
     .filter(({ object }) => !releaseNamespace || (object.namespace ?? releaseNamespace) === releaseNamespace);
-  // If Helm has installed the set, a plain manifest is only a copy. Kustomize can add a prefix or suffix to names.
+  // If Helm has installed the set, a plain manifest is only a copy. Kustomize can add a prefix or suffix to
+  // names.
   const written = annotations?.['meta.helm.sh/release-name'] ? [] : await repository.objects(live.kind ?? '');
   const sets = written.filter(({ object }) => object.name && name.includes(object.name));
   const kustomizations = kustomizationsIn(await repository.filesNamed(...kustomizationNames));

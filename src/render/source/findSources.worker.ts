@@ -84,7 +84,8 @@ class SourceFinder {
       const found = output ? this.#matchesIn(output, candidate) : [];
       matches.push(...found.filter((match) => !addsNothing(match, matches)));
       // The names in a release can depend on values that only the cluster has.
-      const isUnknown = !output || output.gaps.length > 0 || candidate.named?.object.kind === 'HelmRelease';
+      const isUnknown =
+        !output || output.skippedSources.length > 0 || candidate.named?.object.kind === 'HelmRelease';
       if (isUnknown && found.length === 0) this.unconfirmed.push(...this.#byName(candidate));
     }
     const sources: SetSource[] = [];

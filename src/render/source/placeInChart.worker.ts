@@ -23,8 +23,9 @@ export interface LayerProposal extends Proposal {
 }
 
 /**
- * Finds the values key that sets a field of a rendered object. Proposes a value only if Helm then prints it, and drops no other
- * field. Without such a key, it returns the line of the user's own template. Returns undefined if the user has no file for the chart.
+ * Finds the values key that sets a field of a rendered object. Proposes a value only if Helm then prints it,
+ * and drops no other field. Without such a key, it returns the line of the user's own template. Returns
+ * undefined if the user has no file for the chart.
  */
 export async function placeInChart(
   renderer: Renderer,

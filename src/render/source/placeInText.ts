@@ -20,8 +20,8 @@ export function findingOn(node: YamlNode): Finding {
 }
 
 /**
- * Returns what must replace `part` for a string to change from `old` to `wanted`, such as the tag of an image. Returns undefined if the
- * strings also differ elsewhere.
+ * Returns what must replace `part` for a string to change from `old` to `wanted`, such as the tag of an
+ * image. Returns undefined if the strings also differ elsewhere.
  */
 export function replacementFor(part: string, old: unknown, wanted: unknown): string | undefined {
   if (typeof old !== 'string' || typeof wanted !== 'string' || part === '') return undefined;

@@ -34,11 +34,11 @@ export interface Cause {
 const MAX_ROW_TEXT = 200;
 
 /** Looks up a reason in the table of causes. An unknown message is shown unchanged, never guessed at. */
-export function causeOf(reason: Reason): Cause {
-  const { cause, values } = matchOf(reason);
+export function lookUpCause(reason: Reason): Cause {
+  const { cause, values } = matchReason(reason);
   const type = causeTypes[cause];
   const innerReason = innerOf(reason);
-  const inner = innerReason && causeOf(innerReason);
+  const inner = innerReason && lookUpCause(innerReason);
   const text = type
     .summary(values, inner ?? NO_CAUSE)
     .replace(/\s+/g, ' ')
@@ -74,7 +74,7 @@ function innerOf(reason: Reason): Reason | undefined {
 
 /** Returns a short text for tree rows. {@link reasonText} returns the complete text. */
 export function causeText(reason: Reason): string {
-  return causeOf(reason).summary.slice(0, MAX_ROW_TEXT);
+  return lookUpCause(reason).summary.slice(0, MAX_ROW_TEXT);
 }
 
 /** Returns a reason that was derived from objects. */
@@ -98,11 +98,11 @@ function objectOf(reason: Reason): CauseObject | undefined {
 }
 
 /** Looks through a restart loop. */
-export function innerMatchOf(reason: Reason): Match {
-  return matchOf((reason.type === 'found' && reason.inner) || reason);
+export function matchInnerReason(reason: Reason): Match {
+  return matchReason((reason.type === 'found' && reason.inner) || reason);
 }
 
-export function matchOf(reason: Reason): Match {
+export function matchReason(reason: Reason): Match {
   switch (reason.type) {
     case 'found':
       return reason;
@@ -217,7 +217,8 @@ function crashMatch(exitCode: number, error: string | undefined): Match {
   const code = String(exitCode);
   const signal = signalOf(exitCode);
   const known = error ? errorMatch(error) : undefined;
-  // A program aborts itself after an error, which ends process 1 with SIGSEGV. Other signals have nothing to do with its last lines.
+  // A program aborts itself after an error, which ends process 1 with SIGSEGV. Other signals have nothing to
+  // do with its last lines.
   const hasAborted = signal === 'SIGABRT' || (signal === 'SIGSEGV' && known?.cause === 'data-damaged');
   if (signal && !(hasAborted && error)) return found('crash-signal', { signal, code });
   if (!error) return found('crash', { code });

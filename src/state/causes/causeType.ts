@@ -46,7 +46,7 @@ export type FixType =
 export type Values = Readonly<Record<string, string | undefined>>;
 
 /** The kubectl command that changes the object that is at fault, or else shows it. */
-interface CulpritCommand {
+interface KubectlHint {
   readonly kind: string;
   readonly name?: string | undefined;
   /** The fixed start of the command. */
@@ -69,7 +69,7 @@ export interface CauseType<V = Values> {
   readonly remedy: Text<V>;
   readonly command?: RemedyCommand;
   readonly fix?: FixType;
-  readonly culprit?: (values: V, namespace: string) => CulpritCommand | undefined;
+  readonly responsibleObject?: (values: V, namespace: string) => KubectlHint | undefined;
   /** Lets sets share the cause. Its values name an object with this scope, or an image in a registry. */
   readonly scope?: 'cluster' | 'namespace' | 'registry';
   /** Lets sets share a cause that is about a node. Returns the summary for several nodes. */
@@ -96,7 +96,7 @@ export function from(source: MessageSource | readonly MessageSource[], ...patter
   return Object.fromEntries([source].flat().map((name) => [name, patterns]));
 }
 
-export function editCommand(kind: string, name: string | undefined): CulpritCommand {
+export function editCommand(kind: string, name: string | undefined): KubectlHint {
   return { kind, name, verb: `edit ${kind.toLowerCase()}`, args: [name], isNamespaced: true };
 }
 

@@ -1,19 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../base/duration.ts';
 import { previousExit } from '../members/podState.ts';
-import type { Findings, LogTail, TimedRun } from '../objects/findings.ts';
+import type { PodEvidence, LogTail, TimedRun } from '../objects/podEvidence.ts';
 import type { ContainerFacts, Pod, Warning } from '../objects/objects.ts';
-import { aboutContainer, causeOf, found } from './cause.ts';
+import { aboutContainer, lookUpCause, found } from './cause.ts';
 import { LIMITS } from './limits.ts';
 import type { ContainerReason, Reason } from './reason.ts';
 import { reasonText } from './reasonText.ts';
 import { latestReason, latestWarning, sinceText } from './sources.ts';
 import { isProbeWrong } from './stages/containers.ts';
 
-export interface Evidence {
+export interface ObservedPod {
   readonly pod: Pod;
   readonly warnings: readonly Warning[];
-  readonly findings: Findings | undefined;
+  readonly podEvidence: PodEvidence | undefined;
 }
 
 /** After an object's first 25 events, client-go sends one per interval (tools/record/events_cache.go). */
@@ -27,25 +27,25 @@ export function isLogReadError(text: string): boolean {
 }
 
 /** Adds what events and the log show about a failed container. The root cause comes first. */
-export function explainContainer(reason: Reason, evidence: Evidence): readonly Reason[] {
+export function explainContainer(reason: Reason, evidence: ObservedPod): readonly Reason[] {
   if (reason.type !== 'container') return [reason];
   if (/image/i.test(reason.reason)) return explainPull(reason, evidence.warnings);
   const { ended } = reason;
   if (!ended || ended.reason === 'OOMKilled') return [reason];
-  const log = evidence.findings?.logs?.find(
+  const log = evidence.podEvidence?.logs?.find(
     ({ container, hasEnded }) => container === reason.name && hasEnded,
   );
   // With FallbackToLogsOnError, the message is only a cut copy of the log.
   const firstLine = ended.message?.split('\n', 1)[0] ?? '';
   const message = log?.lines.includes(firstLine) || isLogReadError(firstLine) ? undefined : ended.message;
-  const probe = killer(reason, evidence);
+  const probe = findKillReason(reason, evidence);
   const exit = { ...reason, ended: { ...ended, message } };
   return log ? withLog(exit, log, probe) : [...probe, exit];
 }
 
 /** What keeps a program from becoming ready explains its end only if a sound probe has stopped it. */
 function withLog(exit: ContainerReason, { failure, error }: LogTail, probe: readonly Reason[]) {
-  const isStopped = probe.some((kill) => !isProbeWrong(causeOf(kill).values));
+  const isStopped = probe.some((kill) => !isProbeWrong(lookUpCause(kill).values));
   if (failure && (failure.isFatal || isStopped))
     return [{ ...exit, logError: failure.line, failure }, ...probe];
   return [...probe, { ...exit, logError: error }];
@@ -54,10 +54,10 @@ function withLog(exit: ContainerReason, { failure, error }: LogTail, probe: read
 function explainPull(reason: ContainerReason, warnings: readonly Warning[]): readonly Reason[] {
   // The status and the newest events often say only "Back-off pulling image".
   const failure = latestWarning(warnings, ({ message }) => message.startsWith('Failed to pull image'));
-  const isVague = causeOf(reason).code === 'pull-failed';
+  const isVague = lookUpCause(reason).code === 'pull-failed';
   const explained = isVague && failure ? { ...reason, message: failure.message } : reason;
   const missing = warnings.find((warning) => warning.reason === 'FailedToRetrieveImagePullSecret');
-  if (!missing || causeOf(explained).code !== 'image-denied') return [explained];
+  if (!missing || lookUpCause(explained).code !== 'image-denied') return [explained];
   return [
     found('pull-secret-missing', { name: /\(([^()]*)\)/.exec(missing.message)?.[1] ?? '' }, missing.message),
     explained,
@@ -68,19 +68,20 @@ function explainPull(reason: ContainerReason, warnings: readonly Warning[]): rea
 const STOPPED = [0, 137, 143];
 
 /** Returns the probe or hook that has stopped a container. After SIGTERM, the exit code can be anything. */
-function killer(
+function findKillReason(
   { name, ended }: ContainerReason,
-  { pod, warnings, findings = {} }: Evidence,
+  { pod, warnings, podEvidence = {} }: ObservedPod,
 ): readonly Reason[] {
-  const run = findings.checks?.[name]?.lastRun;
+  const run = podEvidence.checks?.[name]?.lastRun;
   const exit: Exit = {
     container: name,
     run,
     finished: run?.finished ?? pod.containers.find((container) => container.name === name)?.lastFinished ?? 0,
-    hasOwnError: findings.logs?.some((log) => log.container === name && log.hasEnded && log.error) === true,
+    hasOwnError:
+      podEvidence.logs?.some((log) => log.container === name && log.hasEnded && log.error) === true,
     looksStopped: STOPPED.includes(ended?.exitCode ?? 1),
   };
-  const events = [...warnings, ...(findings.progress ?? [])].filter(
+  const events = [...warnings, ...(podEvidence.progress ?? [])].filter(
     ({ container = name }) => container === name,
   );
   const hook = latestReason(
@@ -108,7 +109,10 @@ function isRecent({ last }: Warning, { finished }: Exit): boolean {
   return last >= finished - 3 * MAX_EVENT_INTERVAL;
 }
 
-/** Uses the event `Killing`. The kubelet drops most events of a pod that keeps failing, so an old one counts while the runs fit it. */
+/**
+ * Uses the event `Killing`. The kubelet drops most events of a pod that keeps failing, so an old one counts
+ * while the runs fit it.
+ */
 function reportedKill(events: readonly Warning[], exit: Exit): Reason | undefined {
   const { container, run, looksStopped } = exit;
   const killing = latestWarning(events, ({ message }) =>
@@ -164,13 +168,15 @@ export const MAX_BACK_OFF = 5 * 60_000;
 /** Finds a running container that keeps exiting. It counts until it has run twice as long as last time. */
 export function loopingContainer({ containers, meta }: Pod, now: number): ContainerFacts | undefined {
   return containers.find(({ restarts, state, lastStarted, lastFinished, lastReason, lastExitCode = 1 }) => {
-    // Programs often crash twice while the servers that they need are starting. Being stopped twice isn't routine.
+    // Programs often crash twice while the servers that they need are starting. Being stopped twice isn't
+    // routine.
     const minRestarts = STOPPED.includes(lastExitCode) ? 2 : 3;
     if (restarts < minRestarts || state !== 'running' || lastFinished === undefined) return false;
     // After a reboot of the node, the reason is Unknown.
     if (lastReason === 'Unknown') return false;
     const lasted = lastFinished - (lastStarted ?? lastFinished - MAX_EVENT_INTERVAL);
-    // The count covers the pod's whole life, so a longer run is part of a loop only if the pod restarts often.
+    // The count covers the pod's whole life, so a longer run is part of a loop only if the pod restarts
+    // often.
     const isFrequent =
       lasted < 2 * MAX_EVENT_INTERVAL || now - meta.created < restarts * 6 * LIMITS.restartLoop;
     // The kubelet doubles the pause before each restart.
@@ -179,7 +185,7 @@ export function loopingContainer({ containers, meta }: Pod, now: number): Contai
   });
 }
 
-export function restartLoop(container: ContainerFacts, evidence: Evidence): Reason {
+export function restartLoop(container: ContainerFacts, evidence: ObservedPod): Reason {
   const { name, restarts } = container;
   const [inner = previousExit(container)] = explainContainer(previousExit(container), evidence);
   const count = l10n.t('Container {0} has restarted {1} times.', name, restarts);
@@ -198,7 +204,7 @@ export function evictionLoop(
   const count = new Set(recent.map(({ involved }) => involved.uid)).size;
   const [reason] = latestReason(recent, () => true);
   if (count < 2 || !reason) return undefined;
-  const { values, evidence } = causeOf(reason);
+  const { values, evidence } = lookUpCause(reason);
   const since = sinceText(Math.min(...recent.map(({ last }) => last)));
   const resource = values['resource'] ?? evidence;
   return found('eviction-loop', { count: String(count), resource }, `${evidence} ${since}`);

@@ -1,6 +1,6 @@
 import type { MemberStatus } from '../members/memberStatus.ts';
 import type { Pod } from '../objects/objects.ts';
-import { causeText, found, matchOf } from './cause.ts';
+import { causeText, found, matchReason } from './cause.ts';
 import { isProblem } from './podReasons.ts';
 import type { Reason } from './reason.ts';
 import { causeTypes, type Match } from './table.ts';
@@ -15,7 +15,7 @@ export interface SetFailure {
 const matches = new WeakMap<Pod, Match & { readonly message: string | undefined }>();
 
 /** Returns the failures that affect the members of a set, by their identity. */
-export function failuresOf(
+export function findSharedFailures(
   members: readonly MemberStatus[],
   namespace: string,
 ): ReadonlyMap<string, SetFailure> {
@@ -48,7 +48,7 @@ function locate(
   // The message didn't name the object.
   if (!scope || Object.values(values).includes('')) return {};
   const { image, kind = '' } = values;
-  const shared = image && { image: scope === 'registry' ? registryOf(image) : familiarName(image) };
+  const shared = image && { image: scope === 'registry' ? parseRegistry(image) : familiarName(image) };
   const isNamespaced = scope === 'namespace' && !kind.endsWith('Class');
   return {
     failure: { cause, values: shared || { ...values, nodes: undefined }, ...(isNamespaced && { namespace }) },
@@ -57,16 +57,16 @@ function locate(
 
 function cachedMatch(reason: Reason, pod: Pod | undefined): Match {
   if (reason.type === 'network') return { cause: 'network-not-ready', values: {} };
-  if (!pod || !('message' in reason)) return matchOf(reason);
+  if (!pod || !('message' in reason)) return matchReason(reason);
   const known = matches.get(pod);
   if (known && known.message === reason.message) return known;
-  const match = { ...matchOf(reason), message: reason.message };
+  const match = { ...matchReason(reason), message: reason.message };
   matches.set(pod, match);
   return match;
 }
 
 /** Follows `splitDockerDomain` in distribution/reference. CRI-O and Docker report a URL as the image. */
-function registryOf(image: string): string {
+function parseRegistry(image: string): string {
   const [host = '', path] = image.replace(/^https?:\/\//, '').split('/');
   const isHost = path !== undefined && (/[.:]|^localhost$/.test(host) || image.includes('://'));
   return isHost && !host.endsWith('.docker.io') ? host : 'docker.io';

@@ -3,7 +3,7 @@ import { formatJsonLine } from '../../base/jsonLine.ts';
 import { maskCredentials } from '../../base/mask.ts';
 import { withoutControls } from '../../base/visible.ts';
 import { podState, STARTUP } from '../members/podState.ts';
-import type { ContainerRun, LogTail } from '../objects/findings.ts';
+import type { ContainerRun, LogTail } from '../objects/podEvidence.ts';
 import type { ContainerFacts, Pod } from '../objects/objects.ts';
 import { errorMatch } from './cause.ts';
 import { loopingContainer } from './containerReasons.ts';
@@ -31,8 +31,8 @@ const IS_READY =
 const TIMES = /\d\d:\d\d:[\d.,]+|\[\d+\]|\b\d{10}\.\d+|\b\d{1,9}(?:\.\d{1,9})? ?(?:m?s|seconds)\b/g;
 
 /**
- * Returns the runs whose logs are evidence: first those whose end explains the pod's state, then those that are still not ready after the
- * usual time for a start. `now` is in ms since 1970.
+ * Returns the runs whose logs are evidence: first those whose end explains the pod's state, then those that
+ * are still not ready after the usual time for a start. `now` is in ms since 1970.
  */
 export function loggedRuns(pod: Pod, now: number): readonly ContainerRun[] {
   const blamed = podState(pod, now, 0).reasons.flatMap((reason) =>

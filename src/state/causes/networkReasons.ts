@@ -1,7 +1,7 @@
 import type { StateFacts } from '../members/podState.ts';
 import { networkFault } from '../objects/network.ts';
 import type { Node, Pod } from '../objects/objects.ts';
-import { matchOf } from './cause.ts';
+import { matchReason } from './cause.ts';
 import type { PluginProblem, Reason } from './reason.ts';
 
 export interface NetworkSources {
@@ -57,5 +57,5 @@ function sandboxReason(
   const reason = isNetwork ? pluginReason(node, sources) : undefined;
   // If addresses have run out, some plugin has answered. The missing one may be disabled on purpose.
   const isMissing = reason?.type === 'network' && reason.plugin?.kind === 'DaemonSet';
-  return isMissing && matchOf(first).cause === 'no-ip-address' ? undefined : reason;
+  return isMissing && matchReason(first).cause === 'no-ip-address' ? undefined : reason;
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { claimObstacle } from '../needs/claims.ts';
-import type { Findings } from '../objects/findings.ts';
+import type { PodEvidence } from '../objects/podEvidence.ts';
 import type { Claim, Pod } from '../objects/objects.ts';
 import { found } from './cause.ts';
 import { LIMITS } from './limits.ts';
@@ -15,27 +15,27 @@ const WAITS_FOR_CLAIM =
 
 /** Returns why a pod isn't scheduled. Claims come first: the scheduler reports only that one is unbound. */
 export function pendingReasons(pod: Pod, sources: PodSources, now: number): readonly Reason[] {
-  const findings = sources.findingsOf?.(pod.meta.uid);
+  const podEvidence = sources.podEvidenceOf?.(pod.meta.uid);
   const condition = pod.conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
   if (condition?.reason === 'SchedulingGated')
-    return [found('scheduling-gated', { gate: findings?.gates?.[0] }, condition.message)];
+    return [found('scheduling-gated', { gate: podEvidence?.gates?.[0] }, condition.message)];
   const message = condition?.message;
   // Without a message, the scheduler has selected a node, and waits for the volumes (WaitForFirstConsumer).
   const waitsForClaim = message === undefined || WAITS_FOR_CLAIM.test(message);
-  const waiting = { pod, findings, waitsForClaim, isImmediate: message !== undefined };
+  const waiting = { pod, podEvidence, waitsForClaim, isImmediate: message !== undefined };
   const claims = pod.claims.flatMap((name) => {
     const claim = sources.claim(pod.meta.namespace, name);
     if (!claim) return waitsForClaim ? rejectedClaimReason(name, pod, sources) : [];
     if (isForeign(claim, pod)) return foreignClaimReason(claim, pod, now);
     return claimReason(claim, waiting, sources, now);
   });
-  if (message === undefined) return claims.length > 0 ? claims : silentScheduler(pod, findings, now);
+  if (message === undefined) return claims.length > 0 ? claims : silentScheduler(pod, podEvidence, now);
   const scheduler: Reason = { type: 'unschedulable', message };
   if (claims.length > 0) return [...claims, scheduler];
   // Claims are bound a moment before the scheduler tries again.
   if (waitsForClaim && now < pod.meta.created + LIMITS.scheduler) return [];
   const explained =
-    findings && (scaleUp(findings, now) ?? schedulingReason(message, findings, sources.nodes));
+    podEvidence && (scaleUp(podEvidence, now) ?? schedulingReason(message, podEvidence, sources.nodes));
   return [explained ?? scheduler];
 }
 
@@ -68,14 +68,18 @@ function foreignClaimReason(claim: Claim, pod: Pod, now: number): readonly Reaso
   return [found('claim-name-taken', { name }, evidence, { kind: 'PersistentVolumeClaim', name })];
 }
 
-function silentScheduler({ meta }: Pod, findings: Findings | undefined, now: number): readonly Reason[] {
-  if (findings?.schedulerName === undefined || now < meta.created + LIMITS.scheduler) return [];
-  return [found('scheduler-silent', { name: findings.schedulerName }, sinceText(meta.created))];
+function silentScheduler(
+  { meta }: Pod,
+  podEvidence: PodEvidence | undefined,
+  now: number,
+): readonly Reason[] {
+  if (podEvidence?.schedulerName === undefined || now < meta.created + LIMITS.scheduler) return [];
+  return [found('scheduler-silent', { name: podEvidence.schedulerName }, sinceText(meta.created))];
 }
 
 /** Cluster Autoscaler and Karpenter report that they add a node for the pod. */
-export function scaleUp(findings: Findings, now: number): Reason | undefined {
-  const event = findings.progress?.find(
+export function scaleUp(podEvidence: PodEvidence, now: number): Reason | undefined {
+  const event = podEvidence.progress?.find(
     ({ reason }) => reason === 'TriggeredScaleUp' || reason === 'Nominated',
   );
   const first = Math.min(event?.meta.created ?? 0, event?.last ?? 0);
@@ -84,7 +88,7 @@ export function scaleUp(findings: Findings, now: number): Reason | undefined {
 
 interface Waiting {
   readonly pod: Pod;
-  readonly findings: Findings | undefined;
+  readonly podEvidence: PodEvidence | undefined;
   readonly waitsForClaim: boolean;
   /** Whether the claim must be bound before the scheduler selects a node. */
   readonly isImmediate: boolean;
@@ -102,18 +106,19 @@ function claimReason(claim: Claim, waiting: Waiting, sources: PodSources, now: n
 
 function unboundReason(
   { meta, storageClass, volume }: Claim,
-  { pod, findings, isImmediate }: Waiting,
+  { pod, podEvidence, isImmediate }: Waiting,
   now: number,
 ): readonly Reason[] {
   const object = { kind: 'PersistentVolumeClaim', name: meta.name } as const;
   const since = Math.max(meta.created, pod.meta.created);
   const evidence = `${l10n.t("Claim {0} isn't bound.", meta.name)} ${sinceText(since)}`;
-  // Once a default class exists, the API server adds it to the claim. A claim with an empty class can bind only to an existing volume.
+  // Once a default class exists, the API server adds it to the claim. A claim with an empty class can bind
+  // only to an existing volume.
   if (isImmediate && !storageClass && volume === undefined && now >= since + LIMITS.binding) {
     const cause = storageClass === undefined ? 'no-default-storage-class' : 'no-matching-volume';
     return [found(cause, {}, evidence, object)];
   }
-  const provisioner = findings?.provisioners?.[meta.name];
+  const provisioner = podEvidence?.provisioners?.[meta.name];
   if (!provisioner && !isImmediate) return [];
   const provisionerLimit = provisioner?.hasAnswered ? LIMITS.provisioning : LIMITS.provisioner;
   const limit = provisioner ? provisionerLimit : LIMITS.scheduler;

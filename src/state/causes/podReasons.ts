@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { timeText } from '../../base/duration.ts';
-import type { Findings } from '../objects/findings.ts';
+import type { PodEvidence } from '../objects/podEvidence.ts';
 import type { Pod, Warning } from '../objects/objects.ts';
-import { departureOf } from '../objects/departure.ts';
+import { detectDeparture } from '../objects/departure.ts';
 import { networkFault } from '../objects/network.ts';
 import { repairSince } from '../objects/repair.ts';
 import { isDeparture, isNetworkTaint, isOutage } from '../needs/placement.ts';
@@ -15,14 +15,14 @@ import {
   type StateFacts,
   readySince,
 } from '../members/podState.ts';
-import { causeOf, found, innerMatchOf, matchOf } from './cause.ts';
+import { lookUpCause, found, matchInnerReason, matchReason } from './cause.ts';
 import {
   evictionLoop,
   explainContainer,
   loopingContainer,
   MAX_BACK_OFF,
   restartLoop,
-  type Evidence,
+  type ObservedPod,
 } from './containerReasons.ts';
 import { LIMITS } from './limits.ts';
 import { withNetworkReason } from './networkReasons.ts';
@@ -45,8 +45,8 @@ export function isResolved({ reason, last }: Warning, pod: Pod): boolean {
 }
 
 /**
- * Returns the state of a pod and the reasons for it, starting with the root cause. `exclusions` lists the reasons why the DaemonSet must
- * not run on the pod's node.
+ * Returns the state of a pod and the reasons for it, starting with the root cause. `exclusions` lists the
+ * reasons why the DaemonSet must not run on the pod's node.
  */
 export function explainPod(
   pod: Pod,
@@ -60,30 +60,33 @@ export function explainPod(
   if (repair) return { state: 'notReady', reasons: [...nodeReasons(pod, sources.node), repair] };
   // These taints come and go with the network plugin or the node, and don't make a pod misscheduled.
   const others = exclusions.filter((reason) => !isNetworkTaint(reason) && !isDeparture(reason));
-  const findings = sources.findingsOf?.(pod.meta.uid);
-  const facts = withMistake(stateOnNode(pod, minReadySeconds, sources, now, others), findings);
+  const podEvidence = sources.podEvidenceOf?.(pod.meta.uid);
+  const facts = withMistake(stateOnNode(pod, minReadySeconds, sources, now, others), podEvidence);
   const loop = evictionLoop(pod, sources.evictionsLike?.(pod.meta) ?? NO_WARNINGS, now);
   if (loop) return { ...facts, reasons: [loop, ...facts.reasons] };
-  if (facts.state === 'ready') return withFailedRead(pod, withLogReason(pod, facts, findings), findings, now);
+  if (facts.state === 'ready')
+    return withFailedRead(pod, withLogReason(pod, facts, podEvidence), podEvidence, now);
   const leaving = leavingNode(pod, sources, now);
   if (leaving)
     return {
       state: facts.state === 'terminating' ? 'terminating' : 'notReady',
       reasons: [leaving, ...facts.reasons],
     };
-  const explained = withLogReason(pod, withNetworkReason(pod, facts, sources), findings);
+  const explained = withLogReason(pod, withNetworkReason(pod, facts, sources), podEvidence);
   const joining = joiningNode(pod, explained, sources, now);
-  return joining ? { state: 'starting', reasons: [joining] } : withFailedRead(pod, explained, findings, now);
+  return joining
+    ? { state: 'starting', reasons: [joining] }
+    : withFailedRead(pod, explained, podEvidence, now);
 }
 
 /** A cause that follows from a lack of evidence isn't known if that evidence couldn't be read. */
 function withFailedRead(
   pod: Pod,
   facts: StateFacts,
-  findings: Findings | undefined,
+  podEvidence: PodEvidence | undefined,
   now: number,
 ): StateFacts {
-  const [failed] = Object.entries(findings?.failedReads ?? {});
+  const [failed] = Object.entries(podEvidence?.failedReads ?? {});
   if (!failed) return facts;
   const [what, error] = failed;
   const [first, ...others] = facts.reasons;
@@ -91,13 +94,13 @@ function withFailedRead(
     ? first && isVague(first) && first
     : what === 'events' && longPending(pod, now);
   if (!inner) return facts;
-  const { evidence, object } = causeOf(inner);
+  const { evidence, object } = lookUpCause(inner);
   const failure = found('read-failed', { what, error }, evidence, object);
   return { ...facts, reasons: [{ ...failure, inner }, ...others] };
 }
 
 function isVague(reason: Reason): boolean {
-  const { cause: code, values } = innerMatchOf(reason);
+  const { cause: code, values } = matchInnerReason(reason);
   return causeTypes[code].isVague === true && values['line'] === undefined;
 }
 
@@ -137,7 +140,7 @@ function joiningNode(
 function leavingNode(pod: Pod, sources: PodSources, now: number): Reason | undefined {
   const node = sources.node?.(pod.targetNode ?? '');
   if (!node || isNodeReady(node) || networkFault(node) === 'kubelet') return undefined;
-  const departure = departureOf(node);
+  const departure = detectDeparture(node);
   const isExpected =
     departure === 'announced' || (departure === 'cordoned' && pod.meta.owner?.kind === 'DaemonSet');
   const isInTime = now < (nodeChangedAt(node) ?? 0) + LIMITS.leavingNode;
@@ -158,7 +161,8 @@ function stateOnNode(
       : { state: 'misscheduled', reasons: [...exclusions, ...facts.reasons] };
   }
   if (isOutage(exclusions)) {
-    // The status of a pod on a failed node may be stale. `settling` stays, because it schedules the next update of the row.
+    // The status of a pod on a failed node may be stale. `settling` stays, because it schedules the next
+    // update of the row.
     const settling = facts.reasons.filter(({ type }) => type === 'settling');
     return facts.state === 'failing' || facts.state === 'terminating'
       ? { state: facts.state, reasons: causes(pod, facts, sources, now) }
@@ -172,7 +176,7 @@ function stateOnNode(
 function withLatentProblem(pod: Pod, facts: StateFacts, sources: PodSources, now: number): StateFacts {
   if (facts.state !== 'ready') return facts;
   const looping = loopingContainer(pod, now);
-  if (looping) return { ...facts, reasons: [restartLoop(looping, evidenceOf(pod, sources))] };
+  if (looping) return { ...facts, reasons: [restartLoop(looping, observePod(pod, sources))] };
   const name = pod.claims.find((claim) => sources.claim(pod.meta.namespace, claim)?.phase === 'Lost');
   return name === undefined
     ? facts
@@ -208,8 +212,12 @@ export function isNodeFailure({ reasons: [first] }: Pick<StateFacts, 'reasons'>)
   return first?.type === 'nodeNotReady' || (first?.type === 'found' && first.cause === 'node-not-ready');
 }
 
-function evidenceOf(pod: Pod, sources: PodSources): Evidence {
-  return { pod, warnings: sources.warningsOf(pod.meta.uid), findings: sources.findingsOf?.(pod.meta.uid) };
+function observePod(pod: Pod, sources: PodSources): ObservedPod {
+  return {
+    pod,
+    warnings: sources.warningsOf(pod.meta.uid),
+    podEvidence: sources.podEvidenceOf?.(pod.meta.uid),
+  };
 }
 
 function causes(
@@ -220,7 +228,7 @@ function causes(
 ): readonly Reason[] {
   if (state === 'pending') return pendingReasons(pod, sources, now);
   const node = nodeReasons(pod, sources.node);
-  const evidence = evidenceOf(pod, sources);
+  const evidence = observePod(pod, sources);
   const own = reasons.flatMap((reason) => explainContainer(reason, evidence));
   const probe = (pattern: RegExp): readonly Reason[] =>
     latestReason(evidence.warnings, ({ reason, message }) => reason === 'Unhealthy' && pattern.test(message));
@@ -228,7 +236,8 @@ function causes(
   if (settling) return [...node, ...settlingReasons(evidence, settling.until, now), settling];
   switch (state) {
     case 'failing':
-      // A failing network plugin can make its own node unready. On an unreachable node, the pod's status is stale.
+      // A failing network plugin can make its own node unready. On an unreachable node, the pod's status is
+      // stale.
       return isNodeUnreachable(sources.node?.(pod.nodeName ?? '')) ? [...node, ...own] : [...own, ...node];
     case 'terminating':
       return terminationReasons(evidence, node, now);
@@ -246,7 +255,7 @@ const hasExited = (reasons: readonly Reason[]): boolean =>
   reasons.some((reason) => reason.type === 'container' && reason.ended);
 
 /** Returns whether the readiness probe still fails, although this run is much longer than the last one. */
-function hasOutlastedExit({ pod, warnings }: Evidence): boolean {
+function hasOutlastedExit({ pod, warnings }: ObservedPod): boolean {
   const limits = pod.containers.flatMap(({ lastFinished, lastStarted, lastReason }) => {
     if (lastFinished === undefined) return [];
     // After a reboot of the node, the reason is Unknown.
@@ -262,7 +271,7 @@ const TOLERATED_REJECTIONS = 5;
 
 /** Returns whether a probe's latest failure is a login that keeps being rejected. Waiting won't help. */
 function keepsRejectingLogin(pod: Pod, [failure]: readonly Reason[], warnings: readonly Warning[]): boolean {
-  if (failure?.type !== 'event' || matchOf(failure).cause !== 'login-rejected') return false;
+  if (failure?.type !== 'event' || matchReason(failure).cause !== 'login-rejected') return false;
   const lastExit = Math.max(...pod.containers.map(({ lastFinished = 0 }) => lastFinished));
   return warnings.some(
     ({ message, count, last }) =>
@@ -272,14 +281,14 @@ function keepsRejectingLogin(pod: Pod, [failure]: readonly Reason[], warnings: r
 
 /** Probes may fail while a program is starting, so their failure then comes last. */
 function startingReasons(
-  { pod, warnings, findings }: Evidence,
+  { pod, warnings, podEvidence }: ObservedPod,
   own: readonly Reason[],
   probe: readonly Reason[],
   now: number,
 ): readonly Reason[] {
   if (keepsRejectingLogin(pod, probe, warnings)) return [...probe, ...own];
   if (pod.phase !== 'Pending' || hasExited(own)) return [...own, ...probe];
-  const stuck = startReasons(pod, warnings, findings, now);
+  const stuck = startReasons(pod, warnings, podEvidence, now);
   // The other containers wait for the startup probe of a sidecar.
   const isSidecarSlow =
     stuck.length > 0 &&
@@ -288,7 +297,7 @@ function startingReasons(
 }
 
 function terminationReasons(
-  { pod, warnings, findings }: Evidence,
+  { pod, warnings, podEvidence }: ObservedPod,
   node: readonly Reason[],
   now: number,
 ): readonly Reason[] {
@@ -300,24 +309,24 @@ function terminationReasons(
     return [found('finalizer', { name: finalizer }, evidence), ...node];
   }
   if (node.length > 0) return node;
-  if (now < graceEnd + LIMITS.termination) return shutdownReasons(pod, findings, now);
+  if (now < graceEnd + LIMITS.termination) return shutdownReasons(pod, podEvidence, now);
   const slow = found('termination-slow', { time: minutesText(since, now) }, sinceText(since));
   return [...latestReason(warnings, ({ reason }) => reason === 'FailedKillPod'), slow];
 }
 
 /** The kubelet reports nothing while a preStop hook runs. */
-function shutdownReasons(pod: Pod, findings: Findings | undefined, now: number): readonly Reason[] {
+function shutdownReasons(pod: Pod, podEvidence: PodEvidence | undefined, now: number): readonly Reason[] {
   const since = pod.meta.deleting ?? now;
   if (!pod.deletion || now < since + LIMITS.shutdown) return [];
   const hasHook = pod.containers.some(
-    ({ name, state }) => state === 'running' && findings?.checks?.[name]?.hasPreStop,
+    ({ name, state }) => state === 'running' && podEvidence?.checks?.[name]?.hasPreStop,
   );
   const evidence = l10n.t('The grace period ends at {0}.', utcText(pod.deletion.graceEnd));
   return [found(hasHook ? 'prestop-slow' : 'stopping', { time: minutesText(since, now) }, evidence)];
 }
 
 /** Returns whether events, the log or other objects can tell more about a pod. */
-export function needsFindings({ state, reasons }: StateFacts): boolean {
+export function needsEvidence({ state, reasons }: StateFacts): boolean {
   if (state === 'starting' || state === 'notReady') return !isAvailable({ state, reasons });
   if (state === 'failing') return reasons.some(({ type }) => type === 'container');
   return state === 'pending' || reasons.some(({ type }) => type === 'found' || type === 'event');
@@ -331,8 +340,8 @@ function nodeReasons(pod: Pod, lookup: PodSources['node']): readonly Reason[] {
 }
 
 /**
- * Finds a claim that is being deleted while one of the pods keeps it alive. Unscheduled pods don't protect their claims, and
- * it's too late to warn about terminating pods. Ephemeral claims go with their pod anyway.
+ * Finds a claim that is being deleted while one of the pods keeps it alive. Unscheduled pods don't protect
+ * their claims, and it's too late to warn about terminating pods. Ephemeral claims go with their pod anyway.
  */
 export function terminatingClaim(
   members: readonly { readonly pod?: Pod | undefined }[],

@@ -14,10 +14,10 @@ const PREFILTERED = /satisfy plugin\(s\) \[(?:NodeAffinity|VolumeBinding)/;
 const ORDER = Object.keys(causeTypes);
 
 /**
- * Returns the reasons in a message such as `0/6 nodes are available: 4 Insufficient cpu, …`, the most useful first. That is a reason that
- * we don't know, or else that of the nodes that came closest to fitting the pod.
+ * Returns the reasons in a message such as `0/6 nodes are available: 4 Insufficient cpu, …`, the most useful
+ * first. That is a reason that we don't know, or else that of the nodes that came closest to fitting the pod.
  */
-export function rejectionsOf(message: string): readonly Rejection[] {
+export function parseRejections(message: string): readonly Rejection[] {
   // The second sentence is about preemption.
   const [list = ''] = message.replace(/^0\/\d+ nodes are available: /, '').split(/\. |\.$/, 1);
   const rank = ({ cause, text }: Rejection): number =>
@@ -35,7 +35,8 @@ export function rejectionsOf(message: string): readonly Rejection[] {
 
 /** Returns the cause according to the message alone. */
 export function schedulerMatch(message: string): Match {
-  const [first = { cause: 'unschedulable', values: { message }, nodes: 0 } as const] = rejectionsOf(message);
+  const [first = { cause: 'unschedulable', values: { message }, nodes: 0 } as const] =
+    parseRejections(message);
   const nodes = l10n.t('{0} of {1} nodes', first.nodes, /^0\/(\d+)/.exec(message)?.[1] ?? '?');
   return { cause: first.cause, values: { ...first.values, nodes } };
 }

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { usableNodes } from '../needs/usableNodes.ts';
-import type { Findings, Shortage } from '../objects/findings.ts';
+import type { PodEvidence, Shortage } from '../objects/podEvidence.ts';
 import type { Node } from '../objects/objects.ts';
 import { found } from './cause.ts';
 import type { Reason } from './reason.ts';
-import { rejectionsOf } from './schedulerMessage.ts';
+import { parseRejections } from './schedulerMessage.ts';
 import type { CauseCode } from './table.ts';
 
 /** The scheduler's reasons that `usableNodes` checks, too. */
@@ -21,15 +21,15 @@ const BEFORE_VOLUMES: readonly CauseCode[] = [
 /** Returns why a pod can't be scheduled, if the objects explain the scheduler's `message`. */
 export function schedulingReason(
   message: string,
-  findings: Findings,
+  podEvidence: PodEvidence,
   nodes: readonly Node[] = [],
 ): Reason | undefined {
-  const { placement, volumes = [] } = findings;
+  const { placement, volumes = [] } = podEvidence;
   if (!placement || nodes.length === 0) return undefined;
   const usable = usableNodes(placement, volumes, nodes, message);
   if (usable.type === 'blocked') return usable.obstacle;
-  const evidence = [...(findings.shortages ?? []).map(shortageText), usable.evidence].join(' ');
-  return rejectedReason(message, findings, usable.nodes, evidence);
+  const evidence = [...(podEvidence.shortages ?? []).map(shortageText), usable.evidence].join(' ');
+  return rejectedReason(message, podEvidence, usable.nodes, evidence);
 }
 
 /** For example `The pod requests 250m cpu. Other pods' requests leave 100m of 8 free on small-1.` */
@@ -56,11 +56,11 @@ function amountText(resource: string, amount: number): string {
 /** On nodes that pass our checks, only the scheduler's other reasons can apply. */
 function rejectedReason(
   message: string,
-  { portUser, volumes = [] }: Findings,
+  { portUser, volumes = [] }: PodEvidence,
   usable: readonly Node[],
   evidence: string,
 ): Reason | undefined {
-  const rejections = rejectionsOf(message).filter(({ cause }) => !CHECKED.includes(cause));
+  const rejections = parseRejections(message).filter(({ cause }) => !CHECKED.includes(cause));
   const [rejection] = rejections;
   if (!rejection) return undefined;
   const hasPinnedVolume = volumes.some(({ terms }) => terms);

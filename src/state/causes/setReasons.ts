@@ -5,7 +5,7 @@ import type { MemberStatus } from '../members/memberStatus.ts';
 import type { NodeMembers } from '../members/nodeMembers.ts';
 import { readySince } from '../members/podState.ts';
 import { isTransient } from '../needs/placement.ts';
-import type { TemplateHistory } from '../objects/findings.ts';
+import type { TemplateHistory } from '../objects/podEvidence.ts';
 import type { SetObject } from '../objects/objects.ts';
 import { found } from './cause.ts';
 import { LIMITS } from './limits.ts';
@@ -49,7 +49,8 @@ export function flappingReason(
   if (!first || !last || first === last) return undefined;
   const usualPause = (last.at - first.at) / (last.number - first.number);
   if (now > last.at + Math.max(MIN_PAUSE, 2 * usualPause)) return undefined;
-  // A template that returns gets a new number for its old revision. So a gap in the numbers counts changes, unless it is from pruning.
+  // A template that returns gets a new number for its old revision. So a gap in the numbers counts changes,
+  // unless it is from pruning.
   const creation = revisions.length < KEPT_REVISIONS ? { number: 1, at: set.meta.created } : first;
   const before = revisions[revisions.indexOf(first) - 1] ?? creation;
   const start = first.isReused && last.isReused && first.number - before.number > 1 ? before : first;

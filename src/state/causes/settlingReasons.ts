@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { readySince } from '../members/podState.ts';
 import type { Warning } from '../objects/objects.ts';
 import { aboutContainer, found } from './cause.ts';
-import { loopingContainer, MAX_EVENT_INTERVAL, restartLoop, type Evidence } from './containerReasons.ts';
+import { loopingContainer, MAX_EVENT_INTERVAL, restartLoop, type ObservedPod } from './containerReasons.ts';
 import { LIMITS } from './limits.ts';
 import type { Reason } from './reason.ts';
 import { minutesText } from './sources.ts';
@@ -11,7 +11,7 @@ import { minutesText } from './sources.ts';
 export const MIN_FLAPS = 3;
 
 /** Returns why a Ready pod won't be available at `until` (ms since 1970). Empty if it only has to wait. */
-export function settlingReasons(evidence: Evidence, until: number, now: number): readonly Reason[] {
+export function settlingReasons(evidence: ObservedPod, until: number, now: number): readonly Reason[] {
   const { pod, warnings } = evidence;
   const since = readySince(pod) ?? now;
   if (since > now + LIMITS.availability) {
@@ -41,9 +41,9 @@ export function settlingReasons(evidence: Evidence, until: number, now: number):
 }
 
 /** Ignores a slow start, during which every probe fails, and failures more than `minReady` ms apart. */
-function isFlapping(event: Warning, minReady: number, { pod, findings }: Evidence): boolean {
+function isFlapping(event: Warning, minReady: number, { pod, podEvidence }: ObservedPod): boolean {
   const { container = pod.containers.find(({ init }) => !init)?.name ?? '', count, message } = event;
-  const probe = findings?.checks?.[container]?.readiness;
+  const probe = podEvidence?.checks?.[container]?.readiness;
   if (!probe || !message.startsWith('Readiness')) return false;
   const span = event.last - event.meta.created;
   const passing = span - count * probe.period;

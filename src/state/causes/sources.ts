@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../base/duration.ts';
-import type { Findings } from '../objects/findings.ts';
+import type { PodEvidence } from '../objects/podEvidence.ts';
 import type { Claim, Node, Pod, Warning } from '../objects/objects.ts';
 import type { NetworkSources } from './networkReasons.ts';
 import type { Reason } from './reason.ts';
@@ -13,12 +13,15 @@ export interface PodSources extends NetworkSources {
   /** All nodes, sorted. Undefined if they can't be listed. */
   readonly nodes?: readonly Node[] | undefined;
   /** Returns what was read on demand about a pod. */
-  findingsOf?(uid: string): Findings | undefined;
+  podEvidenceOf?(uid: string): PodEvidence | undefined;
   /** Returns the events about evicted pods in a namespace, if they were read. */
   evictionsLike?(pod: Pod['meta']): readonly Warning[];
 }
 
-/** Times are rounded to seconds. In a tie, the name decides: it ends with the time of the first occurrence, which is usually the cause. */
+/**
+ * Times are rounded to seconds. In a tie, the name decides: it ends with the time of the first occurrence,
+ * which is usually the cause.
+ */
 export function newestWarnings(warnings: readonly Warning[], limit: number): readonly Warning[] {
   return warnings.toSorted((a, b) => b.last - a.last || (a.meta.name < b.meta.name ? -1 : 1)).slice(0, limit);
 }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { Findings } from '../objects/findings.ts';
+import type { PodEvidence } from '../objects/podEvidence.ts';
 import type { ContainerFacts, Pod, Warning } from '../objects/objects.ts';
-import { aboutContainer, causeOf, found } from './cause.ts';
+import { aboutContainer, lookUpCause, found } from './cause.ts';
 import { LIMITS } from './limits.ts';
 import type { Reason } from './reason.ts';
 import { latestReason, minutesText, sinceText } from './sources.ts';
@@ -37,27 +37,27 @@ export function hasRun({ state, lastExitCode }: ContainerFacts): boolean {
 export function startReasons(
   pod: Pod,
   warnings: readonly Warning[],
-  findings: Findings | undefined,
+  podEvidence: PodEvidence | undefined,
   now: number,
 ): readonly Reason[] {
   const init = pod.containers.find(({ init, sidecar, state }) => init && !sidecar && state === 'running');
-  if (init) return slowInit(init, findings, now);
+  if (init) return slowInit(init, podEvidence, now);
   if (pod.phase !== 'Pending') return [];
-  const hook = findings && slowHook(pod, warnings, findings, now);
+  const hook = podEvidence && slowHook(pod, warnings, podEvidence, now);
   if (hook) return [hook];
   const lasting = warnings.filter((warning) => !isHiccup(warning));
-  const failure = pod.containers.some(hasRun) ? [] : failedStep(lasting, findings);
+  const failure = pod.containers.some(hasRun) ? [] : failedStep(lasting, podEvidence);
   const [first] = failure;
-  if (!first) return slowCreation(pod, findings, now);
+  if (!first) return slowCreation(pod, podEvidence, now);
   const since = Math.min(pod.startedAt ?? pod.meta.created, ...warnings.map(({ last }) => last));
-  const { code, evidence } = causeOf(first);
+  const { code, evidence } = lookUpCause(first);
   return code === 'volume-attached-elsewhere' && now < since + LIMITS.detach
     ? [found('detaching', {}, evidence)]
     : failure;
 }
 
-function failedStep(warnings: readonly Warning[], findings: Findings | undefined): readonly Reason[] {
-  const events = [...warnings.filter((warning) => !isTimeout(warning)), ...(findings?.progress ?? [])];
+function failedStep(warnings: readonly Warning[], podEvidence: PodEvidence | undefined): readonly Reason[] {
+  const events = [...warnings.filter((warning) => !isTimeout(warning)), ...(podEvidence?.progress ?? [])];
   const lastOf = (reasons: readonly string[]): number =>
     Math.max(-Infinity, ...events.filter(({ reason }) => reasons.includes(reason)).map(({ last }) => last));
   for (const [index, { failures, successes }] of STEPS.entries()) {
@@ -65,7 +65,7 @@ function failedStep(warnings: readonly Warning[], findings: Findings | undefined
     const later = STEPS.slice(index + 1).flatMap((step) => [...step.failures, ...step.successes]);
     const passed = lastOf([...successes, ...later.filter((reason) => reason !== 'NetworkNotReady')]);
     const [reason] = latestReason(events, (event) => failures.includes(event.reason) && event.last > passed);
-    if (reason) return [withAttachment(reason, findings)];
+    if (reason) return [withAttachment(reason, podEvidence)];
   }
   const started = lastOf(STEPS.at(-1)?.successes ?? []);
   const known = STEPS.flatMap(({ failures }) => failures);
@@ -73,9 +73,9 @@ function failedStep(warnings: readonly Warning[], findings: Findings | undefined
   return latestReason(warnings, (event) => event.last > started && (isTimeout(event) || isUnknown(event)));
 }
 
-function withAttachment(reason: Reason, findings: Findings | undefined): Reason {
-  const node = findings?.volumes?.find(({ attachedTo }) => attachedTo)?.attachedTo;
-  const { code, evidence } = causeOf(reason);
+function withAttachment(reason: Reason, podEvidence: PodEvidence | undefined): Reason {
+  const node = podEvidence?.volumes?.find(({ attachedTo }) => attachedTo)?.attachedTo;
+  const { code, evidence } = lookUpCause(reason);
   return node && code === 'volume-attached-elsewhere'
     ? found(code, { node }, evidence, { kind: 'Node', name: node })
     : reason;
@@ -84,14 +84,14 @@ function withAttachment(reason: Reason, findings: Findings | undefined): Reason 
 /** Without evidence, the usual time is unknown, and the limit is much longer. */
 function slowInit(
   { name, startedAt }: ContainerFacts,
-  findings: Findings | undefined,
+  podEvidence: PodEvidence | undefined,
   now: number,
 ): readonly Reason[] {
-  const usual = findings?.usualInit;
+  const usual = podEvidence?.usualInit;
   const limit = usual ? Math.max(LIMITS.init, 2 * (usual[name] ?? 0)) : 6 * LIMITS.init;
   if (startedAt === undefined || now < startedAt + limit) return [];
   const evidence = `${l10n.t("Init container {0} hasn't finished.", name)} ${sinceText(startedAt)}`;
-  const log = findings?.logs?.find(({ container, hasEnded }) => container === name && !hasEnded);
+  const log = podEvidence?.logs?.find(({ container, hasEnded }) => container === name && !hasEnded);
   const cause = log?.progress ? 'init-busy' : 'init-slow';
   return [found(cause, { name, time: minutesText(startedAt, now) }, evidence, aboutContainer(name))];
 }
@@ -100,7 +100,7 @@ function slowInit(
 function slowHook(
   pod: Pod,
   warnings: readonly Warning[],
-  { checks, progress = [] }: Findings,
+  { checks, progress = [] }: PodEvidence,
   now: number,
 ): Reason | undefined {
   const hooked = pod.containers
@@ -127,15 +127,16 @@ function lastStep(events: readonly Warning[]): Warning | undefined {
   return events.toSorted((a, b) => b.last - a.last || (a.meta.name < b.meta.name ? 1 : -1))[0];
 }
 
-function slowCreation(pod: Pod, findings: Findings | undefined, now: number): readonly Reason[] {
-  const events = findings?.progress;
+function slowCreation(pod: Pod, podEvidence: PodEvidence | undefined, now: number): readonly Reason[] {
+  const events = podEvidence?.progress;
   const latest = lastStep(events ?? []);
   const isPulling = latest?.reason === 'Pulling';
   const begun = pod.startedAt ?? pod.meta.created;
   const since = isPulling
     ? latest.last
     : Math.max(begun, latest?.reason === 'Scheduled' ? 0 : (latest?.last ?? 0));
-  // Without events, a pull can't be ruled out. After an init container, the events may be older than the status.
+  // Without events, a pull can't be ruled out. After an init container, the events may be older than the
+  // status.
   const isSlowStep = isPulling || !events || pod.containers.some(hasRun);
   if (now < since + (isSlowStep ? LIMITS.pull : LIMITS.creation)) return [];
   const evidence = latest ? `${latest.reason}: ${latest.message}. ${sinceText(since)}` : sinceText(since);

@@ -1,6 +1,6 @@
 import type { StateFacts } from '../members/podState.ts';
-import type { Findings } from '../objects/findings.ts';
-import { causeOf } from './cause.ts';
+import type { PodEvidence } from '../objects/podEvidence.ts';
+import { lookUpCause } from './cause.ts';
 
 /**
  * The error that the mistake of a lint rule causes. The finding's message must contain what a group captures.
@@ -28,10 +28,10 @@ export function hasSymptom(evidence: string): boolean {
 }
 
 /** Adds to the root cause the mistake that leads to its error in its container, if there is one. */
-export function withMistake(facts: StateFacts, { lint }: Findings = {}): StateFacts {
+export function withMistake(facts: StateFacts, { lint }: PodEvidence = {}): StateFacts {
   const [first, ...others] = facts.reasons;
   if (!first || !lint) return facts;
-  const { object, evidence } = causeOf(first);
+  const { object, evidence } = lookUpCause(first);
   const mistake = lint.mistakes.find(({ code, message, path }) => {
     const [symptom, subject = ''] = SYMPTOMS[code]?.exec(evidence) ?? [];
     const container = path.find((step) => typeof step === 'object') ?? object;

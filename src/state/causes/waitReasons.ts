@@ -2,9 +2,9 @@
 import * as l10n from '@vscode/l10n';
 import { shortListText } from '../../base/listText.ts';
 import { failedAt, type StateFacts } from '../members/podState.ts';
-import type { Findings } from '../objects/findings.ts';
+import type { PodEvidence } from '../objects/podEvidence.ts';
 import type { ContainerFacts, Pod } from '../objects/objects.ts';
-import { aboutContainer, found, innerMatchOf } from './cause.ts';
+import { aboutContainer, found, matchInnerReason } from './cause.ts';
 import { hostsIn } from './logTail.ts';
 import type { Reason } from './reason.ts';
 import { reasonText } from './reasonText.ts';
@@ -15,20 +15,20 @@ import { causeTypes } from './table.ts';
 const PEERS =
   /\b(?:(?<!reset by )peers?|quorum|other (?:nodes|members|pods|replicas)|mnesia tables|not discovered)\b/i;
 
-function symptomOf({ reasons: [first] }: StateFacts): Reason | undefined {
-  const match = first && innerMatchOf(first);
+function findSymptom({ reasons: [first] }: StateFacts): Reason | undefined {
+  const match = first && matchInnerReason(first);
   return match && causeTypes[match.cause].isSymptom && !isProbeWrong(match.values) ? first : undefined;
 }
 
 /** Puts first what the log says about a symptom: another set that is down, a known failure, or progress. */
-export function withLogReason(pod: Pod, facts: StateFacts, findings: Findings | undefined): StateFacts {
-  const symptom = findings && symptomOf(facts);
+export function withLogReason(pod: Pod, facts: StateFacts, podEvidence: PodEvidence | undefined): StateFacts {
+  const symptom = podEvidence && findSymptom(facts);
   if (!symptom) return facts;
   const evidence = (line: string) => `${reasonText(symptom)} · ${l10n.t('Log: {0}', line)}`;
-  const { host = '', wait } = findings.mentionedSet ?? {};
+  const { host = '', wait } = podEvidence.mentionedSet ?? {};
   if (wait)
     return { ...facts, reasons: [found('dependency-down', { host }, evidence(wait)), ...facts.reasons] };
-  const logs = 'ended' in symptom ? [] : (findings.logs ?? []).filter(({ hasEnded }) => !hasEnded);
+  const logs = 'ended' in symptom ? [] : (podEvidence.logs ?? []).filter(({ hasEnded }) => !hasEnded);
   for (const { failure, progress, container: name } of logs) {
     if (failure) {
       const reason = found(failure.cause, failure.values, evidence(failure.line), aboutContainer(name));
@@ -51,7 +51,7 @@ function isFirstStart(pod: Pod): boolean {
 export function deadlockReason(
   member: StateFacts & { readonly name: string },
   heldBack: readonly string[],
-  findings: Findings | undefined,
+  podEvidence: PodEvidence | undefined,
 ): Reason | undefined {
   const isAboutPeer = (line: string): boolean => {
     const names = hostsIn(line).map((host) => host.split('.')[0] ?? '');
@@ -59,8 +59,8 @@ export function deadlockReason(
     const namesOthers = names.some((name) => name !== member.name);
     return namesOthers ? names.some((name) => heldBack.includes(name)) : PEERS.test(line);
   };
-  const wait = findings?.logs?.flatMap(({ waits }) => waits).findLast(isAboutPeer);
-  const symptom = wait && heldBack.length > 0 && symptomOf(member);
+  const wait = podEvidence?.logs?.flatMap(({ waits }) => waits).findLast(isAboutPeer);
+  const symptom = wait && heldBack.length > 0 && findSymptom(member);
   if (!symptom) return undefined;
   const order = l10n.t(
     'OrderedReady creates {0} only after {1} is ready.',

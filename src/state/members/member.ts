@@ -6,8 +6,9 @@ import type { Pod, StatefulSet } from '../objects/objects.ts';
 import type { PodRef, SetKind } from '../objects/refs.ts';
 
 /**
- * The identity that a pod passes on when it is re-created: an ordinal of a StatefulSet, or a node of a DaemonSet. A pod of neither has only
- * its name. Members name their set instead of using its UID, so they survive when the set is deleted and applied again.
+ * The identity that a pod passes on when it is re-created: an ordinal of a StatefulSet, or a node of a
+ * DaemonSet. A pod of neither has only its name. Members name their set instead of using its UID, so they
+ * survive when the set is deleted and applied again.
  */
 export type Member =
   | { readonly type: 'ordinal'; readonly set: string; readonly ordinal: number }
@@ -25,7 +26,8 @@ export function memberOf({ meta: { name, owner }, revision, targetNode }: Pod): 
   const parts = parsePodName(name);
   if (!parts) return { type: 'pod', name };
   const { parent: set, ordinal } = parts;
-  // Pods have no owner while their StatefulSet is re-created to change its immutable fields. Their revision still names the set.
+  // Pods have no owner while their StatefulSet is re-created to change its immutable fields. Their revision
+  // still names the set.
   const isOfSet = owner ? owner.kind === 'StatefulSet' && owner.name === set : revision.startsWith(`${set}-`);
   return isOfSet ? { type: 'ordinal', set, ordinal } : { type: 'pod', name };
 }
@@ -52,8 +54,8 @@ function nameOf(member: Exclude<Member, { type: 'node' }>): string {
 }
 
 /**
- * Returns the pods of a member, starting with its current pod. A node can have several, for example during an update with maxSurge.
- * Doesn't read the other pods of the set.
+ * Returns the pods of a member, starting with its current pod. A node can have several, for example during an
+ * update with maxSurge. Doesn't read the other pods of the set.
  */
 export function podsAt(view: PodIndex, namespace: string, member: Member): readonly Pod[] {
   const pods = member.type === 'node' ? view.podsOn(member.node) : [view.podNamed(namespace, nameOf(member))];

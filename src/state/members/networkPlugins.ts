@@ -41,7 +41,8 @@ function failingPod(pods: readonly Pod[], sources: PodSources): PluginProblem | 
   const rank = ({ state }: StateFacts): number => WORST_FIRST.indexOf(state);
   const [worst] = pods
     .filter(({ containers }) => containers.some(({ ready }) => !ready))
-    // Allow no time for startup, so that the rows of other pods don't depend on the clock. Other time limits don't apply.
+    // Allow no time for startup, so that the rows of other pods don't depend on the clock. Other time limits
+    // don't apply.
     .map((pod) => ({
       pod,
       ...explainPod(pod, 0, sources, pod.phase === 'Running' && !pod.deletion ? Infinity : 0),

@@ -18,7 +18,10 @@ export interface NodeMembers {
   readonly members: readonly NodeMember[];
   /** The new pods of an update with maxSurge, while their nodes still run an old one. */
   readonly surging: readonly NodeMember[];
-  /** Number of nodes that should run a pod, including failed and leaving nodes that still have one. Undefined if nodes can't be listed. */
+  /**
+   * Number of nodes that should run a pod, including failed and leaving nodes that still have one. Undefined
+   * if nodes can't be listed.
+   */
   readonly eligible: number | undefined;
   readonly counts: Readonly<Record<MemberState, number>>;
 }

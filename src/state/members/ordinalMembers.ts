@@ -30,8 +30,9 @@ interface OrdinalSources extends MemberSources {
 }
 
 /**
- * Returns the state of each ordinal. Like the controller (pkg/controller/statefulset/stateful_set_control.go), it expects pods to
- * be created in ascending order. With OrderedReady, a pod is created only after all lower ones are available.
+ * Returns the state of each ordinal. Like the controller
+ * (pkg/controller/statefulset/stateful_set_control.go), it expects pods to be created in ascending order.
+ * With OrderedReady, a pod is created only after all lower ones are available.
  */
 export function ordinalMembers(set: StatefulSet, sources: OrdinalSources, now: number): OrdinalMembers {
   const byOrdinal = podsByOrdinal(set, sources.pods);
@@ -67,7 +68,7 @@ function withDeadlock(
 ): OrdinalMember {
   const heldBack = all.filter(({ state }) => state === 'waiting').map(({ name }) => name);
   const deadlock =
-    blocker.pod && deadlockReason(blocker, heldBack, sources.findingsOf?.(blocker.pod.meta.uid));
+    blocker.pod && deadlockReason(blocker, heldBack, sources.podEvidenceOf?.(blocker.pod.meta.uid));
   return deadlock ? { ...blocker, reasons: [deadlock, ...blocker.reasons] } : blocker;
 }
 

@@ -24,14 +24,14 @@ const MAX_TRACKS = 5_000;
 const MAX_PHASES = 60;
 
 /**
- * Pods are assumed to start within this time (ms). If a pod took longer to reach its current state, its previous state is recorded as
- * unknown.
+ * Pods are assumed to start within this time (ms). If a pod took longer to reach its current state, its
+ * previous state is recorded as unknown.
  */
 const MAX_START_MS = 10 * 60_000;
 
 /**
- * The server rounds timestamps down to seconds. If a change is observed within this many ms of its timestamp, the time of observation is
- * more accurate.
+ * The server rounds timestamps down to seconds. If a change is observed within this many ms of its timestamp,
+ * the time of observation is more accurate.
  */
 const ROUNDING_MS = 2_000;
 
@@ -44,8 +44,8 @@ export function podKey(namespace: string, name: string): string {
 }
 
 /**
- * Records the phases of StatefulSet pods by {@link podKey}. Pods that haven't changed need no record, because their timestamps
- * are enough.
+ * Records the phases of StatefulSet pods by {@link podKey}. Pods that haven't changed need no record, because
+ * their timestamps are enough.
  */
 export class PodHistory {
   readonly #tracks = new Map<string, Track>();
@@ -93,7 +93,7 @@ export class PodHistory {
       pod: before && versionOf(before),
       seen: -Infinity,
       isPaused: false,
-      phases: before ? pastOf(before) : [],
+      phases: before ? inferPastPhases(before) : [],
     };
     this.#tracks.set(key, track);
     if (this.#tracks.size > MAX_TRACKS) {
@@ -126,7 +126,8 @@ function appendChange(track: Track, current: PodPhase, now: number): void {
   const { transition = now } = versionOf(current);
   const hasFlipped = transition !== (track.pod?.transition ?? transition);
   const isLate = hasFlipped && state !== 'terminating' && now - transition > LATE_AFTER_MS;
-  const since = sinceNodeChange(track, current, now) ?? sinceOf(pod, state, isLate ? transition : now);
+  const since =
+    sinceNodeChange(track, current, now) ?? estimateStateStart(pod, state, isLate ? transition : now);
   const isMissed = track.isPaused
     ? hasFlipped || state !== previous
     : hasFlipped && previous === 'ready' && state === 'ready';
@@ -146,7 +147,7 @@ function appendPod(track: Track, current: PodPhase): void {
   const last = track.phases.at(-1);
   // The end of the previous pod was noticed late or not at all.
   if (last && (track.pod || last.since - created > LATE_AFTER_MS)) appendGap(track, created);
-  for (const phase of pastOf(current)) append(track, phase);
+  for (const phase of inferPastPhases(current)) append(track, phase);
 }
 
 /** Marks the time from the last observation to `until` as unknown. Drops phases that were seen too late. */
@@ -159,15 +160,18 @@ function appendGap(track: Track, until: number): void {
   if (from < until) append(track, { state: 'unknown', since: from });
 }
 
-function pastOf({ pod, state, node }: PodPhase): readonly Phase[] {
+function inferPastPhases({ pod, state, node }: PodPhase): readonly Phase[] {
   const { created } = pod.meta;
   const location = locationOf(pod);
   if (state === 'pending' || state === 'starting') return [{ state, since: created, ...location }];
   const stranded = state === 'notReady' ? strandedSince(pod, node) : undefined;
   if (stranded !== undefined)
-    return [...pastOf({ pod, state: 'ready' }), { state, since: Math.max(created, stranded), ...location }];
+    return [
+      ...inferPastPhases({ pod, state: 'ready' }),
+      { state, since: Math.max(created, stranded), ...location },
+    ];
   const ready = pod.conditions.find(({ type }) => type === 'Ready');
-  const since = Math.max(created, sinceOf(pod, state, ready?.since ?? created));
+  const since = Math.max(created, estimateStateStart(pod, state, ready?.since ?? created));
   const first = since - created > MAX_START_MS ? 'unknown' : 'starting';
   return [
     // The pod may have waited for a node during this phase.
@@ -177,7 +181,7 @@ function pastOf({ pod, state, node }: PodPhase): readonly Phase[] {
 }
 
 /** Returns when a pod's state began. `seen` is the time when the change was noticed. */
-function sinceOf(pod: Pod, state: MemberState, seen: number): number {
+function estimateStateStart(pod: Pod, state: MemberState, seen: number): number {
   const since = state === 'ready' ? readySince(pod) : state === 'terminating' ? pod.meta.deleting : undefined;
   return since === undefined || seen - since < ROUNDING_MS ? seen : since;
 }

@@ -1,5 +1,5 @@
 import type { ContainerReason, Reason } from '../causes/reason.ts';
-import { roleOf, type Role } from '../objects/managers.ts';
+import { detectRole, type Role } from '../objects/managers.ts';
 import type { ContainerFacts, Node, Pod, PortFacts } from '../objects/objects.ts';
 import { isTrue, podStatus, terminationReason, type PodStatus } from '../objects/podStatus.ts';
 import { podRef, type ClusterRef, type PodRef } from '../objects/refs.ts';
@@ -25,8 +25,8 @@ const READY: StateFacts = { state: 'ready', reasons: [] };
 const STRANDED: StateFacts = { state: 'notReady', reasons: [{ type: 'nodeNotReady', isAvailable: true }] };
 
 /**
- * Returns the state of a pod according to its own status. Like the StatefulSet controller, treats a pod as `ready` once it has
- * been Ready for `minReadySeconds`. `now` is in ms since 1970.
+ * Returns the state of a pod according to its own status. Like the StatefulSet controller, treats a pod as
+ * `ready` once it has been Ready for `minReadySeconds`. `now` is in ms since 1970.
  */
 export function podState(pod: Pod, now: number, minReadySeconds: number): StateFacts {
   if (pod.meta.deleting !== undefined) return { state: 'terminating', reasons: [] };
@@ -183,8 +183,9 @@ export function isNodeUnreachable(node: Node | undefined): boolean {
 }
 
 /**
- * Like {@link podState}, but no pod is ready on a failed node. The node lifecycle controller marks pods as not ready when their node becomes
- * unreachable. If the kubelet reports the failure itself, they can stay Ready until they are evicted.
+ * Like {@link podState}, but no pod is ready on a failed node. The node lifecycle controller marks pods as
+ * not ready when their node becomes unreachable. If the kubelet reports the failure itself, they can stay
+ * Ready until they are evicted.
  */
 export function effectiveState(
   pod: Pod,
@@ -223,7 +224,7 @@ export function podFacts(
   fixedRoles?: Pod['meta']['labels'],
 ): PodFacts {
   const { created, labels } = pod.meta;
-  const role = roleOf(labels, fixedRoles);
+  const role = detectRole(labels, fixedRoles);
   return {
     ref: podRef(pod, target),
     ...podStatus(pod),

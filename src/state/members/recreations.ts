@@ -10,8 +10,8 @@ interface Deletion {
 const MAX_ENTRIES = 10_000;
 
 /**
- * Measures how long the last re-creation of each pod took: from the deletion of the old pod until the new one is ready. Pods are
- * identified by the key of their row, because the UID changes.
+ * Measures how long the last re-creation of each pod took: from the deletion of the old pod until the new one
+ * is ready. Pods are identified by the key of their row, because the UID changes.
  */
 export class Recreations {
   readonly #deletions = new LRUCache<string, Deletion>({ max: MAX_ENTRIES });

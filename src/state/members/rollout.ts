@@ -4,8 +4,8 @@ import { isAvailable } from './podState.ts';
 import type { OrdinalMember } from './ordinalMembers.ts';
 
 /**
- * A rolling update that can't continue (kubernetes/kubernetes#67250). With OrderedReady, the controller first waits for the
- * unready pod with the lowest ordinal. It replaces outdated pods only after that.
+ * A rolling update that can't continue (kubernetes/kubernetes#67250). With OrderedReady, the controller first
+ * waits for the unready pod with the lowest ordinal. It replaces outdated pods only after that.
  */
 export interface BlockedRollout {
   readonly by: RolloutBlocker;
@@ -16,8 +16,8 @@ export interface BlockedRollout {
 }
 
 /**
- * Returns why a set's rolling update is blocked, or undefined if no update is blocked. An unready outdated pod blocks the update
- * immediately. A new pod blocks the update only after failing its first probe.
+ * Returns why a set's rolling update is blocked, or undefined if no update is blocked. An unready outdated
+ * pod blocks the update immediately. A new pod blocks the update only after failing its first probe.
  */
 export function blockedRollout(
   set: StatefulSet,
@@ -45,8 +45,9 @@ export function blockedRollout(
 }
 
 /**
- * Returns the pod that the controller is waiting for. With the Parallel policy, this is normally an updated pod. If maxUnavailable is set,
- * unready outdated pods can exhaust that budget and then never get replaced (kubernetes/kubernetes#137409).
+ * Returns the pod that the controller is waiting for. With the Parallel policy, this is normally an updated
+ * pod. If maxUnavailable is set, unready outdated pods can exhaust that budget and then never get replaced
+ * (kubernetes/kubernetes#137409).
  */
 function firstAwaited(set: StatefulSet, ordinals: readonly OrdinalMember[]): OrdinalMember | undefined {
   const unready = ordinals.filter((member) => !isAvailable(member));

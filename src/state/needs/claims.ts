@@ -4,7 +4,8 @@ import type { Json } from '../../kube/api/types.ts';
 import type { Reason } from '../causes/reason.ts';
 import type { Claim } from '../objects/objects.ts';
 
-// Which volume claims a pod uses. A claim is named in a volume, belongs to a generic ephemeral volume, or comes from a claim template.
+// Which volume claims a pod uses. A claim is named in a volume, belongs to a generic ephemeral volume, or
+// comes from a claim template.
 
 type Volume = Json<V1Volume>;
 type PodSpec = Json<V1PodSpec>;
@@ -42,8 +43,8 @@ export function claimTemplateNames(spec: SetSpec | undefined): readonly string[]
 }
 
 /**
- * Returns the volumes that a set's controller gives the pod of an ordinal. Claim templates replace the volumes of the same name in `spec`
- * (`updateStorage` in pkg/controller/statefulset).
+ * Returns the volumes that a set's controller gives the pod of an ordinal. Claim templates replace the
+ * volumes of the same name in `spec` (`updateStorage` in pkg/controller/statefulset).
  */
 export function volumesOfOrdinal(
   setName: string,
@@ -63,8 +64,8 @@ function volumesBesides(templates: readonly string[], spec: PodSpec | undefined)
 }
 
 /**
- * Returns whether the next pods of a workload of any kind will use an existing claim. The claims of ephemeral volumes don't count, because
- * each pod gets new ones.
+ * Returns whether the next pods of a workload of any kind will use an existing claim. The claims of ephemeral
+ * volumes don't count, because each pod gets new ones.
  */
 export function workloadUsesClaim(workloadName: string, spec: SetSpec, claim: string): boolean {
   const templates = claimTemplateNames(spec);

@@ -10,14 +10,14 @@ interface HostPort {
 
 /** Returns a host port that keeps two pods from sharing a node. Also accepts the specs of templates. */
 export function sharedHostPort(spec: PodSpec | undefined, other: PodSpec | undefined): number | undefined {
-  const taken = hostPortsOf(other);
+  const taken = listHostPorts(other);
   const isTaken = ({ port, protocol }: HostPort): boolean =>
     taken.some((used) => used.port === port && used.protocol === protocol);
-  return hostPortsOf(spec).find(isTaken)?.port;
+  return listHostPorts(spec).find(isTaken)?.port;
 }
 
 /** hostNetwork sets `hostPort` in pods, but not templates (`defaultHostNetworkPorts` in pkg/apis/core/v1). */
-function hostPortsOf(spec: PodSpec | undefined): readonly HostPort[] {
+function listHostPorts(spec: PodSpec | undefined): readonly HostPort[] {
   const ports = (spec?.containers ?? []).flatMap((container) => container.ports ?? []);
   return ports.flatMap(({ hostPort, containerPort, protocol = 'TCP' }) => {
     const port = spec?.hostNetwork ? containerPort : hostPort;

@@ -9,7 +9,8 @@ import { isLeavingTaint } from '../objects/departure.ts';
 import { NETWORK_TAINTS } from '../objects/network.ts';
 import type { Node, NodeSelectorTerm, PlacementSpec, SelectorRequirement } from '../objects/objects.ts';
 
-// Follows k8s.io/component-helpers/scheduling/corev1/nodeaffinity and labels.Requirement in k8s.io/apimachinery.
+// Follows k8s.io/component-helpers/scheduling/corev1/nodeaffinity and labels.Requirement in
+// k8s.io/apimachinery.
 
 const NAME = /^[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const DNS_SUBDOMAIN = /^[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*$/;
@@ -122,18 +123,19 @@ function withDefaultTolerations(spec: PlacementSpec): PlacementSpec {
 }
 
 /**
- * Decides whether a DaemonSet runs on a node. Follows `NodeShouldRunDaemonPod` in pkg/controller/daemon/daemon_controller.go, which ignores
- * `spec.unschedulable`, conditions, resources and `PreferNoSchedule` taints.
+ * Decides whether a DaemonSet runs on a node. Follows `NodeShouldRunDaemonPod` in
+ * pkg/controller/daemon/daemon_controller.go, which ignores `spec.unschedulable`, conditions, resources and
+ * `PreferNoSchedule` taints.
  */
 export function placementOn(spec: PlacementSpec, node: Node): Placement {
-  const reasons = exclusionsOf(node.taints.length > 0 ? withDefaultTolerations(spec) : spec, node);
+  const reasons = findExclusions(node.taints.length > 0 ? withDefaultTolerations(spec) : spec, node);
   if (reasons.length === 0) return YES;
   const keep = reasons.every((reason) => reason.type === 'taint' && reason.effect !== 'NoExecute');
   return { shouldRun: false, keep, reasons };
 }
 
 /** Returns why a pod can't be on a node, ordered like {@link Placement.reasons}. Adds no tolerations. */
-export function exclusionsOf(spec: PlacementSpec, node: Node): readonly Reason[] {
+export function findExclusions(spec: PlacementSpec, node: Node): readonly Reason[] {
   const reasons: Reason[] = [];
   if (spec.nodeName && spec.nodeName !== node.meta.name) {
     reasons.push({ type: 'nodeName', want: spec.nodeName });

@@ -16,7 +16,7 @@ export interface PodReference {
 type Source = Pick<PodReference, 'kind' | 'name' | 'key' | 'isOptional'>;
 
 /** Returns the ConfigMaps and Secrets that a pod's containers read, once for each use. */
-export function referencesOf(spec: Json<V1PodSpec> | undefined): readonly PodReference[] {
+export function findPodReferences(spec: Json<V1PodSpec> | undefined): readonly PodReference[] {
   const { containers = [], initContainers = [], volumes = [] } = spec ?? {};
   return [...containers, ...initContainers].flatMap((container) => [
     ...variableReferences(container),
@@ -24,8 +24,8 @@ export function referencesOf(spec: Json<V1PodSpec> | undefined): readonly PodRef
   ]);
 }
 
-export function configMapsOf(spec: Json<V1PodSpec> | undefined): readonly string[] {
-  const configMaps = referencesOf(spec).filter(({ kind }) => kind === 'ConfigMap');
+export function findConfigMaps(spec: Json<V1PodSpec> | undefined): readonly string[] {
+  const configMaps = findPodReferences(spec).filter(({ kind }) => kind === 'ConfigMap');
   return [...new Set(configMaps.map(({ name }) => name))];
 }
 

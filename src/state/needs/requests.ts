@@ -3,14 +3,14 @@ import { nano, parseQuantity, type Nanos } from '../../domain/quantity.ts';
 import type { Json } from '../../kube/api/types.ts';
 
 /** Returns a quantity in cores, bytes or pieces. A missing one is zero. */
-export function amountOf(quantity: string | undefined): number {
+export function parseAmount(quantity: string | undefined): number {
   return Number(parseQuantity(quantity ?? '0') ?? 0n) / Number(nano);
 }
 
 /** Returns how much of a resource the scheduler reserves for a pod. */
-export function requestOf(spec: Json<V1PodSpec>, resource: string): number {
+export function sumRequests(spec: Json<V1PodSpec>, resource: string): number {
   const total = podTotal(spec, ({ requests }) => requests?.[resource]);
-  return Number(total) / Number(nano) + amountOf(spec.overhead?.[resource]);
+  return Number(total) / Number(nano) + parseAmount(spec.overhead?.[resource]);
 }
 
 /** Adds up a request or limit, without the overhead. Follows `PodRequests` in k8s.io/component-helpers. */

@@ -4,9 +4,9 @@ import { found } from '../causes/cause.ts';
 import type { Reason } from '../causes/reason.ts';
 import { reasonText } from '../causes/reasonText.ts';
 import { isNodeReady } from '../members/podState.ts';
-import type { VolumeFacts } from '../objects/findings.ts';
+import type { VolumeFacts } from '../objects/podEvidence.ts';
 import type { Node, PlacementSpec } from '../objects/objects.ts';
-import { exclusionsOf, isOutage } from './placement.ts';
+import { findExclusions, isOutage } from './placement.ts';
 import { canReach, guessLocation } from './volumeNodes.ts';
 
 type UsableNodes =
@@ -18,9 +18,9 @@ type UsableNodes =
 const CORDON = { key: 'node.kubernetes.io/unschedulable', value: '', effect: 'NoSchedule' };
 
 /**
- * Returns the nodes that a pod may use: those that reach its volumes, that it selects, and whose taints it tolerates. If there are none,
- * returns the first of these steps that leaves no node. Ignores what depends on other pods, such as resources, ports and pod affinity.
- * The pod doesn't have to exist.
+ * Returns the nodes that a pod may use: those that reach its volumes, that it selects, and whose taints it
+ * tolerates. If there are none, returns the first of these steps that leaves no node. Ignores what depends on
+ * other pods, such as resources, ports and pod affinity. The pod doesn't have to exist.
  * @param placement the result of `placementSpec` for the pod's spec
  * @param nodes all nodes of the cluster; must not be empty
  * @param message the scheduler's message for the evidence, or '' if there is none
@@ -65,7 +65,7 @@ function isTaint({ type }: Reason): boolean {
 function exclusionsOn(placement: PlacementSpec, node: Node): readonly Reason[] {
   // The taint follows `unschedulable` with a delay.
   const lacksTaint = node.unschedulable && !node.taints.some(({ key }) => key === CORDON.key);
-  return exclusionsOf(placement, lacksTaint ? { ...node, taints: [...node.taints, CORDON] } : node);
+  return findExclusions(placement, lacksTaint ? { ...node, taints: [...node.taints, CORDON] } : node);
 }
 
 const claimOf = ({ claim }: VolumeFacts) => ({ kind: 'PersistentVolumeClaim', name: claim }) as const;

@@ -3,7 +3,7 @@ import { ZONE } from '../../domain/names.ts';
 import type { Json } from '../../kube/api/types.ts';
 import type { Node, NodeSelectorTerm } from '../objects/objects.ts';
 import { trimTerm } from '../objects/trim.ts';
-import { exclusionsOf } from './placement.ts';
+import { findExclusions } from './placement.ts';
 
 // Which nodes can reach a PersistentVolume.
 
@@ -25,12 +25,14 @@ export function volumeTermsOf({ metadata, spec }: Json<V1PersistentVolume>): Vol
 
 export function canReach(node: Node, terms: VolumeTerms): boolean {
   if (terms === undefined) return true;
-  return exclusionsOf({ nodeAffinityTerms: terms, tolerations: [{ operator: 'Exists' }] }, node).length === 0;
+  return (
+    findExclusions({ nodeAffinityTerms: terms, tolerations: [{ operator: 'Exists' }] }, node).length === 0
+  );
 }
 
 /**
- * Returns where a volume is, for texts. Drivers choose their own labels, such as `topology.topolvm.io/node`, so `type` is a guess from the
- * label's key. Use {@link canReach} to decide where a pod can run.
+ * Returns where a volume is, for texts. Drivers choose their own labels, such as `topology.topolvm.io/node`,
+ * so `type` is a guess from the label's key. Use {@link canReach} to decide where a pod can run.
  */
 export function guessLocation(terms: VolumeTerms = []): {
   readonly type: 'node' | 'zone';

@@ -1,7 +1,7 @@
 import type { V1Container, V1ContainerStatus, V1Pod, V1Probe } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
-import { configMapsOf } from '../needs/references.ts';
-import type { ContainerChecks, KillingProbe, TimedRun } from './findings.ts';
+import { findConfigMaps } from '../needs/references.ts';
+import type { ContainerChecks, KillingProbe, TimedRun } from './podEvidence.ts';
 import { time } from './trim.ts';
 
 /** The inaccuracy (s) of a run's length. Its times are rounded, and the kubelet needs a moment to act. */
@@ -15,7 +15,7 @@ export function containerChecks({ spec, status }: Json<V1Pod>): Readonly<Record<
     const { name = '', lifecycle, readinessProbe } = container;
     const { periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 } = readinessProbe ?? {};
     const own = statuses.find((reported) => reported.name === name);
-    const configMaps = configMapsOf({ containers: [container], volumes: spec?.volumes });
+    const configMaps = findConfigMaps({ containers: [container], volumes: spec?.volumes });
     const checks = {
       // The volume of every ServiceAccount has a certificate.
       configMaps: configMaps.filter((used) => !/^(?:kube-root|openshift-service)-ca\.crt$/.test(used)),

@@ -28,8 +28,9 @@ type Parts = { readonly cluster: string } & Partial<Record<(typeof QUALIFIERS)[n
 type Labels = ReadonlyMap<string, string>;
 
 /**
- * Returns a short name for each context, by its full name. A label is the name of the cluster, such as `shop-prod` for an EKS ARN, plus the
- * region, project or similar if several contexts have that name. If labels start alike, the part that differs moves to the front.
+ * Returns a short name for each context, by its full name. A label is the name of the cluster, such as
+ * `shop-prod` for an EKS ARN, plus the region, project or similar if several contexts have that name. If
+ * labels start alike, the part that differs moves to the front.
  *
  * No label equals the label or the name of another context. The order of `names` has no effect.
  */
@@ -48,14 +49,14 @@ function isShort(name: string): boolean {
   return name.length <= SHORT_LENGTH;
 }
 
-function partsOf(name: string): Parts {
+function parseContextName(name: string): Parts {
   const format = isShort(name) ? undefined : FORMATS.find((pattern) => pattern.test(name));
   return { cluster: name, ...format?.exec(name)?.groups };
 }
 
 /** Labels each context with its cluster, followed by as few qualifiers as possible. */
 function qualifiedClusters(names: readonly string[]): Labels {
-  const contexts = names.map((name) => ({ name, ...partsOf(name) }));
+  const contexts = names.map((name) => ({ name, ...parseContextName(name) }));
   const byCluster = Map.groupBy(contexts, ({ cluster }) => cluster);
   const labels = new Map<string, string>();
   for (const context of contexts) {
@@ -110,8 +111,8 @@ function numberLookalikes(labels: Labels): Labels {
 }
 
 /**
- * Returns the index of the part or word in which labels first differ. If the difference isn't among the first `room` characters of that
- * word, returns undefined.
+ * Returns the index of the part or word in which labels first differ. If the difference isn't among the first
+ * `room` characters of that word, returns undefined.
  */
 function startOfDifference(group: readonly string[], room: number): number | undefined {
   const shared = sharedStart(group.map((label) => `${label}/`));

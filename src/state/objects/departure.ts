@@ -17,7 +17,7 @@ export function isLeavingTaint(key: string): boolean {
 }
 
 /** Returns whether a node's removal or shutdown was `announced`, or it is only `cordoned`. */
-export function departureOf(node: Node): 'announced' | 'cordoned' | undefined {
+export function detectDeparture(node: Node): 'announced' | 'cordoned' | undefined {
   const { meta, taints, conditions, unschedulable } = node;
   // The message of a graceful shutdown (pkg/kubelet/nodeshutdown).
   const isShuttingDown = conditions.some(({ message }) => message?.includes('node is shutting down'));

@@ -1,4 +1,5 @@
-// Deduplicates repeated values, such as node names, phases and labels. This saves memory in clusters with many pods.
+// Deduplicates repeated values, such as node names, phases and labels. This saves memory in clusters with
+// many pods.
 
 /** Limits the memory held by values that are no longer used. */
 const MAX_ENTRIES = 50_000;

@@ -72,15 +72,16 @@ const LABELED_OPERATORS = [
 ];
 
 /**
- * Returns the manager of an object of this kind, or undefined. An owner counts as an operator if it is the controller or a known
- * resource. Operators come first, because they copy the marks of other tools from their resource.
+ * Returns the manager of an object of this kind, or undefined. An owner counts as an operator if it is the
+ * controller or a known resource. Operators come first, because they copy the marks of other tools from their
+ * resource.
  */
-export function managerOf(kind: string, metadata: Metadata = {}): Manager | undefined {
+export function detectManager(kind: string, metadata: Metadata = {}): Manager | undefined {
   return (
     operator(ownerOf(metadata)) ??
-    fluxOf(metadata) ??
-    argoOf(kind, metadata) ??
-    helmOf(metadata) ??
+    detectFlux(metadata) ??
+    detectArgo(kind, metadata) ??
+    detectHelm(metadata) ??
     // Charts without an operator can have the same labels.
     operator(labeledResource(metadata))
   );
@@ -105,7 +106,7 @@ export function trackingResources(kind: string, metadata: Metadata): readonly Tr
     { kind: 'Kustomization', ...flux('kustomize.toolkit.fluxcd.io') },
     { kind: 'HelmRelease', ...flux('helm.toolkit.fluxcd.io') },
     // An Application outside Argo CD's own namespace is tracked as `<namespace>_<name>`.
-    { kind: 'Application', name: argoOf(kind, metadata)?.name.split('_').at(-1) },
+    { kind: 'Application', name: detectArgo(kind, metadata)?.name.split('_').at(-1) },
     { kind: labeled?.kind, name: labeled?.name, namespace },
   ];
   return candidates.filter((resource): resource is TrackingResource => resource.name !== undefined);
@@ -134,7 +135,7 @@ function operator(resource: Resource | undefined): Manager | undefined {
   return { type: 'operator', kind, name, apiVersion, ...(replicasField ? { replicasField } : {}) };
 }
 
-function fluxOf({ labels = {} }: Metadata): Manager | undefined {
+function detectFlux({ labels = {} }: Metadata): Manager | undefined {
   const release = labels['helm.toolkit.fluxcd.io/name'];
   if (release !== undefined) return { type: 'flux', kind: 'Flux HelmRelease', name: release };
   const name = labels['kustomize.toolkit.fluxcd.io/name'];
@@ -142,7 +143,7 @@ function fluxOf({ labels = {} }: Metadata): Manager | undefined {
 }
 
 /** A tracking ID, `<application>:<group>/<kind>:<namespace>/<name>`, counts only if it names this object. */
-function argoOf(kind: string, metadata: Metadata): Manager | undefined {
+function detectArgo(kind: string, metadata: Metadata): Manager | undefined {
   const { annotations = {}, labels = {}, managedFields = [], namespace, name } = metadata;
   const [application = '', type, path] = annotations['argocd.argoproj.io/tracking-id']?.split(':') ?? [];
   // A cluster-scoped object gets the namespace of the application's destination.
@@ -154,7 +155,7 @@ function argoOf(kind: string, metadata: Metadata): Manager | undefined {
 }
 
 /** Ignores `app.kubernetes.io/managed-by: Helm`, because the output of `helm template` has it, too. */
-function helmOf({ annotations = {} }: Metadata): Manager | undefined {
+function detectHelm({ annotations = {} }: Metadata): Manager | undefined {
   const name = annotations['meta.helm.sh/release-name'];
   return name === undefined ? undefined : { type: 'helm', kind: 'Helm', name };
 }
@@ -188,7 +189,7 @@ export const ROLE_LABELS = Object.keys(PRIMARY_VALUES);
 type Labels = Readonly<Record<string, string | undefined>>;
 
 /** Returns the role in a pod's labels. Ignores those from its template, because all pods have them. */
-export function roleOf(labels: Labels, templateLabels: Labels = {}): Role | undefined {
+export function detectRole(labels: Labels, templateLabels: Labels = {}): Role | undefined {
   for (const label of ROLE_LABELS) {
     const value = labels[label];
     if (value === undefined || value === templateLabels[label]) continue;

@@ -28,8 +28,9 @@ export const NETWORK_TAINTS = ['node.kubernetes.io/network-unavailable', CILIUM_
 const NO_NETWORK = /^container runtime network not ready: NetworkReady=false/;
 
 /**
- * Returns the evidence that a node lacks a network for pods: the kubelet's message, the condition NetworkUnavailable, or Cilium's taint.
- * Returns undefined if the node isn't ready for another reason, because the status of its pods may then be stale.
+ * Returns the evidence that a node lacks a network for pods: the kubelet's message, the condition
+ * NetworkUnavailable, or Cilium's taint. Returns undefined if the node isn't ready for another reason,
+ * because the status of its pods may then be stale.
  */
 export function networkFault(node: Node | undefined): 'kubelet' | 'condition' | 'cilium' | undefined {
   const ready = node?.conditions.find(({ type }) => type === 'Ready');

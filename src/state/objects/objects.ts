@@ -152,8 +152,8 @@ export interface ContainerFacts {
   /** When the startup or readiness probe first runs (ms since 1970). Set only with `startedAt`. */
   readonly probedFrom?: number;
   /**
-   * When the startup or readiness probe will reach its `failureThreshold` if it keeps failing (ms since 1970). Set only if `startedAt` is
-   * set.
+   * When the startup or readiness probe will reach its `failureThreshold` if it keeps failing (ms since
+   * 1970). Set only if `startedAt` is set.
    */
   readonly probedAt?: number;
   /** When the previous run started and finished (ms since 1970). */

@@ -15,8 +15,8 @@ interface Tally {
 }
 
 /**
- * Follows `printPod` in pkg/printers/internalversion/printers.go of Kubernetes 1.36. Older servers print a different STATUS if some
- * containers have completed.
+ * Follows `printPod` in pkg/printers/internalversion/printers.go of Kubernetes 1.36. Older servers print a
+ * different STATUS if some containers have completed.
  */
 export function podStatus(pod: Pod): PodStatus {
   const tally: Tally = { status: pod.reason || pod.phase, ready: 0, restarts: 0 };

@@ -30,8 +30,8 @@ export function shortName({ context, contextLabel }: LabeledContext): string {
 export interface ClusterRef {
   readonly context: string;
   /**
-   * A fingerprint of the server and user, from `clusterIdentity.ts`. If undefined, each command looks up the context's current server and
-   * user.
+   * A fingerprint of the server and user, from `clusterIdentity.ts`. If undefined, each command looks up the
+   * context's current server and user.
    */
   readonly clusterId?: string;
 }

@@ -6,7 +6,10 @@ import type { Json } from '../../kube/api/types.ts';
 /** Marks a pod in repair, with the start in seconds since 1970. Our lists have labels, but no annotations. */
 export const REPAIR_LABEL = 'kubesets/repair-since';
 
-/** Replaces the images of such a pod. The kubelet stops a container whose image changes, and can't pull a name with capitals. */
+/**
+ * Replaces the images of such a pod. The kubelet stops a container whose image changes, and can't pull a name
+ * with capitals.
+ */
 export const STOPPED_IMAGE = 'Stopped-For-Repair';
 
 /** Our reason for its containers. The kubelet alternates `InvalidImageName` and `CrashLoopBackOff`. */

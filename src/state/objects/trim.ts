@@ -18,9 +18,9 @@ import type {
 import { maskCredentials } from '../../base/mask.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../needs/claims.ts';
-import { configMapsOf } from '../needs/references.ts';
+import { findConfigMaps } from '../needs/references.ts';
 import { intern, internValue } from './intern.ts';
-import { managerOf, ROLE_LABELS } from './managers.ts';
+import { detectManager, ROLE_LABELS } from './managers.ts';
 import { isNetworkPlugin } from './network.ts';
 import type {
   Claim,
@@ -196,8 +196,9 @@ function containerMessage(message: string): string {
 }
 
 /**
- * Returns when a container is first probed, and when a failing probe reaches its `failureThreshold`. The kubelet
- * (pkg/kubelet/prober/worker.go) probes once per period, starting immediately. It skips probes during `initialDelaySeconds`.
+ * Returns when a container is first probed, and when a failing probe reaches its `failureThreshold`. The
+ * kubelet (pkg/kubelet/prober/worker.go) probes once per period, starting immediately. It skips probes during
+ * `initialDelaySeconds`.
  */
 function probeTimes(
   startedAt: number,
@@ -249,7 +250,8 @@ function trimStatus(
   return isUnique(facts) ? facts : internValue(facts);
 }
 
-// Reduces API objects to the fields that are used. Missing fields get the API server's defaults (pkg/apis/apps/v1/defaults.go).
+// Reduces API objects to the fields that are used. Missing fields get the API server's defaults
+// (pkg/apis/apps/v1/defaults.go).
 
 export function trimStatefulSet(raw: unknown): StatefulSet {
   const set = raw as Json<V1StatefulSet>;
@@ -282,7 +284,7 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
 /** Returns the fields that both kinds of sets have. */
 function trimSet(kind: string, { metadata, spec }: Json<V1StatefulSet> | Json<V1DaemonSet>): SetBase {
   const podSpec = spec?.template?.spec;
-  const manager = managerOf(kind, metadata);
+  const manager = detectManager(kind, metadata);
   const templateWrite = lastTemplateWrite(metadata);
   const fixedRoles = trimLabels(spec?.template?.metadata?.labels, ROLE_LABELS);
   return {
@@ -295,7 +297,7 @@ function trimSet(kind: string, { metadata, spec }: Json<V1StatefulSet> | Json<V1
     minReadySeconds: spec?.minReadySeconds ?? 0,
     ports: trimPorts(podSpec),
     containers: containerNames(podSpec),
-    configMaps: configMapsOf(podSpec),
+    configMaps: findConfigMaps(podSpec),
   };
 }
 

@@ -26,8 +26,9 @@ const POD: Message = {
 };
 
 /**
- * Lists the pods of a namespace that use claims, directly or as generic ephemeral volumes. As in Kubernetes' pvc-protection controller,
- * terminating and completed pods count. Unscheduled pods count too, because they can't start without their claims.
+ * Lists the pods of a namespace that use claims, directly or as generic ephemeral volumes. As in Kubernetes'
+ * pvc-protection controller, terminating and completed pods count. Unscheduled pods count too, because they
+ * can't start without their claims.
  * @throws UserError if pods can't be listed
  */
 export async function podsWithClaims(
@@ -61,9 +62,9 @@ const WORKLOADS = {
 } as const;
 
 /**
- * Lists the workloads whose next pods will use some of the claims `names`. No pod protects these claims while a workload is scaled to zero,
- * suspended, between runs or still starting. Skips finished Jobs, those of Browse Files, workloads that are being deleted, and the
- * kinds that the user can't list.
+ * Lists the workloads whose next pods will use some of the claims `names`. No pod protects these claims while
+ * a workload is scaled to zero, suspended, between runs or still starting. Skips finished Jobs, those of
+ * Browse Files, workloads that are being deleted, and the kinds that the user can't list.
  */
 export async function workloadsUsing(
   client: Api,

@@ -11,16 +11,16 @@ import { isLogReadError } from '../causes/containerReasons.ts';
 import { LIMITS } from '../causes/limits.ts';
 import { loggedRuns, logTail } from '../causes/logTail.ts';
 import { scaleUp } from '../causes/pendingReasons.ts';
-import { rejectionsOf } from '../causes/schedulerMessage.ts';
+import { parseRejections } from '../causes/schedulerMessage.ts';
 import { MIN_FLAPS } from '../causes/settlingReasons.ts';
 import { hasSymptom } from '../causes/symptoms.ts';
 import { isNodeUnreachable, readySince } from '../members/podState.ts';
 import { sharedHostPort } from '../needs/hostPorts.ts';
-import { amountOf, requestOf } from '../needs/requests.ts';
+import { parseAmount, sumRequests } from '../needs/requests.ts';
 import { usableNodes } from '../needs/usableNodes.ts';
 import { volumeTermsOf } from '../needs/volumeNodes.ts';
 import { containerChecks } from '../objects/containerChecks.ts';
-import type { ContainerRun, Findings, LogTail, Shortage, VolumeFacts } from '../objects/findings.ts';
+import type { ContainerRun, PodEvidence, LogTail, Shortage, VolumeFacts } from '../objects/podEvidence.ts';
 import type { Node, Pod, SetObject, Warning } from '../objects/objects.ts';
 import { placementSpec, time, trimWarning } from '../objects/trim.ts';
 import { mentionedSet } from './mentionedSets.ts';
@@ -57,7 +57,7 @@ export class Investigator {
     const events = await this.#events(pod.meta.namespace, `involvedObject.uid=${uid}`);
     const ofType = (wanted: string) => events?.filter(({ type }) => type === wanted).map(trimWarning);
     const warnings = ofType('Warning') ?? store.warningsOf(uid);
-    const known = store.findingsOf(uid);
+    const known = store.podEvidenceOf(uid);
     const progress = ofType('Normal') ?? known?.progress;
     const more = await (pod.nodeName === undefined
       ? this.#scheduling(pod, progress)
@@ -123,7 +123,7 @@ export class Investigator {
     store.setHistory(set, { generation, revisions });
   }
 
-  async #scheduling(pod: Pod, progress: Findings['progress']): Promise<Findings> {
+  async #scheduling(pod: Pod, progress: PodEvidence['progress']): Promise<PodEvidence> {
     const raw = await this.#readPod(pod.meta);
     if (raw?.metadata?.uid !== pod.meta.uid) return {};
     const lacksPort = pod.conditions.some(({ message }) => message?.includes('free ports'));
@@ -148,7 +148,7 @@ export class Investigator {
   ): Promise<readonly Shortage[]> {
     const { nodes = [] } = this.#session.store;
     const message = pod.conditions.find(({ type }) => type === 'PodScheduled')?.message ?? '';
-    const resources = rejectionsOf(message).flatMap(({ cause, values }) =>
+    const resources = parseRejections(message).flatMap(({ cause, values }) =>
       cause === 'insufficient-resources' ? (values['resource'] ?? []) : [],
     );
     if (resources.length === 0 || nodes.length === 0) return [];
@@ -157,7 +157,7 @@ export class Investigator {
     return Promise.all(
       resources.map(async (resource) => ({
         resource,
-        requested: requestOf(spec, resource),
+        requested: sumRequests(spec, resource),
         nodes: resource === 'cpu' || resource === 'memory' ? await this.#room(usable.nodes, resource) : [],
       })),
     );
@@ -165,14 +165,17 @@ export class Investigator {
 
   async #room(nodes: readonly Node[], resource: 'cpu' | 'memory'): Promise<Shortage['nodes']> {
     const largest = nodes
-      .map(({ meta, allocatable }) => ({ name: meta.name, allocatable: amountOf(allocatable?.[resource]) }))
+      .map(({ meta, allocatable }) => ({
+        name: meta.name,
+        allocatable: parseAmount(allocatable?.[resource]),
+      }))
       .sort((a, b) => b.allocatable - a.allocatable)
       .slice(0, MAX_MEASURED_NODES);
     const room = [];
     for (const node of largest) {
       const pods = await this.#podsOn(node.name);
       if (!pods) break;
-      const requested = pods.reduce((sum, { spec = {} }) => sum + requestOf(spec, resource), 0);
+      const requested = pods.reduce((sum, { spec = {} }) => sum + sumRequests(spec, resource), 0);
       room.push({ ...node, free: Math.max(0, node.allocatable - requested) });
     }
     return room;
@@ -204,7 +207,10 @@ export class Investigator {
     return volumes;
   }
 
-  async #provisioners({ meta: { namespace }, claims }: Pod): Promise<NonNullable<Findings['provisioners']>> {
+  async #provisioners({
+    meta: { namespace },
+    claims,
+  }: Pod): Promise<NonNullable<PodEvidence['provisioners']>> {
     const found: Record<string, { name: string; hasAnswered: boolean }> = {};
     for (const claim of claims) {
       const { meta, phase } = this.#session.store.claim(namespace, claim) ?? {};
@@ -221,7 +227,7 @@ export class Investigator {
   }
 
   /** Finds the pod that has one of the host ports on the pod's node, or else on a sibling's node. */
-  async #portUser({ meta, targetNode }: Pod, raw: Json<V1Pod>): Promise<Findings['portUser']> {
+  async #portUser({ meta, targetNode }: Pod, raw: Json<V1Pod>): Promise<PodEvidence['portUser']> {
     const node =
       targetNode ??
       this.#session.store.podsOf(meta.owner?.uid ?? '').find(({ nodeName }) => nodeName)?.nodeName;
@@ -233,7 +239,7 @@ export class Investigator {
     return undefined;
   }
 
-  async #start(pod: Pod, warnings: readonly Warning[]): Promise<Findings> {
+  async #start(pod: Pod, warnings: readonly Warning[]): Promise<PodEvidence> {
     const now = this.#session.client.clock.date();
     const isInitSlow = pod.containers.some(
       ({ init, sidecar, startedAt = now }) => init && !sidecar && now >= startedAt + LIMITS.init,
@@ -255,11 +261,15 @@ export class Investigator {
   }
 
   /** Lints each generation of a set once, and only for an error that a rule may explain. */
-  async #lint(pod: Pod, logs: readonly LogTail[], warnings: readonly Warning[]): Promise<Findings['lint']> {
+  async #lint(
+    pod: Pod,
+    logs: readonly LogTail[],
+    warnings: readonly Warning[],
+  ): Promise<PodEvidence['lint']> {
     const { store, client } = this.#session;
     const set = store.set(pod.meta.owner?.uid ?? '');
     if (!set) return undefined;
-    const earlier = store.podsOf(set.meta.uid).map(({ meta }) => store.findingsOf(meta.uid)?.lint);
+    const earlier = store.podsOf(set.meta.uid).map(({ meta }) => store.podEvidenceOf(meta.uid)?.lint);
     const known = earlier.find((lint) => lint?.generation === set.generation);
     const evidence = [
       ...pod.containers.flatMap((run) => [run.reason, run.message, run.lastReason, run.lastMessage]),
@@ -277,14 +287,14 @@ export class Investigator {
 
   async #logs(pod: Pod, runs: readonly ContainerRun[]): Promise<readonly LogTail[]> {
     if (isNodeUnreachable(this.#session.store.node(pod.nodeName ?? ''))) return [];
-    const logs = await Promise.all(runs.map((run) => this.#logOf(pod, run)));
+    const logs = await Promise.all(runs.map((run) => this.#readLogTail(pod, run)));
     return logs.filter((log) => log !== undefined);
   }
 
-  async #logOf(pod: Pod, wanted: ContainerRun): Promise<LogTail | undefined> {
+  async #readLogTail(pod: Pod, wanted: ContainerRun): Promise<LogTail | undefined> {
     const { container, run, hasEnded } = wanted;
     const known = this.#session.store
-      .findingsOf(pod.meta.uid)
+      .podEvidenceOf(pod.meta.uid)
       ?.logs?.find((log) => log.container === container && log.hasEnded === hasEnded && log.run >= run - 1);
     if (hasEnded && known?.run === run) return known;
     // A container that waits for its restart still has the log of its last run.
@@ -346,14 +356,14 @@ export class Investigator {
     return isSettling && warnings.some(({ reason, count }) => reason === 'Unhealthy' && count >= MIN_FLAPS);
   }
 
-  async #checks({ meta }: Pod): Promise<Findings['checks']> {
+  async #checks({ meta }: Pod): Promise<PodEvidence['checks']> {
     const raw = await this.#readPod(meta);
     return raw?.metadata?.uid === meta.uid
       ? containerChecks(raw)
-      : this.#session.store.findingsOf(meta.uid)?.checks;
+      : this.#session.store.podEvidenceOf(meta.uid)?.checks;
   }
 
-  async #usualInit({ meta }: Pod): Promise<NonNullable<Findings['usualInit']>> {
+  async #usualInit({ meta }: Pod): Promise<NonNullable<PodEvidence['usualInit']>> {
     const ready = this.#session.store
       .podsOf(meta.owner?.uid ?? '')
       .find((pod) => readySince(pod) !== undefined);

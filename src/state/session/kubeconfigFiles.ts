@@ -20,7 +20,8 @@ export class KubeconfigFiles {
   }
 
   /**
-   * Returns the kubeconfig in use. Reads the files first if necessary. If the kubeconfig is replaced in the meantime, returns the new one.
+   * Returns the kubeconfig in use. Reads the files first if necessary. If the kubeconfig is replaced in the
+   * meantime, returns the new one.
    * @throws UserError like `loadKubeconfig`
    */
   async load(): Promise<Kubeconfig> {

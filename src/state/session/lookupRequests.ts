@@ -6,7 +6,8 @@ import type { Client } from '../../kube/client.ts';
 import { listNames } from '../../kube/api/list.ts';
 
 // Cluster requests that support code completion and validation while the user edits a manifest.
-// They read raw JSON, because loading the generated clients could take longer than the editor waits for the first completion.
+// They read raw JSON, because loading the generated clients could take longer than the editor waits for the
+// first completion.
 
 /** The maximum number of names to list. */
 const MAX_NAMES = 1000;

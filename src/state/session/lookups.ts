@@ -23,8 +23,8 @@ interface Deps {
 }
 
 /**
- * Answers the requests in {@link lookups}, which help users to edit manifests. The result is null if nothing is connected, the user has
- * no permission or the server doesn't respond in time.
+ * Answers the requests in {@link lookups}, which help users to edit manifests. The result is null if nothing
+ * is connected, the user has no permission or the server doesn't respond in time.
  */
 export function serveLookups(router: RequestRouter, { sessions, log }: Deps): void {
   const cache = new ExpiringCache(CACHE_TIME);
@@ -46,7 +46,8 @@ export function serveLookups(router: RequestRouter, { sessions, log }: Deps): vo
     ask(`names/${kind.apiVersion}/${kind.kind}/${namespace}`, ({ client }) =>
       objectNames(client, kind, namespace),
     );
-  // Namespaces and names come from open files, whose content must not be sent. So a request has only those that the cluster has listed.
+  // Namespaces and names come from open files, whose content must not be sent. So a request has only those
+  // that the cluster has listed.
   const names = async (kind: KindRef, namespace: string | undefined): Promise<Lookup<Listing<string>>> => {
     const session = liveSession(sessions);
     if (!session) return null;
@@ -65,7 +66,7 @@ export function serveLookups(router: RequestRouter, { sessions, log }: Deps): vo
   });
   router.on(lookups.nodeLabels, () => {
     const nodes = liveSession(sessions)?.store.nodes;
-    return nodes ? ask('nodeLabels', () => Promise.resolve(labelsOf(nodes))) : null;
+    return nodes ? ask('nodeLabels', () => Promise.resolve(countNodeLabels(nodes))) : null;
   });
   router.on(lookups.placementPreview, ({ podSpec }) => {
     const nodes = liveSession(sessions)?.store.nodes;
@@ -88,7 +89,7 @@ export function knownNamespaces({ target, namespaces = [], store }: Session): Re
   ]);
 }
 
-function labelsOf(nodes: readonly Node[]): Listing<NodeLabel> {
+function countNodeLabels(nodes: readonly Node[]): Listing<NodeLabel> {
   const counts = new Map<string, Map<string, number>>();
   for (const { meta } of nodes) {
     for (const [key, value] of Object.entries(meta.labels)) {

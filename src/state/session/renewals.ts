@@ -42,7 +42,7 @@ export class Renewals {
     const subscription = session.onDidChange(() => {
       if (!session.hasAnswered) return;
       subscription.dispose();
-      void this.#userOf(session);
+      void this.#identifyUser(session);
     });
   }
 
@@ -54,7 +54,7 @@ export class Renewals {
     if (latest?.kubeconfig === kubeconfig) return latest.done;
     const ask = async (): Promise<void> => {
       const client = new Client(target, this.#deps);
-      const [before, now] = await Promise.all([this.#userOf(session), this.#whoIs(client)]);
+      const [before, now] = await Promise.all([this.#identifyUser(session), this.#whoIs(client)]);
       client.dispose();
       if (before !== undefined && now !== undefined)
         this.#verdicts.set(session, { target, isSameUser: before === now });
@@ -82,7 +82,7 @@ export class Renewals {
   }
 
   /** Returns the ID for a new session with `target`. `replaced` is the previous session of its context. */
-  idOf(target: ClusterIdentity, replaced: Session | undefined): string {
+  chooseId(target: ClusterIdentity, replaced: Session | undefined): string {
     const own = clusterId(target);
     const id = this.#ids.get(own) ?? this.#deps.savedIds()?.[own] ?? own;
     if (id !== replaced?.clusterId || this.#isSameUser(replaced, target) !== false) return id;
@@ -102,7 +102,7 @@ export class Renewals {
   }
 
   /** Asks again if the server didn't name the user before. */
-  #userOf(session: Session): Promise<string | undefined> {
+  #identifyUser(session: Session): Promise<string | undefined> {
     const known = this.#users.get(session) ?? Promise.resolve(undefined);
     const user = known.then((name) => name ?? this.#whoIs(session.client));
     this.#users.set(session, user);
@@ -110,8 +110,9 @@ export class Renewals {
   }
 
   /**
-   * Returns the name and UID of the user who signs in, or undefined if the server doesn't tell. Groups don't count, because they change
-   * for the same person. SelfSubjectReview exists since Kubernetes 1.28, and every authenticated user may create one.
+   * Returns the name and UID of the user who signs in, or undefined if the server doesn't tell. Groups don't
+   * count, because they change for the same person. SelfSubjectReview exists since Kubernetes 1.28, and every
+   * authenticated user may create one.
    */
   async #whoIs(client: Client): Promise<string | undefined> {
     try {

@@ -1,5 +1,5 @@
 import { pendingWork } from '../../base/pendingWork.ts';
-import { Coalescer } from '../../base/timers.ts';
+import { Throttle } from '../../base/timers.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { matchesContext } from '../objects/contexts.ts';
@@ -15,11 +15,12 @@ export function serveState(
   deniedIn: (session: Session) => NonNullable<ConnectionState['denied']>,
 ): () => void {
   const push = disposables.add(
-    new Coalescer(pendingWork.trackTimers(clock), 100, () => {
+    new Throttle(pendingWork.trackTimers(clock), 100, () => {
       const { current, state, settings } = sessions;
       const isProtected =
         !!current && matchesContext(settings.protectedContexts ?? [], current.target.context);
-      // A plugin can also ask for a sign-in while the watches are live, or for a port forward in another context.
+      // A plugin can also ask for a sign-in while the watches are live, or for a port forward in another
+      // context.
       const asking = [current, ...sessions.all].find((session) => session?.client.pluginOutput);
       const signIn = asking && {
         context: asking.store.context,

@@ -59,8 +59,8 @@ type DefaultScope =
   | { readonly type: 'contextNamespace'; readonly permissionPoll: AbortController };
 
 /**
- * Watches the resources of a context and fills its store. Watches all namespaces if the user is allowed to, and otherwise only the
- * context's namespace.
+ * Watches the resources of a context and fills its store. Watches all namespaces if the user is allowed to,
+ * and otherwise only the context's namespace.
  */
 export class Session implements Disposable {
   /** The ID of the server and user. New credentials for the same user don't change it. */
@@ -101,8 +101,8 @@ export class Session implements Disposable {
   }
 
   /**
-   * Sets which namespaces are shown. If `selected` is undefined, shows all namespaces that the user is allowed to list. The `keptAlive`
-   * namespaces are watched for port forwards, but not shown.
+   * Sets which namespaces are shown. If `selected` is undefined, shows all namespaces that the user is
+   * allowed to list. The `keptAlive` namespaces are watched for port forwards, but not shown.
    */
   setNamespaces(selected: readonly string[] | undefined, keptAlive: readonly string[]): void {
     this.#selectedNamespaces = selected;
@@ -129,8 +129,8 @@ export class Session implements Disposable {
   }
 
   /**
-   * Allows a credential plugin to open a login page. Call this only when the user has requested something. Immediately retries watches
-   * that are waiting for a login.
+   * Allows a credential plugin to open a login page. Call this only when the user has requested something.
+   * Immediately retries watches that are waiting for a login.
    */
   allowSignIn(): void {
     this.client.allowSignIn();
@@ -239,7 +239,8 @@ export class Session implements Disposable {
     const source: Source = { resource, namespace, watched, subscriptions, listed: false };
     subscriptions.add(
       watched.onPage((objects) => {
-        // Apply only the first list page by page. With later lists, a DaemonSet's new pod would appear next to its predecessor.
+        // Apply only the first list page by page. With later lists, a DaemonSet's new pod would appear next
+        // to its predecessor.
         if (!source.listed) this.store.apply(key, resource, { type: 'page', objects });
       }),
     );
@@ -386,7 +387,8 @@ export function allSets(session: Session): readonly SetRef[] {
 }
 
 /**
- * Returns the set that a manifest or row refers to. `defaultNamespace` applies to manifests without a namespace.
+ * Returns the set that a manifest or row refers to. `defaultNamespace` applies to manifests without a
+ * namespace.
  * @throws UserError if the set isn't found, with the reason
  */
 export function findSet(session: Session, wanted: SetInManifest, defaultNamespace: string): SetObject {

@@ -50,9 +50,10 @@ type Visibility =
   | { readonly type: 'hidden' };
 
 /**
- * The sessions of all contexts in use: the window's session, which is the _current_ one, and those of port forwards. A session runs while a
- * view is visible or something keeps it alive. `openCurrent`, `openCurrentAndLoad`, `openForCluster` and `refresh` can open a login page,
- * so call them only when the user has requested something.
+ * The sessions of all contexts in use: the window's session, which is the _current_ one, and those of port
+ * forwards. A session runs while a view is visible or something keeps it alive. `openCurrent`,
+ * `openCurrentAndLoad`, `openForCluster` and `refresh` can open a login page, so call them only when the user
+ * has requested something.
  */
 export class Sessions implements Disposable {
   readonly #deps: Deps;
@@ -255,8 +256,8 @@ export class Sessions implements Disposable {
   }
 
   /**
-   * Returns the namespace for objects that don't specify one: the selected namespace if there is exactly one, and otherwise the context's
-   * namespace.
+   * Returns the namespace for objects that don't specify one: the selected namespace if there is exactly one,
+   * and otherwise the context's namespace.
    */
   defaultNamespace({ target }: Session): string {
     const [only, ...more] = this.settings.namespaces ?? [];
@@ -307,8 +308,8 @@ export class Sessions implements Disposable {
 
   /**
    * Applies kubeconfig changes automatically until a cluster has responded.
-   * After that, the user must run *Refresh* to apply changes that affect a session, so the view never switches clusters unexpectedly.
-   * New credentials for the same user are the exception.
+   * After that, the user must run *Refresh* to apply changes that affect a session, so the view never
+   * switches clusters unexpectedly. New credentials for the same user are the exception.
    */
   async #pollKubeconfig(): Promise<void> {
     this.#nextKubeconfigCheck?.dispose();
@@ -423,7 +424,7 @@ export class Sessions implements Disposable {
     const client = new Client(target, { env, clock, log, isReadOnly: () => this.isReadOnly(target.context) });
     const session = new Session({
       target,
-      clusterId: this.#renewals.idOf(target, known),
+      clusterId: this.#renewals.chooseId(target, known),
       client,
       clock,
       log,

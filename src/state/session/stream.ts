@@ -28,8 +28,8 @@ export class Stream extends DisposableStore {
   }
 
   /**
-   * Calls `start` with the cluster's session, and closes the stream if that fails. While the stream is open, the session keeps running
-   * and watches `namespaces`. If the session ends, so does the stream.
+   * Calls `start` with the cluster's session, and closes the stream if that fails. While the stream is open,
+   * the session keeps running and watches `namespaces`. If the session ends, so does the stream.
    */
   async open(
     cluster: ClusterRef,

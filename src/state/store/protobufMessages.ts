@@ -1,7 +1,7 @@
 import type { Message } from '../../kube/api/protobuf.ts';
 
-// The fields that src/state/objects/trim.ts reads; a test compares the two. Field numbers: k8s.io/api/core/v1/generated.proto and
-// k8s.io/apimachinery/pkg/apis/meta/v1/generated.proto
+// The fields that src/state/objects/trim.ts reads; a test compares the two. Field numbers:
+// k8s.io/api/core/v1/generated.proto and k8s.io/apimachinery/pkg/apis/meta/v1/generated.proto
 
 export const OWNER: Message = {
   1: ['kind', 'string'],

@@ -5,8 +5,8 @@ import { MultiMap } from '../../base/multiMap.ts';
 import type { Delta } from '../../kube/api/types.ts';
 import { isNodeReady, isNodeUnreachable, nodeChangedAt } from '../members/podState.ts';
 import { claimBase, compareNames, parsePodName } from '../../domain/names.ts';
-import type { Findings, TemplateHistory, Vacancy } from '../objects/findings.ts';
-import { departureOf } from '../objects/departure.ts';
+import type { PodEvidence, TemplateHistory, Vacancy } from '../objects/podEvidence.ts';
+import { detectDeparture } from '../objects/departure.ts';
 import { networkFault } from '../objects/network.ts';
 import type { Claim, DaemonSet, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
 import { isSetKind, type SetKind } from '../objects/refs.ts';
@@ -46,7 +46,7 @@ export class Store implements StoreView, Disposable {
   readonly #kept = new Set<string>();
   readonly #warnings = new MultiMap<Warning>();
   /** By the UID of the pod. */
-  readonly #findings = new Map<string, Findings>();
+  readonly #podEvidence = new Map<string, PodEvidence>();
   /** By the UID of the set. */
   readonly #vacancies = new Map<string, Vacancy>();
   /** By the UID of the set. */
@@ -134,11 +134,11 @@ export class Store implements StoreView, Disposable {
   }
 
   /** Replaces a pod's warnings and other evidence, which are read on demand rather than watched. */
-  setWarnings(involved: string, warnings: readonly Warning[], findings?: Findings): void {
+  setWarnings(involved: string, warnings: readonly Warning[], podEvidence?: PodEvidence): void {
     const pod = this.pod(involved);
     if (!pod) return;
     this.#replaceWarnings(involved, warnings);
-    if (findings) this.#findings.set(involved, findings);
+    if (podEvidence) this.#podEvidence.set(involved, podEvidence);
     this.#reportOn([pod]);
   }
 
@@ -170,8 +170,8 @@ export class Store implements StoreView, Disposable {
     this.#report(touched);
   }
 
-  findingsOf(uid: string): Findings | undefined {
-    return this.#findings.get(uid);
+  podEvidenceOf(uid: string): PodEvidence | undefined {
+    return this.#podEvidence.get(uid);
   }
 
   vacancyOf(setUid: string): Vacancy | undefined {
@@ -263,8 +263,8 @@ export class Store implements StoreView, Disposable {
   }
 
   /**
-   * Returns the claims of deleted StatefulSets, and those from {@link keepClaims}. Claims of deleted StatefulSets are recognized by names
-   * like `data-web-0`. Pods that aren't watched may still use them.
+   * Returns the claims of deleted StatefulSets, and those from {@link keepClaims}. Claims of deleted
+   * StatefulSets are recognized by names like `data-web-0`. Pods that aren't watched may still use them.
    */
   retainedClaims(namespaces?: readonly string[]): readonly Claim[] {
     const found = new Set<Claim>();
@@ -307,7 +307,8 @@ export class Store implements StoreView, Disposable {
       this.#touch(old, touched);
       this.#index('delete', old);
     } else {
-      // Names are unique, so an object with the same name has been deleted, even if its watch hasn't reported that.
+      // Names are unique, so an object with the same name has been deleted, even if its watch hasn't reported
+      // that.
       const replaced = this.#withNameOf(object);
       if (replaced) this.#remove(replaced.meta.uid, owned, touched);
     }
@@ -343,7 +344,7 @@ export class Store implements StoreView, Disposable {
     this.#vacancies.delete(uid);
     this.#histories.delete(uid);
     if (old.kind !== 'Pod') return;
-    this.#findings.delete(uid);
+    this.#podEvidence.delete(uid);
     touched.gone.push(old);
     this.#replaceWarnings(uid, []);
   }
@@ -476,7 +477,7 @@ function nodeHealth(node: Node | undefined): string {
   if (!node) return 'gone';
   return isNodeReady(node)
     ? 'ready'
-    : [departureOf(node), isNodeUnreachable(node), nodeChangedAt(node)].join();
+    : [detectDeparture(node), isNodeUnreachable(node), nodeChangedAt(node)].join();
 }
 
 /** Returns the key that the claims of each template share: `<namespace>/<template>-<set>`. */

@@ -1,4 +1,4 @@
-import type { Findings, TemplateHistory, Vacancy } from '../objects/findings.ts';
+import type { PodEvidence, TemplateHistory, Vacancy } from '../objects/podEvidence.ts';
 import type { Claim, DaemonSet, Node, Pod, SetObject, StatefulSet, Warning } from '../objects/objects.ts';
 import type { ClusterRef, SetKind } from '../objects/refs.ts';
 
@@ -27,7 +27,7 @@ export interface StoreView extends ClusterRef {
   /** Returns the claims of deleted StatefulSets, unsorted. See `RowSources.isUnused` for their users. */
   retainedClaims(namespaces?: readonly string[]): readonly Claim[];
   warningsOf(uid: string): readonly Warning[];
-  findingsOf(podUid: string): Findings | undefined;
+  podEvidenceOf(podUid: string): PodEvidence | undefined;
   vacancyOf(setUid: string): Vacancy | undefined;
   historyOf(setUid: string): TemplateHistory | undefined;
   evictionsLike(pod: Pod['meta']): readonly Warning[];

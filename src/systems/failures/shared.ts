@@ -5,7 +5,8 @@ export const sharedFailures = {
   'data-version': {
     endedLog: [
       /data directory was initialized by PostgreSQL version (?<version>[\d.]{1,5}),/,
-      // PostgreSQL 18 writes this setting into its data. Older servers reject it before they check the version.
+      // PostgreSQL 18 writes this setting into its data. Older servers reject it before they check the
+      // version.
       /unrecognized configuration parameter "autovacuum_worker_slots" in file/,
       /on data directory built by version|Upgrade is not supported after a crash|database files are incompatible with/,
       /Invalid MySQL server (?:up|down)grade|Upgrade after a crash is not supported|Unsupported redo log format/,

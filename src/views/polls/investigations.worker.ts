@@ -1,7 +1,7 @@
 import { DisposableStore } from '../../base/disposable.ts';
 import { memo } from '../../base/memo.ts';
-import { Coalescer } from '../../base/timers.ts';
-import { needsFindings } from '../../state/causes/podReasons.ts';
+import { Throttle } from '../../base/timers.ts';
+import { needsEvidence } from '../../state/causes/podReasons.ts';
 import { isSetRow, type Row, type SetRow } from '../rows/rows.ts';
 import { Investigator } from '../../state/session/investigator.ts';
 import { Poller, type Target } from './poller.worker.ts';
@@ -29,9 +29,9 @@ interface Suspect {
   readonly isUrgent?: boolean;
 }
 
-export function suspectsOf(row: Row): readonly Suspect[] {
-  if (isSetRow(row)) return [...suspectsOfSet(row), ...suspectTemplate(row)];
-  if (!('reasons' in row) || !row.pod || !needsFindings(row)) return [];
+export function findSuspects(row: Row): readonly Suspect[] {
+  if (isSetRow(row)) return [...findSuspectsInSet(row), ...suspectTemplate(row)];
+  if (!('reasons' in row) || !row.pod || !needsEvidence(row)) return [];
   return [{ uid: row.pod.ref.uid, delay: row.state === 'failing' ? 0 : STARTING_DELAY_MS }];
 }
 
@@ -39,7 +39,7 @@ function suspectTemplate({ set, needsHistory }: SetRow): readonly Suspect[] {
   return needsHistory ? [{ uid: set.uid, delay: STARTING_DELAY_MS }] : [];
 }
 
-function suspectsOfSet(row: SetRow): readonly Suspect[] {
+function findSuspectsInSet(row: SetRow): readonly Suspect[] {
   if (!row.unready) return [];
   const { state, reason, podUid, member, isProblem, others = [] } = row.unready;
   const more = others.map((uid) => ({ uid, delay: STARTING_DELAY_MS }));
@@ -47,7 +47,7 @@ function suspectsOfSet(row: SetRow): readonly Suspect[] {
     const isUnexplained = !reason || reason.type === 'found' || reason.type === 'notObserved';
     return isUnexplained ? [{ uid: row.set.uid, member, delay: MISSING_DELAY_MS }, ...more] : more;
   }
-  if (!needsFindings({ state, reasons: reason ? [reason] : [] })) return more;
+  if (!needsEvidence({ state, reasons: reason ? [reason] : [] })) return more;
   const isUrgent = row.type === 'statefulset' && row.blocked?.pod === member && reason?.type === 'startingUp';
   return [{ uid: podUid, isUrgent, delay: isProblem || isUrgent ? 0 : STARTING_DELAY_MS }, ...more];
 }
@@ -55,8 +55,9 @@ function suspectsOfSet(row: SetRow): readonly Suspect[] {
 type SuspectTarget = Suspect & Target;
 
 /**
- * Investigates the visible pods that aren't ready, one at a time, and the evictions in a namespace after a pod was evicted there. Events
- * of pods aren't watched, because in a large cluster that would cost more than all other watches combined.
+ * Investigates the visible pods that aren't ready, one at a time, and the evictions in a namespace after a
+ * pod was evicted there. Events of pods aren't watched, because in a large cluster that would cost more than
+ * all other watches combined.
  */
 export class Investigations extends DisposableStore implements RowPoll {
   readonly #poller: Poller<SuspectTarget>;
@@ -76,7 +77,7 @@ export class Investigations extends DisposableStore implements RowPoll {
     );
     const evicted = new Set<string>();
     const read = this.add(
-      new Coalescer(clock, SHORT_INTERVAL, () => {
+      new Throttle(clock, SHORT_INTERVAL, () => {
         for (const namespace of evicted) void new Investigator(session, log).evictions(namespace);
         evicted.clear();
       }),
@@ -110,11 +111,11 @@ export class Investigations extends DisposableStore implements RowPoll {
       const rootLast = [...expanded[view]].sort(([a], [b]) => Number(a === '') - Number(b === ''));
       return rootLast.flatMap(([, row]) => this.#suspectsBelow(row));
     });
-    return [...onPages.flatMap(suspectsOf), ...ofViews];
+    return [...onPages.flatMap(findSuspects), ...ofViews];
   }
 
   #suspectsBelow(row: ExpandedRow): readonly Suspect[] {
-    return memo(this.#suspects, row, () => [...row.children, ...row.summarized].flatMap(suspectsOf));
+    return memo(this.#suspects, row, () => [...row.children, ...row.summarized].flatMap(findSuspects));
   }
 }
 

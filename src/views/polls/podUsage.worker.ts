@@ -63,10 +63,10 @@ export class PodUsage implements RowPoll {
 
   #usageOf(row: Row): Usage | undefined {
     const { store, namespaces } = this.#context.session;
-    if (isSetRow(row)) return usageOf(this.#metrics, store.podsOf(row.set.uid));
+    if (isSetRow(row)) return sumUsage(this.#metrics, store.podsOf(row.set.uid));
     if (isMember(row)) {
       const pod = row.pod && store.pod(row.pod.ref.uid);
-      return pod && usageOf(this.#metrics, [pod]);
+      return pod && sumUsage(this.#metrics, [pod]);
     }
     // A node's total usage is known only if all namespaces are shown.
     const node = row.type === 'node' && !namespaces ? store.node(row.name) : undefined;
@@ -123,8 +123,8 @@ interface PodMetrics {
 export type Metrics = ReadonlyMap<string, PodMetrics>;
 
 /**
- * Reads the resource usage of all StatefulSet and DaemonSet pods. If `namespaces` is undefined, covers all namespaces. Skips forbidden
- * namespaces, unless all of them are forbidden.
+ * Reads the resource usage of all StatefulSet and DaemonSet pods. If `namespaces` is undefined, covers all
+ * namespaces. Skips forbidden namespaces, unless all of them are forbidden.
  */
 export async function readMetrics(
   client: Pick<Client, 'stream'>,
@@ -144,13 +144,13 @@ export async function readMetrics(
         throw error;
       });
     if (!chunks) continue;
-    for await (const { metadata, timestamp, containers } of itemsIn(chunks)) {
+    for await (const { metadata, timestamp, containers } of parseItems(chunks)) {
       metrics.set(`${metadata?.namespace}/${metadata?.name}`, {
         at: Date.parse(timestamp),
         containers: containers.map(({ name, usage }) => ({
           name: intern(name),
-          cpu: amountOf(usage.cpu, 'cpu') ?? 0,
-          memory: amountOf(usage.memory, 'memory') ?? 0,
+          cpu: parseAmount(usage.cpu, 'cpu') ?? 0,
+          memory: parseAmount(usage.memory, 'memory') ?? 0,
         })),
       });
     }
@@ -161,8 +161,11 @@ export async function readMetrics(
 /** The separator of list items. It can't occur in a JSON string, where the quotes would be escaped. */
 const BETWEEN = '},{"metadata":{';
 
-/** Parses a list as it arrives. The metrics API has no pages, and parsing 100 MB for 150,000 pods at once delays all rows by a second. */
-async function* itemsIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawMetrics> {
+/**
+ * Parses a list as it arrives. The metrics API has no pages, and parsing 100 MB for 150,000 pods at once
+ * delays all rows by a second.
+ */
+async function* parseItems(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawMetrics> {
   const parse = (text: string): readonly RawMetrics[] =>
     (JSON.parse(text) as { readonly items?: readonly RawMetrics[] }).items ?? [];
   const decoder = new TextDecoder();
@@ -177,8 +180,8 @@ async function* itemsIn(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<RawMe
   yield* parse(rest);
 }
 
-export function usageOf(metrics: Metrics, pods: readonly Pod[]): Usage | undefined {
-  const byPod = pods.map((pod) => containersOf(metrics, pod));
+export function sumUsage(metrics: Metrics, pods: readonly Pod[]): Usage | undefined {
+  const byPod = pods.map((pod) => measureContainers(metrics, pod));
   const measured = byPod.filter((containers) => containers.length > 0).length;
   if (measured === 0) return undefined;
   const omitted = pods.filter(({ phase }, i) => phase === 'Running' && byPod[i]?.length === 0).length;
@@ -187,14 +190,14 @@ export function usageOf(metrics: Metrics, pods: readonly Pod[]): Usage | undefin
 }
 
 export function containerUsage(metrics: Metrics, pod: Pod): ReadonlyMap<string, Usage> {
-  return new Map(containersOf(metrics, pod).map((container) => [container.name, total([container])]));
+  return new Map(measureContainers(metrics, pod).map((container) => [container.name, total([container])]));
 }
 
 /** Adds up the usage and requests of a node's DaemonSets. The limit is the node's allocatable amount. */
 export function daemonSetUsage(metrics: Metrics, node: Node, pods: readonly Pod[]): Usage | undefined {
   const daemonPods = pods.filter(({ meta }) => meta.owner?.kind === 'DaemonSet');
-  const usage = usageOf(metrics, daemonPods);
-  const [cpu, memory] = RESOURCES.map((resource) => amountOf(node.allocatable?.[resource], resource));
+  const usage = sumUsage(metrics, daemonPods);
+  const [cpu, memory] = RESOURCES.map((resource) => parseAmount(node.allocatable?.[resource], resource));
   if (!usage || !cpu || !memory) return undefined;
   return {
     cpu: { ...usage.cpu, limit: Math.round(cpu) },
@@ -208,25 +211,28 @@ interface Measured extends Readonly<Record<Resource, Amount>> {
   readonly member: string;
 }
 
-function containersOf(metrics: Metrics, { meta, containers, targetNode }: Pod): readonly Measured[] {
+function measureContainers(metrics: Metrics, { meta, containers, targetNode }: Pod): readonly Measured[] {
   const found = metrics.get(`${meta.namespace}/${meta.name}`);
   // These metrics belong to an earlier pod with the same name.
   if (!found || found.at < meta.created) return [];
   const member = (meta.owner?.kind === 'DaemonSet' && targetNode) || meta.name;
   return found.containers.map(({ name, ...used }) => {
     const facts = containers.find((container) => container.name === name);
-    const measure = (resource: Resource): Amount => ({ used: used[resource], ...boundsOf(facts, resource) });
+    const measure = (resource: Resource): Amount => ({
+      used: used[resource],
+      ...parseBounds(facts, resource),
+    });
     return { name, member, cpu: measure('cpu'), memory: measure('memory') };
   });
 }
 
-function boundsOf(facts: ContainerFacts | undefined, resource: Resource): Omit<Amount, 'used'> {
-  const request = amountOf(facts?.resources?.requests?.[resource], resource);
-  const limit = amountOf(facts?.resources?.limits?.[resource], resource);
+function parseBounds(facts: ContainerFacts | undefined, resource: Resource): Omit<Amount, 'used'> {
+  const request = parseAmount(facts?.resources?.requests?.[resource], resource);
+  const limit = parseAmount(facts?.resources?.limits?.[resource], resource);
   return { ...(request ? { request } : {}), ...(limit ? { limit } : {}) };
 }
 
-function amountOf(text: string | undefined, resource: Resource): number | undefined {
+function parseAmount(text: string | undefined, resource: Resource): number | undefined {
   const nanos = text === undefined ? undefined : parseQuantity(text);
   return nanos === undefined ? undefined : Number(nanos) / 1e9 / UNITS[resource];
 }

@@ -53,8 +53,9 @@ type State =
   | { readonly type: 'failed'; readonly due: number; readonly pause: number };
 
 /**
- * Reads targets again and again while they are wanted, the one that is due first. Failures are logged, and never thrown.
- * A pause continues while its target isn't wanted, so hiding and showing a view causes no extra request.
+ * Reads targets again and again while they are wanted, the one that is due first. Failures are logged, and
+ * never thrown. A pause continues while its target isn't wanted, so hiding and showing a view causes no extra
+ * request.
  */
 export class Poller<T extends Target = Target, Value = void> implements Disposable {
   readonly #clock: Clock;

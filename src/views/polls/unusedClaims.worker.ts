@@ -24,8 +24,9 @@ interface Round extends Target {
 type RoundResult = 'complete' | 'someFailed' | 'interrupted';
 
 /**
- * Asks the server whether anything uses the claims that visible rows would show as retained. The store can't tell, because it has only
- * sets and their pods. Lists the other pods and all workloads, one namespace at a time.
+ * Asks the server whether anything uses the claims that visible rows would show as retained. The store can't
+ * tell, because it has only sets and their pods. Lists the other pods and all workloads, one namespace at a
+ * time.
  */
 export class UnusedClaims implements RowPoll {
   readonly #context: PollContext;

@@ -1,7 +1,7 @@
 import { DisposableStore } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
-import { Coalescer, DeadlineTimer } from '../../base/timers.ts';
+import { Throttle, DeadlineTimer } from '../../base/timers.ts';
 import { nano, parseQuantity } from '../../domain/quantity.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
@@ -53,7 +53,7 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
   readonly #context: PollContext;
   readonly #view: StoreView;
   readonly #poller: Poller;
-  readonly #selectNodes: Coalescer;
+  readonly #selectNodes: Throttle;
   readonly #expiry: DeadlineTimer;
   /** By namespace and claim. */
   readonly #recorded = new Map<string, Map<string, Recorded>>();
@@ -75,7 +75,7 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
         parallelReads: () => (this.#access === 'untried' ? 1 : PARALLEL_READS),
       }),
     );
-    this.#selectNodes = this.add(new Coalescer(context.clock, CHECK_INTERVAL, () => this.#wantNodes()));
+    this.#selectNodes = this.add(new Throttle(context.clock, CHECK_INTERVAL, () => this.#wantNodes()));
     this.#expiry = this.add(new DeadlineTimer(context.clock, () => this.#expire()));
   }
 
@@ -93,7 +93,7 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
   record(measurement: Measurement): Fullness {
     const recorded = this.#put(measurement);
     this.#fire();
-    return fullnessOf(measurement, recorded.claim);
+    return toFullness(measurement, recorded.claim);
   }
 
   addTo<R extends Row>(row: R): R {
@@ -143,7 +143,7 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
       const claim = this.#view.claim(namespace, name);
       const isReplacedOrGrown =
         before && (before.meta.uid !== claim?.meta.uid || before.capacity !== claim.capacity);
-      return isReplacedOrGrown ? [] : fullnessOf(measurement, claim);
+      return isReplacedOrGrown ? [] : toFullness(measurement, claim);
     });
   }
 
@@ -176,7 +176,7 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
     const { client } = this.#context.session;
     try {
       const path = `${apiPath('v1', 'nodes', { name })}/proxy/stats/summary`;
-      const measurements = measurementsIn(await client.json<Summary>({ path, timeout: TIMEOUT }));
+      const measurements = parseSummary(await client.json<Summary>({ path, timeout: TIMEOUT }));
       if (signal.aborted) return;
       this.#learnAccess('granted');
       for (const measurement of measurements) this.#put(measurement);
@@ -187,7 +187,8 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
       // A kubelet that rejects the API server causes a 401, and each 401 reruns the credential plugin.
       const isRejected = error.code === 'unauthorized' && this.#access === 'unknown';
       if (error.code === 'forbidden' || isRejected) this.#access = 'denied';
-      // The server's message would read like a request to grant nodes/proxy, which allows running commands in all pods.
+      // The server's message would read like a request to grant nodes/proxy, which allows running commands in
+      // all pods.
       this.#context.log(
         'debug',
         `Volume statistics of ${name}: ${error.code === 'forbidden' ? 'not available' : error.message}`,
@@ -246,10 +247,10 @@ function mayMountClaims(row: Row): boolean {
 }
 
 /**
- * For local-path, hostPath and many NFS volumes, the numbers are those of the disk that contains their folder. Such a disk is either the
- * node's own, or much larger than the claim.
+ * For local-path, hostPath and many NFS volumes, the numbers are those of the disk that contains their
+ * folder. Such a disk is either the node's own, or much larger than the claim.
  */
-function fullnessOf(
+function toFullness(
   { claim: name, bytes, inodes, nodeDisk }: Measurement,
   claim: Claim | undefined,
 ): Fullness {
@@ -277,13 +278,13 @@ interface VolumeStats extends FsStats {
   readonly pvcRef?: { readonly namespace: string; readonly name: string };
 }
 
-function measurementsIn(summary: Summary | undefined): readonly Measurement[] {
+function parseSummary(summary: Summary | undefined): readonly Measurement[] {
   const nodeDisk = bytesOf(summary?.node?.fs ?? {});
   return (summary?.pods ?? [])
     .flatMap(({ volume = [] }) => volume)
     .flatMap(({ pvcRef, time = '', ...stats }) => {
       const bytes = bytesOf(stats);
-      const inodes = spaceOf(stats.inodes, stats.inodesUsed, stats.inodesFree);
+      const inodes = toSpace(stats.inodes, stats.inodesUsed, stats.inodesFree);
       if (!pvcRef || !bytes) return [];
       return {
         namespace: pvcRef.namespace,
@@ -297,10 +298,10 @@ function measurementsIn(summary: Summary | undefined): readonly Measurement[] {
 }
 
 function bytesOf({ capacityBytes, usedBytes, availableBytes }: FsStats): Space | undefined {
-  return spaceOf(capacityBytes, usedBytes, availableBytes);
+  return toSpace(capacityBytes, usedBytes, availableBytes);
 }
 
 /** Returns undefined for block devices, which report only their size. */
-function spaceOf(total = 0, used = 0, available = 0): Space | undefined {
+function toSpace(total = 0, used = 0, available = 0): Space | undefined {
   return used + available > 0 ? { total, used, available } : undefined;
 }

@@ -26,7 +26,7 @@ export function childRowsOfPod(
 }
 
 /** Returns the claims of the pod and of the set's claim templates. Some may not exist yet. */
-function claimsOf(
+function listClaims(
   member: OrdinalOfSet | undefined,
   pod: Pod | undefined,
 ): ReadonlyMap<string, ClaimTemplate | undefined> {
@@ -48,7 +48,7 @@ function claimRows(
   sources: RowSources,
 ): readonly (ClaimRow | ProblemRow)[] {
   const { view } = sources;
-  const claims = claimsOf(member, pod);
+  const claims = listClaims(member, pod);
   if (claims.size === 0) return [];
   const problem = problemRow(sources, parent, 'persistentvolumeclaims');
   if (problem.length > 0) return problem;

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import { causeOf, found, type Cause } from '../../state/causes/cause.ts';
-import { culpritOf, type Culprit } from '../../state/causes/culprit.ts';
+import { lookUpCause, found, type Cause } from '../../state/causes/cause.ts';
+import { findResponsibleObject, type ResponsibleObject } from '../../state/causes/responsibleObject.ts';
 import { loggedRuns } from '../../state/causes/logTail.ts';
 import { minutesText } from '../../state/causes/sources.ts';
 import { isProbeWrong } from '../../state/causes/stages/containers.ts';
 import { causeTypes } from '../../state/causes/table.ts';
 import { readySince } from '../../state/members/podState.ts';
-import type { LogTail } from '../../state/objects/findings.ts';
+import type { LogTail } from '../../state/objects/podEvidence.ts';
 import { otherCauses, rowCause, setNote, type PodCause } from './rowCause.ts';
 import type { SetRow } from './rows.ts';
 import type { RowSources } from './rowSources.ts';
-import { ordinalMembersOf, setRow } from './setRows.ts';
+import { getOrdinalMembers, setRow } from './setRows.ts';
 
 /** The end of a log, with a caption. */
 export interface QuotedLog {
@@ -21,7 +21,7 @@ export interface QuotedLog {
 /** A cause with the evidence that is too long for a row. Pages and the command line show it. */
 export interface Explanation extends PodCause {
   readonly logs: readonly QuotedLog[];
-  readonly culprit?: Culprit | undefined;
+  readonly responsibleObject?: ResponsibleObject | undefined;
   /** A set with a problem that the logs name. */
   readonly related?: { readonly row: SetRow; readonly text: string } | undefined;
 }
@@ -35,13 +35,13 @@ export function explainSet(row: SetRow, sources: RowSources): readonly Explanati
     ...podCause,
     cause: withConfigMaps(podCause, sources),
     logs: quotedLogs(podCause.podUid, sources),
-    culprit: culpritOf(podCause.cause, row.set),
+    culprit: findResponsibleObject(podCause.cause, row.set),
     related: relatedSet(podCause.podUid, sources),
   }));
 }
 
 function withConfigMaps({ cause, podUid = '' }: PodCause, { view }: RowSources): Cause {
-  const names = view.findingsOf(podUid)?.checks?.[cause.object?.name ?? '']?.configMaps ?? [];
+  const names = view.podEvidenceOf(podUid)?.checks?.[cause.object?.name ?? '']?.configMaps ?? [];
   if (cause.fix !== 'configuration' || names.length === 0) return cause;
   return {
     ...cause,
@@ -57,7 +57,7 @@ function withOrderHint(cause: Cause, row: SetRow, sources: RowSources): Cause {
     ['probe-failed', 'probe-suspected', 'container-not-ready'].includes(code) && !isProbeWrong(values);
   const isWaiting = currentLogs(row.unready?.podUid, sources).some(({ waits }) => waits.length > 0);
   if (set?.kind !== 'StatefulSet' || !(isProbe || (causeTypes[code].isSymptom && isWaiting))) return cause;
-  if (!ordinalMembersOf(set, sources).ordinals.some(({ state }) => state === 'waiting')) return cause;
+  if (!getOrdinalMembers(set, sources).ordinals.some(({ state }) => state === 'waiting')) return cause;
   const hint = l10n.t('Later pods wait for this one. If it needs them, set podManagementPolicy to Parallel.');
   return { ...cause, remedy: `${cause.remedy} ${hint}` };
 }
@@ -67,7 +67,7 @@ function progressNote({ set, unready }: SetRow, sources: RowSources): Cause | un
   if (!unready) return undefined;
   const { member, reason, podUid } = unready;
   if (reason?.type === 'found' && ['node-leaving', 'still-starting', 'stopping'].includes(reason.cause))
-    return causeOf(reason);
+    return lookUpCause(reason);
   if (reason?.type === 'settling') {
     const seconds = sources.view.set(set.uid)?.minReadySeconds ?? 0;
     const evidence = l10n.t(
@@ -76,12 +76,14 @@ function progressNote({ set, unready }: SetRow, sources: RowSources): Cause | un
       seconds,
       minutesText(sources.now, reason.until),
     );
-    return causeOf(found('settling', {}, evidence));
+    return lookUpCause(found('settling', {}, evidence));
   }
   const [log] = currentLogs(podUid, sources);
   return (
     log &&
-    causeOf(found('starting', { name: log.container }, `${member}: ${l10n.t('Running, but not ready yet')}`))
+    lookUpCause(
+      found('starting', { name: log.container }, `${member}: ${l10n.t('Running, but not ready yet')}`),
+    )
   );
 }
 
@@ -90,26 +92,27 @@ function currentLogs(podUid: string | undefined, { view, now }: RowSources): rea
   const pod = view.pod(podUid ?? '');
   if (!pod) return [];
   const runs = loggedRuns(pod, now);
-  const logs = view.findingsOf(pod.meta.uid)?.logs ?? [];
+  const logs = view.podEvidenceOf(pod.meta.uid)?.logs ?? [];
   return logs.filter((log) => runs.some(({ container }) => container === log.container));
 }
 
 /** Returns the last log lines of started containers that aren't ready, and the failed reads. */
 export function quotedLogs(podUid: string | undefined, sources: RowSources): readonly QuotedLog[] {
   const pod = sources.view.pod(podUid ?? '');
-  const findings = pod && readySince(pod) === undefined ? sources.view.findingsOf(pod.meta.uid) : undefined;
+  const podEvidence =
+    pod && readySince(pod) === undefined ? sources.view.podEvidenceOf(pod.meta.uid) : undefined;
   const logs = currentLogs(podUid, sources).map(({ container, hasEnded, lines }) => ({
     label: hasEnded
       ? l10n.t('Last log lines of {0} before it exited', container)
       : l10n.t('Last log lines of {0}', container),
     lines: lines.length > 0 ? lines : [l10n.t('(The log is empty.)')],
   }));
-  const lines = Object.entries(findings?.failedReads ?? {}).map(([what, error]) => `${what}: ${error}`);
+  const lines = Object.entries(podEvidence?.failedReads ?? {}).map(([what, error]) => `${what}: ${error}`);
   return lines.length > 0 ? [...logs, { label: l10n.t("Couldn't read"), lines }] : logs;
 }
 
 function relatedSet(podUid: string | undefined, sources: RowSources): Explanation['related'] {
-  const mentioned = sources.view.findingsOf(podUid ?? '')?.mentionedSet;
+  const mentioned = sources.view.podEvidenceOf(podUid ?? '')?.mentionedSet;
   const set = mentioned && sources.view.set(mentioned.uid);
   const row = set && setRow(set, sources);
   const cause = row && rowCause(row);

@@ -32,7 +32,7 @@ export function affectedRows(
   sets: readonly SetObject[],
   sources: RowSources,
 ): readonly SetRow[] {
-  const rows = incidents(sets, sources).find(({ id }) => keyOf(id, sources) === key)?.sets ?? [];
+  const rows = incidents(sets, sources).find(({ id }) => incidentKey(id, sources) === key)?.sets ?? [];
   const errors = new Set(rows.filter(isError));
   return rows
     .toSorted(
@@ -72,7 +72,7 @@ function incidentRow({ id, failure, nodes, sets }: Incident, sources: RowSources
   const zones = Map.groupBy(objects, ({ meta }) => meta.labels[ZONE] ?? '');
   return {
     type: 'incident',
-    key: keyOf(id, sources),
+    key: incidentKey(id, sources),
     expandable: true,
     failure,
     sets: sets.length,
@@ -89,6 +89,6 @@ function incidentRow({ id, failure, nodes, sets }: Incident, sources: RowSources
 
 const isError = (row: SetRow): boolean => rowSeverity(row) === 'error';
 
-function keyOf(name: string, { view: { context } }: RowSources): string {
+function incidentKey(name: string, { view: { context } }: RowSources): string {
   return formatKey({ type: 'incident', context, name });
 }

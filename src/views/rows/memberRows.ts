@@ -10,7 +10,7 @@ import { setRef, type SetRef } from '../../state/objects/refs.ts';
 import { problemRow } from './childRows.ts';
 import { formatKey, memberRowKey, type GroupName, type RowKey } from './keys.ts';
 import type { FoldRow, GroupRow, NodeMemberRow, Row, OrdinalRow, MemberRow } from './rows.ts';
-import { nodeMembersOf, setKey, ordinalMembersOf, unused } from './setRows.ts';
+import { getNodeMembers, setKey, getOrdinalMembers, filterUnused } from './setRows.ts';
 import type { RowSources } from './rowSources.ts';
 
 /** If a set has more pods than this, its pods are grouped into one row per state. */
@@ -22,20 +22,20 @@ export function memberRows(set: SetObject, sources: RowSources): readonly Row[] 
 
 function ordinalChildren(set: StatefulSet, sources: RowSources): readonly Row[] {
   const ref = setRef(set, sources.view);
-  const found = ordinalMembersOf(set, sources);
+  const found = getOrdinalMembers(set, sources);
   const members = isFolded(found.ordinals.length)
     ? foldRows(ref, countStates(found.ordinals))
     : found.ordinals.map((member) => memberRow(set, member, sources, ref));
   return [
     ...members,
-    ...groupRow(ref, 'retainedVolumes', unused(found.retained, sources).length),
+    ...groupRow(ref, 'retainedVolumes', filterUnused(found.retained, sources).length),
     ...groupRow(ref, 'leftoverPods', found.leftovers.length),
   ];
 }
 
 function nodeChildren(set: DaemonSet, sources: RowSources): readonly Row[] {
   const ref = setRef(set, sources.view);
-  const { members, counts } = nodeMembersOf(set, sources);
+  const { members, counts } = getNodeMembers(set, sources);
   const problem = problemRow(sources, setKey(ref), 'nodes');
   if (isFolded(members.length - counts.excluded)) return [...foldRows(ref, counts), ...problem];
   const shown = members.filter((member) => member.state !== 'excluded');
@@ -59,20 +59,20 @@ export function everyMemberRow(
   const ref = setRef(set, sources.view);
   const members =
     set.kind === 'StatefulSet'
-      ? ordinalMembersOf(set, sources).ordinals
-      : nodeMembersOf(set, sources).members;
+      ? getOrdinalMembers(set, sources).ordinals
+      : getNodeMembers(set, sources).members;
   return members.filter(wanted).map((member) => memberRow(set, member, sources, ref));
 }
 
 export function leftoverRows(set: StatefulSet, sources: RowSources): readonly Row[] {
   const ref = setRef(set, sources.view);
-  return ordinalMembersOf(set, sources).leftovers.map((member) => memberRow(set, member, sources, ref));
+  return getOrdinalMembers(set, sources).leftovers.map((member) => memberRow(set, member, sources, ref));
 }
 
 /** Returns all members of a set, including leftover pods and excluded nodes. */
 export function allMembers(set: SetObject, sources: RowSources): readonly (OrdinalMember | NodeMember)[] {
-  if (set.kind === 'DaemonSet') return nodeMembersOf(set, sources).members;
-  const { ordinals, leftovers } = ordinalMembersOf(set, sources);
+  if (set.kind === 'DaemonSet') return getNodeMembers(set, sources).members;
+  const { ordinals, leftovers } = getOrdinalMembers(set, sources);
   return [...ordinals, ...leftovers];
 }
 

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { causeOf, found, type Cause } from '../../state/causes/cause.ts';
+import { lookUpCause, found, type Cause } from '../../state/causes/cause.ts';
 import { isProblem } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { causeTypes } from '../../state/causes/table.ts';
@@ -13,7 +13,7 @@ export function rowCause(row: Row): Cause | undefined {
   if (row.type === 'incident') {
     const { failure, nodes, node } = row;
     const object = node && ({ kind: 'Node', name: node.name } as const);
-    return causeOf(found(failure.cause, { ...failure.values, node: nodes[0] }, '', object));
+    return lookUpCause(found(failure.cause, { ...failure.values, node: nodes[0] }, '', object));
   }
   if (!('reasons' in row)) return undefined;
   const [reason] = row.reasons;
@@ -23,7 +23,9 @@ export function rowCause(row: Row): Cause | undefined {
 }
 
 function claimCause({ terminatingClaim: name }: Pick<SetRow, 'terminatingClaim'>): Cause | undefined {
-  return name === undefined ? undefined : causeOf({ type: 'claim', name, phase: 'Bound', deleting: true });
+  return name === undefined
+    ? undefined
+    : lookUpCause({ type: 'claim', name, phase: 'Bound', deleting: true });
 }
 
 function setCause(row: SetRow): Cause | undefined {
@@ -31,9 +33,13 @@ function setCause(row: SetRow): Cause | undefined {
   const blocked = row.type === 'statefulset' && !row.blocked?.starting ? row.blocked : undefined;
   const rollout =
     blocked &&
-    causeOf(found(blocked.by === 'outdated' ? 'rollout-blocked' : 'rollout-failed', { pod: blocked.pod }));
+    lookUpCause(
+      found(blocked.by === 'outdated' ? 'rollout-blocked' : 'rollout-failed', { pod: blocked.pod }),
+    );
   if (!unready?.isProblem)
-    return claimCause(row) ?? (row.problem ? causeOf(row.problem) : rollout && withLastChange(rollout, row));
+    return (
+      claimCause(row) ?? (row.problem ? lookUpCause(row.problem) : rollout && withLastChange(rollout, row))
+    );
   const cause = podCause(unready.reason ?? found('unknown', { message: l10n.t('Not ready') }), row);
   const evidence = `${unready.member}: ${cause.evidence}`;
   if (isOutsideTemplate(cause)) return { ...cause, evidence };
@@ -43,9 +49,9 @@ function setCause(row: SetRow): Cause | undefined {
 
 /** A pod that has run out of space waits out its back-off, even if there is space again. */
 function podCause(reason: Reason, { freedPercent }: Pick<SetRow, 'freedPercent'>): Cause {
-  const cause = causeOf(reason);
+  const cause = lookUpCause(reason);
   if (freedPercent === undefined) return cause;
-  return { ...cause, remedy: causeOf(found('disk-full', { percent: String(freedPercent) })).remedy };
+  return { ...cause, remedy: lookUpCause(found('disk-full', { percent: String(freedPercent) })).remedy };
 }
 
 function withLastChange(cause: Cause, row: SetRow): Cause {
@@ -71,8 +77,8 @@ function isOutsideTemplate({ code, object, command }: Cause): boolean {
 export type RowSeverity = 'ok' | 'progressing' | 'warning' | 'error';
 
 /**
- * Returns how bad the state of a row is. A set's problem is an error if no pod is ready, or if a StatefulSet has lost its majority. A
- * namespace or an incident is as bad as its worst set.
+ * Returns how bad the state of a row is. A set's problem is an error if no pod is ready, or if a StatefulSet
+ * has lost its majority. A namespace or an incident is as bad as its worst set.
  */
 export function rowSeverity(row: Row): RowSeverity {
   if (isSetRow(row)) return setSeverity(row);
@@ -84,7 +90,7 @@ export function rowSeverity(row: Row): RowSeverity {
 
 function setSeverity(row: SetRow): RowSeverity {
   const { unready, ready } = row;
-  const all = podsOf(row);
+  const all = expectedPodCount(row);
   const cause = rowCause(row);
   if (!cause)
     return unready || row.rolling || row.outdated || row.deleting || ready < all ? 'progressing' : 'ok';
@@ -110,15 +116,17 @@ function namespaceSeverity(row: NamespaceRow): RowSeverity {
 /** Returns the update that a set with the strategy OnDelete is waiting for. */
 export function pendingUpdate(row: SetRow): Cause | undefined {
   const { outdated } = row;
-  const all = podsOf(row);
+  const all = expectedPodCount(row);
   return outdated
-    ? causeOf(found('update-on-delete', { updated: String(Math.max(0, all - outdated)), all: String(all) }))
+    ? lookUpCause(
+        found('update-on-delete', { updated: String(Math.max(0, all - outdated)), all: String(all) }),
+      )
     : undefined;
 }
 
 /** Returns what explains the state of a set that has no problem. */
 export function setNote(row: SetRow): Cause | undefined {
-  return pendingUpdate(row) ?? (row.note && causeOf(row.note));
+  return pendingUpdate(row) ?? (row.note && lookUpCause(row.note));
 }
 
 /** Returns what a page says about a row: its problem, or else its note. */
@@ -135,17 +143,17 @@ export interface PodCause {
 /** Returns the causes of a set apart from that of {@link rowCause}, each once. */
 export function otherCauses(row: SetRow): readonly PodCause[] {
   const ofMembers = (row.unready?.otherProblems ?? []).map(({ member, reason, podUid }) => {
-    const cause = causeOf(reason);
+    const cause = lookUpCause(reason);
     return { cause: { ...cause, evidence: `${member}: ${cause.evidence}` }, podUid };
   });
-  const ofSet = [claimCause(row), row.problem && causeOf(row.problem), fullVolumeCause(row.fullVolume)];
+  const ofSet = [claimCause(row), row.problem && lookUpCause(row.problem), fullVolumeCause(row.fullVolume)];
   const shown = [rowCause(row)?.code, ...ofMembers.map(({ cause }) => cause.code)];
   const more = ofSet.filter((cause) => cause !== undefined).filter(({ code }) => !shown.includes(code));
   return [...ofMembers, ...more.map((cause) => ({ cause }))];
 }
 
 /** Returns the number of pods that a set should have. */
-export function podsOf(row: SetRow): number {
+export function expectedPodCount(row: SetRow): number {
   return row.type === 'statefulset' ? row.replicas : (row.eligible ?? row.desired);
 }
 

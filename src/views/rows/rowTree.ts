@@ -15,8 +15,8 @@ import {
   setRows,
   unreadySets,
   retainedClaims,
-  ordinalMembersOf,
-  unused,
+  getOrdinalMembers,
+  filterUnused,
 } from './setRows.ts';
 import type { RowSources } from './rowSources.ts';
 
@@ -64,8 +64,8 @@ function withSeverities(row: NamespaceRow, sets: readonly SetRow[] = []): Namesp
 }
 
 /**
- * Returns the rows below `key`, or none if its object no longer exists. Reads only objects below `key`, so it's fast even in large
- * clusters.
+ * Returns the rows below `key`, or none if its object no longer exists. Reads only objects below `key`, so
+ * it's fast even in large clusters.
  */
 export function childRows(key: string, sources: RowSources, namespaces?: readonly string[]): readonly Row[] {
   const parsed = parseKey(key);
@@ -106,7 +106,7 @@ function rowsOfSet(key: string, parsed: SetKey, sources: RowSources): readonly R
     case 'group':
       if (set.kind !== 'StatefulSet') return [];
       if (parsed.group === 'leftoverPods') return leftoverRows(set, sources);
-      return retainedRows(key, unused(ordinalMembersOf(set, sources).retained, sources), sources);
+      return retainedRows(key, filterUnused(getOrdinalMembers(set, sources).retained, sources), sources);
     case 'ordinal':
     case 'nodeMember': {
       const member = findMember(parsed, sources);

@@ -169,8 +169,8 @@ export interface FoldRow extends RowBase {
 }
 
 /**
- * A row that groups a set's claims (*Retained volumes*) or pods (*Leftover pods*) with out-of-range ordinals. If `set` is absent, the row
- * groups the claims of deleted sets.
+ * A row that groups a set's claims (*Retained volumes*) or pods (*Leftover pods*) with out-of-range ordinals.
+ * If `set` is absent, the row groups the claims of deleted sets.
  */
 export interface GroupRow extends RowBase {
   readonly type: 'group';

@@ -1,5 +1,5 @@
 import { isProblem, terminatingClaim } from '../../state/causes/podReasons.ts';
-import { failuresOf } from '../../state/causes/failures.ts';
+import { findSharedFailures } from '../../state/causes/failures.ts';
 import { LIMIT_INTERVAL, LIMITS } from '../../state/causes/limits.ts';
 import {
   availabilityReason,
@@ -33,7 +33,7 @@ export function podSources({ view, unlisted }: RowSources): PodSources {
   const own: PodSources = {
     warningsOf: (uid) => view.warningsOf(uid),
     claim: (namespace, name) => view.claim(namespace, name),
-    findingsOf: (uid) => view.findingsOf(uid),
+    podEvidenceOf: (uid) => view.podEvidenceOf(uid),
   };
   return {
     ...own,
@@ -52,7 +52,7 @@ export function podSources({ view, unlisted }: RowSources): PodSources {
   };
 }
 
-export function ordinalMembersOf(set: StatefulSet, sources: RowSources): OrdinalMembers {
+export function getOrdinalMembers(set: StatefulSet, sources: RowSources): OrdinalMembers {
   const { view, now, members } = sources;
   const read = (): OrdinalMembers =>
     ordinalMembers(set, { ...setSources(set, sources), claims: view.claimsOf(set) }, now);
@@ -67,7 +67,7 @@ export function ordinalMembersOf(set: StatefulSet, sources: RowSources): Ordinal
   return found;
 }
 
-export function nodeMembersOf(set: DaemonSet, sources: RowSources): NodeMembers {
+export function getNodeMembers(set: DaemonSet, sources: RowSources): NodeMembers {
   const { now, members } = sources;
   const read = (): NodeMembers => nodeMembers(set, setSources(set, sources), now);
   const found = (members?.get(set) as NodeMembers | undefined) ?? read();
@@ -103,7 +103,10 @@ export function expectStateChange({ state, reasons }: StateFacts, sources: RowSo
   }
 }
 
-/** Returns the namespaces that have sets or retained claims, sorted by name. For speed, reads only pods with failed nodes or terminating claims. */
+/**
+ * Returns the namespaces that have sets or retained claims, sorted by name. For speed, reads only pods with
+ * failed nodes or terminating claims.
+ */
 export function namespaceRows(
   sources: RowSources,
   namespaces?: readonly string[],
@@ -142,14 +145,14 @@ export function retainedClaims(
   namespaces: readonly string[] | undefined,
 ): readonly Claim[] {
   const claims = sources.view.retainedClaims(namespaces);
-  return unused(
+  return filterUnused(
     claims.filter(({ meta }) => sources.hasSets?.(meta.namespace) ?? true),
     sources,
   );
 }
 
 /** Returns the claims that nothing uses, according to the server. */
-export function unused(claims: readonly Claim[], sources: RowSources): readonly Claim[] {
+export function filterUnused(claims: readonly Claim[], sources: RowSources): readonly Claim[] {
   return claims.filter((claim) => sources.isUnused?.(claim));
 }
 
@@ -164,8 +167,8 @@ function isReady(set: SetObject): boolean {
 }
 
 /**
- * Returns the UIDs of sets with pods on failed nodes. Their status may not show the outage: the pods can stay Ready, and the DaemonSet
- * controller lowers the desired number of pods.
+ * Returns the UIDs of sets with pods on failed nodes. Their status may not show the outage: the pods can stay
+ * Ready, and the DaemonSet controller lowers the desired number of pods.
  */
 function setsInOutage(view: StoreView): ReadonlySet<string> {
   const found = new Set<string>();
@@ -214,7 +217,11 @@ function newState(set: SetObject, sources: RowSources): SetState {
   const [ofPods, members] =
     set.kind === 'StatefulSet' ? statefulSetRow(set, timed) : daemonSetRow(set, timed);
   const row = { ...ofPods, ...wholeSetFacts(set, ofPods, members, timed) };
-  return { row, until, failures: failuresOf(row.unready?.isProblem ? members : [], set.meta.namespace) };
+  return {
+    row,
+    until,
+    failures: findSharedFailures(row.unready?.isProblem ? members : [], set.meta.namespace),
+  };
 }
 
 /** While pods are loading, a ready set shows only its status. Checking each page of pods would be slow. */
@@ -237,7 +244,7 @@ function optionalFacts(
 
 function statefulSetRow(set: StatefulSet, sources: RowSources): [StatefulSetRow, readonly MemberStatus[]] {
   const ref = setRef(set, sources.view);
-  const found = isStatusEnough(set, sources) ? undefined : ordinalMembersOf(set, sources);
+  const found = isStatusEnough(set, sources) ? undefined : getOrdinalMembers(set, sources);
   const ordinals = found?.ordinals ?? [];
   const blocked = blockedRollout(set, ordinals, sources.now);
   const members = ordinals.concat(found?.leftovers.filter(isProblem) ?? []);
@@ -275,7 +282,7 @@ function isRolling({ status, ...set }: StatefulSet): boolean {
 
 function daemonSetRow(set: DaemonSet, sources: RowSources): [DaemonSetRow, readonly MemberStatus[]] {
   const ref = setRef(set, sources.view);
-  const found = isStatusEnough(set, sources) ? undefined : nodeMembersOf(set, sources);
+  const found = isStatusEnough(set, sources) ? undefined : getNodeMembers(set, sources);
   const { desired, current, updated } = set.status;
   const members = found?.members.concat(found.surging) ?? [];
   const note = found && exclusionReason(found);
@@ -329,7 +336,7 @@ function changeFacts(
 ): WholeSetFacts {
   const isOlderAndReady = (member: MemberStatus) =>
     member.pod && member.state === 'ready' && !isProblem(member) && !isUpdated(set, member.pod);
-  if (view.findingsOf(pod.meta.uid)?.hasReplacedReadyPod || members.some(isOlderAndReady))
+  if (view.podEvidenceOf(pod.meta.uid)?.hasReplacedReadyPod || members.some(isOlderAndReady))
     return { canRollBack: true };
   // Without a readiness probe, even a pod that crashes completes its rollout.
   const changed = set.templateWrite?.at ?? 0;

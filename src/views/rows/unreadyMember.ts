@@ -1,5 +1,5 @@
-import { causeOf } from '../../state/causes/cause.ts';
-import { isNodeFailure, isProblem, needsFindings } from '../../state/causes/podReasons.ts';
+import { lookUpCause } from '../../state/causes/cause.ts';
+import { isNodeFailure, isProblem, needsEvidence } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { SETTLED, WORST_FIRST } from '../../state/members/memberState.ts';
 import type { MemberStatus } from '../../state/members/memberStatus.ts';
@@ -25,7 +25,7 @@ export function unready<P extends MemberStatus>(
   view: StoreView,
 ): { readonly unready?: UnreadyMember } {
   const rank = (member: P): number =>
-    (member.pod?.hasRestoredImage ? -1 : urgencyOf(member)) * WORST_FIRST.length +
+    (member.pod?.hasRestoredImage ? -1 : urgencyRank(member)) * WORST_FIRST.length +
     (isOrdered ? 0 : WORST_FIRST.indexOf(member.state) + (isVague(member) ? 0.5 : 0));
   const unsettled = all
     .filter((member) => !SETTLED.has(member.state) || (member.state === 'ready' && isProblem(member)))
@@ -35,11 +35,13 @@ export function unready<P extends MemberStatus>(
   const { state, reasons, pod } = first;
   const reason = reasons.find(({ type }) => type !== 'startingUp') ?? reasons[0];
   const unexplained = rest.filter(
-    (member) => member.state !== 'terminating' && !isNodeFailure(member) && needsFindings(member),
+    (member) => member.state !== 'terminating' && !isNodeFailure(member) && needsEvidence(member),
   );
   const others = unexplained.flatMap((member) => member.pod?.meta.uid ?? []);
   // Until a pod is investigated, the same problem looks like another one.
-  const uninvestigated = unexplained.filter((member) => member.pod && !view.findingsOf(member.pod.meta.uid));
+  const uninvestigated = unexplained.filter(
+    (member) => member.pod && !view.podEvidenceOf(member.pod.meta.uid),
+  );
   const problems = rest
     .filter((member) => isProblem(member) && !uninvestigated.includes(member))
     .map((member) => ({ member: nameOf(member), reason: member.reasons[0], podUid: member.pod?.meta.uid }))
@@ -59,7 +61,7 @@ export function unready<P extends MemberStatus>(
 }
 
 /** Returns 0 for a member on a failed node, 1 for other problems, and 2 for the rest. */
-export function urgencyOf(member: StateFacts): number {
+export function urgencyRank(member: StateFacts): number {
   if (!isProblem(member)) return 2;
   return isNodeFailure(member) ? 0 : 1;
 }
@@ -92,6 +94,6 @@ function withNewCauses(
 
 /** Identifies a cause by its code, and a crash by its error without numbers, such as ordinals. */
 function causeKey(reason: Reason): string {
-  const { code, values } = causeOf(reason);
+  const { code, values } = lookUpCause(reason);
   return code === 'crash' ? (values['line'] ?? '').replace(/\d+/g, '') : code;
 }

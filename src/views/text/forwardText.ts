@@ -12,13 +12,13 @@ interface Facts {
 
 export function forwardText(row: ForwardRow): RowText {
   const ports = String(row.localPort);
-  const label = labelOf(row, ports);
-  const description = descriptionOf(row, conflictText(row), statusText(row.state, row.connections));
+  const label = forwardLabel(row, ports);
+  const description = describeForward(row, conflictText(row), statusText(row.state, row.connections));
   return {
     noun: l10n.t('Port forward'),
     label,
     description,
-    ...iconOf(row),
+    ...forwardIcon(row),
     tooltip: [
       `${addressText(row, ports)} → ${row.member}:${row.remotePort}`,
       description,
@@ -34,7 +34,7 @@ export function forwardSetText(row: ForwardSetRow): RowText {
   const { forwards, member, remotePort, localPort } = row;
   const [first] = forwards;
   const ports = first ? portsText(forwards.map((forward) => forward.localPort)) : String(localPort);
-  const label = labelOf(row, ports);
+  const label = forwardLabel(row, ports);
   const worst = (['closed', 'waiting', 'starting'] as const)
     .map((type) => forwards.filter(({ state }) => state.type === type))
     .find((some) => some.length > 0);
@@ -51,12 +51,12 @@ export function forwardSetText(row: ForwardSetRow): RowText {
     lastError: forwards.find(({ lastError }) => lastError !== undefined)?.lastError,
     warning: forwards.find(({ warning }) => warning !== undefined)?.warning,
   };
-  const description = descriptionOf(all, forwards.map(conflictText).find(Boolean), status);
+  const description = describeForward(all, forwards.map(conflictText).find(Boolean), status);
   return {
     noun: l10n.t('Port forwards'),
     label,
     description,
-    ...iconOf(all),
+    ...forwardIcon(all),
     tooltip: [
       `${first ? addressText(first, ports) : ports} → ${member}:${remotePort}`,
       description,
@@ -67,7 +67,7 @@ export function forwardSetText(row: ForwardSetRow): RowText {
 }
 
 /** For example `27018 → shop/mongodb-0:27017`. The port comes first, because the sidebar is narrow. */
-function labelOf(row: ForwardRow | ForwardSetRow, ports: string): string {
+function forwardLabel(row: ForwardRow | ForwardSetRow, ports: string): string {
   const { differsBy = [], namespace, member, remotePort } = row;
   const target = differsBy.includes('namespace') ? `${namespace}/${member}` : member;
   return `${withContext(row, ports)} → ${target}:${remotePort}`;
@@ -118,7 +118,7 @@ function addressText({ address, exposed }: ForwardRow, ports: string): string {
   return `${exposed ? host : 'localhost'}:${ports}`;
 }
 
-function descriptionOf(
+function describeForward(
   { state, lastError, warning, exposed }: Facts,
   conflict: string | undefined,
   status: string,
@@ -146,7 +146,7 @@ function connectionsText(count: number): string {
   return count === 1 ? l10n.t('1 connection') : l10n.t('{0} connections', count);
 }
 
-function iconOf({ state, lastError, warning, exposed }: Facts): Pick<RowText, 'icon' | 'color'> {
+function forwardIcon({ state, lastError, warning, exposed }: Facts): Pick<RowText, 'icon' | 'color'> {
   if (state.type === 'closed') return { icon: 'circle-slash' };
   if (isGone(state) || lastError !== undefined || warning !== undefined) return warningIcon;
   const icon = state.type === 'listening' ? 'arrow-swap' : 'loading~spin';

@@ -22,12 +22,12 @@ export function podText(row: PodRow): RowText {
   const recreated = row.type !== 'nodePod' && state === 'ready' ? recreatedText(row.recreatedIn) : '';
   const revision = pod && !pod.updated ? l10n.t('old revision') : '';
   const details = reasons.map(reasonText);
-  const status = pod?.status ?? stateOf(row);
+  const status = pod?.status ?? memberStateText(row);
   const isRepeated = details.some((detail) => detail.toLowerCase().includes(status.toLowerCase()));
   const cause = rowCause(row);
   const text = {
     noun: row.type === 'nodeMember' ? l10n.t('Node') : l10n.t('Pod'),
-    label: labelOf(row),
+    label: podLabel(row),
     description: join(
       memberText(row),
       role,
@@ -37,9 +37,9 @@ export function podText(row: PodRow): RowText {
       revision,
       recreated,
     ),
-    ...iconOf(row),
+    ...podIcon(row),
     tooltip: [
-      titleOf(row),
+      podTitle(row),
       ...(pod?.node ? [l10n.t('Node {0}', pod.node)] : []),
       join(isRepeated ? '' : status, role, containers, restarts, revision, recreated),
       ...details,
@@ -54,18 +54,18 @@ export function roleText(role: Role | undefined): string | undefined {
   return role && (role === 'primary' ? l10n.t('primary') : l10n.t('replica'));
 }
 
-function labelOf(row: PodRow): string {
+function podLabel(row: PodRow): string {
   if (row.type === 'ordinal') return row.name;
   return row.type === 'nodeMember' ? row.node : row.pod.ref.name;
 }
 
-function titleOf(row: PodRow): string {
+function podTitle(row: PodRow): string {
   if (row.pod) return l10n.t('Pod {0}', `${row.pod.ref.namespace}/${row.pod.ref.name}`);
   if (row.type === 'ordinal') return l10n.t('Pod {0}', `${row.set.namespace}/${row.name}`);
-  return l10n.t('Node {0}', labelOf(row));
+  return l10n.t('Node {0}', podLabel(row));
 }
 
-function iconOf(row: PodRow): Pick<RowText, 'icon' | 'color'> {
+function podIcon(row: PodRow): Pick<RowText, 'icon' | 'color'> {
   const icon = stateIcon(row.state);
   if (isProblem(row)) return ['starting', 'ready', 'terminating'].includes(row.state) ? warningIcon : icon;
   if (row.state === 'missing') return stateIcon('waiting');
@@ -78,8 +78,8 @@ function iconOf(row: PodRow): Pick<RowText, 'icon' | 'color'> {
 /** Returns the cause and the state. Omits the state if the cause implies it. */
 export function memberText(facts: StateFacts): string {
   const [first] = facts.reasons;
-  if (!first || first.type === 'startingUp') return stateOf(facts);
-  return join(causeText(first), impliesState(facts.state, first) ? '' : stateOf(facts));
+  if (!first || first.type === 'startingUp') return memberStateText(facts);
+  return join(causeText(first), impliesState(facts.state, first) ? '' : memberStateText(facts));
 }
 
 function impliesState(state: MemberState, reason: Reason): boolean {
@@ -87,7 +87,7 @@ function impliesState(state: MemberState, reason: Reason): boolean {
   return reason.type === 'container' && reason.reason === 'NotReady' && !reason.ended;
 }
 
-export function stateOf(facts: StateFacts): string {
+export function memberStateText(facts: StateFacts): string {
   return facts.state === 'missing' && !isProblem(facts) ? l10n.t('Not created yet') : stateText(facts.state);
 }
 

@@ -16,7 +16,7 @@ import { causeText } from '../../state/causes/cause.ts';
 import { managerText } from '../../state/objects/managers.ts';
 import { isFull } from '../../state/objects/usage.ts';
 import { forwardSetText, forwardText, namesText } from './forwardText.ts';
-import { remedyText, rowCause, rowSeverity, pendingUpdate, podsOf } from '../rows/rowCause.ts';
+import { remedyText, rowCause, rowSeverity, pendingUpdate, expectedPodCount } from '../rows/rowCause.ts';
 import { incidentText } from './incidentText.ts';
 import { podText } from './podText.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
@@ -38,7 +38,7 @@ import { fullnessLines, fullnessText, withFullVolume } from './volumeText.ts';
 
 /** Returns the localized texts and the icon of a row. Names and messages from the cluster are escaped. */
 export function present(row: Row): Presentation {
-  const { noun, ...text } = textOf(row);
+  const { noun, ...text } = describeRow(row);
   const label = visible(text.label);
   const description = visible(text.description);
   return {
@@ -52,7 +52,7 @@ export function present(row: Row): Presentation {
   };
 }
 
-function textOf(row: Row): RowText {
+function describeRow(row: Row): RowText {
   switch (row.type) {
     case 'incident':
       return incidentText(row);
@@ -209,7 +209,7 @@ function nodeText(row: NodeRow): RowText {
 
 /** For example `2/3 ready`. */
 export function readyText(row: SetRow): string {
-  return l10n.t('{0}/{1} ready', row.ready, podsOf(row));
+  return l10n.t('{0}/{1} ready', row.ready, expectedPodCount(row));
 }
 
 /** For example `2/3 ready · starting mongodb-2`, or `Image not found: web:2 · web-2 · 2/3 ready`. */
@@ -271,7 +271,7 @@ function nearText({ usage }: SetRow): string {
 
 /** For example `1/3 updated`. */
 export function progressText(row: SetRow): string {
-  const updated = row.rolling ? l10n.t('{0}/{1} updated', row.updated, podsOf(row)) : '';
+  const updated = row.rolling ? l10n.t('{0}/{1} updated', row.updated, expectedPodCount(row)) : '';
   return join(
     pendingUpdate(row)?.summary,
     row.deleting ? l10n.t('being deleted') : '',

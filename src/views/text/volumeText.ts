@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { causeOf, found, type Cause } from '../../state/causes/cause.ts';
+import { lookUpCause, found, type Cause } from '../../state/causes/cause.ts';
 import { fullPercent, isFull, usedPercent, type Fullness } from '../../state/objects/usage.ts';
 import { errorIcon, join, warningIcon, type RowText } from './rowText.ts';
 
@@ -11,7 +11,7 @@ export function fullVolumeCause(volume: Fullness | undefined): Cause | undefined
     percent: String(fullPercent(volume)),
     of: lacksInodes(volume) ? 'inodes' : '',
   };
-  return causeOf(
+  return lookUpCause(
     found('volume-full', values, claimUsageText(volume), { kind: 'PersistentVolumeClaim', name }),
   );
 }

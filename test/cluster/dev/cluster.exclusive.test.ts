@@ -274,7 +274,8 @@ describe('the test cluster', { concurrency: false }, () => {
         'ds/agent',
         '--timeout=30s',
       ]);
-    // The DaemonSet runs on the worker and on the cordoned node. Pods of a DaemonSet tolerate the taint of a cordoned node.
+    // The DaemonSet runs on the worker and on the cordoned node. Pods of a DaemonSet tolerate the taint of a
+    // cordoned node.
     await desired(2);
     await cluster.addNode('extra-1', { labels: { zone: 'b' } });
     await desired(3);

@@ -84,7 +84,9 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
       '--timeout=120s',
     );
 
-  /** Forwards a port to the set's first pod. Runs `work` with a function that copies the connection string. */
+  /**
+   * Forwards a port to the set's first pod. Runs `work` with a function that copies the connection string.
+   */
   async function forwarded<T>(
     namespace: string,
     name: string,
@@ -257,8 +259,8 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
   test("Fluentd's DaemonSet runs on all eligible nodes, and its fake reads real logs", async () => {
     const input = manifest('fluentd', { name: 'fluentd', namespace: 'logging' });
     await cluster.must(['apply', '-f', '-'], { input });
-    // The DaemonSet runs on the worker, the cordoned node and the real node. It doesn't tolerate the taints of the control plane and the
-    // database node.
+    // The DaemonSet runs on the worker, the cordoned node and the real node. It doesn't tolerate the taints
+    // of the control plane and the database node.
     await eventually(
       'three agents',
       async () => {

@@ -37,7 +37,9 @@ export async function workspace(cluster: Cluster) {
     kubeconfig,
     write: (line: string) => pods.write(0, line),
 
-    /** Gives a service account and a user with this name exactly these permissions. Waits until they apply. */
+    /**
+     * Gives a service account and a user with this name exactly these permissions. Waits until they apply.
+     */
     async grant(name: string, verbs: Verbs, resourceNames?: readonly string[]): Promise<void> {
       const metadata = { name, namespace };
       const rules = Object.entries(verbs).map(([resources, list]) => ({

@@ -168,7 +168,8 @@ describe('logs and shells', { concurrency: 5 }, () => {
     await shell.write(
       'stty -echo 2>/dev/null; i=0; while [ $i -lt 5000 ]; do echo "row-$i-end"; i=$((i+1)); done\n',
     );
-    // End the shell only after reading everything. KWOK discards the terminal's remaining output when the last process ends.
+    // End the shell only after reading everything. KWOK discards the terminal's remaining output when the
+    // last process ends.
     await eventually('the last row', () => bytes.includes('row-4999-end'), 60_000);
     await shell.write('exit 0\n');
     await eventually('the shell ends', () => end !== undefined, 60_000);

@@ -205,7 +205,8 @@ describe('Connect by Name', { concurrency: false }, () => {
     const witness = await connected(row, credentials, 'witness', 8080);
     for (const one of [socket, witness]) assert.equal(await ask(one, 'before'), 'before');
     await label(null);
-    // This pod leaves its Service later, so the first one has been checked when the connection to this one ends.
+    // This pod leaves its Service later, so the first one has been checked when the connection to this one
+    // ends.
     witness.on('error', () => undefined);
     await cluster.delete('pod', 'witness', space.name);
     await eventually('the connection to the deleted pod is closed', () => witness.destroyed);

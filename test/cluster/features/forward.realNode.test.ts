@@ -25,8 +25,9 @@ const DEAD = 9004;
 const LARGE = 9005;
 const SIZE = 10 << 20;
 
-// Port 9001 echoes until the client closes the connection. 9002 sends one word and closes. 9003 responds after three seconds. Nothing
-// listens on 9004. 9005 sends 10 MB in about three seconds. `nc` is process 1, which ignores SIGTERM.
+// Port 9001 echoes until the client closes the connection. 9002 sends one word and closes. 9003 responds
+// after three seconds. Nothing listens on 9004. 9005 sends 10 MB in about three seconds. `nc` is process 1,
+// which ignores SIGTERM.
 const script = [
   `printf '#!/bin/sh\\necho hello\\n' > /tmp/hasty`,
   `printf '#!/bin/sh\\nread x; sleep 3; echo late\\n' > /tmp/slow`,
@@ -111,7 +112,7 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       openChannel: (...args) => connector.openChannel(...args).then(track),
     };
     const forward = new Forward({ identity, localPort: 0, member, connector: tracking, clock: systemClock });
-    await eventually('peer-0 to be ready', () => member.occupant.type === 'ready', 30_000);
+    await eventually('peer-0 to be ready', () => member.targetPod.type === 'ready', 30_000);
     await forward.start();
     return {
       forward,

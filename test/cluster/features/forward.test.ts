@@ -131,7 +131,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       await forward.start();
       const port = forward.localPort;
       const times: number[] = [];
-      await eventually('mongodb-0 to be ready', () => member.occupant.type === 'ready', 30_000);
+      await eventually('mongodb-0 to be ready', () => member.targetPod.type === 'ready', 30_000);
 
       for (let round = 0; round < count; round++) {
         const open = [1, 2, 3].map(() => new Caller(port));
@@ -141,8 +141,8 @@ describe('port forwards through a real API server', { concurrency: false }, () =
           () => open.every((one) => one.text === `hello round ${round}`),
           30_000,
         );
-        assert.ok(member.occupant.type === 'ready');
-        const old = member.occupant;
+        assert.ok(member.targetPod.type === 'ready');
+        const old = member.targetPod;
 
         // End one connection. The others must continue.
         open[0]?.socket.resetAndDestroy();
@@ -152,15 +152,15 @@ describe('port forwards through a real API server', { concurrency: false }, () =
         await deletePod(client, { object: { namespace: space.name, name: old.name, uid: old.uid } });
         await eventually(
           'the old pod to end',
-          () => member.occupant.type !== 'ready' || member.occupant.uid !== old.uid,
+          () => member.targetPod.type !== 'ready' || member.targetPod.uid !== old.uid,
           30_000,
         );
         const caller = new Caller(port); // the new pod doesn't exist yet
         caller.socket.write('again');
         await eventually('an answer', () => caller.text === 'hello again' || caller.over, 30_000);
         assert.equal(caller.text, 'hello again', forward.lastError);
-        assert.ok(member.occupant.type === 'ready' && member.occupant.uid !== old.uid);
-        times.push(caller.receivedAt - (member.readyAt.get(member.occupant.uid) as number));
+        assert.ok(member.targetPod.type === 'ready' && member.targetPod.uid !== old.uid);
+        times.push(caller.receivedAt - (member.readyAt.get(member.targetPod.uid) as number));
         await eventually('the old connections to end', () => open.every((one) => one.over), 30_000);
         caller.socket.destroy();
         assert.equal(forward.localPort, port);
@@ -178,8 +178,8 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       if (count >= 10) assert.ok((times[count >> 1] ?? Infinity) < 1_000, `median ${at(0.5)}`);
 
       forward.dispose();
-      // Don't count the connection from the simulated kubelet to its target. Unlike a real kubelet, the simulated one waits for the target
-      // to close the connection.
+      // Don't count the connection from the simulated kubelet to its target. Unlike a real kubelet, the
+      // simulated one waits for the target to close the connection.
       for (const socket of served) socket.destroy();
       await eventually('the clients to be disconnected', () => acceptedOn(port) === 0, 20_000);
       await eventually(
@@ -205,7 +205,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       openChannel: () => assert.fail('opened a channel'),
     });
     try {
-      await eventually('mongodb-1 to be ready', () => member.occupant.type === 'ready', 30_000);
+      await eventually('mongodb-1 to be ready', () => member.targetPod.type === 'ready', 30_000);
       await forward.start();
       for (let round = 0; round < 50; round++) {
         const caller = new Caller(forward.localPort);
@@ -226,7 +226,7 @@ describe('port forwards through a real API server', { concurrency: false }, () =
     const { forward, member } = forwardTo(1, 9);
     await forward.start();
     try {
-      await eventually('mongodb-1 to be ready', () => member.occupant.type === 'ready', 30_000);
+      await eventually('mongodb-1 to be ready', () => member.targetPod.type === 'ready', 30_000);
       const caller = new Caller(forward.localPort);
       await eventually('the connection to end', () => caller.over, 30_000);
       assert.match(forward.lastError ?? '', /mongodb-1.*port.*9|port 9.*mongodb-1/);

@@ -77,7 +77,7 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
     const proxied = { ...target.cluster, server: `https://127.0.0.1:${network.port}` };
     const client = new Client({ ...target, cluster: proxied }, { env: {}, log: () => undefined });
     const member = new WatchedPod(client, space.name, 'db-0');
-    await eventually('db-0 to be ready', () => member.occupant.type === 'ready');
+    await eventually('db-0 to be ready', () => member.targetPod.type === 'ready');
     const forward = new Forward({
       identity: {
         context: 'test',

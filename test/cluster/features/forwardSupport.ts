@@ -5,7 +5,7 @@ import { systemClock } from '../../../src/base/timers.ts';
 import type { Client } from '../../../src/kube/client.ts';
 import { ResourceWatch } from '../../../src/kube/api/watch.ts';
 import { podConnector } from '../../../src/features/forward/tunnel/podConnector.worker.ts';
-import type { Occupant, MemberWatch, PodConnector } from '../../../src/features/forward/types.ts';
+import type { TargetPod, MemberWatch, PodConnector } from '../../../src/features/forward/types.ts';
 import type { Pod } from '../../../src/state/objects/objects.ts';
 import { isTrue } from '../../../src/state/objects/podStatus.ts';
 import { trimPod } from '../../../src/state/objects/trim.ts';
@@ -21,11 +21,11 @@ export function channelsThrough(client: Client): PodConnector {
 
 /** Watches a pod, and records when the pod and each of its replacements become ready. */
 export class WatchedPod implements MemberWatch {
-  readonly #changed = new Emitter<Occupant>();
+  readonly #changed = new Emitter<TargetPod>();
   readonly #watch: ResourceWatch<Pod>;
   readonly onDidChange = this.#changed.event;
   readonly readyAt = new Map<string, number>();
-  occupant: Occupant = { type: 'absent', why: 'not seen yet' };
+  targetPod: TargetPod = { type: 'absent', why: 'not seen yet' };
 
   constructor(client: Client, namespace: string, name: string) {
     this.#watch = new ResourceWatch<Pod>({
@@ -42,7 +42,7 @@ export class WatchedPod implements MemberWatch {
       if (delta.type === 'replace') this.#see(delta.objects.find(is));
       else if (delta.type === 'put') {
         if (is(delta.object)) this.#see(delta.object);
-      } else if (this.occupant.type !== 'absent' && this.occupant.uid === delta.uid) {
+      } else if (this.targetPod.type !== 'absent' && this.targetPod.uid === delta.uid) {
         this.#see(undefined);
       }
     });
@@ -50,12 +50,12 @@ export class WatchedPod implements MemberWatch {
   }
 
   #see(pod: Pod | undefined): void {
-    const before = JSON.stringify(this.occupant);
-    this.occupant = occupantOf(pod);
-    if (this.occupant.type === 'ready' && !this.readyAt.has(this.occupant.uid)) {
-      this.readyAt.set(this.occupant.uid, performance.now());
+    const before = JSON.stringify(this.targetPod);
+    this.targetPod = occupantOf(pod);
+    if (this.targetPod.type === 'ready' && !this.readyAt.has(this.targetPod.uid)) {
+      this.readyAt.set(this.targetPod.uid, performance.now());
     }
-    if (JSON.stringify(this.occupant) !== before) this.#changed.fire(this.occupant);
+    if (JSON.stringify(this.targetPod) !== before) this.#changed.fire(this.targetPod);
   }
 
   dispose(): void {
@@ -64,7 +64,7 @@ export class WatchedPod implements MemberWatch {
   }
 }
 
-function occupantOf(pod: Pod | undefined): Occupant {
+function occupantOf(pod: Pod | undefined): TargetPod {
   if (!pod) return { type: 'absent', why: 'no pod' };
   if (pod.meta.deleting !== undefined) return { type: 'absent', why: 'Terminating', leaving: [pod.meta.uid] };
   const present = { name: pod.meta.name, uid: pod.meta.uid, ports: pod.ports };

@@ -12,8 +12,8 @@ import { TestWorker } from '../../support/worker.ts';
 import { planOf } from '../operations/commandSupport.ts';
 import { Deployment } from '../systems/deployment.ts';
 
-// What forwards, connection strings and plans conclude from the objects of well-known servers. The pods are simulated: the tests in
-// ../systems run the programs.
+// What forwards, connection strings and plans conclude from the objects of well-known servers. The pods are
+// simulated: the tests in ../systems run the programs.
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());

@@ -47,7 +47,10 @@ const affinity = (...expressions: readonly object[]): object => ({
   },
 });
 
-/** Pod specs that match different nodes of the cluster. Together, they cover every reason why a node can be excluded. */
+/**
+ * Pod specs that match different nodes of the cluster. Together, they cover every reason why a node can be
+ * excluded.
+ */
 const templates: Readonly<Record<string, object>> = {
   plain: {},
   everywhere: { tolerations: [{ operator: 'Exists' }] },

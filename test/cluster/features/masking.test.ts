@@ -41,7 +41,9 @@ function assertMasked(text: string, ...readable: readonly RegExp[]): void {
   for (const pattern of readable) assert.match(text, pattern);
 }
 
-/** Creates a set whose container isn't ready, and has this state. After a restart, it gets no time to start. */
+/**
+ * Creates a set whose container isn't ready, and has this state. After a restart, it gets no time to start.
+ */
 async function failing(name: string, state: object): Promise<void> {
   await here.create(name, { spec: noClaims });
   await here.failProbe(`${name}-0`);
@@ -134,7 +136,8 @@ test('a plan names the variables that change, but never their values', async () 
       },
     },
   });
-  // With OnDelete, the pod keeps the first version, so that its deletion reports the pending revision as a risk.
+  // With OnDelete, the pod keeps the first version, so that its deletion reports the pending revision as a
+  // risk.
   await here.create('db', { spec: { ...noClaims, ...onDelete, ...version(1) } });
   await here.change('db', version(2));
   const names = [/image db:\d → db:\d/, /env\[DB_PASSWORD\]/];

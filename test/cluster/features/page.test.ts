@@ -29,7 +29,10 @@ await eventually('the nodes accept pods', async () =>
   (await cluster.list<LiveNode>('nodes')).every((node) => isSettled(node)),
 );
 
-/** Creates a set in a new namespace, and connects a worker. With `rules`, its user may do nothing else than read these resources. */
+/**
+ * Creates a set in a new namespace, and connects a worker. With `rules`, its user may do nothing else than
+ * read these resources.
+ */
 async function world(t: TestContext, manifest: object, rules?: string) {
   const { name: namespace } = await testNamespace(cluster, 'page');
   const kubectl = (...args: readonly string[]): Promise<string> => cluster.must(['-n', namespace, ...args]);

@@ -73,7 +73,8 @@ test('merges the logs of a set, including pods that are added or re-created', as
   await eventually('the second pod', () => log.received.text.includes('web-1 second\n'));
   await cluster.must(['-n', log.namespace, 'delete', 'pod', 'web-0']);
   await eventually('the successor', () => log.received.text.includes('[Pod web-0 was re-created.]'));
-  // Lines are merged by time only while their logs are open, and the notice comes before the new container has started.
+  // Lines are merged by time only while their logs are open, and the notice comes before the new container
+  // has started.
   await log.write(0, 'again');
   await eventually("the successor's log", () => log.received.text.includes('web-0 again\n'));
   for (let i = 0; i < 10; i++) {

@@ -13,7 +13,8 @@ import { TestWorker } from '../../support/worker.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 
-// The members of the scaffolded replica set run on a real kubelet, and find each other through the cluster's DNS.
+// The members of the scaffolded replica set run on a real kubelet, and find each other through the cluster's
+// DNS.
 
 const namespace = 'replica-set';
 const hosts = [0, 1, 2].map((n) => `db-${n}.db.${namespace}.svc.cluster.local:27017`);
@@ -127,7 +128,8 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
     await writer.progress();
     await writer.stop();
 
-    // The re-created member has the same name. Connect directly to it to check that the documents are still on its volume.
+    // The re-created member has the same name. Connect directly to it to check that the documents are still
+    // on its volume.
     const only = text.replace(hosts.join(), previous);
     await using member = new MongoClient(only, { directConnection: true, readPreference: 'secondary' });
     for (const each of [client, member]) {

@@ -142,7 +142,8 @@ test('reconnects after the API server restarts, without missing changes', async 
   await apply(cluster, other.name, statefulSet('db', 0));
   await agree(cluster, ns.name, watch.store, 3);
 
-  // A starting server briefly rejects users whose permissions come from a role binding. They must see all namespaces afterwards.
+  // A starting server briefly rejects users whose permissions come from a role binding. They must see all
+  // namespaces afterwards.
   const user = `user-${ns.name}`;
   await cluster.must(['create', 'clusterrolebinding', user, '--clusterrole=cluster-admin', `--user=${user}`]);
   const kubeconfig = [await cluster.user(user)];

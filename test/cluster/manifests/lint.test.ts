@@ -9,7 +9,10 @@ import { allAnswers } from '../../support/answers.ts';
 import { rounds, seed } from '../../support/seed.ts';
 
 const random = (count: number): Uint8Array => Uint8Array.from({ length: count }, (_, i) => i * 7);
-/** The fraction of tolerated false errors. A random seed may hit quirks of the server that we don't know about yet. */
+/**
+ * The fraction of tolerated false errors. A random seed may hit quirks of the server that we don't know about
+ * yet.
+ */
 const allowed = rounds(0, 0.005);
 
 const judge = judgeOf('lint');

@@ -16,7 +16,8 @@ const undecided = ['mongodb-port-out-of-range', 'mongodb-service-address'];
 /** Returns one flag per document, which is true if the linter reports an error. */
 function refusedByUs(text: string): readonly boolean[] {
   const errors = findingsOf(text).filter(
-    // The server rejects duplicate keys. The linter only warns about them, because kubectl sends just the last one.
+    // The server rejects duplicate keys. The linter only warns about them, because kubectl sends just the
+    // last one.
     ({ code, basis, severity }) => (basis === 'api' && severity === 'error') || code === 'duplicate-key',
   );
   return documentsOf(text).map((_, index) => errors.some(({ document }) => document === index));

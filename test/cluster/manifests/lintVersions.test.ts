@@ -4,7 +4,8 @@ import { lint } from '../../../src/manifests/lint/lint.ts';
 import { parse } from '../../../src/manifests/yaml/parse.ts';
 import { Agreement, judgeOf, shown } from '../../support/agreement.ts';
 
-// Tests fields and values that exist only in some versions of Kubernetes. Set KUBERNETES_VERSION=1.34 to test another version.
+// Tests fields and values that exist only in some versions of Kubernetes. Set KUBERNETES_VERSION=1.34 to test
+// another version.
 
 const judge = judgeOf('versions');
 

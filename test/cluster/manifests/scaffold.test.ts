@@ -17,8 +17,8 @@ after(async () => {
   await cluster?.stop();
 });
 
-// Different systems run concurrently, because the tests mostly wait. The variants of one system run in sequence, because their pods can
-// require the same node port.
+// Different systems run concurrently, because the tests mostly wait. The variants of one system run in
+// sequence, because their pods can require the same node port.
 describe('the scaffolds', { concurrency: 4 }, () => {
   for (const system of catalogue()) {
     describe(system.id, { concurrency: false }, () => {

@@ -17,8 +17,8 @@ import { resourcePath } from '../../support/judge.ts';
 interface Snippet {
   readonly name: string;
   /**
-   * The text that triggers the snippet. Snippets for whole objects have none, because Kube Sets suggests them itself, and only where an
-   * object can start.
+   * The text that triggers the snippet. Snippets for whole objects have none, because Kube Sets suggests them
+   * itself, and only where an object can start.
    */
   readonly prefix?: string;
   readonly description: string;

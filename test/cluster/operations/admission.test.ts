@@ -3,7 +3,7 @@ import { after, describe, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { startWebhook, type AdmissionRequest } from '../../support/admission.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
@@ -13,7 +13,8 @@ import { deleting, written } from './deleteSupport.ts';
 import { Scenario, type SetOptions } from './scenarioSupport.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
 
-// Real webhooks and quotas change or reject the writes of a plan. Each test compares the plan with what then happens.
+// Real webhooks and quotas change or reject the writes of a plan. Each test compares the plan with what then
+// happens.
 
 const cluster = await sharedCluster();
 await cluster.apply(expandableClass);
@@ -44,7 +45,7 @@ const messageOf = ({ risks }: Plan, code: string): string =>
 /** Asserts that an operation is refused, and that it doesn't run even if it is confirmed. */
 async function assertRefused(operation: Operation, reason: RegExp): Promise<void> {
   const plan = await planOf(worker, operation);
-  assert.equal(refusalOf(plan)?.code, 'rejected');
+  assert.equal(findRefusal(plan)?.code, 'rejected');
   assert.match(messageOf(plan, 'rejected'), reason);
   assert.ok('changed' in (await runPlan(worker, operation, plan)));
 }

@@ -13,7 +13,8 @@ import { written, type Manifest } from './deleteSupport.ts';
 import { claimSpec, codesOf, noClaims, Scenario, type SetOptions } from './scenarioSupport.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
 
-// Manifests whose result depends on more than their text. Each test checks the plan, and then what the server and the controllers do.
+// Manifests whose result depends on more than their text. Each test checks the plan, and then what the server
+// and the controllers do.
 
 const cluster = await sharedCluster();
 await cluster.apply(expandableClass);

@@ -33,7 +33,8 @@ const { restartSet } = await import('../../../src/operations/rollout/restart.ui.
 const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.ts');
 const { growVolumes } = await import('../../../src/operations/volumes/growVolumes.ui.ts');
 
-// Situations in which a command can cause an outage. Each test checks what the dialog says, and then what the controllers do.
+// Situations in which a command can cause an outage. Each test checks what the dialog says, and then what the
+// controllers do.
 
 const cluster = await sharedCluster();
 await cluster.apply(expandableClass);
@@ -54,7 +55,10 @@ async function uidsOf(app: string): Promise<readonly string[]> {
   return (await here.pods(app)).map(({ metadata }) => metadata.uid);
 }
 
-/** Follows the pods from the state `old` until all have ready successors. Returns the order of their deletion, and the fewest ready pods. */
+/**
+ * Follows the pods from the state `old` until all have ready successors. Returns the order of their deletion,
+ * and the fewest ready pods.
+ */
 async function observeReplacement(app: string, old: readonly Pod[]) {
   const pods = new Map(old.map((pod) => [pod.metadata.uid, pod]));
   const isOld = ({ metadata }: Pod): boolean => old.some((pod) => pod.metadata.uid === metadata.uid);

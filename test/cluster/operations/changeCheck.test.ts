@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { commands } from '../../../src/commands.ts';
-import { permissionsOf } from '../../../src/host/command.ts';
+import { collectPermissions } from '../../../src/host/command.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import type { DaemonSetRow, StatefulSetRow } from '../../../src/views/rows/rows.ts';
@@ -81,7 +81,7 @@ describe('checks before a change', { concurrency: 3 }, () => {
     ];
     await cluster.must(bind);
     const kubeconfig = await cluster.user(user, [], namespace.name);
-    const permissions = permissionsOf(commands);
+    const permissions = collectPermissions(commands);
     const worker = new TestWorker({ kubeconfig: [kubeconfig], protectedContexts: ['*'], permissions });
     try {
       await worker.client.request(viewRequests.show, { view: 'sets', visible: true });

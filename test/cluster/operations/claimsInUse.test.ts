@@ -4,7 +4,7 @@ import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf } from '../support.ts';
 import { claim, RecordedWorker, deleting, statefulSet, untilBound, type Manifest } from './deleteSupport.ts';
-import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { performWith, planWith } from './clientSupport.ts';
 import { changedPlan, perform, planOf } from './commandSupport.ts';
 import { untilRolesApply } from '../../../dev/cluster/roles.ts';
@@ -40,8 +40,8 @@ const exists = (namespace: string, kind: string, count: number): Promise<unknown
   eventually(`${count} ${kind} exist`, async () => (await cluster.list(kind, namespace)).length === count);
 
 function assertInUse(plan: Plan, message: RegExp): void {
-  assert.equal(refusalOf(plan)?.code, 'claim-in-use');
-  assert.match(refusalOf(plan)?.message ?? '', message);
+  assert.equal(findRefusal(plan)?.code, 'claim-in-use');
+  assert.match(findRefusal(plan)?.message ?? '', message);
 }
 
 /** Returns workloads that have no pods now, and whose pods will mount `data-<name>-0`. */
@@ -197,7 +197,8 @@ describe('claims that are in use', { concurrency: 4 }, () => {
     await untilBound(cluster, ns.name);
     const operation = deleting(ns.name, [needed]);
     const plan = await planOf(product.worker, operation);
-    // With OrderedReady, the pending first pod blocks the others. The claim template replaces the volume of the same name.
+    // With OrderedReady, the pending first pod blocks the others. The claim template replaces the volume of
+    // the same name.
     const db = statefulSet('db', { namespace: ns.name, replicas: 3 });
     const template = {
       metadata: { labels: { app: 'db' } },

@@ -3,7 +3,7 @@ import { UserError } from '../../../src/base/errors.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
 import type { Client } from '../../../src/kube/client.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { runPlan, type Runner } from '../../../src/plans/run.worker.ts';
 import { untilPlannable } from '../controllers.ts';
 import { makePlan } from '../../../src/operations/planners.worker.ts';
@@ -24,7 +24,7 @@ export async function runSteps(
   plan: RunnablePlan,
   more: Partial<Runner> = {},
 ): Promise<void> {
-  assert.equal(refusalOf(plan), undefined);
+  assert.equal(findRefusal(plan), undefined);
   const runner: Runner = {
     client,
     signal: AbortSignal.timeout(120_000),
@@ -54,7 +54,9 @@ export function applying(namespace: string, ...objects: readonly ManifestObject[
   return { type: 'apply', objects, namespace };
 }
 
-/** Returns the server's verdict on each object of a manifest: its error message, or a word such as `created`. */
+/**
+ * Returns the server's verdict on each object of a manifest: its error message, or a word such as `created`.
+ */
 export function verdicts({ outcomes = [] }: Pick<Plan, 'outcomes'>): readonly string[] {
   return outcomes.map((outcome) => ('error' in outcome ? outcome.error.message : outcome.type));
 }

@@ -3,7 +3,7 @@ import type { Operation } from '../../../src/operations/operation.ts';
 import type { TestWorker } from '../../support/worker.ts';
 import { UserError } from '../../../src/base/errors.ts';
 import type { applyManifest } from '../../../src/operations/apply/applyManifest.ui.ts';
-import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { planRequests } from '../../../src/operations/protocol.ts';
 import { savedSetChanged } from '../../../src/operations/volumes/protocol.ts';
 import { SavedSets } from '../../../src/operations/volumes/savedSets.ui.ts';
@@ -106,10 +106,13 @@ export async function runPlan(
   return worker.client.request(planRequests.run, request, token);
 }
 
-/** Plans and runs an operation, and returns its plan. Throws if the plan is refused or has changed, or if a step fails. */
+/**
+ * Plans and runs an operation, and returns its plan. Throws if the plan is refused or has changed, or if a
+ * step fails.
+ */
 export async function perform(worker: TestWorker, operation: Operation): Promise<Plan> {
   const plan = await planOf(worker, operation);
-  const refusal = refusalOf(plan);
+  const refusal = findRefusal(plan);
   if (refusal) throw new UserError({ code: 'invalid', reason: refusal.code, message: refusal.message });
   const result = await runPlan(worker, operation, plan);
   if ('changed' in result)

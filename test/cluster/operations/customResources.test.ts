@@ -13,7 +13,10 @@ after(async () => {
   await cluster.stop();
 });
 
-/** Returns manifests for a CustomResourceDefinition `Backup` and for one of its resources. Each call uses its own API group. */
+/**
+ * Returns manifests for a CustomResourceDefinition `Backup` and for one of its resources. Each call uses its
+ * own API group.
+ */
 function backups(namespace: string) {
   const group = `${crypto.randomUUID().slice(0, 8)}.example.com`;
   const definition = (properties: string): ManifestObject => ({

@@ -40,7 +40,8 @@ const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts
 const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
 const { offerResume } = await import('../../../src/operations/volumes/resume.ui.ts');
 
-// Situations in which a command can lose data. Each test checks what the dialog says, and then what the controllers do.
+// Situations in which a command can lose data. Each test checks what the dialog says, and then what the
+// controllers do.
 
 const cluster = await sharedCluster();
 await cluster.apply(expandableClass);

@@ -17,7 +17,8 @@ import type { Pod } from './scenarioSupport.ts';
 const { openDebugContainer } = await import('../../../src/features/shell/openDebugContainer.ui.ts');
 const { openShell } = await import('../../../src/features/shell/openShell.ui.ts');
 
-// Runs the commands with a real kubelet and runtime, in a namespace that enforces the Pod Security level `restricted`.
+// Runs the commands with a real kubelet and runtime, in a namespace that enforces the Pod Security level
+// `restricted`.
 
 const patiently: typeof eventually = (what, probe) => eventually(what, probe, 180_000);
 

@@ -5,7 +5,7 @@ import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { debugRequests } from '../../../src/operations/debug/protocol.ts';
 import type { OperationOf } from '../../../src/operations/operation.ts';
-import { refusalOf, summaryOf } from '../../../src/plans/dialog/planText.ts';
+import { findRefusal, summarizePlan } from '../../../src/plans/dialog/planText.ts';
 import type { PodRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -15,7 +15,8 @@ import { perform, planOf } from './commandSupport.ts';
 import type { Pod } from './scenarioSupport.ts';
 import { makePlan } from '../../../src/operations/planners.worker.ts';
 
-// Tests debug containers against the real validation and admission. Simulated nodes never start them: see debug.realNode.test.ts.
+// Tests debug containers against the real validation and admission. Simulated nodes never start them: see
+// debug.realNode.test.ts.
 
 const cluster = await sharedCluster();
 const space = await testNamespace(cluster, 'debug');
@@ -121,7 +122,7 @@ describe('debug containers', { concurrency: 4 }, () => {
       { name: 'logs', mountPath: '/kubesets/logs', readOnly: true },
       { name: 'tools', mountPath: '/kubesets/tools', readOnly: true },
     ]);
-    assert.deepEqual(summaryOf(plan).flat(), [
+    assert.deepEqual(summarizePlan(plan).flat(), [
       `Pod agent: ${added.name}: image tools:1 added`,
       "A debug container can't be removed. It keeps running until the pod is re-created.",
       'It shares the processes of main, and may end if main restarts.',
@@ -163,7 +164,7 @@ describe('debug containers', { concurrency: 4 }, () => {
     const pod = await create('db', { namespace: own.name });
     await enforce(own.name, 'restricted');
     await untilEnforced(own.name);
-    const refusal = refusalOf(await planOf(worker, debug(pod)));
+    const refusal = findRefusal(await planOf(worker, debug(pod)));
     assert.match(refusal?.message ?? '', /violates PodSecurity "restricted.*re-create the pod\.$/);
   });
 
@@ -181,7 +182,7 @@ describe('debug containers', { concurrency: 4 }, () => {
       ['pending', pending, /can't start containers yet/],
     ] as const) {
       const plan = await planOf(worker, debug(await create(name, options)));
-      assert.match(refusalOf(plan)?.message ?? '', message);
+      assert.match(findRefusal(plan)?.message ?? '', message);
     }
   });
 
@@ -192,7 +193,7 @@ describe('debug containers', { concurrency: 4 }, () => {
       phase: 'Pending',
     });
     await cluster.delete('pod', pod.name, pod.namespace);
-    const refusal = refusalOf(await planOf(worker, debug(pod)));
+    const refusal = findRefusal(await planOf(worker, debug(pod)));
     await cluster.patch('pod', pod.name, pod.namespace, { metadata: { finalizers: null } });
     assert.match(refusal?.message ?? '', /is being deleted/);
   });

@@ -99,7 +99,8 @@ describe('Delete Manifest Objects in Order', { concurrency: 6 }, () => {
     const objects = [simple('Namespace', ns.name), statefulSet('db', { replicas: 2, whenDeleted: 'Delete' })];
     await create(ns.name, objects[1] as Manifest);
     await untilReady(cluster, ns.name, 'db');
-    // Scaling down leaves a claim without a pod. The controller doesn't remove the owner references of this claim.
+    // Scaling down leaves a claim without a pod. The controller doesn't remove the owner references of this
+    // claim.
     await cluster.must(['-n', ns.name, 'scale', 'statefulset', 'db', '--replicas=1']);
     await untilReady(cluster, ns.name, 'db');
     const before = await claims(ns.name);

@@ -29,7 +29,10 @@ export function deleting(
   return { type: 'delete', objects: objects.map(written), namespace, keep };
 }
 
-/** Converts an API path to a label such as `StatefulSet shop/db`. Derives the kind from the plural in the path. */
+/**
+ * Converts an API path to a label such as `StatefulSet shop/db`. Derives the kind from the plural in the
+ * path.
+ */
 export function labelOf(path: string): string {
   const match = /^\/apis?\/(?:[^/]+\/)?v[^/]+\/(?:namespaces\/([^/]+)\/)?([^/]+)\/([^/]+)$/.exec(path);
   if (!match) return path;
@@ -133,7 +136,10 @@ export function claim(name: string, namespace?: string, more: object = {}): Mani
   };
 }
 
-/** Waits until all claims in a namespace are bound. Only then does their deletion lose data, so an earlier plan would change. */
+/**
+ * Waits until all claims in a namespace are bound. Only then does their deletion lose data, so an earlier
+ * plan would change.
+ */
 export async function untilBound(cluster: Cluster, namespace: string): Promise<void> {
   await eventually('the claims are bound', async () =>
     (await claimsIn(cluster, namespace)).every(({ status }) => status.phase === 'Bound'),

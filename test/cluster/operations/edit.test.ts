@@ -4,7 +4,7 @@ import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { editRequests } from '../../../src/operations/edit/protocol.ts';
-import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { types } from '../../../src/plans/model/item.ts';
 import { sendEdit } from '../../../src/plans/steps/editSet.worker.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -91,7 +91,7 @@ describe('a live edit', { concurrency: 3 }, () => {
     const operation = (await world.open()).replacing(['db:1', 'db:2']);
     const plan = await planOf(world.worker, operation);
     await world.kubectl('set', 'image', 'sts/db', 'main=db:3');
-    const refusal = refusalOf(await changedPlan(world.worker, operation, plan));
+    const refusal = findRefusal(await changedPlan(world.worker, operation, plan));
     assert.match(refusal?.message ?? '', /Someone else .*containers\[main\]\.image/);
     assert.match((await world.open()).text, /db:3/);
   });
@@ -118,7 +118,7 @@ describe('a live edit', { concurrency: 3 }, () => {
       [/app: db/g, 'app: other', /^spec.selector can't be changed/],
     ] as const) {
       const plan = await planOf(world.worker, edit.replacing([from, to]));
-      assert.match(refusalOf(plan)?.message ?? '', expected);
+      assert.match(findRefusal(plan)?.message ?? '', expected);
       assert.doesNotMatch(JSON.stringify([plan.risks, plan.outcomes]), /hunter2/);
     }
   });

@@ -3,9 +3,9 @@ import { after, test, type TestContext } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { parse } from '../../../src/manifests/yaml/parse.ts';
 import { proposeIn } from '../../../src/manifests/yaml/proposal.ts';
-import { editRequests, type Problem } from '../../../src/operations/edit/protocol.ts';
-import { dialogText, headlineOf } from '../../../src/plans/dialog/dialogText.ts';
-import { causeOf, found } from '../../../src/state/causes/cause.ts';
+import { editRequests, type FixRequest } from '../../../src/operations/edit/protocol.ts';
+import { dialogText, findHeadline } from '../../../src/plans/dialog/dialogText.ts';
+import { lookUpCause, found } from '../../../src/state/causes/cause.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { untilReady } from '../controllers.ts';
 import { effectsOn, perform, planOf, riskCodes, runPlan } from './commandSupport.ts';
@@ -56,7 +56,7 @@ test("merges an edit with the changes of others, names the ConfigMap's users, an
   await patch({ data: { theirs: 'kept' } });
   const plan = await perform(worker, edit.replacing(['slow', 'fast']));
   assert.match(dialogText(plan).join(), /slow → fast.*Used by Deployment app, StatefulSet db\./);
-  assert.deepEqual([effectsOn('Pod', plan), headlineOf(plan)], [[], undefined]);
+  assert.deepEqual([effectsOn('Pod', plan), findHeadline(plan)], [[], undefined]);
   assert.deepEqual((await open(undefined, 'conf')).live['data'], { ...data, mode: 'fast', theirs: 'kept' });
 });
 
@@ -111,8 +111,8 @@ test('warns if a mounted file moves the data, but not for other settings', async
   );
 });
 
-function problem(fix: 'key' | 'configuration', values: Record<string, string>): Problem {
-  const cause = causeOf(found('node-gone', {}));
+function problem(fix: 'key' | 'configuration', values: Record<string, string>): FixRequest {
+  const cause = lookUpCause(found('node-gone', {}));
   return { cause: { ...cause, fix, values, remedy: 'Remedy.', object: { kind: 'Container', name: 'main' } } };
 }
 

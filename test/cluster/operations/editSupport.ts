@@ -6,7 +6,7 @@ import type { RawObject } from '../../../src/kube/api/types.ts';
 import { parse } from '../../../src/manifests/yaml/parse.ts';
 import { toYaml } from '../../../src/manifests/yaml/scalars.ts';
 import { editable } from '../../../src/operations/edit/editable.ts';
-import { editRequests, type Problem } from '../../../src/operations/edit/protocol.ts';
+import { editRequests, type FixRequest } from '../../../src/operations/edit/protocol.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { startThread } from '../../../src/rpc/thread.ts';
 import type { SetKind, SetRef } from '../../../src/state/objects/refs.ts';
@@ -62,7 +62,7 @@ export async function editWorld(t: TestContext, cluster: Cluster, parts: Parts =
   const { context } = await worker.client.request(stateRequests.where);
 
   /** Reads the set or a ConfigMap as the editor shows it. */
-  async function open(problem?: Problem, configMap?: string) {
+  async function open(problem?: FixRequest, configMap?: string) {
     const target = await worker.client.request(editRequests.read, {
       set: { context, kind: configMap ? 'ConfigMap' : kind, namespace, name: configMap ?? 'db' },
       problem,

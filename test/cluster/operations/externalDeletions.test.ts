@@ -3,7 +3,7 @@ import { after, suite, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { losesData, refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { losesData, findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { startWebhook } from '../../support/admission.ts';
 import { claimsIn, expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -13,8 +13,8 @@ import { createMarked, fakeController, riskOf, withMetadata } from './othersSupp
 import { codesOf, Scenario } from './scenarioSupport.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
 
-// Others delete claims, or do nothing because they are paused or gone. The autoscaler is real. The operators and Flux are fakes that
-// follow the documentation of the real ones.
+// Others delete claims, or do nothing because they are paused or gone. The autoscaler is real. The operators
+// and Flux are fakes that follow the documentation of the real ones.
 
 const cluster = await sharedCluster();
 const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig] });
@@ -243,7 +243,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     await cluster.apply(resource);
     const labels = { application: 'spilo', 'cluster-name': 'main' };
     const set = await createMarked(here, 'store', { labels }, { replicas: 2 });
-    const refusal = refusalOf(await planOf(worker, { type: 'scale', set, replicas: 1 }));
+    const refusal = findRefusal(await planOf(worker, { type: 'scale', set, replicas: 1 }));
     assert.equal(refusal?.code, 'managed');
     await using _operator = fakeController(async () => {
       if (await here.get('postgresqls', 'main')) return;
@@ -337,6 +337,6 @@ suite('an operator that does nothing', { concurrency: 3 }, () => {
   test("spec.pause stops the database, so it doesn't lift the refusal", async () => {
     await using here = await Scenario.start(cluster, 'stopped');
     const { set } = await operated(here, {}, { pause: true });
-    assert.equal(refusalOf(await planOf(worker, { type: 'scale', set, replicas: 3 }))?.code, 'managed');
+    assert.equal(findRefusal(await planOf(worker, { type: 'scale', set, replicas: 3 }))?.code, 'managed');
   });
 });

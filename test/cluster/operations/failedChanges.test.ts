@@ -32,8 +32,8 @@ const { openDebugContainer } = await import('../../../src/features/shell/openDeb
 const { finishRepair, repairPod } = await import('../../../src/features/shell/repairPod.ui.ts');
 const { showError } = await import('../../../src/host/errors.ts');
 
-// Records what users see if a change fails or isn't allowed. Tests every command that changes the cluster, with the real worker
-// and control plane. `KUBESETS_UPDATE=1` writes the results to docs/failed-changes.md.
+// Records what users see if a change fails or isn't allowed. Tests every command that changes the cluster,
+// with the real worker and control plane. `KUBESETS_UPDATE=1` writes the results to docs/failed-changes.md.
 
 const cluster = await sharedCluster();
 const namespace = await testNamespace(cluster, 'failed');
@@ -156,7 +156,9 @@ interface LiveSet {
   readonly status: { readonly observedGeneration?: number; readonly readyReplicas?: number };
 }
 
-/** Creates three sets: one with two revisions, one whose rollout is on hold, and one whose rollout is blocked. */
+/**
+ * Creates three sets: one with two revisions, one whose rollout is on hold, and one whose rollout is blocked.
+ */
 async function create(): Promise<void> {
   /** Waits until the pod of a set runs this version, and the controller has seen it. */
   const settled = (name: string, version: number, ready: number): Promise<boolean> =>
@@ -222,7 +224,10 @@ const columns = [
 ] as const;
 const table = new Map<string, Map<string, string>>(Object.keys(commands).map((title) => [title, new Map()]));
 
-/** Records a result. Replaces names that differ between runs or commands, and removes the advice to ask an administrator. */
+/**
+ * Records a result. Replaces names that differ between runs or commands, and removes the advice to ask an
+ * administrator.
+ */
 function note(title: string, column: (typeof columns)[number], text: string): void {
   const plain = text
     .replaceAll(namespace.name, 'shop')
@@ -289,7 +294,10 @@ test('changes nothing in read-only and protected contexts, after a lost connecti
   }
 
   await configure({});
-  /** Runs each command through its prompts and pauses it. Then calls `meanwhile` to change the cluster, and resumes the commands. */
+  /**
+   * Runs each command through its prompts and pauses it. Then calls `meanwhile` to change the cluster, and
+   * resumes the commands.
+   */
   const interrupt = async (
     column: (typeof columns)[number],
     meanwhile: () => Promise<void>,
@@ -340,7 +348,10 @@ test('changes nothing in read-only and protected contexts, after a lost connecti
   for (const [label, uid] of successors) if (!label.startsWith('Node')) assert.ok(left.includes(uid), label);
 });
 
-/** Formats the results as Markdown. Results that are the same for every command go in a list, and the rest go in a table. */
+/**
+ * Formats the results as Markdown. Results that are the same for every command go in a list, and the rest go
+ * in a table.
+ */
 function results(): string {
   const texts = (column: string): readonly string[] =>
     [...table.values()].map((cells) => cells.get(column) ?? '');

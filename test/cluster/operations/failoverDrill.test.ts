@@ -26,8 +26,8 @@ interface Pod {
 }
 
 /**
- * Stands in for the EndpointSlice controller, which ignores simulated pods because of their loopback addresses. Gives the Service `db` an
- * endpoint whenever the pod is ready.
+ * Stands in for the EndpointSlice controller, which ignores simulated pods because of their loopback
+ * addresses. Gives the Service `db` an endpoint whenever the pod is ready.
  */
 async function fakeEndpoints(namespace: string, uid: string): Promise<AsyncDisposable> {
   const set = async (ready: boolean): Promise<void> =>
@@ -66,7 +66,8 @@ describe('Failover Drill', { concurrency: 2 }, () => {
     const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace.name] });
     try {
       await cluster.apply(statefulSet('db', { namespace: namespace.name }));
-      // Pods become ready slowly, so that the fake EndpointSlice controller has time to notice the interruption.
+      // Pods become ready slowly, so that the fake EndpointSlice controller has time to notice the
+      // interruption.
       const slow = { spec: { template: { metadata: { annotations: { [delays.ready]: '2s' } } } } };
       await cluster.must(['-n', namespace.name, 'patch', 'statefulset/db', '-p', JSON.stringify(slow)]);
       // Until then, a pod of the first template counts as updated.

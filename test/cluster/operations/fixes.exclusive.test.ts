@@ -8,7 +8,7 @@ import { parse } from '../../../src/manifests/yaml/parse.ts';
 import { proposeIn } from '../../../src/manifests/yaml/proposal.ts';
 import { fixText } from '../../../src/operations/edit/editText.ts';
 import type { Fix } from '../../../src/operations/edit/protocol.ts';
-import { causeOf, found } from '../../../src/state/causes/cause.ts';
+import { lookUpCause, found } from '../../../src/state/causes/cause.ts';
 import type { Values } from '../../../src/state/causes/causeType.ts';
 import type { CauseCode } from '../../../src/state/causes/table.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
@@ -19,7 +19,8 @@ import { untilObserved, untilReady } from '../controllers.ts';
 import { lostNames, perform } from './commandSupport.ts';
 import { claimTemplate, editWorld, type Parts } from './editSupport.ts';
 
-// Proposals for the causes of the real scheduler and controllers. fixes.long.journey.ts has those of the real kubelet.
+// Proposals for the causes of the real scheduler and controllers. fixes.long.journey.ts has those of the real
+// kubelet.
 
 const cluster = await exclusiveCluster();
 await cluster.addNode('small', { labels: { pool: 'small' }, capacity: { cpu: '2' } });
@@ -71,11 +72,11 @@ for (const [code, parts, expected] of incidents) {
 
 /** Returns a fake cause of the container `main`. */
 function fakeProblem(code: CauseCode, values: Values = {}) {
-  return { cause: causeOf(found(code, values, '', { kind: 'Container', name: 'main' })) };
+  return { cause: lookUpCause(found(code, values, '', { kind: 'Container', name: 'main' })) };
 }
 
 function probeProblem(message: string) {
-  return { cause: causeOf({ type: 'event', reason: 'Unhealthy', message, container: 'main' }) };
+  return { cause: lookUpCause({ type: 'event', reason: 'Unhealthy', message, container: 'main' }) };
 }
 
 test('proposes a value only where it can help, in any language', async (t) => {

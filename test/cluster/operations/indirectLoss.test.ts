@@ -4,7 +4,7 @@ import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { startWebhook } from '../../support/admission.ts';
 import { expandableClass, type Claim } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -87,7 +87,7 @@ describe('indirect loss of data', { concurrency: 4 }, () => {
       metadata: { name },
       spec: { ...spec, claimRef },
     };
-    assert.equal(refusalOf(await planOf(worker, applying(here, backup)))?.code, 'owner-missing');
+    assert.equal(findRefusal(await planOf(worker, applying(here, backup)))?.code, 'owner-missing');
     await cluster.apply(backup);
     await eventually('the volume is deleted', async () => !(await cluster.get('pv', name)));
   });
@@ -101,7 +101,7 @@ describe('indirect loss of data', { concurrency: 4 }, () => {
         ? [{ op: 'add', path: '/metadata/ownerReferences', value }]
         : undefined,
     );
-    assert.equal(refusalOf(await planOf(worker, { type: 'restart', sets: [set] }))?.code, 'owner-missing');
+    assert.equal(findRefusal(await planOf(worker, { type: 'restart', sets: [set] }))?.code, 'owner-missing');
     await cluster.patch('sts', 'db', here.namespace, { metadata: { labels: { touched: 'yes' } } });
     await untilDeleted(here, 'data-db-0');
   });
@@ -172,7 +172,7 @@ describe('indirect loss of data', { concurrency: 4 }, () => {
     await using here = await Scenario.start(cluster, 'twice');
     const set = (replicas: number) => here.manifest('db', { replicas, whenScaled: 'Delete' });
     await here.create('db', { replicas: 2, whenScaled: 'Delete' });
-    assert.equal(refusalOf(await planOf(worker, applying(here, set(1), set(2))))?.code, 'duplicate');
+    assert.equal(findRefusal(await planOf(worker, applying(here, set(1), set(2))))?.code, 'duplicate');
     assert.deepEqual(lostNames(await perform(worker, applying(here, set(1), set(1)))), ['data-db-1']);
     await untilDeleted(here, 'data-db-1');
   });
@@ -233,7 +233,10 @@ describe('indirect loss of data', { concurrency: 4 }, () => {
     const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'gone', uid: crypto.randomUUID() }];
     const volumeClaimTemplates = [{ metadata: { name: 'data', ownerReferences }, spec: claimSpec }];
     const set = await here.create('db', { replicas: 0, spec: { volumeClaimTemplates } });
-    assert.equal(refusalOf(await planOf(worker, { type: 'scale', set, replicas: 1 }))?.code, 'owner-missing');
+    assert.equal(
+      findRefusal(await planOf(worker, { type: 'scale', set, replicas: 1 }))?.code,
+      'owner-missing',
+    );
   });
 
   test('a new pod may evict a pod whose claim is being deleted', async (t) => {

@@ -121,7 +121,10 @@ async function runClipboard(t: TestContext): Promise<void> {
 
 type Request = Parameters<typeof client.request>[0];
 
-/** Makes `count` requests fail, starting at the first match. If `arrives` is set, the first request still reaches the server. */
+/**
+ * Makes `count` requests fail, starting at the first match. If `arrives` is set, the first request still
+ * reaches the server.
+ */
 function fail(
   t: TestContext,
   matches: (request: Request) => boolean,

@@ -9,7 +9,7 @@ import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import type { NamedSet } from '../../../src/plans/model/refs.ts';
-import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { helm as runHelm } from '../../support/helm.ts';
@@ -21,7 +21,8 @@ import type { Plan } from '../../../src/plans/plan.ts';
 
 const { scaleSet } = await import('../../../src/operations/scale/scale.ui.ts');
 
-// Changes sets that Helm or an operator manages, and checks that the plan is right about what the manager does next.
+// Changes sets that Helm or an operator manages, and checks that the plan is right about what the manager
+// does next.
 
 const cluster = await sharedCluster();
 await cluster.apply(expandableClass);
@@ -133,7 +134,10 @@ class Release implements AsyncDisposable {
     return helm('rollback', this.name, String(revision), ...flags);
   }
 
-  /** Asserts that all objects match the values, and waits for the pods. `held` has the images of the pods that aren't updated. */
+  /**
+   * Asserts that all objects match the values, and waits for the pods. `held` has the images of the pods that
+   * aren't updated.
+   */
   async assertDeployed({ replicas, image, extra }: Values, held: readonly string[] = []): Promise<void> {
     for (const { kind, name } of [this.set, this.agent]) {
       const live = await here.get<LiveSet>(kind.toLowerCase(), name);
@@ -332,7 +336,7 @@ test('a set that an operator owns', async (t) => {
     await t.test(`refuses ${title}`, async () => {
       const { generation } = (await here.set('main')).metadata;
       const plan = await planOf(worker, operation);
-      assert.equal(refusalOf(plan)?.message, advice);
+      assert.equal(findRefusal(plan)?.message, advice);
       assert.ok('changed' in (await runPlan(worker, operation, plan)));
       const { metadata } = await here.set('main');
       assert.deepEqual([metadata.uid, metadata.generation], [set.uid, generation]);

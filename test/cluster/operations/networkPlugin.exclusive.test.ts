@@ -4,7 +4,7 @@ import { exclusiveCluster, testNamespace } from '../../../dev/cluster/cluster.ts
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { headlineOf } from '../../../src/plans/dialog/dialogText.ts';
+import { findHeadline } from '../../../src/plans/dialog/dialogText.ts';
 import { pluginSpec } from '../../support/networkPlugin.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { isReady, type Pod } from '../controllers.ts';
@@ -38,7 +38,7 @@ test('plans say which nodes lose their network plugin', async (t) => {
   const networkCodes = async (operation: Operation) =>
     riskCodes(await planOf(worker, operation)).filter((code) => code.startsWith('network'));
   const assertLoses = async (nodes: string, operation: Operation): Promise<void> =>
-    assert.equal(headlineOf(await planOf(worker, operation)), `Pods on ${nodes} may lose their network.`);
+    assert.equal(findHeadline(await planOf(worker, operation)), `Pods on ${nodes} may lose their network.`);
 
   await perform(worker, apply(plugin()));
   const second = (await runsOn('cni-1,cni-2')).find(({ spec }) => spec?.nodeName === 'cni-2');
@@ -51,7 +51,7 @@ test('plans say which nodes lose their network plugin', async (t) => {
   await t.test('a replaced pod gets only a remark', async () => {
     for (const operation of [deletePod, { type: 'restart', sets: [set] } as const]) {
       assert.deepEqual(await networkCodes(operation), ['network-pause']);
-      assert.equal(headlineOf(await planOf(worker, operation)), undefined);
+      assert.equal(findHeadline(await planOf(worker, operation)), undefined);
     }
   });
 

@@ -13,7 +13,8 @@ import { RecordedWorker, written } from './deleteSupport.ts';
 import { claimSpec, isReady, ordered, Scenario, type Pod } from './scenarioSupport.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
 
-// Each set is healthy before its obstacle is added. The tests compare what the plan says about new pods with what then happens.
+// Each set is healthy before its obstacle is added. The tests compare what the plan says about new pods with
+// what then happens.
 
 const cluster = await exclusiveCluster();
 await cluster.apply(expandableClass);
@@ -219,7 +220,8 @@ describe('quotas and claims', { concurrency: 3 }, () => {
 });
 
 describe("the successor exists, but doesn't start", { concurrency: 3 }, () => {
-  // Simulated nodes ignore references and images, so these three tests check only the plan. See also obstacles.realNode.test.ts.
+  // Simulated nodes ignore references and images, so these three tests check only the plan. See also
+  // obstacles.realNode.test.ts.
   test('a Secret or one of its keys is gone', async () => {
     await using here = await Scenario.start(cluster, 'secret');
     await cluster.apply(here.object('v1', 'Secret', 'login', { data: { password: 'eA==' } }));

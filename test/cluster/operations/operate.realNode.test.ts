@@ -25,8 +25,8 @@ const { growVolumes } = await import('../../../src/operations/volumes/growVolume
 const { restartSet } = await import('../../../src/operations/rollout/restart.ui.ts');
 const { rollBack } = await import('../../../src/operations/rollout/revisions.ui.ts');
 
-// Runs commands that replace pods or change volumes, while a client writes to PostgreSQL through a port forward. The pods run on a
-// real kubelet, and only the volume resizer is a fake.
+// Runs commands that replace pods or change volumes, while a client writes to PostgreSQL through a port
+// forward. The pods run on a real kubelet, and only the volume resizer is a fake.
 
 const namespace = 'operations';
 
@@ -36,7 +36,10 @@ class Writer {
   /** Errors other than those expected while a pod is being replaced. */
   readonly unexpected: unknown[] = [];
   connections = 0;
-  /** The last number sent. Numbers are never reused, because an unacknowledged insert may still have been committed. */
+  /**
+   * The last number sent. Numbers are never reused, because an unacknowledged insert may still have been
+   * committed.
+   */
   #last = 0;
   #isRunning = true;
   readonly #connectionString: string;

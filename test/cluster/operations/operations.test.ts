@@ -7,7 +7,7 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import type { ApplyOutcome } from '../../../src/plans/model/applyOutcome.ts';
 import { claimTemplate, clientOf, statefulSet } from '../support.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
-import { attempt, type ApplyOptions } from '../../../src/plans/steps/helpers/serverSideApply.worker.ts';
+import { applyOnce, type ApplyOptions } from '../../../src/plans/steps/helpers/serverSideApply.worker.ts';
 import { deleteObject } from '../../../src/plans/steps/delete.worker.ts';
 import { applying, performWith, planWith, runSteps, verdicts } from './clientSupport.ts';
 import { keptNames, lostNames, riskCodes, stepLabels } from './commandSupport.ts';
@@ -37,7 +37,7 @@ const set = (text: string, name = 'db'): ManifestObject =>
   document('StatefulSet', name, text, undefined, 'apps/v1');
 
 const apply = async (object: ManifestObject, options: ApplyOptions): Promise<ApplyOutcome> =>
-  (await attempt(client, object, options)).outcome;
+  (await applyOnce(client, object, options)).outcome;
 
 function causes(outcome: ApplyOutcome): readonly string[] {
   assert.ok('causes' in outcome, JSON.stringify(outcome));

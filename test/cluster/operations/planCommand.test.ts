@@ -51,7 +51,10 @@ interface Output {
   readonly risks: readonly Readonly<Record<'code' | 'message', unknown>>[];
 }
 
-/** Checks the shape of the output. Returns the effects on sets, pods and claims as text, with `!` for lost data. */
+/**
+ * Checks the shape of the output. Returns the effects on sets, pods and claims as text, with `!` for lost
+ * data.
+ */
 async function plan(line: string) {
   const { code, stdout, stderr } = await cli(line);
   assert.match(stdout, /^[^\n]+\n$/, stderr);

@@ -5,7 +5,7 @@ import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { cancelled } from '../../../src/base/errors.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { REPAIR_LABEL } from '../../../src/state/objects/repair.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { clientOf } from '../support.ts';
@@ -13,7 +13,8 @@ import { performWith, planWith } from './clientSupport.ts';
 import { createMarked, riskOf } from './othersSupport.ts';
 import { codesOf, noClaims, onDelete, ordered, Scenario, withImage, type Pod } from './scenarioSupport.ts';
 
-// The plans and waits of a repair. Like a node that is down, a simulated node never starts or stops a container for it.
+// The plans and waits of a repair. Like a node that is down, a simulated node never starts or stops a
+// container for it.
 
 const NODE = 'repair-1';
 const cluster = await exclusiveCluster();
@@ -45,16 +46,16 @@ async function planFor(name: string, client = admin) {
   return planWith(client, await repair(name));
 }
 const refusalFor = async (name: string, client = admin) =>
-  refusalOf(await planFor(name, client))?.message ?? '';
+  findRefusal(await planFor(name, client))?.message ?? '';
 const label = (name: string, labels: object) =>
   cluster.patch('pod', name, namespace, { metadata: { labels } });
 
 test('is refused for a ready pod, unless its repair has begun', async () => {
   await here.create('ready', { spec: noClaims });
   const operation = await repair('ready-0');
-  assert.match(refusalOf(await planWith(admin, operation))?.message ?? '', /^Pod ready-0 is ready/);
+  assert.match(findRefusal(await planWith(admin, operation))?.message ?? '', /^Pod ready-0 is ready/);
   await label('ready-0', { [REPAIR_LABEL]: '1' });
-  assert.equal(refusalOf(await planWith(admin, operation)), undefined);
+  assert.equal(findRefusal(await planWith(admin, operation)), undefined);
 });
 
 test('says that a native sidecar may stop first', async () => {
@@ -67,7 +68,7 @@ test('warns about an operator', async () => {
   const owner = { apiVersion: 'example.com/v1', kind: 'Database', name: 'shop', uid: crypto.randomUUID() };
   await createMarked(here, 'owned', { ownerReferences: [{ ...owner, controller: true }] });
   const plan = await planFor('owned-0');
-  assert.equal(refusalOf(plan), undefined);
+  assert.equal(findRefusal(plan), undefined);
   assert.match(riskOf(plan, 'repair').message, /an operator could restart it/);
 });
 

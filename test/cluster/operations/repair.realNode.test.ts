@@ -8,7 +8,7 @@ import { fileRequests } from '../../../src/features/files/protocol.ts';
 import { shellData, shellRequests } from '../../../src/features/shell/protocol.ts';
 import { changes, type ApiRequest } from '../../../src/kube/api/api.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
-import { refusalOf } from '../../../src/plans/dialog/planText.ts';
+import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { runningContainers } from '../../../src/plans/steps/helpers/podContainers.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { present } from '../../../src/views/text/present.ts';
@@ -73,7 +73,10 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
       pod,
       repair: { type: 'repair', pod, container: 'main' } satisfies Operation,
       finish: { type: 'finishRepair', pod } satisfies Operation,
-      /** Makes the repair container outlast its grace period. Needs `shareProcessNamespace`, because process 1 ignores the signal. */
+      /**
+       * Makes the repair container outlast its grace period. Needs `shareProcessNamespace`, because process 1
+       * ignores the signal.
+       */
       freeze: (container = '') =>
         exec(name, container, 'for id in $(pidof sh); do [ $id = $$ ] || kill -STOP $id; done; true'),
       /** Starts a writer in the repair container, and returns its user and variable. */
@@ -113,7 +116,8 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
       hasRestarted,
     ],
     [
-      // The kubelet stops all other containers before it starts an ephemeral one, so only this case depends on our wait.
+      // The kubelet stops all other containers before it starts an ephemeral one, so only this case depends
+      // on our wait.
       'a failing init container that is still running',
       restrictedSet('db', server, {
         initContainers: [restrictedContainer({ name: 'init', command: ['sh', '-c', slowRetry] })],
@@ -238,7 +242,7 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
     );
     await assert.rejects(performWith(client, repair), /lacks \/bin\/sh/);
     await cluster.patch('namespace', namespace, undefined, { metadata: { labels: RESTRICTED } });
-    const refusal = await patiently('a refusal', async () => refusalOf(await planWith(client, repair)));
+    const refusal = await patiently('a refusal', async () => findRefusal(await planWith(client, repair)));
     assert.match(refusal.message, /violates PodSecurity.*Nothing was stopped/);
     assert.deepEqual((await pods()).map(runningContainers), [['main']]);
   });
@@ -250,6 +254,6 @@ describe('Repair Pod on a real node', { skip, concurrency: true }, () => {
       { volumes: [{ name: 'key', secret: { secretName: 'none' } }] },
     );
     const { client, repair } = await start(t, set, ({ status }) => status?.containerStatuses);
-    assert.match(refusalOf(await planWith(client, repair))?.message ?? '', /can't start containers yet/);
+    assert.match(findRefusal(await planWith(client, repair))?.message ?? '', /can't start containers yet/);
   });
 });

@@ -11,7 +11,7 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import { shellRequests } from '../../../src/features/shell/protocol.ts';
 import type { Json } from '../../../src/kube/api/types.ts';
 import type { OperationOf } from '../../../src/operations/operation.ts';
-import { losesData, refusalOf, summaryOf } from '../../../src/plans/dialog/planText.ts';
+import { losesData, findRefusal, summarizePlan } from '../../../src/plans/dialog/planText.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
@@ -138,7 +138,10 @@ async function uidsOf({ name }: SetRef): Promise<ReadonlyMap<string, string>> {
   return new Map(own.map(({ metadata }) => [metadata.name, metadata.uid]));
 }
 
-/** Asserts that the set becomes ready, that exactly these pods and claims are new, and that the claims have left their volumes behind. */
+/**
+ * Asserts that the set becomes ready, that exactly these pods and claims are new, and that the claims have
+ * left their volumes behind.
+ */
 async function assertReplaced(
   set: SetRef,
   before: ReadonlyMap<string, string>,
@@ -166,8 +169,8 @@ async function assertReplaced(
   }
 }
 
-const refusal = (plan: Plan) => refusalOf(plan)?.code;
-const textOf = (plan: Plan) => summaryOf(plan).flat().join('\n');
+const refusal = (plan: Plan) => findRefusal(plan)?.code;
+const textOf = (plan: Plan) => summarizePlan(plan).flat().join('\n');
 
 function withDialogs(): void {
   test('replaces a volume whose zone is gone, after a plan that changes nothing', async () => {
@@ -325,7 +328,7 @@ describe('Replace Volume', { concurrency: true }, () => {
       const plan = await planOf(worker, replacing(set, 0));
       const obstacle = name === 'static' ? ['obstacle'] : [];
       assert.deepEqual(codesOf(plan), ['volume-released', 'no-provisioner', 'empty-volume', ...obstacle]);
-      assert.match(summaryOf(plan)[0]?.[1] ?? '', /-0 stays Pending until .* may hold old data/);
+      assert.match(summarizePlan(plan)[0]?.[1] ?? '', /-0 stays Pending until .* may hold old data/);
       assert.doesNotMatch(textOf(plan), /empty/);
     });
   }

@@ -71,8 +71,8 @@ interface World extends AsyncDisposable {
   row(): Promise<StatefulSetRow | undefined>;
   blocked(): Promise<Blocked | null>;
   /**
-   * Returns true if the controller is waiting for `pod` to become ready. The pod must use the latest template if `by` is `template`, or an
-   * older template if `by` is `outdated`.
+   * Returns true if the controller is waiting for `pod` to become ready. The pod must use the latest template
+   * if `by` is `template`, or an older template if `by` is `outdated`.
    */
   isStuck(by: Blocked['by'], pod: string): Promise<boolean>;
   /** Returns each ready pod's name and image version, such as `db-0:1 db-1:2`. */

@@ -125,7 +125,9 @@ export class Scenario implements AsyncDisposable {
     });
   }
 
-  /** Changes the spec of a StatefulSet as another user, and waits until the controller has seen the change. */
+  /**
+   * Changes the spec of a StatefulSet as another user, and waits until the controller has seen the change.
+   */
   async change(name: string, spec: object): Promise<void> {
     await this.cluster.patch('sts', name, this.namespace, { spec });
     await eventually(`the change of ${name} is observed`, async () => {
@@ -203,8 +205,8 @@ type Answer = string | (() => Promise<unknown>);
 const MEANWHILE = '\0';
 
 /**
- * Runs a command, and returns its dialogs. Quick picks and input boxes take answers, too. A dialog for which no answer is left is canceled.
- * Fails if an answer isn't used, or if a dialog doesn't have its button.
+ * Runs a command, and returns its dialogs. Quick picks and input boxes take answers, too. A dialog for which
+ * no answer is left is canceled. Fails if an answer isn't used, or if a dialog doesn't have its button.
  */
 export async function answering(
   answers: readonly Answer[],

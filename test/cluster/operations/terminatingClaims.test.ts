@@ -16,7 +16,8 @@ import { untilReady } from '../controllers.ts';
 
 const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
 
-// A claim that is deleted while a pod uses it stays Terminating. It disappears with that pod, and so does its data.
+// A claim that is deleted while a pod uses it stays Terminating. It disappears with that pod, and so does its
+// data.
 
 const cluster = await sharedCluster();
 const space = await testNamespace(cluster, 'terminating');

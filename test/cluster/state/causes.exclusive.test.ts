@@ -57,7 +57,10 @@ describe('rows start with the cause', () => {
     await cluster.stop();
   });
 
-  /** Creates the result of {@link objects}. The sets come last, because admission must be ready before their pods are created. */
+  /**
+   * Creates the result of {@link objects}. The sets come last, because admission must be ready before their
+   * pods are created.
+   */
   async function create(...all: readonly (readonly object[])[]): Promise<void> {
     await cluster.apply(...all.flatMap((each) => each.slice(0, -1)));
     const sets = all.flatMap((each) => each.slice(-1)) as { metadata: { namespace: string } }[];

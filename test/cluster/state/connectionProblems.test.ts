@@ -40,7 +40,10 @@ function withCluster(fields: object): string {
 const withPlugin = (command: string): string =>
   withUser({ exec: { apiVersion: 'client.authentication.k8s.io/v1', interactiveMode: 'Never', command } });
 
-/** Uses a kubeconfig, and waits for the empty view. That is the name of a welcome view, or a message and the first action below it. */
+/**
+ * Uses a kubeconfig, and waits for the empty view. That is the name of a welcome view, or a message and the
+ * first action below it.
+ */
 async function assertShows(text: string, expected: RegExp): Promise<void> {
   await writeFile(kubeconfig, text);
   await worker.client.request(stateRequests.refresh);

@@ -13,8 +13,9 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import { fc } from '../../support/fastCheck.ts';
 import { rounds, seed } from '../../support/seed.ts';
 
-// Tests whether the predicted placement agrees with the real DaemonSet controller, for random nodes and DaemonSets. Then changes the nodes
-// while pods are running. This shows which nodes get a new pod, and which only keep an existing one.
+// Tests whether the predicted placement agrees with the real DaemonSet controller, for random nodes and
+// DaemonSets. Then changes the nodes while pods are running. This shows which nodes get a new pod, and which
+// only keep an existing one.
 
 const NODES = rounds(10, 16);
 const SETS = rounds(14, 24);
@@ -198,7 +199,10 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
     return { nodes: (nodes ?? []).map(trimNode), sets: (sets ?? []).map(trimDaemonSet), pods: byOwner };
   }
 
-  /** Waits until KWOK and the node lifecycle controller have converted the labels and conditions of all nodes to taints. */
+  /**
+   * Waits until KWOK and the node lifecycle controller have converted the labels and conditions of all nodes
+   * to taints.
+   */
   async function tainted(): Promise<void> {
     await eventually(
       'the taints of the nodes',
@@ -235,7 +239,10 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
   const patch = (i: number, change: object): Promise<void> =>
     cluster.patch('node', nodeName(i), undefined, change);
 
-  /** Sets a pressure condition on a node and clears the others. The node lifecycle controller converts the condition to a taint. */
+  /**
+   * Sets a pressure condition on a node and clears the others. The node lifecycle controller converts the
+   * condition to a taint.
+   */
   async function press(i: number, { pressure }: NodeFacts): Promise<void> {
     const conditions = PRESSURES.map((type) => ({
       type,
@@ -252,8 +259,8 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
   }
 
   /**
-   * Changes a node in a single request, so that the DaemonSet controller sees no intermediate state. Keeps any taints added by the node
-   * lifecycle controller, which would otherwise add them again.
+   * Changes a node in a single request, so that the DaemonSet controller sees no intermediate state. Keeps
+   * any taints added by the node lifecycle controller, which would otherwise add them again.
    */
   async function change(i: number, facet: number, facts: NodeFacts, node: Node): Promise<void> {
     if (facet === 0) {
@@ -271,8 +278,8 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
   }
 
   /**
-   * Compares the expected and actual pods of each DaemonSet on each node. `earlier` is the state before the nodes changed.
-   * Returns how often each outcome occurred, and the differences.
+   * Compares the expected and actual pods of each DaemonSet on each node. `earlier` is the state before the
+   * nodes changed. Returns how often each outcome occurred, and the differences.
    */
   function compare(
     world: World,
@@ -376,8 +383,8 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
         await change(i, (i + round) % 5, facts, nodes.get(nodeName(i)) as Node);
       }
       await tainted();
-      // When a node becomes excluded but keeps its pod, the controller doesn't update the DaemonSet's status (syncNodeUpdate in
-      // daemon_controller.go). Change the DaemonSets to force an update.
+      // When a node becomes excluded but keeps its pod, the controller doesn't update the DaemonSet's status
+      // (syncNodeUpdate in daemon_controller.go). Change the DaemonSets to force an update.
       for (const { meta } of earlier.sets)
         await cluster.patch('daemonset', meta.name, NAMESPACE, { spec: { revisionHistoryLimit: round } });
       const [later, seen] = await agreed(earlier);

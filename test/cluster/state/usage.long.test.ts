@@ -10,8 +10,8 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
 
-// Tests the resource usage that a real metrics-server reports for pods on simulated nodes. Uses a separate cluster, because
-// metrics-server adds an API that affects all clients.
+// Tests the resource usage that a real metrics-server reports for pods on simulated nodes. Uses a separate
+// cluster, because metrics-server adds an API that affects all clients.
 
 let cluster: Cluster;
 let worker: TestWorker;
@@ -54,7 +54,9 @@ test('shows neither usage nor errors if metrics-server is missing', async () => 
   );
 });
 
-/** Allows some tolerance, because metrics-server derives CPU usage from two samples with inexact timestamps. */
+/**
+ * Allows some tolerance, because metrics-server derives CPU usage from two samples with inexact timestamps.
+ */
 function assertCpu(row: Row | undefined, expected: number): void {
   const used = row && 'usage' in row ? (row.usage?.cpu.used ?? 0) : 0;
   assert.ok(Math.abs(used / expected - 1) < 0.3, `${used}m instead of ${expected}m`);

@@ -13,7 +13,7 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import { commands } from '../../../src/commands.ts';
 import { builtFile } from '../../support/built.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
-import { contextValueOf } from '../../../src/host/command.ts';
+import { computeContextValue } from '../../../src/host/command.ts';
 import { usedPercent, type Fullness } from '../../../src/state/objects/usage.ts';
 import type { WorkerSettings } from '../../../src/state/protocol.ts';
 import { present } from '../../../src/views/text/present.ts';
@@ -26,7 +26,8 @@ import { realNodeCluster, skip } from '../realNodeSupport.ts';
 
 const { measureVolumes } = await import('../../../src/features/shell/measureVolumes.ui.ts');
 
-// Fills small file systems on the real node. The set `bytes` has the df of BusyBox, and `inodes` has that of GNU.
+// Fills small file systems on the real node. The set `bytes` has the df of BusyBox, and `inodes` has that of
+// GNU.
 
 const namespace = 'volume-usage';
 const MOUNT = '/my data; $(true)';
@@ -134,7 +135,7 @@ describe('how full volumes are', { skip }, () => {
 
   async function measure(worker: TestWorker, label: string): Promise<void> {
     const row = await rowOf(worker, label, (one) =>
-      contextValueOf(commands, one, {}).includes('measureVolumes'),
+      computeContextValue(commands, one, {}).includes('measureVolumes'),
     );
     fake.reset();
     await measureVolumes({ worker: worker.client }, { row });
@@ -316,7 +317,7 @@ describe('how full volumes are', { skip }, () => {
       const worker = await open(cluster.kubeconfig, { readOnlyContexts: ['*'] });
       await assert.rejects(measure(worker, 'bytes-0'), /is read-only/);
       assert.doesNotMatch(
-        contextValueOf(commands, await rowOf(worker, 'bytes-0'), { readOnly: true }),
+        computeContextValue(commands, await rowOf(worker, 'bytes-0'), { readOnly: true }),
         /measureVolumes/,
       );
     });

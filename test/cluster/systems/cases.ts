@@ -22,7 +22,10 @@ export interface Case {
   readonly answers?: Answers;
   /** The substitute for its image. Without one, the case needs a cluster that can pull images. */
   readonly image?: Image;
-  /** How a client reaches the data. `port` is the first choice of *Port Forward All*. Without it, the client uses *Connect by Name*. */
+  /**
+   * How a client reaches the data. `port` is the first choice of *Port Forward All*. Without it, the client
+   * uses *Connect by Name*.
+   */
   readonly data?: {
     readonly set: string;
     readonly firstPod: string;
@@ -33,8 +36,8 @@ export interface Case {
     readonly warning?: RegExp;
   };
   /**
-   * Files that the first start creates in the first pod's volume. For each, a test kills the pod when it appears.
-   * The value lists the causes that the next pod may have, unless it recovers.
+   * Files that the first start creates in the first pod's volume. For each, a test kills the pod when it
+   * appears. The value lists the causes that the next pod may have, unless it recovers.
    */
   readonly killAt?: Readonly<Record<string, readonly CauseCode[]>>;
   /** More checks by their titles. They run last, and may break the system. */

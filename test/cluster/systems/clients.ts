@@ -9,7 +9,10 @@ import { javaHome, mavenLibraries } from '../../../dev/cluster/realNode/images/j
 import { kafka } from '../../../dev/cluster/realNode/images/kafka/image.ts';
 import { zookeeper } from '../../../dev/cluster/realNode/images/zookeeper/image.ts';
 
-/** A system's own client. Each call connects with the copied connection string, and rejects if the server doesn't acknowledge it. */
+/**
+ * A system's own client. Each call connects with the copied connection string, and rejects if the server
+ * doesn't acknowledge it.
+ */
 export interface Client {
   /** Creates the table or its equivalent. */
   prepare?(connection: string): Promise<unknown>;

@@ -29,7 +29,10 @@ export const START_TIMEOUT_MS = 7 * 60_000;
 /** A cluster that was started for the test, or one that can pull images. */
 export type Target = Cluster | { readonly kubectlPath: string; readonly kubeconfig: string };
 
-/** A scaffold that was applied unchanged. Its port forwards and connection strings come from the extension's commands. */
+/**
+ * A scaffold that was applied unchanged. Its port forwards and connection strings come from the extension's
+ * commands.
+ */
 export class Deployment implements AsyncDisposable {
   readonly namespace: string;
   readonly worker: TestWorker;
@@ -155,7 +158,10 @@ export class Deployment implements AsyncDisposable {
     );
   }
 
-  /** Runs *Port Forward All*. If it asks for a port, selects `port`, which must be the first one unless `isFirst` is false. */
+  /**
+   * Runs *Port Forward All*. If it asks for a port, selects `port`, which must be the first one unless
+   * `isFirst` is false.
+   */
   async forwardAll(name: string, port: number, isFirst = true): Promise<ForwardSetRow> {
     const set = await this.set(name);
     const { client, forwards } = this.worker;

@@ -23,8 +23,8 @@ import {
 } from './deployment.ts';
 import { notApplicable } from '../../support/skips.ts';
 
-// Runs the scaffolds unchanged with the real programs: in substitute images on the real node, or in their real images on the cluster
-// in KUBESETS_KUBECONFIG. It creates and deletes the scaffolds' namespaces there.
+// Runs the scaffolds unchanged with the real programs: in substitute images on the real node, or in their
+// real images on the cluster in KUBESETS_KUBECONFIG. It creates and deletes the scaffolds' namespaces there.
 
 const kubeconfig = process.env['KUBESETS_KUBECONFIG'];
 const log = (line: string): void => console.error(line);
@@ -57,7 +57,10 @@ class Orders {
     }
   }
 
-  /** Writes until `work` ends. A write may fail in the meantime. Returns how many were acknowledged and how many failed. */
+  /**
+   * Writes until `work` ends. A write may fail in the meantime. Returns how many were acknowledged and how
+   * many failed.
+   */
   async during(work: Promise<void>): Promise<{ written: number; failed: number }> {
     const counts = { written: 0, failed: 0 };
     const done = work.then(() => true);
@@ -156,7 +159,10 @@ async function checkSystem(t: TestContext, setup: Setup, { data, checks = {} }: 
     await step(t, title, () => run(deployment, connection, client as Client));
 }
 
-/** Kills the first pod as soon as it creates `file`. Its successor must be usable, or have one of the `causes`. */
+/**
+ * Kills the first pod as soon as it creates `file`. Its successor must be usable, or have one of the
+ * `causes`.
+ */
 async function checkInterruptedStart(
   t: TestContext,
   setup: Setup,

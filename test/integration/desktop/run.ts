@@ -9,8 +9,8 @@ import { runInVsCode, type RunOptions } from '../run.ts';
 import { target } from './target.ts';
 
 /**
- * Tests the installed package against a cluster. It is meant for desktop VS Code, because Electron has its own Node.js and TLS library, but
- * it also runs in the server. The package must have been built.
+ * Tests the installed package against a cluster. It is meant for desktop VS Code, because Electron has its
+ * own Node.js and TLS library, but it also runs in the server. The package must have been built.
  */
 export async function runDesktop(options: RunOptions & { readonly cluster: Cluster }): Promise<Counts> {
   const { cluster } = options;

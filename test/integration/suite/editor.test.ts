@@ -44,7 +44,10 @@ function shown({ uri }: vscode.TextDocument): readonly vscode.Diagnostic[] {
     .filter(({ source, severity }) => source === 'Kube Sets' && severity < vscode.DiagnosticSeverity.Hint);
 }
 
-/** Waits for the linter, asserts that the codes of its diagnostics satisfy `expected`, and returns the diagnostics. */
+/**
+ * Waits for the linter, asserts that the codes of its diagnostics satisfy `expected`, and returns the
+ * diagnostics.
+ */
 async function diagnostics(
   document: vscode.TextDocument,
   expected: (codes: readonly string[]) => boolean = () => true,

@@ -69,8 +69,8 @@ async function replace(document: vscode.TextDocument, from: string, to: string):
 }
 
 /**
- * Waits until VS Code runs actions on save. It registers all of them together, some time after it has started, so this function tries one
- * that doesn't involve Kube Sets.
+ * Waits until VS Code runs actions on save. It registers all of them together, some time after it has
+ * started, so this function tries one that doesn't involve Kube Sets.
  */
 async function afterSaveActionsAreRegistered(folder: string): Promise<void> {
   const file = join(folder, 'probe.txt');

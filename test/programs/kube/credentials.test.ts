@@ -4,7 +4,8 @@ import { plugin, posix, prints } from '../../unit/kube/auth/plugins.ts';
 
 import { both } from './credentialsSupport.ts';
 
-// Runs kubectl and Kube Sets with the same kubeconfig. Compares which credentials they send, and which credential plugins they run.
+// Runs kubectl and Kube Sets with the same kubeconfig. Compares which credentials they send, and which
+// credential plugins they run.
 
 test('sends the same credentials as kubectl, with and without TLS', posix, async () => {
   const { apiVersion, command, interactiveMode } = await plugin(prints({ token: 'from-plugin' }));

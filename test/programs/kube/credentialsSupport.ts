@@ -11,7 +11,10 @@ import { FakeApiServer, testCertificate } from '../../unit/kube/support.ts';
 export const kubectl = await ensureKubectl(() => undefined);
 export const { ca, ...tls } = await testCertificate();
 
-/** The Authorization header that the server received. `anonymous` means a request without this header. `nothing` means no request. */
+/**
+ * The Authorization header that the server received. `anonymous` means a request without this header.
+ * `nothing` means no request.
+ */
 type Sent = string;
 
 /** Sends one request with kubectl and one with our client. Both read the preferences in `kuberc`. */

@@ -265,7 +265,10 @@ test(
 const SECRET = 'correct-horse';
 const reader = { 'templates/a.yaml': configMap('{{ (.Files.Glob "**").AsConfig | quote }}') };
 
-/** Creates a workspace with a chart and a kustomization, and private files beside it. `links` has the target of each link. */
+/**
+ * Creates a workspace with a chart and a kustomization, and private files beside it. `links` has the target
+ * of each link.
+ */
 async function linked(t: TestContext, links: Files, more: Files = {}) {
   const root = await temporaryFolder(t, {
     ...inFolder('work/db', { ...chart, ...reader }),

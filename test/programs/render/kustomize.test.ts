@@ -22,7 +22,9 @@ const configMap = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n';
 const transformer = (path: string): string =>
   `{apiVersion: builtin, kind: PatchTransformer, metadata: {name: p}, path: "${path}"}`;
 
-/** Creates a temporary folder. `attack` is a reference that creates the file `marker` if Kustomize loads it. */
+/**
+ * Creates a temporary folder. `attack` is a reference that creates the file `marker` if Kustomize loads it.
+ */
 async function workspace(t: TestContext) {
   const root = await temporaryFolder(t);
   const write = (files: Files): Promise<void> => writeFiles(root, files);

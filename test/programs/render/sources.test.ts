@@ -203,7 +203,7 @@ test('goes to the values of a HelmRelease, and proposes a change once its chart 
   assert.equal(await found(plain, live, memory(), { manager: 'other' }), '');
 
   const chart = { repository: repository.url, name: 'db', version: '1.x' };
-  await new ChartCache(process.env, { mayDownload: true }).folderOf(chart);
+  await new ChartCache(process.env, { mayDownload: true }).findOrDownload(chart);
   for (const root of [plain, built])
     assert.equal(
       await found(root, live, memory(), { manager: 'shop' }),

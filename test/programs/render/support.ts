@@ -40,7 +40,9 @@ export function changed(files: Files, name: string, from: string, to: string): F
   return { ...files, [name]: text.replace(from, () => to) };
 }
 
-/** Lints like the command line, and checks that the errors and warnings are exactly on the lines with arrows. */
+/**
+ * Lints like the command line, and checks that the errors and warnings are exactly on the lines with arrows.
+ */
 export async function assertFindings(
   root: string,
   files: Files,

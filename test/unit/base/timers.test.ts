@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Coalescer, systemClock } from '../../../src/base/timers.ts';
+import { Throttle, systemClock } from '../../../src/base/timers.ts';
 import { FakeClock } from '../fakeClock.ts';
 
 test('keeps sending updates when the date is set back', (t) => {
   const clock = new FakeClock();
   let runs = 0;
-  const coalescer = new Coalescer(clock, 10, () => runs++);
+  const coalescer = new Throttle(clock, 10, () => runs++);
   coalescer.request();
   clock.advance(0);
   assert.equal(runs, 1);
@@ -18,7 +18,7 @@ test('keeps sending updates when the date is set back', (t) => {
 
 test('ignores a request that arrives after it was disposed', () => {
   const clock = new FakeClock();
-  const coalescer = new Coalescer(clock, 10, () => assert.fail('ran'));
+  const coalescer = new Throttle(clock, 10, () => assert.fail('ran'));
   coalescer.dispose();
   coalescer.request();
   assert.equal(clock.pending, 0);

@@ -12,7 +12,10 @@ const pages = {
   focusedRow: () => 'focused' as never,
 };
 
-/** Runs a command, and returns the arguments that it receives. If it asks for rows, the answer is `a`, or `a` and `b`. */
+/**
+ * Runs a command, and returns the arguments that it receives. If it asks for rows, the answer is `a`, or `a`
+ * and `b`.
+ */
 function received(command: Partial<Command>, ...args: readonly unknown[]): unknown {
   let result: unknown;
   Object.assign(commands, {

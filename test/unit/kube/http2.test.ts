@@ -13,7 +13,10 @@ import { until } from '../waiting.ts';
 
 const { NGHTTP2_CANCEL: CANCEL, NGHTTP2_INTERNAL_ERROR: INTERNAL_ERROR } = constants;
 
-/** Starts a fake HTTP/2 server that also answers `/version` over HTTP/1.1. `silence` drops all responses on the open connections. */
+/**
+ * Starts a fake HTTP/2 server that also answers `/version` over HTTP/1.1. `silence` drops all responses on
+ * the open connections.
+ */
 async function serve(t: TestContext, handle: (stream: ServerHttp2Stream) => void) {
   const { cert, key } = await testCertificate();
   const server = createSecureServer({ cert, key, allowHTTP1: true }, (request, response) => {

@@ -34,8 +34,8 @@ export function clientFor(
 type Handler = (request: IncomingMessage, response: ServerResponse, url: URL) => void;
 
 /**
- * A fake API server for behavior that a real one can't produce on demand. Passes every request to `handle`. Without a certificate it
- * uses plain HTTP, over which the client sends no credentials.
+ * A fake API server for behavior that a real one can't produce on demand. Passes every request to `handle`.
+ * Without a certificate it uses plain HTTP, over which the client sends no credentials.
  */
 export class FakeApiServer {
   readonly #server: Server;

@@ -14,7 +14,10 @@ import { fc } from '../../support/fastCheck.ts';
 
 const uri = 'file:///work/a.yaml';
 
-/** Everything that the editor does with an open file, even in Restricted Mode. Each function returns the work to measure. */
+/**
+ * Everything that the editor does with an open file, even in Restricted Mode. Each function returns the work
+ * to measure.
+ */
 const steps: Readonly<Record<string, (text: string) => () => unknown>> = {
   parsing: (text) => () => parse(text),
   'parsing after an edit': (text) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { typedClients } from '../../../src/kube/api/typedClients.ts';
-import { attempt } from '../../../src/plans/steps/helpers/serverSideApply.worker.ts';
+import { applyOnce } from '../../../src/plans/steps/helpers/serverSideApply.worker.ts';
 import { runPlan, type Runner } from '../../../src/plans/run.worker.ts';
 import { Snapshot } from '../../../src/plans/preflight/snapshot.worker.ts';
 import { planRollBack } from '../../../src/operations/rollout/planRollout.worker.ts';
@@ -12,7 +12,8 @@ import { recreateSet } from '../../../src/plans/steps/recreateSet.worker.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../kube/support.ts';
 import { planWith } from './support.ts';
 
-// A newer server has fields that @kubernetes/client-node doesn't know. A real server can't be made to have one.
+// A newer server has fields that @kubernetes/client-node doesn't know. A real server can't be made to have
+// one.
 
 const set = { kind: 'StatefulSet', context: 'ctx', namespace: 'shop', name: 'db', uid: 's' } as const;
 const template = { spec: { containers: [{ name: 'main', futureField: 'kept' }] } };
@@ -101,6 +102,6 @@ test('revisions show unknown fields, and rolling back keeps them', async () => {
 
 test('applying a manifest keeps unknown fields', async () => {
   await using served = await serve();
-  await attempt(served.client, manifest, { dryRun: false, force: false, defaultNamespace: 'shop' });
+  await applyOnce(served.client, manifest, { dryRun: false, force: false, defaultNamespace: 'shop' });
   assert.deepEqual(served.templates, [template]);
 });

@@ -1,8 +1,8 @@
-import { availabilityOf, effectsOf } from '../../../src/plans/simulation/effects.ts';
-import { itemOf, stepObject, types, type Item } from '../../../src/plans/model/item.ts';
+import { computeAvailability, computeEffects } from '../../../src/plans/simulation/effects.ts';
+import { createItem, stepObject, types, type SimulatedObject } from '../../../src/plans/model/item.ts';
 import type { ClusterState } from '../../../src/plans/model/model.ts';
 import { findExternalDeletions } from '../../../src/plans/risks/external/externalDeletions.ts';
-import { risksOf } from '../../../src/plans/risks/risks.ts';
+import { findRisks } from '../../../src/plans/risks/risks.ts';
 import { simulate } from '../../../src/plans/simulation/simulate.worker.ts';
 import type { Step } from '../../../src/plans/steps/table.worker.ts';
 import { planWith } from '../operations/support.ts';
@@ -11,12 +11,17 @@ import type { Plan } from '../../../src/plans/plan.ts';
 import { describeEffects } from '../../../src/plans/plan.worker.ts';
 
 /** Returns an object in namespace `shop`, whose UID is its name. */
-export function item(type: keyof typeof types, name: string, metadata: object = {}, rest: object = {}): Item {
+export function item(
+  type: keyof typeof types,
+  name: string,
+  metadata: object = {},
+  rest: object = {},
+): SimulatedObject {
   const namespace = type === 'Volume' ? undefined : 'shop';
-  return itemOf(types[type], { metadata: { namespace, name, uid: name, ...metadata }, ...rest });
+  return createItem(types[type], { metadata: { namespace, name, uid: name, ...metadata }, ...rest });
 }
 
-export function pod(set: Item, name: string, spec: object, isReady = true): Item {
+export function pod(set: SimulatedObject, name: string, spec: object, isReady = true): SimulatedObject {
   const labels = { 'controller-revision-hash': 'old' };
   const ownerReferences = [{ kind: set.kind, uid: set.uid, controller: true }];
   const status = { phase: 'Running', conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }] };
@@ -42,7 +47,7 @@ export function statefulSet({
   unready = [],
   metadata,
   spec,
-}: SetOptions = {}): readonly [Item, ...Item[]] {
+}: SetOptions = {}): readonly [SimulatedObject, ...SimulatedObject[]] {
   const set = item('StatefulSet', name, metadata, {
     spec: {
       replicas: pods,
@@ -66,7 +71,7 @@ export function statefulSet({
   return [set, ...members.flat()];
 }
 
-type Change = (set: Item) => Step;
+type Change = (set: SimulatedObject) => Step;
 
 export function patch(spec: object): Change {
   return (set) => ({ type: 'patch', object: stepObject(set), patch: { spec } });
@@ -82,7 +87,7 @@ export const remove: Change = (set) => ({ type: 'delete', object: stepObject(set
 
 /** Predicts a change of the first item. */
 export function predicted(
-  items: readonly [Item, ...Item[]],
+  items: readonly [SimulatedObject, ...SimulatedObject[]],
   change: Change,
   more: Partial<ClusterState> = {},
 ): Plan {
@@ -92,14 +97,14 @@ export function predicted(
     nodes: new Map(),
     hasAllNodes: false,
     unchecked: [],
-    verdicts: new Map(),
+    checkResults: new Map(),
     minorVersion: 36,
     date: Date.now(),
     ...more,
   };
   const outcome = simulate(state, steps);
   const { model, rollouts } = outcome;
-  const [effects, availability] = [effectsOf(outcome), availabilityOf(outcome)];
+  const [effects, availability] = [computeEffects(outcome), computeAvailability(outcome)];
   const simulated = { model, rollouts, steps };
   const related = { operators: new Map(), neighbors: [] };
   const externalDeletions = findExternalDeletions(simulated, related.operators);
@@ -108,7 +113,7 @@ export function predicted(
     steps,
     effects: describeEffects(effects),
     availability,
-    risks: describeRisks(risksOf(prediction)),
+    risks: describeRisks(findRisks(prediction)),
   });
 }
 

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connectionStringOf, replicaSetString, variablesOf } from '../../../src/systems/connectionStrings.ts';
+import {
+  formatConnectionString,
+  replicaSetString,
+  credentialVariableNames,
+} from '../../../src/systems/connectionStrings.ts';
 import { server } from './support.ts';
 
 const at = 'localhost:7007';
-const written = (...args: Parameters<typeof server>) => connectionStringOf(server(...args), at)?.text;
+const written = (...args: Parameters<typeof server>) => formatConnectionString(server(...args), at)?.text;
 
 test('uses user, password and database from the environment of the container', () => {
   assert.equal(
@@ -51,7 +55,7 @@ test('names the default user of Redis, and finds the password in --requirepass',
   for (const argument of ['p', '$(AUTH)', '$AUTH', '"${AUTH}"']) {
     const args = [`--requirepass ${argument}`];
     assert.equal(written('redis', { AUTH: 'p' }, { args }), 'redis://default:p@localhost:7007', argument);
-    assert.equal(variablesOf(server('redis', {}, { args })).includes('AUTH'), argument !== 'p');
+    assert.equal(credentialVariableNames(server('redis', {}, { args })).includes('AUTH'), argument !== 'p');
   }
   for (const args of [
     ['--requirepass', 'a b'],
@@ -76,7 +80,7 @@ test('uses TLS only where the server does', () => {
 });
 
 test('reports a missing password', () => {
-  assert.deepEqual(connectionStringOf(server('mongo', { MONGO_INITDB_ROOT_USERNAME: 'root' }), at), {
+  assert.deepEqual(formatConnectionString(server('mongo', { MONGO_INITDB_ROOT_USERNAME: 'root' }), at), {
     text: 'mongodb://root@localhost:7007/?directConnection=true',
     hasPassword: false,
     isAddress: false,
@@ -87,7 +91,7 @@ test('reports a missing password', () => {
 
 test('returns only the address for Kafka, ZooKeeper and Cassandra, and nothing for other systems', () => {
   for (const image of ['apache/kafka', 'confluentinc/cp-kafka', 'bitnami/zookeeper', 'cassandra:5'])
-    assert.deepEqual(connectionStringOf(server(image), at), {
+    assert.deepEqual(formatConnectionString(server(image), at), {
       text: at,
       hasPassword: false,
       isAddress: true,
@@ -103,7 +107,7 @@ test('recognizes the images of MongoDB and Percona', () => {
   ] as const) {
     const env = { [`${prefix}_INITDB_ROOT_USERNAME`]: 'u', [`${prefix}_INITDB_ROOT_PASSWORD`]: 'p' };
     assert.equal(written(image, env), 'mongodb://u:p@localhost:7007/?directConnection=true');
-    for (const name of Object.keys(env)) assert.ok(variablesOf(server(image)).includes(name));
+    for (const name of Object.keys(env)) assert.ok(credentialVariableNames(server(image)).includes(name));
   }
 });
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isVoter, membershipOf } from '../../../src/systems/members.ts';
+import { isVoter, detectMembership } from '../../../src/systems/members.ts';
 import { container, server } from './support.ts';
 
 /** Returns the membership of the StatefulSet `db`, such as `separate` or `listed 3`. */
 function membership(...containers: readonly object[]): string | undefined {
-  const found = membershipOf({ metadata: { name: 'db' }, spec: { template: { spec: { containers } } } });
+  const found = detectMembership({ metadata: { name: 'db' }, spec: { template: { spec: { containers } } } });
   if (found?.type === 'separate' && !found.isCertain) return 'probably separate';
   return found?.type === 'listed' ? `listed ${found.count}` : found?.type;
 }
@@ -66,7 +66,7 @@ test('is certain if the only mounted volume holds the data', () => {
   const containers = [container('postgres', {}, { volumeMounts: [{ name: 'data' }] })];
   for (const source of ['emptyDir', 'persistentVolumeClaim', 'ephemeral']) {
     const spec = { containers, volumes: [{ name: 'data', [source]: {} }] };
-    const found = membershipOf({ metadata: { name: 'db' }, spec: { template: { spec } } });
+    const found = detectMembership({ metadata: { name: 'db' }, spec: { template: { spec } } });
     assert.equal(found?.type === 'separate' && found.isCertain, true, source);
   }
 });
@@ -108,7 +108,7 @@ test("tells the primaries of Bitnami's charts from their replicas", () => {
 
 test('accepts fields of any type', () => {
   for (const value of [null, 7, 'text', [null], { a: 1 }]) {
-    assert.equal(membershipOf(value), undefined);
+    assert.equal(detectMembership(value), undefined);
     membership(container('postgres', {}, { env: value, args: value, lifecycle: value, volumeMounts: value }));
   }
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { heapOf, maxmemoryOf } from '../../../src/systems/memory.ts';
+import { findMaxHeap, findMaxmemory } from '../../../src/systems/memory.ts';
 import { server } from './support.ts';
 
 test('finds the heap in the variables of different images, or uses their default', () => {
@@ -16,7 +16,7 @@ test('finds the heap in the variables of different images, or uses their default
     ['cassandra', { MAX_HEAP_SIZE: '4G' }, 4096],
     ['cassandra', {}, undefined],
   ] as const)
-    assert.equal(heapOf(server(image, env))?.mebibytes, mebibytes, JSON.stringify([image, env]));
+    assert.equal(findMaxHeap(server(image, env))?.mebibytes, mebibytes, JSON.stringify([image, env]));
 });
 
 test('finds the maxmemory of Redis, unless a file or an unknown variable can set it', () => {
@@ -28,5 +28,5 @@ test('finds the maxmemory of Redis, unless a file or an unknown variable can set
     [['--maxmemory', '$(LIMIT)'], undefined],
     [['redis-server', '/etc/redis/config'], undefined],
   ] as const)
-    assert.equal(maxmemoryOf(server('redis', {}, { args })), mebibytes, args.join(' '));
+    assert.equal(findMaxmemory(server('redis', {}, { args })), mebibytes, args.join(' '));
 });

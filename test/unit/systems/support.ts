@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { serverOf, type Server } from '../../../src/systems/server.ts';
+import { detectServer, type Server } from '../../../src/systems/server.ts';
 
 export type Env = Readonly<Record<string, string>>;
 
@@ -8,7 +8,7 @@ export function container(image: string, env: Env = {}, more: object = {}): obje
 }
 
 export function server(...args: Parameters<typeof container>): Server {
-  const found = serverOf(container(...args));
+  const found = detectServer(container(...args));
   assert.ok(found, args[0]);
   return found;
 }

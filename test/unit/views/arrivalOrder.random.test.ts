@@ -23,7 +23,10 @@ const RETAINED = [
   formatKey({ type: 'group', context: 'ctx', uid: SETS[0].meta.uid, group: 'retainedVolumes' }),
 ];
 
-/** A window with all rows expanded and all maps open. Like the real one, it learns of changes only from the worker's messages. */
+/**
+ * A window with all rows expanded and all maps open. Like the real one, it learns of changes only from the
+ * worker's messages.
+ */
 class FakeWindow {
   readonly store = new Store('ctx');
   readonly clock = new FakeClock();
@@ -43,7 +46,8 @@ class FakeWindow {
       failure: () => undefined,
       listed: () => true,
       unlisted: () => undefined,
-      // Findings depend on how long a window has been open. Without answers and with a clock that stands still, there are none.
+      // Findings depend on how long a window has been open. Without answers and with a clock that stands
+      // still, there are none.
       client: { json: unanswered, stream: unanswered, clock: new FakeClock() },
     } as unknown as Session;
     this.#service = new RowService(this.#session, this.clock, () => undefined);
@@ -110,7 +114,10 @@ function shuffled<T>(items: readonly T[], random: Random): readonly T[] {
   return items.flatMap(() => rest.splice(random(rest.length), 1));
 }
 
-/** Returns the steps with which one watch gets from `before` to `after`, in one of the ways that a session uses. */
+/**
+ * Returns the steps with which one watch gets from `before` to `after`, in one of the ways that a session
+ * uses.
+ */
 function stepsOf(
   window: FakeWindow,
   resource: ResourceName,

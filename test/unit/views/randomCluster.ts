@@ -134,7 +134,10 @@ function atVersion<T extends WatchedObject>(object: T, version: number): T {
 
 const STATES = 5;
 
-/** The versions of one object in successive states. It is undefined while it doesn't exist, and often stays the same. */
+/**
+ * The versions of one object in successive states. It is undefined while it doesn't exist, and often stays
+ * the same.
+ */
 function lifetime(
   objects: fc.Arbitrary<WatchedObject>,
 ): fc.Arbitrary<readonly (WatchedObject | undefined)[]> {

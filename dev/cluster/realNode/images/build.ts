@@ -37,9 +37,13 @@ export const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/s
 
 /** An image that is built on this machine, because there is no registry. */
 export interface Image {
-  /** The name with its tag. A substitute has the name in its scaffold, so that the scaffold runs unchanged. */
+  /**
+   * The name with its tag. A substitute has the name in its scaffold, so that the scaffold runs unchanged.
+   */
   readonly name: string;
-  /** The folder with the image's sources. The executable files in its `bin` are copied to `/usr/local/bin`. */
+  /**
+   * The folder with the image's sources. The executable files in its `bin` are copied to `/usr/local/bin`.
+   */
   readonly folder: string;
   /** For a substitute, the official Dockerfile that `config` and `account` come from. */
   readonly source?: string;
@@ -49,7 +53,10 @@ export interface Image {
   install(root: string, log: Log): Promise<void>;
 }
 
-/** Returns the path of an image's archive. Builds it first if its sources have changed. @throws UserError like {@link Image.install} */
+/**
+ * Returns the path of an image's archive. Builds it first if its sources have changed.
+ * @throws UserError like {@link Image.install}
+ */
 export async function ensureImage(image: Image, log: Log): Promise<string> {
   const sources = [
     ...globSync(join(image.folder, '**')),
@@ -124,7 +131,10 @@ async function createAccount(root: string, account: Account | undefined): Promis
   );
 }
 
-/** Packs the folder `root` in `work` as a one-layer image in Docker's archive format, which containerd imports without a registry. */
+/**
+ * Packs the folder `root` in `work` as a one-layer image in Docker's archive format, which containerd imports
+ * without a registry.
+ */
 async function archive(work: string, image: Image, out: string): Promise<void> {
   const layer = join(work, 'layer.tar');
   const same = ['--sort=name', '--mtime=@0', '--numeric-owner'];

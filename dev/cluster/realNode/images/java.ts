@@ -16,7 +16,10 @@ export async function javaHome(log: Log, version = '17'): Promise<string> {
   return join(await condaForge('openjdk', version, log), 'lib/jvm');
 }
 
-/** Returns a folder with the files of the dependencies in `folder`'s pom.xml. @throws UserError if they can't be installed */
+/**
+ * Returns a folder with the files of the dependencies in `folder`'s pom.xml.
+ * @throws UserError if they can't be installed
+ */
 export async function mavenLibraries(folder: string, log: Log): Promise<string> {
   const pom = join(folder, 'pom.xml');
   const libraries = join(cacheFolder, 'maven', `${basename(folder)}-${buildKey(pom)}`);

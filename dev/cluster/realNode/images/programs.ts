@@ -6,8 +6,9 @@ import { promisify } from 'node:util';
 const run = promisify(execFile);
 
 /**
- * Copies programs and their shared libraries into an image. Files from `folder` go to `usr/local` and keep their layout, because
- * conda-forge programs find libraries by relative path. System libraries keep their absolute paths.
+ * Copies programs and their shared libraries into an image. Files from `folder` go to `usr/local` and keep
+ * their layout, because conda-forge programs find libraries by relative path. System libraries keep their
+ * absolute paths.
  */
 export async function installPrograms(
   root: string,

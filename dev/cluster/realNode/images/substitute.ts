@@ -1,17 +1,18 @@
 import { copyFile, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { imageOf, recommended } from '../../../../src/systems/images.ts';
+import { parseImageReference, recommended } from '../../../../src/systems/images.ts';
 import { installPrograms } from './programs.ts';
 
 /** Returns the full name of the image in a system's scaffold. */
 export function officialName(system: string): string {
   const { repository, tag } = recommended(system);
-  return `${imageOf(repository).repository}:${tag}`;
+  return `${parseImageReference(repository).repository}:${tag}`;
 }
 
 /**
- * Adds this machine's shells, the GNU tools that scaffolds use, and the shared part of the start scripts. BusyBox
- * can hide faults: its `cp` replaces read-only files, and its shell prefers its own tools to those in PATH.
+ * Adds this machine's shells, the GNU tools that scaffolds use, and the shared part of the start scripts.
+ * BusyBox can hide faults: its `cp` replaces read-only files, and its shell prefers its own tools to those in
+ * PATH.
  */
 export async function installShellTools(root: string): Promise<void> {
   const tools = ['bash', 'dash', 'cp', 'env', 'grep', 'install', 'setpriv'];

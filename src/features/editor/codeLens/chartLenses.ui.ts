@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { visible } from '../../../base/visible.ts';
 import { parse } from '../../../manifests/yaml/parse.ts';
 import { chartAddress } from '../../../render/helm/remoteChart.ts';
-import { gapsOf } from '../render/renderedStatus.ui.ts';
+import { skippedSourcesOf } from '../render/renderedStatus.ui.ts';
 import type { Rendering } from '../render/rendering.ui.ts';
 import type { SetLens } from './placementLens.ts';
 import { setsIn } from './setLenses.ui.ts';
@@ -32,7 +32,7 @@ export function chartLenses(
   const [first] = renderings;
   if (isInChart || first?.input.type === 'chart') lenses.push(show, ...choiceLenses(first));
   else if (renderings.some(({ output }) => output?.charts.length)) lenses.push(show);
-  if (gapsOf(renderings).some(({ download }) => download)) {
+  if (skippedSourcesOf(renderings).some(({ download }) => download)) {
     const title = isInChart
       ? vscode.l10n.t('Download Dependencies…')
       : vscode.l10n.t('Download Chart to Check Values…');

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import { editScheme } from '../../../host/contributions.ts';
 import { manifestLanguages } from '../documents.ui.ts';
-import { chartOf, hasChartValues } from '../render/chartFiles.ui.ts';
+import { findChartFolder, hasChartValues } from '../render/chartFiles.ui.ts';
 import type { SetLenses, SetLensesDeps } from './lensCode.ui.ts';
 import { setIn } from './setCommands.ui.ts';
 
@@ -36,7 +36,7 @@ export function registerCodeLenses(deps: Omit<SetLensesDeps, 'isEnabled' | 'chan
       async provideCodeLenses(document, token) {
         if (!isEnabled(document)) return [];
         const mayRender = vscode.workspace.isTrusted && document.uri.scheme === 'file';
-        const isInChart = mayRender && (await chartOf(document.uri)) !== undefined;
+        const isInChart = mayRender && (await findChartFolder(document.uri)) !== undefined;
         const manifest = deps.documents.get(document);
         const hasSets = manifest?.documents.some(({ objects }) => objects.some(setIn));
         const isForChart = isInChart || (mayRender && !hasSets && hasChartValues(document.uri, manifest));

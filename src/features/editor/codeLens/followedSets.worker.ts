@@ -1,5 +1,5 @@
 import { pendingWork } from '../../../base/pendingWork.ts';
-import { DeadlineTimer, Coalescer } from '../../../base/timers.ts';
+import { DeadlineTimer, Throttle } from '../../../base/timers.ts';
 import { DisposableStore, type Disposable } from '../../../base/disposable.ts';
 import type { SetInManifest } from '../../../state/protocol.ts';
 import { setRow } from '../../../views/rows/setRows.ts';
@@ -21,7 +21,7 @@ export function serveFollowedSets(services: ViewServices): void {
  */
 class FollowedSets extends DisposableStore {
   readonly #deps: ViewServices;
-  readonly #update: Coalescer;
+  readonly #update: Throttle;
   readonly #deadline: DeadlineTimer;
   #sets: readonly SetInManifest[] = [];
   #sent = '[]';
@@ -30,7 +30,7 @@ class FollowedSets extends DisposableStore {
   constructor(deps: ViewServices) {
     super();
     this.#deps = deps;
-    this.#update = this.add(new Coalescer(pendingWork.trackTimers(deps.clock), INTERVAL, () => this.#send()));
+    this.#update = this.add(new Throttle(pendingWork.trackTimers(deps.clock), INTERVAL, () => this.#send()));
     this.#deadline = this.add(new DeadlineTimer(deps.clock, () => this.#update.request()));
     const ask = (): void => {
       if (this.#sets.length > 0) this.#update.request();

@@ -11,7 +11,7 @@ import type { RenderingsLoader } from '../render/register.ui.ts';
 import { chartLenses, templateSets } from './chartLenses.ui.ts';
 import { podSpecOf, type SetLens } from './placementLens.ts';
 import { type FollowedSet, followedSetsChanged, followSets } from './protocol.ts';
-import { fileLenses, lensesOf, setsIn } from './setLenses.ui.ts';
+import { fileLenses, createSetLenses, setsIn } from './setLenses.ui.ts';
 
 /** How long (ms) CodeLenses wait to find out which nodes a DaemonSet would run on. */
 const TIMEOUT = 300;
@@ -58,7 +58,7 @@ export class SetLenses extends DisposableStore {
       ...sets.flatMap((set, i) => {
         const at = document.positionAt(set.offset);
         const facts = { row: this.#rows.get(keyOf(set.target)), placementPreview: previews[i], live };
-        return lensesOf(commands, set, facts).map((lens) => toCodeLens(lens, at));
+        return createSetLenses(commands, set, facts).map((lens) => toCodeLens(lens, at));
       }),
     ];
   }
@@ -72,7 +72,7 @@ export class SetLenses extends DisposableStore {
       ...chartLenses(document.uri, all, isInChart).map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
       ...templateSets(document.uri, all[0]).flatMap((set) => {
         const row = this.#rows.get(keyOf(set.target));
-        const lenses = row ? lensesOf(commands, set, { row, live: cluster.live }) : [];
+        const lenses = row ? createSetLenses(commands, set, { row, live: cluster.live }) : [];
         return lenses.map((lens) => toCodeLens(lens, document.positionAt(set.offset)));
       }),
     ];

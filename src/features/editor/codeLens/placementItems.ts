@@ -11,7 +11,10 @@ export interface PlacementItem {
   readonly description: string;
 }
 
-/** Lists the nodes that a DaemonSet excludes or that aren't ready, each with its reason. Then lists the nodes on which it runs. */
+/**
+ * Lists the nodes that a DaemonSet excludes or that aren't ready, each with its reason. Then lists the nodes
+ * on which it runs.
+ */
 export function placementItems({
   nodes,
   reaches,

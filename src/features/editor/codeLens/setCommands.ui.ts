@@ -1,5 +1,5 @@
 import type { TextRange } from '../../../base/text.ts';
-import { entriesOf, isAllowed, type Commands } from '../../../host/command.ts';
+import { commandEntries, isAllowed, type Commands } from '../../../host/command.ts';
 import type { CommandId, ManifestSelection } from '../../../host/contributions.ts';
 import type { LiveContext } from '../../../host/liveCluster.ts';
 import { documentAt, nodeAt, stepsWithin } from '../../../manifests/yaml/locate.ts';
@@ -72,7 +72,7 @@ export function allowedCommands(
     updatesOnDelete: row?.updatesOnDelete,
     manager: row?.manager,
   } as const;
-  return entriesOf(commands)
+  return commandEntries(commands)
     .filter(([, entry]) => isAllowed(entry, live, subject))
     .map(([name, entry]) => {
       const manifest = name === 'portForward' ? firstMember(object, target) : target;

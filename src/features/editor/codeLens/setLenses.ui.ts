@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { visible } from '../../../base/visible.ts';
-import { entriesOf, isAllowed, type Commands } from '../../../host/command.ts';
+import { commandEntries, isAllowed, type Commands } from '../../../host/command.ts';
 import type { LiveContext } from '../../../host/liveCluster.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
@@ -32,7 +32,7 @@ export function fileLenses(
   file: unknown,
   live: LiveContext | undefined,
 ): readonly SetLens[] {
-  return entriesOf(commands).flatMap(([name, command]) =>
+  return commandEntries(commands).flatMap(([name, command]) =>
     command.fileLens && isAllowed(command, live)
       ? {
           title: command.title(),
@@ -45,7 +45,7 @@ export function fileLenses(
 }
 
 /** Returns a set's most useful commands, its state, and its nodes if the manifest would change them. */
-export function lensesOf(commands: Commands, set: SetInText, facts: SetFacts): readonly SetLens[] {
+export function createSetLenses(commands: Commands, set: SetInText, facts: SetFacts): readonly SetLens[] {
   const { row, placementPreview } = facts;
   const lenses = allowedCommands(commands, set, facts)
     .filter(({ lens }) => lens?.when(row))

@@ -3,7 +3,9 @@ import { pick } from '../../../host/quickInput.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 import { placementItems } from './placementItems.ts';
 
-/** Lists the nodes on which a manifest's DaemonSet would run, and explains why the other nodes are excluded. */
+/**
+ * Lists the nodes on which a manifest's DaemonSet would run, and explains why the other nodes are excluded.
+ */
 export async function showPlacement(_: object, name?: unknown, placementPreview?: unknown): Promise<void> {
   const items = placementItems(placementPreview as PlacementPreview).map(({ heading, label, description }) =>
     heading ? { label, kind: vscode.QuickPickItemKind.Separator } : { label, description },

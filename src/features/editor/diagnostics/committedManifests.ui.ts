@@ -33,8 +33,9 @@ interface Committed {
 }
 
 /**
- * Reads the last committed version of open files through VS Code's Git extension. A file is read on first use, and again after HEAD
- * changes. Nothing is read if Git is unavailable, if the file is outside a repository, or in Restricted Mode.
+ * Reads the last committed version of open files through VS Code's Git extension. A file is read on first
+ * use, and again after HEAD changes. Nothing is read if Git is unavailable, if the file is outside a
+ * repository, or in Restricted Mode.
  */
 export class CommittedManifests extends DisposableStore {
   readonly #log: (message: string) => void;
@@ -72,7 +73,8 @@ export class CommittedManifests extends DisposableStore {
     try {
       text = await repository.show(into.commit, uri.fsPath);
     } catch {
-      // Assume that the file isn't committed yet. Only Git's error message would distinguish this from other errors.
+      // Assume that the file isn't committed yet. Only Git's error message would distinguish this from other
+      // errors.
     }
     into.manifest = text === undefined ? undefined : parse(text, into.manifest);
     if (!this.isDisposed && this.#files.get(uri.toString()) === into) this.#changed.fire();

@@ -46,7 +46,7 @@ export function registerDiagnostics(deps: DiagnosticsDeps): Disposable {
   const schedule = (): void => {
     nextCheck?.dispose();
     status.showBusy();
-    nextCheck = clock.after(pause, () => check(byScreen()));
+    nextCheck = clock.after(pause, () => check(openManifestsVisibleFirst()));
   };
   const invalidate = (): void => {
     linter.invalidate();
@@ -73,7 +73,7 @@ export function registerDiagnostics(deps: DiagnosticsDeps): Disposable {
     linter.onDidChange(schedule),
     // This event also follows our own diagnostics, so react only if Red Hat's have changed.
     vscode.languages.onDidChangeDiagnostics(() => {
-      const errors = JSON.stringify(byScreen().flatMap(redHatErrors));
+      const errors = JSON.stringify(openManifestsVisibleFirst().flatMap(redHatErrors));
       if (errors !== lastRedHatErrors) schedule();
       lastRedHatErrors = errors;
     }),
@@ -98,7 +98,7 @@ function createDiagnostics(linter: Linter, document: vscode.TextDocument, manife
   });
 }
 
-function byScreen(): readonly vscode.TextDocument[] {
+function openManifestsVisibleFirst(): readonly vscode.TextDocument[] {
   const visible = vscode.window.visibleTextEditors.map((editor) => editor.document);
   return [...new Set([...visible, ...vscode.workspace.textDocuments])].filter(hasManifestLanguage);
 }

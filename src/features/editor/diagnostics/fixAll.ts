@@ -11,8 +11,8 @@ export interface AllFixed {
 }
 
 /**
- * Applies the safe fixes one by one and combines them into one edit. The text is checked again after each fix, because two findings
- * can need the same change. Stops when `hasTime` returns false.
+ * Applies the safe fixes one by one and combines them into one edit. The text is checked again after each
+ * fix, because two findings can need the same change. Stops when `hasTime` returns false.
  */
 export function fixAll(
   text: string,
@@ -30,8 +30,9 @@ export function fixAll(
 }
 
 /**
- * Finds the first error or warning that has a safe fix, and returns that fix's edits. Hints and notes are only suggestions, so they
- * shouldn't change a file on save. Skips fixes that change nothing, because they would block later fixes.
+ * Finds the first error or warning that has a safe fix, and returns that fix's edits. Hints and notes are
+ * only suggestions, so they shouldn't change a file on save. Skips fixes that change nothing, because they
+ * would block later fixes.
  */
 export function safeEdits(text: string, findings: Iterable<Finding>): readonly TextEdit[] | undefined {
   for (const finding of findings) {

@@ -8,11 +8,13 @@ export interface Shown {
 }
 
 /**
- * Keeps a document's previous findings while it can't be parsed, which is common during typing. The findings move with the text, and a
- * finding is dropped if its token was edited. All fixes are dropped, because they belong to the old text.
+ * Keeps a document's previous findings while it can't be parsed, which is common during typing. The findings
+ * move with the text, and a finding is dropped if its token was edited. All fixes are dropped, because they
+ * belong to the old text.
  *
- * If all edited documents are invalid, unchanged documents also keep their findings, because they may refer to objects in the invalid
- * documents. The same applies if the syntax error makes the file look like a template, for example because `{{ }}` is unquoted.
+ * If all edited documents are invalid, unchanged documents also keep their findings, because they may refer
+ * to objects in the invalid documents. The same applies if the syntax error makes the file look like a
+ * template, for example because `{{ }}` is unquoted.
  */
 export function keepFindings(before: Shown, now: Shown): readonly Finding[] {
   const { documents } = now.manifest;

@@ -6,7 +6,7 @@ import { versionText } from '../../../manifests/schema/versions.ts';
 import { largestManifest, manifestLanguages } from '../documents.ui.ts';
 import type { RenderingsLoader } from '../render/register.ui.ts';
 import type { Linter } from './linter.ui.ts';
-import { statusOf, type Status } from './statusWords.ts';
+import { describeCheck, type Status } from './statusText.ts';
 
 const showProblems = 'workbench.actions.view.problems';
 const showOutput: CommandId = 'kubesets.showLog';
@@ -82,7 +82,7 @@ export class LintStatus extends DisposableStore {
     if (rendered || state === 'none') return rendered;
     const omissions = this.#linter.omissions(document);
     const version = versionText(this.#linter.targetVersion(document));
-    return statusOf({ state, findings, unfinished, omissions, largestManifest, version });
+    return describeCheck({ state, findings, unfinished, omissions, largestManifest, version });
   }
 }
 

@@ -6,7 +6,7 @@ import { editScheme } from '../../../host/contributions.ts';
 import type { LintCache } from '../../../manifests/lint/cache.ts';
 import type { LintOptions } from '../../../manifests/lint/lint.ts';
 import type { Finding, SeveritySetting, Fix } from '../../../manifests/lint/rule.ts';
-import type { BuildVerdicts } from '../../../manifests/lint/sources.ts';
+import type { BuildResults } from '../../../manifests/lint/sources.ts';
 import { isValidated } from '../../../manifests/schema/kinds.ts';
 import { parse, type Manifest } from '../../../manifests/yaml/parse.ts';
 import { type Version, newestVersion, parseVersion } from '../../../manifests/schema/versions.ts';
@@ -19,7 +19,7 @@ import { largestManifest, type Documents } from '../documents.ui.ts';
 import { keepFindings, type Shown } from './keepFindings.ts';
 import type { CodeLoader } from '../codeLoader.ts';
 import type { LiveFacts } from './liveFacts.ui.ts';
-import type { LintState } from './statusWords.ts';
+import type { LintState } from './statusText.ts';
 import { isExcluded, type WorkspaceManifests } from '../workspaceManifests.ui.ts';
 
 /** The maximum number of diagnostics that VS Code shows for a file. */
@@ -45,7 +45,7 @@ export class Linter extends DisposableStore {
   readonly #changed = this.add(new Emitter<void>());
   #checked = new WeakMap<vscode.TextDocument, CheckedVersion>();
   #generation = 0;
-  #verdicts: ReadonlyMap<string, readonly BuildVerdicts[]> = new Map();
+  #verdicts: ReadonlyMap<string, readonly BuildResults[]> = new Map();
 
   /** Fires when findings may have changed for a reason other than an edit. */
   readonly onDidChange = this.#changed.event;
@@ -95,7 +95,7 @@ export class Linter extends DisposableStore {
   }
 
   /** Sets what the builds of kustomizations have shown, by the URI of the source. */
-  setBuildVerdicts(verdicts: ReadonlyMap<string, readonly BuildVerdicts[]>): void {
+  setBuildVerdicts(verdicts: ReadonlyMap<string, readonly BuildResults[]>): void {
     if (verdicts.size + this.#verdicts.size === 0) return;
     this.#verdicts = verdicts;
     this.#generation++;
@@ -222,7 +222,7 @@ export class Linter extends DisposableStore {
     if (!code) return undefined;
     const { kustomizations } = new code.Scope(file, scope);
     const findings = code.lint(file, scope, { ...options, maxFindings: mostShown });
-    return code.judgedByBuilds(file, findings, kustomizations, this.#verdicts.get(file.uri) ?? []);
+    return code.reconcileWithBuilds(file, findings, kustomizations, this.#verdicts.get(file.uri) ?? []);
   }
 
   /** Returns all manifests but one. The text in an editor takes precedence over its file. */

@@ -45,7 +45,7 @@ function quickFixProvider(linter: Linter): vscode.CodeActionProvider {
         .filter((finding) => toRange(document, finding.range).intersection(range) !== undefined);
       const fixes = findings.flatMap((finding) =>
         (finding.fixes?.() ?? []).map((fix) =>
-          toAction(document, fix, diagnosticOf(finding, context.diagnostics)),
+          toAction(document, fix, findDiagnostic(finding, context.diagnostics)),
         ),
       );
       // VS Code lists these actions last, because they have no diagnostic.
@@ -67,7 +67,7 @@ function toAction(
   return action;
 }
 
-function diagnosticOf(
+function findDiagnostic(
   finding: Finding,
   diagnostics: readonly vscode.Diagnostic[],
 ): vscode.Diagnostic | undefined {

@@ -21,8 +21,8 @@ export class ServerDiagnostics extends DisposableStore {
   }
 
   /**
-   * Replaces the diagnostics of `document`. There is one outcome for each object of `manifest`, in the same order. Shows nothing if the
-   * document was edited after the apply.
+   * Replaces the diagnostics of `document`. There is one outcome for each object of `manifest`, in the same
+   * order. Shows nothing if the document was edited after the apply.
    */
   show(
     { document, manifest }: { readonly document: vscode.TextDocument; readonly manifest: Manifest },

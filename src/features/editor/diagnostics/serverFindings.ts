@@ -1,5 +1,5 @@
 import type { TextRange } from '../../../base/text.ts';
-import { rangeOf } from '../../../manifests/yaml/locate.ts';
+import { findFieldRange } from '../../../manifests/yaml/locate.ts';
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
 import type { ApplyOutcome } from '../../../plans/model/applyOutcome.ts';
 
@@ -13,8 +13,8 @@ export interface ServerFinding {
 }
 
 /**
- * Maps the errors and warnings from an apply operation to positions in the manifest. There is one outcome for each object, in the same
- * order. Errors without a field are shown at the object's `kind`.
+ * Maps the errors and warnings from an apply operation to positions in the manifest. There is one outcome for
+ * each object, in the same order. Errors without a field are shown at the object's `kind`.
  */
 export function serverFindings(
   manifest: Manifest,
@@ -23,13 +23,13 @@ export function serverFindings(
   const objects = manifest.documents.flatMap((document) => document.objects);
   return outcomes.flatMap((outcome, i) => {
     const object = objects[i];
-    return object ? findingsOf(object, outcome) : [];
+    return object ? locateOutcome(object, outcome) : [];
   });
 }
 
-function findingsOf(object: KubeObject, outcome: ApplyOutcome): readonly ServerFinding[] {
+function locateOutcome(object: KubeObject, outcome: ApplyOutcome): readonly ServerFinding[] {
   const put = (severity: ServerFinding['severity'], field: string, message: string): ServerFinding => ({
-    range: rangeOf(object, field),
+    range: findFieldRange(object, field),
     severity,
     message,
     field,

@@ -75,7 +75,10 @@ function startsValue(text: string, offset: number): boolean {
   return /[:,[{-] $/.test(text.slice(Math.max(0, offset - 2), offset));
 }
 
-/** Returns whether to offer fields and enum values. By default, they aren't offered if Red Hat's YAML extension does that. */
+/**
+ * Returns whether to offer fields and enum values. By default, they aren't offered if Red Hat's YAML
+ * extension does that.
+ */
 function offersFields(document: vscode.TextDocument): boolean {
   const setting = vscode.workspace
     .getConfiguration('kubesets.completion', document)

@@ -28,7 +28,7 @@ type Providers = vscode.DefinitionProvider &
 
 /** Provides definitions, references, links and renaming in manifests. Loads nothing for other YAML. */
 export function registerNames(deps: NamesDeps): Disposable {
-  const providers = providersOf(deps);
+  const providers = createProviders(deps);
   const store = new DisposableStore();
   store.add(vscode.languages.registerDefinitionProvider(manifestLanguages, providers));
   store.add(vscode.languages.registerReferenceProvider(manifestLanguages, providers));
@@ -38,7 +38,7 @@ export function registerNames(deps: NamesDeps): Disposable {
   return store;
 }
 
-function providersOf({ linter, loader }: NamesDeps): Providers {
+function createProviders({ linter, loader }: NamesDeps): Providers {
   const open = async (
     document: vscode.TextDocument,
     token: vscode.CancellationToken,
@@ -76,14 +76,14 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
     async provideReferences(document, position, { includeDeclaration }, token) {
       const at = await open(document, token, position);
       if (!at) return undefined;
-      return sameAs(at)
+      return findOccurrences(at)
         .filter(({ role }) => includeDeclaration || role === 'reference')
         .map((use) => toLocation(use.file, at.code.placeOf(use)));
     },
     async provideDocumentHighlights(document, position, token) {
       const at = await open(document, token, position);
       if (!at) return undefined;
-      return sameAs(at)
+      return findOccurrences(at)
         .filter(({ file }) => file.uri === at.uri)
         .map((use) => new vscode.DocumentHighlight(toRange(document, at.code.placeOf(use)), highlight(use)));
     },
@@ -118,7 +118,7 @@ function providersOf({ linter, loader }: NamesDeps): Providers {
 }
 
 /** Returns all occurrences of the name at the offset, without duplicate positions. */
-function sameAs({ code, files, uri, offset }: Opened): readonly Occurrence[] {
+function findOccurrences({ code, files, uri, offset }: Opened): readonly Occurrence[] {
   const names = new code.Names(files);
   const occurrence = names.at(uri, offset);
   const unique = new Map<string, Occurrence>();

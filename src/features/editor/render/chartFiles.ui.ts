@@ -34,7 +34,7 @@ export async function ifFound<T>(read: Thenable<T>): Promise<T | undefined> {
 }
 
 /** Returns the folder of the outermost chart that has this template, values file or `Chart.yaml`. */
-export async function chartOf(file: vscode.Uri): Promise<vscode.Uri | undefined> {
+export async function findChartFolder(file: vscode.Uri): Promise<vscode.Uri | undefined> {
   if (file.scheme !== 'file') return undefined;
   const isMetadata = isValuesFile(file) || /\/(?:Chart\.yaml|values\.schema\.json)$/.test(file.path);
   if (!isMetadata && !file.path.includes('/templates/')) return undefined;

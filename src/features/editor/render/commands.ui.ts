@@ -41,7 +41,9 @@ export async function selectValuesFiles(deps: Deps, file?: unknown): Promise<voi
   const folder = (await selectedChart(deps, file)).input.uri;
   const before = deps.choices.chart(folder);
   const browse = { label: vscode.l10n.t('Browse…'), uri: undefined };
-  const known = new Map([...before.values, ...(await valuesFilesOf(folder))].map((uri) => [uri.fsPath, uri]));
+  const known = new Map(
+    [...before.values, ...(await findValuesFiles(folder))].map((uri) => [uri.fsPath, uri]),
+  );
   const choices = [...known.values()].map((uri) => ({
     label: uri.path.split('/').at(-1) ?? '',
     description: vscode.workspace.asRelativePath(vscode.Uri.joinPath(uri, '..')),
@@ -111,7 +113,7 @@ export async function checkUpgrade(deps: Deps, file?: unknown): Promise<void> {
 }
 
 /** Returns the values files of a chart, followed by those in the workspace that belong to no chart. */
-async function valuesFilesOf(folder: vscode.Uri): Promise<readonly vscode.Uri[]> {
+async function findValuesFiles(folder: vscode.Uri): Promise<readonly vscode.Uri[]> {
   const excluded = '**/{node_modules,templates,crds}/**';
   const own = await vscode.workspace.findFiles(
     new vscode.RelativePattern(folder, '{*,*/*}.{yaml,yml}'),

@@ -1,5 +1,5 @@
-// The extension host keeps the facts about the cluster current, and outputs are linted in the worker. So the worker notes what the rules
-// ask, and gets the answers with the next request.
+// The extension host keeps the facts about the cluster current, and outputs are linted in the worker. So the
+// worker notes what the rules ask, and gets the answers with the next request.
 import type { ClusterFacts } from '../../../manifests/lint/facts.ts';
 
 /** Asks for the keys of an object, or without a name, for the names of objects. */

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { memo } from '../../../base/memo.ts';
 import { LineMap, type TextRange } from '../../../base/text.ts';
-import { withDoubt } from '../../../manifests/lint/rule.ts';
+import { withUncertainty } from '../../../manifests/lint/rule.ts';
 import { scalarAt, stringAt } from '../../../manifests/yaml/nodes.ts';
 import { parse, type KubeObject } from '../../../manifests/yaml/parse.ts';
 import { BuildOutput } from '../../../render/buildOutput.ts';
@@ -18,7 +18,7 @@ import type {
   PositionRange,
   ReportedFinding,
   UpgradeCheck,
-  UpgradeVerdict,
+  UpgradeResult,
 } from './protocol.ts';
 import { upgradedObjects, upgradeFindings, type UpgradeFinding } from './upgrade.ts';
 
@@ -34,7 +34,7 @@ type OutputFinding = TracedFinding & Pick<UpgradeFinding, 'remedy'>;
 export class OpenOutput {
   readonly #output: ChartOutput | BuildOutput;
   readonly #lineMaps = new Map<string, LineMap>();
-  #verdicts: readonly (readonly [KubeObject, UpgradeVerdict])[] = [];
+  #verdicts: readonly (readonly [KubeObject, UpgradeResult])[] = [];
   #findings = new Map<string, OutputFinding>();
 
   constructor(output: ChartOutput | BuildOutput) {
@@ -61,8 +61,8 @@ export class OpenOutput {
       charts: charts
         .filter(({ error }) => error === undefined)
         .map((chart) => ({ owner: chart.use?.owner, label: chartLabel(chart) })),
-      gaps: output.gaps,
-      sets: output instanceof ChartOutput ? setsOf(output) : [],
+      skippedSources: output.skippedSources,
+      sets: output instanceof ChartOutput ? summarizeSets(output) : [],
       templates: output instanceof ChartOutput ? [...output.printedTemplates()] : [],
     };
   }
@@ -106,7 +106,7 @@ export class OpenOutput {
    * @param judge returns one verdict for each object, or undefined if the result no longer counts
    */
   async checkUpgrade(
-    judge: (objects: readonly KubeObject[]) => Promise<readonly UpgradeVerdict[] | undefined>,
+    judge: (objects: readonly KubeObject[]) => Promise<readonly UpgradeResult[] | undefined>,
   ): Promise<UpgradeCheck | null> {
     const objects = this.#output instanceof ChartOutput ? upgradedObjects(this.#output) : [];
     const verdicts = await judge(objects);
@@ -122,12 +122,12 @@ export class OpenOutput {
   #failures(): readonly UpgradeFinding[] {
     // Most releases have values of their own. Without them, a difference may be only apparent.
     const hasValues = this.#output instanceof ChartOutput && this.#output.chart.values.length > 0;
-    const doubt = hasValues
+    const uncertainty = hasValues
       ? undefined
       : l10n.t('If the release has more values than values.yaml, run Select Values Files.');
     return this.#verdicts
       .flatMap(([object, verdict]) => upgradeFindings(object, verdict))
-      .map((finding) => withDoubt(finding, doubt));
+      .map((finding) => withUncertainty(finding, uncertainty));
   }
 
   #reported(key: string, finding: OutputFinding): ReportedFinding {
@@ -166,7 +166,7 @@ function chartLabel({ chart, files }: ChartOutput): string {
   return ['name', 'version'].map((key) => scalarAt(root, key)?.text).join(' ');
 }
 
-function setsOf(output: ChartOutput): OutputSummary['sets'] {
+function summarizeSets(output: ChartOutput): OutputSummary['sets'] {
   const sets = output.objects.filter(
     ({ apiVersion, kind }) => apiVersion.startsWith('apps/') && isSetKind(kind),
   );

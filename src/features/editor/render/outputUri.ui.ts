@@ -14,7 +14,7 @@ export function outputUri({ type, uri, values, isExtra }: RenderInput): vscode.U
 }
 
 /** Reverses {@link outputUri}, without the user's choices. */
-export function inputOf({ query }: vscode.Uri): RenderInput {
+export function parseOutputUri({ query }: vscode.Uri): RenderInput {
   const [type, uri, ...values] = JSON.parse(query) as [RenderInput['type'], string, ...string[]];
   return { type, uri: vscode.Uri.parse(uri), values: values.map((value) => vscode.Uri.parse(value)) };
 }

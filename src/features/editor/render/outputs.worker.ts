@@ -2,13 +2,13 @@ import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { cancelled } from '../../../base/errors.ts';
 import type { Env } from '../../../kube/auth/types.ts';
-import { textOf } from '../../../render/files.worker.ts';
+import { readTextFile } from '../../../render/files.worker.ts';
 import { applicationReleases } from '../../../render/gitops/applications.worker.ts';
 import { ChartCache } from '../../../render/helm/chartCache.worker.ts';
 import type { RemoteChart } from '../../../render/protocol.ts';
 import { Renderer } from '../../../render/renderer.worker.ts';
 import { Repositories } from '../../../render/repository.worker.ts';
-import { fileOf } from '../../../render/trace.ts';
+import { parseLazily } from '../../../render/trace.ts';
 import { OpenOutput } from './openOutput.worker.ts';
 import type { OutputSummary, RenderRequest } from './protocol.ts';
 
@@ -31,11 +31,12 @@ export class Outputs {
       if (signal.aborted) throw cancelled();
       if (this.#unread === repositories) this.#unread = undefined;
       const cache = new ChartCache(this.#env, { mayDownload: false });
-      const output = await outputOf(
+      const output = await renderOutput(
         request,
         new Renderer({ ...request, env: this.#env, repositories, cache, signal }),
       );
-      if ('reason' in output) return { sources: [], charts: [], gaps: [output], sets: [], templates: [] };
+      if ('reason' in output)
+        return { sources: [], charts: [], skippedSources: [output], sets: [], templates: [] };
       const open = new OpenOutput(output);
       this.open.set(request.id, open);
       return open.summary();
@@ -58,16 +59,18 @@ export class Outputs {
     const cache = new ChartCache(this.#env, { mayDownload: true });
     const reasons = new Set<string>();
     for (const chart of charts) {
-      const result = await cache.folderOf(chart, signal);
+      const result = await cache.findOrDownload(chart, signal);
       if (typeof result !== 'string') reasons.add(result.reason);
     }
     return [...reasons];
   }
 }
 
-async function outputOf({ type, path, chart, values, release }: RenderRequest, renderer: Renderer) {
+async function renderOutput({ type, path, chart, values, release }: RenderRequest, renderer: Renderer) {
   if (type === 'chart') return renderer.chart({ folder: path, values, release });
   if (type === 'kustomization') return renderer.kustomization(path);
   if (chart) return renderer.values(chart, [path]);
-  return renderer.manifest(fileOf({ uri: pathToFileURL(path).href, text: (await textOf(path)) ?? '' }));
+  return renderer.manifest(
+    parseLazily({ uri: pathToFileURL(path).href, text: (await readTextFile(path)) ?? '' }),
+  );
 }

@@ -3,8 +3,8 @@ import type { ManifestSelection } from '../../../host/contributions.ts';
 import type { FieldCause, ManifestObject } from '../../../kube/api/types.ts';
 import type { LintOptions } from '../../../manifests/lint/lint.ts';
 import type { Finding } from '../../../manifests/lint/rule.ts';
-import type { BuildVerdicts } from '../../../manifests/lint/sources.ts';
-import type { Gap, Release, RemoteChart } from '../../../render/protocol.ts';
+import type { BuildResults } from '../../../manifests/lint/sources.ts';
+import type { SkippedSource, Release, RemoteChart } from '../../../render/protocol.ts';
 import { notification, request } from '../../../rpc/messages.ts';
 import type { SetKind } from '../../../state/objects/refs.ts';
 import type { Lookup } from '../../../state/protocol.ts';
@@ -31,8 +31,8 @@ export interface OutputSummary {
   /** The URIs of the user's files. */
   readonly sources: readonly string[];
   /** The charts that were rendered, with labels such as `db 1.2.3`. */
-  readonly charts: readonly (Pick<Gap, 'owner'> & { readonly label: string })[];
-  readonly gaps: readonly Gap[];
+  readonly charts: readonly (Pick<SkippedSource, 'owner'> & { readonly label: string })[];
+  readonly skippedSources: readonly SkippedSource[];
   /** The first sets of a chart, each with its YAML and its start in a template. */
   readonly sets: readonly (ChartSet & {
     readonly text: string;
@@ -79,7 +79,7 @@ export interface LintReport {
   /** The number of further findings, not counting hints. */
   readonly omitted: number;
   /** By the URI of the source. */
-  readonly verdicts: readonly (readonly [string, BuildVerdicts])[];
+  readonly verdicts: readonly (readonly [string, BuildResults])[];
   readonly questions: readonly FactQuestion[];
 }
 
@@ -117,7 +117,7 @@ export interface LiveRelease extends Release {
 export type ObjectName = Omit<ManifestObject, 'text'>;
 
 /** What is known about upgrading one object. */
-export interface UpgradeVerdict {
+export interface UpgradeResult {
   /** The live object as JSON, without its status and most of its metadata. */
   readonly live?: string;
   /** The reasons why the upgrade would fail. Absent if the server wasn't asked, or couldn't answer. */

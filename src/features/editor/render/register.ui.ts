@@ -6,7 +6,7 @@ import { renderedScheme } from '../../../host/contributions.ts';
 import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
 import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
-import { chartOf, hasChartValues, isValuesFile } from './chartFiles.ui.ts';
+import { findChartFolder, hasChartValues, isValuesFile } from './chartFiles.ui.ts';
 import type { Renderings, RenderingsDeps } from './renderings.ui.ts';
 
 /** The objects that Flux finds by name, wherever they are. */
@@ -19,8 +19,8 @@ export interface RenderingsLoader extends Disposable {
 }
 
 /**
- * Renders charts and kustomizations when one of their files is saved, in a trusted workspace. Opening a file does that only if the worker
- * is already running. The code is loaded on first use.
+ * Renders charts and kustomizations when one of their files is saved, in a trusted workspace. Opening a file
+ * does that only if the worker is already running. The code is loaded on first use.
  */
 export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): RenderingsLoader {
   const { documents, workspace, worker, cluster, choices, log } = deps;
@@ -35,7 +35,8 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
   const mayBeSource = async (document: vscode.TextDocument): Promise<boolean> => {
     const { uri } = document;
     const isChosen = choices.chartsWith(uri).length > 0 || choices.remoteChart(uri) !== undefined;
-    if (isChosen || isKustomization(uri.path) || isValuesFile(uri) || (await chartOf(uri))) return true;
+    if (isChosen || isKustomization(uri.path) || isValuesFile(uri) || (await findChartFolder(uri)))
+      return true;
     const manifest = documents.get(document);
     if (!manifest) return false;
     if (needsRendering(manifest)) return true;
@@ -100,7 +101,7 @@ async function setContextKeys(documents: RenderingsDeps['documents'], loaded?: R
   const keys = { isChart: false, canRender: false, mayBeValues: false };
   if (document?.uri.scheme === 'file' && vscode.workspace.isTrusted) {
     const { uri } = document;
-    const isInChart = (await chartOf(uri)) !== undefined;
+    const isInChart = (await findChartFolder(uri)) !== undefined;
     if (document !== vscode.window.activeTextEditor?.document) return;
     const manifest = documents.get(document);
     const type = loaded?.of(uri)[0]?.input.type;

@@ -6,7 +6,10 @@ import type { ChartSet, LiveRelease } from './protocol.ts';
 const PLACEHOLDER = 'release-name';
 
 /** Returns the releases that have a set of a chart, sorted by namespace and name. */
-export function releasesOf(wanted: readonly ChartSet[], sets: readonly SetObject[]): readonly LiveRelease[] {
+export function findReleases(
+  wanted: readonly ChartSet[],
+  sets: readonly SetObject[],
+): readonly LiveRelease[] {
   const found = new Map<string, SetObject[]>();
   for (const set of sets) {
     const release = releaseOf(set);

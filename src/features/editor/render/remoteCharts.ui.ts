@@ -12,7 +12,7 @@ import type { RemoteChart } from '../../../render/protocol.ts';
 import { sourceOf } from './commands.ui.ts';
 import { outputRequests } from './protocol.ts';
 import type { RenderingsLoader } from './register.ui.ts';
-import { gapsOf } from './renderedStatus.ui.ts';
+import { skippedSourcesOf } from './renderedStatus.ui.ts';
 
 interface Deps {
   readonly renderings: RenderingsLoader;
@@ -36,7 +36,9 @@ export async function checkValues(deps: Deps, file?: unknown): Promise<void> {
   for (const rendering of followed) rendering.update();
   await settled();
   const charts = new Map(
-    gapsOf(followed).flatMap(({ download }) => (download ? [[chartAddress(download), download]] : [])),
+    skippedSourcesOf(followed).flatMap(({ download }) =>
+      download ? [[chartAddress(download), download]] : [],
+    ),
   );
   if (charts.size > 0) {
     await confirmDownload([...charts.values()]);
@@ -53,7 +55,7 @@ export async function checkValues(deps: Deps, file?: unknown): Promise<void> {
   }
   const error = followed.find((rendering) => rendering.error)?.error;
   if (error) throw error;
-  const gap = gapsOf(followed).find(({ chart }) => chart !== undefined);
+  const gap = skippedSourcesOf(followed).find(({ chart }) => chart !== undefined);
   if (gap) throw uncheckedError(`${gap.chart}: ${gap.reason}`);
   const hasCharts = followed.some(({ output }) => output?.charts.length);
   if (!hasCharts) throw uncheckedError(vscode.l10n.t('no chart could be rendered for this file'));
@@ -95,7 +97,7 @@ async function askForChart(before: RemoteChart | undefined): Promise<RemoteChart
     prompt: vscode.l10n.t('Repository, name and optional version. Examples: {0}', examples),
     value: before ? chartAddress(before) : '',
     ignoreFocusOut: true,
-    problemOf: (text) =>
+    validate: (text) =>
       parseChartAddress(text.trim()) ? undefined : vscode.l10n.t('Use an address like these: {0}', examples),
   });
   return parseChartAddress(address.trim());

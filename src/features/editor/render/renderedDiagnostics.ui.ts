@@ -50,7 +50,7 @@ export class RenderedDiagnostics extends DisposableStore {
       const uri = vscode.Uri.parse(source);
       const shown = mergedOverlays(source, findings);
       this.#shown.set(uri.fsPath, shown);
-      this.#collection.set(uri, shown.map(diagnosticOf));
+      this.#collection.set(uri, shown.map(createDiagnostic));
     }
   }
 }
@@ -59,7 +59,7 @@ function toRange({ start, end }: PositionRange): vscode.Range {
   return new vscode.Range(start.line, start.character, end.line, end.character);
 }
 
-function diagnosticOf(finding: Shown): vscode.Diagnostic {
+function createDiagnostic(finding: Shown): vscode.Diagnostic {
   const { via, rendered, rendering } = finding;
   const related: vscode.DiagnosticRelatedInformation[] = [];
   const add = (uri: vscode.Uri, range: PositionRange, message: string): void =>
@@ -85,7 +85,7 @@ async function quickFixes(
 ): Promise<readonly vscode.CodeAction[]> {
   const quickFix = (title: string, effect: Pick<vscode.CodeAction, 'edit' | 'command'>): vscode.CodeAction =>
     Object.assign(new vscode.CodeAction(title, vscode.CodeActionKind.QuickFix), effect, {
-      diagnostics: [diagnosticOf(finding)],
+      diagnostics: [createDiagnostic(finding)],
     });
   const replacements = await finding.rendering.fixes(finding, document.getText());
   const edits = replacements.map(({ title, text }) => {
@@ -94,11 +94,11 @@ async function quickFixes(
     return quickFix(title, { edit });
   });
   // After an edit, the finding is outdated until the file is saved.
-  const command = document.isDirty ? undefined : remedyOf(finding);
+  const command = document.isDirty ? undefined : remedyCommand(finding);
   return command ? [...edits, quickFix(command.title, { command })] : edits;
 }
 
-function remedyOf({
+function remedyCommand({
   remedy,
   rendered,
   rendering,

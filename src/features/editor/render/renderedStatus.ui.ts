@@ -6,9 +6,9 @@ import { isValidated } from '../../../manifests/schema/kinds.ts';
 import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
 import type { KubeObject, Manifest } from '../../../manifests/yaml/parse.ts';
 import { declaresRelease } from '../../../render/gitops/releaseKinds.ts';
-import type { Gap } from '../../../render/protocol.ts';
+import type { SkippedSource } from '../../../render/protocol.ts';
 import { omissionsIn } from '../diagnostics/omissions.ts';
-import { checkedStatus, uncheckedStatus, type Status } from '../diagnostics/statusWords.ts';
+import { checkedStatus, uncheckedStatus, type Status } from '../diagnostics/statusText.ts';
 import { hasChartValues } from './chartFiles.ui.ts';
 import type { Rendering } from './rendering.ui.ts';
 
@@ -23,7 +23,7 @@ export function renderedStatus(
     return { severity: 'information', opens: 'problems' };
   const objects =
     manifest?.templated === false ? manifest.documents.flatMap((document) => document.objects) : [];
-  const { how, problem, canDownload } = accountOf(file, manifest, objects, renderings);
+  const { how, problem, canDownload } = summarizeCheck(file, manifest, objects, renderings);
   if (how === undefined && problem === undefined) return undefined;
   const isPlain = objects.some(isValidated);
   const omitted = Math.max(...renderings.map(({ report }) => report.omitted));
@@ -36,12 +36,12 @@ export function renderedStatus(
   return canDownload ? { ...status, opens: 'values' } : status;
 }
 
-function accountOf(
+function summarizeCheck(
   file: vscode.Uri,
   manifest: Manifest | undefined,
   objects: readonly KubeObject[],
   renderings: readonly Rendering[],
-): Account {
+): CheckSummary {
   const names = objects.filter(declaresRelease).map(({ name = '' }) => name);
   const isOfChart = renderings.some(({ input }) => input.type === 'chart' || input.chart !== undefined);
   const hasOnlyValues = objects.length === 0 && renderings.some(({ input }) => input.type === 'file');
@@ -58,11 +58,11 @@ function hasErrorsElsewhere({ fsPath }: vscode.Uri, renderings: readonly Renderi
   return errors.some(({ uri }) => vscode.Uri.parse(uri).fsPath !== fsPath);
 }
 
-export function gapsOf(renderings: readonly Rendering[]): readonly Gap[] {
-  return renderings.flatMap(({ output }) => output?.gaps ?? []);
+export function skippedSourcesOf(renderings: readonly Rendering[]): readonly SkippedSource[] {
+  return renderings.flatMap(({ output }) => output?.skippedSources ?? []);
 }
 
-interface Account {
+interface CheckSummary {
   /** Absent if nothing was checked. */
   readonly how?: string | undefined;
   readonly problem?: string | undefined;
@@ -70,16 +70,22 @@ interface Account {
 }
 
 /** @param names those of the file's objects that declare releases */
-function aboutCharts(file: vscode.Uri, names: readonly string[], renderings: readonly Rendering[]): Account {
+function aboutCharts(
+  file: vscode.Uri,
+  names: readonly string[],
+  renderings: readonly Rendering[],
+): CheckSummary {
   const outputs = renderings.flatMap(({ output }) => output ?? []);
-  const gaps = gapsOf(renderings).filter(({ chart }) => chart !== undefined);
+  const skippedSources = skippedSourcesOf(renderings).filter(({ chart }) => chart !== undefined);
   const rendered = outputs.flatMap((output) => output.charts);
   // An overlay can have other releases, too. If it renames them, all count.
-  const isNamed = ({ owner = '' }: Pick<Gap, 'owner'>): boolean => names.includes(owner);
-  const isOwn = [...gaps, ...rendered].some(isNamed) ? isNamed : () => true;
-  const gap = gaps.find(isOwn);
-  const problem = gap ? vscode.l10n.t('Skipped {0}: {1}', gap.chart ?? '', gap.reason) : errorOf(renderings);
-  const canDownload = gap?.download !== undefined;
+  const isNamed = ({ owner = '' }: Pick<SkippedSource, 'owner'>): boolean => names.includes(owner);
+  const isOwn = [...skippedSources, ...rendered].some(isNamed) ? isNamed : () => true;
+  const skippedSource = skippedSources.find(isOwn);
+  const problem = skippedSource
+    ? vscode.l10n.t('Skipped {0}: {1}', skippedSource.chart ?? '', skippedSource.reason)
+    : errorOf(renderings);
+  const canDownload = skippedSource?.download !== undefined;
   const charts = [...new Set(rendered.filter(isOwn).map(({ label }) => label))];
   if (charts.length === 0) {
     const hasFailed = outputs.some(({ error }) => error !== undefined);
@@ -100,10 +106,10 @@ function aboutCharts(file: vscode.Uri, names: readonly string[], renderings: rea
   return { how: vscode.l10n.t('Rendered on save with {0}', shortListText(charts)), problem, canDownload };
 }
 
-function aboutBuilds(renderings: readonly Rendering[]): Account {
+function aboutBuilds(renderings: readonly Rendering[]): CheckSummary {
   const nameOf = ({ input }: Rendering): string => vscode.workspace.asRelativePath(input.uri);
   const reasonOf = (build: Rendering) =>
-    errorOf([build]) ?? gapsOf([build]).find(({ chart }) => chart === undefined)?.reason;
+    errorOf([build]) ?? skippedSourcesOf([build]).find(({ chart }) => chart === undefined)?.reason;
   const built = renderings.filter((build) => reasonOf(build) === undefined);
   const failed = renderings.find((build) => !built.includes(build));
   return {

@@ -93,7 +93,10 @@ export class Rendering implements vscode.Disposable {
     if (!this.output && !this.error) await this.settled();
     const { output, error } = this;
     const text = output && (await this.#deps.worker.request(outputRequests.text, { id: output.id }));
-    return text || (error?.message ?? output?.error ?? output?.gaps[0]?.reason ?? '').replace(/^/gm, '# ');
+    return (
+      text ||
+      (error?.message ?? output?.error ?? output?.skippedSources[0]?.reason ?? '').replace(/^/gm, '# ')
+    );
   }
 
   /** Returns the replacements for a finding's range, if its source still has this text. */
@@ -128,8 +131,8 @@ export class Rendering implements vscode.Disposable {
   }
 
   /**
-   * Renders again, and sends the objects to the server as a dry run. Only a command may call this. The server's findings stay until the
-   * chart or its release changes.
+   * Renders again, and sends the objects to the server as a dry run. Only a command may call this. The
+   * server's findings stay until the chart or its release changes.
    * @throws UserError if there is nothing to check, or the server can't be reached
    */
   async checkUpgrade(token: vscode.CancellationToken): Promise<UpgradeCheck & { readonly release: Release }> {

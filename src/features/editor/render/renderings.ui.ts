@@ -12,17 +12,17 @@ import { notify } from '../../../host/notify.ts';
 import { workspacePaths } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import type { Finding } from '../../../manifests/lint/rule.ts';
-import type { BuildVerdicts } from '../../../manifests/lint/sources.ts';
+import type { BuildResults } from '../../../manifests/lint/sources.ts';
 import { kustomizationsIn } from '../../../manifests/workspace/scope.ts';
 import { needsRendering } from '../../../render/gitops/releaseKinds.ts';
 import { onDidChangeLintSettings, type Linter } from '../diagnostics/linter.ui.ts';
 import type { LiveFacts } from '../diagnostics/liveFacts.ui.ts';
-import type { Status } from '../diagnostics/statusWords.ts';
+import type { Status } from '../diagnostics/statusText.ts';
 import type { Documents } from '../documents.ui.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
-import { chartOf, isValuesFile } from './chartFiles.ui.ts';
+import { findChartFolder, isValuesFile } from './chartFiles.ui.ts';
 import { RenderedDiagnostics } from './renderedDiagnostics.ui.ts';
-import { outputUri, inputOf } from './outputUri.ui.ts';
+import { outputUri, parseOutputUri } from './outputUri.ui.ts';
 import { outputRequests } from './protocol.ts';
 import { renderedStatus } from './renderedStatus.ui.ts';
 import { Rendering, type RenderInput } from './rendering.ui.ts';
@@ -141,7 +141,7 @@ export class Renderings extends DisposableStore {
   async textOf(uri: vscode.Uri): Promise<string> {
     if (!vscode.workspace.isTrusted)
       return `# ${vscode.l10n.t("Charts aren't rendered in Restricted Mode.")}\n`;
-    this.#set(uri, [this.#withChoices(inputOf(uri))]);
+    this.#set(uri, [this.#withChoices(parseOutputUri(uri))]);
     const [rendering] = this.of(uri);
     return (await rendering?.text()) ?? '';
   }
@@ -149,7 +149,7 @@ export class Renderings extends DisposableStore {
   async #inputsOf(document: vscode.TextDocument): Promise<readonly RenderInput[]> {
     const { choices, workspace, documents, linter, worker } = this.#deps;
     const { uri } = document;
-    if (uri.scheme === renderedScheme) return [this.#withChoices(inputOf(uri))];
+    if (uri.scheme === renderedScheme) return [this.#withChoices(parseOutputUri(uri))];
     const chart = (folder: vscode.Uri, values: readonly vscode.Uri[] = []): RenderInput =>
       this.#withChoices({ type: 'chart', uri: folder, values });
     const file = (source: vscode.Uri): RenderInput =>
@@ -157,7 +157,7 @@ export class Renderings extends DisposableStore {
     if (choices.remoteChart(uri)) return [file(uri)];
     const chosenBy = choices.chartsWith(uri);
     if (chosenBy.length > 0) return chosenBy.map((folder) => chart(folder));
-    const folder = await chartOf(uri);
+    const folder = await findChartFolder(uri);
     if (folder) {
       const inner = uri.path.slice(folder.path.length);
       const isExtra = isValuesFile(uri) && !/^\/values\.yaml$|^\/charts\/|\/templates\//.test(inner);
@@ -245,7 +245,7 @@ export class Renderings extends DisposableStore {
 
   #show(): void {
     this.#diagnostics.show(this.#all);
-    const verdicts = new Map<string, BuildVerdicts[]>();
+    const verdicts = new Map<string, BuildResults[]>();
     for (const [uri, verdict] of this.#all.flatMap(({ report }) => report.verdicts))
       addTo(verdicts, vscode.Uri.parse(uri).toString(), verdict);
     this.#deps.linter.setBuildVerdicts(verdicts);

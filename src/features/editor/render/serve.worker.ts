@@ -11,9 +11,9 @@ import {
   outputRequests,
   releaseRequests,
   type ObjectName,
-  type UpgradeVerdict,
+  type UpgradeResult,
 } from './protocol.ts';
-import { releasesOf } from './releases.ts';
+import { findReleases } from './releases.ts';
 import { readLive, tryUpgrade } from './tryUpgrade.worker.ts';
 
 export function serveRendering({ router, sessions, log }: Services, env: Env): void {
@@ -34,11 +34,11 @@ export function serveRendering({ router, sessions, log }: Services, env: Env): v
 
   router.on(releaseRequests.find, (wanted) => {
     const session = liveSession(sessions);
-    return session ? releasesOf(wanted, session.store.sets(session.namespaces)) : null;
+    return session ? findReleases(wanted, session.store.sets(session.namespaces)) : null;
   });
   const checkUpgrade = (
     id: number,
-    judge: (session: Session, objects: readonly KubeObject[]) => Promise<readonly UpgradeVerdict[]>,
+    judge: (session: Session, objects: readonly KubeObject[]) => Promise<readonly UpgradeResult[]>,
   ) => {
     const session = liveSession(sessions);
     const output = outputs?.open.get(id);

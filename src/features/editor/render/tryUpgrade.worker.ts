@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/errors.ts';
 import type { Log } from '../../../base/log.ts';
 import { memo } from '../../../base/memo.ts';
-import { objectPath, resourceOf } from '../../../kube/api/discovery.ts';
+import { objectPath, discoverResource } from '../../../kube/api/discovery.ts';
 import { listNames } from '../../../kube/api/list.ts';
 import { apiPath } from '../../../kube/api/paths.ts';
 import { getObject } from '../../../kube/api/typedClients.ts';
@@ -12,7 +12,7 @@ import { ApiError } from '../../../kube/http/serverErrors.ts';
 import { knownKind } from '../../../manifests/schema/kinds.ts';
 import { applyCauses, FATAL } from '../../../plans/steps/helpers/serverSideApply.worker.ts';
 import type { Release } from '../../../render/protocol.ts';
-import type { ObjectName, UpgradeVerdict } from './protocol.ts';
+import type { ObjectName, UpgradeResult } from './protocol.ts';
 import { IMMUTABLE } from './upgrade.ts';
 
 interface Options {
@@ -21,8 +21,9 @@ interface Options {
 }
 
 /**
- * Reads the live objects of a chart. A template can put any text into a name, a namespace or a kind. So this lists built-in kinds in
- * namespaces that the session knows, and requests only names that the server has listed.
+ * Reads the live objects of a chart. A template can put any text into a name, a namespace or a kind. So this
+ * lists built-in kinds in namespaces that the session knows, and requests only names that the server has
+ * listed.
  * @throws UserError if the server can't be reached
  */
 export function readLive(
@@ -30,13 +31,13 @@ export function readLive(
   release: Release,
   objects: readonly ObjectName[],
   { signal, log, namespaces }: Options & { readonly namespaces: ReadonlySet<string> },
-): Promise<readonly UpgradeVerdict[]> {
+): Promise<readonly UpgradeResult[]> {
   const lists = new Map<string, ReturnType<typeof listNames>>();
-  return verdictsOf(objects, log, async (object) => {
+  return checkEach(objects, log, async (object) => {
     const known = knownKind(object.apiVersion, object.kind);
     const namespace = known?.namespaced ? (object.namespace ?? release.namespace) : undefined;
     if (!known || (namespace !== undefined && !namespaces.has(namespace))) return {};
-    const resource = (await resourceOf(client, known, signal)).name;
+    const resource = (await discoverResource(client, known, signal)).name;
     const path = apiPath(known.apiVersion, resource, { namespace });
     const { names } = await memo(lists, path, () => listNames({ client, path, signal }, Infinity));
     const { name } = object;
@@ -47,8 +48,8 @@ export function readLive(
 }
 
 /**
- * Sends each object as Helm would in an upgrade, but as a dry run. An object has no `refusals` if the user may not change it, or if its
- * kind or namespace doesn't exist yet.
+ * Sends each object as Helm would in an upgrade, but as a dry run. An object has no `refusals` if the user
+ * may not change it, or if its kind or namespace doesn't exist yet.
  * @throws UserError if the server can't be reached
  */
 export function tryUpgrade(
@@ -56,8 +57,8 @@ export function tryUpgrade(
   release: Release,
   objects: readonly ManifestObject[],
   { signal, log }: Options,
-): Promise<readonly UpgradeVerdict[]> {
-  return verdictsOf(objects, log, async (object) => {
+): Promise<readonly UpgradeResult[]> {
+  return checkEach(objects, log, async (object) => {
     const { path } = await objectPath(client, object, release.namespace, signal);
     const live = await getObject(client, path, signal);
     const verdict = compared(live, object, release);
@@ -67,12 +68,12 @@ export function tryUpgrade(
   });
 }
 
-async function verdictsOf<T extends ObjectName>(
+async function checkEach<T extends ObjectName>(
   objects: readonly T[],
   log: Log,
-  check: (object: T) => Promise<UpgradeVerdict>,
-): Promise<readonly UpgradeVerdict[]> {
-  const verdicts: UpgradeVerdict[] = [];
+  check: (object: T) => Promise<UpgradeResult>,
+): Promise<readonly UpgradeResult[]> {
+  const verdicts: UpgradeResult[] = [];
   for (const object of objects) verdicts.push((await unlessRefused(check(object), object, log)) ?? {});
   return verdicts;
 }
@@ -91,7 +92,7 @@ function compared(
   live: RawObject | undefined,
   { name, namespace }: ObjectName,
   release: Release,
-): UpgradeVerdict {
+): UpgradeResult {
   if (!live) return {};
   const refusals = otherOwner(live, release);
   if (refusals) return { refusals };
@@ -130,7 +131,8 @@ async function dryRun(
     return [];
   } catch (error) {
     if (!(error instanceof ApiError) || !isRefusal(error)) throw error;
-    // Other upgrades remove the fields that the chart has dropped. This dry run keeps them, which can make the object invalid.
+    // Other upgrades remove the fields that the chart has dropped. This dry run keeps them, which can make
+    // the object invalid.
     const isExact = !live || isServerSide || error.status !== 422;
     return applyCauses(error).filter(({ message }) => isExact || IMMUTABLE.test(message));
   }

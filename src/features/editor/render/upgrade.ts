@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import { sentence } from '../../../base/text.ts';
 import type { Finding } from '../../../manifests/lint/rule.ts';
 import { upgradeFails } from '../../../render/rules.ts';
-import { quantityOf } from '../../../manifests/schema/formats/quantity.ts';
+import { readQuantity } from '../../../manifests/schema/formats/quantity.ts';
 import { immutableChanges, type ImmutableChange } from '../../../manifests/schema/immutable.ts';
 import { labelsIn, selects } from '../../../manifests/workspace/workloads.ts';
-import { rangeOf } from '../../../manifests/yaml/locate.ts';
+import { findFieldRange } from '../../../manifests/yaml/locate.ts';
 import {
   at,
   mapAt,
@@ -18,7 +18,7 @@ import {
 import { parse, type KubeObject } from '../../../manifests/yaml/parse.ts';
 import type { ChartOutput } from '../../../render/helm/chartOutput.ts';
 import { isSetKind } from '../../../state/objects/refs.ts';
-import type { UpgradeRemedy, UpgradeVerdict } from './protocol.ts';
+import type { UpgradeRemedy, UpgradeResult } from './protocol.ts';
 
 /** The fields that the server adds to claim templates. */
 const SET_BY_SERVER = new Set<PathStep>(['apiVersion', 'kind', 'status', 'creationTimestamp']);
@@ -34,8 +34,9 @@ export const IMMUTABLE = /immutable|may not change|cannot change|updates to stat
 const UNPREDICTABLE = /\.Release\.(?:Revision|IsInstall|IsUpgrade)|\b(?:lookup|rand[A-Z]\w*|uuidv4|now)\b/;
 
 /**
- * Returns the objects whose upgrade can be checked. We neither read nor send Secrets, and Helm re-creates hooks. The immutable
- * fields of sets don't depend on chance or on the revision, but the names of Jobs and the data of ConfigMaps often do.
+ * Returns the objects whose upgrade can be checked. We neither read nor send Secrets, and Helm re-creates
+ * hooks. The immutable fields of sets don't depend on chance or on the revision, but the names of Jobs and
+ * the data of ConfigMaps often do.
  */
 export function upgradedObjects(output: ChartOutput): readonly KubeObject[] {
   const isPredictable = (object: KubeObject): boolean => {
@@ -49,19 +50,21 @@ export function upgradedObjects(output: ChartOutput): readonly KubeObject[] {
 }
 
 /**
- * Returns the reasons why an upgrade of an object would fail. The server doesn't say which field of a StatefulSet is immutable, so that
- * comes from a comparison with the live object. The comparison also works for users who may only read.
+ * Returns the reasons why an upgrade of an object would fail. The server doesn't say which field of a
+ * StatefulSet is immutable, so that comes from a comparison with the live object. The comparison also works
+ * for users who may only read.
  */
 export function upgradeFindings(
   object: KubeObject,
-  { live, refusals }: UpgradeVerdict,
+  { live, refusals }: UpgradeResult,
 ): readonly UpgradeFinding[] {
   const before = live === undefined ? undefined : parse(live).documents[0]?.objects[0];
   const changes = (before ? immutableChanges(before, object) : [])
     .filter(({ path }) => path[1] !== 'volumeClaimTemplates' || !path.some((step) => SET_BY_SERVER.has(step)))
     // The server adds defaults to other kinds, such as the selector of a Job.
     .filter((change) => isSetKind(object.kind) || (hasValue(change.before) && hasValue(change.after)))
-    // Trust a successful dry run. But without server-side apply, it keeps the fields that the chart has dropped.
+    // Trust a successful dry run. But without server-side apply, it keeps the fields that the chart has
+    // dropped.
     .filter(({ after, path }) => refusals?.length !== 0 || (!after && path.length <= 3));
   const base = { ...upgradeFails, document: object.document.index };
   return [
@@ -75,7 +78,7 @@ export function upgradeFindings(
       .filter(({ message }) => changes.length === 0 || !IMMUTABLE.test(message))
       .map(({ field, message }) => ({
         ...base,
-        range: rangeOf(object, field),
+        range: findFieldRange(object, field),
         path: field,
         message: message.startsWith('conflict with ')
           ? l10n.t(
@@ -133,7 +136,7 @@ function explain(
     before?.type === 'scalar' &&
     after?.type === 'scalar'
   ) {
-    return (quantityOf(after) ?? 0n) > (quantityOf(before) ?? 0n)
+    return (readQuantity(after) ?? 0n) > (readQuantity(before) ?? 0n)
       ? {
           message: `${problem} ${l10n.t('Run Grow Volumes first.')}`,
           remedy: { growth: { template, size: after.text } },

@@ -7,7 +7,7 @@ import type { Log } from '../../../base/log.ts';
 import type { Clock } from '../../../base/timers.ts';
 import { until } from '../../../base/waiting.ts';
 import type { Client } from '../../../kube/client.ts';
-import type { MemberWatch, Occupant } from '../types.ts';
+import type { MemberWatch, TargetPod } from '../types.ts';
 import { ServiceEndpoints, type Service, type Endpoint } from './serviceEndpoints.worker.ts';
 
 /** The destination to which a name resolves. */
@@ -62,7 +62,8 @@ export class ClusterNames extends DisposableStore {
 
   /**
    * Returns the destination of a client's connection.
-   * @throws UserError `forbidden` if the name is unknown, `not-found` for an unknown pod, `no-such-member` for an unknown port
+   * @throws UserError `forbidden` if the name is unknown, `not-found` for an unknown pod, `no-such-member`
+   * for an unknown port
    */
   resolve(name: string, port: number): NamedMember {
     const { namespace, domain } = this.#options;
@@ -74,18 +75,19 @@ export class ClusterNames extends DisposableStore {
       });
     }
     let unknown: UserError | undefined;
-    for (const meaning of meaningsOf(name, namespace, domain)) {
+    for (const meaning of expandName(name, namespace, domain)) {
       const endpoints = this.#namespaces.get(meaning.namespace);
       const service = endpoints?.service(meaning.service);
       if (!endpoints || !service) continue;
       const { host } = meaning;
       if (host !== undefined && !endpoints.hasHost(service.name, host)) {
-        // Try the next meaning. If Service `shop` has no pod `web`, `web.shop` can still mean Service `web` in namespace `shop`.
+        // Try the next meaning. If Service `shop` has no pod `web`, `web.shop` can still mean Service `web`
+        // in namespace `shop`.
         unknown ??= unknownPod(host, service);
         continue;
       }
       assertLeadsToPods(service, endpoints);
-      const remotePort = service.isHeadless || host !== undefined ? port : portOf(service, port);
+      const remotePort = service.isHeadless || host !== undefined ? port : findPortName(service, port);
       const find = () =>
         endpoints
           .endpoints(service.name, host)
@@ -98,7 +100,7 @@ export class ClusterNames extends DisposableStore {
 }
 
 /** Returns the name of a Service's port. EndpointSlices list the pods' ports by this name. */
-function portOf(service: Service, port: number): string {
+function findPortName(service: Service, port: number): string {
   const found = service.ports.find((entry) => entry.port === port);
   if (found) return found.name;
   throw new UserError({
@@ -156,9 +158,10 @@ export interface ClusterName {
 
 /**
  * Returns the Services and pods that a name can refer to, in the DNS search order of a pod in `namespace`.
- * Sources: `generateSearchesForDNSClusterFirst` in pkg/kubelet/network/dns/dns.go, and docs/specification.md in kubernetes/dns.
+ * Sources: `generateSearchesForDNSClusterFirst` in pkg/kubelet/network/dns/dns.go, and docs/specification.md
+ * in kubernetes/dns.
  */
-export function meaningsOf(name: string, namespace: string, domain: string): readonly ClusterName[] {
+export function expandName(name: string, namespace: string, domain: string): readonly ClusterName[] {
   const services = `.svc.${domain}`;
   const text = name.toLowerCase();
   const absolute = text.endsWith('.') ? [text.slice(0, -1)] : [text];
@@ -179,16 +182,16 @@ class EndpointMember implements MemberWatch {
   readonly #namespace: ServiceEndpoints;
   /** The chosen pods, by UID. An open connection keeps its pod, even if that leaves the Service. */
   readonly #chosen = new Map<string, { readonly name: string; isEndpoint: boolean }>();
-  readonly #changed = new Emitter<Occupant>();
+  readonly #changed = new Emitter<TargetPod>();
   readonly #subscription: Disposable;
   readonly onDidChange = this.#changed.event;
-  occupant: Occupant;
+  targetPod: TargetPod;
 
   constructor(name: string, endpoints: () => readonly Endpoint[], namespace: ServiceEndpoints) {
     this.#name = name;
     this.#endpoints = endpoints;
     this.#namespace = namespace;
-    this.occupant = this.#choose(undefined);
+    this.targetPod = this.#choose(undefined);
     this.#subscription = namespace.onDidChange(() => {
       for (const [uid, pod] of this.#chosen) {
         const wasEndpoint = pod.isEndpoint;
@@ -207,14 +210,14 @@ class EndpointMember implements MemberWatch {
   }
 
   #update(): void {
-    const { occupant } = this;
-    const next = this.#choose(occupant.type === 'absent' ? undefined : occupant.uid);
-    if (JSON.stringify(next) === JSON.stringify(occupant)) return;
-    this.occupant = next;
+    const { targetPod } = this;
+    const next = this.#choose(targetPod.type === 'absent' ? undefined : targetPod.uid);
+    if (JSON.stringify(next) === JSON.stringify(targetPod)) return;
+    this.targetPod = next;
     this.#changed.fire(next);
   }
 
-  #choose(current: string | undefined): Occupant {
+  #choose(current: string | undefined): TargetPod {
     const staying = this.#endpoints().filter(({ isTerminating }) => !isTerminating);
     const ready = staying.filter(({ isReady }) => isReady);
     const chosen =

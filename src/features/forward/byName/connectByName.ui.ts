@@ -43,7 +43,10 @@ async function explain(row: NamesRow): Promise<void> {
   if (command) await vscode.commands.executeCommand(command, { row });
 }
 
-/** *Open Terminal with Cluster Names* opens a terminal in which programs use the proxy. Starts the proxy if necessary. */
+/**
+ * *Open Terminal with Cluster Names* opens a terminal in which programs use the proxy. Starts the proxy if
+ * necessary.
+ */
 export async function openNamesTerminal(deps: Deps, clicked?: unknown, selected?: unknown): Promise<void> {
   const { worker } = deps;
   const row = rowsOf(clicked, selected).find((one) => one.type === 'names');
@@ -67,8 +70,8 @@ export async function openNamesTerminal(deps: Deps, clicked?: unknown, selected?
 }
 
 /**
- * Returns the proxy variables in upper and lower case, because some programs read only one of the two. Replaces the user's
- * NO_PROXY, which often exempts cluster names from proxies.
+ * Returns the proxy variables in upper and lower case, because some programs read only one of the two.
+ * Replaces the user's NO_PROXY, which often exempts cluster names from proxies.
  */
 function environment(at: string, apiServer: string): Record<string, string> {
   const variables = {

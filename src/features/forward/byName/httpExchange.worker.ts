@@ -12,10 +12,11 @@ interface Framing {
 }
 
 /**
- * Restricts a connection to one HTTP request (RFC 9112). The client's next request must not reach the pod, because it contains the
- * proxy's password and could be for another host.
+ * Restricts a connection to one HTTP request (RFC 9112). The client's next request must not reach the pod,
+ * because it contains the proxy's password and could be for another host.
  *
- * `node:http` can't do this: it rejects methods that it doesn't know, such as Vault's LIST, and drops the response if the client half-closes.
+ * `node:http` can't do this: it rejects methods that it doesn't know, such as Vault's LIST, and drops the
+ * response if the client half-closes.
  */
 export class HttpExchange {
   /** The part of the request to expect once `#left` more bytes have been read. */
@@ -44,7 +45,8 @@ export class HttpExchange {
         continue;
       }
       if (this.#next === 'end') {
-        // The remaining bytes are discarded. An upgraded connection would be missing those bytes, so don't allow an upgrade.
+        // The remaining bytes are discarded. An upgraded connection would be missing those bytes, so don't
+        // allow an upgrade.
         this.#mayUpgrade = false;
         return bytes.subarray(0, at);
       }

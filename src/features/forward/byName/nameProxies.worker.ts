@@ -11,7 +11,7 @@ import type { Services } from '../../../state/session/services.ts';
 import type { NamesRow } from '../../../views/rows/rows.ts';
 import { clusterChanged, type Sessions } from '../../../state/session/sessions.ts';
 import { setConnectionString } from '../connectionStrings.worker.ts';
-import { assertMayForward, connectorOf } from '../forwardsHost.worker.ts';
+import { assertMayForward, createConnector } from '../forwardsHost.worker.ts';
 import { ClusterNames } from './clusterNames.worker.ts';
 import { NameProxy } from './nameProxy.worker.ts';
 import { nameRequests, type ConnectByName, type StartedByName, type ProxyCredentials } from './protocol.ts';
@@ -108,7 +108,7 @@ export class NameProxies implements Disposable {
             await names.listed();
             return names.resolve(host, port);
           },
-          connector: connectorOf(sessions, target),
+          connector: createConnector(sessions, target),
           clock,
           log,
         }),

@@ -4,7 +4,7 @@ import { memo } from '../../../base/memo.ts';
 import { toErrorData } from '../../../base/errors.ts';
 import { describe, LocalPort, type ForwardLimits, type LocalPortOptions } from '../localPort.worker.ts';
 import { LOOPBACK } from '../listener.worker.ts';
-import { Occupancy } from '../occupancy.worker.ts';
+import { TargetSelector } from '../targetSelector.worker.ts';
 import { Carriers } from '../tunnel/carriers.worker.ts';
 import type { NamedMember } from './clusterNames.worker.ts';
 import {
@@ -89,11 +89,11 @@ export class NameProxy extends LocalPort {
     if (host === undefined || host === request.host) this.#setRejected(undefined);
     const { connector, clock } = this.#options;
     const carriers = memo(this.#carriers, namespace, () => new Carriers(connector, namespace, clock));
-    const occupancy = new Occupancy(member, clock);
-    const target = { remotePort, occupancy, carriers, request };
+    const targetSelector = new TargetSelector(member, clock);
+    const target = { remotePort, targetSelector, carriers, request };
     const connection = this.connect(socket, target, () => member.dispose());
     member.onDidChange(() => {
-      occupancy.note();
+      targetSelector.note();
       connection.onMemberChange();
     });
   }

@@ -36,8 +36,8 @@ export const nameRequests = {
   /** Lists the StatefulSets that a proxy reaches, regardless of the window's context and namespaces. */
   sets: request<{ id: string }, readonly SetRef[]>('names/sets'),
   /**
-   * Returns a connection string for a client that connects to all pods of a StatefulSet through the proxy at `address` (host and
-   * port). The string contains passwords, so show it only to the user who requested it.
+   * Returns a connection string for a client that connects to all pods of a StatefulSet through the proxy at
+   * `address` (host and port). The string contains passwords, so show it only to the user who requested it.
    */
   connectionString: request<{ id: string; set: SetRef; address: string }, CopiedString>(
     'names/connectionString',

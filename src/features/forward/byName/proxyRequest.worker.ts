@@ -114,8 +114,9 @@ const STATUSES: Partial<Record<ErrorCode, string>> = {
 };
 
 /**
- * Reads an HTTP proxy request (RFC 9110, section 7), which is either a CONNECT or a request for an `http://` URL. For a URL, only the first
- * request is forwarded, because the next one on the same connection could be for another host.
+ * Reads an HTTP proxy request (RFC 9110, section 7), which is either a CONNECT or a request for an `http://`
+ * URL. For a URL, only the first request is forwarded, because the next one on the same connection could be
+ * for another host.
  * @throws InvalidClient
  */
 export async function readHttpRequest(
@@ -152,7 +153,7 @@ function passOn(
   authority: string,
   headers: readonly string[],
 ): HttpExchange {
-  const body = bodyOf(headers, first.endsWith('1.1'));
+  const body = parseBodyLength(headers, first.endsWith('1.1'));
   const isUpgrade = headers.some((line) => /^connection:(?:.*,)?[\t ]*upgrade[\t ]*(?:,|$)/i.test(line));
   const kept = headers.filter((line) => !/^(?:host|proxy-[a-z-]+|connection|keep-alive):/i.test(line));
   const lines = [first, `Host: ${authority}`, ...kept, `Connection: ${isUpgrade ? 'Upgrade' : 'close'}`];
@@ -162,7 +163,7 @@ function passOn(
 }
 
 /** Returns the body's length. Rejects one that the pod could read differently (RFC 9112, section 6.3). */
-function bodyOf(headers: readonly string[], mayBeChunked: boolean): number | 'chunked' {
+function parseBodyLength(headers: readonly string[], mayBeChunked: boolean): number | 'chunked' {
   const [line, ...others] = headers.filter((header) =>
     /^(?:content-length|transfer-encoding):/i.test(header),
   );
@@ -225,7 +226,8 @@ const REPLIES: Partial<Record<ErrorCode, number>> = {
 const GENERAL_FAILURE = 1;
 
 /**
- * Reads a SOCKS5 request (RFC 1928). If `password` is set, the client must authenticate (RFC 1929). Any user name is accepted.
+ * Reads a SOCKS5 request (RFC 1928). If `password` is set, the client must authenticate (RFC 1929). Any user
+ * name is accepted.
  * @throws InvalidClient
  */
 export async function readSocksRequest(

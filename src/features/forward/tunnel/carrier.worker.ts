@@ -8,8 +8,8 @@ export interface CarrierEvents {
   /** Called when buffered data has been sent, so reading from the client can resume. */
   room(): void;
   /**
-   * Called when the connection closes. `ended` means that either side closed it normally. `lost` means that it was interrupted, so the
-   * received data may be incomplete.
+   * Called when the connection closes. `ended` means that either side closed it normally. `lost` means that
+   * it was interrupted, so the received data may be incomplete.
    */
   closed(how: 'ended' | 'lost', message?: string): void;
 }

@@ -10,8 +10,8 @@ import { TunnelPool } from './tunnelPool.worker.ts';
 import type { PresentPod, PodConnector } from '../types.ts';
 
 /**
- * Connects a forward to its pod through reusable tunnels. Before Kubernetes 1.31, tunnels need SPDY, which some gateways don't
- * pass on. In that case, each connection uses a `v4.channel.k8s.io` WebSocket.
+ * Connects a forward to its pod through reusable tunnels. Before Kubernetes 1.31, tunnels need SPDY, which
+ * some gateways don't pass on. In that case, each connection uses a `v4.channel.k8s.io` WebSocket.
  */
 export class Carriers implements Disposable {
   readonly #connector: PodConnector;
@@ -45,7 +45,8 @@ export class Carriers implements Disposable {
       // Only channels need the verb `get`, so the tunnel's error has the actual cause.
       throw hasCode(error, 'forbidden') ? rejection : error;
     });
-    // The server supports channels but not tunnels. After a 5xx, keep trying tunnels, because the failure may be temporary.
+    // The server supports channels but not tunnels. After a 5xx, keep trying tunnels, because the failure may
+    // be temporary.
     if (rejection.status < 500) this.#connector.hasTunnels = false;
     return carrier;
   }
@@ -66,9 +67,9 @@ export class Carriers implements Disposable {
 }
 
 /**
- * Returns whether the server may lack support for tunnels. API servers before Kubernetes 1.31 pass on the kubelet's 400 or 403
- * without a Status object, and proxies may respond differently. The excluded statuses mean that the pod is gone, the credentials
- * have expired or the server is busy.
+ * Returns whether the server may lack support for tunnels. API servers before Kubernetes 1.31 pass on the
+ * kubelet's 400 or 403 without a Status object, and proxies may respond differently. The excluded statuses
+ * mean that the pod is gone, the credentials have expired or the server is busy.
  */
 function mayLackTunnels({ status }: ApiError): boolean {
   return ![401, 404, 408, 410, 429].includes(status);

@@ -32,13 +32,14 @@ const DRAIN_TIMEOUT_MS = 10_000;
 
 /**
  * Transfers data between a client's socket and a carrier, with backpressure in both directions.
- * The socket must come from a server with `allowHalfOpen`, so that a client's FIN doesn't cut off the pod's response.
+ * The socket must come from a server with `allowHalfOpen`, so that a client's FIN doesn't cut off the pod's
+ * response.
  *
  * If the pod was the last to send data, the client's FIN is relayed immediately.
- * Otherwise, a response may still follow, so the FIN is held back until the pod has been silent for `silence` ms.
- * This is necessary because containerd closes a connection one second after a FIN, even if the pod is still sending.
- * If the pod stays silent after the FIN, the connection is closed, because the client may be gone.
- * A silent connection is also closed if the protocol can't relay the FIN.
+ * Otherwise, a response may still follow, so the FIN is held back until the pod has been silent for `silence`
+ * ms. This is necessary because containerd closes a connection one second after a FIN, even if the pod is
+ * still sending. If the pod stays silent after the FIN, the connection is closed, because the client may be
+ * gone. A silent connection is also closed if the protocol can't relay the FIN.
  *
  * The client gets a FIN only if the pod closed the connection.
  * Otherwise it gets a reset, so that an interrupted transfer never looks complete.
@@ -130,7 +131,8 @@ export class Pump {
       this.#answered = true;
       this.#options.onAnswer?.();
     }
-    // Use one system call for everything that arrives in one turn of the event loop. TLS delivers 16 KiB at a time.
+    // Use one system call for everything that arrives in one turn of the event loop. TLS delivers 16 KiB at a
+    // time.
     if (this.#socket.writableCorked === 0) {
       this.#socket.cork();
       setImmediate(this.#uncork);

@@ -22,7 +22,8 @@ const FRAMES_PER_PING = 8;
 /**
  * The maximum number of data frames that may be queued in the kubelet.
  * When a pod isn't reading, a kubelet worker buffers up to 50 frames (`QUEUE_SIZE`).
- * Beyond that, the kubelet and the API server stop reading and no longer answer pings, so the connection would look dead.
+ * Beyond that, the kubelet and the API server stop reading and no longer answer pings, so the connection
+ * would look dead.
  */
 const MAX_AHEAD = 36;
 /** How long (ms) the kubelet has to answer pings after a connection ends. */
@@ -36,9 +37,10 @@ export interface TunnelHost {
 }
 
 /**
- * A `SPDY/3.1+portforward.k8s.io` WebSocket to a pod. It carries one connection at a time, so that connections can't block each other. An
- * idle tunnel has no open connection inside the pod.
- * Sources: KEP-4006 (SPDY frames can span WebSocket messages) and k8s.io/cri-streaming portforward/httpstream.go (the kubelet's side).
+ * A `SPDY/3.1+portforward.k8s.io` WebSocket to a pod. It carries one connection at a time, so that
+ * connections can't block each other. An idle tunnel has no open connection inside the pod.
+ * Sources: KEP-4006 (SPDY frames can span WebSocket messages) and k8s.io/cri-streaming
+ * portforward/httpstream.go (the kubelet's side).
  */
 export class Tunnel {
   readonly #ws: PodSocket;
@@ -143,7 +145,8 @@ export class Tunnel {
 
   /**
    * Ends a connection and discards its remaining data.
-   * A kubelet worker hangs forever if the pod stops reading, so every worker must answer a ping before the next connection starts.
+   * A kubelet worker hangs forever if the pod stops reading, so every worker must answer a ping before the
+   * next connection starts.
    */
   #release(toReset: number | undefined): void {
     this.#pair = undefined;

@@ -34,14 +34,14 @@ export function groupProblem(
     ({ state, reason }) => state === 'nodeNotReady' || reason?.type === 'nodeNotReady',
   );
   const candidates = failedNodes.length > 0 ? failedNodes : problems;
-  const byCause = Map.groupBy(candidates, (tile) => `${tile.state} ${causeOf(tile)}`);
+  const byCause = Map.groupBy(candidates, (tile) => `${tile.state} ${cachedProblemText(tile)}`);
   const [most = []] = [...byCause.values()].sort((a, b) => b.length - a.length);
   const [first] = most;
   if (!first) return undefined;
   const times = most.flatMap(({ since }) => since ?? []).sort((a, b) => a - b);
   const median = times[Math.floor(times.length / 2)] ?? 0;
   const start = times.find((since) => since > median - OUTAGE_WINDOW_MS);
-  const cause = causeOf(first);
+  const cause = cachedProblemText(first);
   const text = start === undefined ? cause : l10n.t('Since {0}: {1}', timeText(start, 'short'), cause);
   return { text, state: first.state };
 }
@@ -49,7 +49,7 @@ export function groupProblem(
 const causes = new WeakMap<Tile, string>();
 
 /** Caches the texts, because the headings are drawn ten times per second. */
-function causeOf(tile: Tile): string {
+function cachedProblemText(tile: Tile): string {
   return memo(causes, tile, () => problemText(tile));
 }
 

@@ -69,10 +69,10 @@ export function TileCanvas({ title, tiles, height, onOpen }: Props) {
           if (name !== undefined) onOpen(name);
         }}
       />
-      {current && <div ref={ring} class="ring" style={boxOf(current)} />}
+      {current && <div ref={ring} class="ring" style={ringStyle(current)} />}
       <div aria-live="polite">
         {tip && (
-          <div class="tooltip" style={besideOf(tip, width)}>
+          <div class="tooltip" style={tooltipStyle(tip, width)}>
             {scene.describe(tip).map((line) => (
               <div>{line}</div>
             ))}
@@ -115,12 +115,12 @@ function nextTarget(
   return direction && (from ? (neighbor(targets, from, direction) ?? from) : targets[0]);
 }
 
-function boxOf({ x, y, width, height }: Selectable) {
+function ringStyle({ x, y, width, height }: Selectable) {
   return { left: `${x - 3}px`, top: `${y - 3}px`, width: `${width + 4}px`, height: `${height + 4}px` };
 }
 
 /** Places the tooltip above a tile, and toward the middle of the map. */
-function besideOf({ x, y, width }: Selectable, available: number) {
+function tooltipStyle({ x, y, width }: Selectable, available: number) {
   const side = x < available / 2 ? { left: `${x}px` } : { right: `${available - x - width}px` };
   return { ...side, bottom: `calc(100% - ${y - 6}px)` };
 }

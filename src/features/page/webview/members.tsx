@@ -30,7 +30,7 @@ interface Column {
 }
 
 /** Returns the columns between the name and the buttons. Omits those that are empty, or that don't fit. */
-function columnsOf({ kind, members }: Page): readonly Column[] {
+function visibleColumns({ kind, members }: Page): readonly Column[] {
   const all: readonly Column[] = [
     { title: l10n.t('State'), cell: ({ state, cause }) => <span title={cause}>{state}</span> },
     { title: l10n.t('Role'), from: 560, cell: ({ role }) => role },
@@ -67,7 +67,7 @@ function columnsOf({ kind, members }: Page): readonly Column[] {
 /** The table of a set's ordinals or nodes, or of a node's pods. */
 export function Members({ page, buttons }: Props) {
   const { kind, members, selected, total } = page;
-  const columns = columnsOf(page);
+  const columns = visibleColumns(page);
   const causes = lineCauses(page);
   const widths = columns.map((column) =>
     column.class === 'name' ? 'minmax(48px, auto)' : 'minmax(max-content, auto)',

@@ -79,7 +79,17 @@ interface ProblemProps {
 
 /** A cause with its evidence and its remedy. */
 export function ProblemBox({ problem, buttons, member, color = '' }: ProblemProps) {
-  const { summary, since, evidence, remedy, node, logs = [], related, culprit, others = [] } = problem;
+  const {
+    summary,
+    since,
+    evidence,
+    remedy,
+    node,
+    logs = [],
+    related,
+    responsibleObject,
+    others = [],
+  } = problem;
   const remedies = buttons.filter(({ isRemedy }) => isRemedy);
   return (
     <div class="problem" style={{ '--accent': `var(--${COLORS[color] ?? 'info'})` }}>
@@ -112,12 +122,12 @@ export function ProblemBox({ problem, buttons, member, color = '' }: ProblemProp
           </button>
         )}
       </div>
-      {culprit && (
+      {responsibleObject && (
         <div class="remedy">
           <p>
-            {culprit.object}: <span class="evidence">{culprit.kubectl}</span>
+            {responsibleObject.object}: <span class="evidence">{responsibleObject.kubectl}</span>
           </p>
-          <button onClick={() => send({ type: 'copyKubectl', kubectl: culprit.kubectl })}>
+          <button onClick={() => send({ type: 'copyKubectl', kubectl: responsibleObject.kubectl })}>
             {l10n.t('Copy Command')}
           </button>
         </div>

@@ -49,8 +49,8 @@ export function segments(phases: readonly Phase[], from: number, now: number): r
 const STEPS = [10_000, 30_000, MINUTE, 2 * MINUTE, 5 * MINUTE, 15 * MINUTE, HOUR, 2 * HOUR, 6 * HOUR];
 
 /**
- * Returns up to `most` axis ticks, placed at round times. `step` is the time between two ticks. `offset` is local time minus UTC. Both are
- * in ms.
+ * Returns up to `most` axis ticks, placed at round times. `step` is the time between two ticks. `offset` is
+ * local time minus UTC. Both are in ms.
  */
 export function ticks(
   [from, to]: readonly [number, number],

@@ -1,7 +1,7 @@
 import type { Nanos } from '../../../domain/quantity.ts';
 import { mapAt, scalarAt, type MapNode, type ScalarNode } from '../../yaml/nodes.ts';
 import { labelKeyFault } from '../../schema/formats/labels.ts';
-import { quantityOf } from '../../schema/formats/quantity.ts';
+import { readQuantity } from '../../schema/formats/quantity.ts';
 
 export interface ResourceAmount {
   readonly name: string;
@@ -10,7 +10,7 @@ export interface ResourceAmount {
 }
 
 /** Returns the valid quantities in `field`, keyed by resource name. */
-export function amountsOf(
+export function readAmounts(
   resources: MapNode | undefined,
   field: 'limits' | 'requests',
 ): ReadonlyMap<string, ResourceAmount> {
@@ -18,7 +18,7 @@ export function amountsOf(
   for (const name of mapAt(resources, field)?.byKey.keys() ?? []) {
     const node = scalarAt(resources, field, name);
     // Here, `null` counts as 0.
-    const amount = node?.value === null ? 0n : quantityOf(node);
+    const amount = node?.value === null ? 0n : readQuantity(node);
     if (node && amount !== undefined) amounts.set(name, { name, node, amount });
   }
   return amounts;
@@ -34,8 +34,8 @@ export function isNative(name: string): boolean {
 }
 
 /**
- * Returns whether this is an extended resource, such as `nvidia.com/gpu`. Extended resources come in whole units and can't be
- * overcommitted.
+ * Returns whether this is an extended resource, such as `nvidia.com/gpu`. Extended resources come in whole
+ * units and can't be overcommitted.
  */
 export function isExtended(name: string): boolean {
   return !isNative(name) && !name.startsWith('requests.') && labelKeyFault(`requests.${name}`) === undefined;

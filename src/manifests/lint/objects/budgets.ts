@@ -5,7 +5,7 @@ import type { Portion } from '../../schema/formats/percent.ts';
 import { mayShareNamespace, type KeysOf, type LocatedSet } from '../../workspace/scope.ts';
 import { labelsIn, selects } from '../../workspace/workloads.ts';
 import { isVoter } from '../../../systems/members.ts';
-import { known, serverIn } from '../programs/startScript.ts';
+import { systemContainers, serverIn } from '../programs/startScript.ts';
 import type { RuleContext } from '../rule.ts';
 
 export function hasBudget({ scope }: RuleContext, set: SetView): boolean {
@@ -44,5 +44,5 @@ export function scaled(portion: Portion, count: number): number {
 
 /** Returns whether the set's pods are members of a quorum. */
 export function votes(set: SetView): boolean {
-  return [...known({ set })].some((member) => isVoter(serverIn(member)));
+  return [...systemContainers({ set })].some((member) => isVoter(serverIn(member)));
 }

@@ -13,7 +13,7 @@ const directoryClass: KeysOf = ({ node }) =>
     : [];
 
 /** Returns the file system of a claim's new disk, which is ext4 by default. A directory has none. */
-export function fileSystemOf(scope: Scope, set: SetView, volume: string): string | undefined {
+export function findFileSystem(scope: Scope, set: SetView, volume: string): string | undefined {
   const source = set.volumes.find(({ name }) => name === volume)?.node;
   const claimName = stringAt(source, 'persistentVolumeClaim', 'claimName') ?? '';
   const claim =

@@ -1,6 +1,6 @@
 import { memo } from '../../../base/memo.ts';
 import type { Located, Scope } from '../../workspace/scope.ts';
-import { isSlip } from '../fixes.ts';
+import { isMisspellingOrSuffix } from '../fixes.ts';
 import type { RuleContext } from '../rule.ts';
 
 const REACH = 50;
@@ -47,6 +47,6 @@ function hasOneTypo(a: string, b: string): boolean {
 /** Returns whether a name may stand for a neighbor's. In another file, `web-tls` is unrelated to `web`. */
 export function mayMean({ file }: RuleContext, neighbor: Located, written: string, meant: string): boolean {
   return neighbor.file.uri === file.uri
-    ? isSlip(written, meant)
+    ? isMisspellingOrSuffix(written, meant)
     : written !== meant && isVariant(written, meant);
 }

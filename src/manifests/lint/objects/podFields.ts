@@ -1,5 +1,5 @@
 import type { TextEdit } from '../../../base/text.ts';
-import { insertKey, blockText, columnOf, insertAt, lineStart, styleOf } from '../../yaml/edits.ts';
+import { insertKey, blockText, columnOf, insertAt, lineStart, detectStyle } from '../../yaml/edits.ts';
 import { at, seqAt, type JsonValue, type MapNode } from '../../yaml/nodes.ts';
 
 // Maps common environment variable names to the pod fields that usually supply their values.
@@ -24,7 +24,7 @@ export function withPodField(text: string, container: MapNode, name: string, fie
   const start = lineStart(text, list.range.start);
   if (list.flow || text.slice(start, list.range.start).trim() !== '') return [];
   const column = columnOf(text, list.range.start);
-  const style = styleOf(text, list);
+  const style = detectStyle(text, list);
   const added = ' '.repeat(column) + blockText([item], column, style) + style.eol;
   return [insertAt(start, added)];
 }

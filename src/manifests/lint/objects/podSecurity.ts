@@ -49,8 +49,8 @@ const safeSysctls = new Set([
 ]);
 
 /**
- * Returns the violations of a profile, like k8s.io/pod-security-admission 1.36 (`policy/check_*.go`). Fields for AppArmor, SELinux and
- * Windows aren't checked.
+ * Returns the violations of a profile, like k8s.io/pod-security-admission 1.36 (`policy/check_*.go`). Fields
+ * for AppArmor, SELinux and Windows aren't checked.
  */
 export function violations(podSpec: MapNode, profile: Profile, version: Version): readonly Violation[] {
   // Since Kubernetes 1.35, some checks are relaxed for pods in a user namespace.
@@ -74,7 +74,7 @@ function* baseline(podSpec: MapNode, masked: boolean): Generator<Violation> {
     const node = scalarAt(map, 'name');
     if (node && !safeSysctls.has(node.text)) yield { node, text: `sysctl ${node.text}` };
   }
-  for (const container of containers(podSpec)) yield* baselineOf(container, masked);
+  for (const container of containers(podSpec)) yield* containerBaseline(container, masked);
 }
 
 function* unconfined(context: MapNode | undefined): Generator<Violation> {
@@ -82,7 +82,7 @@ function* unconfined(context: MapNode | undefined): Generator<Violation> {
   if (node?.value === 'Unconfined') yield { node, text: 'seccompProfile: Unconfined' };
 }
 
-function* baselineOf(container: MapNode, masked: boolean): Generator<Violation> {
+function* containerBaseline(container: MapNode, masked: boolean): Generator<Violation> {
   for (const { map } of mapsAt(container, 'ports')) {
     const node = scalarAt(map, 'hostPort');
     if (node && typeof node.value === 'number' && node.value !== 0) {

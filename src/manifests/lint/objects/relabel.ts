@@ -31,8 +31,8 @@ export function matching(
 }
 
 /**
- * Copies the pod template's labels to the workload's selector, except labels that change between releases. Returns no edits if there is
- * nothing to copy.
+ * Copies the pod template's labels to the workload's selector, except labels that change between releases.
+ * Returns no edits if there is nothing to copy.
  */
 export function selectByTemplate(text: string, spec: MapNode): TextEdit[] {
   const labels = [...labelsIn(mapAt(spec, 'template', 'metadata', 'labels'))].filter(

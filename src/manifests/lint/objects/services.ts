@@ -40,8 +40,8 @@ export function headlessService(set: SetView, name: string): JsonValue {
 const governed = new WeakMap<Scope, Map<string, readonly LocatedSet[]>>();
 
 /**
- * Returns the StatefulSets whose `serviceName` refers to this Service. If several Services have that name, a StatefulSet uses the
- * closest one. The result is cached by name, namespace and file.
+ * Returns the StatefulSets whose `serviceName` refers to this Service. If several Services have that name, a
+ * StatefulSet uses the closest one. The result is cached by name, namespace and file.
  */
 export function governedBy({ object, scope, file }: RuleContext): readonly LocatedSet[] {
   const { name, namespace } = object;

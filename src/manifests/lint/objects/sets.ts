@@ -5,7 +5,7 @@ import { integerIn } from '../../schema/given.ts';
 import { mayShareNamespace, type KeysOf, type Located } from '../../workspace/scope.ts';
 import type { RuleContext } from '../rule.ts';
 import { systemFacts } from '../../../systems/images.ts';
-import { membershipOf, type Membership } from '../../../systems/members.ts';
+import { detectMembership, type Membership } from '../../../systems/members.ts';
 
 /** Returns a StatefulSet's replicas: 1 by default, and undefined if the value isn't an integer. */
 export function replicasOf({ kind, spec }: SetView): number | undefined {
@@ -14,7 +14,7 @@ export function replicasOf({ kind, spec }: SetView): number | undefined {
     : undefined;
 }
 
-export function autoscalerOf({ set, scope }: Pick<RuleContext, 'set' | 'scope'>): Located | undefined {
+export function findAutoscaler({ set, scope }: Pick<RuleContext, 'set' | 'scope'>): Located | undefined {
   if (!set || set.name === undefined) return undefined;
   return scope
     .by('HorizontalPodAutoscaler', scaledBy, `${set.kind}/${set.name}`)
@@ -29,16 +29,16 @@ const scaledBy: KeysOf = ({ node }) => {
 const memberships = new WeakMap<SetView, Membership | undefined>();
 
 /** Returns how the pods of a set with a well-known image become members of one system. */
-export function membersOf(set: SetView): Membership | undefined {
+export function findMembership(set: SetView): Membership | undefined {
   if (!memberships.has(set)) {
     const isKnown = set.containers.some(({ image = '' }) => systemFacts(image));
-    memberships.set(set, isKnown ? membershipOf(toJs(set.object.node)) : undefined);
+    memberships.set(set, isKnown ? detectMembership(toJs(set.object.node)) : undefined);
   }
   return memberships.get(set);
 }
 
 /** Returns whether the pods run as independent servers instead of forming a cluster. */
 export function staysAlone(set: SetView): boolean {
-  const members = membersOf(set);
+  const members = findMembership(set);
   return members?.type === 'separate' && members.isCertain;
 }

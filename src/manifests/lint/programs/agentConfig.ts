@@ -4,22 +4,26 @@ import type { Scope } from '../../workspace/scope.ts';
 import type { Agent } from './agents.ts';
 
 /**
- * The configuration of Fluentd, Fluent Bit or Filebeat, as lowercase lines without comments, quotes, colons after keys and indentation.
- * This way, `- name: "stdout"` in YAML and `Name  stdout` in the classic format are both `name stdout`.
+ * The configuration of Fluentd, Fluent Bit or Filebeat, as lowercase lines without comments, quotes, colons
+ * after keys and indentation. This way, `- name: "stdout"` in YAML and `Name  stdout` in the classic format
+ * are both `name stdout`.
  */
 export type AgentConfig = readonly string[];
 
 const mainFiles = ['fluent.conf', 'fluent-bit.conf', 'fluent-bit.yaml', 'filebeat.yml'];
 
 /** Returns the main file in a mounted ConfigMap and the files that it names. Empty if it is unknown. */
-export function configOf(scope: Scope, set: SetView, container: ContainerView): AgentConfig {
+export function readAgentConfig(scope: Scope, set: SetView, container: ContainerView): AgentConfig {
   const files = set.volumes
     .filter(({ name }) => container.mounts.some((mount) => mount.name?.value === name))
     .flatMap(({ node }) => stringAt(node, 'configMap', 'name') ?? [])
     .flatMap((name) => {
       const [only, other] = scope.resolve('ConfigMap', set.namespace, name);
       const data = other ? undefined : mapAt(only?.object.node, 'data');
-      return (data?.entries ?? []).map(({ key }) => ({ key, lines: linesOf(stringAt(data, key) ?? '') }));
+      return (data?.entries ?? []).map(({ key }) => ({
+        key,
+        lines: normalizeLines(stringAt(data, key) ?? ''),
+      }));
     });
   const [main, other] = files.filter(({ key }) => mainFiles.includes(key));
   if (!main || other) return [];
@@ -27,7 +31,7 @@ export function configOf(scope: Scope, set: SetView, container: ContainerView): 
   return [...new Set([main, ...included])].flatMap(({ lines }) => lines);
 }
 
-function linesOf(text: string): readonly string[] {
+function normalizeLines(text: string): readonly string[] {
   return text
     .toLowerCase()
     .split('\n')

@@ -2,7 +2,7 @@ import { trimEnd } from '../../../base/text.ts';
 import { stringAt } from '../../yaml/nodes.ts';
 import type { ContainerView, MountView, SetView } from '../../yaml/objects.ts';
 import { given } from '../../schema/given.ts';
-import { imageOf } from '../../../systems/images.ts';
+import { parseImageReference } from '../../../systems/images.ts';
 import type { Position } from '../../yaml/edits.ts';
 import { freeName } from '../fixes.ts';
 
@@ -37,7 +37,8 @@ const cadvisor: Agent = { name: 'cadvisor', reads: 'metrics' };
 const agents: ReadonlyMap<string, Agent> = new Map([
   [
     'docker.io/fluent/fluentd-kubernetes-daemonset',
-    // The source `startupscript` uses FLUENT_POS_DIR, and all others use FLUENT_POS_EXTRA_DIR. The metadata filter watches pods.
+    // The source `startupscript` uses FLUENT_POS_DIR, and all others use FLUENT_POS_EXTRA_DIR. The metadata
+    // filter watches pods.
     {
       name: 'fluentd',
       reads: 'logs',
@@ -58,7 +59,8 @@ const agents: ReadonlyMap<string, Agent> = new Map([
     {
       name: 'promtail',
       reads: 'logs',
-      // Promtail's chart also grants nodes/proxy, which allows running commands in every pod. Service discovery doesn't need it.
+      // Promtail's chart also grants nodes/proxy, which allows running commands in every pod. Service
+      // discovery doesn't need it.
       rights: reading('nodes', 'services', 'endpoints', 'pods'),
     },
   ],
@@ -79,13 +81,13 @@ const agents: ReadonlyMap<string, Agent> = new Map([
   ['gcr.io/cadvisor/cadvisor', cadvisor],
 ]);
 
-export function agentOf({ image, init }: ContainerView): Agent | undefined {
-  return image === undefined || init ? undefined : agents.get(imageOf(image).repository);
+export function findAgent({ image, init }: ContainerView): Agent | undefined {
+  return image === undefined || init ? undefined : agents.get(parseImageReference(image).repository);
 }
 
-export function agentsOf(set: SetView): readonly { container: ContainerView; agent: Agent }[] {
+export function findAgents(set: SetView): readonly { container: ContainerView; agent: Agent }[] {
   return set.containers.flatMap((container) => {
-    const agent = agentOf(container);
+    const agent = findAgent(container);
     return agent ? [{ container, agent }] : [];
   });
 }

@@ -19,7 +19,8 @@ export function isCredential(name: string, value: string): boolean {
 }
 
 /**
- * Returns whether a value looks like a real credential. Flags, variables, paths, hosts and placeholders (`<password>`, `xxx`) don't count.
+ * Returns whether a value looks like a real credential. Flags, variables, paths, hosts and placeholders
+ * (`<password>`, `xxx`) don't count.
  */
 function isLiteralCredential(value: string): boolean {
   const text = value.trim();

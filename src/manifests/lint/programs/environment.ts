@@ -12,7 +12,7 @@ export interface Variable {
 }
 
 /** Returns the data of a ConfigMap or Secret. Empty if the manifests don't determine its keys. */
-export function dataOf(
+export function readConfigData(
   { scope, object }: RuleContext,
   kind: string,
   name = '',
@@ -36,13 +36,13 @@ export function dataOf(
 }
 
 /** Returns the variables from `envFrom`, and those of its items that may add others. */
-export function importsOf(context: RuleContext, container: YamlNode) {
+export function resolveEnvFrom(context: RuleContext, container: YamlNode) {
   const variables = new Map<string, Variable>();
   const unknown: YamlNode[] = [];
   for (const { map } of mapsAt(container, 'envFrom')) {
     const [kind, field] = at(map, 'secretRef') ? ['Secret', 'secretRef'] : ['ConfigMap', 'configMapRef'];
     const name = stringAt(map, field, 'name') ?? '';
-    const data = dataOf(context, kind, name);
+    const data = readConfigData(context, kind, name);
     const sources = context.scope.named(kind, context.object.namespace, name);
     // A distant source may belong to another application.
     if (data.size === 0 || !sources.some((source) => context.scope.isTogether(source))) unknown.push(map);
@@ -57,12 +57,12 @@ export function importsOf(context: RuleContext, container: YamlNode) {
 }
 
 /** Returns the variables from `envFrom` and `env`. They are incomplete if a source isn't in the manifests. */
-export function environmentOf(context: RuleContext, container: ContainerView) {
-  const { variables, unknown } = importsOf(context, container.node);
+export function resolveEnvironment(context: RuleContext, container: ContainerView) {
+  const { variables, unknown } = resolveEnvFrom(context, container.node);
   const isComplete = unknown.length === 0 && at(container.node, 'envFrom')?.type !== 'scalar';
   for (const { node, name = '', value, secret } of container.env) {
     const ref = at(node, 'valueFrom', secret ? 'secretKeyRef' : 'configMapKeyRef');
-    const data = () => dataOf(context, secret ? 'Secret' : 'ConfigMap', stringAt(ref, 'name'));
+    const data = () => readConfigData(context, secret ? 'Secret' : 'ConfigMap', stringAt(ref, 'name'));
     const hasOnlyName = node.entries.length <= 1;
     variables.set(name, {
       node: scalarAt(node, 'name') ?? node,

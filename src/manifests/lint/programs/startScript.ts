@@ -12,12 +12,12 @@ import {
   type MapNode,
 } from '../../yaml/nodes.ts';
 import type { ContainerView, EnvView, SetView } from '../../yaml/objects.ts';
-import { argumentsOf } from '../../../systems/flags.ts';
+import { joinArguments } from '../../../systems/flags.ts';
 import { imageFacts, type ImageFacts } from '../../../systems/images.ts';
-import { serverOf, type Server } from '../../../systems/server.ts';
-import { foreignNames, replacementOf } from '../../../systems/settings.ts';
+import { detectServer, type Server } from '../../../systems/server.ts';
+import { foreignNames, findReplacementName } from '../../../systems/settings.ts';
 import { nearest } from '../fixes.ts';
-import { dataOf, environmentOf } from './environment.ts';
+import { readConfigData, resolveEnvironment } from './environment.ts';
 import { problemAt, problemWithout, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
 
 export interface SystemContainer {
@@ -27,7 +27,7 @@ export interface SystemContainer {
 }
 
 /** Yields the non-init containers that run one of the `systems`, or by default any known system. */
-export function* known(
+export function* systemContainers(
   { set }: Pick<RuleContext, 'set'>,
   ...systems: readonly string[]
 ): Generator<SystemContainer> {
@@ -41,7 +41,7 @@ export function* known(
 
 export function serverIn({ container }: SystemContainer): Server {
   // Every image that has facts is a server.
-  return serverOf(toJs(container.node)) as Server;
+  return detectServer(toJs(container.node)) as Server;
 }
 
 export function startWords({ node }: ContainerView) {
@@ -66,15 +66,15 @@ export function runsConfluentScript(container: ContainerView, name: string): boo
 
 /** Joins the container's command, its arguments and the variables that add to them into one string. */
 export function commandLine(container: ContainerView): string {
-  return argumentsOf(
+  return joinArguments(
     startWords(container).map(({ text }) => text),
     new Map(container.env.map(({ name = '', value }) => [name, value?.text])),
   );
 }
 
 /**
- * Returns whether the image's start script initializes the server. Setting `command` can bypass the script, and the script skips
- * initialization if the first argument names another program.
+ * Returns whether the image's start script initializes the server. Setting `command` can bypass the script,
+ * and the script skips initialization if the first argument names another program.
  */
 export function startScriptRuns({ node }: ContainerView, server: RegExp): boolean {
   if (at(seqAt(node, 'command'), 0)) return false;
@@ -93,7 +93,7 @@ export function variable({ env }: ContainerView, ...names: readonly string[]): E
 /** Returns whether a container certainly has none of the variables. env-not-of-image reports wrong names. */
 export function lacks(context: RuleContext, container: ContainerView, ...names: readonly string[]): boolean {
   if (variable(container, ...names)) return false;
-  const { variables, isComplete } = environmentOf(context, container);
+  const { variables, isComplete } = resolveEnvironment(context, container);
   const isImported = [...variables].some(
     ([name, source]) => source.isImported && names.includes(name.replace(/_FILE$/, '')),
   );
@@ -109,9 +109,9 @@ export function ignoredVariables(context: RuleContext, container: ContainerView)
   const foreign = foreignNames(container.image ?? '');
   const { initEnv = [], login } = imageFacts(container.image) ?? {};
   if (container.init || (foreign.length === 0 && !login?.username)) return [];
-  const { variables, isComplete } = environmentOf(context, container);
+  const { variables, isComplete } = resolveEnvironment(context, container);
   return [...variables].flatMap(([name, { node, value, isImported }]) => {
-    const meant = replacementOf(name, foreign) ?? (login?.username && withoutTypo(name, initEnv));
+    const meant = findReplacementName(name, foreign) ?? (login?.username && withoutTypo(name, initEnv));
     if (meant === undefined || variables.has(meant) || variables.has(`${meant}_FILE`)) return [];
     // An imported host is meant for the clients that share the source.
     if (value() === '' || (isImported && name.endsWith('_HOST'))) return [];
@@ -141,7 +141,9 @@ function isUsed(context: RuleContext, container: ContainerView, name: string): b
     const secret = stringAt(volume.node, 'secret', 'secretName');
     const source = secret ?? stringAt(volume.node, 'configMap', 'name');
     if (!source || !mounts.some((mount) => mount.name?.value === volume.name)) continue;
-    texts.push([...dataOf(context, secret ? 'Secret' : 'ConfigMap', source).values()].join('\n') || name);
+    texts.push(
+      [...readConfigData(context, secret ? 'Secret' : 'ConfigMap', source).values()].join('\n') || name,
+    );
   }
   return wholeWord(name).test(texts.join('\n'));
 }
@@ -166,7 +168,7 @@ export function secretFixes(
     if (object.name !== undefined) names.add(object.name);
   }
   for (const name of names) {
-    const keys = [...dataOf(context, 'Secret', name).keys()].filter(
+    const keys = [...readConfigData(context, 'Secret', name).keys()].filter(
       (key) => likely.test(key) && !taken.has(`${name}/${key}`),
     );
     const key = keys.find((key) => /root/i.test(key) === variableName.includes('ROOT')) ?? keys[0];

@@ -2,13 +2,13 @@ import * as l10n from '@vscode/l10n';
 import { insertDocumentAfter, putIn, removing, inSteps } from '../../yaml/edits.ts';
 import { type JsonValue, mapAt, scalarAt, toJs, type ScalarNode } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
-import { type Portion, portionOf } from '../../schema/formats/percent.ts';
+import { type Portion, parsePortion } from '../../schema/formats/percent.ts';
 import { budgetedSet, hasBudget, scaled, votes } from '../objects/budgets.ts';
 import { imageFacts } from '../../../systems/images.ts';
 import { isVoter } from '../../../systems/members.ts';
-import { staysAlone, autoscalerOf, membersOf, replicasOf } from '../objects/sets.ts';
+import { staysAlone, findAutoscaler, findMembership, replicasOf } from '../objects/sets.ts';
 import { problemAt, relatedAt, relatedObject, type Fix, type Rule, type RuleContext } from '../rule.ts';
-import { serverIn, known } from '../programs/startScript.ts';
+import { serverIn, systemContainers } from '../programs/startScript.ts';
 import { changeTo } from '../fixes.ts';
 
 export const budgetBlocksEvictions: Rule = {
@@ -20,9 +20,9 @@ export const budgetBlocksEvictions: Rule = {
     const spec = mapAt(context.object.node, 'spec');
     const minAvailable = scalarAt(spec, 'minAvailable');
     const maxUnavailable = scalarAt(spec, 'maxUnavailable');
-    const fixes = (): readonly Fix[] => fixesOf(context);
-    const most = portionOf(maxUnavailable);
-    const least = portionOf(minAvailable);
+    const fixes = (): readonly Fix[] => maxUnavailableFixes(context);
+    const most = parsePortion(maxUnavailable);
+    const least = parsePortion(minAvailable);
 
     function* requiresAllReplicas(context: RuleContext, node: ScalarNode, least: Portion) {
       const found = budgetedSet(context);
@@ -37,7 +37,7 @@ export const budgetBlocksEvictions: Rule = {
         replicas,
       );
       yield problemAt(node, message, {
-        fixes: () => fixesOf(context),
+        fixes: () => maxUnavailableFixes(context),
         // Protecting a single pod can be intentional.
         severity: replicas === 1 ? 'info' : 'warning',
         related: place ? [relatedAt(found.file, place, l10n.t('The number of replicas'))] : [],
@@ -57,7 +57,7 @@ function amount(portion: Portion): number {
   return 'count' in portion ? portion.count : portion.percent;
 }
 
-function fixesOf({ object, text }: RuleContext): readonly Fix[] {
+function maxUnavailableFixes({ object, text }: RuleContext): readonly Fix[] {
   const edits = inSteps(text, object, [
     (text, root) => putIn(text, root, ['spec', 'maxUnavailable'], 1, { after: 'minAvailable' }),
     removing(['spec'], 'minAvailable'),
@@ -74,7 +74,7 @@ export const budgetBreaksQuorum: Rule = {
     const { object } = context;
     const maxUnavailable = scalarAt(object.node, 'spec', 'maxUnavailable');
     const node = maxUnavailable ?? scalarAt(object.node, 'spec', 'minAvailable');
-    const portion = portionOf(node);
+    const portion = parsePortion(node);
     const set = node && portion ? budgetedSet(context)?.set : undefined;
     const replicas = set && replicasOf(set);
     if (!node || !portion || !set || replicas === undefined || replicas < 3 || !votes(set)) return;
@@ -140,9 +140,9 @@ export const quorumEven: Rule = {
     const node = scalarAt(set?.spec, 'replicas');
     const replicas = set && replicasOf(set);
     if (!node || replicas === undefined || replicas < 2 || replicas % 2 === 1) return;
-    for (const member of known(context)) {
+    for (const member of systemContainers(context)) {
       if (!isVoter(serverIn(member)) || staysAlone(member.set)) continue;
-      const members = membersOf(member.set);
+      const members = findMembership(member.set);
       // member-list-mismatch reports this, with other advice.
       if (members?.type === 'listed' && members.count !== replicas) return;
       // A list of the members would have to change, too. Scaling down can lose the quorum.
@@ -173,7 +173,7 @@ export const replicasBesideAutoscaler: Rule = {
   kinds: ['StatefulSet'],
   *check(context) {
     const node = scalarAt(context.set?.spec, 'replicas');
-    const found = node && node.value !== 0 ? autoscalerOf(context) : undefined;
+    const found = node && node.value !== 0 ? findAutoscaler(context) : undefined;
     if (!node || !found) return;
     const message = l10n.t(
       'Conflicts with HorizontalPodAutoscaler "{0}": each apply resets the number of pods.',

@@ -3,15 +3,15 @@ import { nano } from '../../../domain/quantity.ts';
 import { removeDocument, removeItem } from '../../yaml/edits.ts';
 import { type MapNode, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
 import { setOf } from '../../yaml/objects.ts';
-import { quantityOf } from '../../schema/formats/quantity.ts';
+import { readQuantity } from '../../schema/formats/quantity.ts';
 import { isClaimOfSet, type LocatedSet, mayShareNamespace } from '../../workspace/scope.ts';
 import { accessModesOf, writableMounts } from '../objects/claims.ts';
-import { changeMaybe, changeTo, withoutItem } from '../fixes.ts';
+import { changeIfKnown, changeTo, withoutItem } from '../fixes.ts';
 import { problemAt, relatedAt, relatedObject, type Rule, type RuleContext } from '../rule.ts';
 import { neighbors } from '../objects/neighbors.ts';
 import { replicasOf } from '../objects/sets.ts';
 import { isTrue } from '../../schema/given.ts';
-import { known } from '../programs/startScript.ts';
+import { systemContainers } from '../programs/startScript.ts';
 import type { TextEdit } from '../../../base/text.ts';
 
 export const claimSharedByReplicas: Rule = {
@@ -22,7 +22,7 @@ export const claimSharedByReplicas: Rule = {
   *check(context) {
     const { set } = context;
     if (!set || (replicasOf(set) ?? 1) < 2) return;
-    const databases = new Set([...known(context)].map(({ container }) => container));
+    const databases = new Set([...systemContainers(context)].map(({ container }) => container));
     for (const { name, node } of set.volumes) {
       const claim = scalarAt(node, 'persistentVolumeClaim', 'claimName');
       if (typeof claim?.value !== 'string' || isTrue(node, 'persistentVolumeClaim', 'readOnly')) continue;
@@ -148,18 +148,18 @@ const plain = /^0*[1-9]\d*(?:\.\d+)?[MGT]i?$/;
 
 function* bytes(node: ScalarNode | undefined) {
   if (!node || plain.test(node.text)) return;
-  const amount = quantityOf(node);
+  const amount = readQuantity(node);
   // A plain 0 is intentional.
   if (amount === undefined || amount < 0n || amount >= mebibyte || /^[+-]?0+$/.test(node.text.trim())) return;
   const [, number = '', unit = ''] = /^(\d+)(m|)$/.exec(node.text.trim()) ?? [];
   const meant =
     number === '' ? undefined : unit === 'm' || Number(number) >= 64 ? `${number}Mi` : `${number}Gi`;
-  yield problemAt(node, messageOf(node.text, amount, unit), {
-    fixes: () => changeMaybe(node, meant),
+  yield problemAt(node, describeSmallAmount(node.text, amount, unit), {
+    fixes: () => changeIfKnown(node, meant),
   });
 }
 
-function messageOf(text: string, amount: bigint, unit: string): string {
+function describeSmallAmount(text: string, amount: bigint, unit: string): string {
   if (amount === 0n) return l10n.t('{0} means 0 bytes.', text);
   if (unit === 'm') return l10n.t('Wrong unit: {0} means thousandths of a byte.', text);
   return /^\d+$/.test(text.trim())
@@ -169,7 +169,7 @@ function messageOf(text: string, amount: bigint, unit: string): string {
 
 function* cores(node: ScalarNode | undefined) {
   if (!node || !/^\d{3,}$/.test(node.text.trim())) return;
-  const amount = quantityOf(node);
+  const amount = readQuantity(node);
   if (amount === undefined || amount < 100n * nano) return;
   yield problemAt(node, l10n.t('{0} means {0} CPU cores. Did you mean {0}m?', node.text), {
     fixes: () => [changeTo(node, `${node.text.trim()}m`)],

@@ -1,6 +1,6 @@
 import {
   atMost,
-  checkOf,
+  createCheck,
   forbids,
   maxItems,
   notAllowed,
@@ -15,11 +15,11 @@ import { apiRule, type Rule } from '../rule.ts';
 
 const rule = (code: string, check: Rule['check']): Rule => apiRule(code, 'any', check);
 
-export const oneOfFields = rule('one-of-fields', checkOf('oneOf', oneOf));
-export const requiredWithField = rule('required-with-field', checkOf('requires', requires));
-export const conflictingFields = rule('conflicting-fields', checkOf('forbids', forbids));
-export const fieldNotAllowed = rule('field-not-allowed', checkOf('notAllowed', notAllowed));
-export const duplicateItem = rule('duplicate-item', checkOf('uniqueBy', unique));
-export const invalidFormat = rule('invalid-format', checkOf('format', format));
-export const tooManyItems = rule('too-many-items', checkOf('maxItems', maxItems));
-export const numberTooLarge = rule('number-too-large', checkOf('atMost', atMost));
+export const oneOfFields = rule('one-of-fields', createCheck('oneOf', oneOf));
+export const requiredWithField = rule('required-with-field', createCheck('requires', requires));
+export const conflictingFields = rule('conflicting-fields', createCheck('forbids', forbids));
+export const fieldNotAllowed = rule('field-not-allowed', createCheck('notAllowed', notAllowed));
+export const duplicateItem = rule('duplicate-item', createCheck('uniqueBy', unique));
+export const invalidFormat = rule('invalid-format', createCheck('format', format));
+export const tooManyItems = rule('too-many-items', createCheck('maxItems', maxItems));
+export const numberTooLarge = rule('number-too-large', createCheck('atMost', atMost));

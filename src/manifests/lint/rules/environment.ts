@@ -17,9 +17,9 @@ import { imageFacts } from '../../../systems/images.ts';
 import { subdomainFault } from '../../schema/formats/names.ts';
 import { filledAt, given, lengthIn, textsIn } from '../../schema/given.ts';
 import { isCredential, passwordInUrl } from '../programs/credentials.ts';
-import { importsOf } from '../programs/environment.ts';
+import { resolveEnvFrom } from '../programs/environment.ts';
 import {
-  changeMaybe,
+  changeIfKnown,
   changeTo,
   fixIfPossible,
   without,
@@ -82,13 +82,13 @@ export const envReferenceUndefined: Rule = {
 const wordsOf = (node: MapNode): ScalarNode[] => [...textsIn(node, 'command'), ...textsIn(node, 'args')];
 const isShell = ({ text }: ScalarNode): boolean => /(?:^|\/)(?:ba|da|a|z|k)?sh$/.test(text);
 
-function variableOf(container: MapNode, name: string): MapNode | undefined {
+function findVariable(container: MapNode, name: string): MapNode | undefined {
   return mapsAt(container, 'env').findLast(({ map }) => stringAt(map, 'name') === name)?.map;
 }
 
 /** Returns whether `envFrom` sets the variable, or undefined if that depends on an unknown source. */
 function isImported(context: RuleContext, container: MapNode, variable: string): boolean | undefined {
-  const { variables, unknown } = importsOf(context, container);
+  const { variables, unknown } = resolveEnvFrom(context, container);
   if (variables.has(variable)) return true;
   return unknown.some((source) => variable.startsWith(stringAt(source, 'prefix') ?? '')) ? undefined : false;
 }
@@ -119,7 +119,7 @@ function* undefinedIn(
   const { text } = context;
   for (const name of namesIn(node)) {
     if (environment.defined.has(name)) continue;
-    const item = variableOf(environment.container, name);
+    const item = findVariable(environment.container, name);
     const below = item && at(item, 'value') !== node;
     const imported = isImported(context, environment.container, name);
     if (imported || (!below && (imported === undefined || isServiceVariable(name)))) continue;
@@ -196,7 +196,7 @@ function* inRequest(request: MapNode | undefined): Generator<LintProblem> {
 function* unexpanded(container: MapNode, exec: MapNode, isHook: boolean): Generator<LintProblem> {
   const words = wordsOf(exec);
   for (const word of words) {
-    const name = namesIn(word).find((used) => isHook || !at(variableOf(container, used), 'value'));
+    const name = namesIn(word).find((used) => isHook || !at(findVariable(container, used), 'value'));
     if (name === undefined) continue;
     const message = isHook
       ? l10n.t('$({0}) isn\'t expanded in a hook. Use "${0}" in a shell.', name)
@@ -221,13 +221,13 @@ function* withoutShell(context: RuleContext, container: MapNode, holder: MapNode
   for (const word of words) {
     const name = /^(?:-[\w-]+[= ]?)?\$\{?([A-Z_][A-Z0-9_]*)\}?$/.exec(word.text)?.[1];
     // Other names may be placeholders for a deployment script.
-    if (!name || !(variableOf(container, name) ?? isImported(context, container, name))) continue;
+    if (!name || !(findVariable(container, name) ?? isImported(context, container, name))) continue;
     const message =
       holder === container
         ? l10n.t("${0} isn't expanded without a shell. Use $({0}).", name)
         : l10n.t("${0} isn't expanded without a shell. Run the command with sh -c.", name);
     const meant = holder === container ? `${word.text.split('$')[0]}$(${name})` : undefined;
-    yield problemAt(word, message, { fixes: () => changeMaybe(word, meant) });
+    yield problemAt(word, message, { fixes: () => changeIfKnown(word, meant) });
   }
 }
 
@@ -275,7 +275,7 @@ export const passwordInEnv: Rule = {
 function moveToSecret(context: RuleContext, item: MapNode, variable: string, value: string): Fix[] {
   const { object, text } = context;
   const name = `${object.name ?? ''}-credentials`;
-  const key = keyOf(variable);
+  const key = toSecretKey(variable);
   if (object.name === undefined || subdomainFault(name) !== undefined || key === '') return [];
   const add = addToSecret(context, name, key, value);
   const from = { secretKeyRef: { name, key } };
@@ -289,7 +289,7 @@ function moveToSecret(context: RuleContext, item: MapNode, variable: string, val
 }
 
 /** Converts a variable name to a Secret key: `DB_PASSWORD` → `db-password`. */
-function keyOf(variable: string): string {
+function toSecretKey(variable: string): string {
   const words = variable.toLowerCase().replace(/[^a-z0-9.]+/g, '-');
   return words.replace(/^-/, '').replace(/-$/, '');
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { memo } from '../../../base/memo.ts';
-import { eolOf, insertAt, lineStart, removeKey } from '../../yaml/edits.ts';
+import { detectEol, insertAt, lineStart, removeKey } from '../../yaml/edits.ts';
 import {
   at,
   formatPath,
@@ -16,11 +16,11 @@ import { given } from '../../schema/given.ts';
 import { mayBeImmutable } from '../../schema/immutable.ts';
 import { requiredFields } from '../../schema/required.ts';
 import { versionText } from '../../schema/versions.ts';
-import { decodedOf, type UnknownField } from '../schemaChecks/decode.ts';
+import { findDecodingErrors, type UnknownField } from '../schemaChecks/decode.ts';
 import { changeKey, isTypo, without } from '../fixes.ts';
 import {
   type FieldLocation,
-  locationOf,
+  findValidLocation,
   isMisspelled,
   longerField,
   meantField,
@@ -44,14 +44,14 @@ export const fieldIgnored: Rule = {
   severity: 'warning',
   basis: 'runtime',
   kinds: 'any',
-  *check({ missingFields, version, text }) {
-    for (const { owner, field, gap } of missingFields) {
+  *check({ unavailableFields, version, text }) {
+    for (const { owner, field, versionLimit } of unavailableFields) {
       const value = given(owner.node, field);
-      if (!value || !('gate' in gap)) continue;
+      if (!value || !('gate' in versionLimit)) continue;
       const message = l10n.t(
         '{0} is ignored unless feature gate {1} is enabled. The gate is off by default in Kubernetes {2}.',
         field,
-        gap.gate,
+        versionLimit.gate,
         versionText(version),
       );
       yield problemAt(value, message, {
@@ -139,14 +139,14 @@ function isBare(context: RuleContext): boolean {
 export const fieldUnsupported = apiRule(
   'field-unsupported',
   'any',
-  function* ({ missingFields, version, text }) {
-    for (const { owner, field, gap } of missingFields) {
+  function* ({ unavailableFields, version, text }) {
+    for (const { owner, field, versionLimit } of unavailableFields) {
       const entry = owner.node.byKey.get(field);
-      if (!entry || 'gate' in gap) continue;
+      if (!entry || 'gate' in versionLimit) continue;
       const target = versionText(version);
-      const limit = versionText('since' in gap ? gap.since : gap.removed);
+      const limit = versionText('since' in versionLimit ? versionLimit.since : versionLimit.removed);
       const message =
-        'since' in gap
+        'since' in versionLimit
           ? l10n.t('{0} requires Kubernetes {1}. The target version is {2}.', field, limit, target)
           : l10n.t('{0} was removed in Kubernetes {1}. The target version is {2}.', field, limit, target);
       yield problemAtKey(owner.node, entry, message, { fixes: () => [without(text, owner.node, field)] });
@@ -155,9 +155,9 @@ export const fieldUnsupported = apiRule(
 );
 
 export const misplacedField = apiRule('misplaced-field', 'any', function* (context) {
-  for (const unknown of decodedOf(context.object).unknown) {
+  for (const unknown of findDecodingErrors(context.object).unknown) {
     const { typed, entry } = unknown;
-    const location = isMisplaced(unknown) ? locationOf(typed, entry) : undefined;
+    const location = isMisplaced(unknown) ? findValidLocation(typed, entry) : undefined;
     if (!location) continue;
     const message = l10n.t('Misplaced field "{0}". Move it to {1}.', entry.key, location.path);
     yield problemAtKey(typed.node, entry, message, { fixes: () => [...fixes(context, unknown, location)] });
@@ -190,12 +190,12 @@ const likelyKinds = [
 
 export const unknownField = apiRule('unknown-field', 'any', function* (context) {
   const { object } = context;
-  for (const unknown of decodedOf(object).unknown) {
+  for (const unknown of findDecodingErrors(object).unknown) {
     if (isMisplaced(unknown)) continue;
     const { typed, entry } = unknown;
     const name = meantField(typed.type, entry.key) ?? longerField(typed.type, entry.key);
     const [other] = name === undefined ? otherKinds(typed, entry.key, likelyKinds) : [];
-    yield problemAtKey(typed.node, entry, messageOf(entry.key, name, object.kind, other), {
+    yield problemAtKey(typed.node, entry, describeUnknownField(entry.key, name, object.kind, other), {
       fixes: () => [...fixesOfUnknownField(context, unknown, name)],
     });
   }
@@ -203,10 +203,15 @@ export const unknownField = apiRule('unknown-field', 'any', function* (context) 
 
 /** Returns whether an unknown field would be valid elsewhere in the object. */
 function isMisplaced({ typed, entry }: UnknownField): boolean {
-  return meantField(typed.type, entry.key) === undefined && locationOf(typed, entry) !== undefined;
+  return meantField(typed.type, entry.key) === undefined && findValidLocation(typed, entry) !== undefined;
 }
 
-function messageOf(key: string, name: string | undefined, kind: string, other: string | undefined): string {
+function describeUnknownField(
+  key: string,
+  name: string | undefined,
+  kind: string,
+  other: string | undefined,
+): string {
   if (name !== undefined) return l10n.t('Unknown field "{0}". Did you mean "{1}"?', key, name);
   if (other !== undefined) {
     return l10n.t('Unknown field "{0}": it belongs to a {1}, not a {2}.', key, other, kind);
@@ -227,7 +232,7 @@ function* fixesOfUnknownField(context: RuleContext, unknown: UnknownField, name?
 function isSafeToRename({ object }: RuleContext, { typed, entry }: UnknownField, name: string): boolean {
   const path = [...stepsOf(typed.node), name];
   const isPolicy = /policy|strategy|securityContext|\.host[A-Z]/i.test(`${object.kind}.${formatPath(path)}`);
-  if (isPolicy || mayBeImmutable(object.kind, path) || locationOf(typed, entry)) return false;
+  if (isPolicy || mayBeImmutable(object.kind, path) || findValidLocation(typed, entry)) return false;
   return isTypo(entry.key, name, fieldsOf(typed.type)?.keys() ?? []);
 }
 
@@ -278,7 +283,7 @@ function isSeveralObjects({ flow, parent, duplicates }: MapNode): boolean {
 
 function* missingSeparators(text: string, { duplicates }: MapNode): Generator<LintProblem> {
   for (const { key, keyRange } of duplicates.filter((entry) => entry.key === duplicates[0]?.key)) {
-    const edits = [insertAt(lineStart(text, keyRange.start), `---${eolOf(text)}`)];
+    const edits = [insertAt(lineStart(text, keyRange.start), `---${detectEol(text)}`)];
     yield {
       range: keyRange,
       path: key,

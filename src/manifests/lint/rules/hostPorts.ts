@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { at, mapsAt, pathOf, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
 import { filledAt, integerIn, isTrue, textIn } from '../../schema/given.ts';
 import { withKey, withoutItem } from '../fixes.ts';
-import { hostPortsOf, podsOf } from '../pods.ts';
+import { findHostPorts, podsOf } from '../pods.ts';
 import { apiRule, problemAt, relatedAt, type Rule } from '../rule.ts';
 
 export const hostNetworkPortDuplicate: Rule = {
@@ -16,7 +16,7 @@ export const hostNetworkPortDuplicate: Rule = {
       for (const together of [pod.containers, ...pod.initContainers.map((container) => [container])]) {
         const taken = new Map<string, boolean>();
         for (const { key, port, node, explicit } of together.flatMap((container) =>
-          hostPortsOf(container, true),
+          findHostPorts(container, true),
         )) {
           const before = taken.get(key);
           // If both ports are set with `hostPort`, `host-port-duplicate` reports them.
@@ -35,7 +35,7 @@ export const hostPortDuplicate = apiRule('host-port-duplicate', 'any', function*
   for (const pod of podsOf(context)) {
     for (const together of [pod.containers, ...pod.initContainers.map((container) => [container])]) {
       const taken = new Set<string>();
-      for (const { key, port, node } of together.flatMap((container) => hostPortsOf(container, false))) {
+      for (const { key, port, node } of together.flatMap((container) => findHostPorts(container, false))) {
         if (taken.has(key)) {
           yield problemAt(node, l10n.t('Duplicate hostPort {0}.', port));
         }

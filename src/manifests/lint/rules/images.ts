@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { at, type MapNode, mapsAt, scalarAt, stringAt } from '../../yaml/nodes.ts';
 import { isInPod } from '../../schema/typed.ts';
-import { changeMaybe, changeTo } from '../fixes.ts';
+import { changeIfKnown, changeTo } from '../fixes.ts';
 import { type PodParts, podsOf, volumesOf } from '../pods.ts';
 import { isWithin } from '../programs/agents.ts';
-import { imageOf, imageFacts, type ImageFacts } from '../../../systems/images.ts';
+import { parseImageReference, imageFacts, type ImageFacts } from '../../../systems/images.ts';
 import { problemAt, type Rule, type Severity } from '../rule.ts';
 
 function* imagesIn<T extends { readonly node: MapNode }>(containers: readonly T[]) {
@@ -56,7 +56,8 @@ const frozen = (from: string): Move => ({
   message: () => l10n.t('This registry is frozen. Use registry.k8s.io.'),
 });
 
-// registry.k8s.io: kubernetes.io/blog/2023/02/06/k8s-gcr-io-freeze-announcement. Bitnami: bitnami/charts#35164.
+// registry.k8s.io: kubernetes.io/blog/2023/02/06/k8s-gcr-io-freeze-announcement. Bitnami:
+// bitnami/charts#35164.
 const moves: readonly Move[] = [
   frozen('k8s.gcr.io/'),
   frozen('gcr.io/google-containers/'),
@@ -79,7 +80,7 @@ export const imageMoved: Rule = {
   kinds: 'any',
   *check(context) {
     for (const { image, text } of imagesIn(context.typed('Container'))) {
-      const { repository, tag, digest } = imageOf(text);
+      const { repository, tag, digest } = parseImageReference(text);
       const move = moves.find(({ from }) =>
         from.endsWith('/') ? repository.startsWith(from) : repository === from,
       );
@@ -107,7 +108,7 @@ export const imageUntagged: Rule = {
   *check(context) {
     for (const pod of podsOf(context)) {
       for (const { container, image, text } of imagesIn(pod.containers)) {
-        const { tag = 'latest', digest } = imageOf(text);
+        const { tag = 'latest', digest } = parseImageReference(text);
         const facts = imageFacts(text);
         if (!facts || digest !== undefined || tag !== 'latest' || !keepsData(pod, container.node, facts))
           continue;
@@ -165,7 +166,7 @@ export const imageUnreadable: Rule = {
       const lower = meant.replace(/^[^:@]*/, (path) => path.toLowerCase());
       const better = [meant, lower].find((name) => isImageName(name));
       yield problemAt(image, l10n.t('Invalid image name "{0}".', text), {
-        fixes: () => changeMaybe(image, better),
+        fixes: () => changeIfKnown(image, better),
       });
     }
   },

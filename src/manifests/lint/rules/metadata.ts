@@ -4,7 +4,7 @@ import { isChecked } from '../../schema/constraints/metadata.ts';
 import { asName, type Check, labelFault, objectNameFault } from '../../schema/formats/names.ts';
 import { filledAt, given, textIn, type StringNode } from '../../schema/given.ts';
 import { knownKind } from '../../schema/kinds.ts';
-import { changeMaybe, without } from '../fixes.ts';
+import { changeIfKnown, without } from '../fixes.ts';
 import { isMisspelled } from '../schemaChecks/misplaced.ts';
 import { apiRule, problemAt, problemWithout, type LintProblem, type Rule } from '../rule.ts';
 
@@ -41,7 +41,7 @@ function* fault(node: StringNode | undefined, check: Check, kind: string): Gener
   const reason = node && check(node.value);
   if (!node || reason === undefined) return;
   yield problemAt(node, l10n.t('Invalid {0} name "{1}": {2}.', kind, node.text, reason), {
-    fixes: () => changeMaybe(node, asName(node.text, check)),
+    fixes: () => changeIfKnown(node, asName(node.text, check)),
   });
 }
 
@@ -87,8 +87,8 @@ export const resourceVersionSet: Rule = {
   },
 };
 
-// The name becomes part of a label value, and label values are limited to 63 characters. The controller appends a hyphen and a hash of up
-// to ten digits (`ControllerRevisionName` in pkg/controller/history).
+// The name becomes part of a label value, and label values are limited to 63 characters. The controller
+// appends a hyphen and a hash of up to ten digits (`ControllerRevisionName` in pkg/controller/history).
 const longestSetName = 52;
 
 export const setNameTooLong: Rule = {

@@ -4,12 +4,12 @@ import { mapAt, mapsAt, pathOf, scalarAt, scalarsAt, type ScalarNode } from '../
 import { setOf, type SetView } from '../../yaml/objects.ts';
 import type { Mention } from '../../workspace/occurrence.ts';
 import { mayShareNamespace } from '../../workspace/scope.ts';
-import { staysAlone, autoscalerOf, replicasOf } from '../objects/sets.ts';
-import { isSlip, nearest, setField } from '../fixes.ts';
+import { staysAlone, findAutoscaler, replicasOf } from '../objects/sets.ts';
+import { isMisspellingOrSuffix, nearest, setField } from '../fixes.ts';
 import { problemAt, type LintProblem, type Rule, type RuleContext } from '../rule.ts';
 import { isVariant, neighbors } from '../objects/neighbors.ts';
 import { governedBy, hostsIn, isHeadless, selectorOf } from '../objects/services.ts';
-import { known, literal, type SystemContainer } from '../programs/startScript.ts';
+import { systemContainers, literal, type SystemContainer } from '../programs/startScript.ts';
 import { waitsForMembers } from './updates.ts';
 import { isTrue } from '../../schema/given.ts';
 
@@ -140,7 +140,7 @@ function hostFault(context: RuleContext, host: Host): Fault | undefined {
   const governed = scope.closest([...scope.governed(host.service)]);
   const names = governed.flatMap(({ set }) => set.name ?? []);
   const name = nearest(host.set, names);
-  if (!isSlip(host.set, name)) return undefined;
+  if (!isMisspellingOrSuffix(host.set, name)) return undefined;
   return { meant: `${name}-${host.ordinal}.${host.service}${host.rest}` };
 }
 
@@ -172,7 +172,7 @@ function outOfRange(context: RuleContext, set: SetView, ordinal: number): Fault 
   const replicas = replicasOf(set);
   const first = scalarAt(set.spec, 'ordinals', 'start')?.value ?? 0;
   if (replicas === undefined || typeof first !== 'number') return undefined;
-  if (ordinal >= first && (ordinal < first + replicas || autoscalerOf({ set, scope: context.scope })))
+  if (ordinal >= first && (ordinal < first + replicas || findAutoscaler({ set, scope: context.scope })))
     return undefined;
   return { message: missingPod(set.name ?? '', ordinal, first, replicas) };
 }
@@ -207,7 +207,7 @@ export const peersUnpublished: Rule = {
     for (const { set } of governedBy(context)) {
       const replicas = scalarAt(set.spec, 'replicas')?.value;
       if (typeof replicas !== 'number' || replicas < 2) continue;
-      const member = [...known({ set })].find(
+      const member = [...systemContainers({ set })].find(
         (server) =>
           server.facts.peers && server.container.node.byKey.has('readinessProbe') && !staysAlone(set),
       );

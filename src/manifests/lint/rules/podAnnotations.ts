@@ -19,7 +19,7 @@ export const podAnnotationInvalid = apiRule('pod-annotation-invalid', 'any', fun
     if (!annotations || context.partial) continue;
     for (const key of annotations.byKey.keys()) {
       for (const value of textsIn(annotations, key)) {
-        const message = faultOf(pod, key, value);
+        const message = checkAnnotation(pod, key, value);
         if (message === undefined) continue;
         yield problemAt(value, message, {
           fixes: () => [without(context.text, annotations, key)],
@@ -29,7 +29,7 @@ export const podAnnotationInvalid = apiRule('pod-annotation-invalid', 'any', fun
   }
 });
 
-function faultOf(pod: PodParts, key: string, { value }: StringNode): string | undefined {
+function checkAnnotation(pod: PodParts, key: string, { value }: StringNode): string | undefined {
   if (key.startsWith(appArmor)) return appArmorFault(pod, key.slice(appArmor.length), value);
   if (key === seccompPod || key.startsWith(seccompContainer)) return seccompFault(pod, key, value);
   if (key === deletionCost && !isCost(value))

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { KeysOf } from '../../workspace/scope.ts';
 import { scalarAt } from '../../yaml/nodes.ts';
 import { integerIn, isTrue, textIn } from '../../schema/given.ts';
-import { changeMaybe, changeTo, without } from '../fixes.ts';
+import { changeIfKnown, changeTo, without } from '../fixes.ts';
 import { podsOf } from '../pods.ts';
 import { apiRule, problemAt, type Rule, type RuleContext } from '../rule.ts';
 
@@ -25,7 +25,7 @@ export const priorityClassInvalid = apiRule(
       if (builtIn.get(name.value) === number && !isTrue(node, 'globalDefault')) return;
       const meant = name.value.replace(/^(?:system-)+/, '') || undefined;
       yield problemAt(name, l10n.t('Names that begin with system- are reserved for Kubernetes.'), {
-        fixes: () => changeMaybe(name, meant),
+        fixes: () => changeIfKnown(name, meant),
       });
     } else if (value && number > largest) {
       yield problemAt(value, l10n.t('Must be at most {0}.', largest), {
@@ -47,7 +47,7 @@ export const priorityNumber: Rule = {
       const priority = integerIn(node, 'priority', 0);
       const name = textIn(node, 'priorityClassName');
       if (!written || written.value === null || priority === undefined || name === undefined) continue;
-      const values = valuesOf(context, name);
+      const values = findPriorities(context, name);
       if (values === undefined || values.includes(priority)) continue;
       const message =
         name === ''
@@ -59,7 +59,7 @@ export const priorityNumber: Rule = {
 };
 
 /** Returns the values that a PriorityClass may have. Returns undefined for an unknown class. */
-function valuesOf({ scope }: RuleContext, name: string): readonly number[] | undefined {
+function findPriorities({ scope }: RuleContext, name: string): readonly number[] | undefined {
   const fixed = builtIn.get(name);
   if (fixed !== undefined) return [fixed];
   const classes =

@@ -4,10 +4,10 @@ import { type JsonValue, mapsAt, scalarAt, scalarsAt, stringAt } from '../../yam
 import type { ContainerView } from '../../yaml/objects.ts';
 import { defaults } from '../../schema/defaults.ts';
 import { filledAt, given, integerIn } from '../../schema/given.ts';
-import { changeMaybe, nearest, setField } from '../fixes.ts';
+import { changeIfKnown, nearest, setField } from '../fixes.ts';
 import { imageFacts } from '../../../systems/images.ts';
 import { problemAt, problemWithout, type Rule } from '../rule.ts';
-import { mainContainers, portOf, probesOf } from '../pods.ts';
+import { mainContainers, firstTcpPort, probesOf } from '../pods.ts';
 
 export const readinessProbeMissing: Rule = {
   code: 'readiness-probe-missing',
@@ -37,7 +37,7 @@ function probeFor(container: ContainerView): JsonValue | undefined {
   if (facts?.system === 'postgres') {
     return { exec: { command: ['pg_isready', '-h', '127.0.0.1'] }, timeoutSeconds: 5 };
   }
-  const port = portOf(container) ?? facts?.ports[0];
+  const port = firstTcpPort(container) ?? facts?.ports[0];
   return port === undefined ? undefined : { tcpSocket: { port } };
 }
 
@@ -62,7 +62,7 @@ export const probePortUnknown: Rule = {
           const meant =
             nearest(port.value, candidates) ?? (candidates.length === 1 ? candidates[0] : undefined);
           yield problemAt(port, l10n.t('Unknown port "{0}". The probe can\'t run.', port.value), {
-            fixes: () => changeMaybe(port, meant),
+            fixes: () => changeIfKnown(port, meant),
           });
         }
       }

@@ -5,7 +5,7 @@ import { type JsonValue, mapAt, scalarAt, type ScalarNode } from '../../yaml/nod
 import { objectNameFault } from '../../schema/formats/names.ts';
 import { kinds } from '../../schema/kinds.ts';
 import type { Reference } from '../../schema/references.ts';
-import { typedOf } from '../../schema/typed.ts';
+import { resolveTypes } from '../../schema/typed.ts';
 import { isCreated, isDefined, keysIn, type NamedObject, namedObjects } from '../../workspace/references.ts';
 import { isClusterWide } from '../../workspace/occurrence.ts';
 import { type Located, mayShareNamespace, type Scope } from '../../workspace/scope.ts';
@@ -211,7 +211,7 @@ const used = new WeakMap<Scope, ReadonlySet<string>>();
 function namesUsed(scope: Scope): ReadonlySet<string> {
   return memo(used, scope, () => {
     const all = scope.together.flatMap(({ object }) => [
-      ...namedObjects(object, (type) => typedOf(object).byType.get(type) ?? []),
+      ...namedObjects(object, (type) => resolveTypes(object).byType.get(type) ?? []),
     ]);
     // An account that only a binding names is still unused by pods.
     return new Set(all.map(({ kind, name, reference }) => `${kind} ${name} ${reference.breaks}`));

@@ -5,7 +5,7 @@ import { mapAt, type MapEntry, type MapNode, pathOf, type ScalarNode } from '../
 import { labelKeyFault } from '../../schema/formats/labels.ts';
 import { given } from '../../schema/given.ts';
 import { isInPod, type Typed } from '../../schema/typed.ts';
-import { amountsOf, isExtended, isHugePages, isNative, isShared } from '../objects/amounts.ts';
+import { readAmounts, isExtended, isHugePages, isNative, isShared } from '../objects/amounts.ts';
 import { changeTo, without, nearest, replaceWith } from '../fixes.ts';
 import { isSidecar, type PodParts, podsOf } from '../pods.ts';
 import { apiRule, problemAt, problemWithout, type Fix, type LintProblem } from '../rule.ts';
@@ -21,28 +21,28 @@ export const podResources = apiRule('pod-resources', 'any', function* (context) 
         fixes: () => [without(text, own, 'claims')],
       });
     }
-    const limits = amountsOf(own, 'limits');
+    const limits = readAmounts(own, 'limits');
     yield* overLimits(pod, limits);
     for (const field of ['requests', 'limits'] as const) {
-      for (const { name, node, amount } of amountsOf(own, field).values()) {
+      for (const { name, node, amount } of readAmounts(own, field).values()) {
         // Except for huge pages, the total of the container limits can exceed the pod limit.
         if (field === 'limits' && !isHugePages(name)) continue;
-        if (togetherOf(pod, field, name) > amount) yield tooLittle(node, name);
+        if (computePeak(pod, field, name) > amount) yield tooLittle(node, name);
       }
     }
     // A pod's request defaults to the sum of its containers' requests.
-    const requests = amountsOf(own, 'requests');
+    const requests = readAmounts(own, 'requests');
     for (const { name, node, amount } of isInPod(pod.spec) ? limits.values() : []) {
       if (requests.has(name) || isHugePages(name)) continue;
-      if (togetherOf(pod, 'requests', name) > amount) yield tooLittle(node, name);
+      if (computePeak(pod, 'requests', name) > amount) yield tooLittle(node, name);
     }
   }
 });
 
-function* overLimits(pod: PodParts, limits: ReturnType<typeof amountsOf>): Generator<LintProblem> {
+function* overLimits(pod: PodParts, limits: ReturnType<typeof readAmounts>): Generator<LintProblem> {
   for (const container of pod.containers) {
     const resources = mapAt(container.node, 'resources');
-    for (const { name, node, amount } of amountsOf(resources, 'limits').values()) {
+    for (const { name, node, amount } of readAmounts(resources, 'limits').values()) {
       const most = limits.get(name);
       if (!most || amount <= most.amount) continue;
       const message = l10n.t('{1} limit {0} exceeds the pod limit {2}.', node.text, name, most.node.text);
@@ -57,15 +57,15 @@ function tooLittle(node: ScalarNode, name: string): LintProblem {
 }
 
 /**
- * Returns the pod's peak request or limit for a resource, adding up the containers that run at the same time (component-helpers
- * `AggregateContainerRequests`).
+ * Returns the pod's peak request or limit for a resource, adding up the containers that run at the same time
+ * (component-helpers `AggregateContainerRequests`).
  */
-function togetherOf(pod: PodParts, field: 'requests' | 'limits', name: string): Nanos {
+function computePeak(pod: PodParts, field: 'requests' | 'limits', name: string): Nanos {
   const amount = (container: Typed): Nanos => {
     const resources = mapAt(container.node, 'resources');
-    const own = amountsOf(resources, field).get(name);
+    const own = readAmounts(resources, field).get(name);
     // Missing requests default to the limits, but only in pods, not in templates.
-    const limit = isInPod(pod.spec) ? amountsOf(resources, 'limits').get(name) : undefined;
+    const limit = isInPod(pod.spec) ? readAmounts(resources, 'limits').get(name) : undefined;
     return (own ?? limit)?.amount ?? 0n;
   };
   let sidecars = 0n;
@@ -82,8 +82,8 @@ function togetherOf(pod: PodParts, field: 'requests' | 'limits', name: string): 
 
 export const requestOverLimit = apiRule('request-over-limit', 'any', function* (context) {
   for (const { node } of context.typed('ResourceRequirements')) {
-    const limits = amountsOf(node, 'limits');
-    for (const request of amountsOf(node, 'requests').values()) {
+    const limits = readAmounts(node, 'limits');
+    for (const request of readAmounts(node, 'requests').values()) {
       const limit = limits.get(request.name);
       if (!limit || !isShared(request.name) || request.amount <= limit.amount) continue;
       const message = l10n.t(
@@ -106,9 +106,9 @@ export const resourceFraction = apiRule('resource-fraction', 'any', function* (c
   for (const { node } of context.typed('ResourceRequirements')) {
     const names = new Set<string>();
     for (const field of ['limits', 'requests'] as const) {
-      for (const { name, node: value, amount } of amountsOf(node, field).values()) {
+      for (const { name, node: value, amount } of readAmounts(node, field).values()) {
         names.add(name);
-        const fault = faultOf(name, amount);
+        const fault = checkAmount(name, amount);
         if (fault !== undefined) yield problemAt(value, fault);
       }
     }
@@ -119,10 +119,10 @@ export const resourceFraction = apiRule('resource-fraction', 'any', function* (c
   }
 });
 
-function faultOf(name: string, amount: Nanos): string | undefined {
+function checkAmount(name: string, amount: Nanos): string | undefined {
   if (isExtended(name) && amount % nano !== 0n) return l10n.t('{0} must be a whole number.', name);
-  // The API server converts the amount to thousandths, stored as a 64-bit integer. Amounts above about 9.2P overflow, and most of them are
-  // rejected.
+  // The API server converts the amount to thousandths, stored as a 64-bit integer. Amounts above about 9.2P
+  // overflow, and most of them are rejected.
   if (isExtended(name) && BigInt.asIntN(64, (amount * 1000n) / nano) % 1000n !== 0n)
     return l10n.t('{0} is too large.', name);
   if (!isHugePages(name)) return undefined;
@@ -180,8 +180,8 @@ function fixes(entry: MapEntry, taken: readonly string[], known: readonly string
 
 export const resourceNotShared = apiRule('resource-not-shared', 'any', function* (context) {
   for (const { node } of context.typed('ResourceRequirements')) {
-    const limits = amountsOf(node, 'limits');
-    for (const { name, node: request, amount } of amountsOf(node, 'requests').values()) {
+    const limits = readAmounts(node, 'limits');
+    for (const { name, node: request, amount } of readAmounts(node, 'requests').values()) {
       if (isShared(name)) continue;
       const limit = limits.get(name);
       if (limit && limit.amount !== amount) {

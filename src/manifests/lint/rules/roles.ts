@@ -6,7 +6,7 @@ import { groupOfResource, resourcesOfGroup } from '../../schema/apiGroups.ts';
 import { filledAt, isFalse, lengthIn, textsIn } from '../../schema/given.ts';
 import type { KeysOf, Scope } from '../../workspace/scope.ts';
 import { clusterRights, serviceAccount } from '../programs/accounts.ts';
-import { type Agent, agentsOf, beforeContainers } from '../programs/agents.ts';
+import { type Agent, findAgents, beforeContainers } from '../programs/agents.ts';
 import { changeTo, nearest } from '../fixes.ts';
 import {
   problemAt,
@@ -17,7 +17,8 @@ import {
   type RuleContext,
 } from '../rule.ts';
 
-// The verbs for ordinary requests (pkg/endpoints/request/requestinfo.go), and the special verbs that some resources support.
+// The verbs for ordinary requests (pkg/endpoints/request/requestinfo.go), and the special verbs that some
+// resources support.
 const usualVerbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];
 const specialVerbs = ['use', 'bind', 'escalate', 'impersonate', 'approve', 'sign', 'attest', 'proxy', '*'];
 
@@ -118,7 +119,7 @@ export const agentRightsMissing: Rule = {
   *check(context) {
     const { set } = context;
     if (!set?.podSpec || isFalse(set.podSpec, 'automountServiceAccountToken')) return;
-    const agent = agentsOf(set).find((found) => found.agent.rights)?.agent;
+    const agent = findAgents(set).find((found) => found.agent.rights)?.agent;
     if (!agent) return;
     const name = accountOf(set);
     const { scope } = context;

@@ -108,8 +108,8 @@ function* base64Fixes({ text, object }: RuleContext, data: MapNode, key: string,
 }
 
 /**
- * Offers to rename `data` to `stringData` if none of the values is base64-encoded text. Checking the syntax isn't enough, because a plain
- * word such as `root` can happen to be valid base64.
+ * Offers to rename `data` to `stringData` if none of the values is base64-encoded text. Checking the syntax
+ * isn't enough, because a plain word such as `root` can happen to be valid base64.
  */
 function asText(secret: MapNode, data: MapNode): readonly Fix[] {
   const entry = secret.entries.find(({ key }) => key === 'data');
@@ -252,7 +252,8 @@ function has(node: MapNode, key: string, filled: boolean): boolean {
 }
 
 /**
- * Returns fixes that rename misspelled keys. If no key is misspelled and exactly one is missing, returns a fix that adds the missing key.
+ * Returns fixes that rename misspelled keys. If no key is misspelled and exactly one is missing, returns a
+ * fix that adds the missing key.
  */
 function keyFixes(
   text: string,

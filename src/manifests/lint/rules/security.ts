@@ -22,11 +22,11 @@ export const podSecurityRefused: Rule = {
   kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'ReplicaSet', 'Job', 'CronJob', 'Pod'],
   *check(context) {
     if (context.partial) return;
-    const enforced = profileOf(context);
+    const enforced = findEnforcedProfile(context);
     if (!enforced) return;
     for (const { node } of context.typed('PodSpec')) {
       const [first, ...others] = violations(node, enforced.profile, context.version);
-      if (first) yield problemOf(context, node, [first, ...others], enforced);
+      if (first) yield reportViolations(context, node, [first, ...others], enforced);
     }
   },
 };
@@ -38,7 +38,7 @@ interface Enforced {
 }
 
 /** Returns the profile that the namespace enforces, if the nearest Namespace manifests agree. */
-function profileOf({ scope, object, facts }: RuleContext): Enforced | undefined {
+function findEnforcedProfile({ scope, object, facts }: RuleContext): Enforced | undefined {
   const name = object.namespace ?? facts?.namespace;
   if (name === undefined) return undefined;
   const found = scope.closest(scope.anywhere('Namespace', name)).map((namespace) => ({
@@ -52,7 +52,7 @@ function profileOf({ scope, object, facts }: RuleContext): Enforced | undefined 
   return { profile, node: first.node, uri: first.uri };
 }
 
-function problemOf(
+function reportViolations(
   context: RuleContext,
   podSpec: MapNode,
   found: readonly [Violation, ...Violation[]],

@@ -51,7 +51,7 @@ function* mismatch(context: RuleContext, spec: MapNode): Generator<LintProblem> 
   const [key = '', value] = certain ?? unmet[0] ?? [];
   const written = scalarAt(own, key);
   const place = scalarAt(selector, 'matchLabels', key);
-  yield problemAt(written ?? own ?? template, messageOf(key, value, written?.text), {
+  yield problemAt(written ?? own ?? template, describeMismatch(key, value, written?.text), {
     // Without an unmet label, an expression doesn't match.
     inputs: value === undefined ? ['template.metadata.labels'] : [],
     // The API server reports the mismatch at the labels, even if the selector is wrong.
@@ -61,7 +61,7 @@ function* mismatch(context: RuleContext, spec: MapNode): Generator<LintProblem> 
   });
 }
 
-function messageOf(key: string, wanted: string | undefined, found: string | undefined): string {
+function describeMismatch(key: string, wanted: string | undefined, found: string | undefined): string {
   if (wanted === undefined) return l10n.t("The selector doesn't match the labels of the template.");
   return found === undefined
     ? l10n.t("The selector requires {0}, which the template doesn't have.", `${key}=${wanted}`)

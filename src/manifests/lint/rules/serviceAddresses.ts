@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { insertDocumentAfter, inSteps, removing } from '../../yaml/edits.ts';
 import { entryOf, mapAt, mapsAt, type JsonValue, type MapNode, scalarAt, toJs } from '../../yaml/nodes.ts';
-import { addressFault, addressOf, strictSince } from '../../schema/formats/address.ts';
+import { addressFault, parseIpAddress, strictSince } from '../../schema/formats/address.ts';
 import { given, textIn, textsIn } from '../../schema/given.ts';
-import { type ServiceParts, servicesOf } from '../../schema/service.ts';
-import { changeMaybe, fixIfPossible, setField, without, withoutItem } from '../fixes.ts';
+import { type ServiceParts, readServiceSpecs } from '../../schema/service.ts';
+import { changeIfKnown, fixIfPossible, setField, without, withoutItem } from '../fixes.ts';
 import { apiRule, problemAt, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
 
 export const clusterIpInvalid = apiRule('cluster-ip-invalid', ['Service'], function* (context) {
-  for (const service of servicesOf(context)) {
+  for (const service of readServiceSpecs(context)) {
     if (service.type === 'ExternalName') continue;
     const invalid = [...invalidAddresses(service)];
     yield* invalid;
@@ -29,7 +29,7 @@ function* invalidAddresses({ clusterIPs }: ServiceParts): Generator<LintProblem>
     if (fault === undefined) continue;
     const meant = value.toLowerCase() === 'none' ? 'None' : undefined;
     yield problemAt(node, l10n.t('Invalid cluster IP "{0}": {1}.', value, fault), {
-      fixes: () => changeMaybe(node, meant),
+      fixes: () => changeIfKnown(node, meant),
       since: strictSince(value),
     });
   }
@@ -51,7 +51,7 @@ function* differentLists({ node, clusterIPs }: ServiceParts, text: string): Gene
 }
 
 function* wrongFamilies({ node, clusterIPs, headless }: ServiceParts): Generator<LintProblem> {
-  const sizes = clusterIPs.map(({ value }) => addressOf(value)?.bytes.length);
+  const sizes = clusterIPs.map(({ value }) => parseIpAddress(value)?.bytes.length);
   const second = clusterIPs[1];
   if (second && sizes[0] === sizes[1]) {
     yield problemAt(second, l10n.t('Both cluster IPs have the same IP family.'));
@@ -68,7 +68,7 @@ function* wrongFamilies({ node, clusterIPs, headless }: ServiceParts): Generator
 
 export const ipFamiliesInvalid = apiRule('ip-families-invalid', ['Service'], function* (context) {
   const { text } = context;
-  for (const { node, type, clusterIPs, headless } of servicesOf(context)) {
+  for (const { node, type, clusterIPs, headless } of readServiceSpecs(context)) {
     if (type === 'ExternalName') continue;
     yield* duplicateFamilies(text, node);
     const families = new Set(textsIn(node, 'ipFamilies').map(({ value }) => value));
@@ -103,7 +103,7 @@ function* duplicateFamilies(text: string, spec: MapNode): Generator<LintProblem>
 }
 
 export const serviceHeadlessExposed = apiRule('service-headless-exposed', ['Service'], function* (context) {
-  for (const { node, type, headless, clusterIPs } of servicesOf(context)) {
+  for (const { node, type, headless, clusterIPs } of readServiceSpecs(context)) {
     const [none] = clusterIPs;
     if (!headless || !none || (type !== 'NodePort' && type !== 'LoadBalancer')) continue;
     const message = l10n.t("A headless Service can't have type {0}.", type);

@@ -17,8 +17,8 @@ import { labelsIn, selects } from '../../workspace/workloads.ts';
 import { changeTo, without } from '../fixes.ts';
 import { imageFacts } from '../../../systems/images.ts';
 import { problemAt, type Rule } from '../rule.ts';
-import { autoscalerOf, membersOf, replicasOf } from '../objects/sets.ts';
-import { known, readinessScript, type SystemContainer } from '../programs/startScript.ts';
+import { findAutoscaler, findMembership, replicasOf } from '../objects/sets.ts';
+import { systemContainers, readinessScript, type SystemContainer } from '../programs/startScript.ts';
 
 /** Pods with an ordinal below `start` + `partition` keep the old revision (`stateful_set_control.go`). */
 export const partitionHoldsBack: Rule = {
@@ -33,7 +33,7 @@ export const partitionHoldsBack: Rule = {
     if (!set?.spec || !node || typeof partition !== 'number' || partition <= 0) return;
     const replicas = replicasOf(set);
     // With zero replicas, there is nothing to update. With an autoscaler, the replica count is unknown.
-    if (replicas === undefined || replicas === 0 || autoscalerOf(context)) return;
+    if (replicas === undefined || replicas === 0 || findAutoscaler(context)) return;
     if (integerIn(set.spec, 'replicas', -1) === -1 && partition > 1) return;
     const all = partition >= replicas;
     const message = all
@@ -74,7 +74,7 @@ export const startOrder: Rule = {
     const { spec } = set;
     const policy = scalarAt(spec, 'podManagementPolicy');
     const parallel = policy?.value === 'Parallel';
-    for (const member of known(context)) {
+    for (const member of systemContainers(context)) {
       if (parallel ? member.facts.order !== 'one-by-one' : !needsOthers(member)) continue;
       const { title } = member.facts;
       const place = policy ?? scalarAt(spec, 'replicas') ?? spec;
@@ -124,7 +124,7 @@ function listsOthers({ set, container, facts }: SystemContainer): boolean {
     // A script can add the members one at a time.
     return has(/initial[-_]cluster(?![-_])/i) && !has(/member add/);
   }
-  const members = membersOf(set);
+  const members = findMembership(set);
   return members?.type === 'listed' && members.count > 1;
 }
 
@@ -142,7 +142,9 @@ export const graceShort: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    const [first] = [...known(context)].sort((a, b) => (b.facts.grace ?? 0) - (a.facts.grace ?? 0));
+    const [first] = [...systemContainers(context)].sort(
+      (a, b) => (b.facts.grace ?? 0) - (a.facts.grace ?? 0),
+    );
     const node = scalarAt(context.set?.podSpec, 'terminationGracePeriodSeconds');
     const seconds = node?.value;
     const needed = first?.facts.grace;

@@ -5,14 +5,14 @@ import { type EnumValues, enums } from '../../schema/enums.ts';
 import { meantQuantity } from '../../schema/formats/quantity.ts';
 import { given } from '../../schema/given.ts';
 import { type NumberRange, ranges } from '../../schema/ranges.ts';
-import { checkOf } from '../schemaChecks/constraints.ts';
-import { decodedOf, type Mismatch, type Expected } from '../schemaChecks/decode.ts';
-import { fitFixes } from '../schemaChecks/fit.ts';
-import { changeMaybe, changeTo, isTypo, nearest, replaceWith, without } from '../fixes.ts';
+import { createCheck } from '../schemaChecks/constraints.ts';
+import { findDecodingErrors, type Mismatch, type Expected } from '../schemaChecks/decode.ts';
+import { conversionFixes } from '../schemaChecks/conversions.ts';
+import { changeIfKnown, changeTo, isTypo, nearest, replaceWith, without } from '../fixes.ts';
 import { apiRule, problemAt, type Fix, type LintProblem, type RuleContext } from '../rule.ts';
 
 export const valueQuoted = apiRule('value-quoted', 'any', function* ({ object }) {
-  for (const { node, expected, field } of decodedOf(object).mismatches) {
+  for (const { node, expected, field } of findDecodingErrors(object).mismatches) {
     if (node.type !== 'scalar' || typeof node.value !== 'string') continue;
     if (!isQuotedFor(node.value, node.style, expected)) continue;
     const message =
@@ -86,7 +86,7 @@ function completed(text: string, values: readonly string[]): string | undefined 
 }
 
 export const valueUnquoted = apiRule('value-unquoted', 'any', function* ({ object }) {
-  for (const { node, expected, field } of decodedOf(object).mismatches) {
+  for (const { node, expected, field } of findDecodingErrors(object).mismatches) {
     if (expected !== 'text' || node.type !== 'scalar') continue;
     // `.nan` and `.inf` are reported by `yaml-syntax`.
     if (typeof node.value === 'number' && !Number.isFinite(node.value)) continue;
@@ -112,11 +112,11 @@ export const valueUnquoted = apiRule('value-unquoted', 'any', function* ({ objec
 });
 
 export const wrongType = apiRule('wrong-type', 'any', function* (context) {
-  for (const mismatch of decodedOf(context.object).mismatches) {
+  for (const mismatch of findDecodingErrors(context.object).mismatches) {
     if (!isWrongType(mismatch)) continue;
     const { node, expected } = mismatch;
     yield problemAt(node, l10n.t('Must be {0}, not {1}.', expectedText(expected), actualText(node)), {
-      fixes: () => fitFixes(context.text, mismatch),
+      fixes: () => conversionFixes(context.text, mismatch),
     });
   }
 });
@@ -172,20 +172,20 @@ function shortened(text: string): string {
 }
 
 export const quantityInvalid = apiRule('quantity-invalid', 'any', function* ({ object }) {
-  for (const { node, expected } of decodedOf(object).mismatches) {
+  for (const { node, expected } of findDecodingErrors(object).mismatches) {
     if (expected !== 'quantity' || node.type !== 'scalar') continue;
     const meant = meantQuantity(node.text);
     const message =
       meant === undefined
         ? l10n.t('Invalid quantity "{0}". Use a number with a unit, such as 500m or 1Gi.', node.text)
         : l10n.t('Invalid quantity "{0}". Use {1}.', node.text, meant);
-    yield problemAt(node, message, { fixes: () => changeMaybe(node, meant) });
+    yield problemAt(node, message, { fixes: () => changeIfKnown(node, meant) });
   }
 });
 
 export const timeInvalid = apiRule('time-invalid', 'any', function* (context) {
   const { object } = context;
-  for (const { node, expected, typed, field } of decodedOf(object).mismatches) {
+  for (const { node, expected, typed, field } of findDecodingErrors(object).mismatches) {
     if (expected !== 'time' || node.type !== 'scalar') continue;
     const message = l10n.t('Invalid time {0}. Use a format such as 2026-01-31T12:00:00Z.', node.text);
     const own = typed.node === mapAt(object.node, 'metadata');
@@ -195,8 +195,8 @@ export const timeInvalid = apiRule('time-invalid', 'any', function* (context) {
   }
 });
 
-const outOfRangeUnderCondition = checkOf('range', function* ({ field, range }: InRange, { node }) {
-  yield* problemsOf(given(node, field), range);
+const outOfRangeUnderCondition = createCheck('range', function* ({ field, range }: InRange, { node }) {
+  yield* checkRange(given(node, field), range);
 });
 
 export const numberOutOfRange = apiRule('number-out-of-range', 'any', function* (context) {
@@ -207,7 +207,7 @@ export const numberOutOfRange = apiRule('number-out-of-range', 'any', function* 
 
 /** Reports numbers that don't fit the field's Go type. */
 function* undecodable({ object }: RuleContext): Generator<LintProblem> {
-  for (const { node, expected, field } of decodedOf(object).mismatches) {
+  for (const { node, expected, field } of findDecodingErrors(object).mismatches) {
     if (node.type !== 'scalar' || typeof node.value !== 'number') continue;
     if (expected !== 'integer' && expected !== 'intOrString') continue;
     const limit = field.type === 'int64' ? 2n ** 63n : 2n ** 31n;
@@ -221,17 +221,18 @@ function* undecodable({ object }: RuleContext): Generator<LintProblem> {
 function* outOfRange({ parts }: RuleContext): Generator<LintProblem> {
   for (const { type, node } of parts) {
     for (const [name, range] of Object.entries(ranges[type] ?? {}))
-      yield* problemsOf(node.byKey.get(name)?.value, range);
+      yield* checkRange(node.byKey.get(name)?.value, range);
   }
 }
 
 /** Reports out-of-range numbers. `value` can be a single number or a list. */
-function* problemsOf(value: YamlNode | undefined, range: NumberRange): Generator<LintProblem> {
+function* checkRange(value: YamlNode | undefined, range: NumberRange): Generator<LintProblem> {
   for (const node of itemsOrSelf(value)) {
     if (node.type !== 'scalar') continue;
     const { since, earlier } = range;
-    if (isOutside(node, range)) yield { ...problemOf(node, range), since };
-    else if (earlier && isOutside(node, earlier)) yield { ...problemOf(node, earlier), until: earlier.until };
+    if (isOutside(node, range)) yield { ...reportOutOfRange(node, range), since };
+    else if (earlier && isOutside(node, earlier))
+      yield { ...reportOutOfRange(node, earlier), until: earlier.until };
   }
 }
 
@@ -240,12 +241,12 @@ function isOutside({ value }: ScalarNode, { min, max, orZero }: NumberRange): bo
   return value < min || value > (max ?? Infinity);
 }
 
-function problemOf(node: ScalarNode, range: NumberRange): LintProblem {
+function reportOutOfRange(node: ScalarNode, range: NumberRange): LintProblem {
   if (range.lax) return problemAt(node, laxMessage(range.lax), { severity: 'warning' });
-  return problemAt(node, messageOf(node, range), { fixes: () => fixes(node, range) });
+  return problemAt(node, describeRange(node, range), { fixes: () => fixes(node, range) });
 }
 
-function messageOf({ text }: ScalarNode, { min, max, octal }: NumberRange): string {
+function describeRange({ text }: ScalarNode, { min, max, octal }: NumberRange): string {
   if (octal) return l10n.t('Invalid file mode {0}. Use 0 to 0777 (octal, with a leading 0).', text);
   return max === undefined
     ? l10n.t('Must be at least {0}.', min)

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { cleanPath } from '../../../systems/mounts.ts';
 import { putIn } from '../../yaml/edits.ts';
 import { scalarAt } from '../../yaml/nodes.ts';
-import { quantityOf } from '../../schema/formats/quantity.ts';
+import { readQuantity } from '../../schema/formats/quantity.ts';
 import { filledAt, given } from '../../schema/given.ts';
 import { writableMounts } from '../objects/claims.ts';
 import { changeTo, replaceWith, without, withoutItem } from '../fixes.ts';
@@ -35,7 +35,7 @@ export const volumeCapacityInvalid = apiRule(
       const capacity = given(node, 'capacity');
       if (capacity?.type !== 'map') continue; // reported as a missing field
       for (const [key, { value, keyRange: range }] of capacity.byKey) {
-        const amount = quantityOf(value);
+        const amount = readQuantity(value);
         if (key !== 'storage') {
           const rename = !capacity.byKey.has('storage') && !capacity.flow;
           yield problemAt(value, l10n.t('Unknown capacity key "{0}". Use "storage".', key), {

@@ -25,7 +25,7 @@ import { defaultOf } from '../../schema/defaults.ts';
 import { fieldsOf } from '../../schema/fields.ts';
 import { given, textsIn } from '../../schema/given.ts';
 import { requiredFields } from '../../schema/required.ts';
-import { unordered } from '../../schema/same.ts';
+import { unordered } from '../../schema/differences.ts';
 import { within, type Typed } from '../../schema/typed.ts';
 import { changeTo, freeName, textsUnder, withKey, without, withoutItem } from '../fixes.ts';
 import {
@@ -46,7 +46,7 @@ export type Checker<C extends Constraint> = (
 ) => Iterable<LintProblem>;
 
 /** Returns a check for all constraints that have the property `key`. */
-export function checkOf<C extends Constraint>(key: string, check: Checker<C>) {
+export function createCheck<C extends Constraint>(key: string, check: Checker<C>) {
   const own = constraints.filter((constraint): constraint is C => key in constraint);
   return function* (context: RuleContext): Generator<LintProblem> {
     for (const constraint of own) {
@@ -247,8 +247,8 @@ interface Other {
 }
 
 /**
- * Finds a field by its path. A path such as `PodSpec.hostNetwork` is relative to the enclosing PodSpec. Returns undefined if
- * there is no enclosing PodSpec.
+ * Finds a field by its path. A path such as `PodSpec.hostNetwork` is relative to the enclosing PodSpec.
+ * Returns undefined if there is no enclosing PodSpec.
  */
 function resolve(part: Typed, text: string): Other | undefined {
   const [first = '', ...rest] = text.split('.');
@@ -271,8 +271,8 @@ function numberAt({ value, unset }: Other, partial: boolean): number | undefined
 }
 
 /**
- * Returns whether a field has one of the `values`. The value `''` matches a missing field. Without `values`, the field only has
- * to be set.
+ * Returns whether a field has one of the `values`. The value `''` matches a missing field. Without `values`,
+ * the field only has to be set.
  */
 function applies(node: MapNode, field: string, values: FieldValues | undefined): boolean {
   return values ? hasOne(given(node, field), values) : isSet(node, field);
@@ -298,8 +298,8 @@ function current({ value, unset }: Other, values: FieldValues): FieldValues {
 }
 
 /**
- * Returns whether a field has one of the `wanted` values. If `wanted` is true, any value except an empty list matches, even an empty
- * string.
+ * Returns whether a field has one of the `wanted` values. If `wanted` is true, any value except an empty list
+ * matches, even an empty string.
  */
 function satisfies(node: YamlNode | undefined, wanted: true | FieldValues): boolean {
   if (wanted !== true) return hasOne(node, wanted);
@@ -307,8 +307,8 @@ function satisfies(node: YamlNode | undefined, wanted: true | FieldValues): bool
 }
 
 /**
- * Returns whether a value is among `values`. For a list, one matching item is enough. A map always matches, because another rule reports
- * the type mismatch.
+ * Returns whether a value is among `values`. For a list, one matching item is enough. A map always matches,
+ * because another rule reports the type mismatch.
  */
 function hasOne(node: YamlNode | undefined, values: FieldValues): boolean {
   if (!node) return values.includes('');

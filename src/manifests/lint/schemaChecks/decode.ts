@@ -3,10 +3,10 @@ import { isQuantity } from '../../../domain/quantity.ts';
 import { type MapEntry, type ScalarNode, type YamlNode, isNull } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import { fieldsOf, type Field } from '../../schema/fields.ts';
-import { typedOf, type Typed } from '../../schema/typed.ts';
+import { resolveTypes, type Typed } from '../../schema/typed.ts';
 
-// Finds what the API server's strict decoder rejects (sigs.k8s.io/json with the types of k8s.io/api). Keys are case-sensitive, `null` is
-// valid everywhere, and numbers and strings aren't converted.
+// Finds what the API server's strict decoder rejects (sigs.k8s.io/json with the types of k8s.io/api). Keys
+// are case-sensitive, `null` is valid everywhere, and numbers and strings aren't converted.
 
 export interface UnknownField {
   readonly typed: Typed;
@@ -31,8 +31,8 @@ interface Decoded {
 const computed = new WeakMap<KubeObject, Decoded>();
 
 /** Returns the decoding errors of an object, if its kind is known. The result is cached. */
-export function decodedOf(object: KubeObject): Decoded {
-  return memo(computed, object, () => decode(typedOf(object).all));
+export function findDecodingErrors(object: KubeObject): Decoded {
+  return memo(computed, object, () => decode(resolveTypes(object).all));
 }
 
 function decode(all: readonly Typed[]): Decoded {
@@ -47,7 +47,7 @@ function decode(all: readonly Typed[]): Decoded {
         continue;
       }
       if (isValidScalar(field, entry.value)) continue;
-      for (const [node, expected] of mismatchesOf(field.type, field.holds, entry.value)) {
+      for (const [node, expected] of findMismatches(field.type, field.holds, entry.value)) {
         if (!mismatches.has(node)) mismatches.set(node, { node, expected, field, typed });
       }
     }
@@ -67,23 +67,27 @@ function isDirective(key: string): boolean {
   return /^\$(?:patch|retainKeys|(?:setElementOrder|deleteFromPrimitiveList)\/.*)$/.test(key);
 }
 
-function* mismatchesOf(type: string, holds: Field['holds'], node: YamlNode): Generator<[YamlNode, Expected]> {
+function* findMismatches(
+  type: string,
+  holds: Field['holds'],
+  node: YamlNode,
+): Generator<[YamlNode, Expected]> {
   if (isNull(node) || type === 'any') return;
   if (holds === 'one') {
-    const expected = expectedOf(type, node);
+    const expected = checkType(type, node);
     if (expected) yield [node, expected];
   } else if (holds === 'list') {
     if (node.type !== 'seq') yield [node, 'list'];
-    else for (const { value } of node.items) yield* mismatchesOf(type, 'one', value);
+    else for (const { value } of node.items) yield* findMismatches(type, 'one', value);
   } else {
     const inner = holds === 'lists' ? 'list' : 'one';
     if (node.type !== 'map') yield [node, 'map'];
-    else for (const { value } of node.byKey.values()) yield* mismatchesOf(type, inner, value);
+    else for (const { value } of node.byKey.values()) yield* findMismatches(type, inner, value);
   }
 }
 
 /** Returns the expected type, or undefined if the value is valid. */
-function expectedOf(type: string, node: YamlNode): Expected | undefined {
+function checkType(type: string, node: YamlNode): Expected | undefined {
   const check = scalars[type];
   if (!check) return fieldsOf(type) && node.type !== 'map' ? 'map' : undefined;
   // Bytes can also be a list of numbers.

@@ -8,7 +8,7 @@ import { asName, labelFault, portNameFault, subdomainFault, type Check } from '.
 import { given } from '../../schema/given.ts';
 import { held, type Typed } from '../../schema/typed.ts';
 import { removal, type Checker } from './constraints.ts';
-import { changeKey, changeMaybe, without, withoutItem, nearest } from '../fixes.ts';
+import { changeKey, changeIfKnown, without, withoutItem, nearest } from '../fixes.ts';
 import { problemAt, problemAtKey } from '../rule.ts';
 
 export const format: Checker<Format> = function* (constraint, part, { text }) {
@@ -18,7 +18,7 @@ export const format: Checker<Format> = function* (constraint, part, { text }) {
 
 function* invalidValues(constraint: Format, part: Typed, field: string, manifest: string) {
   const { format: check, empty, rejectedSince } = constraint;
-  for (const node of textsOf(part, field)) {
+  for (const node of findScalars(part, field)) {
     const text = String(node.value);
     const fault = text === '' && !empty ? undefined : check(text, part);
     if (fault === undefined) continue;
@@ -30,7 +30,7 @@ function* invalidValues(constraint: Format, part: Typed, field: string, manifest
     yield problemAt(node, message, {
       since: rejectedSince?.(text),
       fixes: () => {
-        const fixes = changeMaybe(node, nearestValid(text, part, constraint));
+        const fixes = changeIfKnown(node, nearestValid(text, part, constraint));
         if (fixes.length > 0) return fixes;
         if (!parent || isOwn) return removal(manifest, part, field);
         return parent.node.type === 'seq'
@@ -63,7 +63,7 @@ function shortened(text: string): string {
 }
 
 /** Returns a field's string and number values. Other rules report values of the wrong type. */
-function textsOf({ type, node }: Typed, path: string): readonly ScalarNode[] {
+function findScalars({ type, node }: Typed, path: string): readonly ScalarNode[] {
   const [name = '', ...key] = path.split(/\.(.*)/, 2);
   const field = fieldsOf(type)?.get(name);
   const value = given(node, name, ...key);

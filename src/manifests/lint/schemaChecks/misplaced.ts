@@ -10,7 +10,7 @@ import {
 import type { KubeObject } from '../../yaml/parse.ts';
 import { fieldsOf, type Field } from '../../schema/fields.ts';
 import { held, type Typed } from '../../schema/typed.ts';
-import { decodedOf } from './decode.ts';
+import { findDecodingErrors } from './decode.ts';
 import { nearest } from '../fixes.ts';
 import { memo } from '../../../base/memo.ts';
 
@@ -73,14 +73,14 @@ export function meantField(type: string, key: string): string | undefined {
 
 /** Returns whether the map has the field under a misspelled name, which `unknown-field` reports. */
 export function isMisspelled(object: KubeObject, node: MapNode, name: string): boolean {
-  return decodedOf(object).unknown.some(
+  return findDecodingErrors(object).unknown.some(
     ({ typed, entry }) => typed.node === node && meantField(typed.type, entry.key) === name,
   );
 }
 
 /**
- * Finds a field whose name is a longer or shorter form of the key, such as `periodSeconds` for `period`. Returns undefined if
- * several fields match.
+ * Finds a field whose name is a longer or shorter form of the key, such as `periodSeconds` for `period`.
+ * Returns undefined if several fields match.
  */
 export function longerField(type: string, key: string): string | undefined {
   if (key.length < 3) return undefined;
@@ -95,10 +95,10 @@ export function longerField(type: string, key: string): string | undefined {
 const locations = new WeakMap<MapEntry, { readonly location: FieldLocation | undefined }>();
 
 /**
- * Finds a location where the field is valid. Searches the ancestors of `typed` first, then its descendants, then the rest of
- * the object.
+ * Finds a location where the field is valid. Searches the ancestors of `typed` first, then its descendants,
+ * then the rest of the object.
  */
-export function locationOf(typed: Typed, entry: MapEntry): FieldLocation | undefined {
+export function findValidLocation(typed: Typed, entry: MapEntry): FieldLocation | undefined {
   return memo(locations, entry, () => ({ location: findLocation(typed, entry.key) })).location;
 }
 
@@ -165,11 +165,11 @@ function* inside(candidate: Candidate, written: boolean): Generator<Candidate> {
   for (const [name, field] of fieldsOf(candidate.type) ?? []) {
     if (!fieldsOf(field.type) || name === 'status' || field.type === candidate.type) continue;
     const value = candidate.node?.byKey.get(name)?.value;
-    if (value || !written) yield candidateOf(candidate, name, field, value);
+    if (value || !written) yield createCandidate(candidate, name, field, value);
   }
 }
 
-function candidateOf(
+function createCandidate(
   { steps, path }: Candidate,
   name: string,
   field: Field,

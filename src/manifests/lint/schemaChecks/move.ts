@@ -6,8 +6,9 @@ import { given } from '../../schema/given.ts';
 import { stepsWithin } from '../../yaml/locate.ts';
 
 /**
- * Moves a key to the map at `target`, a path from the document's root, and creates any missing maps. Returns no edits if the key already
- * exists there, or if the move would lose a comment, an anchor or a number's formatting.
+ * Moves a key to the map at `target`, a path from the document's root, and creates any missing maps. Returns
+ * no edits if the key already exists there, or if the move would lose a comment, an anchor or a number's
+ * formatting.
  */
 export function moveKey(
   text: string,

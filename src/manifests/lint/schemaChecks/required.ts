@@ -22,7 +22,7 @@ import {
   type LintProblem,
   type RuleContext,
 } from '../rule.ts';
-import { imageOf } from '../../../systems/images.ts';
+import { parseImageReference } from '../../../systems/images.ts';
 import { groupOfResource } from '../../schema/apiGroups.ts';
 import { asName, labelFault } from '../../schema/formats/names.ts';
 import { labelsIn } from '../../workspace/workloads.ts';
@@ -69,7 +69,7 @@ type Suggest = (part: Typed, context: RuleContext) => JsonValue | undefined;
 const suggestions: Readonly<Record<string, Suggest>> = {
   'Container.name': ({ node }) => {
     const image = stringAt(node, 'image') ?? '';
-    const name = image === '' ? '' : (imageOf(image).repository.split('/').at(-1) ?? '');
+    const name = image === '' ? '' : (parseImageReference(image).repository.split('/').at(-1) ?? '');
     return (labelFault(name) === undefined ? name : asName(name, labelFault)) || undefined;
   },
   'LabelSelectorRequirement.operator': ({ node }) => (given(node, 'values') ? 'In' : 'Exists'),

@@ -28,20 +28,21 @@ export interface OneOf extends Base {
   /**
    * Where the API server reports the error. The default is the part that contains the fields.
    * - `second`: if several fields are set, the error is reported at the second one.
-   * - `fields`: the same as `second`. In addition, if no field is set, the error is reported at the first field in `oneOf`.
+   * - `fields`: the same as `second`. In addition, if no field is set, the error is reported at the first
+   *   field in `oneOf`.
    */
   readonly reports?: 'second' | 'fields';
 }
 
 /**
- * Conditions on other fields, keyed by field path. `true` matches any value, and a list matches any value in the list. A path can start
- * with the type of an enclosing part: `PodSpec.hostNetwork`.
+ * Conditions on other fields, keyed by field path. `true` matches any value, and a list matches any value in
+ * the list. A path can start with the type of an enclosing part: `PodSpec.hostNetwork`.
  */
 export type Others = Readonly<Record<string, true | FieldValues>>;
 
 /**
- * If `field` is set, the fields in `requires` must be set, too. Without `field`, the constraint applies to every part of the type. For a
- * field that is always required, use `requiredFields` instead.
+ * If `field` is set, the fields in `requires` must be set, too. Without `field`, the constraint applies to
+ * every part of the type. For a field that is always required, use `requiredFields` instead.
  */
 export interface Requires extends Base {
   readonly field?: string;
@@ -71,8 +72,9 @@ export interface NotAllowed extends Base {
 }
 
 /**
- * The items of a list must have unique values in the `uniqueBy` fields. If `uniqueBy` is empty, the items themselves must be unique.
- * Multiple lists are checked as if they were one list. Empty strings, 0 and false can repeat.
+ * The items of a list must have unique values in the `uniqueBy` fields. If `uniqueBy` is empty, the items
+ * themselves must be unique. Multiple lists are checked as if they were one list. Empty strings, 0 and false
+ * can repeat.
  */
 export interface Unique extends Base {
   readonly list: string | readonly string[];

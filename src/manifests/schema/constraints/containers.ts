@@ -25,7 +25,8 @@ import { given, integerIn, isTrue, textIn } from '../given.ts';
 import { isInPod, within, type Typed } from '../typed.ts';
 import type { Constraint } from './constraint.ts';
 
-// Validation of containers, including variables, ports and probes: pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
+// Validation of containers, including variables, ports and probes: pkg/apis/core/validation/validation.go in
+// k8s.io/kubernetes.
 
 /** Selects the probes and hooks that the API server validates: those of containers and sidecars. */
 const runs = (part: Typed): boolean => {

@@ -8,11 +8,12 @@ import {
 import type { Typed } from '../typed.ts';
 import type { Constraint } from './constraint.ts';
 
-// Validation of labels: pkg/api/validation/objectmeta.go and pkg/apis/meta/v1/validation/validation.go in k8s.io/apimachinery.
+// Validation of labels: pkg/api/validation/objectmeta.go and pkg/apis/meta/v1/validation/validation.go in
+// k8s.io/apimachinery.
 
 /**
- * Selects the metadata of objects and pods. Metadata in other templates is only checked when objects are created from the
- * templates.
+ * Selects the metadata of objects and pods. Metadata in other templates is only checked when objects are
+ * created from the templates.
  */
 export const isChecked = ({ owner }: Typed): boolean =>
   !owner?.owner || owner.type === 'PodTemplateSpec' || owner.type === 'PersistentVolumeClaimTemplate';

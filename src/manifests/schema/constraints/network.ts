@@ -5,7 +5,7 @@ import {
   isWithin,
   maskedText,
   rangeFault,
-  rangeOf,
+  parseCidr,
   serviceAddressFault,
   strictSince,
 } from '../formats/address.ts';
@@ -15,9 +15,10 @@ import { type Typed, within } from '../typed.ts';
 import type { Constraint } from './constraint.ts';
 import { labelKeyFault } from '../formats/labels.ts';
 import { port } from '../ranges.ts';
-import { isExposed, serviceOf, type ServiceParts } from '../service.ts';
+import { isExposed, readServiceSpec, type ServiceParts } from '../service.ts';
 
-// Validation of Services and network policies: pkg/apis/{core,networking}/validation/validation.go in k8s.io/kubernetes.
+// Validation of Services and network policies: pkg/apis/{core,networking}/validation/validation.go in
+// k8s.io/kubernetes.
 
 const startsWithLetter = (text: string): string | undefined =>
   /^\d/.test(text) ? l10n.t('it must start with a letter') : undefined;
@@ -112,7 +113,7 @@ export const networkConstraints: readonly Constraint[] = [
     type: 'IPBlock',
     fields: ['except'],
     format: rangeFault,
-    when: ({ node }) => rangeOf(textIn(node, 'cidr') ?? '') !== undefined,
+    when: ({ node }) => parseCidr(textIn(node, 'cidr') ?? '') !== undefined,
     nearest: meantRange,
     rejectedSince: strictSince,
     empty: true,
@@ -121,8 +122,8 @@ export const networkConstraints: readonly Constraint[] = [
     type: 'IPBlock',
     fields: ['except'],
     format: (text, { node }) => {
-      const outer = rangeOf(textIn(node, 'cidr') ?? '');
-      const inner = rangeOf(text);
+      const outer = parseCidr(textIn(node, 'cidr') ?? '');
+      const inner = parseCidr(text);
       return !outer || !inner || isWithin(inner, outer) ? undefined : l10n.t('it must be within {0}', 'cidr');
     },
   },
@@ -161,14 +162,14 @@ function listFault(ranges: readonly string[]): string | undefined {
 
 /** Removes host bits from a range, or adds a prefix length to an address. */
 function meantRange(text: string): string | undefined {
-  const range = rangeOf(text);
+  const range = parseCidr(text);
   if (range) return maskedText(range);
   return addressFault(text) === undefined ? `${text}/${text.includes(':') ? 128 : 32}` : undefined;
 }
 
 // ValidateService in pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
 
-const service = (part: Typed): ServiceParts => serviceOf((within(part, 'ServiceSpec') ?? part).node);
+const service = (part: Typed): ServiceParts => readServiceSpec((within(part, 'ServiceSpec') ?? part).node);
 const isLoadBalancer = (part: Typed): boolean => service(part).type === 'LoadBalancer';
 const hasNodePort = ({ node }: Typed): boolean => integerIn(node, 'nodePort', 0) !== 0;
 const hasHealthPort = ({ node }: Typed): boolean => integerIn(node, 'healthCheckNodePort', 0) !== 0;
@@ -251,7 +252,7 @@ export const serviceConstraints: readonly Constraint[] = [
     when: ({ owner }) => {
       const spec = owner?.type === 'Service' ? mapAt(owner.node, 'spec') : undefined;
       if (!spec || lengthIn(spec, 'loadBalancerSourceRanges') !== 0) return false;
-      return !['LoadBalancer', ''].includes(serviceOf(spec).type);
+      return !['LoadBalancer', ''].includes(readServiceSpec(spec).type);
     },
   },
   {

@@ -5,7 +5,8 @@ import type { Typed } from '../typed.ts';
 import type { Constraint } from './constraint.ts';
 import { lengthIn, textIn } from '../given.ts';
 
-// Validation of metadata: pkg/api/validation/objectmeta.go in k8s.io/apimachinery. The API server doesn't run these checks on templates.
+// Validation of metadata: pkg/api/validation/objectmeta.go in k8s.io/apimachinery. The API server doesn't run
+// these checks on templates.
 
 const ofObject = ({ owner }: Typed): boolean => owner !== undefined && !owner.owner;
 

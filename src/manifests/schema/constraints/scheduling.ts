@@ -16,8 +16,8 @@ const isMatchField = ({ field }: Typed): boolean => field === 'matchFields';
 const isMatchExpression = ({ field }: Typed): boolean => field === 'matchExpressions';
 
 /**
- * Checks a key in `matchLabelKeys`. The API server adds a condition to `labelSelector` for each key, and rejects keys that already have a
- * condition there.
+ * Checks a key in `matchLabelKeys`. The API server adds a condition to `labelSelector` for each key, and
+ * rejects keys that already have a condition there.
  */
 function matchLabelKeyFault(key: string, { node }: Typed): string | undefined {
   if (textsIn(node, 'mismatchLabelKeys').some(({ value }) => value === key))

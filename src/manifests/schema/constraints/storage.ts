@@ -6,7 +6,8 @@ import type { Typed } from '../typed.ts';
 import type { Constraint } from './constraint.ts';
 import { notPositiveFault } from '../formats/quantity.ts';
 
-// Persistent volumes and claims: pkg/apis/core/validation/validation.go in k8s.io/kubernetes; classes: pkg/apis/storage/validation.
+// Persistent volumes and claims: pkg/apis/core/validation/validation.go in k8s.io/kubernetes; classes:
+// pkg/apis/storage/validation.
 
 /** If a volume has several sources, the API server reports the second one in this order. */
 const sources = [
@@ -119,7 +120,8 @@ export const storageConstraints: readonly Constraint[] = [
   },
 ];
 
-// Validation of claims, their data sources and volumes: pkg/apis/core/validation/validation.go in k8s.io/kubernetes.
+// Validation of claims, their data sources and volumes: pkg/apis/core/validation/validation.go in
+// k8s.io/kubernetes.
 
 /** Selects the data sources that the API server keeps. It silently drops all others. */
 const isKept = ({ node, field, owner }: Typed): boolean => {

@@ -230,7 +230,8 @@ export const jobConstraints: readonly Constraint[] = [
   {
     type: 'ObjectMeta',
     fields: ['name'],
-    // Job names are 11 characters longer than the CronJob's name. Another rule reports names longer than 253 characters.
+    // Job names are 11 characters longer than the CronJob's name. Another rule reports names longer than 253
+    // characters.
     format: (name) => (name.length > 253 ? undefined : tooLong(name, 52)),
     nearest: (name) => trimEnd(name.slice(0, 52), '-.'),
     when: ({ owner }) => owner?.type === 'CronJob',

@@ -9,7 +9,7 @@ export interface Address {
 }
 
 /** Parses an IP address like `ParseIPSloppy` in k8s.io/utils: numbers with leading zeros are decimal. */
-export function addressOf(text: string): Address | undefined {
+export function parseIpAddress(text: string): Address | undefined {
   if (text.includes(':')) return parseIPv6(text);
   const bytes = parseIPv4(text);
   return bytes && { bytes, fault: /(?:^|\.)0[0-9]/.test(text) ? 'leading-zeros' : undefined };
@@ -24,7 +24,7 @@ function parseIPv4(text: string): number[] | undefined {
 function parseIPv6(text: string): Address | undefined {
   const halves = text.split('::');
   if (halves.length > 2) return undefined;
-  const [head, tail] = halves.map(bytesOf);
+  const [head, tail] = halves.map(parseGroups);
   if (!head || (halves.length === 2 && !tail)) return undefined;
   const gap = 16 - head.length - (tail?.length ?? 0);
   // `::` stands for at least one group.
@@ -41,7 +41,7 @@ function toIPv6(bytes: readonly number[], text: string): Address {
   return { bytes, fault: /[:.]0[0-9]+\.|\.0[0-9]/.test(text) ? 'leading-zeros' : undefined };
 }
 
-function bytesOf(groups: string): number[] | undefined {
+function parseGroups(groups: string): number[] | undefined {
   if (groups === '') return [];
   const bytes: number[] = [];
   const all = groups.split(':');
@@ -68,9 +68,9 @@ export interface AddressRange {
 }
 
 /** Parses a range like `ParseCIDRSloppy` in k8s.io/utils. */
-export function rangeOf(text: string): AddressRange | undefined {
+export function parseCidr(text: string): AddressRange | undefined {
   const [, ip = '', bits = ''] = /^([^/]*)\/([0-9]+)$/.exec(text) ?? [];
-  const address = addressOf(ip);
+  const address = parseIpAddress(ip);
   const written = Number(bits);
   if (!address || bits === '') return undefined;
   const whole = address.fault === 'mapped' ? 128 : address.bytes.length * 8;
@@ -123,31 +123,31 @@ function isLinkLocalIPv6([a = 0, b = 0]: readonly number[]): boolean {
 }
 
 /**
- * Returns the first version that rejects the notation of an address, range or list of ranges. Applies only to notations that earlier
- * versions accept: leading zeros, IPv4 written as IPv6, and host bits in a range.
+ * Returns the first version that rejects the notation of an address, range or list of ranges. Applies only to
+ * notations that earlier versions accept: leading zeros, IPv4 written as IPv6, and host bits in a range.
  */
 export function strictSince(text: string): Version | undefined {
-  const parsed = text.split(',').map((item) => addressOf(item.trim()) ?? rangeOf(item.trim()));
+  const parsed = text.split(',').map((item) => parseIpAddress(item.trim()) ?? parseCidr(item.trim()));
   return parsed.every(Boolean) && parsed.some((item) => item?.fault) ? 36 : undefined;
 }
 
 /** Like `validation.IsValidIPForLegacyField`, which is strict since Kubernetes 1.36. */
 export function addressFault(text: string): string | undefined {
-  const address = addressOf(text);
+  const address = parseIpAddress(text);
   if (!address) return l10n.t('it must be an IP address');
   return address.fault && faults[address.fault]();
 }
 
 /** Like `validation.IsValidCIDRForLegacyField`. */
 export function rangeFault(text: string): string | undefined {
-  const range = rangeOf(text);
+  const range = parseCidr(text);
   if (!range) return l10n.t('write a range like 10.0.0.0/8 or 2001:db8::/32');
   return range.fault && faults[range.fault]();
 }
 
 /** Checks an address at which a Service can be reached. */
 export function serviceAddressFault(text: string): string | undefined {
-  const address = addressOf(text);
+  const address = parseIpAddress(text);
   const special = address && specialAddress(address);
   return addressFault(text) ?? (special && l10n.t("{0} addresses aren't allowed", special));
 }

@@ -1,6 +1,6 @@
 /**
- * Returns the index of the first character that Go's `encoding/base64` rejects, or undefined for valid text. Go requires padding. It
- * ignores line breaks and any leftover bits after the last byte.
+ * Returns the index of the first character that Go's `encoding/base64` rejects, or undefined for valid text.
+ * Go requires padding. It ignores line breaks and any leftover bits after the last byte.
  */
 export function base64Stop(text: string): number | undefined {
   // Fast path, because values can be large.

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 
-// The syntax of cron schedules follows `ParseStandard` in github.com/robfig/cron: five fields, or a word that starts with `@`.
+// The syntax of cron schedules follows `ParseStandard` in github.com/robfig/cron: five fields, or a word that
+// starts with `@`.
 
 interface Field {
   readonly name: () => string;
@@ -63,7 +64,7 @@ function wordFault(schedule: string): string | undefined {
 function rangeFault(range: string, field: Field): string | undefined {
   const parts = range.split('/');
   const step = parts.length === 2 ? plainNumber(parts[1] ?? '') : 1;
-  const ends = endsOf(parts[0] ?? '', field, parts.length === 2);
+  const ends = parseRange(parts[0] ?? '', field, parts.length === 2);
   if (parts.length > 2 || !ends || step === undefined || step === 0) {
     return l10n.t('"{0}" isn\'t a valid {1}', range, field.name());
   }
@@ -75,14 +76,14 @@ function rangeFault(range: string, field: Field): string | undefined {
 }
 
 /**
- * Returns the first and last values of a range. Ignores any text after `*`, as the Go parser does. A single number with a step, such as
- * `5/10`, means a range from that number to the maximum.
+ * Returns the first and last values of a range. Ignores any text after `*`, as the Go parser does. A single
+ * number with a step, such as `5/10`, means a range from that number to the maximum.
  */
-function endsOf(text: string, field: Field, stepped: boolean): readonly [number, number] | undefined {
+function parseRange(text: string, field: Field, stepped: boolean): readonly [number, number] | undefined {
   const ends = text.split('-');
   if (ends[0] === '*' || ends[0] === '?') return [field.least, field.most];
-  const start = numberOf(ends[0] ?? '', field);
-  const end = stepped && ends.length === 1 ? field.most : numberOf(ends.at(-1) ?? '', field);
+  const start = parseValue(ends[0] ?? '', field);
+  const end = stepped && ends.length === 1 ? field.most : parseValue(ends.at(-1) ?? '', field);
   return start === undefined || end === undefined || ends.length > 2 ? undefined : [start, end];
 }
 
@@ -90,7 +91,7 @@ function plainNumber(text: string): number | undefined {
   return /^\+?[0-9]{1,18}$/.test(text) ? Number(text) : undefined;
 }
 
-function numberOf(text: string, { words }: Field): number | undefined {
+function parseValue(text: string, { words }: Field): number | undefined {
   const word = text === '' ? -1 : words.indexOf(text.toLowerCase());
   return word >= 0 ? word : plainNumber(text);
 }

@@ -2,8 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { trimEnd } from '../../../base/text.ts';
 import { subdomainFault, tooLong } from './names.ts';
 
-// Checks the format of labels, annotations, taints, finalizers and resources. Each check returns a clause or undefined, as in names.ts. See
-// `pkg/api/validate/content/kube.go` and `pkg/api/validation/objectmeta.go` in k8s.io/apimachinery.
+// Checks the format of labels, annotations, taints, finalizers and resources. Each check returns a clause or
+// undefined, as in names.ts. See `pkg/api/validate/content/kube.go` and `pkg/api/validation/objectmeta.go` in
+// k8s.io/apimachinery.
 
 const part = /^[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?$/;
 

@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { trimEnd } from '../../../base/text.ts';
 
-// Kubernetes name formats (k8s.io/apimachinery `pkg/util/validation` and `pkg/api/validate/content`). Each check returns undefined if the
-// value is valid. Otherwise, it returns a clause that completes the message `Invalid name "My_App": …`.
+// Kubernetes name formats (k8s.io/apimachinery `pkg/util/validation` and `pkg/api/validate/content`). Each
+// check returns undefined if the value is valid. Otherwise, it returns a clause that completes the message
+// `Invalid name "My_App": …`.
 
 export type Check = (text: string) => string | undefined;
 
@@ -47,7 +48,8 @@ export function pathSegmentFault(text: string): string | undefined {
   return undefined;
 }
 
-// Most objects can have any DNS subdomain as their name. These kinds have other rules (pkg/apis/…/validation: `Validate…Name`).
+// Most objects can have any DNS subdomain as their name. These kinds have other rules (pkg/apis/…/validation:
+// `Validate…Name`).
 const checksByKind: Readonly<Record<string, Check>> = {
   StatefulSet: labelFault,
   Service: labelFault,

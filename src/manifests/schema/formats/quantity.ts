@@ -3,7 +3,7 @@ import { type Nanos, powers, parseQuantity } from '../../../domain/quantity.ts';
 import type { YamlNode } from '../../yaml/nodes.ts';
 
 /** Parses the quantity in a scalar. Returns undefined if it is invalid or `null`. */
-export function quantityOf(node: YamlNode | undefined): Nanos | undefined {
+export function readQuantity(node: YamlNode | undefined): Nanos | undefined {
   if (node?.type !== 'scalar' || node.value === null || typeof node.value === 'boolean') return undefined;
   return parseQuantity(String(node.value));
 }

@@ -9,8 +9,8 @@ export function sysctlFault(name: string): string | undefined {
     : l10n.t("use lowercase letters, digits, '-' and '_', separated by '.' or '/'");
 }
 
-// Each kernel parameter belongs to a Linux namespace. A pod can't set the parameter if it shares that namespace with the node
-// (component-helpers `sysctl/namespace.go`).
+// Each kernel parameter belongs to a Linux namespace. A pod can't set the parameter if it shares that
+// namespace with the node (component-helpers `sysctl/namespace.go`).
 
 export function networkSysctlFault(name: string): string | undefined {
   return dotted(name).startsWith('net.')

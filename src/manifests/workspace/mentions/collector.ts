@@ -2,7 +2,7 @@ import type { TextRange } from '../../../base/text.ts';
 import type { MapEntry, MapNode, SeqItem, SeqNode } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 import { successorOf } from '../../schema/kinds.ts';
-import { typedOf, type Typed, type TypedObject } from '../../schema/typed.ts';
+import { resolveTypes, type Typed, type TypedObject } from '../../schema/typed.ts';
 import type { Mention } from '../occurrence.ts';
 
 /** The meaning of a name, without its position. */
@@ -20,7 +20,7 @@ export class Collector {
   constructor(object: KubeObject, text: string) {
     // Removed API versions aren't in the schema, but their successors have the same fields.
     const apiVersion = successorOf(object.apiVersion, object.kind) || object.apiVersion;
-    this.#parts = typedOf(apiVersion === object.apiVersion ? object : { ...object, apiVersion });
+    this.#parts = resolveTypes(apiVersion === object.apiVersion ? object : { ...object, apiVersion });
     this.object = object;
     this.text = text;
   }

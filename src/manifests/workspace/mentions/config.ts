@@ -1,6 +1,6 @@
 import { mapAt, mapsAt, seqAt, stringAt, type MapNode } from '../../yaml/nodes.ts';
 import { within, type Typed } from '../../schema/typed.ts';
-import { makersOfSecrets } from '../references.ts';
+import { secretCreators } from '../references.ts';
 import { namespaceReference, type Collector, type Meaning } from './collector.ts';
 
 type ConfigKind = 'Secret' | 'ConfigMap';
@@ -55,7 +55,7 @@ function collectGenerated(into: Collector): void {
       }
     }
   }
-  for (const [maker, path] of makersOfSecrets) {
+  for (const [maker, path] of secretCreators) {
     if (maker !== kind) continue;
     into.field(mapAt(node, ...path.slice(0, -1)), path.at(-1) ?? '', { kind: 'Secret', role: 'definition' });
   }

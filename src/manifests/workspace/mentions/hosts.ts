@@ -2,7 +2,8 @@ import { mapAt, seqAt, stringAt, type SeqItem } from '../../yaml/nodes.ts';
 import { setOf } from '../../yaml/objects.ts';
 import { namespaceReference, type Collector, type Meaning } from './collector.ts';
 
-// Matches DNS labels separated by dots. The first label can be a variable, and a port can follow the last label.
+// Matches DNS labels separated by dots. The first label can be a variable, and a port can follow the last
+// label.
 const run =
   /(?:(\$\(\w+\)|\$\{[^{}\s]+\}|\$\w+)|(?<![\w.-])([a-z0-9](?:[-a-z0-9]*[a-z0-9])?))((?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*)(?::(\d+))?(?![\w-])/g;
 const variableNamespace = /^\.(?:\$\(\w+\)|\$\{[^{}\s]+\}|\$\w+)\.svc\b/;
@@ -55,7 +56,7 @@ function inText(into: Collector, { value, alias }: SeqItem, allowShort: boolean)
     const host = raw.endsWith('://', index) ? [0, word.indexOf('@') + 1] : [];
     for (const match of word.matchAll(run)) {
       const behind = word.slice(match.index + match[0].length);
-      const labels = labelsOf(match, start + index, behind);
+      const labels = splitLabels(match, start + index, behind);
       const [first] = labels;
       const bare = host.includes(match.index) && /^(?:[/?"'\s]|$)/.test(behind || next);
       const port = match[4] === undefined ? undefined : Number(match[4]);
@@ -67,7 +68,7 @@ function inText(into: Collector, { value, alias }: SeqItem, allowShort: boolean)
   }
 }
 
-function labelsOf(match: RegExpExecArray, start: number, behind: string): readonly Label[] {
+function splitLabels(match: RegExpExecArray, start: number, behind: string): readonly Label[] {
   const [, variable, first = '', rest = ''] = match;
   const at = start + match.index;
   const labels: Label[] = [{ text: variable ? undefined : first, start: at }];
@@ -84,7 +85,7 @@ function labelsOf(match: RegExpExecArray, start: number, behind: string): readon
 
 /** Adds the names in `db-0.db`, `db.shop.svc` or `db-0.db.shop.svc.cluster.local`. */
 function dotted(into: Collector, item: SeqItem, labels: readonly Label[]): void {
-  const host = partsOf(labels);
+  const host = parseHost(labels);
   const named = host?.named;
   if (!host || named?.text === undefined) return;
   const { pod, space } = host;
@@ -108,7 +109,7 @@ interface HostParts {
   readonly short: boolean;
 }
 
-function partsOf(labels: readonly Label[]): HostParts | undefined {
+function parseHost(labels: readonly Label[]): HostParts | undefined {
   const svc = labels.findIndex(({ text }) => text === 'svc');
   // Longer names without `svc` are external domains.
   if (svc < 0)

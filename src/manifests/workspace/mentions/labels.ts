@@ -1,6 +1,6 @@
 import { mapAt, mapsAt, seqAt, stringAt, type MapEntry, type MapNode } from '../../yaml/nodes.ts';
 import type { Typed } from '../../schema/typed.ts';
-import type { Selecting } from '../occurrence.ts';
+import type { PodSelection } from '../occurrence.ts';
 import { hasAll, labelsIn, selects, workloadOf } from '../workloads.ts';
 import { namespaceReference, type Collector, type Meaning } from './collector.ts';
 
@@ -31,7 +31,7 @@ export function collectLabels(into: Collector): void {
   collectOwnKeys(into);
 }
 
-function plain(selector: MapNode | undefined, namespace: string | undefined): Selecting | undefined {
+function plain(selector: MapNode | undefined, namespace: string | undefined): PodSelection | undefined {
   const wanted = labelsIn(selector);
   // A Service with an empty selector selects nothing.
   if (wanted.size === 0) return undefined;
@@ -41,7 +41,7 @@ function plain(selector: MapNode | undefined, namespace: string | undefined): Se
 function addLabels(into: Collector, map: MapNode | undefined, meaning: Omit<Meaning, 'kind'>): void {
   if (!map) return;
   for (const entry of map.byKey.values()) {
-    if (entry.key === podName && meaning.role === 'reference') setOfPod(into, entry);
+    if (entry.key === podName && meaning.role === 'reference') addSetOfPod(into, entry);
     else {
       into.key(map, entry, { ...meaning, kind: 'labelKey' });
       into.item(entry, { ...meaning, kind: 'labelValue', of: entry.key });
@@ -50,7 +50,7 @@ function addLabels(into: Collector, map: MapNode | undefined, meaning: Omit<Mean
 }
 
 /** Treats a pod name such as `mongodb-0` as a reference to the StatefulSet `mongodb`. */
-function setOfPod(into: Collector, entry: MapEntry): void {
+function addSetOfPod(into: Collector, entry: MapEntry): void {
   const { start, end } = entry.value.range;
   const raw = into.text.slice(start, end);
   const [, quote = '', set] = /^(["']?)([-.a-z0-9]+)-\d+\1$/.exec(raw) ?? [];
@@ -60,7 +60,7 @@ function setOfPod(into: Collector, entry: MapEntry): void {
 
 function labelSelector(into: Collector, { node, owner, field }: Typed): void {
   if (field === 'namespaceSelector') return namespaceSelector(into, node);
-  const selecting = owner && selectingOf(into, node, owner, field);
+  const selecting = owner && findSelection(into, node, owner, field);
   if (!selecting) return;
   const among = { role: 'reference', selecting: [selecting] } as const;
   addLabels(into, mapAt(node, 'matchLabels'), among);
@@ -76,23 +76,28 @@ function labelSelector(into: Collector, { node, owner, field }: Typed): void {
   }
 }
 
-function own({ object }: Collector): Selecting {
+function own({ object }: Collector): PodSelection {
   return { pairs: new Map(), matches: () => true, namespaces: undefined, own: object };
 }
 
 /** Returns the pods that a label selector applies to; undefined if it selects other objects. */
-function selectingOf(into: Collector, node: MapNode, owner: Typed, field: string): Selecting | undefined {
+function findSelection(
+  into: Collector,
+  node: MapNode,
+  owner: Typed,
+  field: string,
+): PodSelection | undefined {
   if (field === 'selector' && ownSelectors.has(owner.type)) return own(into);
   const namespaces = namespacesOf(into, owner);
   return namespaces === 'none' ? undefined : bySelector(node, namespaces);
 }
 
-function bySelector(node: MapNode, namespaces: Selecting['namespaces']): Selecting {
+function bySelector(node: MapNode, namespaces: PodSelection['namespaces']): PodSelection {
   const pairs = labelsIn(mapAt(node, 'matchLabels'));
   return { pairs, matches: (labels) => selects(node, labels), namespaces };
 }
 
-function namespacesOf(into: Collector, owner: Typed): Selecting['namespaces'] | 'none' {
+function namespacesOf(into: Collector, owner: Typed): PodSelection['namespaces'] | 'none' {
   const here = [into.object.namespace];
   switch (owner.type) {
     case 'PodDisruptionBudgetSpec':
@@ -124,20 +129,22 @@ function namespaceSelector(into: Collector, node: MapNode): void {
 /** Port names refer to the destination: the selected pods for `ingress`, and the peers for `egress`. */
 function policyPorts(into: Collector, { node }: Typed): void {
   const here = [into.object.namespace];
-  const selecting = (selector: MapNode | undefined, namespaces: Selecting['namespaces']): Selecting[] =>
-    selector ? [bySelector(selector, namespaces)] : [];
+  const selecting = (
+    selector: MapNode | undefined,
+    namespaces: PodSelection['namespaces'],
+  ): PodSelection[] => (selector ? [bySelector(selector, namespaces)] : []);
   for (const { map } of mapsAt(node, 'ingress')) {
-    portsOf(into, map, selecting(mapAt(node, 'podSelector'), here));
+    addPorts(into, map, selecting(mapAt(node, 'podSelector'), here));
   }
   for (const { map } of mapsAt(node, 'egress')) {
     const peers = mapsAt(map, 'to').flatMap(({ map: peer }) =>
       selecting(mapAt(peer, 'podSelector'), peer.byKey.has('namespaceSelector') ? undefined : here),
     );
-    portsOf(into, map, peers);
+    addPorts(into, map, peers);
   }
 }
 
-function portsOf(into: Collector, rule: MapNode, selecting: readonly Selecting[]): void {
+function addPorts(into: Collector, rule: MapNode, selecting: readonly PodSelection[]): void {
   for (const { map } of mapsAt(rule, 'ports')) {
     into.field(map, 'port', { kind: 'port', role: 'reference', selecting });
   }

@@ -1,4 +1,4 @@
-import { hasType, isClaim, types, type Item } from '../../model/item.ts';
+import { hasType, isClaim, types, type SimulatedObject } from '../../model/item.ts';
 import { reclaimPolicyOf, volumeOf, type Model } from '../../model/model.ts';
 import type { ObjectRef } from '../../model/refs.ts';
 import type { Prediction, SimulatedChange, RelatedObjects, ExternalDeletion } from '../prediction.ts';
@@ -13,7 +13,7 @@ export function findExternalDeletions(
   operators: RelatedObjects['operators'],
 ): readonly ExternalDeletion[] {
   const gone = new Set(change.model.marked('isDeleted').map(({ uid }) => uid));
-  const stays = ({ uid, isTerminating }: Item): boolean => !isTerminating && !gone.has(uid);
+  const stays = ({ uid, isTerminating }: SimulatedObject): boolean => !isTerminating && !gone.has(uid);
   return [
     ...resourceDeletions(change),
     ...finalizerDeletions(change),
@@ -24,21 +24,21 @@ export function findExternalDeletions(
   ].map((deletion) => ({ ...deletion, objects: deletion.objects.filter(stays) }));
 }
 
-export function claimsIn(deletions: readonly ExternalDeletion[]): readonly Item[] {
+export function claimsIn(deletions: readonly ExternalDeletion[]): readonly SimulatedObject[] {
   return [...new Set(deletions.flatMap(({ objects }) => objects.filter(isClaim)))];
 }
 
 /** Returns the volumes of these claims that were read, as the change leaves them. */
-function boundVolumes(model: Model, claims: readonly Item[]): readonly Item[] {
+function boundVolumes(model: Model, claims: readonly SimulatedObject[]): readonly SimulatedObject[] {
   const names = new Set(claims.map(volumeOf));
   return [...model.state.items.values()]
     .filter((item) => hasType(item, types.Volume) && names.has(item.name))
     .map((volume) => model.find(volume) ?? volume);
 }
 
-const isRetained = (volume: Item): boolean => reclaimPolicyOf(volume) === 'Retain';
+const isRetained = (volume: SimulatedObject): boolean => reclaimPolicyOf(volume) === 'Retain';
 
-export function volumesAtRisk({ model, externalDeletions }: Prediction): readonly Item[] {
+export function volumesAtRisk({ model, externalDeletions }: Prediction): readonly SimulatedObject[] {
   return boundVolumes(model, claimsIn(externalDeletions)).filter((volume) => !isRetained(volume));
 }
 

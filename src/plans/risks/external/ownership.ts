@@ -3,7 +3,7 @@ import { MultiMap } from '../../../base/multiMap.ts';
 import { parsePodName } from '../../../domain/names.ts';
 import { workloadUsesClaim } from '../../../state/needs/claims.ts';
 import { groupOf, hasType, isClaim, isPod, isSet, types, hasCustomGroup } from '../../model/item.ts';
-import type { Item } from '../../model/item.ts';
+import type { SimulatedObject } from '../../model/item.ts';
 import { isUnchecked, type ClusterState } from '../../model/model.ts';
 import { isTemplateClaim } from '../../model/sets.ts';
 import type { ObjectRef } from '../../model/refs.ts';
@@ -12,20 +12,25 @@ import type { SimulatedChange, ExternalDeletion } from '../prediction.ts';
 // The rules "ownership" and "unknown controller". The second takes over where the first finds nothing.
 
 /** Excludes Kubernetes' own API groups, and resources that only describe the pod or set that owns them. */
-function isCustomResource(item: Item): boolean {
+function isCustomResource(item: SimulatedObject): boolean {
   const isDerived = item.owners.some(({ kind }) => ['Pod', 'StatefulSet', 'DaemonSet'].includes(kind));
   return hasCustomGroup(item) && !isDerived;
 }
 
 /** Returns whether a resource is one of Flux or Argo CD, whose objects can be in any namespace. */
-export function isGitOps(item: Item): boolean {
+export function isGitOps(item: SimulatedObject): boolean {
   const group = groupOf(item);
   return group.endsWith('.fluxcd.io') || (group === 'argoproj.io' && item.kind.startsWith('Application'));
 }
 
 /** Returns the custom resources, Jobs and CronJobs of which more than the metadata changes. */
-export function changedResources({ model }: SimulatedChange): readonly Item[] {
-  const content = ({ raw }: Item): object => ({ ...raw, apiVersion: '', metadata: {}, status: {} });
+export function changedResources({ model }: SimulatedChange): readonly SimulatedObject[] {
+  const content = ({ raw }: SimulatedObject): object => ({
+    ...raw,
+    apiVersion: '',
+    metadata: {},
+    status: {},
+  });
   return model
     .marked('changes')
     .filter((item) => isCustomResource(item) || groupOf(item) === 'batch')
@@ -95,8 +100,10 @@ export function* revisionDeletions({ model, rollouts }: SimulatedChange): Iterab
 }
 
 /** Returns a function that follows owner references, tracking labels and namespaces to any depth. */
-function dependentsFinder({ items }: ClusterState): (roots: readonly Item[]) => readonly Item[] {
-  const dependents = new MultiMap<Item>();
+function dependentsFinder({
+  items,
+}: ClusterState): (roots: readonly SimulatedObject[]) => readonly SimulatedObject[] {
+  const dependents = new MultiMap<SimulatedObject>();
   for (const item of items.values()) {
     for (const { uid } of item.owners) dependents.add(uid, item);
     for (const { kind, name, namespace = '' } of item.trackedBy ?? [])
@@ -114,19 +121,22 @@ function dependentsFinder({ items }: ClusterState): (roots: readonly Item[]) => 
   };
 }
 
-function objectsBeside({ items }: ClusterState, objects: readonly ObjectRef[]): readonly Item[] {
+function objectsBeside({ items }: ClusterState, objects: readonly ObjectRef[]): readonly SimulatedObject[] {
   const namespaces = new Set(objects.map(({ namespace }) => namespace));
   return [...items.values()].filter(({ namespace }) => namespaces.has(namespace));
 }
 
 /** Returns the claims in the namespaces of these objects and of the steps. */
-function claimsBeside({ model, steps }: SimulatedChange, objects: readonly Item[]): readonly Item[] {
+function claimsBeside(
+  { model, steps }: SimulatedChange,
+  objects: readonly SimulatedObject[],
+): readonly SimulatedObject[] {
   return objectsBeside(model.state, [...objects, ...steps.map(({ object }) => object)]).filter(isClaim);
 }
 
 /** Returns the claims that a pod or set uses, including the retained claims of a set. */
-export function claimsUsedBy(state: ClusterState, user: Item): readonly Item[] {
-  const claimsNamed = (matches: (name: string) => boolean): readonly Item[] =>
+export function claimsUsedBy(state: ClusterState, user: SimulatedObject): readonly SimulatedObject[] {
+  const claimsNamed = (matches: (name: string) => boolean): readonly SimulatedObject[] =>
     objectsBeside(state, [user]).filter((item) => isClaim(item) && matches(item.name));
   if (isPod(user)) return user.claims.length > 0 ? claimsNamed((name) => user.claims.includes(name)) : [];
   if (isSet(user)) {

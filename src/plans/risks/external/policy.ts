@@ -1,7 +1,14 @@
 import type { V1HorizontalPodAutoscaler } from '@kubernetes/client-node';
 import type { Json } from '../../../kube/api/types.ts';
 import { workloadUsesClaim } from '../../../state/needs/claims.ts';
-import { isSet, types, type AnySet, type Item, type PodItem, type SetItem } from '../../model/item.ts';
+import {
+  isSet,
+  types,
+  type AnySet,
+  type SimulatedObject,
+  type PodItem,
+  type SetItem,
+} from '../../model/item.ts';
 import { isUnchecked, type Model } from '../../model/model.ts';
 import { managedChanges } from '../managerRisks.ts';
 import { claimsUsedBy } from './ownership.ts';
@@ -72,7 +79,10 @@ export function* autoscalerDeletions({ model }: SimulatedChange): Iterable<Exter
       const { kind, name } = (autoscaler.raw as Autoscaler).spec?.scaleTargetRef ?? {};
       if (kind !== set.kind || name !== set.name || autoscaler.namespace !== set.namespace) continue;
       // An unchanged autoscaler could already remove the pods that the set had before.
-      const unaffected = Math.max(minReplicas(autoscaler), model.fates.has(autoscaler) ? 0 : replicasBefore);
+      const unaffected = Math.max(
+        minReplicas(autoscaler),
+        model.changed.has(autoscaler) ? 0 : replicasBefore,
+      );
       const actor = `${autoscaler.kind} ${autoscaler.name}`;
       yield { rule: 'whenScaled', actor, set: set.name, ...above(unaffected) };
     }
@@ -80,7 +90,7 @@ export function* autoscalerDeletions({ model }: SimulatedChange): Iterable<Exter
 }
 
 /** KEDA can go below the minimum of its autoscaler (keda.sh/docs/latest/reference/scaledobject-spec). */
-function minReplicas({ raw, owners }: Item): number {
+function minReplicas({ raw, owners }: SimulatedObject): number {
   if (owners.some(({ kind }) => kind === 'ScaledObject')) return 0;
   const { metadata, spec = {} } = raw as Autoscaler;
   const paused = metadata?.annotations?.['autoscaling.keda.sh/paused-replicas'];

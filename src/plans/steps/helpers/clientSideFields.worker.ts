@@ -1,9 +1,10 @@
 import { isMap } from '../../../base/json.ts';
 import type { RawObject } from '../../../kube/api/types.ts';
-import { contentOf, difference, merged } from '../../model/mergePatch.ts';
+import { stableContent, difference, merged } from '../../model/mergePatch.ts';
 
-// Server-side apply removes only the fields of its own manager. So we take over those of a client-side `kubectl apply`, like
-// `kubectl apply --server-side`. A dry run can't change managers first, so these functions work out what the server will remove.
+// Server-side apply removes only the fields of its own manager. So we take over those of a client-side
+// `kubectl apply`, like `kubectl apply --server-side`. A dry run can't change managers first, so these
+// functions work out what the server will remove.
 
 export const CLIENT_SIDE_MANAGER = 'kubectl-client-side-apply';
 
@@ -71,7 +72,7 @@ export function migratedEntries(live: RawObject, applied: RawObject, manager: st
 
 /** Returns the merge patch that has the same result as the apply after {@link migratedEntries}. */
 export function equivalentPatch(live: RawObject, applied: RawObject): object {
-  return difference(contentOf(live), without(contentOf(applied), leftovers(applied))) as object;
+  return difference(stableContent(live), without(stableContent(applied), leftovers(applied))) as object;
 }
 
 function without(value: unknown, fields: Fields): unknown {

@@ -24,8 +24,9 @@ export function ephemeralState({ status }: Pod, name: string | undefined) {
 }
 
 /**
- * Returns whether a repair container is the only writer. An older status can miss a container that was just restarted. This one can't:
- * the repair container was added after the images were replaced, so the kubelet has acted on both.
+ * Returns whether a repair container is the only writer. An older status can miss a container that was just
+ * restarted. This one can't: the repair container was added after the images were replaced, so the kubelet
+ * has acted on both.
  */
 export function isReadyForRepair(pod: Pod, container: string | undefined): boolean {
   return (

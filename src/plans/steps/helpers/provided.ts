@@ -15,7 +15,7 @@ export const kindKey = ({ apiVersion, kind }: ManifestObject): string => `${apiV
 /** Returns the keys of a document's namespace or custom kinds. The server needs them to validate others. */
 export function providedBy(object: ManifestObject): readonly string[] {
   if (kindKey(object) === 'v1 Namespace') return [namespaceKey(object.name)];
-  return isDefinition(object) ? kindsOf(object) : [];
+  return isDefinition(object) ? definedKinds(object) : [];
 }
 
 export function isDefinition({ kind, apiVersion }: ManifestObject): boolean {
@@ -23,15 +23,15 @@ export function isDefinition({ kind, apiVersion }: ManifestObject): boolean {
 }
 
 /** Returns the kinds that a definition adds, each as `apiVersion kind`. */
-function kindsOf(object: ManifestObject): readonly string[] {
-  const { spec } = written(object) as Definition;
+function definedKinds(object: ManifestObject): readonly string[] {
+  const { spec } = parseDocument(object) as Definition;
   // The server rejects anything but a list.
   const versions: readonly { readonly name?: unknown }[] = Array.isArray(spec?.versions) ? spec.versions : [];
   return versions.map(({ name }) => `${String(spec?.group)}/${String(name)} ${String(spec?.names?.kind)}`);
 }
 
 /** Parses a document like the server. An invalid one is empty, because applying it reports the error. */
-export function written({ text }: ManifestObject): RawObject {
+export function parseDocument({ text }: ManifestObject): RawObject {
   try {
     return text.trim() === '' ? {} : (load(text, { schema: YAML11_SCHEMA, json: true }) as RawObject);
   } catch (error) {

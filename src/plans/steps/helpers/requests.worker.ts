@@ -8,7 +8,7 @@ import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { SetRef } from '../../../state/objects/refs.ts';
 import { diff } from '../../model/diff.ts';
 import { types, groupOf, type AnySet } from '../../model/item.ts';
-import { contentOf, difference, merged } from '../../model/mergePatch.ts';
+import { stableContent, difference, merged } from '../../model/mergePatch.ts';
 import { missingError, changedError } from '../../model/errors.ts';
 import type { StepObject } from '../../model/refs.ts';
 
@@ -81,8 +81,8 @@ interface PatchOptions {
 }
 
 /**
- * Patches an object, unless `patchOf` returns undefined. The server rejects the patch if the object has changed since `patchOf` saw it.
- * Returns the server's response.
+ * Patches an object, unless `patchOf` returns undefined. The server rejects the patch if the object has
+ * changed since `patchOf` saw it. Returns the server's response.
  * @throws UserError like {@link readSame}
  */
 export function patchSame(
@@ -99,7 +99,8 @@ export function patchSame(
 }
 
 /**
- * Tries a patch, and returns what the server would change beyond it, as a merge patch. `api` must send dry runs.
+ * Tries a patch, and returns what the server would change beyond it, as a merge patch. `api` must send dry
+ * runs.
  * @throws UserError like {@link readSame}, or if the server rejects the patch
  */
 export function tryPatch(
@@ -112,16 +113,16 @@ export function tryPatch(
     const live = await readSame(api, object, options.signal);
     const response = await sendPatch(api, object, live, patch, options);
     const expected = merged(live, patch) as RawObject;
-    if (options.subresource !== 'scale') return mutationOf(expected, response);
+    if (options.subresource !== 'scale') return findMutation(expected, response);
     const { replicas = 0 } = (response as AnySet).spec ?? {};
-    return mutationOf(expected, merged(expected, { spec: { replicas } }) as RawObject);
+    return findMutation(expected, merged(expected, { spec: { replicas } }) as RawObject);
   });
 }
 
 /** Returns the merge patch from `expected` to `actual`, or undefined if they are the same. */
-export function mutationOf(expected: RawObject, actual: RawObject): object | undefined {
+export function findMutation(expected: RawObject, actual: RawObject): object | undefined {
   if (diff(expected, actual).length === 0) return undefined;
-  return difference(contentOf(expected), contentOf(actual)) as object;
+  return difference(stableContent(expected), stableContent(actual)) as object;
 }
 
 function sendPatch(

@@ -15,9 +15,9 @@ import {
   hasClientSideFields,
   migratedEntries,
 } from './clientSideFields.worker.ts';
-import { written, providedBy, kindKey, namespaceKey } from './provided.ts';
+import { parseDocument, providedBy, kindKey, namespaceKey } from './provided.ts';
 import { FIELD_MANAGER, retryOnConflict } from './requests.worker.ts';
-import { contentOf } from '../../model/mergePatch.ts';
+import { stableContent } from '../../model/mergePatch.ts';
 
 const TYPED = /^failed to create typed patch object \([^)]*\): /;
 const CONVERT = /^failed to convert new object .*?: (?:error decoding from json: )?(?=[^:]*$)/;
@@ -33,7 +33,8 @@ export function isDecodingFailure(error: ApiError): boolean {
 
 /**
  * Returns the rejected fields and why each was rejected. Paths have no leading dot.
- * The causes come from the server's Status, or from the error messages of structured-merge-diff and strict decoding.
+ * The causes come from the server's Status, or from the error messages of structured-merge-diff and strict
+ * decoding.
  */
 export function applyCauses(error: UserError): readonly FieldCause[] {
   if (error.reason === 'UnknownKind') return [{ field: 'kind', message: error.message }];
@@ -118,8 +119,8 @@ export interface Trial extends Attempt {
 }
 
 /**
- * Tries a manifest's documents in a dry run with strict field validation. Returns the results in the order of `objects`. The outcome is
- * `deferred` if the same manifest creates the document's kind or namespace.
+ * Tries a manifest's documents in a dry run with strict field validation. Returns the results in the order of
+ * `objects`. The outcome is `deferred` if the same manifest creates the document's kind or namespace.
  * @throws UserError if the server can't be reached
  */
 export async function tryAll(
@@ -131,7 +132,7 @@ export async function tryAll(
   const trials = new Map<ManifestObject, Trial>();
   for (const object of applyOrder(objects)) {
     const dryRun = (force: boolean): Promise<Attempt> =>
-      attempt(client, object, { ...options, dryRun: true, force }, provided);
+      applyOnce(client, object, { ...options, dryRun: true, force }, provided);
     const tried = await dryRun(false);
     const { outcome } = tried;
     if (outcome.type !== 'unchanged') for (const key of providedBy(object)) provided.add(key);
@@ -149,7 +150,7 @@ export interface Attempt {
 }
 
 /** Applies a document once. @throws UserError only for failures that would affect other objects, too */
-export async function attempt(
+export async function applyOnce(
   client: Client,
   object: ManifestObject,
   options: ApplyOptions,
@@ -200,7 +201,7 @@ async function send(
     });
   }
   const { body: after, warnings } = await apply(patch, object, { force: force || undefined });
-  return resultOf(before, after, warnings);
+  return toAttempt(before, after, warnings);
 }
 
 /** Sends a patch for one object. */
@@ -228,14 +229,14 @@ async function tryWithMigration(
   });
   if ('type' in tried) return { outcome: tried };
   // The server stores the `stringData` of a Secret in `data`, where it looks like a leftover.
-  const { stringData } = written(object);
+  const { stringData } = parseDocument(object);
   const { body: after } = await patch(MERGE_PATCH, { ...equivalentPatch(before, tried.body), stringData });
-  return resultOf(before, after, tried.warnings);
+  return toAttempt(before, after, tried.warnings);
 }
 
-function resultOf(before: RawObject | undefined, after: RawObject, warnings: readonly string[]): Attempt {
+function toAttempt(before: RawObject | undefined, after: RawObject, warnings: readonly string[]): Attempt {
   if (!before) return { outcome: { type: 'created', warnings }, after };
-  const type = isSameJson(contentOf(before), contentOf(after)) ? 'unchanged' : 'configured';
+  const type = isSameJson(stableContent(before), stableContent(after)) ? 'unchanged' : 'configured';
   return { outcome: { type, warnings }, before, after };
 }
 

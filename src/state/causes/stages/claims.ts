@@ -8,7 +8,7 @@ export const claims = {
     remedy: () => l10n.t('Create the storage class, or use Fix in Editor to choose one that exists.'),
     fix: 'storageClass',
     scope: 'cluster',
-    culprit: () => ({ kind: 'StorageClass', verb: 'get storageclasses' }),
+    responsibleObject: () => ({ kind: 'StorageClass', verb: 'get storageclasses' }),
   }),
   'provisioning-denied': {
     messages: from(
@@ -35,7 +35,7 @@ export const claims = {
     remedy: () => l10n.t('Mark a storage class as the default, or create a PersistentVolume for the claim.'),
     fix: 'storageClass',
     scope: 'cluster',
-    culprit: () => ({ kind: 'StorageClass', verb: 'get storageclasses' }),
+    responsibleObject: () => ({ kind: 'StorageClass', verb: 'get storageclasses' }),
   },
   'no-matching-volume': {
     messages: from('scheduler', /available persistent volumes/),

@@ -28,13 +28,13 @@ export const creation = {
           .replaceAll(',', ', '),
       ),
     remedy: () => l10n.t("Raise the namespace's ResourceQuota, or request less."),
-    culprit: ({ quota }) => editCommand('ResourceQuota', quota),
+    responsibleObject: ({ quota }) => editCommand('ResourceQuota', quota),
   }),
   'quota-incomplete': defineCause<{ field: string; quota: string }>({
     messages: from('admission', /failed quota: (?<quota>[^:]+): must specify (?<field>[^ ;]+)/),
     summary: ({ field }) => l10n.t('Quota requires {0} to be set', field),
     remedy: () => l10n.t('Set it for all containers, including init containers.'),
-    culprit: ({ quota }) => editCommand('ResourceQuota', quota),
+    responsibleObject: ({ quota }) => editCommand('ResourceQuota', quota),
   }),
   'quota-scope': defineCause<{ scope: string }>({
     messages: from('admission', /insufficient quota to match these scopes: \[\{(?<scope>\w+)/),
@@ -50,7 +50,7 @@ export const creation = {
     ),
     summary: ({ limit }) => l10n.t('LimitRange: {0}', limit.replace(/ usage per \w+/, '')),
     remedy: () => l10n.t("Change the resources in the template, or the namespace's LimitRange."),
-    culprit: () => ({ kind: 'LimitRange', verb: 'edit limitrange', isNamespaced: true }),
+    responsibleObject: () => ({ kind: 'LimitRange', verb: 'edit limitrange', isNamespaced: true }),
   }),
   'object-missing': defineCause<{ kind: string; name: string }>({
     messages: from(
@@ -61,7 +61,7 @@ export const creation = {
     summary: ({ kind, name }) => l10n.t('{0} "{1}" not found', KINDS[kind] ?? kind, name),
     remedy: () => l10n.t('Create it, or correct the name in the pod template.'),
     scope: 'namespace',
-    culprit: ({ kind: resource, name }) => {
+    responsibleObject: ({ kind: resource, name }) => {
       const kind = KINDS[resource];
       if (!kind) return undefined;
       // Only a ServiceAccount can be created without its content. A list shows whether a name is mistyped.
@@ -78,7 +78,7 @@ export const creation = {
       l10n.t(
         "Change the pod's security settings, or the namespace's pod-security.kubernetes.io/enforce label.",
       ),
-    culprit: ({ level, why }, name) => {
+    responsibleObject: ({ level, why }, name) => {
       const label = `pod-security.kubernetes.io/enforce=${level === 'baseline' || violatesBaseline(why) ? 'privileged' : 'baseline'}`;
       return { kind: 'Namespace', name, verb: 'label --overwrite namespace', args: [name, label] };
     },
@@ -98,7 +98,7 @@ export const creation = {
     remedy: () =>
       l10n.t("Repair the webhook's server. If it was uninstalled, delete its webhook configuration."),
     scope: 'cluster',
-    culprit: ({ name }) => ({
+    responsibleObject: ({ name }) => ({
       kind: 'Webhook',
       name,
       verb: 'get "validatingwebhookconfigurations,mutatingwebhookconfigurations"',
@@ -119,7 +119,7 @@ export const creation = {
         ),
       ),
     remedy: () => l10n.t('Change the pod template to follow the policy, or ask for an exception.'),
-    culprit: ({ name }) => ({
+    responsibleObject: ({ name }) => ({
       kind: 'ValidatingAdmissionPolicy',
       name,
       verb: 'describe validatingadmissionpolicy',

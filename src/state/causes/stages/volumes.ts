@@ -11,7 +11,7 @@ export const volumes = {
     remedy: () => l10n.t('Add the key, or use Fix in Editor to correct its name.'),
     fix: 'key',
     scope: 'namespace',
-    culprit: ({ kind, name }) => editCommand(kind, name),
+    responsibleObject: ({ kind, name }) => editCommand(kind, name),
   }),
   'item-missing': defineCause<{ kind: string; key: string }>({
     messages: from('volume', /references non-existent (?<kind>secret|config) key: (?<key>\S+)/),

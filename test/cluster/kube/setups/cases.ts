@@ -9,8 +9,8 @@ import { base64, ca, cluster, pki, robot, token, type Setup, type Stage } from '
 type Expected = string | RegExp;
 
 /**
- * A set-up, and what happens in it. The default task asks the server who the user is. With `both`, the results must be identical. If only
- * one program fails, `difference` names its row in docs/clusters.md.
+ * A set-up, and what happens in it. The default task asks the server who the user is. With `both`, the
+ * results must be identical. If only one program fails, `difference` names its row in docs/clusters.md.
  */
 export type Case = {
   readonly given: Setup | ((stage: Stage) => Promise<Setup>);
@@ -80,7 +80,8 @@ const shortTimeouts = `if ($args ~ watch=true) { rewrite ^ /watch$uri last; }
 const rejecting = (upgrade: string) =>
   behind({ directives: `if ($http_upgrade ~* ${upgrade}) { return 403; }` });
 
-// The rules come from client-go: tools/clientcmd, transport, and plugin/pkg/client/auth. Links lead to reports about other clients.
+// The rules come from client-go: tools/clientcmd, transport, and plugin/pkg/client/auth. Links lead to
+// reports about other clients.
 export const cases: Readonly<Record<string, Readonly<Record<string, Case>>>> = {
   trust: {
     'the CA as data': works({}),
@@ -88,7 +89,8 @@ export const cases: Readonly<Record<string, Readonly<Record<string, Case>>>> = {
       await stage.file('pki/ca.crt', ca);
       return { cluster: { [CA]: undefined, 'certificate-authority': 'pki/ca.crt' } };
     }),
-    // https://github.com/kubernetes-client/javascript/issues/327, https://github.com/kubernetes-client/python/issues/2160
+    // https://github.com/kubernetes-client/javascript/issues/327,
+    // https://github.com/kubernetes-client/python/issues/2160
     'an intermediate CA': works(trusting('intermediate')),
     // https://github.com/kubernetes-client/javascript/issues/430
     'an intermediate CA, and a server that sends the root': works(
@@ -383,12 +385,14 @@ export const cases: Readonly<Record<string, Readonly<Record<string, Case>>>> = {
         },
       ),
     })),
-    // https://github.com/lensapp/lens/issues/8152, https://github.com/vscode-kubernetes-tools/vscode-kubernetes-tools/pull/1795
+    // https://github.com/lensapp/lens/issues/8152,
+    // https://github.com/vscode-kubernetes-tools/vscode-kubernetes-tools/pull/1795
     'a message on standard error': works(
       withPlugin(`echo 'Enter the code ABCD1234' >&2; ${printsCredential}`),
     ),
     'a browser that keeps standard error open': works(async (stage) => {
-      // Only the first run, which is ours, starts the browser, because the test waits for the standard error of kubectl.
+      // Only the first run, which is ours, starts the browser, because the test waits for the standard error
+      // of kubectl.
       const browser = `(while [ -f '${stage.folder}/browser' ]; do sleep 1; done) >/dev/null &`;
       const once = `F='${stage.folder}/browser'; if [ -f "$F" ]; then rm "$F"; else touch "$F"; ${browser} fi`;
       return withPlugin(`${once}; ${printsCredential}`)(stage);

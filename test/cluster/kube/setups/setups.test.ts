@@ -8,7 +8,8 @@ import { cases, type Case } from './cases.ts';
 import { whoAmI, type Outcome } from './tasks.ts';
 import { removeWorld, Stage } from './world.ts';
 
-// Gives kubectl and Kube Sets the same kubeconfig, role or gateway, and requires the same outcome. The table is in cases.ts.
+// Gives kubectl and Kube Sets the same kubeconfig, role or gateway, and requires the same outcome. The table
+// is in cases.ts.
 
 const page = await readFile(join(root, 'docs/clusters.md'), 'utf8');
 after(removeWorld);

@@ -58,7 +58,10 @@ function identity(review: unknown): string {
   return [...lines, ...extras].sort().join('\n');
 }
 
-/** Asks the server who the user is. Kube Sets asks in each way that it connects: for requests, streams and WebSockets. */
+/**
+ * Asks the server who the user is. Kube Sets asks in each way that it connects: for requests, streams and
+ * WebSockets.
+ */
 export const whoAmI: Task = {
   kubectl: (env) =>
     run(cluster.kubectlPath, ['auth', 'whoami', '-o=json'], env, (out) => identity(JSON.parse(out))),
@@ -129,7 +132,10 @@ async function createSet(): Promise<string> {
   return name;
 }
 
-/** Finds a new set. kubectl lists the sets. The view of Kube Sets is already open, and must show the set without _Refresh_. */
+/**
+ * Finds a new set. kubectl lists the sets. The view of Kube Sets is already open, and must show the set
+ * without _Refresh_.
+ */
 export const seeChange: Task = {
   async kubectl(env) {
     const name = await createSet();

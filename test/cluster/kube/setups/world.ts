@@ -17,7 +17,8 @@ import { fakeSocksProxy } from '../../../support/fakeSocksProxy.ts';
 import { startNginx, type NginxOptions } from '../../../support/nginx.ts';
 import { clientOf, TestProxy } from '../../support.ts';
 
-// What the cases share: a namespace with the StatefulSet `web`, and the service account `robot`, which administers it.
+// What the cases share: a namespace with the StatefulSet `web`, and the service account `robot`, which
+// administers it.
 
 export const cluster = await sharedCluster();
 const space = await testNamespace(cluster, 'setups');
@@ -46,7 +47,10 @@ async function grant(name: string, subjects: readonly object[], rules: Rules): P
   await cluster.create(namespace, { apiVersion, kind: 'RoleBinding', metadata, subjects, roleRef });
 }
 
-/** Creates a service account with these permissions in the namespace, and returns its token when they are effective. */
+/**
+ * Creates a service account with these permissions in the namespace, and returns its token when they are
+ * effective.
+ */
 async function account(name: string, rules: Rules): Promise<string> {
   await cluster.create(namespace, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name } });
   await grant(name, [{ kind: 'ServiceAccount', name, namespace }], { ...rules, podtemplates: 'get' });
@@ -58,7 +62,8 @@ async function account(name: string, rules: Rules): Promise<string> {
   return token;
 }
 
-// A WebSocket can't send a SelfSubjectReview. Instead, everybody may open a shell, and this policy rejects it with the user's identity.
+// A WebSocket can't send a SelfSubjectReview. Instead, everybody may open a shell, and this policy rejects it
+// with the user's identity.
 const policy = { apiVersion: 'admissionregistration.k8s.io/v1', metadata: { name: namespace } };
 const everybody = ['system:authenticated', 'system:unauthenticated'].map((name) => ({ kind: 'Group', name }));
 await grant('shells', everybody, { 'pods/exec': 'get create' });
@@ -122,7 +127,10 @@ export interface Setup {
   readonly cluster?: Fields;
   /** Replaces the user. */
   readonly user?: Fields;
-  /** Changes the YAML. Several results are several files in KUBECONFIG. Its cluster, user and context are all named `test`. */
+  /**
+   * Changes the YAML. Several results are several files in KUBECONFIG. Its cluster, user and context are all
+   * named `test`.
+   */
   readonly edit?: (yaml: string) => string | Buffer | readonly string[];
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -210,7 +218,10 @@ export class Stage implements AsyncDisposable {
     return { cert: await read(cert), key: await read(key) };
   }
 
-  /** Starts a gateway whose certificate comes from an intermediate CA. Returns its URL, and the certificates as PEM. */
+  /**
+   * Starts a gateway whose certificate comes from an intermediate CA. Returns its URL, and the certificates
+   * as PEM.
+   */
   async companyGateway({ sendsChain, subject }: { sendsChain?: boolean; subject?: Partial<Subject> } = {}) {
     const own = join(this.folder, 'intermediate');
     await mkdir(own);
@@ -234,7 +245,10 @@ export class Stage implements AsyncDisposable {
     return { exec: { apiVersion, command, interactiveMode: 'IfAvailable', ...exec } };
   }
 
-  /** Returns a user whose OIDC token has expired. Its fake provider returns the token of `robot`, which the API server accepts. */
+  /**
+   * Returns a user whose OIDC token has expired. Its fake provider returns the token of `robot`, which the
+   * API server accepts.
+   */
   async oidc(options: Partial<FakeIssuerOptions> = {}, config: Fields = {}): Promise<Fields> {
     const all = { tls: serverTls, idToken: token, refreshToken: 'refresh', secret: 's3:c/ret', ...options };
     const known = {

@@ -8,7 +8,9 @@ import type { State, Twin, Values } from './twin.ts';
 
 export interface Case {
   operation(twin: Twin, state: State): Operation | Promise<Operation>;
-  /** The writes that the operation's name stands for: its commands without flags, with `set` for the workload. */
+  /**
+   * The writes that the operation's name stands for: its commands without flags, with `set` for the workload.
+   */
   readonly writes: RegExp;
   /** The command of an operation whose plan offers none. */
   command?(twin: Twin, state: State): readonly string[];

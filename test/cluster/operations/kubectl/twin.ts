@@ -24,7 +24,10 @@ export const deployers = [
   { tool: 'helm', isServerSide: true },
 ] as const;
 
-/** `crashing`: the latest revision crashes, and its rollout is stuck. `unready`: all pods run, but fail their probes. */
+/**
+ * `crashing`: the latest revision crashes, and its rollout is stuck. `unready`: all pods run, but fail their
+ * probes.
+ */
 export const healths = ['healthy', 'crashing', 'unready'] as const;
 
 export interface Values {
@@ -196,7 +199,10 @@ function crashLoop({ status }: Pod): object {
   return { containerStatuses: status?.containerStatuses?.map((container) => ({ ...container, ...crash })) };
 }
 
-/** Returns whether the nodes and the garbage collector have nothing to do, and the set's controller has seen the pods. */
+/**
+ * Returns whether the nodes and the garbage collector have nothing to do, and the set's controller has seen
+ * the pods.
+ */
 function isAtRest({ set, pods, claims }: State): boolean {
   const all: readonly Pick<Pod, 'metadata'>[] = [set ?? [], pods, claims].flat();
   const uids = new Set<string | undefined>(all.map(({ metadata }) => metadata.uid));

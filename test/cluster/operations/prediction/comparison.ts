@@ -33,8 +33,9 @@ export function hasLastingObstacle({ effects, risks }: Plan): boolean {
 }
 
 /**
- * Returns what is left to chance, so that only numbers can be compared. A DaemonSet replaces its pods in random order, so no plan can say at
- * which pod its rollout gets stuck. And any pod or claim of a batch can get the last of a quota.
+ * Returns what is left to chance, so that only numbers can be compared. A DaemonSet replaces its pods in
+ * random order, so no plan can say at which pod its rollout gets stuck. And any pod or claim of a batch can
+ * get the last of a quota.
  */
 function chanceIn({ steps, effects, risks }: Plan, { set, obstacles }: Scenario): Chance {
   if (!risks.some(({ code }) => code === 'obstacle')) return 'nothing';
@@ -105,7 +106,10 @@ export class Comparison {
     ];
   }
 
-  /** Compares the risk `obstacle` with the set after all repairs. It is all that a plan says about a new pod that the server rejects. */
+  /**
+   * Compares the risk `obstacle` with the set after all repairs. It is all that a plan says about a new pod
+   * that the server rejects.
+   */
   obstacleRisk(): readonly string[] {
     const { set, pods } = this.#world;
     if (!set || set.metadata.deletionTimestamp || this.#plan.availability.length === 0) return [];
@@ -231,7 +235,10 @@ export class Comparison {
     );
   }
 
-  /** Returns whether the plan says that an effect has led to a new object by now, and to a ready one if it is a pod. */
+  /**
+   * Returns whether the plan says that an effect has led to a new object by now, and to a ready one if it is
+   * a pod.
+   */
   #promisesStart(effect: DescribedEffect, { includesDelayed }: Moment): boolean {
     if (effect.obstacle) return includesDelayed && returnsAfterRepair(effect);
     return effect.action === 'create' || effect.action === 'recreate';
@@ -244,7 +251,8 @@ export class Comparison {
     const gone = this.#gone().filter(
       ({ kind, metadata: { name } }) => !this.#isDeletionRandom({ kind, name }),
     );
-    // The pods of a DaemonSet are identified by their nodes. A node without a pod has failed, and gets one when it is repaired.
+    // The pods of a DaemonSet are identified by their nodes. A node without a pod has failed, and gets one
+    // when it is repaired.
     const effectOn = (object: Live): DescribedEffect | undefined =>
       effects.find(
         ({ uid, node, action }) =>

@@ -25,7 +25,10 @@ interface Place {
   readonly nodes: readonly string[];
 }
 
-/** The obstacles of one world. They appear after its set is healthy, as in a cluster that is older than its policies. */
+/**
+ * The obstacles of one world. They appear after its set is healthy, as in a cluster that is older than its
+ * policies.
+ */
 export class Obstacles implements AsyncDisposable {
   /** True if no node of the world takes new pods. */
   isPoolTainted = false;
@@ -68,7 +71,10 @@ export class Obstacles implements AsyncDisposable {
       await cluster.create(namespace, { apiVersion: 'v1', kind, metadata: { name: REFERENCE } });
   }
 
-  /** Adds the obstacles, and waits until they are enforced. The order is the reverse of admission's, so that none hides the next one. */
+  /**
+   * Adds the obstacles, and waits until they are enforced. The order is the reverse of admission's, so that
+   * none hides the next one.
+   */
   async add(): Promise<void> {
     await this.#addQuota();
     await this.#addPodSecurity();
@@ -78,7 +84,10 @@ export class Obstacles implements AsyncDisposable {
     await this.#addAutoscaler();
   }
 
-  /** Waits for another pass of the quota controller. Until then, a quota may still count objects that are gone. */
+  /**
+   * Waits for another pass of the quota controller. Until then, a quota may still count objects that are
+   * gone.
+   */
   async recount(): Promise<void> {
     const { cluster, namespace, view } = this.#place;
     if (!view.named('ResourceQuota', 'world')) return;
@@ -88,7 +97,10 @@ export class Obstacles implements AsyncDisposable {
     await eventually('the quota is counted', isCounted, PATIENCE);
   }
 
-  /** Lets the autoscaler act, and returns whether it has changed the replicas. Without metrics, it only enforces its minimum and maximum. */
+  /**
+   * Lets the autoscaler act, and returns whether it has changed the replicas. Without metrics, it only
+   * enforces its minimum and maximum.
+   */
   async releaseAutoscaler(): Promise<boolean> {
     const { cluster, namespace, view } = this.#place;
     const { minReplicas = 0, maxReplicas = Infinity } = this.#range ?? {};
@@ -261,8 +273,8 @@ function probePod(fields: object = {}): object {
 }
 
 /**
- * Plays the kubelet, which is a fake: it doesn't start a pod whose Secret or ConfigMap is missing. KWOK ignores references and starts each
- * pod at once, so the pod has to be held when it is created.
+ * Plays the kubelet, which is a fake: it doesn't start a pod whose Secret or ConfigMap is missing. KWOK
+ * ignores references and starts each pod at once, so the pod has to be held when it is created.
  */
 function fakeKubeletPatch({ operation, dryRun, object }: AdmissionRequest, view: View): readonly object[] {
   if (operation !== 'CREATE' || dryRun) return [];

@@ -11,7 +11,10 @@ function writeOf({ operation, kind: { kind } }: AdmissionRequest): string {
   return `${operation} ${targets[kind] ?? 'set'}`;
 }
 
-/** Like most real policies, these let the controllers and the kubelet finish their work. They do apply to new pods and claims. */
+/**
+ * Like most real policies, these let the controllers and the kubelet finish their work. They do apply to new
+ * pods and claims.
+ */
 function isExempt(request: AdmissionRequest): boolean {
   const { operation, userInfo, oldObject } = request;
   if (operation === 'CREATE') return false;

@@ -19,8 +19,9 @@ import { Webhook } from './webhook.ts';
 import { addPool, poolNodes, World } from './world.ts';
 import type { Plan, RunResult } from '../../../../src/plans/plan.ts';
 
-// Builds random worlds, runs a random operation in each, and compares what the real controllers then do with the plan. If the plan says that
-// effects wait for something that is broken, the test repairs it and compares again. Obstacles, such as quotas, are never repaired.
+// Builds random worlds, runs a random operation in each, and compares what the real controllers then do with
+// the plan. If the plan says that effects wait for something that is broken, the test repairs it and compares
+// again. Obstacles, such as quotas, are never repaired.
 
 const WORLDS = Number(process.env['KUBESETS_WORLDS'] ?? rounds(40, 500));
 const POOL = 'prediction';
@@ -30,7 +31,10 @@ const observer = new Observer(cluster);
 const webhook = await Webhook.start(cluster);
 const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: ['default'] });
 worker.client.on(savedSetChanged, () => undefined);
-/** The text of the current step, by the ID of a run. Its number isn't enough: after a colleague's change, the same effects can take more steps. */
+/**
+ * The text of the current step, by the ID of a run. Its number isn't enough: after a colleague's change, the
+ * same effects can take more steps.
+ */
 const currentSteps = new Map<string, string>();
 worker.client.on(planProgress, ({ id, message }) => {
   if (message === '') currentSteps.delete(id);
@@ -50,7 +54,10 @@ after(async () => {
 /** The obstacles and rejections that were compared with the cluster. */
 const verified: string[] = [];
 
-/** If a DaemonSet with a pod on a tainted node gets stuck, even the number of deleted pods depends on the order of its rollout. */
+/**
+ * If a DaemonSet with a pod on a tainted node gets stuck, even the number of deleted pods depends on the
+ * order of its rollout.
+ */
 function isUnpredictable({ set, obstacles }: Scenario, plan: Plan): boolean {
   return set.kind === 'DaemonSet' && obstacles.taint !== undefined && hasLastingObstacle(plan);
 }
@@ -171,7 +178,10 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
   return undefined;
 }
 
-/** Lets the autoscaler react to the change. The plan must have warned of that, and of the loss of any of the earlier `claims`. */
+/**
+ * Lets the autoscaler react to the change. The plan must have warned of that, and of the loss of any of the
+ * earlier `claims`.
+ */
 async function checkAutoscaler(world: World, { risks, kept }: Plan, claims: readonly Live[]): Promise<void> {
   const exists = ({ metadata }: Live): boolean => world.view.objects.has(metadata.uid);
   const remaining = claims.filter(exists);
@@ -206,7 +216,8 @@ async function check(scenario: Scenario): Promise<Operation['type'] | (typeof wi
   if (!first) return 'nothing possible';
   const { operation } = first;
   await world.interfere();
-  // Hold Rollout asks again only if data is at stake, so its first plan lacks the pods that the colleague has added.
+  // Hold Rollout asks again only if data is at stake, so its first plan lacks the pods that the colleague has
+  // added.
   const isOutdated = operation.type === 'hold' && scenario.colleague?.does === 'scaleUp';
   let plan: Plan | undefined = isOutdated ? await planOf(operation) : first.plan;
   for (let asked = 1; plan && (await isPossible(world, operation, plan)); asked++) {

@@ -13,7 +13,10 @@ const codesByMessage = [
   [/pvc \S+ is being deleted/, 'claim-terminating'],
 ] as const;
 
-/** A successor is also rejected for a moment until a deleted claim is gone, or until a quota no longer counts the predecessor. */
+/**
+ * A successor is also rejected for a moment until a deleted claim is gone, or until a quota no longer counts
+ * the predecessor.
+ */
 function isOutdated({ message }: Warning, view: View): boolean {
   const [, claim] = /pvc (\S+) is being deleted/.exec(message) ?? [];
   if (claim !== undefined) return !view.named('PersistentVolumeClaim', claim)?.metadata.deletionTimestamp;

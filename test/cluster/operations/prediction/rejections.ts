@@ -5,7 +5,10 @@ import type { Live } from './observer.ts';
 import { rejectionOf } from './obstacles.ts';
 import type { World } from './world.ts';
 
-/** Sends the writes that an operation can need as dry runs. Returns whether the server rejects one, or defeats its purpose. Nothing here uses the code under test. */
+/**
+ * Sends the writes that an operation can need as dry runs. Returns whether the server rejects one, or defeats
+ * its purpose. Nothing here uses the code under test.
+ */
 export async function isRejectedByServer(
   cluster: Cluster,
   world: World,

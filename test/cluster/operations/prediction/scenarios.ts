@@ -141,7 +141,10 @@ const policyArbitrary = fc.oneof(
   { weight: 1, arbitrary: fc.record({ type: fc.constant('fail'), write: fc.constant('CREATE pod') }) },
 );
 
-/** What appears after the history. If the world has a colleague, it appears only between the plan and the confirmation. */
+/**
+ * What appears after the history. If the world has a colleague, it appears only between the plan and the
+ * confirmation.
+ */
 const obstaclesArbitrary = fc.record({
   quota: sometimes(
     30,
@@ -176,7 +179,10 @@ export type Scenario = Generated<typeof scenarioArbitrary> & {
   readonly obstacles: Generated<typeof obstaclesArbitrary>;
 };
 
-/** The obstacles come from their own sample, so that a change of them leaves the rest of each scenario as it is. */
+/**
+ * The obstacles come from their own sample, so that a change of them leaves the rest of each scenario as it
+ * is.
+ */
 export function sampleScenarios(seed: number, count: number): readonly Scenario[] {
   const options = { numRuns: count, unbiased: true };
   const obstacles = fc.sample(obstaclesArbitrary, { ...options, seed: seed ^ 0x5bd1e995 });
@@ -186,7 +192,10 @@ export function sampleScenarios(seed: number, count: number): readonly Scenario[
     .map((scenario, at) => (at % 2 === 0 ? beyondAutoscaler(scenario) : scenario));
 }
 
-/** Begins with scaling beyond the range of the autoscaler, if there is one. A random change hardly ever does that. */
+/**
+ * Begins with scaling beyond the range of the autoscaler, if there is one. A random change hardly ever does
+ * that.
+ */
 function beyondAutoscaler(scenario: Scenario): Scenario {
   const { set, obstacles, changes } = scenario;
   if (!obstacles.autoscaler) return scenario;

@@ -2,12 +2,16 @@ import { unreadyLabel } from '../../../../dev/cluster/kwok.ts';
 import { isReady, type Live, type View } from './observer.ts';
 import { failedCreations, startObstacles } from './realObstacles.ts';
 
-// The end conditions of the controllers, the scheduler and the simulated kubelet. Nothing here uses the code under test.
+// The end conditions of the controllers, the scheduler and the simulated kubelet. Nothing here uses the code
+// under test.
 
 /** The finalizer with which a world holds a pod. */
 export const FINALIZER = 'example.com/hold';
 
-/** Lists the objects on which a controller still has to act. `stranded` has the UIDs of the pods whose kubelet has failed. */
+/**
+ * Lists the objects on which a controller still has to act. `stranded` has the UIDs of the pods whose kubelet
+ * has failed.
+ */
 export function unfinishedWork(
   view: View,
   stranded: ReadonlySet<string>,
@@ -66,7 +70,10 @@ function isVolumeChanging({ spec, status }: Live, view: View): boolean {
   return spec?.persistentVolumeReclaimPolicy === 'Delete' || status?.phase !== 'Released';
 }
 
-/** Returns whether the controller has yet to see the set or its pods, or to replace the next pod of a rollout that nothing blocks. */
+/**
+ * Returns whether the controller has yet to see the set or its pods, or to replace the next pod of a rollout
+ * that nothing blocks.
+ */
 function isSetBehind(set: Live, view: View): boolean {
   const { kind, metadata, status = {} } = set;
   if (isTerminating(set) || view.all('Namespace').some(isTerminating)) return false;
@@ -120,7 +127,8 @@ function awaitsGarbageCollector(object: Live, view: View): boolean {
   if (isTerminating(object)) return finalizers.includes('orphan');
   return ownerReferences.some(({ uid }) => {
     const owner = view.objects.get(uid);
-    // The controller re-creates the revision of a terminating set. The garbage collector notices that only when the set's last pod is gone.
+    // The controller re-creates the revision of a terminating set. The garbage collector notices that only
+    // when the set's last pod is gone.
     if (owner && object.kind === 'ControllerRevision') return false;
     return !owner || (isTerminating(owner) && owner.metadata.finalizers?.includes('foregroundDeletion'));
   });

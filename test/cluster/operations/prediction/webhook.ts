@@ -32,7 +32,10 @@ export type Verdict =
   | { readonly type: 'deny' }
   | { readonly type: 'fail' };
 
-/** A real admission webhook for sets, pods and claims. All worlds share its configuration, so a new policy applies at once. */
+/**
+ * A real admission webhook for sets, pods and claims. All worlds share its configuration, so a new policy
+ * applies at once.
+ */
 export class Webhook implements AsyncDisposable {
   /** By namespace. Without a policy, everything is allowed. */
   readonly policies = new Map<string, (request: AdmissionRequest) => Verdict>();

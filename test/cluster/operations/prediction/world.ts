@@ -139,7 +139,10 @@ export class World implements AsyncDisposable {
     await this.settle();
   }
 
-  /** Waits until the controllers have nothing left to do: no work is unfinished, and another sync of each changes nothing. */
+  /**
+   * Waits until the controllers have nothing left to do: no work is unfinished, and another sync of each
+   * changes nothing.
+   */
   async settle(): Promise<void> {
     const unfinished = () => unfinishedWork(this.view, this.#stranded, this.obstacles.isPoolTainted);
     const isSettled = async () =>
@@ -149,7 +152,10 @@ export class World implements AsyncDisposable {
     });
   }
 
-  /** Makes the controllers sync again. Returns whether they have changed nothing else, and the view has missed nothing. */
+  /**
+   * Makes the controllers sync again. Returns whether they have changed nothing else, and the view has missed
+   * nothing.
+   */
   async #isStable(): Promise<boolean> {
     // A controller can't complete a sync for an object that is being deleted, or in a namespace that is.
     const isClosing = this.view.named('Namespace', this.namespace)?.metadata.deletionTimestamp !== undefined;
@@ -168,7 +174,10 @@ export class World implements AsyncDisposable {
     );
   }
 
-  /** Resets `status.observedGeneration`, and returns the object when its controller has restored it. Unlike a change of the spec, this affects no plan. */
+  /**
+   * Resets `status.observedGeneration`, and returns the object when its controller has restored it. Unlike a
+   * change of the spec, this affects no plan.
+   */
   async #sync(object: Live): Promise<Live> {
     const { name, uid } = object.metadata;
     const kind = object.kind.toLowerCase();
@@ -204,7 +213,10 @@ export class World implements AsyncDisposable {
     await this.#addObstacles();
   }
 
-  /** Plays the kubelet, which is a fake: it ends a terminating pod. KWOK would delete it by name, which can hit its successor. */
+  /**
+   * Plays the kubelet, which is a fake: it ends a terminating pod. KWOK would delete it by name, which can
+   * hit its successor.
+   */
   #end({ metadata: { name, uid, deletionGracePeriodSeconds, finalizers = [] } }: Live): void {
     if (!deletionGracePeriodSeconds || this.#stranded.has(uid)) return;
     const end = async (): Promise<void> => {
@@ -212,14 +224,18 @@ export class World implements AsyncDisposable {
       const options = { gracePeriodSeconds: 0, preconditions: { uid } };
       await this.#cluster.api.delete(`/api/v1/namespaces/${this.namespace}/pods/${name}`, options);
       if (!finalizers.includes('foregroundDeletion')) return;
-      // The pod waits for its ephemeral claims, and their protection ends only when it reports that it has ended.
+      // The pod waits for its ephemeral claims, and their protection ends only when it reports that it has
+      // ended.
       const ended = { metadata: { uid }, status: { phase: 'Succeeded' } };
       await this.#cluster.patch('pod', `${name}/status`, this.namespace, ended);
     };
     void end().catch(ignoreReplaced);
   }
 
-  /** The controller doesn't watch claims. If it waits for a stale one, only another change of the set wakes it (see docs/plans.md). */
+  /**
+   * The controller doesn't watch claims. If it waits for a stale one, only another change of the set wakes it
+   * (see docs/plans.md).
+   */
   #wakeAfterStaleClaim(): void {
     const { set, history } = this.scenario;
     // A claim becomes stale if its ordinal returns while the removed pod is still terminating.
@@ -352,7 +368,8 @@ export class World implements AsyncDisposable {
         ...(this.#isStateful ? stateful : {}),
         updateStrategy: {
           OnDelete: { type: 'OnDelete' },
-          // With Parallel, Kubernetes 1.37 would race to delete each pod that it creates from the old revision.
+          // With Parallel, Kubernetes 1.37 would race to delete each pod that it creates from the old
+          // revision.
           bare: { type: 'RollingUpdate', ...(podManagementPolicy === 'Parallel' && { rollingUpdate }) },
           rolling: { rollingUpdate },
         }[set.strategy],
@@ -435,7 +452,10 @@ export class World implements AsyncDisposable {
     return { apiVersion, kind, name: metadata.name, namespace: undefined, text: JSON.stringify(object) };
   }
 
-  /** Adds a budget, another user of a claim, and chains of owners: set → Secret → ConfigMap → claim, pod → Secret, ClusterRole → Namespace. */
+  /**
+   * Adds a budget, another user of a claim, and chains of owners: set → Secret → ConfigMap → claim, pod →
+   * Secret, ClusterRole → Namespace.
+   */
   async #addNeighbors(): Promise<void> {
     const { budget, foreignPod, hasOwners, retainedVolume } = this.scenario.history;
     if (budget)

@@ -4,7 +4,10 @@ import { fake } from '../../../support/fakeVscode.ts';
 
 const { selectNamespaces } = await import('../../../../src/features/contexts/selectNamespaces.ui.ts');
 
-/** Opens the picker with `current` selected, and clicks namespaces. Returns the new selection, or undefined for all namespaces. */
+/**
+ * Opens the picker with `current` selected, and clicks namespaces. Returns the new selection, or undefined
+ * for all namespaces.
+ */
 async function choose(
   current: readonly string[] | undefined,
   ...clicks: readonly string[]

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { releasesOf } from '../../../../src/features/editor/render/releases.ts';
+import { findReleases } from '../../../../src/features/editor/render/releases.ts';
 import { trimStatefulSet } from '../../../../src/state/objects/trim.ts';
 
 const chart = [{ kind: 'StatefulSet', name: 'release-name-redis-master', chart: 'redis-2.0.0' }] as const;
 
 function found(name: string, metadata: object): string {
   const set = trimStatefulSet({ metadata: { name, namespace: 'data', uid: 'a', ...metadata } });
-  return releasesOf(chart, [set])
+  return findReleases(chart, [set])
     .map((release) => `${release.namespace}/${release.name}`)
     .join();
 }

@@ -39,7 +39,10 @@ const pod = {
   },
 };
 
-/** A fake API server with one pod and one Secret. `read` counts how often the server returned the Secret's contents. */
+/**
+ * A fake API server with one pod and one Secret. `read` counts how often the server returned the Secret's
+ * contents.
+ */
 class Cluster {
   readonly server = new FakeApiServer();
   listed = 0;

@@ -98,7 +98,10 @@ function midway(act: () => void): (done: number) => void {
   };
 }
 
-/** Changes the chunk that has byte 100,000, far from the trailer. If `change` returns undefined, the output ends there. */
+/**
+ * Changes the chunk that has byte 100,000, far from the trailer. If `change` returns undefined, the output
+ * ends there.
+ */
 function inContent(change: (chunk: Buffer) => Buffer | undefined): Fault {
   return async function* (output) {
     let remaining = 100_000;

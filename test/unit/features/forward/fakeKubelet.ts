@@ -72,7 +72,10 @@ class ChannelStream implements FakeStream {
   }
 }
 
-/** A pair of streams. They close in the same order as in the kubelet (k8s.io/cri-streaming portforward/httpstream.go). */
+/**
+ * A pair of streams. They close in the same order as in the kubelet (k8s.io/cri-streaming
+ * portforward/httpstream.go).
+ */
 export class PairStream implements FakeStream {
   readonly protocol = 'tunnel';
   readonly session: FakeSpdySession;
@@ -149,8 +152,8 @@ export class PairStream implements FakeStream {
 }
 
 /**
- * Simulates port forwarding through an API server and its kubelets, using real WebSockets on loopback. The kubelets can be made to
- * misbehave. The tests in test/cluster use a real API server instead.
+ * Simulates port forwarding through an API server and its kubelets, using real WebSockets on loopback. The
+ * kubelets can be made to misbehave. The tests in test/cluster use a real API server instead.
  */
 export class FakeKubelet implements PodConnector {
   readonly streams: FakeStream[] = [];
@@ -162,8 +165,8 @@ export class FakeKubelet implements PodConnector {
   refused = 0;
   behave: (stream: FakeStream) => void;
   /**
-   * Rejects upgrades with this status. If `only` is set, rejects only upgrades to that protocol. Without `message`, the response
-   * isn't a Status object.
+   * Rejects upgrades with this status. If `only` is set, rejects only upgrades to that protocol. Without
+   * `message`, the response isn't a Status object.
    */
   refuse: { status: number; message?: string; only?: Protocol } | undefined;
 
@@ -219,7 +222,10 @@ export class FakeKubelet implements PodConnector {
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  /** Opens a paused WebSocket, like the extension. If the server rejects the upgrade, throws the server's message. */
+  /**
+   * Opens a paused WebSocket, like the extension. If the server rejects the upgrade, throws the server's
+   * message.
+   */
   async #open(path: string, subprotocol: string, signal: AbortSignal): Promise<WebSocket> {
     const { port } = this.#server.address() as AddressInfo;
     const socket = connect(port, '127.0.0.1').setNoDelay();

@@ -17,8 +17,9 @@ export interface FakeSpdyEvents {
 }
 
 /**
- * The kubelet's side of a SPDY/3.1 session inside a WebSocket, limited to what port forwarding needs. Header blocks are decompressed with
- * zlib as one stream. Frames are sent in two parts, so that the reader must join them.
+ * The kubelet's side of a SPDY/3.1 session inside a WebSocket, limited to what port forwarding needs. Header
+ * blocks are decompressed with zlib as one stream. Frames are sent in two parts, so that the reader must join
+ * them.
  */
 export class FakeSpdySession {
   readonly ws: WebSocket;

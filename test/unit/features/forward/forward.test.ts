@@ -5,7 +5,7 @@ import { afterEach, beforeEach, test, type TestContext } from 'node:test';
 import { UserError } from '../../../../src/base/errors.ts';
 import type { ForwardLimits } from '../../../../src/features/forward/localPort.worker.ts';
 import { Forward } from '../../../../src/features/forward/forward.worker.ts';
-import type { ForwardIdentity, Occupant, PodConnector } from '../../../../src/features/forward/types.ts';
+import type { ForwardIdentity, TargetPod, PodConnector } from '../../../../src/features/forward/types.ts';
 import { FakeClock } from '../../fakeClock.ts';
 import { FakeKubelet } from './fakeKubelet.ts';
 import { absent, Client, FakeMemberWatch, leaving, otherAddresses, pod, ready } from './support.ts';
@@ -199,7 +199,7 @@ test('keeps connections when readiness changes, and waits until a successor is r
   const f = await start();
   const client = new Client(f.localPort);
   await until('banner', () => client.bytes > 0);
-  const unready = (uid: string): Occupant => ({ type: 'unready', why: 'not Ready', ...pod(uid) });
+  const unready = (uid: string): TargetPod => ({ type: 'unready', why: 'not Ready', ...pod(uid) });
   member.set(unready('a'));
   assert.deepEqual(f.state, { type: 'listening' });
   client.socket.write('on');
@@ -215,7 +215,7 @@ test('keeps connections when readiness changes, and waits until a successor is r
 });
 
 test('reports why waiting for a pod timed out', async () => {
-  member.occupant = absent('0/5 nodes available');
+  member.targetPod = absent('0/5 nodes available');
   const f = await start({ limits: { wait: 60 } });
   const client = new Client(f.localPort);
   await clock.advanceUntil('closed', () => client.closed);
@@ -224,7 +224,7 @@ test('reports why waiting for a pod timed out', async () => {
 });
 
 test('limits the number of waiting clients, and removes those that give up', async () => {
-  member.occupant = absent();
+  member.targetPod = absent();
   const f = await start({ limits: { queue: 2 } });
   const clients = [new Client(f.localPort), new Client(f.localPort)];
   await until('both wait', () => f.connections === 2);

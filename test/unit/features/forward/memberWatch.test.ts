@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Emitter } from '../../../../src/base/emitter.ts';
-import type { Occupant } from '../../../../src/features/forward/types.ts';
+import type { TargetPod } from '../../../../src/features/forward/types.ts';
 import { watchMember } from '../../../../src/features/forward/forwardsHost.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 
-const ready = (uid: string): Occupant => ({ type: 'ready', name: 'mongodb-0', uid, ports: [] });
+const ready = (uid: string): TargetPod => ({ type: 'ready', name: 'mongodb-0', uid, ports: [] });
 
 /** Returns a fake session with the events that the watch uses. */
 function fakeSession(changed = new Emitter<void>()): Session {
@@ -18,16 +18,16 @@ function fakeSession(changed = new Emitter<void>()): Session {
 test('keeps the last pod while the lists are read again', () => {
   const changed = new Emitter<void>();
   const session = fakeSession(changed);
-  let known: Occupant | undefined;
+  let known: TargetPod | undefined;
   const watch = watchMember(
     () => session,
     new Emitter<void>().event,
     () => known,
   );
-  const changes: Occupant[] = [];
+  const changes: TargetPod[] = [];
   watch.onDidChange((occupant) => changes.push(occupant));
-  assert.equal(watch.occupant.type, 'absent');
-  const update = (now: Occupant | undefined): void => {
+  assert.equal(watch.targetPod.type, 'absent');
+  const update = (now: TargetPod | undefined): void => {
     known = now;
     changed.fire();
   };
@@ -49,9 +49,9 @@ test('continues with a session that replaces the previous one', () => {
     replaced.event,
     (session) => ready(session === first ? 'old' : 'new'),
   );
-  assert.deepEqual(watch.occupant, ready('old'));
+  assert.deepEqual(watch.targetPod, ready('old'));
   current = second;
   replaced.fire();
-  assert.deepEqual(watch.occupant, ready('new'));
+  assert.deepEqual(watch.targetPod, ready('new'));
   watch.dispose();
 });

@@ -9,15 +9,19 @@ import { rounds } from '../../../support/seed.ts';
 import { until } from '../../waiting.ts';
 import { acceptedOn, connectionsTo, listenersOn } from '../../../support/openSockets.ts';
 
-// Tests a port forward with random sequences of events. Pods are deleted, are replaced or become unready. Clients connect and disconnect.
-// The API server rejects requests. The sockets are real, but the clock is fake.
+// Tests a port forward with random sequences of events. Pods are deleted, are replaced or become unready.
+// Clients connect and disconnect. The API server rejects requests. The sockets are real, but the clock is
+// fake.
 
 interface Model {
   /** The pod that would serve a new connection. */
   uid: string | undefined;
   leaving: string | undefined;
   next: number;
-  /** `pods` has the pods that were current at some time since the client connected. Their banners may still be on the way. */
+  /**
+   * `pods` has the pods that were current at some time since the client connected. Their banners may still be
+   * on the way.
+   */
   readonly clients: { readonly client: Client; readonly pods: Set<string | undefined> }[];
 }
 

@@ -1,21 +1,21 @@
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { Emitter } from '../../../../src/base/emitter.ts';
-import type { Occupant, MemberWatch, PresentPod } from '../../../../src/features/forward/types.ts';
+import type { TargetPod, MemberWatch, PresentPod } from '../../../../src/features/forward/types.ts';
 
 /** A fake watch of a member. The test sets the pod that occupies the member. */
 export class FakeMemberWatch implements MemberWatch {
-  readonly #changed = new Emitter<Occupant>();
+  readonly #changed = new Emitter<TargetPod>();
   readonly onDidChange = this.#changed.event;
-  occupant: Occupant;
+  targetPod: TargetPod;
   disposed = false;
 
-  constructor(occupant: Occupant = ready('a')) {
-    this.occupant = occupant;
+  constructor(occupant: TargetPod = ready('a')) {
+    this.targetPod = occupant;
   }
 
-  set(occupant: Occupant): void {
-    this.occupant = occupant;
+  set(occupant: TargetPod): void {
+    this.targetPod = occupant;
     this.#changed.fire(occupant);
   }
 
@@ -34,16 +34,19 @@ export function pod(uid: string): PresentPod {
   };
 }
 
-export function ready(uid: string): Occupant {
+export function ready(uid: string): TargetPod {
   return { type: 'ready', ...pod(uid) };
 }
 
-export function absent(why = 'Terminating'): Occupant {
+export function absent(why = 'Terminating'): TargetPod {
   return { type: 'absent', why };
 }
 
-/** Returns `next` as the occupant of a member. The previous pod, `uid`, is still terminating and keeps its connections. */
-export function leaving(uid: string, next: Occupant = absent()): Occupant {
+/**
+ * Returns `next` as the occupant of a member. The previous pod, `uid`, is still terminating and keeps its
+ * connections.
+ */
+export function leaving(uid: string, next: TargetPod = absent()): TargetPod {
   return { ...next, leaving: [uid] };
 }
 

@@ -7,8 +7,9 @@ interface Line {
 }
 
 /**
- * A fake pod with one container, `main`. Its log behaves like `ReadLogs` of k8s.io/cri-client. `tailLines` selects lines by
- * position, and `sinceTime` selects them by timestamp in whole seconds. Both also apply to a log that is followed.
+ * A fake pod with one container, `main`. Its log behaves like `ReadLogs` of k8s.io/cri-client. `tailLines`
+ * selects lines by position, and `sinceTime` selects them by timestamp in whole seconds. Both also apply to a
+ * log that is followed.
  */
 export class FakeLog {
   readonly #uid: string;

@@ -10,7 +10,10 @@ import { answerStatus, clientFor, FakeApiServer } from '../../kube/support.ts';
 import { daemonSet, orphaned, pod, statefulSet } from '../../state/support.ts';
 import { FakeClock } from '../../fakeClock.ts';
 
-/** Follows the log of the pod `old` (UID `a`). Its replacement is the pod `name` (UID `b`) on the same node. Both belong to `owner`. */
+/**
+ * Follows the log of the pod `old` (UID `a`). Its replacement is the pod `name` (UID `b`) on the same node.
+ * Both belong to `owner`.
+ */
 async function follow(owner: StatefulSet | DaemonSet, old: string, name: string) {
   const server = await new FakeApiServer().start();
   const logs = new Map([[old, new FakeLog('a')]]);

@@ -115,7 +115,8 @@ test("writes into another user's file instead of replacing it, and keeps its tex
   const path = join(shared, 'x'.repeat(250));
   await writeFile(path, 'earlier');
   const { ino } = await stat(path);
-  // Only root can create a file for another user. For the same reason, saving can't give a new file to its owner.
+  // Only root can create a file for another user. For the same reason, saving can't give a new file to its
+  // owner.
   await using file = await open(path);
   t.mock.method(Object.getPrototypeOf(file) as FileHandle, 'chown', () =>
     Promise.reject(Object.assign(new Error('Not permitted'), { code: 'EPERM' })),

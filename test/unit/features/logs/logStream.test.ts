@@ -9,7 +9,10 @@ import { answerStatus, clientFor, FakeApiServer } from '../../kube/support.ts';
 import { daemonSet, node, pod } from '../../state/support.ts';
 import { FakeClock } from '../../fakeClock.ts';
 
-/** Opens the merged log of a DaemonSet in a fake cluster. Pods with `denied` in their names have no readable log. */
+/**
+ * Opens the merged log of a DaemonSet in a fake cluster. Pods with `denied` in their names have no readable
+ * log.
+ */
 async function openSet(range: LogRange = {}) {
   const server = await new FakeApiServer().start();
   server.handle = (_request, response, url) => {

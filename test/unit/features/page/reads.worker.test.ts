@@ -4,7 +4,10 @@ import { UserError } from '../../../../src/base/errors.ts';
 import { Reads } from '../../../../src/features/page/reads.worker.ts';
 import { FakeClock } from '../../fakeClock.ts';
 
-/** `answer` gets the number of the request. `after` asks for the value after some time, and returns it once a new request has ended. */
+/**
+ * `answer` gets the number of the request. `after` asks for the value after some time, and returns it once a
+ * new request has ended.
+ */
 function reading(answer: (count: number) => number) {
   const clock = new FakeClock();
   const session = { client: { clock }, state: { watch: { type: 'live' } } };

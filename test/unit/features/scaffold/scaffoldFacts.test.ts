@@ -5,7 +5,7 @@ import type { KindRef, PlacementPreview, Listing } from '../../../../src/state/o
 import { placementPreview, typedPlacement } from '../../../../src/state/members/placementPreview.ts';
 import { trimNode } from '../../../../src/state/objects/trim.ts';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
-import { existingObject, suggestions } from '../../../../src/manifests/scaffold/existingObjects.ts';
+import { nameConflictWarning, suggestions } from '../../../../src/manifests/scaffold/existingObjects.ts';
 
 const node = (name: string, taints: readonly object[] = []): ReturnType<typeof trimNode> =>
   trimNode({ metadata: { name, uid: name, labels: { 'kubernetes.io/os': 'linux' } }, spec: { taints } });
@@ -68,10 +68,10 @@ test('suggests objects of the cluster, and warns if an object already exists', a
   const mongodb = catalogue('StatefulSet').find(({ id }) => id === 'mongodb');
   assert.ok(mongodb);
   assert.equal(
-    existingObject(mongodb, { name: 'mongodb', namespace: 'data' }, objects),
+    nameConflictWarning(mongodb, { name: 'mongodb', namespace: 'data' }, objects),
     'StatefulSet mongodb already exists in context prod.',
   );
-  assert.equal(existingObject(mongodb, { name: 'other', namespace: 'data' }, objects), undefined);
-  assert.equal(existingObject(mongodb, { name: 'mongodb', namespace: 'other' }, objects), undefined);
+  assert.equal(nameConflictWarning(mongodb, { name: 'other', namespace: 'data' }, objects), undefined);
+  assert.equal(nameConflictWarning(mongodb, { name: 'mongodb', namespace: 'other' }, objects), undefined);
   assert.deepEqual(await liveObjects(cluster(true), 'data'), []);
 });

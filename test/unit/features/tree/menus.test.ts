@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { createContext, runInContext } from 'node:vm';
 import manifest from '../../../../package.json' with { type: 'json' };
 import { commands } from '../../../../src/commands.ts';
-import { contextValueOf, entriesOf, type Access } from '../../../../src/host/command.ts';
+import { computeContextValue, commandEntries, type Access } from '../../../../src/host/command.ts';
 import { found, type Cause } from '../../../../src/state/causes/cause.ts';
 import type { Reason } from '../../../../src/state/causes/reason.ts';
 import { rowCause } from '../../../../src/views/rows/rowCause.ts';
@@ -12,7 +12,7 @@ import { childRows, rootRows } from '../../../../src/views/rows/rowTree.ts';
 import { claim, daemonSet, managedBy, node, pod, rowSources, statefulSet } from '../../state/support.ts';
 
 const offers = (command: keyof typeof commands, row: Row, access: Access = {}): boolean =>
-  contextValueOf(commands, row, access).split(' ').includes(command);
+  computeContextValue(commands, row, access).split(' ').includes(command);
 
 function setRow(type: 'statefulset' | 'daemonset', spec: object = {}, metadata: object = {}): Row {
   const objects =
@@ -45,7 +45,7 @@ test("Repair Pod is offered for a pod that isn't ready, or whose repair has begu
   assert.deepEqual(offered, [false, true, true]);
   const unready = { member: 'web-0', isProblem: true, state: 'ready', reason: exit('wal: crc mismatch') };
   const restarting = { ...withClaims, unready } as Row;
-  assert.match(contextValueOf(commands, restarting, {}, rowCause(restarting)), /remedy:showPreviousLog/);
+  assert.match(computeContextValue(commands, restarting, {}, rowCause(restarting)), /remedy:showPreviousLog/);
 });
 
 test("Force Delete Pod is offered only for a pod that isn't ready", () => {
@@ -62,12 +62,12 @@ test('a read-only context offers only commands that change nothing', () => {
   const reading = 'showDetails showYaml portForward showLogs';
   assert.ok(member);
   assert.equal(
-    contextValueOf(commands, member, {}),
+    computeContextValue(commands, member, {}),
     `${reading} openShell openDebugContainer browseFiles deletePod isPod`,
   );
-  assert.equal(contextValueOf(commands, member, { readOnly: true }), `${reading} isPod`);
+  assert.equal(computeContextValue(commands, member, { readOnly: true }), `${reading} isPod`);
   assert.equal(
-    contextValueOf(commands, withClaims, { readOnly: true }),
+    computeContextValue(commands, withClaims, { readOnly: true }),
     'showDetails showYaml portForward portForwardAll connectByName showLogs showRevisions isSet',
   );
 });
@@ -81,7 +81,7 @@ test("a row has a button for its cause's remedy, if the user may run it", () => 
   const button = (row: Row, reason: Reason, access: Access = {}): string | undefined => {
     const unready = { member: 'web-0', isProblem: true, state: 'pending', reason };
     const broken = { ...row, unready } as Row;
-    return /remedy:(\w+)/.exec(contextValueOf(commands, broken, access, rowCause(broken)))?.[1];
+    return /remedy:(\w+)/.exec(computeContextValue(commands, broken, access, rowCause(broken)))?.[1];
   };
   const cordoned = found('node-cordoned', { node: 'a' }, '', { kind: 'Node', name: 'a' });
   for (const [command, reason, denied] of [
@@ -154,7 +154,7 @@ test("a set with an operator doesn't offer commands that the operator would undo
     updateStrategy: { rollingUpdate: { partition: 1 } },
   };
   const hidden = (type: 'statefulset' | 'daemonset', metadata: object): readonly string[] =>
-    entriesOf(commands)
+    commandEntries(commands)
       .map(([name]) => name)
       .filter((name) => offers(name, setRow(type, spec)) && !offers(name, setRow(type, spec, metadata)));
   assert.deepEqual(hidden('statefulset', managedBy.operator), [
@@ -188,14 +188,17 @@ test("a claim doesn't offer Grow Volumes if an operator would undo it", () => {
     const [member] = childRows(withClaims.key, sources);
     return childRows(member?.key ?? '', sources)[0] ?? assert.fail();
   };
-  assert.equal(contextValueOf(commands, claimOf({}), {}), 'showYaml browseFiles growVolumes replaceVolume');
+  assert.equal(
+    computeContextValue(commands, claimOf({}), {}),
+    'showYaml browseFiles growVolumes replaceVolume',
+  );
   assert.equal(offers('growVolumes', claimOf(managedBy.operator)), false);
 });
 
 test('a container offers its logs, a debug container and, while it runs, a shell', () => {
   const row = { type: 'container', pod: { namespace: 'shop' }, status: 'NotReady', restarts: 0 };
   const offered = (changes: object, access: Access = {}) =>
-    contextValueOf(commands, { ...row, ...changes } as Row, access);
+    computeContextValue(commands, { ...row, ...changes } as Row, access);
   assert.equal(offered({}), 'showLogs openShell openDebugContainer repairPod');
   assert.equal(
     offered({ status: 'CrashLoopBackOff', restarts: 2 }),
@@ -266,11 +269,11 @@ const nameOf = ({ command, submenu }: Entry): string => (command ?? submenu ?? '
 
 /** Returns all context values that a kind of row can have. */
 function contextValues(type: Row['type']): readonly string[] {
-  const remedies = entriesOf(commands).flatMap(([command, { remedy }]) =>
+  const remedies = commandEntries(commands).flatMap(([command, { remedy }]) =>
     remedy ? [{ command } as Cause] : [],
   );
   const values = combinations({ type: [type], ...variants[type] }).flatMap((row) =>
-    [undefined, ...remedies].map((cause) => contextValueOf(commands, row as Row, {}, cause)),
+    [undefined, ...remedies].map((cause) => computeContextValue(commands, row as Row, {}, cause)),
   );
   return [...new Set(values)];
 }
@@ -317,13 +320,13 @@ test('every menu has at most ten entries and three buttons, and reaches all comm
     t.diagnostic(`${type}: ${JSON.stringify(longest)}`);
   }
   // Fails if `variants` lacks the rows of a command.
-  for (const [name, { rows, remedy }] of entriesOf(commands))
+  for (const [name, { rows, remedy }] of commandEntries(commands))
     assert.equal(offered.has(name), Boolean(rows ?? remedy), name);
 });
 
 test('a pod has buttons for its log and a port forward, but only one for logs after a crash', () => {
   const buttons = (row: Row, cause?: object): readonly string[] =>
-    entriesFor('view/item/context', contextValueOf(commands, row, {}, cause as Cause))
+    entriesFor('view/item/context', computeContextValue(commands, row, {}, cause as Cause))
       .filter(({ group }) => group.startsWith('inline'))
       .map(nameOf);
   const row = { type: 'ordinal', state: 'ready', pod: {} } as Row;

@@ -6,7 +6,8 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { folder, plugin, posix, prints } from './plugins.ts';
 
-// A fake Windows: a process that claims to run on it, and whose cmd.exe is a script that records its arguments.
+// A fake Windows: a process that claims to run on it, and whose cmd.exe is a script that records its
+// arguments.
 
 const script = `
   Object.defineProperty(process, 'platform', { value: 'win32' });

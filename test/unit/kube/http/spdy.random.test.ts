@@ -4,7 +4,10 @@ import { dataFrame, finFrame, pingFrame, resetFrame, SpdyReader } from '../../..
 import { fc } from '../../../support/fastCheck.ts';
 import { rounds } from '../../../support/seed.ts';
 
-/** Splits `bytes` at the offsets in `cuts`, parses the chunks, and returns the events. Merges a stream's consecutive data events. */
+/**
+ * Splits `bytes` at the offsets in `cuts`, parses the chunks, and returns the events. Merges a stream's
+ * consecutive data events.
+ */
 function read(bytes: Buffer, cuts: readonly number[]): { events: string[]; ok: boolean } {
   const events: string[] = [];
   const reader = new SpdyReader({

@@ -9,7 +9,10 @@ import { until } from '../../waiting.ts';
 
 const TUNNEL = 'SPDY/3.1+portforward.k8s.io';
 
-/** Connects to a fake server. The server selects `choose` as the subprotocol, and records the raw bytes that it receives. */
+/**
+ * Connects to a fake server. The server selects `choose` as the subprotocol, and records the raw bytes that
+ * it receives.
+ */
 async function open(
   scheme: 'http' | 'https',
   choose: string | undefined,

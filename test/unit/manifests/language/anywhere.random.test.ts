@@ -7,7 +7,7 @@ import { hoverAt } from '../../../../src/manifests/language/hover.ts';
 import { lint } from '../../../../src/manifests/lint/lint.ts';
 import { parse, type Manifest } from '../../../../src/manifests/yaml/parse.ts';
 import { enums } from '../../../../src/manifests/schema/enums.ts';
-import { typedOf } from '../../../../src/manifests/schema/typed.ts';
+import { resolveTypes } from '../../../../src/manifests/schema/typed.ts';
 import { accepted, completeAt, parsed, scaffolds } from './support.ts';
 import { fc } from '../../../support/fastCheck.ts';
 import { rounds } from '../../../support/seed.ts';
@@ -144,7 +144,7 @@ test('offers only enum values that the linter accepts', async () => {
   for (const { text } of all) {
     const manifest = parse(text);
     for (const object of manifest.documents.flatMap(({ objects }) => objects)) {
-      for (const { type, node } of typedOf(object).all) {
+      for (const { type, node } of resolveTypes(object).all) {
         for (const [key, { value }] of node.byKey) {
           if (!enums[type]?.[key] || value.type !== 'scalar') continue;
           const found = await completeAt(text, value.range.end);

@@ -3,10 +3,12 @@ import { join } from 'node:path';
 import { root } from '../../../../dev/lib/paths.ts';
 import { splitDiff } from '../../../../scripts/lib/ruleDocs.ts';
 
-// Reads test/fixtures/constraints. A case is a heading and a diff, with `-` for incorrect lines and `+` for correct ones.
+// Reads test/fixtures/constraints. A case is a heading and a diff, with `-` for incorrect lines and `+` for
+// correct ones.
 //
-// A diff that starts with "```diff base=daemonset" has only the lines that it adds to bases/daemonset.yaml. The lines below `@@ pod`
-// replace the comment `# pod` in that file, and get its indentation. A diff without a base is a whole manifest.
+// A diff that starts with "```diff base=daemonset" has only the lines that it adds to bases/daemonset.yaml.
+// The lines below `@@ pod` replace the comment `# pod` in that file, and get its indentation. A diff without
+// a base is a whole manifest.
 
 interface ConstraintCase {
   readonly title: string;
@@ -18,7 +20,10 @@ const folder = join(root, 'test/fixtures/constraints');
 
 const read = (file: string): string => readFileSync(join(folder, file), 'utf8').replaceAll('\r\n', '\n');
 
-/** Returns all cases with their complete manifests. Throws if a case has no diff, or names a part that its base lacks. */
+/**
+ * Returns all cases with their complete manifests. Throws if a case has no diff, or names a part that its
+ * base lacks.
+ */
 export function readConstraintCases(): readonly ConstraintCase[] {
   const pages = globSync('*.md', { cwd: folder }).sort();
   const sections = pages.flatMap((page) => read(page).split(/^## /m).slice(1));

@@ -19,7 +19,9 @@ function reports(code: string, image: string, setting: string): boolean {
   );
 }
 
-/** A rule, an image, a setting with which the rule reports a problem, and a similar one with which it doesn't. */
+/**
+ * A rule, an image, a setting with which the rule reports a problem, and a similar one with which it doesn't.
+ */
 const cases = [
   ['data-not-kept', 'postgres:17', 'POSTGRES_DB=shop-dev', '-D /x'],
   ['data-not-kept', 'postgres:17', 'POSTGRES_DB=shop.conf', '-c config_file=/etc/pg.conf'],

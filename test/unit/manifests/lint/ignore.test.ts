@@ -14,7 +14,10 @@ spec:
     - name: web
 ${container}`;
 
-/** Tries each way of suppressing the first finding that the rule `code` reports. Returns the resulting texts, keyed by fix title. */
+/**
+ * Tries each way of suppressing the first finding that the rule `code` reports. Returns the resulting texts,
+ * keyed by fix title.
+ */
 function ignoring(text: string, code: string): ReadonlyMap<string, string> {
   const finding = find(text).find((one) => one.code === code);
   assert.ok(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readRuleDocs } from '../../../../scripts/lib/ruleDocs.ts';
 import { applyEdits } from '../../../../src/base/text.ts';
-import { imageFacts, versionOf } from '../../../../src/systems/images.ts';
+import { imageFacts, parseImageVersion } from '../../../../src/systems/images.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { databaseExample, secretItem } from '../../../support/databaseExample.ts';
 import { setExample } from '../../../support/examples.ts';
@@ -19,7 +19,9 @@ function marks(text: string, others: readonly string[] = []): string[] {
     .map(({ code, range }) => `${code}@${text.slice(range.start, range.end)}`);
 }
 
-/** Applies the first fix with a matching title, and returns the new text. Uses only the rules in images.md. */
+/**
+ * Applies the first fix with a matching title, and returns the new text. Uses only the rules in images.md.
+ */
 function fixed(text: string, title = /./, others: readonly string[] = []): string {
   for (const finding of find(text, others)) {
     if (!pageCodes.has(finding.code) || finding.severity === 'hint') continue;
@@ -88,11 +90,11 @@ test('data paths and groups depend on the version and variant of the image', () 
 });
 
 test('reads versions from tags', () => {
-  assert.deepEqual(versionOf('mongo:8.0.4-noble'), [8, 0, 4]);
-  assert.deepEqual(versionOf('quay.io/coreos/etcd:v3.5.1'), [3, 5, 1]);
-  assert.equal(versionOf('mongo:latest'), undefined);
-  assert.equal(versionOf('mongo:8.0rc1'), undefined);
-  assert.equal(versionOf('mongo@sha256:12'), undefined);
+  assert.deepEqual(parseImageVersion('mongo:8.0.4-noble'), [8, 0, 4]);
+  assert.deepEqual(parseImageVersion('quay.io/coreos/etcd:v3.5.1'), [3, 5, 1]);
+  assert.equal(parseImageVersion('mongo:latest'), undefined);
+  assert.equal(parseImageVersion('mongo:8.0rc1'), undefined);
+  assert.equal(parseImageVersion('mongo@sha256:12'), undefined);
 });
 
 const findingOf = (code: string, text: string) => find(text).find((finding) => finding.code === code);

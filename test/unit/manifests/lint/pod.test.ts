@@ -8,7 +8,9 @@ const pageCodes = new Set(
   [...readRuleDocs()].filter(([, { page }]) => page === 'pod.md').map(([code]) => code),
 );
 
-/** Returns the findings of the rules in docs/rules/pod.md and of the API server's validation, as `code@token`. */
+/**
+ * Returns the findings of the rules in docs/rules/pod.md and of the API server's validation, as `code@token`.
+ */
 function reported(text: string): string[] {
   return find(text)
     .filter(({ code, basis }) => pageCodes.has(code) || basis === 'api')

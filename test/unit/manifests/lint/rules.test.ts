@@ -12,14 +12,20 @@ import { find as findWith, fixesOf } from './support.ts';
 
 const ofReplicas = ['members-not-spread', 'budget-missing'];
 
-/** Hints that may appear after a fix, either because the fix lets another rule run or because the fix is only a first step. */
+/**
+ * Hints that may appear after a fix, either because the fix lets another rule run or because the fix is only
+ * a first step.
+ */
 const followUps: Readonly<Record<string, readonly string[]>> = {
   'unknown-field': ofReplicas,
   'value-quoted': ofReplicas,
   'misplaced-field': ['host-network-dns'],
 };
 
-/** Returns the findings that didn't exist before, as severity, code and path. For hints, returns only the code. */
+/**
+ * Returns the findings that didn't exist before, as severity, code and path. For hints, returns only the
+ * code.
+ */
 function newFindings(before: readonly Finding[], after: readonly Finding[]): string[] {
   const nameOf = ({ code, path, severity }: Finding): string => `${severity} ${code} ${path}`;
   const left = before.map(nameOf);

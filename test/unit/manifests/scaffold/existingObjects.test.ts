@@ -3,9 +3,9 @@ import { describe, it } from 'node:test';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import {
-  existingObject,
+  nameConflictWarning,
   initialAnswer,
-  objectsOf,
+  listExistingObjects,
   suggestions,
 } from '../../../../src/manifests/scaffold/existingObjects.ts';
 import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
@@ -13,7 +13,7 @@ import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
 const [mongodb] = catalogue();
 assert.ok(mongodb);
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
-const known = objectsOf([
+const known = listExistingObjects([
   { where: 'db/mongodb.yaml', manifest: parse(scaffold(mongodb, {}, random).text) },
   {
     where: 'loose.yaml',
@@ -40,7 +40,7 @@ describe('suggestions', () => {
 
 describe('initialAnswer', () => {
   const system = (id: string) => catalogue().find((one) => one.id === id) ?? assert.fail(id);
-  const stores = objectsOf(
+  const stores = listExistingObjects(
     ['search', 'audit'].map((name) => ({
       where: `${name}.yaml`,
       manifest: parse(scaffold(system('elasticsearch'), { name, namespace: `${name}-ns` }, random).text),
@@ -69,18 +69,18 @@ describe('initialAnswer', () => {
 describe('existingObject', () => {
   it('names an existing object, preferably the StatefulSet', () => {
     assert.equal(
-      existingObject(mongodb, {}, known),
+      nameConflictWarning(mongodb, {}, known),
       'StatefulSet mongodb already exists in db/mongodb.yaml.',
     );
     assert.equal(
-      existingObject(mongodb, { name: 'orders' }, known),
+      nameConflictWarning(mongodb, { name: 'orders' }, known),
       'Namespace mongodb already exists in db/mongodb.yaml.',
     );
-    assert.equal(existingObject(mongodb, { namespace: 'orders' }, known), undefined);
+    assert.equal(nameConflictWarning(mongodb, { namespace: 'orders' }, known), undefined);
   });
 
   it('ignores invalid answers', () => {
-    assert.equal(existingObject(mongodb, { name: 'Mongodb' }, known), undefined);
-    assert.equal(existingObject(mongodb, {}, []), undefined);
+    assert.equal(nameConflictWarning(mongodb, { name: 'Mongodb' }, known), undefined);
+    assert.equal(nameConflictWarning(mongodb, {}, []), undefined);
   });
 });

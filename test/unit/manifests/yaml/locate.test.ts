@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nodeAt, rangeOf } from '../../../../src/manifests/yaml/locate.ts';
+import { nodeAt, findFieldRange } from '../../../../src/manifests/yaml/locate.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 
 const text = `apiVersion: apps/v1
@@ -48,7 +48,7 @@ for (const [path, token] of [
 ] as const) {
   test(`finds ${token} for the server's path ${path || '(none)'}`, () => {
     assert.ok(object);
-    const range = rangeOf(object, path);
+    const range = findFieldRange(object, path);
     const expected = token === 'data' ? 'metadata' : token;
     assert.equal(text.slice(range.start, range.end), expected);
   });

@@ -73,7 +73,10 @@ function same(a: Manifest, b: Manifest): void {
   });
 }
 
-/** Asserts that two trees are equal. A node that is reused within one tree must be reused in the same places in the other. */
+/**
+ * Asserts that two trees are equal. A node that is reused within one tree must be reused in the same places
+ * in the other.
+ */
 function sameNode(a: YamlNode, b: YamlNode, pairs: Map<YamlNode, YamlNode>): void {
   const pair = pairs.get(a);
   if (pair) return assert.ok(pair === b, 'another node is shared');

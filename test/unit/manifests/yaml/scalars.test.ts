@@ -4,7 +4,8 @@ import { test } from 'node:test';
 import { at } from '../../../../src/manifests/yaml/nodes.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 
-// Each row has a token and its value. The values are those that kubectl and the API server (1.36) parse from `value: <token>`.
+// Each row has a token and its value. The values are those that kubectl and the API server (1.36) parse from
+// `value: <token>`.
 const table = readFileSync(new URL('../../../fixtures/scalars.tsv', import.meta.url), 'utf8');
 const vectors = table.trimEnd().split('\n').slice(1);
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { repairContainerFor, repairGreeting } from '../../../../src/operations/repair/repairContainer.ts';
-import { causeOf } from '../../../../src/state/causes/cause.ts';
+import { lookUpCause } from '../../../../src/state/causes/cause.ts';
 
 const pod = { spec: { volumes: [{ name: 'data', persistentVolumeClaim: {} }] } };
 const redis = (mount: object) => ({
@@ -26,7 +26,7 @@ test("names a subPathExpr so that a shell finds only this pod's folder", () => {
 
 test('offers no repair for a lock that a process holds, or for errors that only sound like damage', () => {
   const isOffered = (logError: string): boolean =>
-    causeOf({
+    lookUpCause({
       type: 'container',
       name: 'main',
       reason: 'Error',

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { dialogText, dialogTitle, fittingLines, placeOf } from '../../../../src/plans/dialog/dialogText.ts';
-import { summaryOf } from '../../../../src/plans/dialog/planText.ts';
+import {
+  dialogText,
+  dialogTitle,
+  fittingLines,
+  describePlace,
+} from '../../../../src/plans/dialog/dialogText.ts';
+import { summarizePlan } from '../../../../src/plans/dialog/planText.ts';
 import { planWith, podObject, risk } from '../../operations/support.ts';
 import { describeRisks } from '../../../../src/plans/dialog/riskTypes.ts';
 import type { DescribedEffect } from '../../../../src/plans/plan.ts';
@@ -74,7 +79,7 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
       ...many.map((text) => risk('other', 'warning', text)),
     ],
   });
-  const place = placeOf(plan, `${long}-prod`);
+  const place = describePlace(plan, `${long}-prod`);
   const title = dialogTitle(`Delete pod ${long} in ${place}?`, plan);
   assert.match(title, /^Delete pod .*-prod \(namespace .*\)\? .* will lose its quorum\.$/);
   assert.ok(title.length < 400, title);
@@ -86,7 +91,7 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
     assert.ok(text.split('\n').length <= 8 && text.length < 1_500, text);
   }
   assert.equal(fittingLines(many).at(-1), 'and 293 more');
-  assert.equal(summaryOf(plan).flat().length, plan.risks.length + 1, 'a language model gets all risks');
+  assert.equal(summarizePlan(plan).flat().length, plan.risks.length + 1, 'a language model gets all risks');
 });
 
 test('a lost quorum is worse than a blocked pod, a conflict, or claims whose volumes are retained', () => {

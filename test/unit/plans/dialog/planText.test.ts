@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { namesText } from '../../../../src/plans/model/changeText.ts';
 import { dialogText } from '../../../../src/plans/dialog/dialogText.ts';
-import { planText, summaryOf } from '../../../../src/plans/dialog/planText.ts';
+import { planText, summarizePlan } from '../../../../src/plans/dialog/planText.ts';
 import { item, patch, predicted, remove, statefulSet, templateWith } from '../support.ts';
 
 test('lists consecutive ordinals as ranges, and counts the names that it omits', () => {
@@ -40,7 +40,7 @@ test('never hides Retain → Delete behind other fields', () => {
     persistentVolumeClaimRetentionPolicy: { whenDeleted: policy, whenScaled: policy },
   });
   const plan = predicted(statefulSet({ spec: spec(1, 'Retain') }), patch(spec(2, 'Delete')));
-  const [data = [], ...others] = summaryOf(plan);
+  const [data = [], ...others] = summarizePlan(plan);
   assert.match(data.join('\n'), /whenDeleted: Delete.*\n.*whenScaled: Delete/);
   assert.match(
     others.flat().join('\n'),

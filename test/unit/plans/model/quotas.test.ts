@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nano } from '../../../../src/domain/quantity.ts';
-import type { Item } from '../../../../src/plans/model/item.ts';
+import type { SimulatedObject } from '../../../../src/plans/model/item.ts';
 import { Quotas } from '../../../../src/plans/model/quotas.ts';
-import { usageOf } from '../../../../src/plans/model/quotaUsage.ts';
+import { computeUsage } from '../../../../src/plans/model/quotaUsage.ts';
 import { item } from '../support.ts';
 
 const cpu = (amount: number, more: object = {}) => ({
   resources: { requests: { cpu: String(amount) } },
   ...more,
 });
-const podWith = (name: string, spec: object): Item => item('Pod', name, {}, { spec });
+const podWith = (name: string, spec: object): SimulatedObject => item('Pod', name, {}, { spec });
 const cpuOf = (spec: object): number =>
-  Number((usageOf(podWith('a', spec)).get('requests.cpu') ?? 0n) / nano);
+  Number((computeUsage(podWith('a', spec)).get('requests.cpu') ?? 0n) / nano);
 
-function quotasOf(spec: object, used: object, ...others: readonly Item[]): Quotas {
+function quotasOf(spec: object, used: object, ...others: readonly SimulatedObject[]): Quotas {
   const items = [item('Quota', 'limit', {}, { spec, status: { used } }), ...others];
   return new Quotas(new Map(items.map((one) => [one.uid, one])), items);
 }

@@ -1,15 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { headlineOf } from '../../../../src/plans/dialog/dialogText.ts';
-import { itemOf, type Item } from '../../../../src/plans/model/item.ts';
+import { findHeadline } from '../../../../src/plans/dialog/dialogText.ts';
+import { createItem, type SimulatedObject } from '../../../../src/plans/model/item.ts';
 import { codesOf, item, patch, predicted, remove, scale, statefulSet } from '../support.ts';
 
 const ALL = ['data-db-0', 'data-db-1', 'data-db-2'];
 const finalizers = ['example.com/clean-up'];
 
-function custom(group: string, kind: string, name: string, metadata: object = {}, spec: object = {}): Item {
+function custom(
+  group: string,
+  kind: string,
+  name: string,
+  metadata: object = {},
+  spec: object = {},
+): SimulatedObject {
   const type = { apiVersion: `${group}/v1`, kind, resource: `${kind.toLowerCase()}s` };
-  return itemOf(type, { metadata: { namespace: 'shop', name, uid: `${kind} ${name}`, ...metadata }, spec });
+  return createItem(type, {
+    metadata: { namespace: 'shop', name, uid: `${kind} ${name}`, ...metadata },
+    spec,
+  });
 }
 
 /** Returns a function that lists the claims of a risk to data whose volumes aren't retained. */
@@ -24,8 +33,8 @@ function claimsOfRisk(code: string) {
 
 const atRisk = claimsOfRisk('claims-at-risk');
 const unknown = claimsOfRisk('unknown-controller');
-const pruned = (...items: readonly [Item, ...Item[]]) => atRisk(items, remove);
-const ownedBy = ({ kind, uid }: Item) => ({ ownerReferences: [{ kind, uid }] });
+const pruned = (...items: readonly [SimulatedObject, ...SimulatedObject[]]) => atRisk(items, remove);
+const ownedBy = ({ kind, uid }: SimulatedObject) => ({ ownerReferences: [{ kind, uid }] });
 
 test("a set's finalizer has an unknown controller", () => {
   assert.deepEqual(unknown(statefulSet({ metadata: { finalizers } }), remove), ALL);
@@ -41,7 +50,7 @@ test('a deleted custom resource without claims has an unknown controller, whatev
     for (const plan of [predicted([dashboard, ...statefulSet()], remove), predicted([dashboard], remove)]) {
       assert.ok(!codesOf(plan).includes('claims-at-risk'));
       assert.equal(
-        headlineOf(plan),
+        findHeadline(plan),
         `Kube Sets can't predict what the controller of GrafanaDashboard ${name} does.`,
       );
     }
@@ -63,9 +72,9 @@ test('a changed custom resource is dangerous if claims belong to it, or may do s
   assert.deepEqual([atRisk(owning, change), unknown(owning, change)], [ALL, []]);
   assert.deepEqual(codesOf(predicted(owning, patch({ count: 3 }))), []);
   assert.deepEqual(unknown([resource, ...statefulSet()], change), ALL);
-  assert.equal(headlineOf(predicted([resource], change)), undefined);
+  assert.equal(findHeadline(predicted([resource], change)), undefined);
   const unchecked = [{ resource: 'persistentvolumeclaims', namespace: 'shop', isForbidden: true }];
-  assert.notEqual(headlineOf(predicted([resource], change, { unchecked })), undefined);
+  assert.notEqual(findHeadline(predicted([resource], change, { unchecked })), undefined);
 });
 
 test('Argo CD may replace a changed set that has whenDeleted: Delete', () => {

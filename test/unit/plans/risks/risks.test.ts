@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { losesData, summaryOf } from '../../../../src/plans/dialog/planText.ts';
+import { losesData, summarizePlan } from '../../../../src/plans/dialog/planText.ts';
 import { node } from '../../state/support.ts';
 import {
   codesOf,
@@ -97,7 +97,7 @@ test('warns of the loss of a released volume that gets the reclaim policy Delete
     [item('Volume', 'pv', {}, released)],
     patch({ persistentVolumeReclaimPolicy: 'Delete' }),
   );
-  assert.deepEqual(summaryOf(plan)[0], ['Data loss: PersistentVolume pv will be deleted.']);
+  assert.deepEqual(summarizePlan(plan)[0], ['Data loss: PersistentVolume pv will be deleted.']);
 });
 
 test("warns if a cluster-scoped object may own data that can't be listed", () => {

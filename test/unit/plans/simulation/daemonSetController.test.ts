@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { headlineOf } from '../../../../src/plans/dialog/dialogText.ts';
+import { findHeadline } from '../../../../src/plans/dialog/dialogText.ts';
 import { trimNode } from '../../../../src/state/objects/trim.ts';
 import { item, pod, predicted, restart, templateWith } from '../support.ts';
 
@@ -31,6 +31,6 @@ test('the pod of an excluded node may be gone before the others are replaced', (
 });
 
 test('a restart that leaves a node without a pod is dangerous', () => {
-  assert.equal(headlineOf(restarted('b', 1)), "agent won't come back on b.");
-  assert.equal(headlineOf(restarted('none', 1)), undefined);
+  assert.equal(findHeadline(restarted('b', 1)), "agent won't come back on b.");
+  assert.equal(findHeadline(restarted('none', 1)), undefined);
 });

@@ -16,7 +16,8 @@ import {
 } from '../support.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
 
-// These are the cases that a test cluster can't provide. Cluster tests compare the others with real controllers.
+// These are the cases that a test cluster can't provide. Cluster tests compare the others with real
+// controllers.
 
 function names({ effects }: Plan, action: Effect['action'], kind = 'Pod'): readonly string[] {
   return effects.flatMap((one) => (one.action === action && one.kind === kind ? one.name : [])).sort();

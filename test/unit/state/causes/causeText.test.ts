@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { causeOf, causeText } from '../../../../src/state/causes/cause.ts';
+import { lookUpCause, causeText } from '../../../../src/state/causes/cause.ts';
 import type { Reason } from '../../../../src/state/causes/reason.ts';
 
 // Messages of Kubernetes 1.36 and containerd. The cluster tests use a real control plane.
@@ -209,5 +209,5 @@ for (const [expected, reason] of CASES) {
 test("the evidence of a crash loop omits the pod's UID", () => {
   const message = 'back-off 20s restarting failed container=main pod=db-0_shop(700c9130-5106)';
   const reason = container('CrashLoopBackOff', message, { ended: { reason: 'Error', exitCode: 1 } });
-  assert.equal(causeOf(reason).evidence, 'main: exit code 1 · CrashLoopBackOff: back-off 20s');
+  assert.equal(lookUpCause(reason).evidence, 'main: exit code 1 · CrashLoopBackOff: back-off 20s');
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { causeOf } from '../../../../src/state/causes/cause.ts';
-import { culpritOf } from '../../../../src/state/causes/culprit.ts';
+import { lookUpCause } from '../../../../src/state/causes/cause.ts';
+import { findResponsibleObject } from '../../../../src/state/causes/responsibleObject.ts';
 
 function commandFor(message: string, context = 'prod'): string | undefined {
-  const cause = causeOf({ type: 'event', reason: 'FailedCreate', message });
-  return culpritOf(cause, { context, namespace: 'shop' })?.kubectl;
+  const cause = lookUpCause({ type: 'event', reason: 'FailedCreate', message });
+  return findResponsibleObject(cause, { context, namespace: 'shop' })?.kubectl;
 }
 
 const quota = (name: string): string => `exceeded quota: ${name}, requested: pods=1, used: pods=1`;

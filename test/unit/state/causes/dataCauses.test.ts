@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { causeOf } from '../../../../src/state/causes/cause.ts';
+import { lookUpCause } from '../../../../src/state/causes/cause.ts';
 
 // Errors that only resemble damaged data. dataCauses.realNode.long.test.ts has the real ones.
 
@@ -21,7 +21,7 @@ for (const [code, exitCode, message] of [
   test(`doesn't blame the data for “${message}”`, () => {
     const ended = { reason: 'Error', exitCode, message };
     assert.equal(
-      causeOf({ type: 'container', name: 'main', reason: 'CrashLoopBackOff', message: '', ended }).code,
+      lookUpCause({ type: 'container', name: 'main', reason: 'CrashLoopBackOff', message: '', ended }).code,
       code,
     );
   });

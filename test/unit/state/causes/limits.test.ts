@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { causeOf } from '../../../../src/state/causes/cause.ts';
+import { lookUpCause } from '../../../../src/state/causes/cause.ts';
 import { explainPod, isProblem } from '../../../../src/state/causes/podReasons.ts';
-import type { Findings } from '../../../../src/state/objects/findings.ts';
+import type { PodEvidence } from '../../../../src/state/objects/podEvidence.ts';
 import type { Node, Warning } from '../../../../src/state/objects/objects.ts';
 import { NOW, ago, claim, node, pod, statefulSet, warning, type PodOptions } from '../support.ts';
 
@@ -11,7 +11,7 @@ import { NOW, ago, claim, node, pod, statefulSet, warning, type PodOptions } fro
 interface Situation {
   readonly pod: PodOptions;
   readonly warnings?: readonly Warning[];
-  readonly findings?: Findings;
+  readonly findings?: PodEvidence;
   readonly node?: Node;
 }
 
@@ -25,12 +25,12 @@ function problemOf(situation: Situation): string | undefined {
       node: () => situation.node ?? node('n1'),
       claim: (_, name) => claim(name, { phase: 'Pending' }),
       warningsOf: (uid) => (uid === 'web-0' ? (situation.warnings ?? []) : []),
-      findingsOf: () => situation.findings,
+      podEvidenceOf: () => situation.findings,
     },
     NOW,
   );
   const [reason] = facts.reasons;
-  return isProblem(facts) ? (reason ? causeOf(reason).code : facts.state) : undefined;
+  return isProblem(facts) ? (reason ? lookUpCause(reason).code : facts.state) : undefined;
 }
 
 const event = (reason: string, minutes: number, message = reason): Warning =>
@@ -47,7 +47,10 @@ const unschedulable = (minutes: number, message: string): PodOptions => ({
   node: '',
 });
 
-/** How each state comes about after some minutes, the longest time that is normal, a time that isn't, and the cause then. */
+/**
+ * How each state comes about after some minutes, the longest time that is normal, a time that isn't, and the
+ * cause then.
+ */
 const STATES: Readonly<Record<string, readonly [(minutes: number) => Situation, number, number, string]>> = {
   'a slow image pull': [
     (minutes) => ({ pod: pending(minutes), findings: { progress: [event('Pulling', minutes)] } }),

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { causeOf } from '../../../../src/state/causes/cause.ts';
+import { lookUpCause } from '../../../../src/state/causes/cause.ts';
 import { schedulingReason } from '../../../../src/state/causes/scheduling.ts';
-import type { VolumeFacts } from '../../../../src/state/objects/findings.ts';
+import type { VolumeFacts } from '../../../../src/state/objects/podEvidence.ts';
 import { placementSpec } from '../../../../src/state/objects/trim.ts';
 import { node } from '../support.ts';
 
@@ -18,7 +18,7 @@ const volume = (claim: string, key: string, value: string): VolumeFacts => ({
 
 function cause(volumes: readonly VolumeFacts[], nodeSelector = {}, message = '') {
   const reason = schedulingReason(message, { volumes, placement: placementSpec({ nodeSelector }) }, nodes);
-  return causeOf(reason ?? assert.fail('No reason'));
+  return lookUpCause(reason ?? assert.fail('No reason'));
 }
 
 test('blames the volume that the selector excludes, not the first one', () => {

@@ -6,7 +6,7 @@ import { mistakesAt, withQuickFix } from '../../../../src/manifests/lint/mistake
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { proposeIn } from '../../../../src/manifests/yaml/proposal.ts';
 import { toYaml } from '../../../../src/manifests/yaml/scalars.ts';
-import { causeOf, type Cause } from '../../../../src/state/causes/cause.ts';
+import { lookUpCause, type Cause } from '../../../../src/state/causes/cause.ts';
 import { logTail } from '../../../../src/state/causes/logTail.ts';
 import { explainPod } from '../../../../src/state/causes/podReasons.ts';
 import { hasSymptom } from '../../../../src/state/causes/symptoms.ts';
@@ -71,7 +71,7 @@ function causesOf(example: Case, name = 'main'): readonly Cause[] {
         containerStatuses: [{ name, started: true, ...phase }],
       },
     });
-    return causeOf(explainPod(pod, 0, sources, now).reasons[0] ?? assert.fail('no reason'));
+    return lookUpCause(explainPod(pod, 0, sources, now).reasons[0] ?? assert.fail('no reason'));
   });
 }
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { commands } from '../../../../src/commands.ts';
-import { contextValueOf } from '../../../../src/host/command.ts';
-import { culpritOf } from '../../../../src/state/causes/culprit.ts';
-import { failuresOf } from '../../../../src/state/causes/failures.ts';
+import { computeContextValue } from '../../../../src/host/command.ts';
+import { findResponsibleObject } from '../../../../src/state/causes/responsibleObject.ts';
+import { findSharedFailures } from '../../../../src/state/causes/failures.ts';
 import type { Reason } from '../../../../src/state/causes/reason.ts';
 import { rowCause, rowSeverity } from '../../../../src/views/rows/rowCause.ts';
 import { setRow } from '../../../../src/views/rows/setRows.ts';
@@ -44,15 +44,18 @@ function outcomeOf(reason: Reason) {
   const unready = { member: 'web-0', isProblem: true, state: 'failing', reason } as const;
   const row = { ...setRow(set, rowSources({ statefulsets: [set] })), unready };
   const cause = rowCause(row) ?? assert.fail();
-  const incidents = failuresOf([{ state: 'failing', reasons: [reason], pod: pod('web-0', set) }], 'shop');
+  const incidents = findSharedFailures(
+    [{ state: 'failing', reasons: [reason], pod: pod('web-0', set) }],
+    'shop',
+  );
   return {
     remedy: cause.remedy,
     decisions: [
       cause.code,
       cause.fix,
       rowSeverity(row),
-      contextValueOf(commands, row, {}, cause),
-      culpritOf(cause, row.set),
+      computeContextValue(commands, row, {}, cause),
+      findResponsibleObject(cause, row.set),
       incidents,
     ],
   };

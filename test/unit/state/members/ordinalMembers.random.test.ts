@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { claimName, parseOrdinal, podName } from '../../../../src/domain/names.ts';
 import type { Claim, Pod, StatefulSet, Warning } from '../../../../src/state/objects/objects.ts';
 import { ordinalMembers, type OrdinalMembers } from '../../../../src/state/members/ordinalMembers.ts';
-import { causeOf, causeText } from '../../../../src/state/causes/cause.ts';
+import { lookUpCause, causeText } from '../../../../src/state/causes/cause.ts';
 import { NOW, ago, claim, node, pod, statefulSet, warning, warningsOf } from '../support.ts';
 import { fc } from '../../../support/fastCheck.ts';
 
@@ -134,7 +134,7 @@ describe('the members of a StatefulSet', () => {
     assert.equal(found.ordinals[0]?.state, 'pending');
     const unbound = { type: 'claim', name: 'data-web-0', phase: 'Pending', deleting: false } as const;
     assert.deepEqual(
-      found.ordinals[0].reasons.map((reason) => causeOf(reason).code),
+      found.ordinals[0].reasons.map((reason) => lookUpCause(reason).code),
       ['claim-unbound', 'unschedulable'],
     );
     const why = 'storageclass.storage.k8s.io "fast" not found';

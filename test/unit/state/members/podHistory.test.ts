@@ -8,7 +8,10 @@ import { NOW, pod, statefulSet } from '../support.ts';
 const web = statefulSet();
 const phaseOf = (of: Pod): PodPhase => ({ pod: of, state: podState(of, NOW, 0).state });
 
-/** Formats each phase as its state and start time, such as `starting -60`. Times are in seconds relative to {@link NOW}. */
+/**
+ * Formats each phase as its state and start time, such as `starting -60`. Times are in seconds relative to
+ * {@link NOW}.
+ */
 const text = (phases: readonly Phase[]): string[] =>
   phases.map(({ state, since }) => `${state} ${Math.round((since - NOW) / 1000)}`);
 

@@ -10,8 +10,8 @@ const revision = (hash: string): object => ({ labels: { 'controller-revision-has
 const updating = { currentRevision: 'r1', updateRevision: 'r2' };
 
 /**
- * Returns the reason for a blocked rollout, such as `template web-1` or `template web-1 starting`. Returns undefined if the
- * rollout isn't blocked.
+ * Returns the reason for a blocked rollout, such as `template web-1` or `template web-1 starting`. Returns
+ * undefined if the rollout isn't blocked.
  */
 function blocked(set: StatefulSet, ...pods: readonly Pod[]): string | undefined {
   const sources = { pods, claims: [], claim: () => undefined, warningsOf: () => [] };

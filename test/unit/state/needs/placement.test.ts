@@ -100,8 +100,8 @@ const cases: Case[] = [
 ];
 
 /**
- * The DaemonSet controller's action for each result. The first letter is T if `shouldRun` is true. The second letter is T if
- * `keep` is true.
+ * The DaemonSet controller's action for each result. The first letter is T if `shouldRun` is true. The second
+ * letter is T if `keep` is true.
  */
 const outcomes = { TT: 'creates pods', FT: 'keeps only existing pods', FF: 'deletes pods' };
 

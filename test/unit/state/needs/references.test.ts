@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { referencesOf } from '../../../../src/state/needs/references.ts';
+import { findPodReferences } from '../../../../src/state/needs/references.ts';
 
 test('lists the ConfigMaps and Secrets of variables and mounts', () => {
-  const references = referencesOf({
+  const references = findPodReferences({
     containers: [
       {
         envFrom: [{ configMapRef: { name: 'settings' } }],
@@ -31,7 +31,7 @@ test('lists the keys of projected volumes, and which are optional', () => {
     { secret: { name: 'login', items: [{ key: 'user' }, { key: 'password' }] } },
     { configMap: { name: 'extra', optional: true } },
   ];
-  const references = referencesOf({
+  const references = findPodReferences({
     containers: [{ volumeMounts: [{ name: 'all' }] }],
     volumes: [{ name: 'all', projected: { sources } }],
   });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { managerOf, managerText, roleOf } from '../../../../src/state/objects/managers.ts';
+import { detectManager, managerText, detectRole } from '../../../../src/state/objects/managers.ts';
 
-type Metadata = NonNullable<Parameters<typeof managerOf>[1]>;
+type Metadata = NonNullable<Parameters<typeof detectManager>[1]>;
 
 const manager = (metadata: Metadata) =>
-  managerOf('StatefulSet', { namespace: 'shop', name: 'db', ...metadata });
+  detectManager('StatefulSet', { namespace: 'shop', name: 'db', ...metadata });
 
 function text(metadata: Metadata): string | undefined {
   const found = manager(metadata);
@@ -25,7 +25,7 @@ describe('managerOf', () => {
     assert.equal(text({ annotations: argo }), 'argocd: Argo CD application store');
     assert.equal(text({ labels: flux }), 'flux: Flux Kustomization apps');
     assert.equal(text({ labels: { 'helm.toolkit.fluxcd.io/name': 'db' } }), 'flux: Flux HelmRelease db');
-    assert.equal(managerOf('StatefulSet'), undefined);
+    assert.equal(detectManager('StatefulSet'), undefined);
   });
 
   test('ignores the labels that `helm template` writes', () => {
@@ -92,8 +92,8 @@ describe('managerOf', () => {
 
 describe('roleOf', () => {
   test('ignores a role that the template gives all pods', () => {
-    assert.equal(roleOf({ role: 'master' }, { role: 'master' }), undefined);
-    assert.equal(roleOf({ role: 'master' }, { role: 'replica' }), 'primary');
+    assert.equal(detectRole({ role: 'master' }, { role: 'master' }), undefined);
+    assert.equal(detectRole({ role: 'master' }, { role: 'replica' }), 'primary');
   });
 
   test('reads the role labels of operators and charts', () => {
@@ -108,13 +108,13 @@ describe('roleOf', () => {
       ['isMaster', 'true', 'false'],
       ['role', 'primary', 'replica'],
     ] as const) {
-      assert.equal(roleOf({ [label]: primary }), 'primary', label);
-      assert.equal(roleOf({ [label]: replica }), 'replica', label);
+      assert.equal(detectRole({ [label]: primary }), 'primary', label);
+      assert.equal(detectRole({ [label]: replica }), 'replica', label);
     }
   });
 
   test("ignores unknown values, and prefers an operator's label to `role`", () => {
-    assert.equal(roleOf({ role: 'mongo' }), undefined);
-    assert.equal(roleOf({ role: 'master', 'redis-role': 'slave' }), 'replica');
+    assert.equal(detectRole({ role: 'mongo' }), undefined);
+    assert.equal(detectRole({ role: 'master', 'redis-role': 'slave' }), 'replica');
   });
 });

@@ -1,4 +1,5 @@
-// Posts the bytes that a trimmed pod retains. Runs in a thread, because the test runner allocates in the main heap.
+// Posts the bytes that a trimmed pod retains. Runs in a thread, because the test runner allocates in the main
+// heap.
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { parentPort, workerData } from 'node:worker_threads';

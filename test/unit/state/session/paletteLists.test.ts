@@ -18,8 +18,8 @@ const setIn = (namespace: string): object => ({
 });
 
 /**
- * The real worker with a fake API server. If `hold` returns true for a path, the server holds back the response. Call the functions in
- * `held` to send those responses.
+ * The real worker with a fake API server. If `hold` returns true for a path, the server holds back the
+ * response. Call the functions in `held` to send those responses.
  */
 class Bench implements AsyncDisposable {
   readonly server = new FakeApiServer();

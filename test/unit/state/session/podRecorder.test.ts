@@ -9,7 +9,10 @@ import { ago, node, NOW, pod, statefulSet } from '../support.ts';
 const db = statefulSet({ name: 'db', spec: { replicas: 1 } });
 type Options = Parameters<typeof pod>[2];
 
-/** Watches a ready pod for 100 s, and lists `next` after an hour. Returns the phases after the pod's start, in seconds. */
+/**
+ * Watches a ready pod for 100 s, and lists `next` after an hour. Returns the phases after the pod's start, in
+ * seconds.
+ */
 function after(gap: 'stopped' | 'disconnected', ...next: readonly Options[]): string | undefined {
   const store = new Store('ctx');
   const clock = new FakeClock();

@@ -43,7 +43,10 @@ const kubeconfig = (server: string, current = 'default'): string =>
 
 let modified = 0;
 
-/** Writes a file with a new modification time. The clock of the file system may not have advanced since the last write. */
+/**
+ * Writes a file with a new modification time. The clock of the file system may not have advanced since the
+ * last write.
+ */
 async function save(file: string, text: string): Promise<void> {
   await writeFile(file, text);
   await utimes(file, ++modified, modified);
@@ -136,7 +139,10 @@ test('uses the last selection if several are in progress', async () => {
   assert.deepEqual([session.client.server, session.store.context], [B, 'default']);
 });
 
-/** Starts a server that never answers, so that its session keeps loading. A refused connection would end the wait at any moment. */
+/**
+ * Starts a server that never answers, so that its session keeps loading. A refused connection would end the
+ * wait at any moment.
+ */
 async function silentServer(t: TestContext): Promise<string> {
   const server = createServer(() => undefined).listen(0, '127.0.0.1');
   t.after(() => {

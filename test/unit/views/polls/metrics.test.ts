@@ -6,7 +6,7 @@ import {
   containerUsage,
   daemonSetUsage,
   readMetrics,
-  usageOf,
+  sumUsage,
   type Metrics,
 } from '../../../../src/views/polls/podUsage.worker.ts';
 import type { NodeRow } from '../../../../src/views/rows/rows.ts';
@@ -54,7 +54,7 @@ describe('usage of pods', () => {
       pod('web-2', web, { node: '' }),
     ];
     const measured = await metrics({ 'web-0': ['120500000n', '81920Ki'], 'web-1': ['1500m', '2Gi'] });
-    assert.deepEqual(usageLines(usageOf(measured, pods)), [
+    assert.deepEqual(usageLines(sumUsage(measured, pods)), [
       'CPU 1621m (request 200m, limit 2)',
       'Memory 2.1Gi (request 128Mi, limit 512Mi)',
     ]);
@@ -62,27 +62,27 @@ describe('usage of pods', () => {
 
   test('reports no limit if a container has none, and counts only pods with metrics', async () => {
     const pods = [pod('web-0', web, { resources }), pod('web-1', web), pod('web-2', web, { resources })];
-    const usage = usageOf(await metrics({ 'web-0': ['100m', '80Mi'], 'web-1': ['100m', '80Mi'] }), pods);
+    const usage = sumUsage(await metrics({ 'web-0': ['100m', '80Mi'], 'web-1': ['100m', '80Mi'] }), pods);
     assert.deepEqual(usage, {
       cpu: { used: 200, request: 100 },
       memory: { used: 160, request: 64 },
       partial: { measured: 2, running: 3 },
     });
     assert.equal(usageLines(usage).at(-1), 'Metrics cover only 2 of 3 running pods');
-    assert.equal(usageOf(new Map(), pods), undefined);
+    assert.equal(sumUsage(new Map(), pods), undefined);
   });
 
   test('names the same pod in any order, if several are equally near their limit', async () => {
     const pods = [pod('web-0', web, { resources }), pod('web-1', web, { resources })];
     const measured = await metrics({ 'web-0': ['1m', '250Mi'], 'web-1': ['1m', '250Mi'] });
     for (const order of [pods, pods.toReversed()])
-      assert.equal(usageOf(measured, order)?.near?.member, 'web-0');
+      assert.equal(sumUsage(measured, order)?.near?.member, 'web-0');
   });
 
   test('ignores metrics from before the pod was re-created', async () => {
     const measured = await metrics({ 'web-0': ['100m', '80Mi'] }, ago(90));
-    assert.equal(usageOf(measured, [pod('web-0', web, { created: 60 })]), undefined);
-    assert.ok(usageOf(measured, [pod('web-0', web, { created: 120 })]));
+    assert.equal(sumUsage(measured, [pod('web-0', web, { created: 60 })]), undefined);
+    assert.ok(sumUsage(measured, [pod('web-0', web, { created: 120 })]));
   });
 
   test('mentions the container that is closest to its limit', async () => {
@@ -92,13 +92,13 @@ describe('usage of pods', () => {
       'web-1': ['100m', '250Mi'],
       'web-2': ['880m', '80Mi'],
     });
-    assert.deepEqual(usageOf(measured, pods)?.near, {
+    assert.deepEqual(sumUsage(measured, pods)?.near, {
       resource: 'memory',
       used: 250,
       limit: 256,
       member: 'web-1',
     });
-    assert.equal(usageOf(measured, pods.slice(2))?.near, undefined);
+    assert.equal(sumUsage(measured, pods.slice(2))?.near, undefined);
     assert.equal(containerUsage(measured, pods[0] ?? assert.fail()).get('main')?.near?.resource, 'cpu');
   });
 });

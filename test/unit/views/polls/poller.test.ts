@@ -8,7 +8,10 @@ import { FakeClock } from '../../fakeClock.ts';
 
 const [a, b, c] = [{ id: 'a' }, { id: 'b' }, { id: 'c' }];
 
-/** By default, a read takes 100 ms, and the pause after it 1,000 ms. `reads` has the ID and the start time of each. */
+/**
+ * By default, a read takes 100 ms, and the pause after it 1,000 ms. `reads` has the ID and the start time of
+ * each.
+ */
 function setUp(t: TestContext, options: Partial<PollerOptions<Target, void>> = {}) {
   const clock = new FakeClock();
   const reads: string[] = [];

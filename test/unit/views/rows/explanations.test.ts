@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { logTail } from '../../../../src/state/causes/logTail.ts';
 import { containerChecks } from '../../../../src/state/objects/containerChecks.ts';
-import type { Findings, TemplateHistory } from '../../../../src/state/objects/findings.ts';
+import type { PodEvidence, TemplateHistory } from '../../../../src/state/objects/podEvidence.ts';
 import type { Node, Pod, SetObject, Warning } from '../../../../src/state/objects/objects.ts';
 import { mentionedSet } from '../../../../src/state/session/mentionedSets.ts';
 import type { Store } from '../../../../src/state/store/store.ts';
-import { suspectsOf } from '../../../../src/views/polls/investigations.worker.ts';
+import { findSuspects } from '../../../../src/views/polls/investigations.worker.ts';
 import { explainSet } from '../../../../src/views/rows/explanations.ts';
 import { rowSeverity } from '../../../../src/views/rows/rowCause.ts';
 import { setRow } from '../../../../src/views/rows/setRows.ts';
@@ -18,7 +18,7 @@ interface World {
   readonly nodes?: readonly Node[];
   /** The warnings and findings of every pod. */
   readonly warnings?: readonly Warning[];
-  readonly findings?: Findings;
+  readonly findings?: PodEvidence;
   readonly history?: TemplateHistory;
   readonly minutesLater?: number;
 }
@@ -177,7 +177,7 @@ test('names a preStop hook after five minutes, with the end of the grace period'
   };
   assert.equal(after(4, { preStop: {} }).verdict, 'progressing');
   assert.equal(after(5, {}).verdict, 'progressing stopping');
-  assert.equal(suspectsOf(after(5, {}).row).length, 1);
+  assert.equal(findSuspects(after(5, {}).row).length, 1);
   assert.equal(after(5, { preStop: {} }).verdict, 'warning prestop-slow');
   assert.match(after(5, { preStop: {} }).cause?.evidence ?? '', /ends at 2026-03-08T12:00:00Z/);
 });
@@ -419,7 +419,7 @@ describe('a template', () => {
   test('is fine after a rollback, and once the changes have stopped', () => {
     assert.equal(changed({ 44: 900, 46: 1, 47: 0 }).verdict, 'ok');
     const { verdict, row } = changed({ 46: 1, 47: 0 }, 3);
-    assert.deepEqual([verdict, suspectsOf(row)], ['ok', []]);
+    assert.deepEqual([verdict, findSuspects(row)], ['ok', []]);
   });
 });
 

@@ -97,7 +97,10 @@ test("doesn't group crashes, even with the same message", () => {
   assert.deepEqual(failing({ 'shop/a': crash, 'shop/b': crash }), []);
 });
 
-/** Two DaemonSets run on 60 nodes, of which the first `failed` aren't ready. `db` has a crashing pod, and one on the first node. */
+/**
+ * Two DaemonSets run on 60 nodes, of which the first `failed` aren't ready. `db` has a crashing pod, and one
+ * on the first node.
+ */
 function outage(failed: number): RowSources {
   const nodes = Array.from({ length: 60 }, (_, i) =>
     node(`n${i}`, { ready: i >= failed, labels: { 'topology.kubernetes.io/zone': i < 50 ? 'b' : 'a' } }),

@@ -4,12 +4,12 @@ import { daemonSetTiles } from '../../../../src/features/map/mapItems.ts';
 import { timelines } from '../../../../src/features/page/timelines.ts';
 import { nodePodRows } from '../../../../src/views/rows/nodeRows.ts';
 import { PodHistory } from '../../../../src/state/members/podHistory.ts';
-import { needsFindings } from '../../../../src/state/causes/podReasons.ts';
+import { needsEvidence } from '../../../../src/state/causes/podReasons.ts';
 import {
-  nodeMembersOf,
+  getNodeMembers,
   namespaceRows,
   setRow,
-  ordinalMembersOf,
+  getOrdinalMembers,
 } from '../../../../src/views/rows/setRows.ts';
 import { comesFirst } from '../../../../src/features/tree/problems.ts';
 import { present } from '../../../../src/views/text/present.ts';
@@ -39,7 +39,7 @@ test("shows a failed node as the cause instead of its taint, even if the pod's s
 });
 
 test('reports a pod as misscheduled if its failed node is also excluded for another reason', () => {
-  const { counts, eligible } = nodeMembersOf(set, outage(['dedicated', 'node.kubernetes.io/unreachable']));
+  const { counts, eligible } = getNodeMembers(set, outage(['dedicated', 'node.kubernetes.io/unreachable']));
   assert.deepEqual([counts.misscheduled, eligible], [1, 1]);
 });
 
@@ -82,7 +82,7 @@ test('reports a Ready pod on a failed node as a problem, regardless of kind and 
     ['notReady', 'notReady'],
   );
   assert.equal(namespaceRows(sources)[0]?.notReady, 2);
-  assert.ok(!nodePodRows('n2', sources).some(needsFindings));
+  assert.ok(!nodePodRows('n2', sources).some(needsEvidence));
   assert.deepEqual(timelines(web, sources, new PodHistory())[1]?.phases.at(-1)?.state, 'notReady');
 });
 
@@ -100,7 +100,7 @@ test('expects the controller to wait for a pod on a failed node only if its stat
       nodes,
       pods: [pod('web-0', web, { node: 'n2', ready })],
     });
-    assert.equal(ordinalMembersOf(web, sources).ordinals[1]?.state, ready ? 'missing' : 'waiting');
+    assert.equal(getOrdinalMembers(web, sources).ordinals[1]?.state, ready ? 'missing' : 'waiting');
     assert.equal('blocked' in setRow(web, sources), !ready);
   }
 });

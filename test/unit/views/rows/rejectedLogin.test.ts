@@ -8,7 +8,9 @@ import { ago, pod, rowSources, statefulSet, warning } from '../../state/support.
 // The systems test provokes such messages with the real programs.
 const REJECTED = "ERROR 1130 (HY000): Host '127.0.0.1' is not allowed to connect to this MySQL server";
 
-/** Returns the row of a set whose startup probe has failed `count` times. `status` is that of its container. */
+/**
+ * Returns the row of a set whose startup probe has failed `count` times. `status` is that of its container.
+ */
 function describeSet(output: string, count: number, status: object = {}): string {
   const web = statefulSet();
   const running = { name: 'main', started: false, ready: false, state: { running: { startedAt: ago(5) } } };

@@ -66,8 +66,8 @@ async function install(root: string, version: string, log: Log): Promise<void> {
   await cp('/usr/lib/locale/C.utf8', join(root, 'usr/lib/locale/en_US.utf8'), { recursive: true });
   const server = await condaForge('postgresql', version, log);
   await installPrograms(root, server, programs);
-  // The installation folder is compiled into the programs, and a pod's volume may hide that path, for example below /tmp. Its replacement
-  // must have the same length.
+  // The installation folder is compiled into the programs, and a pod's volume may hide that path, for example
+  // below /tmp. Its replacement must have the same length.
   const { stdout } = await run(join(server, 'bin/pg_config'), ['--sharedir']);
   const compiled = Buffer.from(dirname(stdout.trim()));
   const replacement = '/postgresql'.padEnd(compiled.length, '_');

@@ -5,7 +5,7 @@ import type { ContainerView, MountView, SetView } from '../../../yaml/objects.ts
 import { given, isTrue } from '../../../schema/given.ts';
 import {
   type Agent,
-  agentsOf,
+  findAgents,
   isWithin,
   freeVolumeName,
   mountPath,
@@ -22,9 +22,11 @@ export const logPositionsLost: Rule = {
   *check(context) {
     const { set } = context;
     if (!set) return;
-    for (const { container, agent } of agentsOf(set)) {
+    for (const { container, agent } of findAgents(set)) {
       if (agent.reads !== 'logs') continue;
-      const known = positionsOf(container, agent).filter((positions) => !isOverridden(container, positions));
+      const known = findPositions(container, agent).filter(
+        (positions) => !isOverridden(container, positions),
+      );
       const lost = known.filter(({ mount }) => !persists(set, mount));
       if (lost.length === 0 && container.mounts.some((mount) => persists(set, mount))) continue;
       const image = container.node.byKey.get('image')?.value ?? container.node;
@@ -55,7 +57,7 @@ interface Positions {
 }
 
 /** Returns an entry for each position variable whose value is known before runtime. */
-function positionsOf(container: ContainerView, agent: Agent): readonly Positions[] {
+function findPositions(container: ContainerView, agent: Agent): readonly Positions[] {
   return (agent.positionVariables ?? []).flatMap((variable) => {
     const entry = container.env.findLast(({ name }) => name === variable);
     const value = entry && (stringAt(entry.node, 'value') ?? '');
@@ -83,8 +85,8 @@ function persists(set: SetView, mount: MountView | undefined): boolean {
 }
 
 /**
- * Stores the agent's state in a volume that outlives the pod, and adds a `hostPath` volume if necessary. Returns no fix if the path is
- * unknown or used by a temporary or read-only volume.
+ * Stores the agent's state in a volume that outlives the pod, and adds a `hostPath` volume if necessary.
+ * Returns no fix if the path is unknown or used by a temporary or read-only volume.
  */
 function stateFixes(
   { text, object }: RuleContext,
@@ -94,7 +96,7 @@ function stateFixes(
 ): readonly Fix[] {
   const { state } = agent;
   if (state === undefined) return [];
-  const positions = positionsOf(container, agent);
+  const positions = findPositions(container, agent);
   const kept = positions.find(({ value, mount }) => value !== undefined && persists(set, mount));
   const variables = positions
     .filter(({ mount }) => !persists(set, mount))

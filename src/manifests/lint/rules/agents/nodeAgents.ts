@@ -12,9 +12,15 @@ import {
 } from '../../../yaml/nodes.ts';
 import { containersOf, type ContainerView, type SetView } from '../../../yaml/objects.ts';
 import { given } from '../../../schema/given.ts';
-import { agentsOf, agentOf, isWithin, freeVolumeName, waitsForElasticsearch } from '../../programs/agents.ts';
-import { configOf, hasLongFingerprint, printsAllLogs, tlsHosts } from '../../programs/agentConfig.ts';
-import { imageFacts, versionOf } from '../../../../systems/images.ts';
+import {
+  findAgents,
+  findAgent,
+  isWithin,
+  freeVolumeName,
+  waitsForElasticsearch,
+} from '../../programs/agents.ts';
+import { readAgentConfig, hasLongFingerprint, printsAllLogs, tlsHosts } from '../../programs/agentConfig.ts';
+import { imageFacts, parseImageVersion } from '../../../../systems/images.ts';
 import { mayShareNamespace, type Located, type Scope } from '../../../workspace/scope.ts';
 import { without } from '../../fixes.ts';
 import {
@@ -51,7 +57,7 @@ function* missingLogs(context: RuleContext, set: SetView, container: ContainerVi
   ];
   if (links)
     yield problemAt(links, l10n.t('Contains only links to the logs. Also mount /var/log/pods.'), { fixes });
-  const agent = agentOf(container);
+  const agent = findAgent(container);
   if (agent?.reads !== 'logs' || mounted.some(({ text }) => isWithin(text, '/var/log'))) return;
   const docker = mounted.find(
     ({ text }) => isWithin(text, '/var/lib/docker') || isWithin('/var/lib/docker', text),
@@ -90,8 +96,8 @@ export const logAgentLoop: Rule = {
     // Fluent Bit and Filebeat can skip a pod because of its annotations.
     const annotations = mapAt(set.spec, 'template', 'metadata', 'annotations')?.entries ?? [];
     if (annotations.some(({ key }) => /^(?:fluentbit\.io\/exclude|co\.elastic\.logs)/.test(key))) return;
-    for (const { container, agent } of agentsOf(set)) {
-      if (!printsAllLogs(configOf(scope, set, container), agent)) continue;
+    for (const { container, agent } of findAgents(set)) {
+      if (!printsAllLogs(readAgentConfig(scope, set, container), agent)) continue;
       const message = l10n.t('{0} reads its own output in a loop. Exclude its log file.', agent.name);
       yield problemAt(imageNode(container), message);
     }
@@ -105,11 +111,11 @@ export const shortLogsHeldBack: Rule = {
   kinds: ['DaemonSet'],
   *check({ set, scope }) {
     if (!set) return;
-    for (const { container, agent } of agentsOf(set)) {
+    for (const { container, agent } of findAgents(set)) {
       // Fingerprints are the default since 9.0. Since 9.5, they can grow with the file (Beats release notes).
-      const [major, minor = 0] = versionOf(container.image ?? '') ?? [];
+      const [major, minor = 0] = parseImageVersion(container.image ?? '') ?? [];
       if (agent.name !== 'filebeat' || major !== 9 || minor >= 5) continue;
-      if (!hasLongFingerprint(configOf(scope, set, container))) continue;
+      if (!hasLongFingerprint(readAgentConfig(scope, set, container))) continue;
       const message = l10n.t(
         'Logs under 1,024 bytes are held back. Set prospector.scanner.fingerprint.length to 64.',
       );
@@ -144,8 +150,8 @@ export const elasticsearchWithoutTls: Rule = {
   kinds: ['DaemonSet'],
   *check({ set, scope }) {
     if (!set) return;
-    for (const { container } of agentsOf(set)) {
-      for (const host of tlsHosts(configOf(scope, set, container), container)) {
+    for (const { container } of findAgents(set)) {
+      for (const host of tlsHosts(readAgentConfig(scope, set, container), container)) {
         const server = plainElasticsearch(scope, set, host);
         if (!server) continue;
         const message = l10n.t('Elasticsearch has TLS turned off. Use http for {0}.', host);

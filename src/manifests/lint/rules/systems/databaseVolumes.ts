@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { storageOf, type DataLocation } from '../../../../systems/dataLocation.ts';
+import { analyzeStorage, type DataLocation } from '../../../../systems/dataLocation.ts';
 import { contains, isPersistent } from '../../../../systems/mounts.ts';
 import { appendTo, appending, putIn, inSteps } from '../../../yaml/edits.ts';
 import { at, type JsonValue, mapAt, mapsAt, scalarAt, stringAt, toJs } from '../../../yaml/nodes.ts';
 import { setOf, type ContainerView, type SetView } from '../../../yaml/objects.ts';
 import { beforeContainers, freeVolumeName } from '../../programs/agents.ts';
-import { fileSystemOf } from '../../objects/disks.ts';
+import { findFileSystem } from '../../objects/disks.ts';
 import { failsOnLostAndFound, imageUser } from '../../../../systems/newVolumes.ts';
-import { serverOf } from '../../../../systems/server.ts';
+import { detectServer } from '../../../../systems/server.ts';
 import { changeTo, fixIfPossible } from '../../fixes.ts';
-import { imageFacts, type ImageFacts, versionOf } from '../../../../systems/images.ts';
+import { imageFacts, type ImageFacts, parseImageVersion } from '../../../../systems/images.ts';
 import {
   problemAt,
   problemWithout,
@@ -18,8 +18,14 @@ import {
   type RuleContext,
   type LintProblem,
 } from '../../rule.ts';
-import { claimMounts, commandLine, known, runAsUser, type ClaimMount } from '../../programs/startScript.ts';
-import { dataOf, importsOf } from '../../programs/environment.ts';
+import {
+  claimMounts,
+  commandLine,
+  systemContainers,
+  runAsUser,
+  type ClaimMount,
+} from '../../programs/startScript.ts';
+import { readConfigData, resolveEnvFrom } from '../../programs/environment.ts';
 import { wrongPostgresMount } from './databases.ts';
 
 export const databaseVersionChanged: Rule = {
@@ -30,12 +36,12 @@ export const databaseVersionChanged: Rule = {
   *check(context) {
     const old = context.before && setOf(context.before);
     if (!old || context.set?.claimTemplates.length === 0) return;
-    for (const { container, facts } of known(context)) {
+    for (const { container, facts } of systemContainers(context)) {
       const previous = old.containers.find(({ init, name }) => !init && name === container.name)?.image;
       const image = scalarAt(container.node, 'image');
       if (!image || previous === undefined || imageFacts(previous)?.system !== facts.system) continue;
-      const [from] = versionOf(previous) ?? [];
-      const [to] = versionOf(image.text) ?? [];
+      const [from] = parseImageVersion(previous) ?? [];
+      const [to] = parseImageVersion(image.text) ?? [];
       if (from === undefined || to === undefined || from === to) continue;
       const { severity, message } = versionChange(facts, from, to);
       yield problemAt(image, message, {
@@ -82,9 +88,9 @@ export const dataAtVolumeRoot: Rule = {
     if (!set || set.containers.some((container) => /lost\W{1,3}found/.test(commandLine(container)))) return;
     for (const [container, { path, facts, unresolved }] of locateData(set)) {
       const mount = claimMounts(set, container).find((candidate) => candidate.path === path);
-      const server = mount && !mount.subPath && !unresolved && serverOf(toJs(container.node));
+      const server = mount && !mount.subPath && !unresolved && detectServer(toJs(container.node));
       if (!server || !failsOnLostAndFound(server) || mayConfigureDirectory(context, container)) continue;
-      if (!fileSystemOf(context.scope, set, mount.name)?.startsWith('ext')) continue;
+      if (!findFileSystem(context.scope, set, mount.name)?.startsWith('ext')) continue;
       const message = l10n.t(
         '{0} fails on lost+found in the root of a new ext4 volume. If there is no data yet, use a subdirectory.',
         facts.title,
@@ -102,10 +108,10 @@ export const dataAtVolumeRoot: Rule = {
 
 /** Returns whether a ConfigMap or Secret may move the data directory, or deal with lost+found. */
 function mayConfigureDirectory(context: RuleContext, container: ContainerView): boolean {
-  const { variables, unknown } = importsOf(context, container.node);
+  const { variables, unknown } = resolveEnvFrom(context, container.node);
   if (unknown.some((source) => at(source, 'configMapRef'))) return true;
   const files = (context.set?.volumes ?? []).flatMap(({ node }) => [
-    ...dataOf(context, 'ConfigMap', stringAt(node, 'configMap', 'name')).values(),
+    ...readConfigData(context, 'ConfigMap', stringAt(node, 'configMap', 'name')).values(),
   ]);
   return [...variables.keys(), ...files].some((text = '') => directorySetting.test(text));
 }
@@ -131,7 +137,7 @@ function removeLostAndFound({ text, set }: RuleContext, container: ContainerView
 function locateData(set: SetView): Map<ContainerView, DataLocation> {
   const { podSpec, claimTemplates, containers, object } = set;
   const templates = claimTemplates.flatMap(({ name }) => name ?? []);
-  const storage = storageOf(podSpec && toJs(podSpec), templates, {
+  const storage = analyzeStorage(podSpec && toJs(podSpec), templates, {
     name: `${object.name}-0`,
     namespace: 'default',
   });
@@ -161,7 +167,7 @@ export const fsGroupMissing: Rule = {
       const { user, gid } = identityOf(set, container);
       if (container.init || typeof user !== 'number' || user === 0 || gid === undefined) continue;
       const claims = claimMounts(set, container).filter((mount) => needsOwner(set, mount));
-      if (!claims.some(({ name }) => fileSystemOf(context.scope, set, name))) continue;
+      if (!claims.some(({ name }) => findFileSystem(context.scope, set, name))) continue;
       const message = l10n.t("User {0} can't write to a new volume. Set fsGroup.", user);
       const fixes = (): readonly Fix[] => {
         const edits = putIn(
@@ -310,7 +316,7 @@ function claimFixes(
     metadata: { name },
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } },
   };
-  const server = serverOf(toJs(container.node));
+  const server = detectServer(toJs(container.node));
   const isDataRoot = locateData(set).get(container)?.path === folder;
   const subPath = isDataRoot && server && failsOnLostAndFound(server) && { subPath: 'data' };
   const steps = [

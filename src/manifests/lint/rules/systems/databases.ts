@@ -3,19 +3,19 @@ import { appendTo, editing, setScalar, inSteps } from '../../../yaml/edits.ts';
 import { scalarAt } from '../../../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../../../yaml/objects.ts';
 import { changeTo, withoutItem } from '../../fixes.ts';
-import { versionOf } from '../../../../systems/images.ts';
+import { parseImageVersion } from '../../../../systems/images.ts';
 import { contains } from '../../../../systems/mounts.ts';
 import { problemAt, type Fix, type Rule, type RuleContext } from '../../rule.ts';
 import {
   claimMounts,
-  known,
+  systemContainers,
   lacks,
   secretFixes,
   problemOfEnv,
   startScriptRuns,
   variable,
 } from '../../programs/startScript.ts';
-import { environmentOf } from '../../programs/environment.ts';
+import { resolveEnvironment } from '../../programs/environment.ts';
 
 // The entrypoint treats any non-empty value as set, even "no".
 const passwordOption = /_(?:ROOT|EMPTY)_PASSWORD/;
@@ -26,7 +26,7 @@ export const mysqlPasswordMissing: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const { container, facts } of known(context, 'mysql', 'mariadb')) {
+    for (const { container, facts } of systemContainers(context, 'mysql', 'mariadb')) {
       const names = facts.initEnv.filter((name) => passwordOption.test(name));
       if (startScriptRuns(container, /^(?:mysqld|mariadbd)$/))
         yield* passwordProblem(context, container, names);
@@ -49,9 +49,9 @@ export const mysqlUserIncomplete: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const { container, facts } of known(context, 'mysql', 'mariadb')) {
+    for (const { container, facts } of systemContainers(context, 'mysql', 'mariadb')) {
       if (!startScriptRuns(container, /^(?:mysqld|mariadbd)$/)) continue;
-      for (const [name, { node, value, isImported }] of environmentOf(context, container).variables) {
+      for (const [name, { node, value, isImported }] of resolveEnvironment(context, container).variables) {
         const [, prefix, part] = /^(MYSQL|MARIADB)_(USER|PASSWORD)(?:_FILE)?$/.exec(name) ?? [];
         if (!facts.initEnv.includes(`${prefix}_${part}`)) continue;
         const other = part === 'USER' ? 'PASSWORD' : 'USER';
@@ -74,9 +74,9 @@ export const mysqlUserRoot: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const { container } of known(context, 'mysql')) {
+    for (const { container } of systemContainers(context, 'mysql')) {
       if (!startScriptRuns(container, /^mysqld$/)) continue;
-      const user = environmentOf(context, container).variables.get('MYSQL_USER');
+      const user = resolveEnvironment(context, container).variables.get('MYSQL_USER');
       if (user?.value() !== 'root') continue;
       const item = variable(container, 'MYSQL_USER');
       const message = l10n.t("MYSQL_USER can't be root: that user always exists.");
@@ -88,7 +88,8 @@ export const mysqlUserRoot: Rule = {
   },
 };
 
-// The image's volume is at `old` up to version 17, and at `root` from version 18. See docker-library/postgres#1364, #1370 and #1400.
+// The image's volume is at `old` up to version 17, and at `root` from version 18. See
+// docker-library/postgres#1364, #1370 and #1400.
 const old = '/var/lib/postgresql/data';
 const root = '/var/lib/postgresql';
 
@@ -99,11 +100,11 @@ export const postgresDataPath: Rule = {
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
     const { text } = context;
-    for (const { container, set } of known(context, 'postgres')) {
-      const major = majorOf(container.image ?? '');
+    for (const { container, set } of systemContainers(context, 'postgres')) {
+      const major = parseMajorVersion(container.image ?? '');
       const wrong = wrongPostgresMount(set, container);
       if (major === undefined || !wrong) continue;
-      const { variables, isComplete } = environmentOf(context, container);
+      const { variables, isComplete } = resolveEnvironment(context, container);
       const directory = variables.get('PGDATA');
       if (directory?.isImported && (major >= 18 || !contains(old, directory.value() ?? ''))) continue;
       const fixes = (): readonly Fix[] => {
@@ -130,14 +131,14 @@ export const postgresDataPath: Rule = {
 };
 
 /** Returns the major version: the newest without a tag, and undefined for an unknown tag. */
-function majorOf(image: string): number | undefined {
-  const version = versionOf(image);
+function parseMajorVersion(image: string): number | undefined {
+  const version = parseImageVersion(image);
   if (version) return version[0];
   return /(?:^|\/)postgres(?::latest|:alpine)?$/.test(image) ? 18 : undefined;
 }
 
 export function wrongPostgresMount(set: SetView, container: ContainerView) {
-  const major = majorOf(container.image ?? '');
+  const major = parseMajorVersion(container.image ?? '');
   if (major === undefined || !startScriptRuns(container, /^postgres$/) || variable(container, 'PGDATA'))
     return undefined;
   const mounts = claimMounts(set, container);
@@ -153,7 +154,7 @@ export const postgresPasswordMissing: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const { container } of known(context, 'postgres')) {
+    for (const { container } of systemContainers(context, 'postgres')) {
       if (!startScriptRuns(container, /^postgres$/)) continue;
       yield* passwordProblem(context, container, ['POSTGRES_PASSWORD', 'POSTGRES_HOST_AUTH_METHOD']);
     }
@@ -166,7 +167,7 @@ export const postgresTrustsAll: Rule = {
   basis: 'policy',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const { container } of known(context, 'postgres')) {
+    for (const { container } of systemContainers(context, 'postgres')) {
       const method = container.env.find(({ name }) => name === 'POSTGRES_HOST_AUTH_METHOD');
       if (method?.value?.value !== 'trust') continue;
       yield problemAt(method.value, l10n.t('No password required: anyone can connect as superuser.'), {

@@ -3,9 +3,14 @@ import { clashingServiceLink } from '../../../../systems/settings.ts';
 import { at, type MapNode, pathOf, scalarAt, seqAt, stringAt } from '../../../yaml/nodes.ts';
 import { beforeContainers } from '../../programs/agents.ts';
 import { changeTo, replaceWith, setField, without, withoutItem } from '../../fixes.ts';
-import { environmentOf } from '../../programs/environment.ts';
+import { resolveEnvironment } from '../../programs/environment.ts';
 import { problemAt, relatedObject, type Fix, type Rule } from '../../rule.ts';
-import { known, ignoredVariables, runsConfluentScript, startScriptRuns } from '../../programs/startScript.ts';
+import {
+  systemContainers,
+  ignoredVariables,
+  runsConfluentScript,
+  startScriptRuns,
+} from '../../programs/startScript.ts';
 import { isHeadless } from '../../objects/services.ts';
 
 /** See `file_env` in the entrypoints. */
@@ -15,7 +20,7 @@ export const envAndFile: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const { container, facts } of known(context, 'mongodb', 'mysql', 'mariadb', 'postgres')) {
+    for (const { container, facts } of systemContainers(context, 'mongodb', 'mysql', 'mariadb', 'postgres')) {
       if (!startScriptRuns(container, /^(?:mongod|mysqld|mariadbd|postgres)$/)) continue;
       const filled = container.env.filter(({ value }) => value?.value !== '');
       for (const { node, name } of filled) {
@@ -73,11 +78,11 @@ export const commandSkipsStartScript: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const { container, facts } of known(context, ...Object.keys(servers))) {
+    for (const { container, facts } of systemContainers(context, ...Object.keys(servers))) {
       const command = seqAt(container.node, 'command');
       const first = command?.items[0]?.value;
       if (!command || first?.type !== 'scalar' || !servers[facts.system]?.test(first.text)) continue;
-      const { variables } = environmentOf(context, container);
+      const { variables } = resolveEnvironment(context, container);
       const ignored = facts.initEnv.find((name) => variables.has(name) || variables.has(`${name}_FILE`));
       if (!ignored) continue;
       const message = l10n.t(
@@ -112,7 +117,7 @@ export const serviceLinksClash: Rule = {
       const link = clashingServiceLink(container.image ?? '');
       if (!link || container.init) continue;
       const name = `${link.service.toUpperCase().replaceAll('-', '_')}_PORT`;
-      const { variables, isComplete } = environmentOf(context, container);
+      const { variables, isComplete } = resolveEnvironment(context, container);
       if (!isComplete || !runsConfluentScript(container, name)) continue;
       if (variables.has(name) || (link.unless && variables.has(link.unless))) continue;
       const clash = context.scope

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { editing, putIn, removeKey, inSteps } from '../../../yaml/edits.ts';
 import { at, mapAt, scalarsIn, scalarAt, type ScalarNode, stringAt } from '../../../yaml/nodes.ts';
-import { membersOf, replicasOf, staysAlone } from '../../objects/sets.ts';
+import { findMembership, replicasOf, staysAlone } from '../../objects/sets.ts';
 import { listMismatchText, zookeeperReadiness } from '../../../../systems/members.ts';
 import { problemAt, problemWithout, type Fix, type Rule } from '../../rule.ts';
 import {
   addVariable,
-  known,
+  systemContainers,
   type SystemContainer,
   knowsVariables,
   lacks,
@@ -22,7 +22,7 @@ export const elasticsearchMmap: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    for (const member of known(context, 'elasticsearch', 'opensearch')) {
+    for (const member of systemContainers(context, 'elasticsearch', 'opensearch')) {
       const image = scalarAt(member.container.node, 'image');
       if (!image || isConfigured(member)) continue;
       const item = { name: 'node.store.allow_mmap', value: 'false' };
@@ -53,7 +53,7 @@ export const elasticsearchSingleNode: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    for (const { container, set } of known(context, 'elasticsearch', 'opensearch')) {
+    for (const { container, set } of systemContainers(context, 'elasticsearch', 'opensearch')) {
       const type = container.env.find(({ name }) => name === 'discovery.type');
       const replicas = scalarAt(set.spec, 'replicas');
       if (type?.value?.value !== 'single-node' || !replicas || (replicasOf(set) ?? 1) < 2) continue;
@@ -76,7 +76,7 @@ export const zookeeperSameId: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    for (const member of known(context, 'zookeeper')) {
+    for (const member of systemContainers(context, 'zookeeper')) {
       if (!isEnsemble(member)) continue;
       const id = member.container.env.find(({ name }) => name === 'ZOO_MY_ID');
       // Only a literal value is the same for all pods.
@@ -106,7 +106,7 @@ export const membersNotJoined: Rule = {
     const replicas = set ? replicasOf(set) : undefined;
     const node = set && scalarAt(set.spec, 'replicas');
     if (!set || !node || replicas === undefined || replicas < 2) return;
-    const members = membersOf(set);
+    const members = findMembership(set);
     // elasticsearch-single-node reports the variable.
     if (!members || !staysAlone(set) || members.server.env.has('discovery.type')) return;
     const message = l10n.t(
@@ -125,7 +125,7 @@ export const memberListMismatch: Rule = {
   kinds: ['StatefulSet'],
   *check({ set }) {
     const replicas = set && replicasOf(set);
-    const members = set && membersOf(set);
+    const members = set && findMembership(set);
     if (!set?.spec || !replicas || members?.type !== 'listed' || members.count === replicas) return;
     const { spec } = set;
     const message = listMismatchText(members, replicas);
@@ -144,9 +144,9 @@ export const zookeeperReadyWithoutQuorum: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    for (const { set, container } of known(context, 'zookeeper')) {
+    for (const { set, container } of systemContainers(context, 'zookeeper')) {
       const probe = mapAt(container.node, 'readinessProbe');
-      if (!probe || (replicasOf(set) ?? 1) < 2 || membersOf(set)?.type !== 'listed') continue;
+      if (!probe || (replicasOf(set) ?? 1) < 2 || findMembership(set)?.type !== 'listed') continue;
       const script = readinessScript(container);
       const asksRuok = /\bruok\b/.test(script) && !/\b(?:srvr|stat|mntr|isro)\b/.test(script);
       const handler = ['httpGet', 'tcpSocket'].find((key) => at(probe, key)) ?? (asksRuok && 'exec');

@@ -1,12 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import { imageFacts } from '../../../../systems/images.ts';
-import { heapOf, maxmemoryOf } from '../../../../systems/memory.ts';
-import { serverOf } from '../../../../systems/server.ts';
+import { findMaxHeap, findMaxmemory } from '../../../../systems/memory.ts';
+import { detectServer } from '../../../../systems/server.ts';
 import { insertItem, insertKey } from '../../../yaml/edits.ts';
 import { at, mapAt, seqAt, toJs } from '../../../yaml/nodes.ts';
 import type { ContainerView } from '../../../yaml/objects.ts';
-import { amountsOf, type ResourceAmount } from '../../objects/amounts.ts';
-import { addVariable, known, knowsVariables, serverIn, startScriptRuns } from '../../programs/startScript.ts';
+import { readAmounts, type ResourceAmount } from '../../objects/amounts.ts';
+import {
+  addVariable,
+  systemContainers,
+  knowsVariables,
+  serverIn,
+  startScriptRuns,
+} from '../../programs/startScript.ts';
 import { problemAt, type Fix, type Rule } from '../../rule.ts';
 import { changeTo } from '../../fixes.ts';
 
@@ -14,7 +20,7 @@ import { changeTo } from '../../fixes.ts';
 const BESIDE_HEAP = 0.1;
 
 function memoryLimit({ node }: ContainerView): (ResourceAmount & { readonly mebibytes: number }) | undefined {
-  const limit = amountsOf(mapAt(node, 'resources'), 'limits').get('memory');
+  const limit = readAmounts(mapAt(node, 'resources'), 'limits').get('memory');
   const mebibytes = Number((limit?.amount ?? 0n) / 10n ** 9n / 2n ** 20n);
   // Other rules report smaller limits, which are mistakes in the unit.
   return limit && mebibytes >= 16 ? { ...limit, mebibytes } : undefined;
@@ -35,8 +41,8 @@ export const heapExceedsLimit: Rule = {
   *check(context) {
     for (const container of context.set?.containers ?? []) {
       const limit = container.init ? undefined : memoryLimit(container);
-      const server = limit && serverOf(toJs(container.node));
-      const heap = server && heapOf(server);
+      const server = limit && detectServer(toJs(container.node));
+      const heap = server && findMaxHeap(server);
       if (!heap || heap.mebibytes <= limit.mebibytes * (1 - BESIDE_HEAP)) continue;
       const { setting, variable } = heap;
       if (variable === undefined && !hasDefaults(container)) continue;
@@ -67,7 +73,7 @@ export const redisMaxmemoryMissing: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    for (const member of known(context, 'redis', 'valkey')) {
+    for (const member of systemContainers(context, 'redis', 'valkey')) {
       const { container, facts } = member;
       const { node } = container;
       const limit = memoryLimit(container);
@@ -76,7 +82,7 @@ export const redisMaxmemoryMissing: Rule = {
       const server = /^(?:redis|valkey)-server$/;
       const runsServer =
         startScriptRuns(container, server) || (first?.type === 'scalar' && server.test(first.text));
-      const maxmemory = runsServer ? maxmemoryOf(serverIn(member)) : undefined;
+      const maxmemory = runsServer ? findMaxmemory(serverIn(member)) : undefined;
       if (!limit || maxmemory === undefined || maxmemory <= limit.mebibytes * (1 - BESIDE_HEAP)) continue;
       if (maxmemory < Infinity) {
         const message = l10n.t(

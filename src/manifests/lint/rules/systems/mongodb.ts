@@ -14,11 +14,11 @@ import {
 } from '../../../yaml/nodes.ts';
 import type { ContainerView } from '../../../yaml/objects.ts';
 import { freeName } from '../../fixes.ts';
-import { environmentOf } from '../../programs/environment.ts';
+import { resolveEnvironment } from '../../programs/environment.ts';
 import { problemAt, type Fix, type Rule, type RuleContext } from '../../rule.ts';
 import {
   commandLine,
-  known,
+  systemContainers,
   type SystemContainer,
   startScriptRuns,
   lacks,
@@ -39,9 +39,9 @@ export const mongoKeyFileMissing: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const { container } of known(context, 'mongodb')) {
+    for (const { container } of systemContainers(context, 'mongodb')) {
       if (!startScriptRuns(container, /^mongod$/)) continue;
-      const { variables } = environmentOf(context, container);
+      const { variables } = resolveEnvironment(context, container);
       const names = [...variables].filter(([, { value }]) => value() !== '').map(([name]) => name);
       if (names.filter((name) => /^MONGO_INITDB_ROOT_(?:USERNAME|PASSWORD)/.test(name)).length < 2) continue;
       const option = replSetOption(container);
@@ -62,7 +62,7 @@ export const mongoKeyFileMode: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const member of known(context, 'mongodb')) {
+    for (const member of systemContainers(context, 'mongodb')) {
       const path = /--keyFile[= ]+(\/\S+)/.exec(commandLine(member.container))?.[1];
       const found = path === undefined ? undefined : secretAt(member, path);
       if (!found || path === undefined) continue;
@@ -130,9 +130,9 @@ function secretAt(
 
 /** The entrypoint of docker-library/mongo exits if it gets only one of the user name and the password. */
 function* mongoProblems(context: RuleContext, given: string, missing: string) {
-  for (const { container } of known(context, 'mongodb')) {
+  for (const { container } of systemContainers(context, 'mongodb')) {
     if (at(container.node, 'command') || !lacks(context, container, missing)) continue;
-    for (const [name, { node, value }] of environmentOf(context, container).variables) {
+    for (const [name, { node, value }] of resolveEnvironment(context, container).variables) {
       if (name.replace(/_FILE$/, '') !== given || value() === '') continue;
       const fixes = (): readonly Fix[] => {
         const found = secretFixes(context, container, missing);

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { imageFacts, systemFacts } from '../../../../systems/images.ts';
 import { localhostSetting } from '../../../../systems/localhost.ts';
-import { expand, serverOf } from '../../../../systems/server.ts';
+import { expand, detectServer } from '../../../../systems/server.ts';
 import {
   namesIn,
-  replacementOf,
+  findReplacementName,
   requiredKafkaVariables,
   unsupportedNames,
 } from '../../../../systems/settings.ts';
@@ -13,8 +13,14 @@ import { at, scalarsIn, stringAt, toJs, type ScalarNode } from '../../../yaml/no
 import type { ContainerView } from '../../../yaml/objects.ts';
 import { changeTo, withoutItem } from '../../fixes.ts';
 import { probesOf } from '../../pods.ts';
-import { dataOf, environmentOf } from '../../programs/environment.ts';
-import { known, lacks, problemOfEnv, runsConfluentScript, startWords } from '../../programs/startScript.ts';
+import { readConfigData, resolveEnvironment } from '../../programs/environment.ts';
+import {
+  systemContainers,
+  lacks,
+  problemOfEnv,
+  runsConfluentScript,
+  startWords,
+} from '../../programs/startScript.ts';
 import { problemAt, type Fix, type Rule, type RuleContext } from '../../rule.ts';
 import { isTrue } from '../../../schema/given.ts';
 
@@ -45,7 +51,7 @@ function* commandProblems(text: string, image: string, words: readonly ScalarNod
   const unsupported = unsupportedNames(image);
   const names = new Set(namesIn(words.map((word) => word.text).join(' ')));
   for (const name of names) {
-    const meant = replacementOf(name, unsupported);
+    const meant = findReplacementName(name, unsupported);
     // A script that runs both programs has a fallback.
     const word = meant !== undefined && !names.has(meant) && words.find((word) => word.text.includes(name));
     if (!word) continue;
@@ -63,8 +69,8 @@ function* commandProblems(text: string, image: string, words: readonly ScalarNod
 function* variableProblems(context: RuleContext, container: ContainerView) {
   const { image = '' } = container;
   const unsupported = unsupportedNames(image);
-  for (const [name, { node, value }] of environmentOf(context, container).variables) {
-    const meant = replacementOf(name, unsupported);
+  for (const [name, { node, value }] of resolveEnvironment(context, container).variables) {
+    const meant = findReplacementName(name, unsupported);
     if (meant === undefined || value() === '') continue;
     // In KRaft mode, Kafka ignores ZooKeeper's address.
     if (meant.startsWith('KAFKA') && !lacks(context, container, meant)) continue;
@@ -79,8 +85,8 @@ export const kafkaVariableMissing: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet'],
   *check(context) {
-    for (const { container } of known(context, 'kafka')) {
-      const { variables } = environmentOf(context, container);
+    for (const { container } of systemContainers(context, 'kafka')) {
+      const { variables } = resolveEnvironment(context, container);
       for (const name of requiredKafkaVariables(container.image ?? '', variables)) {
         if (!runsConfluentScript(container, name) || !lacks(context, container, name)) continue;
         yield problemOfEnv(container, l10n.t('Missing {0}: the container exits.', name));
@@ -101,9 +107,9 @@ export const listensOnLocalhost: Rule = {
     const [container, other] = containers
       .filter(({ init, node }) => !init || at(node, 'restartPolicy'))
       .filter(({ image = '' }) => !/exporter|mongo-k8s-sidecar|zookeeper/.test(image));
-    const server = container && systemFacts(container.image ?? '') && serverOf(toJs(container.node));
+    const server = container && systemFacts(container.image ?? '') && detectServer(toJs(container.node));
     if (!server || other || isTrue(podSpec, 'hostNetwork')) return;
-    const { variables, isComplete } = environmentOf(context, container);
+    const { variables, isComplete } = resolveEnvironment(context, container);
     // Addresses aren't secret, and reading a Secret would make this rule run on every keystroke.
     const secrets = new Set(container.env.filter(({ secret }) => secret).map(({ name }) => name));
     const env = new Map(
@@ -135,12 +141,12 @@ function configFile(context: RuleContext, { mounts }: ContainerView, words: read
   if (paths.length === 0 || !context.set) return '';
   const files = context.set.volumes
     .filter(({ name, node }) => at(node, 'configMap') && mounts.some((mount) => mount.name?.value === name))
-    .flatMap(({ node }) => [...dataOf(context, 'ConfigMap', stringAt(node, 'configMap', 'name'))]);
+    .flatMap(({ node }) => [...readConfigData(context, 'ConfigMap', stringAt(node, 'configMap', 'name'))]);
   return files.find(([key]) => paths.some((path) => path.endsWith(`/${key}`)))?.[1] ?? '';
 }
 
 function localhostProblem(context: RuleContext, container: ContainerView, name: string) {
-  const { variables } = environmentOf(context, container);
+  const { variables } = resolveEnvironment(context, container);
   const words = startWords(container);
   const node = variables.get(name)?.node ?? words.find(({ text }) => text.includes(name)) ?? words[0];
   const list = words.at(-1)?.parent?.node;

@@ -4,7 +4,7 @@ import { commands } from '../../../../../src/commands.ts';
 import { placementLens, podSpecOf } from '../../../../../src/features/editor/codeLens/placementLens.ts';
 import {
   fileLenses,
-  lensesOf,
+  createSetLenses,
   setsIn,
   type SetFacts,
 } from '../../../../../src/features/editor/codeLens/setLenses.ui.ts';
@@ -84,7 +84,7 @@ describe('setsIn', () => {
 
 describe('lensesOf', () => {
   const lenses = (index: number, facts: SetFacts = {}) =>
-    lensesOf(commands, set(index), facts).map(({ title, command, arguments: args }) => [
+    createSetLenses(commands, set(index), facts).map(({ title, command, arguments: args }) => [
       title,
       command,
       ...args,
@@ -167,7 +167,7 @@ describe('lensesOf', () => {
 
   it('adds a short state after the commands, with the details in its tooltip', () => {
     assert.deepEqual(lenses(0, { row }).at(-1), ['$(warning)\u00a02/3 ready', 'kubesets.revealSet', row.set]);
-    const state = lensesOf(commands, set(0), { row }).at(-1);
+    const state = createSetLenses(commands, set(0), { row }).at(-1);
     assert.match(state?.tooltip ?? '', /^mongodb-2: 0\/6 nodes are available: 6 Insufficient cpu\.$/m);
     const { unready, ...healthy } = row;
     assert.ok(unready);

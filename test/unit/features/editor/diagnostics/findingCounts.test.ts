@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findingCounts } from '../../../../../src/features/editor/diagnostics/statusWords.ts';
+import { findingCounts } from '../../../../../src/features/editor/diagnostics/statusText.ts';
 import type { Finding, Severity } from '../../../../../src/manifests/lint/rule.ts';
 
 const counted = (...severities: readonly Severity[]): string =>

@@ -40,7 +40,10 @@ function shown(text: string): Shown {
   return { manifest, findings: lint({ uri: 'file:///a.yaml', manifest }, []) };
 }
 
-/** Replaces the text of a file with each of `texts` in turn. Returns the final findings as `code token`, without hints. */
+/**
+ * Replaces the text of a file with each of `texts` in turn. Returns the final findings as `code token`,
+ * without hints.
+ */
 function after(...texts: readonly string[]): readonly string[] {
   let last: Shown | undefined;
   for (const text of texts) {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { meaningsOf } from '../../../../../src/features/forward/byName/clusterNames.worker.ts';
+import { expandName } from '../../../../../src/features/forward/byName/clusterNames.worker.ts';
 
 const meanings = (name: string): readonly string[] =>
-  meaningsOf(name, 'here', 'cluster.local').map(({ namespace, service, host }) =>
+  expandName(name, 'here', 'cluster.local').map(({ namespace, service, host }) =>
     [host, service, namespace].filter(Boolean).join(' '),
   );
 

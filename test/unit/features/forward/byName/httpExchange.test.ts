@@ -54,8 +54,9 @@ const nextRequest = head('GET http://b/');
 const ok = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok';
 
 /**
- * Sends a request in parts to a pod that ignores `Connection: close`. After the response, sends `nextRequest` on the same
- * connection. Returns the data that the pod and the client received. Waits for at least as much data as `expected` contains.
+ * Sends a request in parts to a pod that ignores `Connection: close`. After the response, sends `nextRequest`
+ * on the same connection. Returns the data that the pod and the client received. Waits for at least as much
+ * data as `expected` contains.
  */
 async function exchange(
   parts: Iterable<string>,

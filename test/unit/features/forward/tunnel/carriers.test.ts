@@ -61,7 +61,10 @@ async function connect(
   return { carrier, events, stream };
 }
 
-/** Waits until the client has processed everything that the kubelet has sent. A WebSocket keeps the order, so the pong comes later. */
+/**
+ * Waits until the client has processed everything that the kubelet has sent. A WebSocket keeps the order, so
+ * the pong comes later.
+ */
 async function processed({ ws }: FakeSpdySession): Promise<void> {
   ws.ping();
   await once(ws, 'pong');

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  addressOf,
+  parseIpAddress,
   isWithin,
   maskedText,
-  rangeOf,
+  parseCidr,
   specialAddress,
 } from '../../../../../src/manifests/schema/formats/address.ts';
 import {
@@ -49,10 +49,10 @@ test('decodes encoded text to the original', () => {
 });
 
 test('parses IP addresses and recognizes special ones', () => {
-  assert.deepEqual(addressOf('10.0.0.1'), { bytes: [10, 0, 0, 1], fault: undefined });
-  assert.equal(addressOf('010.0.0.1')?.fault, 'leading-zeros');
-  assert.equal(addressOf('::ffff:1.2.3.4')?.fault, 'mapped');
-  assert.equal(addressOf('2001:db8::1')?.bytes.length, 16);
+  assert.deepEqual(parseIpAddress('10.0.0.1'), { bytes: [10, 0, 0, 1], fault: undefined });
+  assert.equal(parseIpAddress('010.0.0.1')?.fault, 'leading-zeros');
+  assert.equal(parseIpAddress('::ffff:1.2.3.4')?.fault, 'mapped');
+  assert.equal(parseIpAddress('2001:db8::1')?.bytes.length, 16);
   for (const text of [
     '',
     'host',
@@ -65,7 +65,7 @@ test('parses IP addresses and recognizes special ones', () => {
     '::12345',
     ':1',
   ])
-    assert.equal(addressOf(text), undefined, text);
+    assert.equal(parseIpAddress(text), undefined, text);
   for (const [text, special] of [
     ['127.9.9.9', 'loopback'],
     ['::1', 'loopback'],
@@ -79,29 +79,29 @@ test('parses IP addresses and recognizes special ones', () => {
     ['0.0.0.1', undefined],
     ['10.0.0.1', undefined],
   ] as const) {
-    const address = addressOf(text);
+    const address = parseIpAddress(text);
     assert.ok(address);
     assert.equal(specialAddress(address), special, text);
   }
 });
 
 test('parses CIDR ranges', () => {
-  const all = rangeOf('10.0.0.0/8');
-  const part = rangeOf('10.1.0.0/16');
+  const all = parseCidr('10.0.0.0/8');
+  const part = parseCidr('10.1.0.0/16');
   assert.ok(all && part);
   assert.equal(all.fault, undefined);
   assert.ok(isWithin(part, all));
   assert.ok(!isWithin(all, all));
   assert.ok(!isWithin(all, part));
-  const bits = rangeOf('10.0.0.7/8');
+  const bits = parseCidr('10.0.0.7/8');
   assert.ok(bits);
   assert.equal(bits.fault, 'host-bits');
   assert.equal(maskedText(bits), '10.0.0.0/8');
-  assert.equal(rangeOf('2001:db8::/32')?.fault, undefined);
-  assert.equal(rangeOf('2001:db8::1/32')?.fault, 'host-bits');
-  assert.equal(rangeOf('0.0.0.0/0')?.fault, undefined);
+  assert.equal(parseCidr('2001:db8::/32')?.fault, undefined);
+  assert.equal(parseCidr('2001:db8::1/32')?.fault, 'host-bits');
+  assert.equal(parseCidr('0.0.0.0/0')?.fault, undefined);
   for (const text of ['10.0.0.0', '10.0.0.0/33', '10.0.0.0/', '/8', '10.0.0.0/-1'])
-    assert.equal(rangeOf(text), undefined, text);
+    assert.equal(parseCidr(text), undefined, text);
 });
 
 test('accepts the same schedules as Kubernetes', () => {

@@ -13,8 +13,8 @@ export interface YamlDifference {
 }
 
 /**
- * Compares two maps of a Kubernetes type the way the API server does. Null, empty and default values count as missing. Quantities are
- * compared by amount, so `1Gi` equals `1024Mi`.
+ * Compares two maps of a Kubernetes type the way the API server does. Null, empty and default values count as
+ * missing. Quantities are compared by amount, so `1Gi` equals `1024Mi`.
  */
 export function* differences(
   type: string,
@@ -27,7 +27,7 @@ export function* differences(
     const old = before?.byKey.get(key)?.value;
     const now = after.byKey.get(key)?.value;
     const field = fields?.get(key);
-    if (valueOf(type, key, field, old) === valueOf(type, key, field, now)) continue;
+    if (canonicalOrDefault(type, key, field, old) === canonicalOrDefault(type, key, field, now)) continue;
     yield* inside(field, old, now, after, [...path, key]);
   }
 }
@@ -39,13 +39,13 @@ function* inside(
   within: YamlNode,
   path: Path,
 ): Generator<YamlDifference> {
-  const parts = field && before && after ? partsOf(field, before, after) : undefined;
+  const parts = field && before && after ? pairParts(field, before, after) : undefined;
   if (parts === undefined || !field || after === undefined) yield { path, before, after, within };
   else if (parts === 'fields') yield* differences(field.type, before as MapNode, after as MapNode, path);
   else {
     const itemField: Field = { ...field, holds: 'one' };
     for (const [step, old, now] of parts) {
-      if (textOf(itemField, old) !== textOf(itemField, now))
+      if (canonicalText(itemField, old) !== canonicalText(itemField, now))
         yield* inside(itemField, old, now, after, [...path, step]);
     }
   }
@@ -54,7 +54,7 @@ function* inside(
 type Pair = readonly [step: string | number, before: YamlNode | undefined, after: YamlNode | undefined];
 
 /** Returns how to compare two values: field by field, item by item, or as a whole (undefined). */
-function partsOf(field: Field, before: YamlNode, after: YamlNode): 'fields' | readonly Pair[] | undefined {
+function pairParts(field: Field, before: YamlNode, after: YamlNode): 'fields' | readonly Pair[] | undefined {
   if (before.type === 'map' && after.type === 'map' && after.entries.length > 0) {
     if (field.holds === 'one') return fieldsOf(field.type) ? 'fields' : undefined;
     if (field.holds !== 'map') return undefined;
@@ -66,15 +66,20 @@ function partsOf(field: Field, before: YamlNode, after: YamlNode): 'fields' | re
   return after.items.map(({ value }, i) => [i, before.items[i]?.value, value]);
 }
 
-function valueOf(type: string, key: string, field: Field | undefined, node: YamlNode | undefined): string {
-  const text = textOf(field, node);
+function canonicalOrDefault(
+  type: string,
+  key: string,
+  field: Field | undefined,
+  node: YamlNode | undefined,
+): string {
+  const text = canonicalText(field, node);
   if (text !== '') return text;
   const value = storedDefault(type, key);
   return value === undefined ? '' : JSON.stringify(value);
 }
 
 /** Returns the same string for values that the API server treats as equal, and '' for missing ones. */
-function textOf(field: Field | undefined, node: YamlNode | undefined): string {
+function canonicalText(field: Field | undefined, node: YamlNode | undefined): string {
   if (!node) return '';
   if (node.type === 'scalar') {
     if (node.value === null || node.value === '') return '';
@@ -86,14 +91,16 @@ function textOf(field: Field | undefined, node: YamlNode | undefined): string {
   const itemField: Field = { ...field, holds: 'one' };
   if (node.type === 'seq') {
     const items = node.items.map(
-      ({ value }) => textOf(field.holds === 'lists' ? field : itemField, value) || 'null',
+      ({ value }) => canonicalText(field.holds === 'lists' ? field : itemField, value) || 'null',
     );
     return items.length === 0 ? '' : `[${items.join()}]`;
   }
   const typed = field.holds === 'one' ? fieldsOf(field.type) : undefined;
   const parts = [...node.byKey].map(([key, { value }]): string => {
-    const text = typed ? valueOf(field.type, key, typed.get(key), value) : textOf(itemField, value);
-    const usual = typed ? valueOf(field.type, key, typed.get(key), undefined) : '';
+    const text = typed
+      ? canonicalOrDefault(field.type, key, typed.get(key), value)
+      : canonicalText(itemField, value);
+    const usual = typed ? canonicalOrDefault(field.type, key, typed.get(key), undefined) : '';
     return text === usual && typed ? '' : `${JSON.stringify(key)}:${text}`;
   });
   const written = parts.filter((part) => part !== '').sort();

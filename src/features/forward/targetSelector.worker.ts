@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
 import { onAbort, until } from '../../base/waiting.ts';
-import type { Occupant, MemberWatch, PresentPod } from './types.ts';
+import type { TargetPod, MemberWatch, PresentPod } from './types.ts';
 
 /** Selects the pod for new connections, or waits until there is one. */
-export class Occupancy {
+export class TargetSelector {
   readonly #watch: MemberWatch;
   readonly #clock: Clock;
   /** UID of the last pod that accepted connections. */
@@ -24,33 +24,34 @@ export class Occupancy {
 
   /** The pod to connect to, if there is one. */
   get servable(): PresentPod | undefined {
-    const occupant = this.#watch.occupant;
-    switch (occupant.type) {
+    const targetPod = this.#watch.targetPod;
+    switch (targetPod.type) {
       case 'absent':
         return undefined;
       case 'ready':
-        return occupant;
+        return targetPod;
       case 'unready':
-        // Connect to the original pod even if it isn't ready, because the resulting error is useful. Give a successor time to become ready.
-        return this.#accepted === undefined || this.#accepted === occupant.uid ? occupant : undefined;
+        // Connect to the original pod even if it isn't ready, because the resulting error is useful. Give a
+        // successor time to become ready.
+        return this.#accepted === undefined || this.#accepted === targetPod.uid ? targetPod : undefined;
     }
   }
 
   /** Why no pod accepts connections. */
   get why(): string {
-    const occupant: Occupant = this.#watch.occupant;
-    return occupant.type === 'ready' ? '' : occupant.why;
+    const targetPod: TargetPod = this.#watch.targetPod;
+    return targetPod.type === 'ready' ? '' : targetPod.why;
   }
 
   /** UID of the current pod, even if it doesn't accept connections. */
   get present(): string | undefined {
-    const occupant = this.#watch.occupant;
-    return occupant.type === 'absent' ? undefined : occupant.uid;
+    const targetPod = this.#watch.targetPod;
+    return targetPod.type === 'absent' ? undefined : targetPod.uid;
   }
 
   /** Returns whether existing connections to this pod should stay open. */
   keeps(uid: string): boolean {
-    return uid === this.present || this.#watch.occupant.leaving?.includes(uid) === true;
+    return uid === this.present || this.#watch.targetPod.leaving?.includes(uid) === true;
   }
 
   /** Waits for a pod that accepts connections. Rejects with `timeout` at `deadline` (ms on the clock). */

@@ -27,7 +27,7 @@ export interface CheckResult {
   readonly version: string;
 }
 
-export function statusOf(result: CheckResult): Status {
+export function describeCheck(result: CheckResult): Status {
   const { state, findings, unfinished, omissions, largestManifest, version } = result;
   switch (state) {
     case 'waiting':

@@ -6,32 +6,33 @@ import { groupByType, type Typed, type TypedObject } from './typed.ts';
 import type { Version } from './versions.ts';
 
 /** The reason why a version lacks a field: added later, removed, or behind a disabled feature gate. */
-export type Gap = { readonly since: Version } | { readonly removed: Version } | { readonly gate: string };
+export type VersionLimit =
+  { readonly since: Version } | { readonly removed: Version } | { readonly gate: string };
 
 /** A field that is set in an object, but doesn't exist in the target version. */
-export interface Missing {
+export interface UnavailableField {
   readonly owner: Typed;
   readonly field: string;
-  readonly gap: Gap;
+  readonly versionLimit: VersionLimit;
 }
 
-type Gaps = ReadonlyMap<string, ReadonlyMap<string, Gap>>;
+type VersionLimits = ReadonlyMap<string, ReadonlyMap<string, VersionLimit>>;
 
-const computed = new Map<Version, Gaps>();
+const computed = new Map<Version, VersionLimits>();
 
-function gapsOf(version: Version): Gaps {
-  return memo(computed, version, () => findGaps(version));
+function cachedLimits(version: Version): VersionLimits {
+  return memo(computed, version, () => computeLimits(version));
 }
 
-export function gapOf(type: string, field: string, version: Version): Gap | undefined {
-  return gapsOf(version).get(type)?.get(field);
+export function findVersionLimit(type: string, field: string, version: Version): VersionLimit | undefined {
+  return cachedLimits(version).get(type)?.get(field);
 }
 
-function findGaps(version: Version): Gaps {
-  const all = new Map<string, ReadonlyMap<string, Gap>>();
+function computeLimits(version: Version): VersionLimits {
+  const all = new Map<string, ReadonlyMap<string, VersionLimit>>();
   const gated: Readonly<Record<string, { readonly gate: string; readonly on?: Version }>> = gates;
   for (const type of typeNames) {
-    const own = new Map<string, Gap>();
+    const own = new Map<string, VersionLimit>();
     for (const { name, since = 0, until = Infinity } of fieldsOf(type)?.values() ?? []) {
       const { gate, on = Infinity } = gated[`${type}.${name}`] ?? {};
       if (since > version) own.set(name, { since });
@@ -44,38 +45,39 @@ function findGaps(version: Version): Gaps {
 }
 
 /**
- * Returns whether Kubernetes 1.34 ignores a container's `restartPolicy`. The feature gate ContainerRestartRules is off by default, so only
- * init containers can set this field, and only to `Always`.
+ * Returns whether Kubernetes 1.34 ignores a container's `restartPolicy`. The feature gate
+ * ContainerRestartRules is off by default, so only init containers can set this field, and only to `Always`.
  */
 function losesRestartPolicy({ field, node }: Typed): boolean {
   return field !== 'initContainers' || textIn(node, 'restartPolicy') !== 'Always';
 }
 
-export function missingFields({ byType }: TypedObject, version: Version): readonly Missing[] {
-  const missing: Missing[] = [];
+export function unavailableFields({ byType }: TypedObject, version: Version): readonly UnavailableField[] {
+  const missing: UnavailableField[] = [];
   if (version === 34) {
     for (const owner of byType.get('Container') ?? []) {
       if (owner.node.byKey.has('restartPolicy') && losesRestartPolicy(owner))
-        missing.push({ owner, field: 'restartPolicy', gap: { gate: 'ContainerRestartRules' } });
+        missing.push({ owner, field: 'restartPolicy', versionLimit: { gate: 'ContainerRestartRules' } });
     }
   }
-  for (const [type, gaps] of gapsOf(version)) {
+  for (const [type, limits] of cachedLimits(version)) {
     for (const owner of byType.get(type) ?? []) {
-      for (const [field, gap] of gaps) if (owner.node.byKey.has(field)) missing.push({ owner, field, gap });
+      for (const [field, versionLimit] of limits)
+        if (owner.node.byKey.has(field)) missing.push({ owner, field, versionLimit });
     }
   }
   return missing;
 }
 
 /** Returns the parts that the API server validates, without ignored fields and unsupported contents. */
-export function validatedParts(parts: TypedObject, missing: readonly Missing[]): TypedObject {
+export function validatedParts(parts: TypedObject, missing: readonly UnavailableField[]): TypedObject {
   const copies = new Map<Typed, Typed>();
   for (const part of parts.all) {
     const owner = part.owner && copies.get(part.owner);
     const isBelow = missing.some((entry) => entry.owner === part.owner && entry.field === part.field);
     if (isBelow || (part.owner && !owner)) continue;
     const ignored = missing
-      .filter((entry) => entry.owner === part && 'gate' in entry.gap)
+      .filter((entry) => entry.owner === part && 'gate' in entry.versionLimit)
       .map(({ field }) => field);
     // Drop the whole volume if the API server ignores its source.
     if (part.type === 'Volume' && ignored.length > 0) continue;

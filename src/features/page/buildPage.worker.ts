@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { formatDuration, timeText } from '../../base/duration.ts';
 import { visible, visibleLine } from '../../base/visible.ts';
-import { causeOf, found, type Cause } from '../../state/causes/cause.ts';
+import { lookUpCause, found, type Cause } from '../../state/causes/cause.ts';
 import { stateText } from '../../state/causes/reasonText.ts';
 import { memberLabel, memberOf } from '../../state/members/member.ts';
 import { WORST_FIRST } from '../../state/members/memberState.ts';
@@ -14,20 +14,20 @@ import {
 } from '../../state/members/podState.ts';
 import { managerText } from '../../state/objects/managers.ts';
 import { ZONE } from '../../domain/names.ts';
-import type { Findings } from '../../state/objects/findings.ts';
+import type { PodEvidence } from '../../state/objects/podEvidence.ts';
 import type { Node, Pod, SetObject } from '../../state/objects/objects.ts';
 import { fullPercent, isFull, type Amount, type Fullness, type Usage } from '../../state/objects/usage.ts';
 import { allMembers, memberRow } from '../../views/rows/memberRows.ts';
 import { nodePodRows, nodeRow } from '../../views/rows/nodeRows.ts';
-import { roleText, stateOf } from '../../views/text/podText.ts';
+import { roleText, memberStateText } from '../../views/text/podText.ts';
 import { present, progressText, readyText } from '../../views/text/present.ts';
 import { explainSet, quotedLogs, type Explanation } from '../../views/rows/explanations.ts';
-import { urgencyOf } from '../../views/rows/unreadyMember.ts';
-import { podsOf, rowCause } from '../../views/rows/rowCause.ts';
+import { urgencyRank } from '../../views/rows/unreadyMember.ts';
+import { expectedPodCount, rowCause } from '../../views/rows/rowCause.ts';
 import type { NodeRow, PodRow, Row } from '../../views/rows/rows.ts';
 import { join, nodePodsText, restartsText } from '../../views/text/rowText.ts';
 import { childRows } from '../../views/rows/rowTree.ts';
-import { ordinalMembersOf, setRow } from '../../views/rows/setRows.ts';
+import { getOrdinalMembers, setRow } from '../../views/rows/setRows.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import { quantity, shareLines, usageLines } from '../../views/text/usageText.ts';
 import { claimUsageText } from '../../views/text/volumeText.ts';
@@ -52,7 +52,7 @@ type Header = Pick<Page, 'status' | 'origin' | 'problem' | 'facts' | 'configMaps
 };
 
 /** Returns the page of a set or node, and the rows for its buttons. Omits polled data until it arrives. */
-export function pageOf(
+export function buildPage(
   object: SetObject | Node,
   choices: PageChoices,
   from: PageSources,
@@ -62,7 +62,7 @@ export function pageOf(
     explained = [],
     ...header
   } = object.kind === 'Node' ? nodeHeader(object, from) : setHeader(object, from);
-  const { shown, ...counts } = choose(candidatesOf(object, from), choices, from);
+  const { shown, ...counts } = choose(listCandidates(object, from), choices, from);
   const members = shown.map((member) => [member.id, from.service.withPolledValues(member.row())] as const);
   const rows = members.map(([, member]) => member);
   const selected = members.find(([id]) => id === choices.selected);
@@ -83,9 +83,9 @@ export function pageOf(
     ...header,
     fullContext: context === from.contextLabel ? undefined : visibleLine(context),
     ...counts,
-    members: members.map(([id, member]) => lineOf(id, member, versions, from)),
+    members: members.map(([id, member]) => buildLine(id, member, versions, from)),
     noMembers: noMembersText(object, counts.filter, from.sources),
-    selected: selected && detailsOf(...selected, header.problem, explained, from),
+    selected: selected && buildDetails(...selected, header.problem, explained, from),
     history:
       object.kind === 'StatefulSet'
         ? { timelines: lines, revision: object.status.updateRevision, versions, now }
@@ -113,12 +113,12 @@ function setHeader(set: SetObject, from: PageSources): Header {
   const row = from.service.withPolledValues(setRow(set, from.sources));
   // Most DaemonSets exclude some nodes on purpose, so that is only a fact.
   const explained = explainSet(row, from.sources).filter(
-    ({ cause }) => cause.code !== 'nodes-excluded' || podsOf(row) === 0,
+    ({ cause }) => cause.code !== 'nodes-excluded' || expectedPodCount(row) === 0,
   );
   const [problem, ...others] = explained.map((explanation) =>
     explainedProblem(explanation, row.unready?.isProblem === true, from),
   );
-  const exclusions = row.note && causeOf(row.note);
+  const exclusions = row.note && lookUpCause(row.note);
   const blocked = row.type === 'statefulset' && row.blocked?.starting === false;
   return {
     row,
@@ -142,7 +142,7 @@ function setHeader(set: SetObject, from: PageSources): Header {
 }
 
 function leftClaims(set: SetObject, sources: RowSources): readonly Fact[] {
-  const claims = set.kind === 'StatefulSet' ? ordinalMembersOf(set, sources).retained : [];
+  const claims = set.kind === 'StatefulSet' ? getOrdinalMembers(set, sources).retained : [];
   return fact(l10n.t('Claims of removed pods'), claims.map(({ meta }) => meta.name).join(', '));
 }
 
@@ -164,7 +164,7 @@ function nodeHeader(node: Node, from: PageSources): Header {
       l10n.t('Context {0}', from.contextLabel),
       l10n.t('Created {0}', l10n.t('{0} ago', formatDuration(Math.max(0, now - created)))),
     ].map(visibleLine),
-    problem: cause && { ...textsOf(cause), ...sinceOf(since, now) },
+    problem: cause && { ...causeTexts(cause), ...describeSince(since, now) },
     facts: [
       ...fact(l10n.t('Conditions'), ...readConditions(name, from)),
       ...fact(l10n.t('Taints'), row.taints.join(', ')),
@@ -174,21 +174,21 @@ function nodeHeader(node: Node, from: PageSources): Header {
 }
 
 function nodeCause({ meta, conditions }: Node, row: NodeRow): Cause | undefined {
-  if (row.reason) return causeOf(row.reason);
+  if (row.reason) return lookUpCause(row.reason);
   const { reason = '', message = reason } = conditions.find(({ type }) => type === 'Ready') ?? {};
-  if (!row.ready) return causeOf(found('node-not-ready', { node: meta.name }, message));
-  return row.unschedulable ? causeOf(found('node-cordoned', { node: meta.name })) : undefined;
+  if (!row.ready) return lookUpCause(found('node-not-ready', { node: meta.name }, message));
+  return row.unschedulable ? lookUpCause(found('node-cordoned', { node: meta.name })) : undefined;
 }
 
 function explainedProblem(
-  { cause, podUid = '', logs, culprit, related }: Explanation,
+  { cause, podUid = '', logs, responsibleObject, related }: Explanation,
   isOfPod: boolean,
   from: PageSources,
 ): PageProblem {
   return {
-    ...problemOf(cause, isOfPod ? from.sources.view.pod(podUid) : undefined, from),
+    ...describeProblem(cause, isOfPod ? from.sources.view.pod(podUid) : undefined, from),
     logs: logs.map(visibleLog),
-    culprit,
+    responsibleObject,
     related: related && {
       id: related.row.key,
       name: visible(related.row.set.name),
@@ -201,21 +201,22 @@ function visibleLog({ label, lines }: Fact): Fact {
   return { label: visibleLine(label), lines: lines.map(visibleLine) };
 }
 
-function problemOf(cause: Cause, pod: Pod | undefined, { sources }: PageSources): PageProblem {
+function describeProblem(cause: Cause, pod: Pod | undefined, { sources }: PageSources): PageProblem {
   const { view, now } = sources;
   const own = view.node(pod?.targetNode ?? '');
   const since = pod && notReadySince(pod, own);
   const isOutage = cause.code === 'node-not-ready';
   // The causes of a DaemonSet's pods leave out their node, because their rows are named after it.
   const node = cause.object?.kind === 'Node' ? view.node(cause.object.name) : isOutage ? own : undefined;
-  const evidence = withoutLogError(cause, pod && view.findingsOf(pod.meta.uid));
-  if (!node) return { ...textsOf({ ...cause, evidence }), ...sinceOf(since, now, pod && podText(pod)) };
+  const evidence = withoutLogError(cause, pod && view.podEvidenceOf(pod.meta.uid));
+  if (!node)
+    return { ...causeTexts({ ...cause, evidence }), ...describeSince(since, now, pod && podText(pod)) };
   const shown = (isOutage && nodeCause(node, nodeRow(node, sources))) || cause;
-  return { ...textsOf(shown), ...sinceOf(since, now), node: node.meta.name };
+  return { ...causeTexts(shown), ...describeSince(since, now), node: node.meta.name };
 }
 
 /** The log below the evidence has the error, too. */
-function withoutLogError({ evidence }: Cause, { logs: [log] = [] }: Findings = {}): string {
+function withoutLogError({ evidence }: Cause, { logs: [log] = [] }: PodEvidence = {}): string {
   const error = log?.hasEnded && (log.failure?.line ?? log.error);
   return error ? evidence.replace(`: ${error}`, '') : evidence;
 }
@@ -229,18 +230,18 @@ function notReadySince(pod: Pod, node: Node | undefined): number | undefined {
   return strandedSince(pod, node) ?? (readySince(pod) === undefined ? failedAt(pod) : undefined);
 }
 
-function textsOf({ summary, evidence, remedy }: Cause): PageProblem {
+function causeTexts({ summary, evidence, remedy }: Cause): PageProblem {
   const shown = evidence === summary ? '' : evidence;
   return { summary: visibleLine(summary), evidence: visibleLine(shown), remedy: visibleLine(remedy) };
 }
 
-function sinceOf(since: number | undefined, now: number, member = ''): Pick<PageProblem, 'since'> {
+function describeSince(since: number | undefined, now: number, member = ''): Pick<PageProblem, 'since'> {
   if (since === undefined) return {};
   const values = [timeText(since, 'short'), formatDuration(Math.max(0, now - since))];
   return { since: join(visible(member), l10n.t('Not ready since {0} ({1})', ...values)) };
 }
 
-function candidatesOf(object: SetObject | Node, { sources }: PageSources): readonly Candidate[] {
+function listCandidates(object: SetObject | Node, { sources }: PageSources): readonly Candidate[] {
   if (object.kind === 'Node') {
     return nodePodRows(object.meta.name, sources).map((row) => {
       const { state, reasons, pod } = row;
@@ -257,8 +258,8 @@ function candidatesOf(object: SetObject | Node, { sources }: PageSources): reado
 }
 
 /**
- * Returns one page of members, with problems first. It always includes the selected member. Unless all nodes fit on one page, excluded
- * ones appear only on request.
+ * Returns one page of members, with problems first. It always includes the selected member. Unless all nodes
+ * fit on one page, excluded ones appear only on request.
  */
 function choose(
   all: readonly Candidate[],
@@ -271,7 +272,7 @@ function choose(
   const expected = all.length <= PAGE_SIZE ? all : all.filter(({ state }) => state !== 'excluded');
   const matching = text === '' ? expected : all.filter(matches);
   const rank = (member: Candidate): number =>
-    urgencyOf(member) * WORST_FIRST.length + WORST_FIRST.indexOf(member.state);
+    urgencyRank(member) * WORST_FIRST.length + WORST_FIRST.indexOf(member.state);
   // A few ordinals keep their order, so that lines don't move during a rollout.
   const isOrdered = all.length <= PAGE_SIZE && all[0]?.row().type === 'ordinal';
   const sorted = isOrdered ? matching : matching.toSorted((a, b) => rank(a) - rank(b));
@@ -282,7 +283,7 @@ function choose(
   return { shown, total: expected.length, matching: sorted.length, offset, filter };
 }
 
-function lineOf(
+function buildLine(
   id: string,
   row: PodRow,
   versions: Readonly<Record<string, string>>,
@@ -297,7 +298,7 @@ function lineOf(
     id,
     name: present(row).label,
     ...iconOf(row),
-    state: stateOf(row),
+    state: memberStateText(row),
     cause: cause && visibleLine(cause.summary),
     role: roleText(pod?.role),
     ...(row.type === 'nodePod' ? { namespace: row.pod.ref.namespace } : { node, zone }),
@@ -314,7 +315,7 @@ function lineOf(
 
 /** Returns why a pod is in a state that is no problem, for example why it is waiting. */
 function explanations({ reasons }: PodRow): readonly Cause[] {
-  return reasons.filter(({ type }) => type !== 'startingUp').map(causeOf);
+  return reasons.filter(({ type }) => type !== 'startingUp').map(lookUpCause);
 }
 
 function usageMeters(usage: Usage): Pick<MemberLine, 'cpu' | 'memory'> {
@@ -334,7 +335,7 @@ function volumeMeter(volume: Fullness | undefined): Meter | undefined {
   return { text: `${percent}%`, label: visibleLine(claimUsageText(volume)), percent, isHigh: isFull(volume) };
 }
 
-function detailsOf(
+function buildDetails(
   id: string,
   row: PodRow,
   main: PageProblem | undefined,
@@ -343,7 +344,7 @@ function detailsOf(
 ): MemberDetails {
   const pod = from.sources.view.pod(row.pod?.ref.uid ?? '');
   const cause = rowCause(row);
-  const problem = cause && problemOf(cause, pod, from);
+  const problem = cause && describeProblem(cause, pod, from);
   const isRepeated = problem?.summary === main?.summary && main?.evidence.includes(problem?.evidence ?? '');
   const claims = childRows(row.key, from.sources).flatMap((child) =>
     claimFact(from.service.withPolledValues(child)),
@@ -356,7 +357,7 @@ function detailsOf(
     id,
     problem: isRepeated ? undefined : problem,
     facts: [
-      ...fact(stateOf(row), ...reasons.map(({ evidence }) => evidence)),
+      ...fact(memberStateText(row), ...reasons.map(({ evidence }) => evidence)),
       // The line may show only a part of these names.
       ...fact(l10n.t('Pod'), pod && join(pod.meta.name, pod.nodeName, zone)),
       ...facts,

@@ -2,7 +2,7 @@ import type { Cause } from './cause.ts';
 import { causeTypes } from './table.ts';
 
 /** Another object than the workload that is at fault. */
-export interface Culprit {
+export interface ResponsibleObject {
   /** For example `ResourceQuota compute`. */
   readonly object: string;
   /** The command that changes the object, or else shows it. */
@@ -10,11 +10,11 @@ export interface Culprit {
 }
 
 /** Returns the object that is at fault, if there is one and its names are safe in every shell. */
-export function culpritOf(
+export function findResponsibleObject(
   cause: Cause,
   { context, namespace }: { readonly context: string; readonly namespace: string },
-): Culprit | undefined {
-  const command = causeTypes[cause.code].culprit?.(cause.values, namespace);
+): ResponsibleObject | undefined {
+  const command = causeTypes[cause.code].responsibleObject?.(cause.values, namespace);
   if (!command) return undefined;
   const { kind, name, verb, args = [], isNamespaced } = command;
   const scope = isNamespaced ? ['-n', shellWord(namespace)] : [];

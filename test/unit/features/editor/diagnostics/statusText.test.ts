@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { statusOf, type CheckResult } from '../../../../../src/features/editor/diagnostics/statusWords.ts';
+import {
+  describeCheck,
+  type CheckResult,
+} from '../../../../../src/features/editor/diagnostics/statusText.ts';
 import type { Finding, Severity } from '../../../../../src/manifests/lint/rule.ts';
 
 const words = (
@@ -17,7 +20,7 @@ const words = (
     message: 'x',
     document: 0,
   }));
-  const status = statusOf({
+  const status = describeCheck({
     state,
     findings,
     unfinished,

@@ -85,7 +85,7 @@ export interface TemplateHistory {
 }
 
 /** Data that is read on demand for a pod that isn't ready. Unneeded and unreadable fields are missing. */
-export interface Findings {
+export interface PodEvidence {
   /** The errors of the reads that have failed, by what was wanted, such as `events` or `log`. */
   readonly failedReads?: Readonly<Record<string, string>>;
   /** True if a rolling update has replaced a ready pod with this one. */

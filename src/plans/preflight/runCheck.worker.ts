@@ -6,7 +6,7 @@ import { allItems, ifExists, typedClients } from '../../kube/api/typedClients.ts
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { found } from '../../state/causes/cause.ts';
 import { matchMessage } from '../../state/causes/table.ts';
-import type { Inquiry, Verdict } from '../model/inquiries.ts';
+import type { PreflightCheck, PreflightResult } from '../model/checks.ts';
 import { groupOf, hasType, nameKey, types, hasCustomGroup } from '../model/item.ts';
 import { isUnchecked } from '../model/model.ts';
 import { parseUsage } from '../model/quotaUsage.ts';
@@ -15,28 +15,28 @@ import type { Step } from '../steps/table.worker.ts';
 import type { Snapshot } from './snapshot.worker.ts';
 import { createObject } from '../steps/helpers/requests.worker.ts';
 
-type InquiryOf<T extends Inquiry['type']> = Inquiry & { readonly type: T };
+type CheckOf<T extends PreflightCheck['type']> = PreflightCheck & { readonly type: T };
 
-const UNCHECKED: Verdict = { isUnchecked: true };
+const UNCHECKED: PreflightResult = { isUnchecked: true };
 
 /**
  * Changes nothing. The result is unchecked if `steps` would change it, or the server gives no answer.
  * @throws UserError if the server can't be reached
  */
-export async function verdictOn(
+export async function runCheck(
   snapshot: Snapshot,
-  inquiry: Inquiry,
+  check: PreflightCheck,
   steps: readonly Step[],
-): Promise<Verdict> {
+): Promise<PreflightResult> {
   const changed = steps.filter(changesObject).map(({ object }) => object);
   try {
-    switch (inquiry.type) {
+    switch (check.type) {
       case 'admission':
-        return changed.some(affectsAdmission) ? UNCHECKED : await askAdmission(snapshot, inquiry);
+        return changed.some(affectsAdmission) ? UNCHECKED : await askAdmission(snapshot, check);
       case 'storageClass':
-        return changed.some(providesStorage) ? {} : await checkStorageClass(snapshot, inquiry);
+        return changed.some(providesStorage) ? {} : await checkStorageClass(snapshot, check);
       case 'reference':
-        return await checkReference(snapshot, inquiry, steps.filter(changesObject));
+        return await checkReference(snapshot, check, steps.filter(changesObject));
       case 'nodes':
         await snapshot.loadNodes();
         return snapshot.hasAllNodes ? {} : { ...UNCHECKED, missingPermission: 'list nodes' };
@@ -78,8 +78,8 @@ function missingPermission(error: unknown): string | undefined {
 
 async function askAdmission(
   snapshot: Snapshot,
-  { objectType, object }: InquiryOf<'admission'>,
-): Promise<Verdict> {
+  { objectType, object }: CheckOf<'admission'>,
+): Promise<PreflightResult> {
   const { name = '', namespace } = object.metadata ?? {};
   const options = { signal: snapshot.signal, multiplexed: true };
   const create = (asName: string) => {
@@ -91,7 +91,7 @@ async function askAdmission(
     return { admitted: await create(name) };
   } catch (error) {
     if (!(error instanceof ApiError) || missingPermission(error)) throw error;
-    if (error.reason !== 'AlreadyExists') return rejectionOf(snapshot, error, namespace);
+    if (error.reason !== 'AlreadyExists') return parseRejection(snapshot, error, namespace);
   }
   // Admission runs before the name check, so it has passed. Another name shows what it adds.
   try {
@@ -105,17 +105,17 @@ async function askAdmission(
 const EXCEEDED = /exceeded quota: ([\w.-]+), requested: (\S+), used: (\S+), limited: (\S+)$/;
 
 /** @throws the error if it isn't a lasting rejection */
-function rejectionOf(snapshot: Snapshot, error: ApiError, namespace: string | undefined): Verdict {
+function parseRejection(snapshot: Snapshot, error: ApiError, namespace: string | undefined): PreflightResult {
   const message = error.body?.message ?? '';
   const [, name, requested, used, hard] = EXCEEDED.exec(message) ?? [];
   // Quotas come last in admission, and still count the pods that will be gone. So the simulation decides.
   if (name !== undefined) {
     if (isUnchecked(snapshot, types.Quota, namespace)) {
       const metadata = { namespace, name, uid: `assumed-${namespace}/${name}` };
-      const [spec, status] = [{ hard: amountsOf(hard) }, { used: amountsOf(used) }];
+      const [spec, status] = [{ hard: parseAmounts(hard) }, { used: parseAmounts(used) }];
       snapshot.include(types.Quota, { metadata, spec, status });
     }
-    return { requested: parseUsage(amountsOf(requested)) };
+    return { requested: parseUsage(parseAmounts(requested)) };
   }
   const masked = maskCredentials(message);
   const match = matchMessage('admission', masked);
@@ -125,15 +125,15 @@ function rejectionOf(snapshot: Snapshot, error: ApiError, namespace: string | un
 }
 
 /** Parses `pods=1,requests.cpu=2`. */
-function amountsOf(text = ''): Readonly<Record<string, string>> {
+function parseAmounts(text = ''): Readonly<Record<string, string>> {
   return Object.fromEntries(text.split(',').map((pair) => pair.split('=') as [string, string]));
 }
 
 /** Without a provisioner, a claim needs an available volume of its class. Ignores size and labels. */
 async function checkStorageClass(
   { client, signal }: Snapshot,
-  { name }: InquiryOf<'storageClass'>,
-): Promise<Verdict> {
+  { name }: CheckOf<'storageClass'>,
+): Promise<PreflightResult> {
   const { core, storage } = await typedClients(client, { signal });
   const storageClass = name ? await ifExists(storage.readStorageClass({ name })) : undefined;
   if (storageClass && storageClass.provisioner !== 'kubernetes.io/no-provisioner') return {};
@@ -149,9 +149,9 @@ async function checkStorageClass(
 /** Loads the objects' names, and checks the key. The simulation decides whether the object exists. */
 async function checkReference(
   snapshot: Snapshot,
-  { namespace, reference }: InquiryOf<'reference'>,
+  { namespace, reference }: CheckOf<'reference'>,
   steps: readonly Step[],
-): Promise<Verdict> {
+): Promise<PreflightResult> {
   const { kind, name, key } = reference;
   const type = types[kind];
   const object = { ...type, namespace, name };

@@ -50,7 +50,7 @@ const mainFields: Readonly<Record<string, string>> = {
 };
 
 /** Returns fixes that convert a value to the expected type, if the author's intent is clear. */
-export function fitFixes(text: string, mismatch: Mismatch): readonly Fix[] {
+export function conversionFixes(text: string, mismatch: Mismatch): readonly Fix[] {
   const { node, expected } = mismatch;
   if (node.type === 'scalar') return scalarFixes(text, node, mismatch);
   if (expected === 'list' && node.type === 'map') return mapToList(text, node, mismatch);
@@ -65,12 +65,12 @@ function scalarFixes(text: string, node: ScalarNode, { expected, field, typed }:
   }
   if (expected === 'map') return namedFix(text, node, mainFields[field.type], typed.node);
   if (expected !== 'integer' || typeof node.value !== 'string') return [];
-  const seconds = /Seconds$/.test(field.name) ? secondsOf(node.value) : undefined;
+  const seconds = /Seconds$/.test(field.name) ? parseSeconds(node.value) : undefined;
   return seconds === undefined ? [] : [{ ...replaceWith(node.range, String(seconds)), safe: true }];
 }
 
 /** Converts `30s`, `2m` or `1h` to seconds. */
-function secondsOf(text: string): number | undefined {
+function parseSeconds(text: string): number | undefined {
   const [, number, unit] = /^([0-9]{1,6}) *([smh])$/.exec(text) ?? [];
   return number === undefined ? undefined : Number(number) * (unit === 'h' ? 3600 : unit === 'm' ? 60 : 1);
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Occupant } from '../../../../src/features/forward/types.ts';
+import type { TargetPod } from '../../../../src/features/forward/types.ts';
 import type { Member } from '../../../../src/state/members/member.ts';
 import type { DaemonSet, Pod, StatefulSet } from '../../../../src/state/objects/objects.ts';
-import { occupantAt } from '../../../../src/features/forward/forwardsHost.worker.ts';
+import { findTargetPod } from '../../../../src/features/forward/forwardsHost.worker.ts';
 import type { ResourceName } from '../../../../src/state/store/resources.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
@@ -15,14 +15,14 @@ function at(
   pods: readonly Pod[],
   set?: StatefulSet | DaemonSet,
   store = new Store('c'),
-): Occupant | undefined {
+): TargetPod | undefined {
   const put = (resource: ResourceName, object: Pod | StatefulSet | DaemonSet): void =>
     store.apply(resource, resource, { type: 'put', object });
   if (set) put(set.kind === 'StatefulSet' ? 'statefulsets' : 'daemonsets', set);
   for (const one of pods) put('pods', one);
   const session = { store, listed: () => true } as unknown as Session;
   const identity = { context: 'c', namespace: 'shop', remotePort: 80, member: member as Member };
-  return occupantAt(session, identity, NOW);
+  return findTargetPod(session, identity, NOW);
 }
 
 const ordinal = { type: 'ordinal', set: 'web', ordinal: 0 } as const;

@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { withDoubt } from '../../manifests/lint/rule.ts';
+import { withUncertainty } from '../../manifests/lint/rule.ts';
 import { nodeAt } from '../../manifests/yaml/locate.ts';
 import { at, scalarsIn, stringAt } from '../../manifests/yaml/nodes.ts';
 import type { TracedFinding } from '../output.ts';
-import type { Gap } from '../protocol.ts';
+import type { SkippedSource } from '../protocol.ts';
 import { rootOf, type SourceLocation } from '../trace.ts';
 import { dependenciesIn } from './dependencies.ts';
 import type { ChartTracer } from './traceChart.ts';
 
 /** The use of a chart by an object such as a HelmRelease, or by a values file. */
-export interface ChartUse extends Pick<Gap, 'owner'> {
+export interface ChartUse extends Pick<SkippedSource, 'owner'> {
   readonly name: string;
   /** The line that names the chart. */
   readonly at: SourceLocation;
@@ -25,7 +25,7 @@ const MISSING_VALUE = /missing propert|is required|got null|min[A-Z]\w{1,9}: got
 const REQUEST = /\b(?:requir|missing|set\b|provid|specif|suppl|defin|empty|mandatory)/i;
 
 /** Finds the reasons why an error may not occur when a chart is really installed. Each is a sentence. */
-export class ChartDoubts {
+export class ChartUncertainties {
   /** The keys of values to which a missing dependency would add defaults. */
   readonly unknownKeys: readonly string[];
   /** True if the named templates of a dependency are missing, or come from another version. */
@@ -70,16 +70,16 @@ export class ChartDoubts {
     if (code.endsWith('-password-missing') && this.#hasOnlyDefaults)
       return l10n.t('The chart may expect a values file that sets this.');
     if (layer || !rendered) return undefined;
-    const words = this.#tracer.templates.wordsOf(this.#tracer.linesAt(rendered.range.start));
+    const words = this.#tracer.templates.collectWords(this.#tracer.linesAt(rendered.range.start));
     return this.#aboutDependencies((key) => words.has(key));
   }
 
   /** Lowers the severity of Helm's error if the chart may be right. */
   judged(failure: TracedFinding): TracedFinding {
     if (this.asksForValue(failure)) return { ...failure, severity: 'hint' };
-    const doubted = withDoubt(failure, this.#aboutFailure(failure));
+    const uncertain = withUncertainty(failure, this.#aboutFailure(failure));
     const mayAsk = this.#lacksValues && this.#error.includes('execution error at');
-    return mayAsk ? { ...doubted, severity: 'info' } : doubted;
+    return mayAsk ? { ...uncertain, severity: 'info' } : uncertain;
   }
 
   /** Returns the path of the value that `required` or the schema asks for, or an empty text. */

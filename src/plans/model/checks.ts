@@ -5,7 +5,7 @@ import type { Type } from './item.ts';
 import type { Usage } from './quotaUsage.ts';
 
 /** Something that a simulation must know about a new pod or claim, and that only the server can tell. */
-export type Inquiry =
+export type PreflightCheck =
   /** Does admission accept this object? */
   | { readonly type: 'admission'; readonly objectType: Type; readonly object: RawObject }
   /** Can a claim of this class get a volume? */
@@ -15,7 +15,7 @@ export type Inquiry =
   | { readonly type: 'nodes' };
 
 /** The server's answer to a check. It is empty if nothing stands in the way. */
-export interface Verdict {
+export interface PreflightResult {
   readonly obstacle?: Reason;
   /** The object as the server would store it. */
   readonly admitted?: RawObject;
@@ -29,7 +29,7 @@ export interface Verdict {
 }
 
 /** Why a new pod won't exist or won't start. */
-export interface Blockage {
+export interface Obstacle {
   readonly reason: Reason;
   /** Set if this wasn't checked, but is expected because the pod with this name fails that way. */
   readonly peer?: string;

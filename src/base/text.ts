@@ -86,7 +86,7 @@ export function trimEnd(text: string, characters: string): string {
 
 /** Returns an expression that matches `word` as a whole word. `also` has further word characters. */
 export function wholeWord(word: string, also: '' | '.-' = ''): RegExp {
-  // eslint-disable-next-line no-restricted-globals -- the only place that builds an expression from arbitrary text
+  // eslint-disable-next-line no-restricted-globals -- the only place that builds a RegExp from any text
   return new RegExp(`(?<![\\w${also}])${word.replace(/\W/g, '\\$&')}(?![\\w${also}])`);
 }
 

@@ -82,7 +82,7 @@ export class Forward extends LocalPort {
   /** Opens the local port. @throws UserError (`port-taken`, `invalid`), after which the forward is closed */
   async start(): Promise<void> {
     const { remotePort } = this.identity;
-    const target = { remotePort, occupancy: this.#targetSelector, carriers: this.#carriers };
+    const target = { remotePort, targetSelector: this.#targetSelector, carriers: this.#carriers };
     try {
       const listener = await this.listen((socket) => this.connect(socket, target));
       this.#conflict = this.#conflictOf(listener);

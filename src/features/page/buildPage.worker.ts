@@ -335,6 +335,11 @@ function volumeMeter(volume: Fullness | undefined): Meter | undefined {
   return { text: `${percent}%`, label: visibleLine(claimUsageText(volume)), percent, isHigh: isFull(volume) };
 }
 
+function repeats(problem: PageProblem | undefined, main: PageProblem | undefined): boolean {
+  if (!problem || !main) return false;
+  return problem.summary === main.summary && main.evidence.includes(problem.evidence);
+}
+
 function buildDetails(
   id: string,
   row: PodRow,
@@ -345,7 +350,6 @@ function buildDetails(
   const pod = from.sources.view.pod(row.pod?.ref.uid ?? '');
   const cause = rowCause(row);
   const problem = cause && describeProblem(cause, pod, from);
-  const isRepeated = problem?.summary === main?.summary && main?.evidence.includes(problem?.evidence ?? '');
   const claims = childRows(row.key, from.sources).flatMap((child) =>
     claimFact(from.service.withPolledValues(child)),
   );
@@ -355,7 +359,7 @@ function buildDetails(
   const reasons = cause ? [] : explanations(row);
   return {
     id,
-    problem: isRepeated ? undefined : problem,
+    problem: repeats(problem, main) ? undefined : problem,
     facts: [
       ...fact(memberStateText(row), ...reasons.map(({ evidence }) => evidence)),
       // The line may show only a part of these names.

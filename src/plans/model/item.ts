@@ -167,6 +167,8 @@ export function createItem(itemType: Type, raw: RawObject): SimulatedObject {
   return { ...item, raw: { ...raw, apiVersion: item.apiVersion, kind: item.kind } };
 }
 
+const hasEnded = (phase: string | undefined): boolean => phase === 'Failed' || phase === 'Succeeded';
+
 function podItem(item: SimulatedObject, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
   const { nodeName, terminationGracePeriodSeconds: seconds } = spec;
   const ready = status.conditions?.find(({ type }) => type === 'Ready') ?? {};
@@ -179,7 +181,7 @@ function podItem(item: SimulatedObject, { metadata, spec = {}, status = {} }: Js
     claims: isHelperName(item.name) ? [] : claimsOfPod(item.name, spec),
     ephemeralClaims: ephemeralClaimsOfPod(item.name, spec),
     generation: metadata?.generation ?? 0,
-    hasEnded: status.phase === 'Failed' || status.phase === 'Succeeded',
+    hasEnded: hasEnded(status.phase),
     // Protobuf lists omit zeros.
     hasGracePeriod: Boolean(item.isTerminating ? metadata?.deletionGracePeriodSeconds : seconds),
     isScheduled: Boolean(nodeName),

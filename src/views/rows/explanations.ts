@@ -35,7 +35,7 @@ export function explainSet(row: SetRow, sources: RowSources): readonly Explanati
     ...podCause,
     cause: withConfigMaps(podCause, sources),
     logs: quotedLogs(podCause.podUid, sources),
-    culprit: findResponsibleObject(podCause.cause, row.set),
+    responsibleObject: findResponsibleObject(podCause.cause, row.set),
     related: relatedSet(podCause.podUid, sources),
   }));
 }

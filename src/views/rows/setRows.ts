@@ -284,7 +284,7 @@ function daemonSetRow(set: DaemonSet, sources: RowSources): [DaemonSetRow, reado
   const ref = setRef(set, sources.view);
   const found = isStatusEnough(set, sources) ? undefined : getNodeMembers(set, sources);
   const { desired, current, updated } = set.status;
-  const members = found?.members.concat(found.surging) ?? [];
+  const members = found ? [...found.members, ...found.surging] : [];
   const note = found && exclusionReason(found);
   const row: DaemonSetRow = {
     type: 'daemonset',

@@ -220,9 +220,9 @@ function setText(row: SetRow): RowText {
   const blocked = blockedText(row, problem);
   const progress = progressText(row);
   const others = unready?.otherProblems ?? [];
-  const moreCauses = [...others.map(({ reason }) => reason), ...(row.problem ? [row.problem] : [])].map(
-    causeText,
-  );
+  const moreCauses = [...others.map(({ reason }) => reason), row.problem]
+    .filter((reason) => reason !== undefined)
+    .map(causeText);
   const plain = {
     noun: set.kind,
     label: set.name,

@@ -163,13 +163,7 @@ describe('how full volumes are', { skip }, () => {
         const row = await rowOf(worker, label, (one) => rowCause(one) !== undefined);
         const { code, command, object } = rowCause(row) ?? {};
         assert.deepEqual(
-          [
-            code,
-            command,
-            object?.name,
-            present(row).icon,
-            present(row).description.split(' · ')[label === set ? 1 : 0],
-          ],
+          [code, command, object?.name, present(row).icon, present(row).description.split(' · ')[0]],
           ['volume-full', 'growVolumes', `data-${set}-0`, 'warning', summary],
         );
       }

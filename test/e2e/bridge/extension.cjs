@@ -8,7 +8,7 @@ exports.activate = () => {
   const socket = connect(process.env.KUBESETS_BRIDGE);
   const connection = createMessageConnection(socket, socket);
   connection.onRequest('run', async ({ source, args }) => {
-    // VS Code answers in order, so afterwards, all earlier keystrokes and clicks have arrived in this process.
+    // VS Code answers in order, so afterwards, all earlier keystrokes and clicks have arrived here.
     await vscode.commands.executeCommand('noop');
     return { result: await runInThisContext(`(${source})`)(vscode, ...args) };
   });

@@ -43,7 +43,8 @@ async function create(_name, file) {
   return new Logger(file);
 }
 
-// Assign exports one by one: VS Code imports this as an ES module, which only has the names that can be found in such assignments.
+// Assign exports one by one: VS Code imports this as an ES module, which only has the names that can be
+// found in such assignments.
 exports.version = 1;
 exports.Logger = class extends Logger {
   constructor(_type, _name, file) {

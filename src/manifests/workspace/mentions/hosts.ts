@@ -83,13 +83,15 @@ function splitLabels(match: RegExpExecArray, start: number, behind: string): rea
   return labels;
 }
 
+const setName = (pod: Label | undefined): string | undefined => /^(.+)-\d+$/.exec(pod?.text ?? '')?.[1];
+
 /** Adds the names in `db-0.db`, `db.shop.svc` or `db-0.db.shop.svc.cluster.local`. */
 function dotted(into: Collector, item: SeqItem, labels: readonly Label[]): void {
   const host = parseHost(labels);
   const named = host?.named;
   if (!host || named?.text === undefined) return;
   const { pod, space } = host;
-  const set = /^(.+)-\d+$/.exec(pod?.text ?? '')?.[1];
+  const set = setName(pod);
   if (host.short && set === undefined && !isOwnPod(into, pod, named.text)) return;
   const condition = set === undefined ? undefined : { set, service: named.text };
   const namespace = space?.text ?? into.object.namespace;

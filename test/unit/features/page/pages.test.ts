@@ -173,7 +173,7 @@ test('Uncordon is the remedy only for a node that is ready', async (t) => {
 test('a webview can copy only a kubectl command that its page offers', async (t) => {
   const { send, push } = await open(t);
   const write = t.mock.method(vscode.env.clipboard, 'writeText');
-  push(row, { name: 'web', problem: { culprit: { kubectl: 'kubectl get secrets' } } });
+  push(row, { name: 'web', problem: { responsibleObject: { kubectl: 'kubectl get secrets' } } });
   for (const kubectl of ['rm -r ~', 'kubectl get secrets']) await send({ type: 'copyKubectl', kubectl });
   assert.deepEqual(
     write.mock.calls.map((call) => call.arguments),

@@ -11,7 +11,7 @@ test('npm start says what is missing before it builds anything', (t) => {
   const clone = mkdtempSync(join(tmpdir(), 'kube-sets-clone-'));
   t.after(() => rmSync(clone, { recursive: true, force: true }));
   const filter = (path: string): boolean => basename(path) !== 'node_modules';
-  for (const name of ['dev', 'scripts', 'src', 'package.json'])
+  for (const name of ['dev', 'scripts', 'src', 'package.json', 'README.md'])
     cpSync(join(root, name), join(clone, name), { recursive: true, filter });
   symlinkSync(join(root, 'node_modules'), join(clone, 'node_modules'), 'junction');
 

@@ -11,7 +11,7 @@ import { NOW, ago, claim, node, pod, statefulSet, warning, type PodOptions } fro
 interface Situation {
   readonly pod: PodOptions;
   readonly warnings?: readonly Warning[];
-  readonly findings?: PodEvidence;
+  readonly evidence?: PodEvidence;
   readonly node?: Node;
 }
 
@@ -25,7 +25,7 @@ function problemOf(situation: Situation): string | undefined {
       node: () => situation.node ?? node('n1'),
       claim: (_, name) => claim(name, { phase: 'Pending' }),
       warningsOf: (uid) => (uid === 'web-0' ? (situation.warnings ?? []) : []),
-      podEvidenceOf: () => situation.findings,
+      podEvidenceOf: () => situation.evidence,
     },
     NOW,
   );
@@ -53,13 +53,13 @@ const unschedulable = (minutes: number, message: string): PodOptions => ({
  */
 const STATES: Readonly<Record<string, readonly [(minutes: number) => Situation, number, number, string]>> = {
   'a slow image pull': [
-    (minutes) => ({ pod: pending(minutes), findings: { progress: [event('Pulling', minutes)] } }),
+    (minutes) => ({ pod: pending(minutes), evidence: { progress: [event('Pulling', minutes)] } }),
     25,
     35,
     'pull-slow',
   ],
   'a pod without containers': [
-    (minutes) => ({ pod: pending(minutes), findings: { progress: [] } }),
+    (minutes) => ({ pod: pending(minutes), evidence: { progress: [] } }),
     4,
     6,
     'creation-slow',
@@ -70,7 +70,7 @@ const STATES: Readonly<Record<string, readonly [(minutes: number) => Situation, 
       pod: pending(minutes, {
         initContainerStatuses: [{ name: 'restore', state: { running: { startedAt: ago(minutes * 60) } } }],
       }),
-      findings: { usualInit: { restore: 40 * 60_000 } },
+      evidence: { usualInit: { restore: 40 * 60_000 } },
     }),
     70,
     90,
@@ -85,14 +85,14 @@ const STATES: Readonly<Record<string, readonly [(minutes: number) => Situation, 
         ),
         claims: ['data'],
       },
-      findings: { provisioners: { data: { name: 'disk.example.com', hasAnswered: true } } },
+      evidence: { provisioners: { data: { name: 'disk.example.com', hasAnswered: true } } },
     }),
     9,
     11,
     'provisioner-silent',
   ],
   'a pod without an answer from its scheduler': [
-    (minutes) => ({ pod: { ...pending(minutes), node: '' }, findings: { schedulerName: 'other' } }),
+    (minutes) => ({ pod: { ...pending(minutes), node: '' }, evidence: { schedulerName: 'other' } }),
     0.5,
     2,
     'scheduler-silent',
@@ -102,7 +102,7 @@ const STATES: Readonly<Record<string, readonly [(minutes: number) => Situation, 
       const scaleUp = event('TriggeredScaleUp', minutes);
       return {
         pod: unschedulable(minutes, '0/1 nodes are available: 1 Insufficient cpu.'),
-        findings: { progress: [{ ...scaleUp, meta: { ...scaleUp.meta, created: scaleUp.last } }] },
+        evidence: { progress: [{ ...scaleUp, meta: { ...scaleUp.meta, created: scaleUp.last } }] },
       };
     },
     4,
@@ -142,7 +142,7 @@ test('only a warning about the step that the pod is stuck on counts', () => {
   const attach = event('FailedAttachVolume', 3, 'Multi-Attach error for volume "a"');
   const harmless = event('DNSConfigForming', 0);
   const stuck = (warnings: readonly Warning[], ...progress: readonly Warning[]) =>
-    problemOf({ pod: pending(4), warnings, findings: { progress } });
+    problemOf({ pod: pending(4), warnings, evidence: { progress } });
   assert.equal(stuck([attach, harmless]), 'volume-attached-elsewhere');
   assert.equal(stuck([attach, harmless], event('SuccessfulAttachVolume', 2)), undefined);
   assert.equal(stuck([attach, event('FailedMount', 1, 'secret "tls" not found')]), 'object-missing');

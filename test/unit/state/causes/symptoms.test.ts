@@ -59,7 +59,7 @@ function causesOf(example: Case, name = 'main'): readonly Cause[] {
   const sources = {
     claim: () => undefined,
     warningsOf: () => (probe ? [trimWarning(event)] : []),
-    findingsOf: () => ({ logs, lint: { generation: 1, mistakes } }),
+    podEvidenceOf: () => ({ logs, lint: { generation: 1, mistakes } }),
   };
   return phases.map((phase) => {
     const pod = trimPod({

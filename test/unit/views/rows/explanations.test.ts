@@ -16,19 +16,19 @@ import { ago, daemonSet, node, NOW, pod, rowSources, statefulSet, warning } from
 
 interface World {
   readonly nodes?: readonly Node[];
-  /** The warnings and findings of every pod. */
+  /** The warnings and evidence of every pod. */
   readonly warnings?: readonly Warning[];
-  readonly findings?: PodEvidence;
+  readonly evidence?: PodEvidence;
   readonly history?: TemplateHistory;
   readonly minutesLater?: number;
 }
 
 function explain(set: SetObject, pods: readonly Pod[], world: World = {}) {
-  const { nodes = [node('n1')], warnings = [], findings = {}, history, minutesLater = 0 } = world;
+  const { nodes = [node('n1')], warnings = [], evidence = {}, history, minutesLater = 0 } = world;
   const objects = { [`${set.kind.toLowerCase()}s`]: [set], pods, nodes };
   const sources = rowSources(objects, { now: NOW + minutesLater * 60_000 });
   const store = sources.view as Store;
-  for (const { meta } of pods) store.setWarnings(meta.uid, warnings, findings);
+  for (const { meta } of pods) store.setWarnings(meta.uid, warnings, evidence);
   if (history) store.setHistory(set, history);
   const row = setRow(set, sources);
   const causes = explainSet(row, sources).map(({ cause }) => cause);
@@ -64,7 +64,7 @@ describe('a container whose liveness probe needs 30 s to fail', () => {
       spec: { containers: [{ name: 'main', livenessProbe: {} }] },
       status: options.status,
     });
-    return explain(web, [pod('web-0', web, options)], { warnings, findings: { checks, progress } }).cause;
+    return explain(web, [pod('web-0', web, options)], { warnings, evidence: { checks, progress } }).cause;
   }
   const killing = (minutes: number) =>
     event('Killing', 'Container main failed liveness probe, will be restarted', minutes);
@@ -125,32 +125,32 @@ test('an old exit gives way to the readiness probe', () => {
 });
 
 describe('a read that has failed', () => {
-  const findings = { failedReads: { events: 'Timed out.' } };
+  const evidence = { failedReads: { events: 'Timed out.' } };
 
   test('replaces a cause that only follows from a lack of evidence', () => {
     const summary = (exitCode: number, world: World) =>
       explain(web, [pod('web-0', web, crashing(exitCode))], world).cause?.summary;
-    assert.equal(summary(1, { findings: logOf('Starting', true) }), 'Exit code 1');
+    assert.equal(summary(1, { evidence: logOf('Starting', true) }), 'Exit code 1');
     assert.equal(
-      summary(1, { findings: { failedReads: { log: 'Gone.' } } }),
+      summary(1, { evidence: { failedReads: { log: 'Gone.' } } }),
       "Exit code 1; the log couldn't be read",
     );
-    assert.equal(summary(137, { findings }), "Killed by SIGKILL (exit code 137); events couldn't be read");
+    assert.equal(summary(137, { evidence }), "Killed by SIGKILL (exit code 137); events couldn't be read");
     assert.equal(
-      summary(1, { findings: { ...findings, ...logOf('FATAL: oops', true) } }),
+      summary(1, { evidence: { ...evidence, ...logOf('FATAL: oops', true) } }),
       'oops (exit code 1)',
     );
   });
 
   test("isn't progress once a pod should have started", () => {
     const verdict = (created: number) =>
-      explain(web, [pod('web-0', web, { phase: 'Pending', created })], { findings }).verdict;
+      explain(web, [pod('web-0', web, { phase: 'Pending', created })], { evidence }).verdict;
     assert.deepEqual([10, 720].map(verdict), ['progressing', 'error read-failed']);
   });
 });
 
 test('a log with progress ends the alarm only during the first start', () => {
-  const findings = logOf('Loading segment 1 of 9\nLoading segment 2 of 9\nLoading segment 3 of 9');
+  const evidence = logOf('Loading segment 1 of 9\nLoading segment 2 of 9\nLoading segment 3 of 9');
   const verdict = (unreadyFor: number, restartCount: number, world: World) => {
     const container = {
       name: 'main',
@@ -161,8 +161,8 @@ test('a log with progress ends the alarm only during the first start', () => {
     const options = { ready: false, readyFor: unreadyFor, status: { containerStatuses: [container] } };
     return explain(web, [pod('web-0', web, options)], world).verdict;
   };
-  assert.equal(verdict(605, 0, { findings }), 'progressing still-starting');
-  for (const other of [verdict(100, 0, { findings }), verdict(605, 1, { findings }), verdict(605, 0, {})])
+  assert.equal(verdict(605, 0, { evidence }), 'progressing still-starting');
+  for (const other of [verdict(100, 0, { evidence }), verdict(605, 1, { evidence }), verdict(605, 0, {})])
     assert.equal(other, 'error container-not-ready');
 });
 
@@ -171,7 +171,7 @@ test('names a preStop hook after five minutes, with the end of the grace period'
   const after = (minutesLater: number, lifecycle: object) => {
     const checks = containerChecks({ spec: { containers: [{ name: 'main', lifecycle }] } });
     return explain(web, [{ ...pod('web-0', web, { deleting: true }), deletion }], {
-      findings: { checks },
+      evidence: { checks },
       minutesLater,
     });
   };
@@ -200,7 +200,7 @@ test('gives the same advice in every phase of a crash loop', () => {
   const warnings = [event('Unhealthy', 'Liveness probe failed: down', 0)];
   for (const seen of [
     remedies(137, { warnings }),
-    remedies(1, { findings: logOf('ERROR failed to join', true) }),
+    remedies(1, { evidence: logOf('ERROR failed to join', true) }),
   ]) {
     assert.equal(seen.length, 1, seen.join('\n'));
     assert.match(seen[0] ?? '', /Parallel/);
@@ -232,14 +232,14 @@ test('points to the last change if the crashing pod has completed its rollout', 
 test('names the ConfigMaps of a container that crashes for an unknown reason', () => {
   const envFrom = ['settings', 'kube-root-ca.crt'].map((name) => ({ configMapRef: { name } }));
   const checks = containerChecks({ spec: { containers: [{ name: 'main', envFrom }] } });
-  const { cause } = explain(web, [pod('web-0', web, crashing(1))], { findings: { checks } });
+  const { cause } = explain(web, [pod('web-0', web, crashing(1))], { evidence: { checks } });
   assert.match(cause?.remedy ?? '', /reads ConfigMap settings\.$/);
 });
 
 test('an init container is only a warning after hours if it logs progress', () => {
   const status = { initContainerStatuses: [{ name: 'main', state: { running: { startedAt: ago(60) } } }] };
   const after = (minutesLater: number, log: string) =>
-    explain(web, [pod('web-0', web, { phase: 'Pending', status })], { findings: logOf(log), minutesLater })
+    explain(web, [pod('web-0', web, { phase: 'Pending', status })], { evidence: logOf(log), minutesLater })
       .verdict;
   assert.equal(after(5, '1 of 9\n2 of 9'), 'progressing starting');
   assert.equal(after(180, '1 of 9\n2 of 9'), 'warning init-busy');
@@ -250,8 +250,8 @@ test('an init container is only a warning after hours if it logs progress', () =
 test('a postStart hook that hangs is named, and still suspected when the events have expired', () => {
   const checks = { main: { hasPreStop: false, configMaps: [], hasPostStart: true } };
   const after = (minutesLater: number, ...reasons: readonly string[]) => {
-    const findings = { checks, progress: reasons.map((reason) => event(reason, '', 0)) };
-    return explain(web, [pod('web-0', web, { phase: 'Pending' })], { findings, minutesLater }).verdict;
+    const evidence = { checks, progress: reasons.map((reason) => event(reason, '', 0)) };
+    return explain(web, [pod('web-0', web, { phase: 'Pending' })], { evidence, minutesLater }).verdict;
   };
   assert.deepEqual(
     [after(1, 'Started'), after(6, 'Started'), after(6, 'Pulling'), after(90)],
@@ -262,7 +262,7 @@ test('a postStart hook that hangs is named, and still suspected when the events 
 test('a deadlock needs OrderedReady, and a log that waits for a peer without another error', () => {
   const causeWith = (log: string, podManagementPolicy?: string) => {
     const set = statefulSet({ spec: { replicas: 3, podManagementPolicy } });
-    return explain(set, [pod('web-0', set, { ready: false })], { findings: logOf(log) }).cause;
+    return explain(set, [pod('web-0', set, { ready: false })], { evidence: logOf(log) }).cause;
   };
   const wait = 'java.net.UnknownHostException: web-2.web.shop.svc';
   for (const log of [wait, 'Waiting for 2 more peers'])
@@ -374,13 +374,13 @@ describe('a pod that is ready but not available', () => {
   });
 
   test('flaps only if its probe fails often, but not all the time', () => {
-    const findings = {
+    const evidence = {
       checks: containerChecks({ spec: { containers: [{ name: 'main', readinessProbe: {} }] } }),
     };
     const failure = event('Unhealthy', 'Readiness probe failed', 1);
     const withFailuresPerHour = (count: number) =>
       verdictOf(10, {
-        findings,
+        evidence,
         warnings: [{ ...failure, count, meta: { ...failure.meta, created: NOW - 3_600_000 } }],
       });
     assert.deepEqual([9, 90, 355].map(withFailuresPerHour), [

@@ -114,14 +114,14 @@ function update({ name, replicas, start, first, last }: Numbers, { spec }: SetVi
   }
   const partition = integerIn(mapAt(spec, 'updateStrategy', 'rollingUpdate'), 'partition', 0);
   if (partition === undefined) return undefined;
-  const end = start + replicas;
-  if (partition >= end) {
+  // The partition counts from `ordinals.start` (`stateful_set_control.go`).
+  if (partition >= replicas) {
     return l10n.t(
       'No pod gets a new revision, because all ordinals are below the partition. The last pod is {0}.',
       last,
     );
   }
-  if (partition <= start) {
+  if (partition <= 0) {
     return replicas === 1
       ? l10n.t('An update re-creates {0}. No pod is available until the new one is ready.', first)
       : l10n.t(
@@ -130,8 +130,8 @@ function update({ name, replicas, start, first, last }: Numbers, { spec }: SetVi
           first,
         );
   }
-  const from = code(podName(name, partition));
-  return partition === end - 1
+  const from = code(podName(name, start + partition));
+  return partition === replicas - 1
     ? l10n.t('Only {0} gets a new revision. The other pods keep the old one.', from)
     : l10n.t(
         'Only the pods from {1} down to {0} get a new revision. The other pods keep the old one.',

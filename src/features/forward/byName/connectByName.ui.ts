@@ -49,7 +49,7 @@ async function explain(row: NamesRow): Promise<void> {
  */
 export async function openNamesTerminal(deps: Deps, clicked?: unknown, selected?: unknown): Promise<void> {
   const { worker } = deps;
-  const row = rowsOf(clicked, selected).find((one) => one.type === 'names');
+  const row = rowsOf(clicked, selected).find((candidate) => candidate.type === 'names');
   if (!row) return;
   const { username, password } = await worker.request(nameRequests.credentials, { id: row.id });
   const at = `${username}:${password}@127.0.0.1:${row.localPort}`;

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { scalarAt, mapAt } from '../../yaml/nodes.ts';
+import { scalarAt } from '../../yaml/nodes.ts';
 import {
   addressFault,
   isWithin,
@@ -10,7 +10,7 @@ import {
   strictSince,
 } from '../formats/address.ts';
 import { asName, subdomainFault, asPort, labelFault, portFault } from '../formats/names.ts';
-import { given, textIn, integerIn, lengthIn } from '../given.ts';
+import { given, textIn, integerIn } from '../given.ts';
 import { type Typed, within } from '../typed.ts';
 import type { Constraint } from './constraint.ts';
 import { labelKeyFault } from '../formats/labels.ts';
@@ -244,17 +244,6 @@ export const serviceConstraints: readonly Constraint[] = [
     field,
     forbids: { type: ['ExternalName'] },
   })),
-  {
-    type: 'ObjectMeta',
-    fields: ['annotations.service.beta.kubernetes.io/load-balancer-source-ranges'],
-    format: () => l10n.t('it requires {0}', 'type: LoadBalancer'),
-    empty: true,
-    when: ({ owner }) => {
-      const spec = owner?.type === 'Service' ? mapAt(owner.node, 'spec') : undefined;
-      if (!spec || lengthIn(spec, 'loadBalancerSourceRanges') !== 0) return false;
-      return !['LoadBalancer', ''].includes(readServiceSpec(spec).type);
-    },
-  },
   {
     type: 'ClientIPConfig',
     field: 'timeoutSeconds',

@@ -56,6 +56,11 @@ describe('the hover in a StatefulSet', () => {
     assert.match(here(set('ordinals: {start¦: 5}')), /^3 pods: `mongodb-5` to `mongodb-7`\.$/);
   });
 
+  test('counts the partition from the first ordinal', () => {
+    const text = set('ordinals: {start: 5}\n  updateStrategy: {rollingUpdate: {part¦ition: 2}}');
+    assert.match(here(text), /^Only `mongodb-7` gets a new revision/);
+  });
+
   test('describes how the pods are updated', () => {
     const update = (partition: number): string =>
       here(set(`updateStrategy: {rollingUpdate: {part¦ition: ${partition}}}`));

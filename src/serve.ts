@@ -32,6 +32,7 @@ export function serve(router: RequestRouter, env: Env, clock: Clock): Disposable
   const rows = disposables.add(new WindowRows(router, sessions));
   const services: ViewServices = { router, sessions, rows, clock, log, disposables };
 
+  // These two depend on each other, so the callback reads `denied` lazily.
   const sendState = serveState(services, (session) => denied.of(session));
   const denied: DeniedPermissions = disposables.add(new DeniedPermissions(sendState));
   serveViews(services, sendState);

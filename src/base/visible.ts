@@ -4,9 +4,14 @@
  */
 export function visible(text: string): string {
   return oneLine(text)
-    .replace(/[\u0000-\u001f]/g, (c) => String.fromCharCode(0x2400 + c.charCodeAt(0)))
+    .replace(/[\u0000-\u001f]/g, controlPicture)
     .replace(/[\u200b\u2060-\u2064\ufeff]/g, '')
     .replace(/[\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g, '\ufffd');
+}
+
+/** Returns the Unicode symbol for a control character, such as ␛ for escape. */
+function controlPicture(character: string): string {
+  return String.fromCharCode(0x2400 + character.charCodeAt(0));
 }
 
 /** Joins lines. A regular expression for the spaces around line breaks would take quadratic time. */
@@ -44,15 +49,16 @@ export function withoutIcons(text: string): string {
   return visibleLine(text).replace(/\$\((?=[\w~-]+\))/g, '\\$(');
 }
 
+/** Matches CSI (colors, cursor), OSC (titles, links), character set and single-character sequences. */
+const ESCAPE_SEQUENCE =
+  /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\)|[()][0-9A-Z]|[=>78cDEHM])/g;
+
 /** Removes terminal escape sequences, such as colors. Replaces all other control characters except tabs. */
 export function withoutControls(text: string): string {
   if (!/[\u0000-\u0008\u000a-\u001f\u007f-\u009f\u2028\u2029]/.test(text)) return text;
   return text
-    .replace(
-      /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\)|[()][0-9A-Z]|[=>78cDEHM])/g,
-      '',
-    )
+    .replace(ESCAPE_SEQUENCE, '')
     .replace(/\r$/, '')
-    .replace(/[\u0000-\u0008\u000a-\u001f]/g, (c) => String.fromCharCode(0x2400 + c.charCodeAt(0)))
+    .replace(/[\u0000-\u0008\u000a-\u001f]/g, controlPicture)
     .replace(/[\u007f-\u009f\u2028\u2029]/g, '\ufffd');
 }

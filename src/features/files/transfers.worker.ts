@@ -51,7 +51,7 @@ export function download(
   });
 }
 
-/** Returns true if it can't check, as after a crash. Failing would discard what may be the last copy. */
+/** Assumes a change if the check fails, as after a crash. Throwing could discard the last copy. */
 async function differsFrom(before: string, access: Access, path: string): Promise<boolean> {
   try {
     return (await fingerprint(access, path)) !== before;
@@ -63,7 +63,7 @@ async function differsFrom(before: string, access: Access, path: string): Promis
 
 /** Matches the messages about an entry that the archive lacks, such as one that was deleted meanwhile. */
 const LEFT_OUT = /'?: (?:File removed before we read it|No such file or directory|socket ignored|skipped)$/;
-/** A file that has shrunk isn't harmless, because GNU tar fills it with zeros. */
+/** Matches harmless tar warnings. "File shrank" isn't one, because GNU tar pads the file with zeros. */
 const HARMLESS = /: (?:file changed as we read it|error exit delayed from previous errors)$/;
 
 /** Returns the relative paths that the copy lacks. */
@@ -82,6 +82,7 @@ async function saveFolder(
   };
   const archive = runScript(access, scripts.archive, `${path}/`, { args: mounts, tolerates });
   const special = await extract(counted(archive, onProgress), localPath);
+  // Turn both `./a` and `tar: ./a` into `a`.
   return [...leftOut, ...mounts, ...special].map((text) => text.replace(/^[^/]*\.\//, ''));
 }
 
@@ -112,12 +113,12 @@ function save(chunks: Chunks, path: string): Promise<void> {
   );
 }
 
-/** The trips to the thread pool would take longer than writing a small file directly. */
+/** Writes synchronously, which is faster for a small file than using the thread pool. */
 async function saveSmall(chunks: Chunks, path: string): Promise<void> {
   writeFileSync(path, await collect(chunks), { flag: 'wx', mode: PRIVATE });
 }
 
-/** Decodes a name whose characters are bytes. Escapes invalid UTF-8, so that names stay distinct. */
+/** Decodes a UTF-8 name that was read as Latin-1. Escapes invalid UTF-8, so that names stay distinct. */
 function decodeName(name: string): string {
   const bytes = Buffer.from(name, 'latin1');
   // The names in pax headers are already decoded.
@@ -202,7 +203,7 @@ async function* counted(chunks: Chunks, onProgress: OnProgress, total?: number):
   }
 }
 
-/** A full or protected local disk isn't a bug. */
+/** Reports file system errors, such as a full disk, as user errors instead of bugs. */
 async function withLocalErrors<T>(transfer: () => Promise<T>): Promise<T> {
   try {
     return await transfer();

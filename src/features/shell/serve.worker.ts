@@ -22,6 +22,7 @@ export function serveShells(services: ViewServices): void {
     const stream = new Stream(services, id);
     shells.set(id, { stream });
     stream.add({ dispose: () => shells.delete(id) });
+    // `undefined` keeps the session running without watching a namespace. Only a repair needs the watch.
     return stream.open(pod, [isRepair ? pod.namespace : undefined], async ({ client, store }) => {
       const sender = stream.add(
         new TextSender(clock, INTERVAL, (text) => stream.send(shellData, { id, text })),
@@ -55,7 +56,7 @@ export function serveShells(services: ViewServices): void {
 }
 
 /** The number of characters that can be buffered before the source must wait. */
-const ROOM = 64 << 10;
+const MAX_BUFFERED = 64 * 1024;
 
 /**
  * Sends a stream's text to the main thread, and combines small pieces into one message. Sends one message at
@@ -64,30 +65,30 @@ const ROOM = 64 << 10;
  */
 export class TextSender implements Disposable {
   readonly #send: (text: string) => Promise<void>;
-  readonly #soon: Throttle;
-  #waiting = '';
+  readonly #throttledFlush: Throttle;
+  #buffer = '';
   #sending = Promise.resolve();
   #disposed = false;
 
   constructor(clock: Clock, interval: number, send: (text: string) => Promise<void>) {
     this.#send = send;
-    this.#soon = new Throttle(clock, interval, () => void this.flush());
+    this.#throttledFlush = new Throttle(clock, interval, () => void this.flush());
   }
 
   /** Returns a promise if the source must wait before it writes more. */
   write(text: string): Promise<void> | undefined {
     if (this.#disposed) return undefined;
-    this.#waiting += text;
-    if (this.#waiting.length >= ROOM) return this.flush();
-    this.#soon.request();
+    this.#buffer += text;
+    if (this.#buffer.length >= MAX_BUFFERED) return this.flush();
+    this.#throttledFlush.request();
     return undefined;
   }
 
   /** Resolves when everything written so far has been processed. */
   flush(): Promise<void> {
     this.#sending = this.#sending.then(() => {
-      const text = this.#waiting;
-      this.#waiting = '';
+      const text = this.#buffer;
+      this.#buffer = '';
       return text === '' ? undefined : this.#send(text);
     });
     return this.#sending;
@@ -96,7 +97,7 @@ export class TextSender implements Disposable {
   /** Discards the text that hasn't been sent. */
   dispose(): void {
     this.#disposed = true;
-    this.#waiting = '';
-    this.#soon.dispose();
+    this.#buffer = '';
+    this.#throttledFlush.dispose();
   }
 }

@@ -36,9 +36,9 @@ export class Views extends DisposableStore {
   #connection: ConnectionState | undefined;
   #notice: string | undefined;
   #onlyProblems = false;
-  #ticker: NodeJS.Timeout | undefined;
+  #countdownTimer: NodeJS.Timeout | undefined;
   #noticeTimer: NodeJS.Timeout | undefined;
-  #connecting: NodeJS.Timeout | undefined;
+  #connectingTimer: NodeJS.Timeout | undefined;
 
   constructor(deps: Deps) {
     super();
@@ -64,12 +64,12 @@ export class Views extends DisposableStore {
     this.add(vscode.workspace.onDidGrantWorkspaceTrust(() => this.#onTrusted()));
     this.add(new StatusItem(deps.worker));
     this.add(notifyOfSignIns(deps.worker));
-    this.add({ dispose: () => clearInterval(this.#ticker) });
+    this.add({ dispose: () => clearInterval(this.#countdownTimer) });
     this.add({ dispose: () => clearTimeout(this.#noticeTimer) });
-    this.add({ dispose: () => clearTimeout(this.#connecting) });
+    this.add({ dispose: () => clearTimeout(this.#connectingTimer) });
   }
 
-  /** Shows a message above the views until the next refresh, and a temporary one for at most a minute. */
+  /** Shows a message above the views until the next refresh. A temporary message lasts at most a minute. */
   notify(text: string | undefined, isTemporary: boolean): void {
     clearTimeout(this.#noticeTimer);
     this.#notice = text;
@@ -86,7 +86,7 @@ export class Views extends DisposableStore {
   refreshVisibility(): void {
     this.notify(undefined, false);
     for (const name of ['sets', 'nodes', 'forwards'] as const)
-      if (this.#trees[name].view.visible) this.#visible(name, true);
+      if (this.#trees[name].view.visible) this.#reportVisibility(name, true);
   }
 
   /** Resolves as soon as a view is visible. */
@@ -189,34 +189,34 @@ export class Views extends DisposableStore {
     );
     const view = tree.createView(viewIds[name]);
     this.add(tree.onDidLoadRoot(() => this.#update()));
-    this.add(view.onDidChangeVisibility((e) => this.#visible(name, e.visible)));
+    this.add(view.onDidChangeVisibility((e) => this.#reportVisibility(name, e.visible)));
     this.add(
       worker.on(rowsChanged, (e) => {
         // VS Code doesn't reload a hidden view, but the badge needs the current namespaces.
         if (name === 'sets' && e.view === name && !view.visible) void tree.getChildren();
       }),
     );
-    if (view.visible) this.#visible(name, true);
+    if (view.visible) this.#reportVisibility(name, true);
     return { tree, view };
   }
 
-  #visible(name: ViewName, visible: boolean): void {
+  #reportVisibility(name: ViewName, visible: boolean): void {
     if (!vscode.workspace.isTrusted) return;
     const { worker, log } = this.#deps;
-    const started = worker.running;
+    const wasRunning = worker.running;
     void worker.show(name, visible).then(
       () => {
-        if (visible && !started) for (const { tree } of Object.values(this.#trees)) void tree.loadFirst();
+        if (visible && !wasRunning) for (const { tree } of Object.values(this.#trees)) void tree.loadFirst();
       },
       (error: unknown) => log.error(`${name}: ${String(error)}`),
     );
   }
 
   #setConnection(state: ConnectionState): void {
-    clearTimeout(this.#connecting);
+    clearTimeout(this.#connectingTimer);
     // Most connections succeed quickly. A message would flicker and delay the rows (see `setMessage`).
     const isBrief = state.watch.type === 'connecting' && state.watch.plugin === undefined && !state.signIn;
-    if (isBrief) this.#connecting = setTimeout(() => this.#showConnection(state), CONNECTING_DELAY_MS);
+    if (isBrief) this.#connectingTimer = setTimeout(() => this.#showConnection(state), CONNECTING_DELAY_MS);
     else this.#showConnection(state);
   }
 
@@ -229,8 +229,8 @@ export class Views extends DisposableStore {
     void vscode.commands.executeCommand('setContext', 'kubesets.noContext', state.error !== undefined);
     this.#update();
     // The message contains a countdown, so update it regularly.
-    clearInterval(this.#ticker);
-    if (state.watch.type === 'retrying') this.#ticker = setInterval(() => this.#update(), 1000);
+    clearInterval(this.#countdownTimer);
+    if (state.watch.type === 'retrying') this.#countdownTimer = setInterval(() => this.#update(), 1000);
   }
 
   #update(): void {

@@ -25,12 +25,12 @@ export class Kustomizations {
   /** The objects of all generators, such as `secretGenerator/db`. */
   readonly generated = new Set<string>();
   /** For each file, the kustomizations that list it as a resource or patch. */
-  readonly #naming = new Map<string, Kustomization[]>();
+  readonly #listedBy = new Map<string, Kustomization[]>();
   /** For each file, the kustomizations that give it to a generator or a chart. */
-  readonly #reading = new Map<string, Kustomization[]>();
+  readonly #readBy = new Map<string, Kustomization[]>();
   readonly #inFolder = new Map<string, Kustomization[]>();
   /** For each kustomization, the kustomizations that include it. */
-  readonly #above = new Map<Kustomization, Kustomization[]>();
+  readonly #includedBy = new Map<Kustomization, Kustomization[]>();
   readonly #namespaces = new Map<string, string | undefined>();
   readonly #levels = new Map<string, readonly (readonly Kustomization[])[]>();
 
@@ -55,11 +55,11 @@ export class Kustomizations {
       return kustomization;
     };
     for (const layer of [...byUri.values()].map(build)) {
-      for (const uri of new Set([...layer.resources, ...layer.patches])) addTo(this.#naming, uri, layer);
-      for (const uri of findNamedFiles(layer).inputs) addTo(this.#reading, uri, layer);
+      for (const uri of new Set([...layer.resources, ...layer.patches])) addTo(this.#listedBy, uri, layer);
+      for (const uri of findNamedFiles(layer).inputs) addTo(this.#readBy, uri, layer);
       for (const key of ['configMapGenerator', 'secretGenerator'])
         for (const { map } of mapsAt(layer.node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
-      for (const base of new Set(layer.bases)) addTo(this.#above, base, layer);
+      for (const base of new Set(layer.bases)) addTo(this.#includedBy, base, layer);
       if (isKustomization(layer.uri)) addTo(this.#inFolder, folderOf(layer.uri), layer);
     }
   }
@@ -77,23 +77,23 @@ export class Kustomizations {
     if (this.#namespaces.has(uri)) return this.#namespaces.get(uri);
     const namespaces = new Set<string | undefined>();
     const seen = new Set<string>();
-    const outwards = (layer: Kustomization, inner: string | undefined): void => {
+    const visitOutward = (layer: Kustomization, inner: string | undefined): void => {
       // The outermost kustomization takes precedence.
       const namespace = stringAt(layer.node, 'namespace') ?? inner;
       if (seen.has(`${layer.uri} ${namespace}`)) return;
       seen.add(`${layer.uri} ${namespace}`);
-      const above = this.#above.get(layer) ?? [];
+      const above = this.#includedBy.get(layer) ?? [];
       if (above.length === 0) namespaces.add(namespace);
-      for (const next of above) outwards(next, namespace);
+      for (const next of above) visitOutward(next, namespace);
     };
-    for (const layer of this.#levelsAround(uri)[0] ?? []) outwards(layer, undefined);
+    for (const layer of this.#levelsAround(uri)[0] ?? []) visitOutward(layer, undefined);
     const namespace = namespaces.size === 1 ? [...namespaces][0] : undefined;
     this.#namespaces.set(uri, namespace);
     return namespace;
   }
 
   listsAsPatch(uri: string): boolean {
-    return this.#naming.get(uri)?.some(({ patches }) => patches.has(uri)) ?? false;
+    return this.#listedBy.get(uri)?.some(({ patches }) => patches.has(uri)) ?? false;
   }
 
   /** A file next to a kustomization also counts as a patch, unless it is listed as a resource. */
@@ -111,11 +111,12 @@ export class Kustomizations {
   outermost(uri: string): readonly string[] {
     const itself = this.#inFolder.get(folderOf(uri))?.filter((layer) => layer.uri === uri);
     const found = new Set(
-      [itself, this.#naming.get(uri), this.#reading.get(uri)].flatMap((users) => users ?? []),
+      [itself, this.#listedBy.get(uri), this.#readBy.get(uri)].flatMap((users) => users ?? []),
     );
-    for (const layer of found) for (const above of this.#above.get(layer) ?? []) found.add(above);
+    // The loop also visits the layers that it adds, so it reaches the top level.
+    for (const layer of found) for (const above of this.#includedBy.get(layer) ?? []) found.add(above);
     return [...found]
-      .filter((layer) => !this.#above.has(layer) && stringAt(layer.node, 'kind') !== 'Component')
+      .filter((layer) => !this.#includedBy.has(layer) && stringAt(layer.node, 'kind') !== 'Component')
       .map((layer) => layer.uri)
       .filter(isKustomization);
   }
@@ -125,11 +126,11 @@ export class Kustomizations {
     if (known) return known;
     const levels: Kustomization[][] = [];
     const seen = new Set<Kustomization>();
-    let level = this.#naming.get(uri) ?? [];
+    let level = this.#listedBy.get(uri) ?? [];
     while (level.length > 0) {
       levels.push(level);
       for (const layer of level) seen.add(layer);
-      const above = new Set(level.flatMap((layer) => this.#above.get(layer) ?? []));
+      const above = new Set(level.flatMap((layer) => this.#includedBy.get(layer) ?? []));
       level = [...above].filter((layer) => !seen.has(layer));
     }
     this.#levels.set(uri, levels);

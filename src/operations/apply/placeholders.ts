@@ -42,9 +42,11 @@ export function assertNoPlaceholders({ documents }: Manifest, needs: Needs): voi
 
 /** Returns whether a value, other than a script or configuration file, has an undefined `${NAME}`. */
 function hasUndefinedVariable({ text, field }: Placeholder, { node }: KubeObject): boolean {
-  if (/\s/.test(text) || /^data\.|\.annotations\.|\.(?:command|args)$/.test(field)) return false;
+  const isScriptOrConfig = /\s/.test(text) || /^data\.|\.annotations\.|\.(?:command|args)$/.test(field);
+  if (isScriptOrConfig) return false;
+  // Matches `${NAME}` and `${NAME:-default}`, but not the escaped `$${NAME}`.
   const name = /(?<!\$)\$\{([A-Z][A-Z\d_]*)[:}]/.exec(text)?.[1];
   if (name === undefined || ['HOSTNAME', 'HOME', 'PATH'].includes(name)) return false;
-  // A variable can't be defined by itself.
-  return field.endsWith(`.${name}`) || !scalarsIn(node).some((other) => other.text === name);
+  const refersToItself = field.endsWith(`.${name}`);
+  return refersToItself || !scalarsIn(node).some((other) => other.text === name);
 }

@@ -3,7 +3,7 @@ import type { RawObject } from '../../kube/api/types.ts';
 import { defaults, storedDefault } from '../../manifests/schema/defaults.ts';
 import { merged, SERVER_METADATA } from '../../plans/model/mergePatch.ts';
 
-/** Removes the fields that the server or kubectl maintains. */
+/** A merge patch that removes the fields that the server or kubectl maintains. */
 const WITHOUT_SERVER_FIELDS = {
   status: null,
   metadata: {
@@ -17,7 +17,7 @@ const WITHOUT_SERVER_FIELDS = {
   },
 };
 
-function select<Type extends keyof typeof defaults>(
+function pickDefaults<Type extends keyof typeof defaults>(
   type: Type,
   ...fields: (keyof (typeof defaults)[Type] & string)[]
 ) {
@@ -25,8 +25,8 @@ function select<Type extends keyof typeof defaults>(
 }
 
 const container = { ...defaults.Container, resources: {} };
-const probe = select('Probe', 'successThreshold');
-const files = select('ConfigMapVolumeSource', 'defaultMode');
+const probe = pickDefaults('Probe', 'successThreshold');
+const fileVolume = pickDefaults('ConfigMapVolumeSource', 'defaultMode');
 
 /**
  * The defaults that nobody wants to read, by the key of the map or list that has them. The server must
@@ -37,8 +37,8 @@ const HIDDEN_DEFAULTS = new Map<string, Readonly<Record<string, unknown>>>(
   Object.entries({
     metadata: { annotations: {}, creationTimestamp: null },
     spec: {
-      ...select('StatefulSetSpec', 'revisionHistoryLimit'),
-      ...select('PodSpec', 'restartPolicy', 'dnsPolicy', 'schedulerName'),
+      ...pickDefaults('StatefulSetSpec', 'revisionHistoryLimit'),
+      ...pickDefaults('PodSpec', 'restartPolicy', 'dnsPolicy', 'schedulerName'),
       ...defaults.PersistentVolumeClaimSpec,
       securityContext: {},
     },
@@ -48,12 +48,12 @@ const HIDDEN_DEFAULTS = new Map<string, Readonly<Record<string, unknown>>>(
     livenessProbe: probe,
     readinessProbe: probe,
     startupProbe: probe,
-    httpGet: select('HTTPGetAction', 'scheme'),
+    httpGet: pickDefaults('HTTPGetAction', 'scheme'),
     fieldRef: defaults.ObjectFieldSelector,
-    configMap: files,
-    secret: files,
-    projected: files,
-    downwardAPI: files,
+    configMap: fileVolume,
+    secret: fileVolume,
+    projected: fileVolume,
+    downwardAPI: fileVolume,
     hostPath: { type: '' },
     volumeClaimTemplates: { ...defaults.PersistentVolumeClaim, status: { phase: 'Pending' } },
   }),
@@ -61,6 +61,7 @@ const HIDDEN_DEFAULTS = new Map<string, Readonly<Record<string, unknown>>>(
 
 /** Returns a StatefulSet or DaemonSet without its status, the server's metadata and common defaults. */
 export function editable({ apiVersion, kind, ...rest }: RawObject): RawObject {
+  // Rebuilding the object puts `apiVersion` and `kind` first.
   return withoutDefaults(merged({ apiVersion, kind, ...rest }, WITHOUT_SERVER_FIELDS), '') as RawObject;
 }
 

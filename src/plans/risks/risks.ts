@@ -191,6 +191,7 @@ function* forcedDeletion({ steps, model }: Prediction): Iterable<Risk> {
   yield { code: 'forced', reusesNames: pods.some((pod) => controllerOf(pod)?.kind !== 'DaemonSet') };
   const { nodes } = model.state;
   for (const node of new Set(pods.map((pod) => pod.node ?? ''))) {
+    // A deleted node has an entry whose value is undefined. An unknown node has no entry.
     if (nodes.get(node)) yield { code: model.hasFailed(node) ? 'node-not-ready' : 'node-ready', node };
     else yield { code: nodes.has(node) ? 'node-gone' : 'node-unknown', node };
   }
@@ -220,11 +221,12 @@ function votingSystem({ raw }: SetItem): string | undefined {
 /** Returns the other sets that may vote with this one, such as an arbiter, and that keep a ready pod. */
 function votingPeers(model: Model, set: SetItem): readonly SimulatedObject[] {
   const instanceOf = ({ labels }: SetItem) => labels['app.kubernetes.io/instance'];
-  // MongoDB keeps its members in its data. Other systems list them, unless a release's files do.
-  const mayBeListed = ({ name }: SetItem) =>
+  // A peer's name must appear in the set's spec, unless the member list can be elsewhere: in MongoDB's
+  // data, or in the configuration files of a release.
+  const mayBeMember = ({ name }: SetItem) =>
     votingSystem(set) === 'mongodb' || instanceOf(set) || JSON.stringify(set.raw.spec).includes(`${name}-`);
   return model.sets
-    .filter((other) => other.uid !== set.uid && other.namespace === set.namespace && mayBeListed(other))
+    .filter((other) => other.uid !== set.uid && other.namespace === set.namespace && mayBeMember(other))
     .filter((other) => instanceOf(other) === instanceOf(set) && votingSystem(other) === votingSystem(set))
     .filter((other) => readyPods(model, (pod) => controllerOf(pod)?.uid === other.uid).fewest > 0);
 }
@@ -238,14 +240,16 @@ function* budgets({ model, steps }: Prediction): Iterable<Risk> {
     const { spec = {}, status = {} } = budget.raw as Json<V1PodDisruptionBudget>;
     const isSelected = (pod: PodItem): boolean =>
       pod.namespace === budget.namespace && selects(spec.selector, pod);
-    // Controllers work at the same time, so the worst moments of their workloads can coincide.
-    const isInTurn = steps.every(({ type }) => type === 'replacePod');
-    const groupOf = (pod: PodItem): string | undefined => (isInTurn ? '' : controllerOf(pod)?.uid);
+    // Controllers work in parallel, so add up each workload's lowest number of ready pods. Pods that are
+    // replaced one at a time count as a single group.
+    const isOneAtATime = steps.every(({ type }) => type === 'replacePod');
+    const groupOf = (pod: PodItem): string | undefined => (isOneAtATime ? '' : controllerOf(pod)?.uid);
     const all = [...model.state.items.values(), ...pods].filter(isPod).filter(isSelected);
     let [now, fewest] = [0, 0];
     for (const group of new Set(all.map(groupOf))) {
       const ready = readyPods(model, (pod) => isSelected(pod) && groupOf(pod) === group);
-      [now, fewest] = [now + ready.now, fewest + ready.fewest];
+      now += ready.now;
+      fewest += ready.fewest;
     }
     // A drain doesn't change the number of replicas, but the simulation re-creates only the pods of sets.
     const expected = Math.max(expectedPods(model, all), isDrain ? (status.expectedPods ?? 0) : 0);
@@ -328,8 +332,8 @@ function* newClaimTemplates({ rollouts }: Prediction): Iterable<Risk> {
 
 /** Returns whether the change deletes a pod right away, but its successor is delayed. */
 function delaysSuccessor({ model, effects, steps }: Prediction): boolean {
-  const prompt = model.deleted().filter((item) => !model.changeOf(item).isDelayed);
-  const uids = new Set([...stepObjects(steps, 'deletePod'), ...prompt].map(({ uid }) => uid));
+  const deletedAtOnce = model.deleted().filter((item) => !model.changeOf(item).isDelayed);
+  const uids = new Set([...stepObjects(steps, 'deletePod'), ...deletedAtOnce].map(({ uid }) => uid));
   return effects.some(({ action, uid, isDelayed }) => action === 'recreate' && isDelayed && uids.has(uid));
 }
 
@@ -346,14 +350,14 @@ function* delays(prediction: Prediction): Iterable<Risk> {
     yield { code: 'finalizer', finalizer, objects: held.map(({ object }) => object) };
 }
 
-/** Finds the pods that get a template which was already waiting for them. */
+/** Finds the pods that pick up an earlier template change that hadn't reached them yet. */
 function* pendingRevisions({ steps, rollouts, effects }: Prediction): Iterable<Risk> {
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
   for (const { initial, initialPods } of rollouts) {
     const outdated = initialPods.filter((pod) => isResumed || revisionOf(pod) !== initial);
     const uids = new Set(outdated.map(({ uid }) => uid));
     const pods = effects.filter(({ uid = '' }) => uids.has(uid));
-    // Pods that go from the same revision to the same one share their list of changes.
+    // Pods with the same old and new revision share one `changes` array, so it works as a key.
     for (const [all = [], objects] of Map.groupBy(pods, ({ changes }) => changes)) {
       const changes = all.filter(({ path }) => path.at(-1) !== 'kubectl.kubernetes.io/restartedAt');
       if (changes.length > 0) yield { code: 'revision', objects, changes: describeChanges(changes, 'Pod') };

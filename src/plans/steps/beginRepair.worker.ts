@@ -117,20 +117,20 @@ async function stopContainers(api: Api, object: StepObject, signal: AbortSignal 
   if (stopped) assertCannotRestart(stopped);
 }
 
-/** Includes the init containers that have completed, because they run again after a reboot of the node. */
+/** Replaces all images, even those of completed init containers, which run again after a node reboot. */
 function stoppingPatch(pod: Pod, now: number): object {
   const message = readyRefusal(pod);
   if (message) throw conflictError(message, l10n.t('Nothing was stopped.'));
   const since = repairSince(pod.metadata?.labels) ?? now;
   const images = realContainers(pod).map(({ name = '', image }) => [imageAnnotation(name), image] as const);
-  const stopped = (containers?: readonly Json<V1Container>[]) =>
+  const stop = (containers?: readonly Json<V1Container>[]) =>
     containers?.map(({ name }) => ({ name, image: STOPPED_IMAGE }));
   return {
     metadata: {
       labels: { [REPAIR_LABEL]: String(Math.floor(since / 1000)) },
       annotations: Object.fromEntries(images),
     },
-    spec: { containers: stopped(pod.spec?.containers), initContainers: stopped(pod.spec?.initContainers) },
+    spec: { containers: stop(pod.spec?.containers), initContainers: stop(pod.spec?.initContainers) },
   };
 }
 

@@ -93,7 +93,7 @@ export async function replacePod(
     );
   }
   const endpoints = await watchEndpoints(session, pod, signal);
-  const waits = watchForwards(forwards, session, pod);
+  const forwarding = watchForwards(forwards, session, pod);
   try {
     const began = client.clock.now();
     const volumes = volumesOf(session, pod);
@@ -105,21 +105,22 @@ export async function replacePod(
       pod: ready.meta.name,
       readyAfter: now - began,
       withoutEndpoints: endpoints.total(now),
-      ...waits.result(now),
+      ...forwarding.result(now),
       nodes: [pod.nodeName ?? '', ready.nodeName ?? ''],
       volumes: volumes.map(({ claim, volume }) => ({
         claim,
-        isKept: volumesOf(session, ready).some((next) => next.claim === claim && next.volume === volume),
+        isKept: volumesOf(session, ready).some((after) => after.claim === claim && after.volume === volume),
       })),
     } as const;
     await untilReady(session, ready, set.minReadySeconds, signal);
     return recovery;
   } finally {
     endpoints.dispose();
-    waits.dispose();
+    forwarding.dispose();
   }
 }
 
+/** `volume` is only for comparing: it changes if the claim is re-created or bound to another volume. */
 function volumesOf({ store }: Session, { meta, claims }: Pod): readonly { claim: string; volume: string }[] {
   return claims.map((claim) => {
     const found = store.claim(meta.namespace, claim);
@@ -178,7 +179,7 @@ async function watchEndpoints(
   const serviceOf = (slice: Slice): string => slice.metadata?.labels?.['kubernetes.io/service-name'] ?? '';
   const hasReadyEndpoint = ({ endpoints }: Slice) =>
     endpoints?.some(({ conditions }) => conditions?.ready !== false);
-  const look = (): void => {
+  const updateInterruptions = (): void => {
     const ready = new Set([...slices.values()].filter(hasReadyEndpoint).map(serviceOf));
     for (const [service, interruption] of services) interruption.set(!ready.has(service), client.clock.now());
   };
@@ -194,11 +195,11 @@ async function watchEndpoints(
       const changed = delta.type === 'replace' ? delta.objects : delta.type === 'put' ? [delta.object] : [];
       for (const slice of changed) {
         slices.set(slice.metadata?.uid ?? '', slice);
-        const leadsHere = slice.endpoints?.some(({ targetRef }) => targetRef?.uid === meta.uid);
-        if (leadsHere && !services.has(serviceOf(slice))) services.set(serviceOf(slice), new Interruption());
+        const hasPod = slice.endpoints?.some(({ targetRef }) => targetRef?.uid === meta.uid);
+        if (hasPod && !services.has(serviceOf(slice))) services.set(serviceOf(slice), new Interruption());
       }
       if (delta.type === 'remove') slices.delete(delta.uid);
-      look();
+      updateInterruptions();
       resolve();
     });
     watched.onState(({ type }) => type === 'denied' && resolve());
@@ -208,7 +209,7 @@ async function watchEndpoints(
   await listed;
   return {
     total: (now) =>
-      // Lists would miss short interruptions.
+      // The result is unknown without a watch, because polling misses short interruptions.
       watched.state.type === 'denied' || (watched.state.type === 'live' && watched.state.polled)
         ? null
         : Object.fromEntries([...services].map(([name, outage]) => [name, outage.total(now)])),
@@ -219,13 +220,13 @@ async function watchEndpoints(
 /** Measures how long port forwards to a pod had to wait, and counts the connections that ended. */
 function watchForwards(forwards: ForwardList, { client }: Session, pod: Pod) {
   const member = memberLabel(memberOf(pod));
-  const leadsHere = (row: ForwardRow): boolean =>
+  const targetsPod = (row: ForwardRow): boolean =>
     row.member === member && row.namespace === pod.meta.namespace && row.server === client.server;
-  const rows = forwards.list().filter(leadsHere);
+  const rows = forwards.list().filter(targetsPod);
   const cut = rows.reduce((sum, row) => sum + row.connections, 0);
   const interruption = new Interruption();
   const subscription = forwards.onDidChange(() => {
-    const isWaiting = forwards.list().some((row) => leadsHere(row) && row.state.type === 'waiting');
+    const isWaiting = forwards.list().some((row) => targetsPod(row) && row.state.type === 'waiting');
     interruption.set(isWaiting, client.clock.now());
   });
   return {

@@ -1,5 +1,5 @@
-// A block with the wrong indentation gives findings about its content, or about the line after it. The cause
-// is the action that prints it.
+// When a template action prints a block with the wrong indentation, the linter reports the block's content
+// or the line after it. This file traces such a finding back to the action.
 import type { Finding } from '../../manifests/lint/rule.ts';
 import { nodeAt } from '../../manifests/yaml/locate.ts';
 import { stepsOf } from '../../manifests/yaml/nodes.ts';
@@ -37,26 +37,28 @@ export function misindented(
   const above = ({ start, indent }: Row): Row => rowAt(output.text.slice(0, start - indent).trimEnd().length);
   /** Returns the first row of a block, and the row before it. */
   const startOf = (line: SourceLine, from: Row): readonly [Row, Row] => {
-    // Text without a marker, such as a script, counts as part of the next block.
+    // Unmarked text, such as a script, gets the origins of the next block. So also stop at the literal text
+    // that precedes the action in the template.
     const { text } = line.source;
     const opener = lineAround(text, text.slice(0, text.indexOf('{{', line.start)).trimEnd().length);
-    const written = text.slice(opener.start, opener.end).split('{{')[0]?.trim();
+    const openerText = text.slice(opener.start, opener.end).split('{{')[0]?.trim();
     let [first, before] = [from, above(from)];
-    while (before.start < first.start && before.origins.includes(line) && before.text !== written)
+    while (before.start < first.start && before.origins.includes(line) && before.text !== openerText)
       [first, before] = [before, above(before)];
     return [first, before];
   };
   const row = rowAt(range.start);
-  const own = row.origins.filter(isBlock).find((line) => {
+  const containingBlock = row.origins.filter(isBlock).find((line) => {
     const [first, before] = startOf(line, row);
     // Without `indent`, only the first line is indented.
     if (!indents(line)) return first.indent > row.indent;
     // `{{-` removes the line break, which only `nindent` adds again.
     if (code === 'yaml-syntax')
       return /\{\{-[^{]*\bindent\b/.test(line.source.text.slice(line.start, line.end));
-    return first.indent === row.indent && leavesItsKey(line, row, before, output);
+    return first.indent === row.indent && missesIntendedKey(line, row, before, output);
   });
-  if (own || code !== 'yaml-syntax') return own;
+  if (containingBlock || code !== 'yaml-syntax') return containingBlock;
+  // A syntax error can also appear on a correctly indented row that follows a misindented block.
   const previous = above(row);
   return previous.origins.filter(isBlock).find((line) => {
     const [first, before] = startOf(line, previous);
@@ -70,14 +72,21 @@ function isBlock(line: SourceLine): boolean {
 }
 
 /** Returns whether a block misses its intended key: an empty one above, or one that its action names. */
-function leavesItsKey({ actions, scopes }: SourceLine, row: Row, before: Row, output: Manifest): boolean {
+function missesIntendedKey(
+  { actions, scopes }: SourceLine,
+  row: Row,
+  before: Row,
+  output: Manifest,
+): boolean {
   if (before.text.endsWith(':')) return before.indent >= row.indent;
   const keysAt = ({ start }: Row): readonly string[] => {
     const node = nodeAt(output, start)?.node;
     return node ? stepsOf(node).filter((step) => typeof step === 'string') : [];
   };
   const code = [...scopes.slice(-1), ...actions].join(' ').toLowerCase();
+  // Take only the last word of a path: `resources` in `.Values.db.resources`.
   const words = code.match(/\w+(?![\w.])/g) ?? [];
   const isNamed = (key: string): boolean => words.some((word) => word.endsWith(key.toLowerCase()));
-  return !keysAt(row).slice(-2, -1).some(isNamed) && keysAt(before).some(isNamed);
+  const isParentNamed = keysAt(row).slice(-2, -1).some(isNamed);
+  return !isParentNamed && keysAt(before).some(isNamed);
 }

@@ -36,6 +36,7 @@ export function isPlacementChanged(set: DaemonSet, before: Node, after: Node): b
   return old !== now && JSON.stringify(old) !== JSON.stringify(now);
 }
 
+/** Returns whether two versions of an object are equal apart from `resourceVersion`. */
 export function sameFacts(a: WatchedObject, b: WatchedObject): boolean {
   if (a.meta.resourceVersion === b.meta.resourceVersion) return true;
   return withoutVersion(a) === withoutVersion(b);

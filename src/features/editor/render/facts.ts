@@ -1,8 +1,8 @@
-// The extension host keeps the facts about the cluster current, and outputs are linted in the worker. So the
-// worker notes what the rules ask, and gets the answers with the next request.
+// The worker lints rendered output, but the extension host has the current facts about the cluster. So the
+// worker records which facts the lint rules look up, and the host sends them with its next request.
 import type { ClusterFacts } from '../../../manifests/lint/facts.ts';
 
-/** Asks for the keys of an object, or without a name, for the names of objects. */
+/** With `name`, asks for that object's keys. Without it, asks for the names of all objects of the kind. */
 export interface FactQuestion {
   readonly kind: string;
   readonly namespace?: string | undefined;
@@ -29,7 +29,7 @@ export function answersTo(questions: readonly FactQuestion[], facts: ClusterFact
   return answers;
 }
 
-/** @param asked receives all questions */
+/** Returns facts that are read from `answers`. Records every lookup in `asked`. */
 export function factsFrom(answers: FactAnswers, asked: Map<string, FactQuestion>): ClusterFacts {
   const ask = (question: FactQuestion): string => {
     asked.set(keyOf(question), question);

@@ -29,7 +29,7 @@ export interface Layout {
 /** The height of a heading with a title and two lines for a problem. */
 export const HEADING = 58;
 const GAP = 20;
-const MAX_TRIES = 80;
+const MAX_EXTRA_ROWS = 80;
 /** The minimum width of a group, so that its heading fits. */
 const MIN_GROUP_WIDTH = 180;
 
@@ -65,11 +65,11 @@ export function arrange(
 
 /** Gives all groups the same number of rows, chosen to minimize the total height. */
 function arrangeCells(groups: ReadonlyMap<string, readonly Tile[]>, width: number, cell: Cell): Layout {
-  const most = Math.max(1, Math.floor(width / cell.width));
-  const largest = Math.max(0, ...[...groups.values()].map((tiles) => tiles.length));
-  const fewest = Math.max(1, Math.ceil(largest / most));
-  let best = arrangeRows(groups, width, cell, fewest);
-  for (let rows = fewest + 1; rows <= Math.min(largest, fewest + MAX_TRIES); rows++) {
+  const maxColumns = Math.max(1, Math.floor(width / cell.width));
+  const largestGroup = Math.max(0, ...[...groups.values()].map((tiles) => tiles.length));
+  const minRows = Math.max(1, Math.ceil(largestGroup / maxColumns));
+  let best = arrangeRows(groups, width, cell, minRows);
+  for (let rows = minRows + 1; rows <= Math.min(largestGroup, minRows + MAX_EXTRA_ROWS); rows++) {
     const next = arrangeRows(groups, width, cell, rows);
     if (next.height < best.height) best = next;
   }

@@ -10,8 +10,8 @@ import type { Selectable } from './selection.ts';
 import { groupProblem, groupTitle } from './texts.ts';
 
 /** The heights of a line of text and of the line with a node's name. */
-const LINE = 16;
-const NAME = 28;
+const LINE_HEIGHT = 16;
+const NAME_HEIGHT = 28;
 
 /** Lays out and draws the tiles of a map. A canvas stays smooth with thousands of them. */
 export class TileScene {
@@ -55,7 +55,7 @@ export class TileScene {
     );
   }
 
-  /** Draws all tiles, or only those with these names over their previous state. */
+  /** Draws all tiles. If `only` is set, clears and redraws just the tiles with those names. */
   draw(context: CanvasRenderingContext2D, colors: Colors, only?: ReadonlySet<string>): void {
     const { cell, blocks } = this.#layout;
     context.textBaseline = 'middle';
@@ -78,15 +78,15 @@ export class TileScene {
     const { width, height, isNamed, lines } = this.#layout.cell;
     const size = isNamed ? 14 : height - Math.max(2, Math.round(height / 8));
     context.globalAlpha = this.#isShown(tile) ? 1 : 0.15;
-    drawSymbol(context, tile.state, { x, y: isNamed ? y + (NAME - size) / 2 : y, size }, colors);
+    drawSymbol(context, tile.state, { x, y: isNamed ? y + (NAME_HEIGHT - size) / 2 : y, size }, colors);
     if (!isNamed) return;
-    const text = { x: x + size + 8, y: y + NAME / 2, width: width - size - 12 };
+    const text = { x: x + size + 8, y: y + NAME_HEIGHT / 2, width: width - size - 12 };
     context.fillStyle = colors.text;
-    const left = drawText(context, visible(tile.name), text);
+    const remaining = drawText(context, visible(tile.name), text);
     context.fillStyle = colors.soft;
     const cause = tile.reason && !tile.pod ? problemText(tile) : tileText(tile);
-    if (lines) drawWrapped(context, cause, { ...text, y: text.y + LINE }, lines);
-    else if (tile.state !== 'ready') drawText(context, cause, left);
+    if (lines) drawWrapped(context, cause, { ...text, y: text.y + LINE_HEIGHT }, lines);
+    else if (tile.state !== 'ready') drawText(context, cause, remaining);
   }
 
   describe({ name }: Selectable): readonly string[] {
@@ -107,10 +107,10 @@ function drawHeading(
   const { font } = context;
   context.font = `600 ${font}`;
   context.fillStyle = colors.text;
-  const left = drawText(context, title, { x, y: y - 46, width });
+  const remaining = drawText(context, title, { x, y: y - 46, width });
   context.font = font;
   context.fillStyle = colors.soft;
-  drawText(context, count, left);
+  drawText(context, count, remaining);
   const problem = groupProblem(tiles);
   if (!problem) return;
   context.fillStyle = stateColor(problem.state, colors);
@@ -141,7 +141,7 @@ function drawWrapped(context: CanvasRenderingContext2D, text: string, line: Line
   const space = text.lastIndexOf(' ', shown.length);
   const end = space > 0 ? space : shown.length - 1;
   context.fillText(text.slice(0, end), line.x, line.y);
-  drawWrapped(context, text.slice(end).trimStart(), { ...line, y: line.y + LINE }, lines - 1);
+  drawWrapped(context, text.slice(end).trimStart(), { ...line, y: line.y + LINE_HEIGHT }, lines - 1);
 }
 
 /** Truncates text to a width in pixels. */

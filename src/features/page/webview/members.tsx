@@ -73,11 +73,11 @@ export function Members({ page, buttons }: Props) {
     column.class === 'name' ? 'minmax(48px, auto)' : 'minmax(max-content, auto)',
   );
   const tracks = `minmax(110px, auto) ${widths.join(' ')} max-content`;
-  const isOfNodes = kind === 'DaemonSet';
+  const listsNodes = kind === 'DaemonSet';
   return (
     <section>
       <div class="bar">
-        <h2 id="members">{isOfNodes ? l10n.t('Nodes') : l10n.t('Pods')}</h2>
+        <h2 id="members">{listsNodes ? l10n.t('Nodes') : l10n.t('Pods')}</h2>
         {kind === 'Node' && <p class="soft">{nodePodsNote()}</p>}
         {(total > PAGE_SIZE || page.filter !== '') && <Search page={page} />}
       </div>
@@ -92,7 +92,7 @@ export function Members({ page, buttons }: Props) {
         >
           <thead>
             <tr>
-              <th>{isOfNodes ? l10n.t('Node') : l10n.t('Pod')}</th>
+              <th>{listsNodes ? l10n.t('Node') : l10n.t('Pod')}</th>
               {columns.map((column) => (
                 <th key={column.title} class={column.class}>
                   {column.title}
@@ -121,7 +121,7 @@ export function Members({ page, buttons }: Props) {
 function Search({ page: { kind, filter, offset, matching } }: { page: Page }) {
   const label =
     kind === 'Node' ? l10n.t('Filter by name or namespace') : l10n.t('Filter by name, node or zone');
-  // The page's filter lags behind the keyboard.
+  // Use only the first value: `filter` lags behind typing, and would overwrite newer input.
   const initial = useRef(filter).current;
   return (
     <>
@@ -144,15 +144,15 @@ function Search({ page: { kind, filter, offset, matching } }: { page: Page }) {
 
 /** Up, Down, Home and End move between the lines. */
 function moveFocus(event: KeyboardEvent): void {
-  const names = [...(event.currentTarget as HTMLElement).querySelectorAll<HTMLElement>('.expander')];
-  const at = names.findIndex((name) => name.closest('tbody')?.contains(event.target as Node));
+  const expanders = [...(event.currentTarget as HTMLElement).querySelectorAll<HTMLElement>('.expander')];
+  const current = expanders.findIndex((button) => button.closest('tbody')?.contains(event.target as Node));
   const targets: Readonly<Record<string, number>> = {
-    ArrowUp: at - 1,
-    ArrowDown: at + 1,
+    ArrowUp: current - 1,
+    ArrowDown: current + 1,
     Home: 0,
-    End: names.length - 1,
+    End: expanders.length - 1,
   };
-  const next = names[targets[event.key] ?? -1];
+  const next = expanders[targets[event.key] ?? -1];
   if (!next) return;
   next.focus();
   event.preventDefault();

@@ -58,7 +58,8 @@ const scaffoldMenus = {
 };
 
 const manifestMenus = {
-  palette: `${mayConnect} && (${inYamlEditor} || ${inYaml})`,
+  // A manifest can also be JSON, or pasted into an editor without a language.
+  palette: `${mayConnect} && (editorLangId =~ /^(yaml|helm|json|plaintext)$/ || ${inYaml})`,
   menus: [
     { menu: 'editor/context', when: inYamlEditor, group: 'z_kubesets' },
     { menu: 'explorer/context', when: inYamlOrFolder, group: 'z_kubesets' },
@@ -421,6 +422,7 @@ export const commands = {
     single: true,
     changes: true,
     needs: ['patch pods', 'delete pods'],
+    palette: 'kubesets.health == problems',
   },
 
   // Files

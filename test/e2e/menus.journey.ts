@@ -54,7 +54,14 @@ async function paletteTitles(window: Driver): Promise<readonly string[]> {
 journey(
   namespace,
   'menus fit their rows, work by keyboard, and apply to all selected rows or files',
-  { files: { 'one.yaml': configMap('one'), 'two.yaml': configMap('two'), 'db.yaml': manifest } },
+  {
+    files: {
+      'one.yaml': configMap('one'),
+      'two.yaml': configMap('two'),
+      'db.yaml': manifest,
+      'list.json': '{}',
+    },
+  },
   async ({ window, cluster }) => {
     const { page } = window;
     const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
@@ -97,13 +104,16 @@ journey(
     await page.keyboard.press('Escape');
     await window.moreActions('db', 'Show YAML');
     await untilPasses(async () => assert.match(await window.editorText(), /creationTimestamp/));
+    await window.openFile('list.json');
+    assert.ok((await paletteTitles(window)).includes('Apply Manifest'));
     await window.closeEditors();
 
     await cluster.apply(statefulSet('web', { [unreadyLabel]: 'true' }));
     for (const row of ['db', 'db-0', 'web', 'web-0']) await window.expand(row);
     await window.until('agent', /^Not ready/i);
     const withProblem = await paletteTitles(window);
-    for (const title of ['Fix in Editor', 'Repair Pod']) assert.ok(withProblem.includes(title), title);
+    for (const title of ['Fix in Editor', 'Repair Pod', 'Finish Repair'])
+      assert.ok(withProblem.includes(title), title);
     // A healthy set may have nine entries, and its pods seven.
     for (const [label, entries] of Object.entries({
       db: 'Show Details, Show Pod Logs, Port Forward, Edit Workload, Scale, Restart, Roll Back, More Actions, Delete Workload',

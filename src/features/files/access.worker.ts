@@ -139,7 +139,10 @@ async function probe(
 function deniedRemedyOf({ pod, container }: Mount): string {
   return isHelperName(pod.name)
     ? l10n.t("If you chose the temporary pod's user, run Close Volume, and browse again as the owner.")
-    : l10n.t("Container {0} runs as another user. To use the server's, run Open Debug Container.", container);
+    : l10n.t(
+        "Container {0} runs as another user. To use the server's, run More Actions > Open Debug Container.",
+        container,
+      );
 }
 
 /** Finds a container with the files, or else what to add. @throws UserError if there can be no files */

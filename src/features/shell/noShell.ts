@@ -5,6 +5,6 @@ import { UserError } from '../../base/errors.ts';
 export const NO_SHELL = 'NoShell';
 
 export function noShell(message: string): UserError {
-  const remedy = l10n.t('Run Open Debug Container instead.');
+  const remedy = l10n.t('Run More Actions > Open Debug Container instead.');
   return new UserError({ code: 'invalid', reason: NO_SHELL, message, remedy });
 }

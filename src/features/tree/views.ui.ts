@@ -189,6 +189,7 @@ export class Views extends DisposableStore {
     );
     const view = tree.createView(viewIds[name]);
     this.add(tree.onDidLoadRoot(() => this.#update()));
+    this.add(view.onDidChangeVisibility(() => this.#update()));
     this.add(view.onDidChangeVisibility((e) => this.#reportVisibility(name, e.visible)));
     this.add(
       worker.on(rowsChanged, (e) => {
@@ -248,11 +249,14 @@ export class Views extends DisposableStore {
     sets.tree.setActions(actionsFor(remedies));
     setMessage(sets.view, message ?? (this.#onlyProblems ? filterMessage(sets.tree) : undefined));
     // If both views are empty, one explanation is enough.
-    setMessage(nodes.view, nodes.tree.hasRows ? describe(nodes.tree).message : undefined);
+    const isExplained = sets.view.visible && !sets.tree.hasRows && !nodes.tree.hasRows;
+    setMessage(nodes.view, isExplained ? undefined : describe(nodes.tree).message);
     const isLive = state?.watch.type === 'live' && !state.error;
     sets.view.badge = isLive ? badge(sets.tree) : undefined;
     const health = sets.view.badge ? 'problems' : 'ok';
-    void vscode.commands.executeCommand('setContext', 'kubesets.health', isLive ? health : undefined);
+    // A view that was never open has no rows to count.
+    const isKnown = isLive && (sets.view.visible || sets.tree.hasRows);
+    void vscode.commands.executeCommand('setContext', 'kubesets.health', isKnown ? health : undefined);
     this.#setProblem(problem);
   }
 

@@ -103,7 +103,7 @@ export function secret(
   stringData: readonly Piece[],
 ): { readonly name: string; readonly object: readonly Piece[] } {
   const object = pieces`# Contains plain-text credentials. Don't commit it unencrypted: add the file to .gitignore, or use SOPS, Sealed Secrets
-# or External Secrets. To use an existing Secret with the same keys, remove this one and change its name below.
+# or External Secrets. To use an existing Secret with the same keys, delete this object and update the references to it.
 apiVersion: v1
 kind: Secret
 ${metadata(destination, suffix)}type: Opaque

@@ -45,8 +45,10 @@ function hasUndefinedVariable({ text, field }: Placeholder, { node }: KubeObject
   const isScriptOrConfig = /\s/.test(text) || /^data\.|\.annotations\.|\.(?:command|args)$/.test(field);
   if (isScriptOrConfig) return false;
   // Matches `${NAME}` and `${NAME:-default}`, but not the escaped `$${NAME}`.
-  const name = /(?<!\$)\$\{([A-Z][A-Z\d_]*)[:}]/.exec(text)?.[1];
-  if (name === undefined || ['HOSTNAME', 'HOME', 'PATH'].includes(name)) return false;
-  const refersToItself = field.endsWith(`.${name}`);
-  return refersToItself || !scalarsIn(node).some((other) => other.text === name);
+  const names = [...text.matchAll(/(?<!\$)\$\{([A-Z][A-Z\d_]*)[:}]/g)].map(([, name = '']) => name);
+  return names.some((name) => {
+    if (['HOSTNAME', 'HOME', 'PATH'].includes(name)) return false;
+    const refersToItself = field.endsWith(`.${name}`);
+    return refersToItself || !scalarsIn(node).some((other) => other.text === name);
+  });
 }

@@ -70,7 +70,7 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
   } catch (error) {
     if (hasBegun && hasCode(error, 'cancelled')) {
       const message = vscode.l10n.t(
-        'Stopped growing the volumes of {0}. To finish, run Grow Volumes again and enter {1}.',
+        'Stopped growing the volumes of {0}. To finish, run More Actions > Grow Volumes again and enter {1}.',
         set.name,
         size,
       );

@@ -162,7 +162,7 @@ export const stepRiskTypes = {
     message: ({ claim, field, from, to }) =>
       field === 'size'
         ? l10n.t(
-            'The new claim {0} has only {1} instead of {2}, as its template says. To keep the size, run Grow Volumes.',
+            'The new claim {0} has only {1} instead of {2}, as its template says. To keep the size, run More Actions > Grow Volumes.',
             claim,
             to,
             from,

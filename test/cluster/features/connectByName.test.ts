@@ -311,7 +311,10 @@ describe('Connect by Name', { concurrency: false }, () => {
     assert.equal((await reset).code, 'ECONNRESET');
     const { state } = await rowOf(row.id);
     assert.ok(state.type === 'closed');
-    assert.match(state.why, /now points to another server or user.* Run Connect by Name again\.$/);
+    assert.match(
+      state.why,
+      /now points to another server or user.* Run More Actions > Connect by Name again\.$/,
+    );
     await assert.rejects(connected(row, credentials, 'cache-0.cache', 8080), /ECONNREFUSED/);
     const next = await start();
     assert.notEqual(next.id, row.id);

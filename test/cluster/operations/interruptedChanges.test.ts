@@ -253,7 +253,7 @@ test('Grow Volumes rejects a smaller size, and explains how to finish after a ca
   assert.match(fake.texts('input').join(), /at least 1Mi/);
   await grow('1024Ki');
   await assert.rejects(grow('2Mi', `Grow and Re-create ${set.name}`), { code: 'cancelled' });
-  assert.match(fake.texts('information').join(), /run Grow Volumes again and enter 2Mi/);
+  assert.match(fake.texts('information').join(), /run More Actions > Grow Volumes again and enter 2Mi/);
 });
 
 test('stops applying when the connection is lost', async (t) => {

@@ -110,7 +110,7 @@ const refused: Readonly<Record<string, readonly [before: Files, after: Files, fi
   'a larger volume': [
     original,
     changed(original, 'values.yaml', '1Mi', '2Mi'),
-    /^size: 2Mi → .*StatefulSet shop\d+-db has storage "1Mi".*Run Grow Volumes first\. \(data 2Mi\)$/,
+    /^size: 2Mi → .*StatefulSet shop\d+-db has storage "1Mi".*Run More Actions > Grow Volumes first\. \(data 2Mi\)$/,
   ],
   'a smaller volume': [
     original,

@@ -34,8 +34,12 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
     ));
   const mayBeSource = async (document: vscode.TextDocument): Promise<boolean> => {
     const { uri } = document;
-    const isChosen = choices.chartsWith(uri).length > 0 || choices.remoteChart(uri) !== undefined;
-    if (isChosen || isKustomization(uri.path) || isValuesFile(uri) || (await findChartFolder(uri)))
+    if (
+      hasChosenChart(choices, uri) ||
+      isKustomization(uri.path) ||
+      isValuesFile(uri) ||
+      (await findChartFolder(uri))
+    )
       return true;
     const manifest = documents.get(document);
     if (!manifest) return false;
@@ -66,7 +70,7 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
   );
   store.add(vscode.window.onDidChangeVisibleTextEditors(followVisible));
   store.add(cluster.onDidChange(followVisible));
-  const updatePalette = (): void => void pendingWork.track(setContextKeys(documents, loaded));
+  const updatePalette = (): void => void pendingWork.track(setContextKeys(deps, loaded));
   store.add(vscode.window.onDidChangeActiveTextEditor(updatePalette));
   store.add(vscode.workspace.onDidSaveTextDocument(updatePalette));
   store.add(vscode.workspace.onDidGrantWorkspaceTrust(updatePalette));
@@ -95,8 +99,15 @@ export function registerRenderings(deps: Omit<RenderingsDeps, 'changed'>): Rende
   };
 }
 
+function hasChosenChart(choices: RenderingsDeps['choices'], uri: vscode.Uri): boolean {
+  return choices.chartsWith(uri).length > 0 || choices.remoteChart(uri) !== undefined;
+}
+
 /** Sets the context keys that show the commands for charts in the palette. */
-async function setContextKeys(documents: RenderingsDeps['documents'], loaded?: Renderings): Promise<void> {
+async function setContextKeys(
+  { documents, choices }: Pick<RenderingsDeps, 'documents' | 'choices'>,
+  loaded?: Renderings,
+): Promise<void> {
   const document = vscode.window.activeTextEditor?.document;
   const keys = { isChart: false, canRender: false, mayBeValues: false };
   if (document?.uri.scheme === 'file' && vscode.workspace.isTrusted) {
@@ -105,8 +116,8 @@ async function setContextKeys(documents: RenderingsDeps['documents'], loaded?: R
     if (document !== vscode.window.activeTextEditor?.document) return;
     const manifest = documents.get(document);
     const type = loaded?.of(uri)[0]?.input.type;
-    keys.isChart = isInChart || type === 'chart';
-    keys.canRender = [isInChart, type, isKustomization(uri.path), hasChartValues(uri, manifest)].some(
+    keys.isChart = isInChart || type === 'chart' || hasChosenChart(choices, uri);
+    keys.canRender = [keys.isChart, type, isKustomization(uri.path), hasChartValues(uri, manifest)].some(
       Boolean,
     );
     keys.mayBeValues =

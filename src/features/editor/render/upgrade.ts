@@ -138,7 +138,7 @@ function explain(
   ) {
     return (readQuantity(after) ?? 0n) > (readQuantity(before) ?? 0n)
       ? {
-          message: `${problem} ${l10n.t('Run Grow Volumes first.')}`,
+          message: `${problem} ${l10n.t('Run More Actions > Grow Volumes first.')}`,
           remedy: { growth: { template, size: after.text } },
         }
       : { message: `${problem} ${l10n.t("Volumes can't shrink.")}` };

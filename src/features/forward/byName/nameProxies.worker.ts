@@ -119,7 +119,7 @@ export class NameProxies implements Disposable {
         const now = sessions.findForCluster(target);
         if (!now) {
           names.dispose();
-          const why = l10n.t('Run Connect by Name again.');
+          const why = l10n.t('Run More Actions > Connect by Name again.');
           return proxy.close([clusterChanged(target.context).message, why].join(' '));
         }
         if (now.client !== client) names.watch((client = now.client));

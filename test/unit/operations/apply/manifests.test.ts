@@ -215,6 +215,7 @@ test('refuses placeholders that the server would accept, but can delete their ob
     [`${secret}ENC[AES256_GCM,data:AAAA]\nsops: {version: 3.9.0}`, /encrypted with SOPS/],
     [`${secret}\${PASSWORD}`, /^Secret "db" has a placeholder in stringData\.a\.$/],
     [`${configMap('a')}data:\n  a: <path:a#b>`, /placeholder in data\.a/],
+    [`${secret}\${HOSTNAME}.\${DOMAIN}`, /stringData\.a/],
     [`${secret}postgres://a:\${PASSWORD}@db`, /stringData\.a/],
     [`${pod}env: [{name: PASSWORD, value: '\${PASSWORD}'}]`, /env\[0\]\.value/],
     [`${pod}image: \${IMAGE}`, /placeholder in spec\.containers\[0\]\.image/],

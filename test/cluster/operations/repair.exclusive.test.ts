@@ -12,12 +12,14 @@ import { clientOf } from '../support.ts';
 import { performWith, planWith } from './clientSupport.ts';
 import { createMarked, riskOf } from './othersSupport.ts';
 import { codesOf, noClaims, onDelete, ordered, Scenario, withImage, type Pod } from './scenarioSupport.ts';
+import { notApplicable } from '../../support/skips.ts';
 
 // The plans and waits of a repair. Like a node that is down, a simulated node never starts or stops a
 // container for it.
 
 const NODE = 'repair-1';
 const cluster = await exclusiveCluster();
+const minorVersion = Number(/"v1\.(\d+)\./.exec(await cluster.must(['get', '--raw', '/version']))?.[1]);
 await cluster.addNode(NODE);
 await cluster.apply(expandableClass);
 const here = await Scenario.start(cluster, 'repair');
@@ -99,7 +101,9 @@ const rollouts = [
   ['manual', onDelete, /^$/],
 ] as const;
 for (const [name, spec, refusal] of rollouts) {
-  test(`is refused only if a rollout would replace the pod: ${name}`, async () => {
+  test(`is refused only if a rollout would replace the pod: ${name}`, async (t) => {
+    if (name === 'parallel' && minorVersion > 36)
+      return t.skip(notApplicable('Kubernetes 1.37 replaces the pod as soon as its probe fails'));
     await here.create(name, { replicas: 2, spec: { ...noClaims, ...spec } });
     await here.change(name, withImage('db:2', { [unreadyLabel]: 'true' }));
     if (spec === onDelete) await cluster.delete('pod', `${name}-1`, namespace);

@@ -151,9 +151,11 @@ export class LocalDatabases {
     const forwards = [
       { ports: [container.ports?.[0]?.containerPort ?? 27017], target: { address: '127.0.0.1', port } },
     ];
+    // An object in the pod's namespace would appear in the plan for deleting that namespace.
+    const selector = { matchNamespaces: [namespace], matchNames: [name] };
     await this.#api.apply(
       forwardPath(namespace, name),
-      kwokObject('PortForward', { name, namespace }, { forwards }),
+      kwokObject('ClusterPortForward', { name: `${namespace}.${name}` }, { selector, forwards }),
     );
     const annotations = { [listensAnnotation]: String(port) };
     await this.#api.mergePatch(`/api/v1/namespaces/${namespace}/pods/${name}`, {
@@ -214,7 +216,7 @@ function processName(key: string): string {
 }
 
 function forwardPath(namespace: string, name: string): string {
-  return `/apis/kwok.x-k8s.io/v1alpha1/namespaces/${namespace}/portforwards/${name}`;
+  return `/apis/kwok.x-k8s.io/v1alpha1/clusterportforwards/${namespace}.${name}`;
 }
 
 /**

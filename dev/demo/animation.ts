@@ -160,6 +160,7 @@ async function animate(window: JourneyWindow): Promise<void> {
     });
   };
   await page.locator('.terminal-wrapper.active .xterm-rows', { hasText: '$' }).waitFor();
+  await page.locator('.terminal-wrapper.active').hover();
   await run('node orders.mjs add 100', 1);
   await show(1.8);
 
@@ -181,6 +182,7 @@ async function animate(window: JourneyWindow): Promise<void> {
 async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<void> {
   const { page } = window;
   await window.palette('View: Hide Panel');
+  await page.setViewportSize({ width: 1160, height: 680 });
   const tooMuchCpu = ['--requests=cpu=100', '--limits=cpu=100'];
   await cluster.must(['-n', 'mongodb', 'set', 'resources', 'statefulset/mongodb', ...tooMuchCpu]);
   await window.until('mongodb-2', /Insufficient cpu/);
@@ -212,7 +214,7 @@ async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<vo
   if (!editor) throw new Error("The editor isn't visible");
   await page.screenshot({
     path: join(images, 'check.png'),
-    clip: { ...editor, width: Math.min(editor.width, 620), height: 240 },
+    clip: { ...editor, width: Math.min(editor.width, 760), height: 240 },
   });
 }
 

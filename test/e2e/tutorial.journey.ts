@@ -305,5 +305,6 @@ journey(
     assert.deepEqual([...tree.warnings, ...lightbulb.warnings], []);
     assert.equal(cleanUp.warnings.length, 1, cleanUp.warnings.join('\n'));
     assert.match(cleanUp.warnings.join(), /Delete 7 objects with all data/);
+    assert.doesNotMatch(cleanUp.warnings.join(), /can't predict/);
   },
 );

@@ -31,7 +31,12 @@ journey(
   namespace,
   'shows findings in the editor, fixes them by keyboard, and runs CodeLenses',
   {
-    files: { 'web.yaml': manifest, 'agent.yaml': dump(daemonSet('agent')), 'new.yaml': '# The database\n' },
+    files: {
+      'web.yaml': manifest,
+      'agent.yaml': dump(daemonSet('agent')),
+      'Stateful.yaml': '# The database\n',
+      'k8s-statefulset.yaml': '# The database\n',
+    },
     settings: { 'editor.autoClosingBrackets': 'never', 'editor.quickSuggestions': undefined },
   },
   async ({ window }) => {
@@ -43,14 +48,16 @@ journey(
     await window.openView('Kube Sets');
 
     // Typing below a comment offers a snippet, which replaces all typed letters.
-    await window.openFile('new.yaml');
-    await window.idle();
-    await window.goTo(2, 1);
-    await page.keyboard.type('Stateful', { delay: 20 });
-    await page.locator('.suggest-widget .monaco-list-row.focused', { hasText: 'StatefulSet' }).waitFor();
-    await page.keyboard.press('Tab');
-    await untilPasses(async () => assert.match(await window.editorText(), /^# The database\napiVersion:/));
-    await window.closeEditors();
+    for (const typed of ['Stateful', 'k8s-statefulset']) {
+      await window.openFile(`${typed}.yaml`);
+      await window.idle();
+      await window.goTo(2, 1);
+      await page.keyboard.type(typed, { delay: 20 });
+      await page.locator('.suggest-widget .monaco-list-row.focused', { hasText: /^StatefulSet/ }).waitFor();
+      await page.keyboard.press('Tab');
+      await untilPasses(async () => assert.match(await window.editorText(), /^# The database\napiVersion:/));
+      await window.closeEditors();
+    }
 
     await window.openFile('web.yaml');
     await page.locator('.monaco-editor .squiggly-error').first().waitFor();

@@ -208,6 +208,11 @@ journey(
     assert.ok(await refused(port), 'the port is closed');
     await cluster.removeNode('worker-9');
     await untilPasses(async () => assert.deepEqual(await inventory(cluster), before), 60_000);
+    await untilPasses(async () => {
+      const labels = await window.view('Nodes').locator('.monaco-list-row .label-name').all();
+      const boxes = await Promise.all(labels.map((label) => label.boundingBox({ timeout: 5_000 })));
+      assert.equal(new Set(boxes.map((box) => box?.x)).size, 1, 'the nodes are aligned');
+    });
     await window.noToasts();
     await window.milestone('clean');
   },

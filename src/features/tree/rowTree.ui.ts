@@ -430,6 +430,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       else void this.loadFirst();
       return;
     }
+    const hasExpandableRoot = () => this.#childRows('')?.some((row) => row.expandable);
+    const hadExpandableRoot = hasExpandableRoot();
     const changed: RowNode[] = [];
     for (const change of changes) {
       const node = this.#nodes.get(change.key);
@@ -442,6 +444,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       }
       changed.push(this.#onlyProblems && isMoved && node.parent ? node.parent : node);
     }
+    // VS Code indents rows if any of their siblings is expandable, but redraws only those that have changed.
+    if (hasExpandableRoot() !== hadExpandableRoot) this.#update(undefined);
     this.#update(...changed, ...this.#unsortedParents(changed.flatMap((node) => [node, node.parent])));
     if (changed.some(({ parent }) => !parent)) this.#rootLoaded.fire();
   }

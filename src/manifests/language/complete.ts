@@ -371,7 +371,8 @@ function wholeObjects(text: string, cursor: Cursor, eol: string): readonly Compl
     detail: description,
     snippet: body.replaceAll('\n', eol),
     range,
-    filter: `${prefix}${kind} k8s-${kind.toLowerCase()}`,
+    // VS Code ranks a match at the start higher, and the snippets of parts also start with `k8s-`.
+    filter: `${prefix}${word.startsWith('k') ? '' : `${kind} `}k8s-${kind.toLowerCase()}`,
     sort: `0${kind}`,
   }));
 }

@@ -7,7 +7,7 @@ import type { ManifestObject } from '../../kube/api/types.ts';
 import { shortName, type ClusterRef } from '../../state/objects/refs.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
-import { objectsText } from '../../plans/model/changeText.ts';
+import { namesText, objectLabel, qualifiedName } from '../../plans/model/changeText.ts';
 import type { ObjectRef } from '../../plans/model/refs.ts';
 import type { OperationOf } from '../operation.ts';
 import { confirmPlan, commonTarget, type ConfirmDeps, type Decision, type Question } from '../confirm.ui.ts';
@@ -123,7 +123,10 @@ function kindOfDeletion(plan: Plan, all: Question, keepPods: Question | undefine
   const remaining = [...plan.kept, ...(plan.skipped ?? []), ...atRisk];
   const skipped = [...new Map(remaining.map((object) => [object.uid, object])).values()];
   const hasData = skipped.length > 0;
-  const data = objectsText(skipped, 3);
+  const data = namesText(
+    skipped.map((object) => (object.namespace ? qualifiedName(object) : objectLabel(object))),
+    3,
+  );
   const others: Decision['choices'][number][] = [];
   if (hasData) {
     // Claims at risk can belong to objects that the user hasn't selected.

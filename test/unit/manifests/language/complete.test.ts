@@ -243,7 +243,7 @@ describe('completing whole objects', () => {
       assert.match(await accepting(typed, 'Namespace'), /^(?:[^]*\n---\n)?apiVersion: v1\nkind: Namespace\n/);
     }
     const found = await offered('k8s-name¦');
-    assert.match(found.find(({ label }) => label === 'Namespace')?.filter ?? '', /\bk8s-namespace\b/);
+    assert.match(found.find(({ label }) => label === 'Namespace')?.filter ?? '', /^k8s-namespace$/);
   });
 
   test('works in an empty document between other documents', async () => {

@@ -10,7 +10,7 @@ export const firstSteps = (sections[sections.indexOf('First steps') + 1] ?? '').
 const readme = `# Try Kube Sets
 
 The cluster of this window runs on your own machine until you stop \`npm start\`. The manifests that you create are kept in this folder.
-Its control plane is real. Its nodes and their containers are simulated, except for MongoDB.
+Its control plane is real. By default, its nodes and their containers are simulated, except for MongoDB.
 
 ${firstSteps}
 `;

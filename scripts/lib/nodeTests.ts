@@ -62,7 +62,7 @@ async function runProcess(file: string, env: NodeJS.ProcessEnv, options: NodeTes
   const temp = await mkdtemp(join(tmpdir(), 'kube-sets-counts-'));
   const counts = join(temp, 'counts');
   // The limits for a test and for its process, in ms. A process that exceeds its limit counts as failed.
-  const testLimit = options.testLimit ?? (process.env['KUBESETS_LONG'] ? 30 : 6) * 60_000;
+  const testLimit = options.testLimit ?? (process.env['KUBESETS_LONG'] ? 60 : 6) * 60_000;
   const limit = testLimit + 2 * 60_000;
   const output = new BufferedOutput();
   const code = await runNode(

@@ -192,6 +192,7 @@ journey(
     await window.until('mongodb-1', /re-created in/, 60_000);
     assert.equal((await window.labels('Port Forwards')).length, 1, 'the same port forward');
 
+    await window.command('kubesets.nodes.focus');
     for (const file of ['mongodb.yaml', 'fluentd.yaml']) {
       await window.openFile(file);
       await window.palette('Delete Manifest Objects in Order');
@@ -206,13 +207,14 @@ journey(
     // Deleting the workload has stopped its port forward.
     await window.view('Port Forwards').getByText('No port forwards').waitFor();
     assert.ok(await refused(port), 'the port is closed');
-    await cluster.removeNode('worker-9');
-    await untilPasses(async () => assert.deepEqual(await inventory(cluster), before), 60_000);
     await untilPasses(async () => {
+      assert.equal(await window.view('Nodes').locator('.monaco-list-row[aria-expanded]').count(), 0);
       const labels = await window.view('Nodes').locator('.monaco-list-row .label-name').all();
       const boxes = await Promise.all(labels.map((label) => label.boundingBox({ timeout: 5_000 })));
       assert.equal(new Set(boxes.map((box) => box?.x)).size, 1, 'the nodes are aligned');
     });
+    await cluster.removeNode('worker-9');
+    await untilPasses(async () => assert.deepEqual(await inventory(cluster), before), 60_000);
     await window.noToasts();
     await window.milestone('clean');
   },

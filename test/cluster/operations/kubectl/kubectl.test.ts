@@ -34,6 +34,13 @@ function comparable(
     isNew: !old.includes(metadata.uid),
     owners: metadata.ownerReferences?.map(({ name }) => name),
   });
+  // Until a pod is ready, the controller tries only once to make the set the owner of its claim. That write
+  // can conflict (`CreateStatefulPod`).
+  const unready = pods.filter((pod) => !isReady(pod)).map(({ metadata }) => `data-${metadata.name}`);
+  const certainOwners = (claim: Pick<Pod, 'metadata'>) =>
+    (identity(claim).owners ?? []).filter(
+      (owner) => owner !== 'db' || !unready.includes(claim.metadata.name),
+    );
   const description = {
     set: set && {
       ...identity(set),
@@ -57,7 +64,11 @@ function comparable(
       subdomain: pod.spec?.subdomain,
       containers: pod.spec?.containers?.map(({ image, env }) => ({ image, env })),
     })),
-    claims: claims.map((claim) => ({ ...identity(claim), spec: { ...claim.spec, volumeName: undefined } })),
+    claims: claims.map((claim) => ({
+      ...identity(claim),
+      owners: certainOwners(claim),
+      spec: { ...claim.spec, volumeName: undefined },
+    })),
   };
   return JSON.parse(
     JSON.stringify(description)

@@ -5,9 +5,8 @@ import { test } from 'node:test';
 import ts from 'typescript';
 import { growsLinearly } from '../support/growth.ts';
 
-// Detects lookarounds and backreferences. ESLint (`redos/no-vulnerable`) can't check regular expressions that
-// use them.
-const unchecked = /\(\?<?[=!]|\\[1-9]/;
+// ESLint (`redos/no-vulnerable`) silently accepts what it can't check: lookarounds, backreferences, and
+// expressions that exceed its time limit, such as `.{1,900}`. So this test measures all expressions.
 
 function literalsIn(file: string): readonly RegExp[] {
   const source = ts.createSourceFile(file, readFileSync(file, 'utf8'), ts.ScriptTarget.Latest);
@@ -40,11 +39,10 @@ const root = join(import.meta.dirname, '../..');
 const expressions = new Map(
   globSync('src/**/*.ts', { cwd: root })
     .flatMap((file) => literalsIn(join(root, file)))
-    .filter(({ source }) => unchecked.test(source))
     .map((expression) => [String(expression), expression]),
 );
 
-test("regular expressions that ESLint can't check take linear time", async () => {
+test('regular expressions take linear time', async () => {
   assert.ok(expressions.size > 5);
   for (const [name, expression] of expressions) {
     for (const piece of piecesOf(expression)) {

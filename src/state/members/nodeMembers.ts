@@ -48,7 +48,10 @@ export function nodeMembers(set: DaemonSet, sources: MemberSources, now: number)
     pod.meta.deleting === undefined && (byNode.get(pod.targetNode ?? '') ?? pod) !== pod;
   const surging =
     sources.pods.length > byNode.size
-      ? sources.pods.filter(isSurging).map((pod) => onNode(set, pod, [], sources, now))
+      ? sources.pods
+          .filter(isSurging)
+          .sort((a, b) => compareNames(a.meta.name, b.meta.name))
+          .map((pod) => onNode(set, pod, [], sources, now))
       : [];
   const groups = Object.fromEntries(MEMBER_ORDER.map((state) => [state, []])) as unknown as Groups;
   let eligible = 0;

@@ -10,7 +10,8 @@ const KINDS: Readonly<Record<string, string>> = {
 
 /** Reads the server's list of violations of the level `restricted` (k8s.io/pod-security-admission/policy). */
 function violatesBaseline(violations: string): boolean {
-  const added = /must not include ([^;)]*) in securityContext/.exec(violations)?.[1]?.match(/\w+/g) ?? [];
+  const list = /must not include ([^;)]*)/.exec(violations)?.[1]?.split(' in securityContext')[0];
+  const added = list?.match(/\w+/g) ?? [];
   const others =
     /host namespaces|hostPath|hostPort|hostProcess|privileged \(|forbidden (?:sysctls|AppArmor)|procMount|seLinuxOptions|Unconfined/;
   return others.test(violations) || added.some((name) => !BASELINE_CAPABILITIES.has(name));

@@ -21,12 +21,10 @@ const start = `(() => {
   on('contextmenu', (event) => actions.push('Right-click ' + label(event)));
   on('keydown', ({ key, ctrlKey }) => key !== 'Control' && actions.push(ctrlKey ? 'Ctrl+' + key : key));
 
-  // A closed quick pick keeps its rows in the document.
-  const leftOver = [...document.querySelectorAll('.quick-input-widget .monaco-list-row')].map((row) => row.textContent);
   const observer = new MutationObserver(() => {
     for (const icon of document.querySelectorAll('.codicon-warning, .codicon-error, .codicon-dialog-warning')) {
       const owner = icon.closest('.monaco-dialog-box, .monaco-list-row');
-      if (owner && !leftOver.includes(owner.textContent)) warnings.add(owner.textContent);
+      if (owner) warnings.add(owner.textContent);
     }
   });
   observer.observe(document.body, { subtree: true, childList: true, attributeFilter: ['class'] });

@@ -60,10 +60,19 @@ export class WorkspaceManifests extends DisposableStore {
       void pendingWork.track(this.#read(uri)).then(() => this.#changed.fire());
     watcher.onDidCreate(again);
     watcher.onDidChange(again);
-    watcher.onDidDelete((uri) => {
-      if (this.#files.delete(uri.toString())) this.#changed.fire();
-    });
+    // VS Code reports a deleted folder without its files, so `pattern` wouldn't match.
+    const deletions = this.add(vscode.workspace.createFileSystemWatcher('**', true, true));
+    deletions.onDidDelete((uri) => this.#forget(uri.toString()));
     this.#reading = pendingWork.track(this.#readAll());
+  }
+
+  /** Removes a file, or all files of a folder. */
+  #forget(uri: string): void {
+    const inFolder = [...this.#files.keys()].filter((key) => key.startsWith(`${uri}/`));
+    for (const key of inFolder) this.#files.delete(key);
+    if (this.#files.delete(uri) || inFolder.length > 0) this.#changed.fire();
+    // The folder may have been renamed.
+    if (inFolder.length > 0) void pendingWork.track(this.#readAll());
   }
 
   /** Starts reading, and includes the files that this one most likely refers to. */

@@ -122,11 +122,11 @@ function keepingData(
 /** Returns the data that the steps delete, except ephemeral and terminating claims, which can't be kept. */
 function lostData(state: ClusterState, steps: readonly Step[]): readonly SimulatedObject[] {
   const { model } = simulate(state, steps);
-  const ephemeral = new Set([...model.changed.keys()].filter(isPod).flatMap((pod) => pod.ephemeralClaims));
+  const ephemeral = model.ephemeralClaims();
   const lost = model.deleted({ exceptTerminating: true }).filter((item) => {
     const { cause } = model.changeOf(item);
     if (cause === 'reclaim') return false;
-    if (isClaim(item)) return !ephemeral.has(item.name);
+    if (isClaim(item)) return !ephemeral.has(item.uid);
     return hasType(item, types.Volume) || isSnapshot(item) || cause === 'definition';
   });
   return lost.map((item) => model.original(item) ?? item);

@@ -30,9 +30,11 @@ export function findHeadline(plan: Plan): string | undefined {
 /** Describes pods that are deleted for good on request. That isn't a risk, but Enter must not confirm it. */
 function endedPodsText({ effects, risks }: Plan): string | undefined {
   const pods = effects.filter(({ kind }) => kind === 'Pod');
-  const newNames = new Set(pods.filter(({ action }) => action === 'create').map(({ name }) => name));
+  const created = new Set(
+    pods.filter(({ action }) => action === 'create').map(({ namespace, name }) => `${namespace}/${name}`),
+  );
   const [first, ...others] = pods
-    .filter(({ action, name }) => action === 'delete' && !newNames.has(name))
+    .filter(({ action, namespace, name }) => action === 'delete' && !created.has(`${namespace}/${name}`))
     .filter(({ cause }) => cause !== 'controller' && cause !== 'terminating');
   if (!first) return undefined;
   if (risks.some(({ code }) => code === 'managed'))

@@ -202,6 +202,19 @@ export class Model {
     return claims.flatMap((name) => this.named(types.Claim, namespace, name) ?? []);
   }
 
+  /**
+   * Returns the UIDs of the changed claims that are generic ephemeral volumes of changed pods. The name isn't
+   * enough: the pod must own the claim (`VolumeIsForPod` in k8s.io/component-helpers/storage/ephemeral).
+   */
+  ephemeralClaims(): ReadonlySet<string | undefined> {
+    const changed = [...this.changed.keys()];
+    const namesByPod = new Map(changed.filter(isPod).map((pod) => [pod.uid, pod.ephemeralClaims]));
+    const claims = changed
+      .filter(isClaim)
+      .filter(({ name, owners }) => owners.some(({ uid }) => namesByPod.get(uid)?.includes(name)));
+    return new Set(claims.map(({ uid }) => uid));
+  }
+
   boundVolume(claim: SimulatedObject): SimulatedObject | undefined {
     return this.named(types.Volume, undefined, volumeOf(claim) ?? '');
   }

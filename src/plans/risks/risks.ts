@@ -118,10 +118,10 @@ export function* claimsInUse({ steps, model, claimUsers }: Prediction): Iterable
 
 function* dataLoss({ effects, model, rollouts }: Prediction): Iterable<Risk> {
   const lost = effects.filter(({ losesData, cause }) => losesData && cause !== 'reclaim');
-  const ephemeral = new Set([...model.changed.keys()].filter(isPod).flatMap((pod) => pod.ephemeralClaims));
-  const claims = Map.groupBy(lost.filter(isClaim), ({ cause, name }) => {
+  const ephemeral = model.ephemeralClaims();
+  const claims = Map.groupBy(lost.filter(isClaim), ({ cause, uid }) => {
     if (cause === 'terminating') return 'terminating';
-    return ephemeral.has(name) ? 'ephemeral' : 'claims';
+    return ephemeral.has(uid) ? 'ephemeral' : 'claims';
   });
   const isReclaimPolicyUnknown = isUnchecked(model.state, types.Volume);
   for (const [type, objects] of claims) yield { code: 'data-loss', type, objects, isReclaimPolicyUnknown };

@@ -155,6 +155,27 @@ describe('claims that are in use', { concurrency: 4 }, () => {
     assertInUse(await planOf(product.worker, deleting(ns.name, [data])), /^Pod job uses .*job-data/);
   });
 
+  for (const place of ['the same', 'another']) {
+    test(`keeps a claim that only has the name of an ephemeral one, in ${place} namespace`, async () => {
+      await using ns = await testNamespace(cluster, 'claims-namesake');
+      await using other = await testNamespace(cluster, 'claims-other');
+      await using product = await RecordedWorker.start(cluster, ns.name);
+      const data = claim('job-data', ns.name);
+      const ephemeral = { volumeClaimTemplate: { spec: data['spec'] } };
+      const jobNamespace = place === 'another' ? other.name : ns.name;
+      const job = pod('job', jobNamespace, { ephemeral });
+      await cluster.apply(data);
+      await cluster.apply(job);
+      await exists(jobNamespace, 'pvc', 1);
+
+      const { steps } = await planOf(product.worker, deleting(ns.name, [data, job], 'data'));
+      assert.deepEqual(
+        steps.map(({ object }) => object.kind),
+        ['Pod'],
+      );
+    });
+  }
+
   test('neither lists nor deletes the claim of a workload that has no pods now, unless it is deleted too', async () => {
     await using ns = await testNamespace(cluster, 'claims-idle');
     const pairs = idleWorkloads(ns.name).map((workload) => ({

@@ -118,6 +118,14 @@ test('a pod without a successor is dangerous, unless its controller no longer ne
   assert.equal(titleWith('controller'), 'Go on?');
 });
 
+test('only a new pod in the same namespace is a successor', () => {
+  const deleted = deletion('db-1');
+  const titleWith = (namespace: string | undefined) =>
+    dialogTitle('Go on?', planWith({ effects: [deleted, { ...deleted, namespace, action: 'create' }] }));
+  assert.equal(titleWith(deleted.namespace), 'Go on?');
+  assert.equal(titleWith('other'), "Go on? db-1 won't come back.");
+});
+
 test('cuts a list between its items, and counts the rest', () => {
   const effects = Array.from({ length: 30 }, (_, i) => ({
     ...deletion('mongodb-storage'),

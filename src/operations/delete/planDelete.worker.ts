@@ -122,7 +122,7 @@ function keepingData(
 /** Returns the data that the steps delete, except ephemeral and terminating claims, which can't be kept. */
 function lostData(state: ClusterState, steps: readonly Step[]): readonly SimulatedObject[] {
   const { model } = simulate(state, steps);
-  const ephemeral = model.ephemeralClaims();
+  const ephemeral = model.ephemeralClaimUids();
   const lost = model.deleted({ exceptTerminating: true }).filter((item) => {
     const { cause } = model.changeOf(item);
     if (cause === 'reclaim') return false;

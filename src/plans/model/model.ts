@@ -206,7 +206,7 @@ export class Model {
    * Returns the UIDs of the changed claims that are generic ephemeral volumes of changed pods. The name isn't
    * enough: the pod must own the claim (`VolumeIsForPod` in k8s.io/component-helpers/storage/ephemeral).
    */
-  ephemeralClaims(): ReadonlySet<string | undefined> {
+  ephemeralClaimUids(): ReadonlySet<string | undefined> {
     const changed = [...this.changed.keys()];
     const namesByPod = new Map(changed.filter(isPod).map((pod) => [pod.uid, pod.ephemeralClaims]));
     const claims = changed

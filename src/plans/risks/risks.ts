@@ -118,7 +118,7 @@ export function* claimsInUse({ steps, model, claimUsers }: Prediction): Iterable
 
 function* dataLoss({ effects, model, rollouts }: Prediction): Iterable<Risk> {
   const lost = effects.filter(({ losesData, cause }) => losesData && cause !== 'reclaim');
-  const ephemeral = model.ephemeralClaims();
+  const ephemeral = model.ephemeralClaimUids();
   const claims = Map.groupBy(lost.filter(isClaim), ({ cause, uid }) => {
     if (cause === 'terminating') return 'terminating';
     return ephemeral.has(uid) ? 'ephemeral' : 'claims';

@@ -10,6 +10,7 @@ import type { OrdinalRow } from '../../../src/views/rows/rows.ts';
 import { echoServer } from '../../support/echo.ts';
 import { loggingPods, openLog } from '../../support/logs.ts';
 import { TestWorker } from '../../support/worker.ts';
+import { untilReady } from '../controllers.ts';
 import { Caller } from './forwardSupport.ts';
 import { untilRolesApply } from '../../../dev/cluster/roles.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
@@ -30,6 +31,7 @@ export async function workspace(cluster: Cluster) {
   const echo = await echoServer();
   await cluster.mapPort({ namespace, port: 8080, targetPort: echo.port });
   const pods = await loggingPods(cluster, namespace, cluster.dir, 1);
+  await untilReady(cluster, namespace, 'web');
   const kubeconfig = join(cluster.dir, `${namespace}.kubeconfig`);
   const rbac = 'rbac.authorization.k8s.io';
   return {

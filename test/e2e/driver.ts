@@ -305,7 +305,10 @@ export class Driver {
       row.dispatchEvent(new MouseEvent('contextmenu', click));
       return true;
     })()`;
-    await untilPasses(async () => assert.ok(await this.page.evaluate(open), `No row "${label}" in ${view}`));
+    await untilPasses(async () => {
+      if (await this.page.evaluate(open)) return;
+      assert.fail(`No row "${label}" in ${view}, only: ${(await this.labels(view)).join(', ')}`);
+    });
   }
 
   /**

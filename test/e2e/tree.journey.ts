@@ -181,6 +181,12 @@ async function runCommandsDuringReloads(context: Journey): Promise<void> {
   await window.milestone('restart');
   assert.match(await question(window), /\bweb\b/);
 
+  // A click.
+  await duringReload(context, beforeSets, () => window.row('cart').locator('.label-name').click());
+  await window.webview.getByRole('heading', { name: 'cart' }).first().waitFor();
+  await window.closeEditors();
+  await window.view('Sets').getByRole('tree').press('Escape');
+
   // A command for several rows, of which VS Code passes only one.
   for (const name of ['other', 'web']) await window.row(name).click({ modifiers: ['Control'] });
   await duringReload(context, beforeSets, () => window.menu('web', 'Restart'));

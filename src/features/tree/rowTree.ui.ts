@@ -63,6 +63,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   #treeView: vscode.TreeView<TreeNode> | undefined;
   /** Whether an update or the work of {@link whileCurrent} is running. */
   #isLocked = false;
+  /** Like {@link RowNode.isDropped}, for the top rows. */
+  #isRootDropped = false;
   readonly #nodes = new Map<string, RowNode>();
   /** The keys of each row's children. '' is the root. */
   readonly #childKeys = new Map<string, readonly string[]>();
@@ -107,6 +109,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       vscode.window.createTreeView<TreeNode>(id, { treeDataProvider: this, canSelectMany: true }),
     );
     this.#treeView = view;
+    this.#store.add(vscode.commands.registerCommand(this.#clickCommand, () => this.#showSelected(view)));
     this.#store.add(view.onDidCollapseElement(({ element }) => 'row' in element && this.collapsed(element)));
     this.#store.add(view.onDidExpandElement(({ element }) => 'row' in element && this.expanded(element)));
     this.#store.add(view.onDidChangeVisibility(() => this.#update(...this.#outdated)));
@@ -114,7 +117,10 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   }
 
   async getChildren(node?: TreeNode): Promise<TreeNode[]> {
-    if (!node) return this.#children(undefined);
+    if (!node) {
+      this.#isRootDropped = false;
+      return this.#children(undefined);
+    }
     if ('action' in node) return [];
     // VS Code asks only for the children of expanded rows, but the user may just have collapsed this one.
     if (!node.isToggled) this.#collapsed.delete(node.row.key);
@@ -183,10 +189,14 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     const all = this.#outdated.has(undefined);
     this.#outdated.clear();
     this.#justExpanded.clear();
+    this.#isRootDropped = all;
     this.#changed.fire(all ? undefined : nodes);
     if (!view) return;
     await this.#reloaded(view);
-    await this.#repair(view);
+    // If an update arrives together with a view's first rows, VS Code keeps these, but can't load their
+    // children anymore.
+    if (this.#isRootDropped) this.#update(undefined);
+    else await this.#repair(view);
   }
 
   /**
@@ -279,11 +289,23 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     item.contextValue = this.#contextValue(node.row);
     item.accessibilityInformation = { label: text.accessibilityLabel };
     item.tooltip = text.tooltip.join('\n');
-    if (this.#commands.showDetails.rows?.(commandRow(node.row))) {
-      const args = [node, undefined, { preserveFocus: true }];
-      item.command = { command: 'kubesets.showDetails', title: '', arguments: args };
-    }
+    if (this.#hasDetails(node)) item.command = { command: this.#clickCommand, title: '' };
     return item;
+  }
+
+  #hasDetails(node: TreeNode | undefined): boolean {
+    return !!node && 'row' in node && !!this.#commands.showDetails.rows?.(commandRow(node.row));
+  }
+
+  /** Takes no arguments. VS Code forgets them during an update, and then answers a click with an error. */
+  get #clickCommand(): string {
+    return `_kubesets.${this.#view}.showSelected`;
+  }
+
+  async #showSelected(view: vscode.TreeView<TreeNode>): Promise<void> {
+    const node = view.selection[0] ?? (await this.whileCurrent(() => view.selection[0]));
+    if (!this.#hasDetails(node)) return;
+    await vscode.commands.executeCommand('kubesets.showDetails', node, undefined, { preserveFocus: true });
   }
 
   getParent(node: TreeNode | Marker): RowNode | undefined | Promise<never> {

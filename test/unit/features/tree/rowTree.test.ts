@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { Emitter } from '../../../../src/base/emitter.ts';
 import { systemClock } from '../../../../src/base/timers.ts';
 import { commands } from '../../../../src/commands.ts';
+import type { RowNode } from '../../../../src/features/tree/rowTree.ui.ts';
 import type { RowChange, ViewName } from '../../../../src/views/protocol.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import { window } from '../../../support/fakeVscode.ts';
@@ -162,18 +163,15 @@ test("keeps a collapse that overtakes VS Code's request for the children", async
   assert.equal(tree.isCollapsed('shop'), false);
 });
 
-test("runs a command and keeps updating if an expansion can't be restored", async () => {
-  const failures: unknown[] = [];
-  const { tree, node } = await treeWithNamespace((error) => failures.push(error));
+/** Shows a tree in a fake view. Like VS Code for a row that the filter has removed, it can't reveal rows. */
+function showInFakeView(tree: InstanceType<typeof RowTree>, error = new Error('Unexpected reveal')): void {
   const never = () => ({ dispose: () => undefined });
-  const error = new Error('Cannot resolve tree item');
   const fakeView = {
     visible: true,
     onDidCollapseElement: never,
     onDidExpandElement: never,
     onDidChangeVisibility: never,
-    // Like VS Code for a row that the filter has removed.
-    reveal: async (element: typeof node) => {
+    reveal: async (element: RowNode) => {
       await tree.getParent(element);
       throw error;
     },
@@ -181,6 +179,27 @@ test("runs a command and keeps updating if an expansion can't be restored", asyn
   };
   Object.assign(window, { createTreeView: () => fakeView });
   tree.createView('sets');
+}
+
+test('repeats an update until VS Code asks for the top rows', async () => {
+  const { tree } = await treeWithNamespace();
+  showInFakeView(tree);
+  let updates = 0;
+  tree.onDidChangeTreeData(() => {
+    if (++updates > 1) void tree.getChildren();
+  });
+  tree.reset();
+  for (let n = 0; n < 3; n++) await tree.whileCurrent(() => undefined);
+  assert.equal(updates, 2);
+  tree.dispose();
+});
+
+test("runs a command and keeps updating if an expansion can't be restored", async () => {
+  const failures: unknown[] = [];
+  const { tree, node } = await treeWithNamespace((error) => failures.push(error));
+  const error = new Error('Cannot resolve tree item');
+  showInFakeView(tree, error);
+  tree.onDidChangeTreeData(() => void tree.getChildren());
   // The user expands the row during each reload.
   tree.onDidChangeTreeData(() => tree.expanded(node));
   for (const only of [true, false]) {

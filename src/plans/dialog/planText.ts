@@ -133,7 +133,9 @@ function kindsText(
         ? l10n.t('the pod on {0}', where)
         : l10n.t('{0} pods on {1}', all.length, where);
     }
-    const names = objectsText(all, maxNames, isMixed);
+    // A name with `*` can stand for several new objects.
+    const distinct = new Map(all.map((object) => [nameKey(object), object]));
+    const names = objectsText([...distinct.values()], maxNames, isMixed);
     return kind === 'Namespace' && emptied.has(all[0]?.name ?? '')
       ? l10n.t('Namespace {0} with all contents', names)
       : `${kind} ${names}`;

@@ -38,7 +38,7 @@ function createEphemeralClaims(model: Model, pod: PodItem): Reason | undefined {
   const { apiVersion, kind, namespace, uid } = pod;
   for (const volume of pod.spec.volumes ?? []) {
     const name = claimOfVolume(pod.name, volume);
-    if (!volume.ephemeral || model.named(types.Claim, namespace, name)) continue;
+    if (!volume.ephemeral || isClaimNameTaken(model, pod, name)) continue;
     const { metadata: template, spec } = volume.ephemeral.volumeClaimTemplate ?? {};
     const ownerReferences = [{ apiVersion, kind, name: pod.name, uid, controller: true }];
     const { labels, annotations } = template ?? {};
@@ -48,6 +48,12 @@ function createEphemeralClaims(model: Model, pod: PodItem): Reason | undefined {
     if ('reason' in result) return result.reason;
   }
   return undefined;
+}
+
+/** New pods with random names share one with `*` only in the model. Each one gets its own claims. */
+function isClaimNameTaken(model: Model, pod: PodItem, name: string): boolean {
+  if (pod.name.endsWith('*')) return model.dependentsOf(pod).some((claim) => claim.name === name);
+  return model.named(types.Claim, pod.namespace, name) !== undefined;
 }
 
 function unusableClaim(model: Model, pod: PodItem): Reason | undefined {

@@ -13,6 +13,7 @@ import { commandDeps, perform, planOf } from './commandSupport.ts';
 import {
   answering,
   assertDangerous,
+  claimSpec,
   codesOf,
   crash,
   file,
@@ -307,8 +308,8 @@ for (const type of ['restart', 'drill'] as const) {
 }
 
 /** Creates a DaemonSet, and waits until its pods are ready. */
-async function createAgent(name: string, spec: object, container: object = {}) {
-  const podSpec = { containers: [{ name: 'main', image: 'agent:1', ...container }] };
+async function createAgent(name: string, spec: object, container: object = {}, volumes: object[] = []) {
+  const podSpec = { volumes, containers: [{ name: 'main', image: 'agent:1', ...container }] };
   await cluster.create(namespace, workload('DaemonSet', name, { namespace, spec, podSpec }));
   const pods = await eventually(`the pods of ${name} are ready`, async () => {
     const live = await here.get<{ status: { desiredNumberScheduled: number } }>('ds', name);
@@ -325,6 +326,18 @@ test('Restart warns that a DaemonSet replaces all pods at once within minReadySe
   assert.deepEqual(codesOf(await perform(worker, { type: 'restart', sets: [set] })), ['no-ready-pod']);
   // One at a time would take five minutes for each pod.
   for (const { metadata } of pods) await here.gone('pod', metadata.name);
+});
+
+test('Restart predicts an ephemeral claim for each new pod of a DaemonSet', async (t) => {
+  t.after(() => cluster.delete('ds', 'spool', namespace));
+  const volumes = [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }];
+  const { set, pods } = await createAgent('spool', {}, {}, volumes);
+  assert.ok(pods.length > 1);
+  const { effects } = await planOf(worker, { type: 'restart', sets: [set] });
+  assert.deepEqual(
+    effects.filter(({ action }) => action === 'create').map(({ name }) => name),
+    pods.map(() => 'spool-*-scratch'),
+  );
 });
 
 test("Restart warns that a surge can't start next to a pod with a host port", async (t) => {

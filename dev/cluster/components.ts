@@ -71,6 +71,13 @@ export function etcd({ dir, ports, binaries, isLean }: ComponentOptions): Compon
   };
 }
 
+/** Without priority and fairness there are no queues, so the server would reject a burst of requests. */
+const withoutRequestLimits = [
+  '--enable-priority-and-fairness=false',
+  '--max-requests-inflight=0',
+  '--max-mutating-requests-inflight=0',
+];
+
 export function apiServer({ dir, ports, binaries, apiServerFlags, isLean }: ComponentOptions): Component {
   const pki = pkiFolder(dir);
   return {
@@ -136,7 +143,7 @@ export function apiServer({ dir, ports, binaries, apiServerFlags, isLean }: Comp
       join(pki, 'admin.crt'),
       '--proxy-client-key-file',
       join(pki, 'admin.key'),
-      ...(isLean ? ['--enable-priority-and-fairness=false'] : []),
+      ...(isLean ? withoutRequestLimits : []),
       ...apiServerFlags,
     ],
   };

@@ -151,6 +151,8 @@ function notKubernetes(answer: ErrorResponse, server: string): ErrorData {
   const code: ErrorCode =
     answer.status === 404 ? 'not-found' : answer.status === 403 ? 'forbidden' : 'server';
   if (text !== '') {
+    // The API server's own limits answer in plain text.
+    if (answer.status === 429) return explain(answer.status, { message: text }, server);
     const message = l10n.t('HTTP {0}: {1}', answer.status, text);
     // Go's response to a plain HTTP request on a TLS port.
     if (!/HTTP request to an HTTPS server/.test(text)) return { code, message };

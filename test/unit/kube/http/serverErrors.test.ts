@@ -74,6 +74,12 @@ test('reads Retry-After from the header or the Status', () => {
   assert.equal(fromResponse(answer, SERVER).retryAfter, undefined);
 });
 
+test('gives a remedy for a 429 in plain text', () => {
+  const text = 'Too many requests, please try again later.';
+  const { message, remedy } = fromResponse({ status: 429, contentType: 'text/plain', text }, SERVER);
+  assert.deepEqual([message, remedy], [`The server is busy: ${text}`, 'Try again in a moment.']);
+});
+
 test('shows a plain-text response, but not HTML', () => {
   const html = fromResponse({ status: 403, contentType: 'text/html', text: '<html><h1>Login</h1>' }, SERVER);
   assert.equal(html.code, 'server');

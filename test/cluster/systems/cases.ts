@@ -97,7 +97,13 @@ const decommissions: Check = async (deployment) => {
   await assert.rejects(nodetool('cassandra-2', 'decommission'), /Not enough live nodes/);
   await nodetool('cassandra-2', 'decommission', '--force');
   await deployment.pod('cassandra-2', 'not to be ready', (pod) => !isReady(pod));
-  assert.deepEqual((await nodetool('cassandra-0', 'status')).match(/^[UD][NLJM]\b/gm), ['UN', 'UN']);
+  // Only current addresses count. Gossip can bring back the node's previous one (CASSANDRA-18319).
+  const ring = (await nodetool('cassandra-0', 'status')).split('\n').map((line) => line.split(/\s+/));
+  const stateOf = (ip: string) => ring.find(([, address]) => address === ip)?.[0] ?? 'absent';
+  const states = (await deployment.pods()).map(({ status }) =>
+    stateOf(status?.podIP ?? assert.fail('No IP')),
+  );
+  assert.deepEqual(states, ['UN', 'UN', 'absent']);
 };
 
 const drains: Check = async (deployment) => {

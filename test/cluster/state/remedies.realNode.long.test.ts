@@ -19,7 +19,7 @@ import {
 
 // Makes real servers fail, does what the remedy says, and checks that they become ready with their data.
 
-describe('remedies for real servers', { skip, concurrency: 7 }, () => {
+describe('remedies for real servers', { skip, concurrency: 4 }, () => {
   let cluster: Cluster;
   const images = [kafka, mongo, mysql, postgres, olderPostgres, redis, olderRedis];
   before(async () => void (cluster = await startCluster({ realNode: true, nodes: 0, images })));

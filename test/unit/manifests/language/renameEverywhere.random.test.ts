@@ -39,9 +39,11 @@ function renamed(text: string, offset: number, name: string): string | undefined
   }
 }
 
+/** Omits `claim-unused`, which applies only to a claim that is named after a StatefulSet. */
 const codesOf = (text: string): readonly string[] =>
   lint(fileOf(text), [])
     .map(({ code }) => code)
+    .filter((code) => code !== 'claim-unused')
     .sort();
 
 describe('names in scaffolds and invalid manifests', () => {

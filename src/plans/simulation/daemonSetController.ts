@@ -2,7 +2,7 @@ import { sharedHostPort } from '../../state/needs/hostPorts.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import { diff } from '../model/diff.ts';
-import type { PodItem } from '../model/item.ts';
+import { isClaim, type PodItem } from '../model/item.ts';
 import type { Rollout } from './rollout.ts';
 import { revisionOf, resolvePercentage, isAvailable } from '../model/sets.ts';
 
@@ -97,6 +97,9 @@ function replace(rollout: Rollout, nodes: readonly NodeState[], maxUnavailable: 
     for (const pod of pods) model.delete(pod, 'controller');
     for (const { node, pod } of batch) if (!node.shouldRun) model.countAsStoppedFirst(pod);
     if (!model.endNow(pods)) return;
+    // The successors may need the quota that ephemeral claims use.
+    const ownClaims = pods.flatMap((pod) => model.dependentsOf(pod)).filter(isClaim);
+    model.endNow(ownClaims.filter(({ isTerminating }) => isTerminating));
     const created = batch
       .filter(({ node }) => node.shouldRun)
       .map(({ node }) => rollout.createPod(node.name, rollout.update));

@@ -48,6 +48,25 @@ test('predicts the restart of a DaemonSet on 5,000 nodes', () => {
   }
 });
 
+test('a DaemonSet on 5,000 nodes replaces its ephemeral claims within a full quota', () => {
+  const all = Array.from({ length: 5000 }, (_, i) => `n${i}`);
+  const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+  const nodes = new Map(all.map((name) => [name, trimNode({ metadata: { name }, status })]));
+  const volumes = [{ name: 'scratch', ephemeral: {} }];
+  const spec = { template: { spec: { containers: [], volumes } } };
+  const set = item('DaemonSet', 'agent', {}, { spec, status: { updateRevision: 'old' } });
+  const members = all.flatMap((nodeName) => {
+    const name = `agent-${nodeName}`;
+    const ownerReferences = [{ kind: 'Pod', uid: name, controller: true }];
+    return [pod(set, name, { nodeName, volumes }), item('Claim', `${name}-scratch`, { ownerReferences })];
+  });
+  const hard = { persistentvolumeclaims: '5000' };
+  const quota = item('Quota', 'claims', {}, { spec: { hard }, status: { hard, used: hard } });
+  const plan = predicted([set, quota, ...members], restart, { nodes, hasAllNodes: true });
+  assert.equal(names(plan, 'recreate').length, 5000);
+  assert.equal(names(plan, 'create', 'PersistentVolumeClaim').length, 5000);
+});
+
 test("a DaemonSet whose new pods can't start creates only maxSurge of them", () => {
   const all = ['n1', 'n2', 'n3', 'n4'];
   const status = { conditions: [{ type: 'Ready', status: 'True' }] };

@@ -303,8 +303,10 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   }
 
   async #showSelected(view: vscode.TreeView<TreeNode>): Promise<void> {
-    const node = view.selection[0] ?? (await this.whileCurrent(() => view.selection[0]));
-    if (!this.#hasDetails(node)) return;
+    const selection =
+      view.selection.length > 0 ? view.selection : await this.whileCurrent(() => view.selection);
+    const [node] = selection;
+    if (selection.length > 1 || !this.#hasDetails(node)) return;
     await vscode.commands.executeCommand('kubesets.showDetails', node, undefined, { preserveFocus: true });
   }
 

@@ -223,8 +223,12 @@ export class Comparison {
     const codes = pod
       ? startObstacles(pod, this.#view, obstacles.isPoolTainted)
       : creationObstacles(set, name, this.#view);
+    // Any pod can get the last of a quota, and then meets the obstacle that the plan names for another one.
+    const peers =
+      this.#isCreationRandom(effect) && this.#world.scenario.obstacles.quota ? this.#plan.effects : [effect];
+    const isPredicted = peers.some((peer) => peer.obstacle && codes.includes(peer.obstacle.code));
     // There is no event for a pod that the controller hasn't tried to create.
-    if (codes.length === 0 || codes.includes(obstacle.code)) return [];
+    if (codes.length === 0 || isPredicted) return [];
     return [`the obstacle of ${name} is ${[...new Set(codes)].join(' or ')}, not ${obstacle.code}`];
   }
 

@@ -265,7 +265,7 @@ function tally(names: readonly string[]): string {
   return [...Map.groupBy(names.toSorted(), String)].map(([what, all]) => `${what}: ${all.length}`).join(', ');
 }
 
-test('plans predict what the controllers do', { concurrency: 12 }, async (t) => {
+test('plans predict what the controllers do', { concurrency: 8 }, async (t) => {
   const scenarios = sampleScenarios(seed, WORLDS);
   const tried: string[] = [];
   await Promise.all(

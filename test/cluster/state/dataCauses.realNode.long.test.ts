@@ -120,7 +120,10 @@ const servers: readonly Server[] = [
     cases: {
       'a second server': [
         'data-in-use',
-        'start --override listeners=PLAINTEXT://localhost:9094,CONTROLLER://localhost:9095 --override controller.quorum.voters=0@localhost:9095',
+        // Kafka writes its metadata log before it takes the lock. That can crash the server which holds the
+        // lock, unless it is paused.
+        `start --override listeners=PLAINTEXT://localhost:9094,CONTROLLER://localhost:9095 --override controller.quorum.voters=0@localhost:9095
+        kill -STOP $!`,
       ],
     },
   },

@@ -23,7 +23,6 @@ const MAX_AGE = 300_000;
 /** The number of nodes that are asked for a view. Each response covers all pods of its node. */
 const MAX_NODES = 50;
 const PARALLEL_READS = 10;
-const TIMEOUT = 10_000;
 
 /** The numbers of a claim's file system, from the kubelet or from `df`. */
 export interface Measurement {
@@ -176,7 +175,7 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
     const { client } = this.#context.session;
     try {
       const path = `${apiPath('v1', 'nodes', { name })}/proxy/stats/summary`;
-      const measurements = parseSummary(await client.json<Summary>({ path, timeout: TIMEOUT }));
+      const measurements = parseSummary(await client.json<Summary>({ path }));
       if (signal.aborted) return;
       this.#learnAccess('granted');
       for (const measurement of measurements) this.#put(measurement);

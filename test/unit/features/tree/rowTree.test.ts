@@ -219,3 +219,11 @@ async function treeWithNamespace(onFailure = (error: unknown): unknown => assert
   await tree.getChildren();
   return { tree, node: tree.find('shop') ?? assert.fail() };
 }
+
+test("a row's command has no arguments, because VS Code forgets them during an update", async () => {
+  const { tree } = await treeWithNamespace();
+  const row = { type: 'node', key: 'n1', name: 'n1', ready: true, taints: [] };
+  const { command } = tree.getTreeItem({ row: row as never, parent: undefined });
+  assert.ok(command);
+  assert.equal(command.arguments, undefined);
+});

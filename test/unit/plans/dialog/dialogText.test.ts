@@ -148,3 +148,10 @@ test("leaves what a role can't check to Show Plan, and promises nothing about it
   assert.deepEqual(linesWith('create pods'), ['Will be deleted for re-creation: Pod db-0']);
   assert.match(linesWith('list nodes', true).join(), /Couldn't check/);
 });
+
+test('names new claims with random names once', () => {
+  const claim = { ...deletion('agent-*-scratch'), kind: 'PersistentVolumeClaim', action: 'create' } as const;
+  assert.deepEqual(dialogText(planWith({ effects: [claim, claim] })), [
+    ['Will be created: PersistentVolumeClaim agent-*-scratch'],
+  ]);
+});

@@ -46,6 +46,13 @@ journey(
     await page.keyboard.press('Escape');
     await completes(window);
 
+    // Neither does an install guide, which isn't a manifest.
+    await page.locator('[data-step-id$="#write"]').click();
+    await page.getByRole('button', { name: 'Scaffold DaemonSet' }).click();
+    await window.choose('Cilium');
+    await page.getByRole('tab', { name: 'Install Cilium' }).waitFor();
+    await completes(window);
+
     await page.locator('[data-step-id$="#write"]').click();
     await page.getByRole('button', { name: 'Scaffold StatefulSet' }).click();
     await window.choose('Redis');

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import type { Choices } from '../../host/choices.ts';
 import type { LiveCluster } from '../../host/liveCluster.ts';
 import type { Settings } from '../../host/settings.ts';
+import { completeStep } from '../../host/walkthrough.ts';
 import { catalogue, type ListedSystem } from '../../manifests/scaffold/catalogue.ts';
 import { installGuides } from '../../manifests/scaffold/installGuides.ts';
 import {
@@ -88,6 +89,7 @@ export async function runScaffold(
   const name = answers['name'] ?? system.id;
   const uri = folder ? await saveScaffold(folder, manifest, name) : await openUnsaved(manifest, name);
   await deps.choices.setLastScaffold(uri);
+  completeStep('write');
 }
 
 /** Returns the answers by question. Step IDs are `<system>/<question>`, so systems don't share answers. */

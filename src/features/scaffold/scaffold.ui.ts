@@ -1,18 +1,15 @@
 import * as vscode from 'vscode';
-import { completeStep } from '../../host/walkthrough.ts';
 import { runScaffold, type ScaffoldDeps } from './runScaffold.ui.ts';
 import { exists } from './scaffoldFolder.ui.ts';
 
 /** *Scaffold StatefulSet* works without a cluster and in Restricted Mode. */
 export async function scaffoldStatefulSet(deps: ScaffoldDeps, target?: unknown): Promise<void> {
   await runScaffold('StatefulSet', vscode.l10n.t('Scaffold StatefulSet'), deps, target);
-  completeStep('write');
 }
 
 /** *Scaffold DaemonSet*. For network plugins, shows the commands of their own installers instead. */
 export async function scaffoldDaemonSet(deps: ScaffoldDeps, target?: unknown): Promise<void> {
   await runScaffold('DaemonSet', vscode.l10n.t('Scaffold DaemonSet'), deps, target);
-  completeStep('write');
 }
 
 /** Applies the latest scaffold, or asks for a file. For the walkthrough, where no manifest is active. */

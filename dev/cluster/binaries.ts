@@ -209,7 +209,7 @@ function linkerFlags(release: string): string {
 async function build(folder: string, missing: readonly (keyof Binaries)[], log: Log): Promise<void> {
   const [what, minutes] = controlPlane.some((name) => missing.includes(name))
     ? [`Kubernetes ${ownRelease}`, '6 to 10']
-    : [missing.map((name) => files[name]).join(' and '), '1 to 3'];
+    : [missing.map((name) => files[name]).join(' and '), '1 to 4'];
   await requireGo(`Building ${what}`, log);
   log(`Building ${what} once. This takes ${minutes} minutes on two cores.`);
   const partial = `${folder}.partial-${process.pid}`;

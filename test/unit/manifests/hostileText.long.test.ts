@@ -22,8 +22,9 @@ const steps: Readonly<Record<string, (text: string) => () => unknown>> = {
   parsing: (text) => () => parse(text),
   'parsing after an edit': (text) => {
     const parsed = parse(text);
-    const middle = text.length >> 1;
-    return () => parse(`${text.slice(0, middle)} ${text.slice(middle)}`, parsed);
+    // Insert a whole invalid line. An edit within a line could cause a syntax error at only one of the sizes.
+    const middle = text.lastIndexOf('\n', text.length >> 1) + 1;
+    return () => parse(`${text.slice(0, middle)}]\n${text.slice(middle)}`, parsed);
   },
   linting: (text) => {
     const file = { uri, manifest: parse(text) };

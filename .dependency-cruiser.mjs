@@ -22,7 +22,7 @@ export const modules = {
   views: ['kube', 'state', 'rpc'],
   rpc: [],
   host: ['kube', 'state', 'views', 'rpc'],
-  plans: ['systems', 'kube', 'state', 'views'],
+  plans: ['systems', 'kube', 'state', 'views', ...manifests('yaml')],
   operations: [
     'systems',
     'kube',

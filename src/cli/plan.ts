@@ -1,7 +1,7 @@
 import { hasCode } from '../base/errors.ts';
 import type { Operation } from '../operations/operation.ts';
 import { namedOperation } from '../operations/namedOperation.ts';
-import { losesData, planText, findRefusal } from '../plans/dialog/planText.ts';
+import { losesData, losesLocalData, planText, findRefusal } from '../plans/dialog/planText.ts';
 import { types } from '../plans/model/item.ts';
 import { connect } from './connect.ts';
 import { UsageError, type Options } from './options.ts';
@@ -36,7 +36,7 @@ export async function printPlan(options: Options): Promise<boolean> {
     process.stdout.write(
       options.format === 'json' ? `${JSON.stringify(toJson(plan))}\n` : planText(plan) || 'No changes.\n',
     );
-    return losesData(plan) || findRefusal(plan) !== undefined;
+    return losesData(plan) || losesLocalData(plan) || findRefusal(plan) !== undefined;
   } finally {
     client.dispose();
   }

@@ -231,11 +231,9 @@ async function ask(deps: ConfirmDeps, asked: Asked): Promise<void> {
     ...dialogText(plan, { note: question.detail, knownPaths: question.knownPaths }),
   ];
   const showPlan = vscode.l10n.t('Show Plan');
-  // Enter chooses the first button.
-  const actions =
-    findHeadline(plan) === undefined
-      ? [...actionLabels(asked), showPlan]
-      : [showPlan, ...actionLabels(asked)];
+  // Enter chooses the first button. It confirms only what kubectl would do, and nothing dangerous.
+  const isPlain = plan.extras.length === 0 && findHeadline(plan) === undefined;
+  const actions = isPlain ? [...actionLabels(asked), showPlan] : [showPlan, ...actionLabels(asked)];
   for (;;) {
     const answer = await showDialog({ message, detail, actions, isRoutine: isRoutine(plan) });
     if (answer === undefined) throw cancelled();

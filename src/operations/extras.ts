@@ -27,8 +27,6 @@ function extraType(operation: Operation, step: Step): Extra['type'] | undefined 
     case 'patch':
       if (step.object.kind === 'PersistentVolume') return 'retainVolumes';
       return operation.type === 'discard' ? 'restorePolicy' : undefined;
-    case 'apply':
-      return step.force ? 'takeOverFields' : undefined;
     default:
       return undefined;
   }

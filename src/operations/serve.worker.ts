@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
-import { poll } from '../base/waiting.ts';
 import { readOnlyError } from '../kube/api/api.ts';
 import { matchesContext } from '../state/objects/contexts.ts';
 import { clusterRef, type SetKind } from '../state/objects/refs.ts';
@@ -60,7 +59,7 @@ export function servePlans(services: ViewServices, forwards: ForwardList): void 
 }
 
 async function run(
-  { router, sessions, rows, clock }: ViewServices,
+  { router, sessions, rows }: ViewServices,
   forwards: ForwardList,
   session: Session,
   { operation, confirmed, id }: RunRequest,
@@ -87,20 +86,19 @@ async function run(
         }),
       forget: (saved) => router.request(savedSetChanged, { saved, isDone: true }),
     },
-    async untilReady({ kind, name, namespace = '' }, report) {
+    async findUnready({ kind, name, namespace = '' }) {
       await sessions.untilListed(session, namespace, signal);
-      const isReady = (): boolean => {
-        const set = findSet(session, { kind: kind as SetKind, namespace, name }, namespace);
-        const unready = everyMemberRow(set, rows.of(session).sources).find(
-          ({ state }) => state !== 'ready' && state !== 'misscheduled',
-        );
-        if (unready) report(l10n.t('Waiting for {0}', present(unready).label));
-        return !unready;
-      };
-      await poll(isReady, { clock, interval: 250, signal });
+      const set = findSet(session, { kind: kind as SetKind, namespace, name }, namespace);
+      const unready = everyMemberRow(set, rows.of(session).sources).find(
+        ({ state }) => state !== 'ready' && state !== 'misscheduled',
+      );
+      return unready && present(unready).label;
     },
-    replacePod: ({ namespace = '', name, uid = '' }) =>
-      replacePod(session, forwards, { ...clusterRef(store), namespace, name, uid }, signal),
+    async replacePod({ namespace = '', name, uid = '' }, hasTurn) {
+      await sessions.untilListed(session, namespace, signal);
+      const pod = { ...clusterRef(store), namespace, name, uid };
+      return replacePod(session, forwards, pod, { signal, hasTurn });
+    },
   };
   let isComplete = false;
   try {

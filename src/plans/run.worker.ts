@@ -8,7 +8,7 @@ import type { StepObject } from './model/refs.ts';
 import type { Prediction } from './risks/prediction.ts';
 import { claimsInUse } from './risks/risks.ts';
 import { Snapshot } from './preflight/snapshot.worker.ts';
-import { FATAL } from './steps/helpers/serverSideApply.worker.ts';
+import { FATAL } from './steps/helpers/clientSideApply.worker.ts';
 import type { StepRunner } from './steps/stepHandler.ts';
 import { handlerOf } from './steps/table.worker.ts';
 import { assess, type RunnablePlan } from './plan.worker.ts';
@@ -54,9 +54,12 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
     try {
       signal.throwIfAborted();
       report(step.text);
-      await handler.waitForTurn?.(step, runner, report);
-      await assertCovered();
-      const recovery = await handler.run(step, runner, report);
+      let recovery;
+      do {
+        await handler.waitForTurn?.(step, runner, report);
+        await assertCovered();
+        recovery = await handler.run(step, runner, report);
+      } while (recovery === 'lostTurn');
       runner.report({ done: ++done, message: '', recovery: recovery ?? undefined });
     } catch (error) {
       if (!(error instanceof UserError) || error.code === 'cancelled') throw error;

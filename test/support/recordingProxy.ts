@@ -34,6 +34,9 @@ export class RecordingProxy implements AsyncDisposable {
   isCut = false;
   /** Responses that the proxy fakes, by path. */
   readonly fakes = new Map<string, object>();
+  /** Can hold a request back, or return true to have it answered with 429. */
+  throttles: (url: string) => boolean | Promise<boolean> = () => false;
+  readonly #watches = new Set<ServerResponse>();
   readonly #server = createServer((incoming, response) => void this.#forward(incoming, response));
   readonly #upstream: URL;
   readonly #agent: Agent;
@@ -72,6 +75,12 @@ export class RecordingProxy implements AsyncDisposable {
     return file;
   }
 
+  /** Ends all watches that are open now. */
+  endWatches(): void {
+    for (const watch of this.#watches) watch.destroy();
+    this.#watches.clear();
+  }
+
   async #forward(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = 'GET', url = '', headers } = incoming;
     const chunks: Buffer[] = [];
@@ -80,6 +89,8 @@ export class RecordingProxy implements AsyncDisposable {
     this.requests.push(`${method} ${url} ${text}`);
     if (method === 'GET') this.reads.push(url);
     const target = new URL(url, this.#upstream);
+    if (await this.throttles(url)) return void response.writeHead(429, { 'retry-after': '1' }).end();
+    if (target.searchParams.has('watch')) this.#watches.add(response);
     const fake = this.fakes.get(target.pathname);
     if (fake) return void response.end(JSON.stringify(fake));
     const change: { -readonly [K in keyof Change]: Change[K] } = {

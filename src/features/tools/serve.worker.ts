@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { DisposableStore } from '../../base/disposable.ts';
 import { UserError } from '../../base/errors.ts';
 import { namedOperation } from '../../operations/namedOperation.ts';
-import { losesData, findRefusal, summarizePlan } from '../../plans/dialog/planText.ts';
+import { losesData, losesLocalData, findRefusal, summarizePlan } from '../../plans/dialog/planText.ts';
 import { setResources } from '../../state/objects/refs.ts';
 import { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
@@ -56,7 +56,13 @@ export function serveTools(services: ViewServices): void {
     const lines = [...risks('refusal'), ...summarizePlan(plan).flat(), ...risks('detail')];
     const [context, refused] = [shown.store.context, findRefusal(plan) !== undefined];
     return {
-      overview: { context, namespace, effects: plan.effects.length, losesData: losesData(plan), refused },
+      overview: {
+        context,
+        namespace,
+        effects: plan.effects.length,
+        losesData: losesData(plan) || losesLocalData(plan),
+        refused,
+      },
       items: lines.map((text) => ({ text })),
     };
   });

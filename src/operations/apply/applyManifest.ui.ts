@@ -38,10 +38,7 @@ export async function applyManifest(deps: Deps, ...args: readonly unknown[]): Pr
   completeStep('apply');
   const applied = stepObjects(plan.steps, 'apply');
   if (applied.length === 0) {
-    void notify(
-      'information',
-      vscode.l10n.t('No changes: {0} already matches the manifest.', shortName(where)),
-    );
+    void notify('information', vscode.l10n.t('Applying would change nothing in {0}.', shortName(where)));
     return;
   }
   showStatus(

@@ -18,16 +18,3 @@ export function firstFailure(
   const more = rest.length > 0 ? l10n.t(' ({0} more in the Problems view.)', rest.length) : '';
   return { ...first.error, message: `${objectLabel(first.object)}: ${sentence(first.error.message)}${more}` };
 }
-
-/** Lists each object with conflicts, followed by the fields that other tools manage. */
-export function conflictLines(
-  objects: readonly ManifestObject[],
-  outcomes: readonly ApplyOutcome[],
-): readonly string[] {
-  return objects.flatMap((object, i) => {
-    const outcome = outcomes[i];
-    return outcome?.type === 'conflict'
-      ? [objectLabel(object), ...outcome.causes.map((cause) => `${cause.field}: ${cause.message}`)]
-      : [];
-  });
-}

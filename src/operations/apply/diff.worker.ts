@@ -1,13 +1,11 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
-import { load, YAML11_SCHEMA, YAMLException } from 'js-yaml';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
-import { invalidError } from '../../plans/model/errors.ts';
-import { failedOutcome, tryAll } from '../../plans/steps/helpers/serverSideApply.worker.ts';
-import type { ApplyOptions } from '../../plans/steps/helpers/serverSideApply.worker.ts';
-import { LAST_APPLIED } from '../../plans/steps/helpers/clientSideFields.worker.ts';
+import { LAST_APPLIED } from '../../plans/model/lastApplied.ts';
+import { tryAll, type ApplyOptions } from '../../plans/steps/helpers/clientSideApply.worker.ts';
+import { parseDocument } from '../../plans/steps/helpers/provided.ts';
 import type { Comparison } from './protocol.ts';
 import { SERVER_METADATA, merged } from '../../plans/model/mergePatch.ts';
 
@@ -18,26 +16,15 @@ export async function diffAll(
   options: Pick<ApplyOptions, 'defaultNamespace' | 'signal'>,
 ): Promise<readonly Comparison[]> {
   const mask = secretMask();
-  return (await tryAll(client, objects, options)).map(({ object, outcome, conflict, before, after }) => {
-    if (outcome.type === 'deferred') return unvalidated(object, mask);
+  return (await tryAll(client, objects, options)).map(({ object, outcome, before, after }) => {
+    // The server can't validate an object until its namespace and kind exist, so it is shown as written.
+    const result = outcome.type === 'deferred' ? parseDocument(object) : after;
     return {
-      outcome: conflict && after ? conflict : outcome,
+      outcome,
       ...(before && { live: diffText(before, mask) }),
-      ...(after && { after: diffText(after, mask) }),
+      ...(result && { after: diffText(result, mask) }),
     };
   });
-}
-
-/** Shows the object as written, because the server can't validate it until its namespace and kind exist. */
-function unvalidated(object: ManifestObject, mask: Mask): Comparison {
-  try {
-    const written = load(object.text, { schema: YAML11_SCHEMA, json: true });
-    const after = diffText(JSON.parse(JSON.stringify(written)) as RawObject, mask);
-    return { outcome: { type: 'deferred' }, after };
-  } catch (error) {
-    if (!(error instanceof YAMLException)) throw error;
-    return { outcome: failedOutcome(invalidError(error.reason)) };
-  }
 }
 
 /**

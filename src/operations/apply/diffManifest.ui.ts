@@ -6,7 +6,7 @@ import type { ManifestObject } from '../../kube/api/types.ts';
 import { shortName } from '../../state/objects/refs.ts';
 import { type Where, stateRequests } from '../../state/protocol.ts';
 import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
-import { conflictLines, firstFailure } from './applyOutcomes.ts';
+import { firstFailure } from './applyOutcomes.ts';
 import type { DiffDocuments } from './diffDocuments.ui.ts';
 import { openManifests, type OpenManifest } from './manifestDocument.ui.ts';
 import { applyRequests } from './protocol.ts';
@@ -46,18 +46,8 @@ export async function diffManifest(deps: DiffDeps, ...args: readonly unknown[]):
   // Report failures after the other objects are shown.
   const failure = firstFailure(objects, outcomes);
   if (failure) throw new UserError(failure);
-  const conflicts = conflictLines(objects, outcomes);
-  if (conflicts.length > 0) {
-    void notify(
-      'warning',
-      vscode.l10n.t('The comparison includes fields that were set in another way: {0}', conflicts.join('; ')),
-    );
-  } else if (!differs) {
-    void notify(
-      'information',
-      vscode.l10n.t('No differences: {0} already matches the manifest.', shortName(where)),
-    );
-  }
+  if (!differs)
+    void notify('information', vscode.l10n.t('Applying would change nothing in {0}.', shortName(where)));
 }
 
 export async function showDiff(

@@ -21,6 +21,9 @@ export interface OpenManifest {
   readonly objects: readonly ManifestObject[];
 }
 
+/** The files that `kubectl apply -f` reads from a folder. */
+const MANIFEST_FILE = /\.(?:ya?ml|json)$/i;
+
 /**
  * Returns the manifests on which a command runs: the files and folders selected in the Explorer, or else the
  * active editor. Builds kustomizations.
@@ -43,7 +46,7 @@ export async function openManifests(
   }
   const wanted: vscode.Uri[] = [];
   for (const uri of uris) {
-    if (/\.ya?ml$/i.test(uri.path) || uri.toString() === String(clicked) || (await isFolder(uri)))
+    if (MANIFEST_FILE.test(uri.path) || uri.toString() === String(clicked) || (await isFolder(uri)))
       wanted.push(uri);
   }
   return (await Promise.all(wanted.map((uri) => named(uri, () => openUri(uri, worker, needs))))).flat();
@@ -66,7 +69,7 @@ async function openUri(
       vscode.l10n.t('Save it to see the plan for your changes.'),
     );
   }
-  if (/\.ya?ml$/i.test(uri.path) || uri.scheme === 'untitled' || !(await isFolder(uri))) {
+  if (MANIFEST_FILE.test(uri.path) || uri.scheme === 'untitled' || !(await isFolder(uri))) {
     const document = await vscode.workspace.openTextDocument(uri);
     const manifest = parse(document.getText());
     const kinds = kustomizeKinds(manifest);
@@ -86,8 +89,8 @@ async function openUri(
     vscode.Uri.joinPath(uri, name),
   );
   if (files.some(({ path }) => isKustomization(path))) return [await buildKustomization(uri, worker, needs)];
-  const manifests = files.filter(({ path }) => /\.ya?ml$/i.test(path));
-  if (manifests.length === 0) throw invalidError(vscode.l10n.t('The folder has no YAML files.'));
+  const manifests = files.filter(({ path }) => MANIFEST_FILE.test(path));
+  if (manifests.length === 0) throw invalidError(vscode.l10n.t('The folder has no YAML or JSON files.'));
   return (await Promise.all(manifests.map((file) => named(file, () => openUri(file, worker, needs))))).flat();
 }
 

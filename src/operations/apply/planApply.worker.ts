@@ -12,26 +12,23 @@ import { parseDefinition, REPLACEABLE } from '../../plans/model/savedSet.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
 import { diff } from '../../plans/model/diff.ts';
 import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
-import { FIELD_MANAGER } from '../../plans/steps/helpers/requests.worker.ts';
+import { lastApplied } from '../../plans/model/lastApplied.ts';
 import { hasType, nameKey, stepObject, types, type AnySet } from '../../plans/model/item.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import {
   immutablePart,
   planRecreation,
-  recreationRisk,
+  recreationRisks,
   standInVolumes,
 } from '../volumes/planRecreation.worker.ts';
 import type { RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
-import { tryAll, type Trial } from '../../plans/steps/helpers/serverSideApply.worker.ts';
+import { tryAll, type Trial } from '../../plans/steps/helpers/clientSideApply.worker.ts';
 import { withUnblocking } from '../rollout/unblocking.worker.ts';
 import { firstFailure } from './applyOutcomes.ts';
-import {
-  CLIENT_SIDE_MANAGER,
-  hasClientSideFields,
-} from '../../plans/steps/helpers/clientSideFields.worker.ts';
 import { parseDocument } from '../../plans/steps/helpers/provided.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import { sentences } from '../../plans/dialog/riskType.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
@@ -39,16 +36,22 @@ interface Planned extends Trial {
   readonly recreation?: RecreateSetStep;
 }
 
-/** Plans to apply manifests with server-side apply. It has no steps if nothing would change. */
+/** Plans to apply manifests like `kubectl apply`. It has no steps if nothing would change. */
 export async function planApply(snapshot: Snapshot, operation: OperationOf<'apply'>): Promise<Draft> {
   const { objects, namespace, problems = [] } = operation;
   const { client, signal } = snapshot;
   const tried = await tryAll(client, objects, { defaultNamespace: namespace, signal });
+  const terminating = tried.find(({ before }) => before?.metadata?.deletionTimestamp);
+  if (terminating) return refusedTerminating(terminating.object);
   const all: Planned[] = [];
   for (const trial of tried) all.push((await withRecreation(snapshot, trial, namespace)) ?? trial);
   const outcomes = all.map(({ outcome }) => outcome);
   const failure = firstFailure(objects, outcomes);
-  if (failure) return rejected(failure, outcomes);
+  if (failure) {
+    // kubectl would apply the other objects.
+    const message = sentences(failure.message, objects.length > 1 && l10n.t('Nothing was applied.'));
+    return rejected({ ...failure, message }, outcomes);
+  }
   if (all.every(({ outcome, recreation }) => outcome.type === 'unchanged' && !recreation))
     return { steps: [], outcomes };
   const steps: Step[] = [];
@@ -65,16 +68,22 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   const warnings = outcomes.filter((outcome) => 'warnings' in outcome).flatMap((outcome) => outcome.warnings);
   for (const warning of warnings) snapshot.warnings.add(warning);
   const risks = [
-    ...all.flatMap(conflictRisks),
+    ...(steps.every(changesNoField) ? [{ code: 'only-recorded' } as const] : []),
     ...problems.map((finding): Risk => ({ code: 'lint', finding })),
-    ...all.flatMap(({ recreation, before }) => (recreation ? recreationRisk(recreation, before) : [])),
+    ...all.flatMap(({ recreation, before }) => (recreation ? recreationRisks(recreation, before) : [])),
   ];
-  return withUnblocking(snapshot, { steps, outcomes, risks, command: applyCommand(operation, steps, all) });
+  return withUnblocking(snapshot, { steps, outcomes, risks, command: applyCommand(operation, steps) });
 }
 
 /** Returns the draft for a manifest that the server doesn't accept. */
 export function rejected(error: ErrorData, outcomes: Draft['outcomes']): Draft {
   return { ...refused(error.code === 'forbidden' ? 'forbidden' : 'rejected', withRemedy(error)), outcomes };
+}
+
+/** kubectl would only warn, and the object would disappear after a successful apply. */
+function refusedTerminating(object: ManifestObject): Draft {
+  const message = l10n.t('{0} is being deleted. Apply the manifest when it is gone.', objectLabel(object));
+  return refused('terminating', message);
 }
 
 /** Controllers would act on each version, while the dry runs show only how each differs from the cluster. */
@@ -91,7 +100,7 @@ async function planSteps(
   planned: Planned,
   defaultNamespace: string,
 ): Promise<readonly Step[]> {
-  const { object: manifest, outcome, before, conflict, recreation, isKindNew } = planned;
+  const { object: manifest, outcome, before, recreation, isKindNew } = planned;
   const { apiVersion, kind, name } = manifest;
   // The server knows the resource and the scope of a new kind only after its definition was applied.
   const resource =
@@ -110,36 +119,18 @@ async function planSteps(
   const object = live && !recreation ? live : named;
   return [
     ...(recreation ? [{ ...recreation, group }] : []),
-    { type: 'apply', object, group, manifest, force: conflict !== undefined, changes, after, isKindNew },
+    { type: 'apply', object, group, manifest, changes, after, isKindNew },
   ];
 }
 
-function conflictRisks({ object, conflict, before, after }: Planned): readonly Risk[] {
-  // The server also reports fields whose values stay the same, such as empty ones. These are only counted.
-  const changedKeys = diff(before, after).flatMap(({ path }) =>
-    path.filter((key) => typeof key === 'string'),
-  );
-  const byManager = Map.groupBy(
-    conflict?.causes ?? [],
-    ({ message }) => /"([^"]*)"/.exec(message)?.[1] ?? message,
-  );
-  return [...byManager].map(([manager, causes]): Risk => {
-    const all = causes.map(({ field }) => field);
-    const changed = all.filter((field) => changedKeys.some((key) => field.endsWith(`.${key}`)));
-    const fields = changed.length > 0 ? changed : all;
-    const values = { object: objectLabel(object), fields, count: all.length };
-    // For the server, our patches and our applies come from two managers.
-    return manager === FIELD_MANAGER
-      ? { code: 'overwrites-change', ...values }
-      : { code: 'conflict', manager, ...values };
-  });
+function changesNoField(step: Step): boolean {
+  return step.type === 'apply' && step.object.uid !== undefined && step.changes.length === 0;
 }
 
 /** Returns a command that applies the same files, if there is one. */
 function applyCommand(
   { objects, namespace, files }: OperationOf<'apply'>,
   steps: readonly Step[],
-  trials: readonly Trial[],
 ): KubectlCommand | undefined {
   const applied = steps.filter((step) => step.type === 'apply');
   const others = objects.some((object) => object.namespace !== undefined && object.namespace !== namespace);
@@ -148,12 +139,7 @@ function applyCommand(
   );
   // With `-n`, kubectl rejects objects in other namespaces.
   if (!files || (others && unnamed)) return undefined;
-  // kubectl takes over the fields of a client-side apply only afterward.
-  const force =
-    trials.some(({ before }) => hasClientSideFields(before)) || applied.some((step) => step.force);
-  const options = ['--server-side', `--field-manager=${FIELD_MANAGER}`];
-  if (force) options.push('--force-conflicts');
-  return [...(others ? [] : ['-n', namespace]), 'apply', ...options, ...files];
+  return [...(others ? [] : ['-n', namespace]), 'apply', ...files];
 }
 
 /**
@@ -184,7 +170,9 @@ async function withRecreation(
       l10n.t('Restore spec.selector in the manifest, or create a StatefulSet with another name.'),
     );
   }
-  const fields = REPLACEABLE.filter((field) => next[field] !== undefined || isOnlyOurs(set.raw, field));
+  // An apply removes an omitted field only if the last one has set it.
+  const { spec: last = {} }: AnySet = lastApplied(set.raw);
+  const fields = REPLACEABLE.filter((field) => next[field] !== undefined || last[field] !== undefined);
   const standIns = standInVolumes(old, next);
   const text = JSON.stringify(
     standIns.addTo({ ...manifest, spec: { ...next, ...immutablePart(old, fields) } }),
@@ -195,14 +183,5 @@ async function withRecreation(
   const step = await planRecreation(snapshot, set, { ...mutable.spec, ...immutablePart(next, fields) });
   if (!step) return undefined;
   const after = { ...mutable, spec: { ...mutable.spec, ...immutablePart(parseDefinition(step.saved).spec) } };
-  return { ...rest, object, after, conflict: trial.conflict, recreation: step };
-}
-
-/** Server-side apply removes an omitted field only if no other manager owns it. */
-function isOnlyOurs(set: AnySet, field: string): boolean {
-  const ours = [FIELD_MANAGER, ...(hasClientSideFields(set) ? [CLIENT_SIDE_MANAGER] : [])];
-  const owners = (set.metadata?.managedFields ?? []).filter(
-    ({ fieldsV1 }) => `f:${field}` in ((fieldsV1 as { 'f:spec'?: object } | undefined)?.['f:spec'] ?? {}),
-  );
-  return owners.length > 0 && owners.every(({ manager = '' }) => ours.includes(manager));
+  return { ...rest, object, after, recreation: step };
 }

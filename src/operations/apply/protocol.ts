@@ -8,7 +8,7 @@ export interface Comparison {
   readonly outcome: ApplyOutcome;
   /** The object in the cluster. Absent if it doesn't exist yet. */
   readonly live?: string;
-  /** The object after the apply, with any conflicting fields taken over. Absent if it is rejected. */
+  /** The object after the apply. Absent if it is rejected. */
   readonly after?: string;
 }
 

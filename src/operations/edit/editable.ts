@@ -1,6 +1,7 @@
 import { isMap, isSameJson } from '../../base/json.ts';
 import type { RawObject } from '../../kube/api/types.ts';
 import { defaults, storedDefault } from '../../manifests/schema/defaults.ts';
+import { LAST_APPLIED } from '../../plans/model/lastApplied.ts';
 import { merged, SERVER_METADATA } from '../../plans/model/mergePatch.ts';
 
 /** A merge patch that removes the fields that the server or kubectl maintains. */
@@ -11,7 +12,7 @@ const WITHOUT_SERVER_FIELDS = {
     deletionTimestamp: null,
     deletionGracePeriodSeconds: null,
     annotations: {
-      'kubectl.kubernetes.io/last-applied-configuration': null,
+      [LAST_APPLIED]: null,
       'deprecated.daemonset.template.generation': null,
     },
   },

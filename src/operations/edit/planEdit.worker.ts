@@ -11,12 +11,12 @@ import { isRejection } from '../../plans/preflight/trySteps.worker.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { withUnblocking } from '../rollout/unblocking.worker.ts';
 import { sendEdit } from '../../plans/steps/editSet.worker.ts';
-import { failedOutcome } from '../../plans/steps/helpers/serverSideApply.worker.ts';
+import { failedOutcome } from '../../plans/steps/helpers/applyErrors.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import {
   immutablePart,
   planRecreation,
-  recreationRisk,
+  recreationRisks,
   standInVolumes,
 } from '../volumes/planRecreation.worker.ts';
 import { editable } from './editable.ts';
@@ -88,7 +88,7 @@ async function planChange(snapshot: Snapshot, set: SimulatedObject, wanted: AnyS
 
   const steps: Step[] = recreating ? [{ ...recreating, group }] : [];
   if (isPatched) steps.push({ type: 'editSet', object, group, patch, before, result });
-  return withUnblocking(snapshot, { steps, risks: recreating ? [recreationRisk(recreating, before)] : [] });
+  return withUnblocking(snapshot, { steps, risks: recreating ? recreationRisks(recreating, before) : [] });
 }
 
 /** Returns the merge patch for the changes that need no re-creation. */

@@ -10,6 +10,7 @@ import { refused, type Draft } from '../../plans/draft.worker.ts';
 import { stepObject, types, type PodItem, type SetItem } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import type { ReplacePodStep } from '../../plans/steps/replacePod.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import { offsetIn, isAvailable } from '../../plans/model/sets.ts';
 
@@ -74,14 +75,23 @@ function desiredPods({ kind, raw }: SetItem): number {
 export function replacements(set: SetItem, pods: readonly PodItem[]): readonly Step[] {
   const fixed = set.raw.spec?.template?.metadata?.labels;
   const rank = ({ labels }: PodItem): number => Number(detectRole(labels, fixed) === 'primary');
-  const position = ({ name, node = '' }: PodItem): string => (set.kind === 'StatefulSet' ? name : node);
-  const common = {
-    type: 'replacePod',
-    set: stepObject(set),
-    pods: desiredPods(set),
-    group: set.uid,
-  } as const;
   return pods
-    .toSorted((a, b) => rank(a) - rank(b) || compareNames(position(b), position(a)))
-    .map((pod) => ({ ...common, object: stepObject(pod) }));
+    .toSorted((a, b) => rank(a) - rank(b) || comparePositions(set, b, a))
+    .map((pod) => replacement(set, pod));
+}
+
+/** Like {@link replacements}, but the lowest ordinal is first, because the controller waits for it. */
+export function failingReplacements(set: SetItem, pods: readonly PodItem[]): readonly Step[] {
+  return pods
+    .toSorted((a, b) => comparePositions(set, a, b))
+    .map((pod) => ({ ...replacement(set, pod), isFailing: true }));
+}
+
+function replacement(set: SetItem, pod: PodItem): ReplacePodStep {
+  const pods = desiredPods(set);
+  return { type: 'replacePod', object: stepObject(pod), set: stepObject(set), pods, group: set.uid };
+}
+
+function comparePositions({ kind }: SetItem, a: PodItem, b: PodItem): number {
+  return kind === 'StatefulSet' ? compareNames(a.name, b.name) : compareNames(a.node ?? '', b.node ?? '');
 }

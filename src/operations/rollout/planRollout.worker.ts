@@ -2,13 +2,13 @@ import * as l10n from '@vscode/l10n';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import type { OperationOf } from '../operation.ts';
 import { combined, patchSet, refused, type Draft } from '../../plans/draft.worker.ts';
-import { readMembers, replacements } from '../pods/planPods.worker.ts';
+import { failingReplacements, readMembers, replacements } from '../pods/planPods.worker.ts';
 import { stepObject, types, type SimulatedObject, type SetItem } from '../../plans/model/item.ts';
 import { isUnchecked, Model } from '../../plans/model/model.ts';
 import { Rollout } from '../../plans/simulation/rollout.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
-import { isStuck, recoveryHint, replaceBroken, withUnblocking, podsInRange } from './unblocking.worker.ts';
+import { isStuck, recoveryHint, findReplaceable, withUnblocking, podsInRange } from './unblocking.worker.ts';
 import { offsetIn, revisionOf } from '../../plans/model/sets.ts';
 
 export function createRollout(snapshot: Snapshot, set: SetItem): Rollout {
@@ -24,11 +24,9 @@ async function restart(snapshot: Snapshot, set: SetItem): Promise<Draft> {
   if (set.raw.spec?.updateStrategy?.type === 'OnDelete') {
     const members = await readMembers(snapshot, set);
     if (members.length === 0) return refused('no-pods', l10n.t('{0} currently has no pod.', set.name));
-    const first = await replaceBroken(snapshot, members, [], { group: set.uid });
-    const deleted = new Set(first.map(({ object }) => object.uid));
-    // The others are replaced only while all pods are ready.
-    const others = members.filter((pod) => !pod.isTerminating && !pod.hasEnded && !deleted.has(pod.uid));
-    const steps = [...first, ...replacements(set, others)];
+    const failing = await findReplaceable(snapshot, members);
+    const others = members.filter((pod) => !pod.isTerminating && !pod.hasEnded && !failing.includes(pod));
+    const steps = [...failingReplacements(set, failing), ...replacements(set, others)];
     return combined([{ steps }, recoveryHint(snapshot, others, 'deletePod')]);
   }
   const annotations = {

@@ -16,8 +16,9 @@ import { type Risk, isRefusal } from '../../plans/dialog/riskTypes.ts';
 import { offsetIn, revisionOf, isTemplateClaim } from '../../plans/model/sets.ts';
 
 /**
- * Adds the steps that delete what would keep a change of StatefulSets from taking effect: outdated pods that
- * keep crashing or can't start, and claims that wait for a volume of the old storage class.
+ * Adds the steps that delete what would keep a change of StatefulSets from taking effect: claims that wait for
+ * a volume of the old storage class, and for each set at most one pod that keeps crashing or can't start.
+ * With OrderedReady, a second pod would return only after the first is ready, which may need that peer.
  */
 export async function withUnblocking(snapshot: Snapshot, draft: Draft): Promise<Draft> {
   const changes = draft.steps.filter(({ object }) => hasType(object, types.StatefulSet));
@@ -48,17 +49,27 @@ async function unblock(
   const claims = claimsOfOldClass(snapshot, set).filter((claim) =>
     model.usersOf(claim).every(({ uid, isScheduled }) => own.has(uid) && !isScheduled),
   );
-  const users = new Map(claims.flatMap((claim) => model.usersOf(claim)).map((pod) => [pod.uid, pod]));
-  const steps: Step[] = [];
-  for (const claim of claims)
-    steps.push({ type: 'deleteClaim', object: stepObject(claim), set: refOf(set), group });
-  for (const pod of users.values()) steps.push({ type: 'deletePod', object: stepObject(pod), after, group });
+  const steps = claims.map((claim): Step => ({
+    type: 'deleteClaim',
+    object: stepObject(claim),
+    set: refOf(set),
+    group,
+  }));
+  // The controller re-creates the claims of the other pending pods, too.
+  const users = new Set(claims.flatMap((claim) => model.usersOf(claim)).map(({ uid }) => uid));
+  const pending = podsInRange(snapshot, set).find(({ uid }) => users.has(uid));
   const outdated = awaitedPods(snapshot, rollout).filter(({ uid }) => !users.has(uid));
-  steps.push(...(await replaceBroken(snapshot, outdated, [...earlier, ...steps], { after, group })));
+  const lowest = outdated.filter((pod) => isBroken(snapshot, pod)).slice(0, pending ? 0 : 1);
+  const [failing] = await findReplaceable(snapshot, lowest, [...earlier, ...steps]);
+  if (pending) steps.push({ type: 'deletePod', object: stepObject(pending), after, group });
+  if (failing)
+    steps.push({ type: 'deletePod', object: stepObject(failing), after, group, onlyIfFailing: true });
   if ((await trySteps(snapshot, steps)).risks?.some(isRefusal))
     return { steps: [], risks: [{ code: 'not-unblocked', objects: steps.map(({ object }) => object) }] };
   const risks: Risk[] = claims.length > 0 ? [{ code: 'unbound-claims' }] : [];
-  return combined([{ steps, risks }, recoveryHint(snapshot, outdated, 'unblock')]);
+  if (!pending && !failing) return combined([{ steps, risks }, recoveryHint(snapshot, outdated, 'unblock')]);
+  const hasMore = outdated.some((pod) => pod !== failing && mayBeReplaced(pod));
+  return { steps, risks: hasMore ? [...risks, { code: 'more-blockers' }] : risks };
 }
 
 /**
@@ -76,22 +87,16 @@ function awaitedPods(snapshot: Snapshot, { set, initial, update }: Rollout): rea
   );
 }
 
-/** Returns the steps that delete the broken pods whose successors get the latest revision, and can start. */
-export async function replaceBroken(
+/** Returns the broken pods whose successors would get the latest revision, and can start at once. */
+export async function findReplaceable(
   snapshot: Snapshot,
   pods: readonly PodItem[],
-  earlier: readonly Step[],
-  options: Pick<Step & { type: 'deletePod' }, 'after' | 'group'>,
-): Promise<readonly Step[]> {
+  earlier: readonly Step[] = [],
+): Promise<readonly PodItem[]> {
   const broken = pods.filter((pod) => isBroken(snapshot, pod));
   if (broken.length === 0) return [];
-  const deletion = (pod: PodItem): Step => ({
-    type: 'deletePod',
-    object: stepObject(pod),
-    onlyIfFailing: true,
-    ...options,
-  });
-  const { model, rollouts } = await predict(snapshot, [...earlier, ...broken.map(deletion)]);
+  const deletions = broken.map((pod): Step => ({ type: 'deletePod', object: stepObject(pod) }));
+  const { model, rollouts } = await predict(snapshot, [...earlier, ...deletions]);
   const successors = Map.groupBy(model.newPods, (pod) => model.changeOf(pod).member);
   const helps = (pod: PodItem): boolean =>
     rollouts.some((rollout) => {
@@ -100,7 +105,7 @@ export async function replaceBroken(
       if (!next || revisionOf(next) !== rollout.update) return false;
       return !model.changeOf(next).isDelayed && !model.obstacles.has(next);
     });
-  return broken.filter(helps).map(deletion);
+  return broken.filter(helps);
 }
 
 /** Names the command that replaces the pods which run, but aren't ready. */
@@ -109,9 +114,12 @@ export function recoveryHint(
   pods: readonly PodItem[],
   remedy: 'unblock' | 'deletePod',
 ): Draft {
-  const mayRecover = (pod: PodItem): boolean =>
-    isStuck(pod) && !isBroken(snapshot, pod) && repairSince(pod.labels) === undefined;
+  const mayRecover = (pod: PodItem): boolean => mayBeReplaced(pod) && !isBroken(snapshot, pod);
   return { steps: [], risks: pods.some(mayRecover) ? [{ code: 'may-recover', remedy }] : [] };
+}
+
+function mayBeReplaced(pod: PodItem): boolean {
+  return isStuck(pod) && repairSince(pod.labels) === undefined;
 }
 
 function isBroken({ date }: Snapshot, { isTerminating, hasEnded, unsettled }: PodItem): boolean {

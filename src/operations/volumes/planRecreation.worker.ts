@@ -110,12 +110,24 @@ export function standInVolumes(old: Spec = {}, wanted: Spec = {}) {
   };
 }
 
-/** Says that a set is re-created, and what that means for its claims. */
-export function recreationRisk({ object, saved }: RecreateSetStep, { spec: old = {} }: AnySet = {}): Risk {
+/** Says that a set is re-created, and what that means for its claims and DNS names. */
+export function recreationRisks(
+  { object, saved }: RecreateSetStep,
+  { spec: old = {} }: AnySet = {},
+): readonly Risk[] {
   const { spec = {} } = parseDefinition(saved);
   const [from, to] = [old, spec].map((version) => replaceableFields(version).volumeClaimTemplates);
   const addsTemplate = claimTemplateNames(spec).length > claimTemplateNames(old).length;
-  return { code: 'immutable', set: object.name, addsTemplate, changesTemplate: !isSameJson(from, to) };
+  const risk: Risk = {
+    code: 'immutable',
+    set: object.name,
+    addsTemplate,
+    changesTemplate: !isSameJson(from, to),
+  };
+  if (!old.serviceName || old.serviceName === spec.serviceName) return [risk];
+  const pod = `${object.name}-${old.ordinals?.start ?? 0}`;
+  const newName = spec.serviceName ? `${pod}.${spec.serviceName}` : undefined;
+  return [risk, { code: 'dns-names', from: `${pod}.${old.serviceName}`, to: newName }];
 }
 
 /**

@@ -128,6 +128,16 @@ export const availabilityRiskTypes = {
         pods.reason.type !== 'waitsForOrdinal' && lookUpCause(pods.reason).remedy,
       ),
   }),
+  'ordered-return': defineRisk<Objects & { first: string }>({
+    meaning: 'With OrderedReady, deleted pods return only after the lowest of them is ready',
+    level: 'availability',
+    headline: ({ objects, first }) => waitingText(objectsText(objects, 3), first),
+    message: ({ objects, first }) =>
+      sentences(
+        waitingText(objectsText(objects, 3), first),
+        l10n.t('Pods return one at a time. If {0} needs its peers to get ready, delete only {0}.', first),
+      ),
+  }),
   excluded: defineRisk<{ set: string; nodes: Names }>({
     meaning: 'A node loses its pod of a DaemonSet, and is excluded from getting a new one',
     level: 'availability',
@@ -268,11 +278,14 @@ function networkText(set: string, nodes: Names): string {
   );
 }
 
+function waitingText(pods: string, awaited: string): string {
+  return l10n.t("{0} won't come back until {1} is ready.", pods, awaited);
+}
+
 function obstacleText({ daemonSet, positions, reason, peer, lacksNode, isLost }: BlockedPods): string {
   const names = namesText(positions, 3);
   const subject = daemonSet === undefined ? names : l10n.t('{0} on {1}', daemonSet, names);
-  if (reason.type === 'waitsForOrdinal')
-    return l10n.t("{0} won't come back until {1} is ready.", subject, reason.pod);
+  if (reason.type === 'waitsForOrdinal') return waitingText(subject, reason.pod);
   const cause = sentence(lookUpCause(reason).summary);
   if (peer !== undefined) {
     return isLost

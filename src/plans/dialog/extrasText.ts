@@ -11,7 +11,6 @@ export interface Extra {
 /** What each extra adds to the question. */
 const clauses = {
   retainVolumes: () => l10n.t('retain the volumes'),
-  takeOverFields: (names: string) => l10n.t('take over fields of {0}', names),
   detachClaims: (names: string) => l10n.t('detach the claims of {0}', names),
   recreateSets: (names: string) => l10n.t('re-create StatefulSet {0}', names),
   restorePolicy: () => l10n.t('restore its retention policy'),
@@ -22,7 +21,6 @@ const clauses = {
 /** The label of the button with each extra. */
 const labels: Record<Extra['type'], (action: string, names: string) => string> = {
   retainVolumes: (action) => l10n.t('Retain and {0}', action),
-  takeOverFields: (action) => l10n.t('Take Over and {0}', action),
   detachClaims: (action) => l10n.t('Detach Claims and {0}', action),
   recreateSets: (action, names) => l10n.t('{0} and Re-create {1}', action, names),
   restorePolicy: (action) => l10n.t('{0} and Restore Policy', action),

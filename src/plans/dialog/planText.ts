@@ -27,6 +27,13 @@ export function losesData(plan: Pick<Plan, 'risks'>): boolean {
   return hasRisk(plan, 'data-loss');
 }
 
+/** Returns whether a plan certainly loses data in an emptyDir, or in a container outside all volumes. */
+export function losesLocalData({ risks }: Pick<Plan, 'risks'>): boolean {
+  return risks.some(
+    (risk) => risk.code === 'empty-dir' || (risk.code === 'container-files' && risk.isCertain),
+  );
+}
+
 export function findRefusal({ risks }: Pick<Plan, 'risks'>): DescribedRisk | undefined {
   return risks.find(({ level }) => level === 'refusal');
 }
@@ -89,7 +96,11 @@ export function effectLines(
   const written = new Set(steps.map(({ object }) => nameKey(object)));
   const isCertain = (effect: DescribedEffect): boolean =>
     isAdmitted || effect.action !== 'create' || written.has(nameKey(effect));
-  const listed = shown.filter((effect) => !isChange(effect) && isCertain(effect));
+  // These pods may never be re-created, and their risk names them.
+  const queued = new Set(
+    risks.flatMap((risk) => (risk.code === 'ordered-return' ? risk.objects.map(({ uid }) => uid) : [])),
+  );
+  const listed = shown.filter((effect) => !isChange(effect) && isCertain(effect) && !queued.has(effect.uid));
   const lineOf = (action: DescribedEffect['action'], format: (objects: string) => string): string[] => {
     const objects = listed.filter((effect) => effect.action === action);
     return objects.length > 0 ? [format(textOf(objects))] : [];

@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import { objectsText, namesText } from '../model/changeText.ts';
 import { type Objects, defineRisk, type Names, sentences } from './riskType.ts';
 import type { ObjectRef } from '../model/refs.ts';
-import { listText } from '../../base/listText.ts';
 
 export type NewClaim = { claim: string; source?: Partial<ObjectRef>; unreadClass?: string };
 
@@ -43,24 +42,10 @@ export const stepRiskTypes = {
     level: 'availability',
     message: ({ finding }) => finding,
   }),
-  conflict: defineRisk<{ object: string; manager: string; fields: Names; count: number }>({
-    meaning: 'A manifest takes over the fields of another tool',
-    level: 'data',
-    rank: () => 3,
-    headline: () => l10n.t('Fields of another tool will be overwritten.'),
-    message: ({ object, manager, fields, count }) =>
-      l10n.t(
-        'Takes over fields of {0} from {1}: {2}.',
-        object,
-        manager,
-        listText(fields, count - fields.length),
-      ),
-  }),
-  'overwrites-change': defineRisk<{ object: string; fields: Names }>({
-    meaning: 'A manifest undoes an earlier operation, such as Scale',
-    level: 'availability',
-    message: ({ object, fields }) =>
-      l10n.t('Overwrites changes that were made to {0} with Kube Sets: {1}.', object, namesText(fields)),
+  'only-recorded': defineRisk({
+    meaning: '_Apply Manifest_ writes only the annotation `last-applied-configuration`',
+    level: 'other',
+    message: () => l10n.t("Applying would change nothing but kubectl's record of the last applied manifest."),
   }),
   immutable: defineRisk<{ set: string; addsTemplate: boolean; changesTemplate: boolean }>({
     meaning: 'A StatefulSet is re-created',
@@ -72,6 +57,14 @@ export const stepRiskTypes = {
           ? l10n.t('No data is copied to the claims of a new template.')
           : changesTemplate && l10n.t("Bound claims don't change. Only Grow Volumes changes their size."),
       ),
+  }),
+  'dns-names': defineRisk<{ from: string; to: string | undefined }>({
+    meaning: 'A new `serviceName` changes the DNS names of the pods',
+    level: 'availability',
+    message: ({ from, to }) =>
+      to === undefined
+        ? l10n.t('The pods lose their DNS names, such as {0}, when they are next re-created.', from)
+        : l10n.t("The pods' DNS names change when they are next re-created: {0} becomes {1}.", from, to),
   }),
   'saved-definition': defineRisk<{ set: string; savedAt: number | undefined }>({
     meaning: '_Resume_ uses an earlier definition of a StatefulSet',
@@ -114,6 +107,12 @@ export const stepRiskTypes = {
         "A pod that isn't ready may be recovering. To replace it anyway, use {0}.",
         remedy === 'unblock' ? l10n.t('Unblock Rollout') : l10n.t('Delete Pod'),
       ),
+  }),
+  'more-blockers': defineRisk({
+    meaning: 'One failing pod is replaced, and others block the rollout next',
+    level: 'other',
+    message: () =>
+      l10n.t("Only the first failing pod is replaced. If the others don't recover, use Unblock Rollout."),
   }),
   orphaned: defineRisk({
     meaning: 'Pods lose their workload',

@@ -3,7 +3,6 @@ import type { FieldCause } from '../../kube/api/types.ts';
 
 export type ApplyOutcome =
   | { readonly type: 'created' | 'configured' | 'unchanged'; readonly warnings: readonly string[] }
-  | { readonly type: 'conflict'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
   | { readonly type: 'failed'; readonly error: ErrorData; readonly causes: readonly FieldCause[] }
   /** The document can't be validated, because its namespace or kind doesn't exist yet. */
   | { readonly type: 'deferred' };

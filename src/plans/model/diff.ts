@@ -1,4 +1,5 @@
 import { isSameJson, isMap } from '../../base/json.ts';
+import { LAST_APPLIED } from './lastApplied.ts';
 
 /** The keys of maps, and the names of list items, that lead to a field. */
 export type Path = readonly (string | { readonly name: string })[];
@@ -14,7 +15,7 @@ const IGNORED: readonly Path[] = [
   ['metadata', 'managedFields'],
   ['metadata', 'resourceVersion'],
   ['metadata', 'generation'],
-  ['metadata', 'annotations', 'kubectl.kubernetes.io/last-applied-configuration'],
+  ['metadata', 'annotations', LAST_APPLIED],
   ['metadata', 'annotations', 'deployment.kubernetes.io/revision'],
   ['metadata', 'annotations', 'deprecated.daemonset.template.generation'],
 ];

@@ -50,6 +50,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   unknownControllers,
   networkRisks,
   obstacleRisks,
+  orderedReturns,
   readiness,
   vacatedNodes,
   mutationRisks,
@@ -194,6 +195,22 @@ function* forcedDeletion({ steps, model }: Prediction): Iterable<Risk> {
     // A deleted node has an entry whose value is undefined. An unknown node has no entry.
     if (nodes.get(node)) yield { code: model.hasFailed(node) ? 'node-not-ready' : 'node-ready', node };
     else yield { code: nodes.has(node) ? 'node-gone' : 'node-unknown', node };
+  }
+}
+
+/**
+ * Finds the deleted pods that return only after another deleted pod is ready again. The simulation assumes
+ * that it will be, but many systems need their peers for that.
+ */
+function* orderedReturns({ steps, rollouts, effects }: Prediction): Iterable<Risk> {
+  const deleted = new Set(stepObjects(steps, 'deletePod').map(({ uid }) => uid));
+  const returning = new Set(effects.filter(({ action }) => action === 'recreate').map(({ uid }) => uid));
+  for (const { set, initialPods } of rollouts) {
+    if (set.kind !== 'StatefulSet' || set.raw.spec?.podManagementPolicy === 'Parallel') continue;
+    const [first, ...later] = initialPods
+      .filter(({ uid }) => deleted.has(uid) && returning.has(uid))
+      .sort((a, b) => offsetIn(set, a) - offsetIn(set, b));
+    if (first && later.length > 0) yield { code: 'ordered-return', first: first.name, objects: later };
   }
 }
 

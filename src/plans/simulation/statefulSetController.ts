@@ -90,6 +90,8 @@ function processReplica(sync: Sync, offset: number): boolean {
   const pod = (replicas[offset] ??= createPod(sync, offset));
   if (!pod) return false;
   if (pod.hasEnded) model.delete(pod, 'controller');
+  // A pending pod gets its missing claims (`createMissingPersistentVolumeClaims`).
+  if (!pod.isScheduled && !pod.isTerminating) createClaims(sync, ordinalOf(rollout, pod));
   // Nothing else happens until this pod is ready.
   if (isOrdered && model.isStarting(pod)) model.startPods([pod]);
   if (isOrdered && !isAvailable(pod)) return false;

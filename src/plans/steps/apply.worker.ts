@@ -13,15 +13,14 @@ import { controllerOf, hasType, types, type SimulatedObject, type PodItem } from
 import type { Model } from '../model/model.ts';
 import { isDefinition } from './helpers/provided.ts';
 import { readSame, permissionOn } from './helpers/requests.worker.ts';
-import { applyOnce } from './helpers/serverSideApply.worker.ts';
+import { applyOnce } from './helpers/clientSideApply.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 import { selects } from '../model/sets.ts';
 
-/** Applies a document with server-side apply. Its dry run is a part of planning. */
+/** Applies a document like `kubectl apply`. Its dry run is a part of planning. */
 export interface ApplyStep extends BaseStep {
   readonly type: 'apply';
   readonly manifest: ManifestObject;
-  readonly force: boolean;
   /** Whether an earlier step creates or changes the definition of its kind. */
   readonly isKindNew: boolean;
   readonly changes: readonly Change[];
@@ -34,7 +33,7 @@ export const applyHandler: StepHandler<ApplyStep> = {
   // The dry run has checked the permission.
   skipsAccessReview: true,
   text: ({ object }) => l10n.t('Apply {0}', objectLabel(object)),
-  permissions: ({ object }) => [permissionOn(object, 'patch')],
+  permissions: ({ object }) => [permissionOn(object, object.uid === undefined ? 'create' : 'patch')],
   // One `kubectl apply` covers all documents.
   kubectl: () => [],
   // Only existing sets have a generation.
@@ -60,12 +59,12 @@ const SCHEMA_TIMEOUT = 3_000;
  */
 async function applyDocument(
   client: Client,
-  { object, manifest, force, isKindNew }: ApplyStep,
+  { object, manifest, isKindNew }: ApplyStep,
   signal?: AbortSignal,
 ): Promise<void> {
   const { clock } = client;
   if (object.generation !== undefined) await readSame(client, object, signal, METADATA);
-  const options = { dryRun: false, force, defaultNamespace: object.namespace ?? '', signal };
+  const options = { dryRun: false, defaultNamespace: object.namespace ?? '', signal };
   const began = clock.now();
   const check = async (): Promise<ApplyOutcome | false> => {
     const { outcome } = await applyOnce(client, manifest, options);

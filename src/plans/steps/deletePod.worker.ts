@@ -21,7 +21,7 @@ export interface DeletePodStep extends BaseStep {
   readonly force?: boolean;
   /** Waits for the controller of this set, and keeps the pod if it has become ready. */
   readonly after?: StepObject;
-  /** Keeps the pod unless it still keeps crashing or can't start. Without `after`, the step then fails. */
+  /** Keeps the pod unless it still keeps crashing or can't start. Fails if it may be recovering. */
   readonly onlyIfFailing?: true;
 }
 
@@ -50,7 +50,7 @@ export const deletePodHandler: StepHandler<DeletePodStep> = {
       if (!step.onlyIfFailing) return !isTrue(trimPod(pod), 'Ready');
       if (isFailing(pod, client.clock.date())) return true;
       // The rollout replaces a pod that has become ready.
-      if (step.after && isTrue(trimPod(pod), 'Ready')) return false;
+      if (isTrue(trimPod(pod), 'Ready')) return false;
       const message = l10n.t("{0} may be recovering now, so it wasn't replaced.", step.object.name);
       throw invalidError(message, l10n.t('Wait for it, or use Delete Pod.'));
     };

@@ -16,7 +16,7 @@ import type { StepObject } from '../model/refs.ts';
 import { parseDefinition, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import { sendDeletion } from './delete.worker.ts';
 import { bytes } from './growClaim.worker.ts';
-import { CLIENT_SIDE_MANAGER } from './helpers/clientSideFields.worker.ts';
+import { CLIENT_SIDE_MANAGER } from './helpers/clientSideApply.worker.ts';
 import { kubectlPath, specPatch, type KubectlCommand } from './helpers/kubectl.ts';
 import {
   FIELD_MANAGER,

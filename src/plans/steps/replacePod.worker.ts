@@ -2,9 +2,13 @@ import type { V1EndpointSlice } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Event } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
-import { delay, onAbort, until } from '../../base/waiting.ts';
+import { Backoff } from '../../base/timers.ts';
+import { delay, onAbort, poll, until } from '../../base/waiting.ts';
+import type { Api } from '../../kube/api/api.ts';
+import { listAll } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
-import type { Json } from '../../kube/api/types.ts';
+import { readPod } from '../../kube/api/typedClients.ts';
+import type { Json, RawObject } from '../../kube/api/types.ts';
 import { ResourceWatch } from '../../kube/api/watch.ts';
 import { memberLabel, memberOf, successor } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
@@ -13,12 +17,13 @@ import { isSetKind, setKinds, type PodRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { ForwardRow } from '../../views/rows/rows.ts';
 import { objectLabel } from '../model/changeText.ts';
-import type { PodItem } from '../model/item.ts';
+import { isFailing as isFailingPod } from '../model/failingPod.ts';
+import { controllerOf, createItem, types, type AnySet, type PodItem } from '../model/item.ts';
 import type { StepObject } from '../model/refs.ts';
 import { deletePod } from './deletePod.worker.ts';
 import { kubectlPath } from './helpers/kubectl.ts';
 import { readSame, permissionOn } from './helpers/requests.worker.ts';
-import type { BaseStep, Recovery, StepHandler } from './stepHandler.ts';
+import type { BaseStep, Recovery, StepHandler, StepRunner } from './stepHandler.ts';
 import { conflictError } from '../model/errors.ts';
 import { isAvailable } from '../model/sets.ts';
 
@@ -27,6 +32,8 @@ export interface ReplacePodStep extends BaseStep {
   readonly type: 'replacePod';
   readonly set: StepObject;
   readonly pods: number;
+  /** As long as the pod keeps failing, it waits only for the pods that its successor would wait for. */
+  readonly isFailing?: true;
 }
 
 export const replacePodHandler: StepHandler<ReplacePodStep> = {
@@ -34,10 +41,17 @@ export const replacePodHandler: StepHandler<ReplacePodStep> = {
   isSlow: true,
   text: ({ object }) => l10n.t('Delete {0} and wait for its successor', objectLabel(object)),
   permissions: ({ object }) => [permissionOn(object, 'delete')],
-  kubectl({ object, set, pods }) {
+  kubectl({ object, set, pods, isFailing }) {
+    const deletion = ['delete', kubectlPath(object)];
+    if (isFailing) {
+      const until = (condition: string) => ['wait', condition, kubectlPath(object), '--timeout=10m'];
+      // The successor of a DaemonSet's pod has another name.
+      if (set.kind !== 'StatefulSet') return undefined;
+      return [deletion, until('--for=create'), until('--for=condition=Ready')];
+    }
     const field = isSetKind(set.kind) ? setKinds[set.kind].readyField : '';
     const wait = ['wait', `--for=jsonpath={.status.${field}}=${pods}`, kubectlPath(set), '--timeout=-1s'];
-    return [wait, ['delete', kubectlPath(object)]];
+    return [wait, deletion];
   },
   // The pods of a DaemonSet are exempt, because checking each of thousands would take too long.
   canDeleteData: ({ set }) => (set.kind === 'StatefulSet' ? 'directly' : false),
@@ -53,18 +67,71 @@ export const replacePodHandler: StepHandler<ReplacePodStep> = {
       const pods = model.podsOf(set);
       return pods.length >= step.pods && pods.every(isUp);
     };
-    if (!simulation.waitUntil(isReady)) return;
+    if (!step.isFailing && !simulation.waitUntil(isReady)) return;
     model.delete(old);
-    simulation.waitUntil(() => !model.find(old) && isReady());
+    simulation.waitUntil(() => !model.find(old) && (step.isFailing ?? isReady()));
   },
   dryRun: (step, api, signal) => deletePod(api, step, signal),
-  waitForTurn: ({ set }, runner, report) => runner.untilReady(set, report),
-  async run({ object, set }, runner) {
-    await readSame(runner.client, set, runner.signal);
-    // The runner calls `replacePod` below, with the session that watches the pod.
-    return runner.replacePod(object);
+  async waitForTurn(step, runner, report) {
+    const { client, signal } = runner;
+    const isTurn = async (): Promise<boolean> => {
+      const awaited = await findAwaited(step, runner);
+      if (awaited !== undefined) report(l10n.t('Waiting for {0}', awaited));
+      return awaited === undefined;
+    };
+    await poll(isTurn, { clock: client.clock, interval: new Backoff(250, 1_000), signal });
   },
+  // The runner calls `replacePod` below, with the session that watches the pod.
+  run: (step, runner) =>
+    runner.replacePod(step.object, async () => (await findAwaited(step, runner)) === undefined),
 };
+
+/**
+ * Returns the name of what a step has to wait for, or undefined if its pod may be deleted now. The watches
+ * can hold a step back, but only the server can let it begin: they may be stale.
+ * @throws UserError (`conflict`) if the set has changed
+ */
+async function findAwaited(step: ReplacePodStep, runner: StepRunner): Promise<string | undefined> {
+  const { client, signal } = runner;
+  const { namespace = '', name } = step.object;
+  const pod = step.isFailing && (await readPod(client, { namespace, name }, signal));
+  const failingPod = pod && isFailingPod(pod, client.clock.date()) ? name : undefined;
+  const unready = failingPod ? undefined : await runner.findUnready(step.set);
+  if (unready !== undefined) return unready;
+
+  const set = await readSame<AnySet>(client, step.set, signal);
+  if (step.set.kind === 'StatefulSet') {
+    if (failingPod && set.spec?.podManagementPolicy === 'Parallel') return undefined;
+    // A failing pod has its turn when it is the first one that isn't ready.
+    const first = await findUnreadyOrdinal(client, set, signal);
+    return first === failingPod ? undefined : first;
+  }
+  // Listing thousands of pods before each of their deletions would take too long.
+  const { numberReady = 0, desiredNumberScheduled = 0 } = set.status ?? {};
+  return failingPod || numberReady >= desiredNumberScheduled ? undefined : step.set.name;
+}
+
+/** Returns the name of the lowest pod of a StatefulSet that is missing or not ready. */
+async function findUnreadyOrdinal(
+  client: Api,
+  { metadata: { namespace, name, uid } = {}, spec = {} }: AnySet,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const labels = Object.entries(spec.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
+  const { objects } = await listAll({
+    client,
+    path: apiPath('v1', 'pods', { namespace }),
+    query: { labelSelector: labels.join() },
+    signal,
+    trim: (raw) => createItem(types.Pod, raw as RawObject) as PodItem,
+  });
+  const ready = new Set(
+    objects.filter((pod) => isAvailable(pod) && controllerOf(pod)?.uid === uid).map((pod) => pod.name),
+  );
+  const { replicas = 1, ordinals: { start = 0 } = {} } = spec;
+  const names = Array.from({ length: replicas }, (_, offset) => `${name}-${start + offset}`);
+  return names.find((pod) => !ready.has(pod));
+}
 
 type Slice = Json<V1EndpointSlice>;
 
@@ -73,13 +140,16 @@ export interface ForwardList {
   readonly onDidChange: Event<unknown>;
 }
 
-/** Deletes a pod, waits until its successor is ready, and reports how clients were affected. */
+/**
+ * Deletes a pod, waits until its successor is ready, and reports how clients were affected. Asks `hasTurn`
+ * right before the deletion, and does nothing if it returns false.
+ */
 export async function replacePod(
   session: Session,
   forwards: ForwardList,
   ref: PodRef,
-  signal: AbortSignal,
-): Promise<Recovery> {
+  { signal, hasTurn }: { readonly signal: AbortSignal; readonly hasTurn: () => Promise<boolean> },
+): Promise<Recovery | 'lostTurn'> {
   const { store, client } = session;
   const pod = store.pod(ref.uid);
   if (!pod) throw conflictError(l10n.t('Pod {0} was replaced in the meantime.', ref.name));
@@ -95,6 +165,7 @@ export async function replacePod(
   const endpoints = await watchEndpoints(session, pod, signal);
   const forwarding = watchForwards(forwards, session, pod);
   try {
+    if (!(await hasTurn())) return 'lostTurn';
     const began = client.clock.now();
     const volumes = volumesOf(session, pod);
     await deletePod(client, { object: ref }, signal);
@@ -189,6 +260,7 @@ async function watchEndpoints(
     trim: (raw) => raw as Slice,
     log: () => undefined,
   });
+  let isIncomplete = false;
   const listed = new Promise<void>((resolve) => {
     watched.onDelta((delta) => {
       if (delta.type === 'replace') slices.clear();
@@ -202,7 +274,11 @@ async function watchEndpoints(
       updateInterruptions();
       resolve();
     });
-    watched.onState(({ type }) => type === 'denied' && resolve());
+    watched.onState(({ type }) => {
+      if (type !== 'denied' && type !== 'retrying') return;
+      isIncomplete = true;
+      resolve();
+    });
     onAbort(signal, () => resolve());
   });
   watched.start();
@@ -210,7 +286,7 @@ async function watchEndpoints(
   return {
     total: (now) =>
       // The result is unknown without a watch, because polling misses short interruptions.
-      watched.state.type === 'denied' || (watched.state.type === 'live' && watched.state.polled)
+      isIncomplete || (watched.state.type === 'live' && watched.state.polled)
         ? null
         : Object.fromEntries([...services].map(([name, outage]) => [name, outage.total(now)])),
     dispose: () => watched.stop(),

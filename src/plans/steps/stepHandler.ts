@@ -50,8 +50,12 @@ export interface StepHandler<S extends BaseStep> {
   dryRun?(step: S, api: Api, signal: AbortSignal | undefined): Promise<object | void>;
   /** Waits until the step may begin. The check for lost data follows it. */
   waitForTurn?(step: S, runner: StepRunner, report: (message: string) => void): Promise<void>;
-  /** Makes the change in the cluster. `report` shows what it waits for. @throws UserError if it fails */
-  run(step: S, runner: StepRunner, report: (message: string) => void): Promise<Recovery | void>;
+  /**
+   * Makes the change in the cluster. `report` shows what it waits for. After `lostTurn`, nothing has changed,
+   * and the step waits for its turn again.
+   * @throws UserError if it fails
+   */
+  run(step: S, runner: StepRunner, report: (message: string) => void): Promise<Recovery | 'lostTurn' | void>;
 }
 
 /** What steps need from a simulation. */
@@ -66,10 +70,10 @@ export interface StepRunner {
   readonly client: Client;
   readonly signal: AbortSignal;
   readonly savedSets: SavedSetStore;
-  /** Waits until all pods of the set are ready. */
-  untilReady(set: StepObject, report: (message: string) => void): Promise<void>;
-  /** Deletes a pod, and waits until its successor is ready. */
-  replacePod(pod: StepObject): Promise<Recovery>;
+  /** Returns the first member of a set that isn't ready according to the watches. */
+  findUnready(set: StepObject): Promise<string | undefined>;
+  /** Deletes a pod if `hasTurn` returns true, and waits until its successor is ready. */
+  replacePod(pod: StepObject, hasTurn: () => Promise<boolean>): Promise<Recovery | 'lostTurn'>;
 }
 
 /** How a set recovered from the deletion of a pod. Times in ms. */

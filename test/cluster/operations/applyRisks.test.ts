@@ -100,7 +100,6 @@ describe('Apply', { concurrency: 4 }, () => {
       here.manifest('side', { spec: { persistentVolumeClaimRetentionPolicy: undefined } }),
     );
     assert.deepEqual(effectsOn('Pod', done), ['recreate side-0']);
-    assert.ok(!codesOf(done).includes('conflict'));
     const { spec } = await here.set('side');
     assert.equal(spec?.persistentVolumeClaimRetentionPolicy?.whenScaled, 'Retain');
     assert.ok(spec.template?.metadata?.annotations?.['kubectl.kubernetes.io/restartedAt']);
@@ -123,24 +122,7 @@ describe('Apply', { concurrency: 4 }, () => {
     await here.gone('pvc', 'data-few-1');
   });
 
-  test('Apply after a client-side apply names only the conflicts with other managers', async () => {
-    await kubectlApply(here.manifest('same'));
-    assert.deepEqual(verdicts(await plan(here.manifest('same'))), ['unchanged']);
-    assert.deepEqual(codesOf(await plan(here.manifest('same', { spec: { minReadySeconds: 1 } }))), []);
-    await kubectl('scale', 'sts/same', '--replicas=2');
-    const { risks } = await apply(here.manifest('same'));
-    assert.deepEqual(
-      risks.flatMap(({ code, message }) => (code === 'conflict' ? message : [])),
-      [`Takes over fields of StatefulSet ${namespace}/same from kubectl: spec.replicas.`],
-    );
-  });
-
   test('Apply after a client-side apply keeps generated values', async () => {
-    const secret = (stringData: object) => here.object('v1', 'Secret', 'keys', { stringData });
-    await kubectlApply(secret({ kept: 'a', dropped: 'b' }));
-    await applyAsShown(secret({ kept: 'a' }));
-    assert.deepEqual((await here.get<RawObject>('secret', 'keys'))?.['data'], { kept: btoa('a') });
-
     const service = (...ports: readonly number[]) =>
       here.object('v1', 'Service', 'ports', {
         spec: { type: 'NodePort', ports: ports.map((port) => ({ name: `p${port}`, port })) },

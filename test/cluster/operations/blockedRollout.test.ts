@@ -1,17 +1,23 @@
 import assert from 'node:assert/strict';
 import { after, describe, test, type TestContext } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
+import { dialogText, findHeadline } from '../../../src/plans/dialog/dialogText.ts';
+import { expandableClass } from '../../support/fakeResizer.ts';
+import { untilReady } from '../controllers.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { clientOf } from '../support.ts';
 import { runSteps } from './clientSupport.ts';
 import { changedPlan, commandDeps, perform, planOf, stepLabels } from './commandSupport.ts';
-import { editWorld, setNamedDb } from './editSupport.ts';
-import { answering, crash, onDelete, Scenario, withImage } from './scenarioSupport.ts';
+import { claimTemplate, editWorld, setNamedDb } from './editSupport.ts';
+import { answering, crash, isReady, onDelete, Scenario, withImage, type Pod } from './scenarioSupport.ts';
 import { makePlan } from '../../../src/operations/planners.worker.ts';
 
 const { restart } = await import('../../../src/operations/rollout/restart.ui.ts');
 
 const cluster = await sharedCluster();
+await cluster.apply(expandableClass);
 const client = await clientOf(cluster.kubeconfig);
 after(() => {
   client.dispose();
@@ -47,8 +53,8 @@ async function blocked(t: TestContext) {
 
 describe('a blocked rollout', { concurrency: 4 }, () => {
   for (const type of ['apply', 'edit', 'restart', 'rollBack'] as const) {
-    test(`${type} replaces pods that keep crashing, but none that may be recovering`, async (t) => {
-      const { namespace, worker, scenario, operations, replaced } = await blocked(t);
+    test(`${type} replaces the lowest pod that keeps crashing, but none that may be recovering`, async (t) => {
+      const { namespace, worker, scenario, set, operations, replaced } = await blocked(t);
       const operation = operations[type];
       const first = await planOf(worker, operation);
       assert.equal(first.steps.length, 1);
@@ -60,8 +66,15 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
       await crash(cluster, namespace, 'db-0', runningFor(0));
       const { fingerprint } = await changedPlan(worker, operation, first);
       await crash(cluster, namespace, 'db-0');
-      assert.deepEqual(await replaced(operation), ['db-0', 'db-1']);
-      assert.equal((await perform(worker, operation)).fingerprint, fingerprint);
+      assert.deepEqual(await replaced(operation), ['db-0']);
+      const [lowest, next] = [await scenario.uid('pod', 'db-0'), await scenario.uid('pod', 'db-1')];
+      const done = await perform(worker, operation);
+      assert.equal(done.fingerprint, fingerprint);
+      assert.match(dialogText(done).flat().join('\n'), /aren't ready: db-1\.[^]*use Unblock Rollout/);
+      await scenario.gone('pod', 'db-0', lowest);
+      assert.equal(await scenario.uid('pod', 'db-1'), next);
+      await eventually('db-0 is ready', async () => isReady(await scenario.get('pod', 'db-0')));
+      await perform(worker, { type: 'unblock', set });
       await scenario.ready('db');
     });
   }
@@ -87,11 +100,57 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
     await scenario.change('db', { updateStrategy: { ...onDelete.updateStrategy, rollingUpdate: null } });
     await crash(cluster, namespace, 'db-0');
     assert.deepEqual(stepLabels(await planOf(worker, operations.restart)), [
-      'deletePod Pod db-0',
+      'replacePod Pod db-0',
       'replacePod Pod db-1',
     ]);
     const [{ text, buttons }] = await answering([], () => restart(commandDeps(worker), set, [set]));
     assert.match(text, /^Restart .*, and replace db-0, db-1\?[^]*use Delete Pod/);
-    assert.ok(buttons.includes('Restart and Replace db-0, db-1'));
+    assert.deepEqual(buttons, ['Show Plan', 'Restart and Replace db-0, db-1']);
+  });
+
+  test('with OnDelete, Restart replaces a failing pod only after the previous one is ready', async (t) => {
+    const { namespace, worker, scenario, operations } = await blocked(t);
+    await scenario.change('db', { updateStrategy: { ...onDelete.updateStrategy, rollingUpdate: null } });
+    await scenario.change('db', withImage('db:3', { [unreadyLabel]: 'true' }));
+    for (const pod of ['db-0', 'db-1']) await crash(cluster, namespace, pod);
+    const next = await scenario.uid('pod', 'db-1');
+    const isRunning = (name: string) => async () => {
+      const pod = await scenario.get<Pod>('pod', name);
+      return pod?.spec?.containers?.[0]?.image === 'db:3' && pod.status?.phase === 'Running';
+    };
+    const restarting = perform(worker, operations.restart);
+    for (const pod of ['db-0', 'db-1']) {
+      await eventually(`the new ${pod} runs`, isRunning(pod));
+      if (pod === 'db-0') assert.equal(await scenario.uid('pod', 'db-1'), next);
+      await cluster.patch('pod', pod, namespace, { metadata: { labels: { [unreadyLabel]: null } } });
+    }
+    await restarting;
+  });
+
+  test('Unblock Rollout says which pods return only after another one is ready', async (t) => {
+    const { worker, scenario, set } = await blocked(t);
+    await scenario.change('db', withImage('db:3'));
+    const plan = await planOf(worker, { type: 'unblock', set });
+    assert.equal(findHeadline(plan), "db-1 won't come back until db-0 is ready.");
+    assert.ok(dialogText(plan).flat().includes('Will be re-created: Pod db-0'));
+  });
+
+  test('a new storage class replaces one pending pod, and the claims of all', async (t) => {
+    const spec = {
+      podManagementPolicy: 'Parallel',
+      replicas: 3,
+      ...claimTemplate({ storageClassName: 'typo' }),
+    };
+    const { namespace, worker, open, uids } = await editWorld(t, cluster, { spec });
+    await eventually('all pods exist', async () => (await uids('pods')).length === 3);
+    const [, ...others] = await uids('pods');
+    const operation = (await open()).replacing(['typo', expandableClass.metadata.name]);
+    assert.deepEqual((await perform(worker, operation)).extras, [
+      { type: 'recreateSets', names: ['db'] },
+      { type: 'deleteClaims', names: ['data-db-0', 'data-db-1', 'data-db-2'] },
+      { type: 'replacePods', names: ['db-0'] },
+    ]);
+    await untilReady(cluster, namespace, 'db');
+    assert.deepEqual((await uids('pods')).slice(1), others);
   });
 });

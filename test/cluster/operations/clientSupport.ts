@@ -30,7 +30,7 @@ export async function runSteps(
     signal: AbortSignal.timeout(120_000),
     savedSets: { save: () => Promise.resolve(), forget: () => Promise.resolve() },
     report: () => undefined,
-    untilReady: () => assert.fail('needs a worker'),
+    findUnready: () => assert.fail('needs a worker'),
     replacePod: () => assert.fail('needs a worker'),
     ...more,
   };

@@ -80,15 +80,15 @@ test('Apply Manifest reports what the server rejects instead of asking, and appl
   assert.equal(await here.get('sts', 'rejected'), undefined);
 });
 
-test("Apply Manifest names another tool's field, and changes it only after confirmation", async () => {
+test('Apply Manifest names a changed field, and changes it only after confirmation', async () => {
   const settings = (mode: string) => here.object('v1', 'ConfigMap', 'settings', { data: { mode } });
   const mode = async () => (await here.get<{ data: { mode: string } }>('configmap', 'settings'))?.data.mode;
   await cluster.apply(settings('slow'));
   const apply = () => applyManifest(deps, file(settings('fast')));
   const [{ text }] = await answering([], apply);
-  assert.match(text, /from test-cluster: data\.mode/);
+  assert.match(text, /data\.mode slow → fast/);
   assert.equal(await mode(), 'slow');
-  await answering(['Take Over and Apply'], apply);
+  await answering(['Apply'], apply);
   assert.equal(await mode(), 'fast');
 });
 

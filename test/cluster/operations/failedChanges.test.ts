@@ -90,7 +90,7 @@ interface Command {
 }
 
 const commands: Readonly<Record<string, Command>> = {
-  'Apply Manifest': { command: applyManifest, arg: file, answers: ['Take Over and Apply'] },
+  'Apply Manifest': { command: applyManifest, arg: file, answers: ['Apply'] },
   'Delete Manifest Objects in Order': {
     command: deleteManifest,
     arg: file,

@@ -185,7 +185,7 @@ test('Resume keeps the definition after a failure, and requires the name in a pr
   assert.equal(await read('resume', SIZE), '1536Ki');
 });
 
-test('shows the consequences of taking over fields, and asks again if they change', async () => {
+test('shows the consequences of undoing a scale-up, and asks again if they change', async () => {
   await create('scaled');
   await kubectl('scale', 'sts/scaled', '--replicas=2');
   await untilReady(cluster, namespace, 'scaled');
@@ -193,12 +193,12 @@ test('shows the consequences of taking over fields, and asks again if they chang
     code: 'cancelled',
   });
   assert.match(fake.texts('dialog').join(), /Data loss: .*data-scaled-1/);
-  assert.match(shownCommands(), /--force-conflicts/);
+  assert.match(shownCommands(), / apply -f /);
   const deps = interfering('scale', 'sts/scaled', '--replicas=3');
   await assert.rejects(
     apply(
       definition('scaled'),
-      ["Don't Retain Volumes", 'Take Over and Apply and Lose Data', "Don't Retain Volumes"],
+      ["Don't Retain Volumes", 'Apply and Lose Data', "Don't Retain Volumes"],
       deps,
     ),
     {

@@ -7,7 +7,7 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 import type { ApplyOutcome } from '../../../src/plans/model/applyOutcome.ts';
 import { claimTemplate, clientOf, statefulSet } from '../support.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
-import { applyOnce, type ApplyOptions } from '../../../src/plans/steps/helpers/serverSideApply.worker.ts';
+import { applyOnce, type ApplyOptions } from '../../../src/plans/steps/helpers/clientSideApply.worker.ts';
 import { deleteObject } from '../../../src/plans/steps/delete.worker.ts';
 import { applying, performWith, planWith, runSteps, verdicts } from './clientSupport.ts';
 import { keptNames, lostNames, riskCodes, stepLabels } from './commandSupport.ts';
@@ -63,8 +63,7 @@ const deleting = (objects: readonly ManifestObject[], keep: 'data' | 'nothing') 
 describe('operations on manifests', { concurrency: 4 }, () => {
   test('reports whether an object was created, changed or unchanged, even in a dry run', async () => {
     await using ns = await testNamespace(cluster, 'apply');
-    const run = (text: string, dryRun = false) =>
-      apply(set(text), { dryRun, force: false, defaultNamespace: ns.name });
+    const run = (text: string, dryRun = false) => apply(set(text), { dryRun, defaultNamespace: ns.name });
     const path = `/apis/apps/v1/namespaces/${ns.name}/statefulsets/db`;
     const yaml = `# a comment\n---\n${statefulSet('db', 1)}`;
     assert.equal((await run(yaml, true)).type, 'created');
@@ -82,7 +81,7 @@ describe('operations on manifests', { concurrency: 4 }, () => {
     await using ns = await testNamespace(cluster, 'refuse');
     const good = statefulSet('db', 1);
     const run = async (text: string, object = set(text)) => {
-      const outcome = await apply(object, { dryRun: true, force: false, defaultNamespace: ns.name });
+      const outcome = await apply(object, { dryRun: true, defaultNamespace: ns.name });
       assert.equal(outcome.type, 'failed', JSON.stringify(outcome));
       assert.ok('error' in outcome && outcome.error.code !== 'server', JSON.stringify(outcome));
       return causes(outcome);
@@ -105,7 +104,7 @@ describe('operations on manifests', { concurrency: 4 }, () => {
     );
     assert.match(
       (await run(good.replace('serviceName: db', 'serviceName: [db')))[0] ?? '',
-      /^: .*yaml: line \d+/,
+      /^: Invalid YAML on line \d+/,
     );
     const secret = 'apiVersion: v1\nkind: Secret\nmetadata: {name: s}\ndata: {a: "%%"}\n';
     assert.match((await run(secret, document('Secret', 's', secret)))[0] ?? '', /^: illegal base64/);
@@ -115,31 +114,6 @@ describe('operations on manifests', { concurrency: 4 }, () => {
       /^apiVersion: .*apps\/v2/,
     );
     assert.match((await run(good, set(good, '')))[0] ?? '', /^metadata.name: /);
-  });
-
-  test('reports the owner of a conflicting field, and overwrites the field only with force', async () => {
-    await using ns = await testNamespace(cluster, 'conflict');
-    const yaml = statefulSet('db', 1);
-    await cluster.must(['apply', '--server-side', '--field-manager=someone', '-n', ns.name, '-f', '-'], {
-      input: yaml,
-    });
-    const run = (dryRun: boolean) =>
-      apply(set(yaml.replace('replicas: 1', 'replicas: 2')), {
-        dryRun,
-        force: false,
-        defaultNamespace: ns.name,
-      });
-    for (const dryRun of [true, false]) {
-      const outcome = await run(dryRun);
-      assert.equal(outcome.type, 'conflict');
-      assert.deepEqual(causes(outcome), ['spec.replicas: conflict with "someone"']);
-    }
-    const plan = await performWith(
-      client,
-      applying(ns.name, set(yaml.replace('replicas: 1', 'replicas: 2'))),
-    );
-    assert.match(plan.risks.find(({ code }) => code === 'conflict')?.message ?? '', /someone: spec.replicas/);
-    assert.equal((await run(true)).type, 'unchanged');
   });
 
   test("creates a manifest's namespace before its objects, and returns warnings", async () => {
@@ -258,7 +232,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
     const path = `/apis/apps/v1/namespaces/${ns.name}/statefulsets/db`;
     assert.equal(await getObject(client, path), undefined);
 
-    await apply(set(yaml), { dryRun: false, force: false, defaultNamespace: ns.name });
+    await apply(set(yaml), { dryRun: false, defaultNamespace: ns.name });
     const [same] = await diff(set(yaml));
     assert.ok(same?.live);
     assert.equal(same.after, same.live);
@@ -297,20 +271,6 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
       const text = JSON.stringify(taken);
       assert.ok(!text.includes(value) && !text.includes(btoa(value)), value);
     }
-  });
-
-  test('reports conflicts in a comparison, and shows the result of overwriting the fields', async () => {
-    await using ns = await testNamespace(cluster, 'diff-conflict');
-    const yaml = statefulSet('db', 1);
-    await cluster.must(['apply', '--server-side', '--field-manager=someone', '-n', ns.name, '-f', '-'], {
-      input: yaml,
-    });
-    const [taken] = await diffAll(client, [set(yaml.replace('replicas: 1', 'replicas: 2'))], {
-      defaultNamespace: ns.name,
-    });
-    assert.ok(taken);
-    assert.deepEqual(causes(taken.outcome), ['spec.replicas: conflict with "someone"']);
-    assert.equal(taken.after, taken.live?.replace('replicas: 1', 'replicas: 2'));
   });
 
   test("compares objects whose namespace doesn't exist yet", async () => {

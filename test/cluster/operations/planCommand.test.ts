@@ -6,7 +6,7 @@ import { builtFile } from '../../support/built.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { targetOf } from '../support.ts';
-import { Scenario, withImage } from './scenarioSupport.ts';
+import { noClaims, Scenario, withImage } from './scenarioSupport.ts';
 
 // Runs `cli plan` as a process.
 
@@ -101,6 +101,22 @@ suite('cli plan', { concurrency: 2 }, () => {
   test('exits with 1 if the plan loses data', async () => {
     const effects = ['delete data-db-1 !', 'delete db-1', 'update db'];
     assert.deepEqual(await plan('scale sts/db --replicas 1'), { code: 1, effects, risks: ['data-loss'] });
+  });
+
+  test('exits with 1 if the plan loses data outside claims', async () => {
+    await here.create('scratch', {
+      spec: noClaims,
+      pod: { volumes: [{ name: 'data', emptyDir: {} }] },
+      container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+    });
+    await here.create('unmounted', { spec: noClaims, image: 'mongo:8.0' });
+    for (const [name, risk] of [
+      ['scratch', 'empty-dir'],
+      ['unmounted', 'container-files'],
+    ]) {
+      const { code, risks } = await plan(`restart sts/${name}`);
+      assert.deepEqual([code, risks[0]], [1, risk]);
+    }
   });
 
   test('exits with 1 if the plan is refused', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { UserError } from '../../../src/base/errors.ts';
-import { applyCauses, isDecodingFailure } from '../../../src/plans/steps/helpers/serverSideApply.worker.ts';
+import { applyCauses, isDecodingFailure } from '../../../src/plans/steps/helpers/applyErrors.worker.ts';
 import { deleteOrder } from '../../../src/plans/model/deleteOrder.ts';
 import { LineSplitter } from '../../../src/kube/api/lines.ts';
 import { proxyFor } from '../../../src/kube/http/proxy.ts';

@@ -64,6 +64,14 @@ test('runs the confirmed plan, and nothing if the dialog is canceled', async () 
   assert.deepEqual(runs, []);
 });
 
+test("Enter doesn't confirm a plan that does more than kubectl would", async () => {
+  assert.deepEqual(await buttonsFor(planWith()), ['Delete', 'Show Plan']);
+  for (const type of ['recreateSets', 'replacePods', 'deleteClaims'] as const) {
+    const [first] = await buttonsFor(planWith({ extras: [{ type, names: ['db'] }] }));
+    assert.equal(first, 'Show Plan', type);
+  }
+});
+
 test('shows data first, then availability, then the rest', async () => {
   const risks = [
     risk('detail', 'unchecked', 'Detail.'),

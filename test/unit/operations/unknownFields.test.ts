@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { typedClients } from '../../../src/kube/api/typedClients.ts';
-import { applyOnce } from '../../../src/plans/steps/helpers/serverSideApply.worker.ts';
+import { applyOnce } from '../../../src/plans/steps/helpers/clientSideApply.worker.ts';
 import { runPlan, type Runner } from '../../../src/plans/run.worker.ts';
 import { Snapshot } from '../../../src/plans/preflight/snapshot.worker.ts';
 import { planRollBack } from '../../../src/operations/rollout/planRollout.worker.ts';
@@ -22,7 +22,7 @@ const claim = { metadata: { name: 'data' }, spec: { resources: { requests: { sto
 const manifest = {
   ...set,
   apiVersion: 'apps/v1',
-  text: JSON.stringify({ spec: { serviceName: 'new', template } }),
+  text: JSON.stringify({ spec: { template: oldTemplate } }),
 };
 
 /** Serves one StatefulSet with two revisions, and records the pod templates that it receives. */
@@ -102,6 +102,6 @@ test('revisions show unknown fields, and rolling back keeps them', async () => {
 
 test('applying a manifest keeps unknown fields', async () => {
   await using served = await serve();
-  await applyOnce(served.client, manifest, { dryRun: false, force: false, defaultNamespace: 'shop' });
-  assert.deepEqual(served.templates, [template]);
+  await applyOnce(served.client, manifest, { dryRun: false, defaultNamespace: 'shop' });
+  assert.deepEqual(served.templates, [oldTemplate]);
 });

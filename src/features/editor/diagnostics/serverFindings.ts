@@ -41,7 +41,6 @@ function locateOutcome(object: KubeObject, outcome: ApplyOutcome): readonly Serv
     case 'configured':
     case 'unchanged':
       return outcome.warnings.map((warning) => put('warning', leadingPath(object, warning), warning));
-    case 'conflict':
     case 'failed':
       return outcome.causes.length === 0
         ? [put('error', '', outcome.error.message)]

@@ -10,7 +10,8 @@ import type { FieldCause, ManifestObject, RawObject } from '../../../kube/api/ty
 import type { Client } from '../../../kube/client.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
 import { knownKind } from '../../../manifests/schema/kinds.ts';
-import { applyCauses, FATAL } from '../../../plans/steps/helpers/serverSideApply.worker.ts';
+import { applyCauses } from '../../../plans/steps/helpers/applyErrors.worker.ts';
+import { FATAL } from '../../../plans/steps/helpers/clientSideApply.worker.ts';
 import type { Release } from '../../../render/protocol.ts';
 import type { ObjectName, UpgradeResult } from './protocol.ts';
 import { IMMUTABLE } from './upgrade.ts';

@@ -4,7 +4,7 @@ import type { RawObject } from '../../../../src/kube/api/types.ts';
 import type { Operation } from '../../../../src/operations/operation.ts';
 import { merged } from '../../../../src/plans/model/mergePatch.ts';
 import { written } from '../deleteSupport.ts';
-import type { State, Twin, Values } from './twin.ts';
+import type { Setup, State, Twin, Values } from './twin.ts';
 
 export interface Case {
   operation(twin: Twin, state: State): Operation | Promise<Operation>;
@@ -16,6 +16,9 @@ export interface Case {
   command?(twin: Twin, state: State): readonly string[];
   readonly hasDaemonSet?: true;
   readonly needsHistory?: true;
+  /** The policies and states in which the operation is possible and ends. The default is all. */
+  readonly policies?: readonly Setup['policy'][];
+  readonly healths?: readonly Setup['health'][];
   readonly values?: Values;
   /** A patch of the spec that makes the operation possible. */
   readonly preparation?: object;
@@ -57,6 +60,8 @@ function editPatch({ set }: State): object {
 
 const correctedTemplate = { metadata: { labels: { [unreadyLabel]: null, corrected: 'true' } } };
 
+const rolling = ['rolling', 'Parallel'] as const;
+
 export const cases: Readonly<Record<string, Case>> = {
   'Scale up': scale(3, { whenScaled: 'Retain' }),
   'Scale up with whenScaled: Delete': scale(3, { whenScaled: 'Delete' }),
@@ -66,6 +71,15 @@ export const cases: Readonly<Record<string, Case>> = {
     operation: ({ set }) => ({ type: 'restart', sets: [set] }),
     writes: /^rollout restart set$/,
     hasDaemonSet: true,
+    policies: rolling,
+  },
+  // `kubectl rollout restart` would restart nothing. People delete the pods one by one.
+  'Restart with OnDelete': {
+    operation: ({ set }) => ({ type: 'restart', sets: [set] }),
+    writes: /^$/,
+    hasDaemonSet: true,
+    policies: ['OnDelete'],
+    healths: ['healthy'],
   },
   'Roll Back': {
     operation: ({ set }) => ({ type: 'rollBack', set }),
@@ -73,16 +87,23 @@ export const cases: Readonly<Record<string, Case>> = {
     needsHistory: true,
     hasDaemonSet: true,
   },
-  'Hold Rollout': { operation: ({ set }) => ({ type: 'hold', set }), writes: /^patch set$/ },
+  'Hold Rollout': {
+    operation: ({ set }) => ({ type: 'hold', set }),
+    writes: /^patch set$/,
+    policies: rolling,
+  },
   'Continue Rollout': {
     operation: ({ set }) => ({ type: 'continue', set, pods: 'all' }),
     writes: /^patch set$/,
     preparation: { template: correctedTemplate, updateStrategy: { rollingUpdate: { partition: 1 } } },
+    policies: rolling,
   },
   'Unblock Rollout': {
     operation: ({ set }) => ({ type: 'unblock', set }),
     writes: /^(?:delete pod\/db-\d(?:, |$))+$/,
     preparation: { template: correctedTemplate },
+    policies: ['rolling'],
+    healths: ['crashing', 'unready'],
   },
   'Delete Pod': {
     operation: ({ namespace }, { pods }) => ({

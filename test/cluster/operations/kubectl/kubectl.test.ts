@@ -6,10 +6,13 @@ import { expandableClass, fakeResizer } from '../../../support/fakeResizer.ts';
 import { rounds } from '../../../support/seed.ts';
 import { isReady, type Pod } from '../../controllers.ts';
 import { clientOf } from '../../support.ts';
-import { performWith, planWith } from '../clientSupport.ts';
+import { TestWorker } from '../../../support/worker.ts';
+import { planWith } from '../clientSupport.ts';
+import { perform } from '../commandSupport.ts';
 import { cases, type Case } from './cases.ts';
-import { deployers, healths, Twin, type Setup, type State, type Values } from './twin.ts';
+import { deployers, healths, policies, Twin, type Setup, type State, type Values } from './twin.ts';
 import { actionWith, questionWith } from '../../../../src/plans/dialog/extrasText.ts';
+import type { Operation } from '../../../../src/operations/operation.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
 
 // Runs an operation in one namespace and its kubectl commands in another, and then deploys to both again.
@@ -17,7 +20,9 @@ import type { Plan } from '../../../../src/plans/plan.ts';
 const cluster = await sharedCluster();
 await cluster.apply(expandableClass);
 const client = await clientOf(cluster.kubeconfig);
+const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: ['default'] });
 after(async () => {
+  worker.dispose();
   client.dispose();
   await cluster.stop();
 });
@@ -45,8 +50,7 @@ function comparable(
     set: set && {
       ...identity(set),
       labels: set.metadata.labels,
-      // kubectl takes over a client-side apply with two writes of the template.
-      annotations: { ...set.metadata.annotations, 'deprecated.daemonset.template.generation': undefined },
+      annotations: set.metadata.annotations,
       spec: set.spec,
       ownership: set.metadata.managedFields
         ?.filter(({ subresource }) => subresource !== 'status')
@@ -128,11 +132,18 @@ async function runCommands(twin: Twin, state: State, example: Case): Promise<voi
   const plain = writes.length - deletions.length;
   assert.match(writes.slice(0, plain).join(', '), example.writes);
   assert.deepEqual(
-    writes.slice(plain),
+    writes.slice(plain).sort(),
     namedPods(plan).map((name) => `delete pod/${name}`),
   );
   assert.equal(/re-create/i.test(questionWith(plan.extras, 'Change?')), writes.includes('replace'));
   for (const command of commands) await twin.run(command);
+}
+
+/** Returns the number of pods that an operation deletes, although its plain command doesn't. */
+function expectedReplacements({ type }: Operation, { kind, health, policy }: Setup, { pods }: State): number {
+  if (type === 'restart' && policy === 'OnDelete') return pods.length;
+  const changesTemplate = ['apply', 'edit', 'restart', 'rollBack'].includes(type);
+  return Number(changesTemplate && kind === 'StatefulSet' && policy === 'rolling' && health === 'crashing');
 }
 
 async function compare(example: Case, setup: Setup): Promise<void> {
@@ -156,16 +167,15 @@ async function compare(example: Case, setup: Setup): Promise<void> {
       operation.type === 'grow' ? fakeResizer(cluster, namespace) : undefined;
     await using _ours = resizer(ours);
     await using _theirs = resizer(theirs);
-    const plan = await performWith(client, operation);
-    const changesTemplate = ['apply', 'edit', 'restart', 'rollBack'].includes(operation.type);
-    const isBlocked = changesTemplate && setup.kind === 'StatefulSet' && setup.health === 'crashing';
-    assert.deepEqual(namedPods(plan), isBlocked ? ['db-1'] : []);
+    const plan = await perform(worker, operation);
+    assert.equal(namedPods(plan).length, expectedReplacements(operation, setup, initial));
     await runCommands(theirs, states[1], example);
   }
   await assertSame('after the operation');
-  // The controller of a DaemonSet replaces unready pods by itself.
+  // The controller of a DaemonSet or a Parallel set replaces unready pods by itself.
   if (
     setup.kind === 'StatefulSet' &&
+    setup.policy !== 'Parallel' &&
     setup.health === 'unready' &&
     !['unblock', 'deletePods', 'delete'].includes(operation.type)
   ) {
@@ -183,35 +193,46 @@ async function compare(example: Case, setup: Setup): Promise<void> {
   await assertSame('after a forced deployment');
 }
 
-/** The short form has each type of operation, each state of health and each way to deploy. */
+/** The short form has each type of operation, state of health, policy and way to deploy. */
 const SHORT = [
-  'Scale up with whenScaled: Delete, healthy StatefulSet, helm server-side',
-  'Restart, unready StatefulSet, kubectl server-side',
-  'Roll Back, crashing StatefulSet, helm server-side',
-  'Roll Back, healthy DaemonSet, helm client-side',
-  'Hold Rollout, crashing StatefulSet, kubectl server-side',
-  'Continue Rollout, healthy StatefulSet, kubectl client-side',
-  'Unblock Rollout, unready StatefulSet, kubectl server-side',
-  'Delete Pod, crashing DaemonSet, kubectl server-side',
-  'Delete Workload, healthy StatefulSet, kubectl server-side',
-  'Apply, crashing StatefulSet, kubectl client-side',
-  'Edit, unready StatefulSet, kubectl server-side',
-  'Grow Volumes, healthy StatefulSet, kubectl client-side',
-  'Apply with re-creation, healthy StatefulSet, helm server-side',
+  'Scale up with whenScaled: Delete, healthy rolling StatefulSet, helm server-side',
+  'Restart, unready rolling StatefulSet, kubectl server-side',
+  'Restart, crashing Parallel StatefulSet, kubectl client-side',
+  'Restart with OnDelete, healthy OnDelete StatefulSet, helm client-side',
+  'Roll Back, crashing rolling StatefulSet, helm server-side',
+  'Roll Back, healthy rolling DaemonSet, helm client-side',
+  'Hold Rollout, crashing rolling StatefulSet, kubectl server-side',
+  'Continue Rollout, healthy rolling StatefulSet, kubectl client-side',
+  'Unblock Rollout, unready rolling StatefulSet, kubectl server-side',
+  'Delete Pod, crashing rolling DaemonSet, kubectl server-side',
+  'Delete Workload, healthy rolling StatefulSet, kubectl server-side',
+  'Apply, crashing rolling StatefulSet, kubectl client-side',
+  'Apply, crashing OnDelete StatefulSet, kubectl server-side',
+  'Edit, unready rolling StatefulSet, kubectl server-side',
+  'Grow Volumes, healthy rolling StatefulSet, kubectl client-side',
+  'Apply with re-creation, healthy rolling StatefulSet, helm server-side',
 ];
 
-const matrix = Object.entries(cases).flatMap(([name, example]) => {
-  const kinds = ['StatefulSet', ...(example.hasDaemonSet ? (['DaemonSet'] as const) : [])] as const;
-  const possible = healths.filter((health) => name !== 'Unblock Rollout' || health !== 'healthy');
+function setupsOf({ hasDaemonSet, values, ...example }: Case): readonly Setup[] {
+  const kinds = ['StatefulSet', ...(hasDaemonSet ? (['DaemonSet'] as const) : [])] as const;
   return kinds.flatMap((kind) =>
-    possible.flatMap((health) =>
-      deployers.map((deployer) => ({
-        title: `${name}, ${health} ${kind}, ${deployer.tool} ${deployer.isServerSide ? 'server' : 'client'}-side`,
-        run: () => compare(example, { kind, health, deployer, values: example.values }),
-      })),
-    ),
+    (example.policies ?? policies)
+      .filter((policy) => policy !== 'Parallel' || kind === 'StatefulSet')
+      .flatMap((policy) =>
+        (example.healths ?? healths).flatMap((health) =>
+          deployers.map((deployer) => ({ kind, policy, health, deployer, values })),
+        ),
+      ),
   );
-});
+}
+
+const matrix = Object.entries(cases).flatMap(([name, example]) =>
+  setupsOf(example).map((setup) => {
+    const { kind, policy, health, deployer } = setup;
+    const way = `${deployer.tool} ${deployer.isServerSide ? 'server' : 'client'}-side`;
+    return { title: `${name}, ${health} ${policy} ${kind}, ${way}`, run: () => compare(example, setup) };
+  }),
+);
 
 suite('an operation does the same as kubectl', { concurrency: 5 }, () => {
   const short = SHORT.map((wanted) => matrix.find(({ title }) => title === wanted) ?? assert.fail(wanted));

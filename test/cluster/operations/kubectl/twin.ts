@@ -15,7 +15,7 @@ import type { KubectlCommand } from '../../../../src/plans/steps/helpers/kubectl
 import type { SetKind } from '../../../../src/state/objects/refs.ts';
 import { helm } from '../../../support/helm.ts';
 import { isReady, type LiveSet, type Pod } from '../../controllers.ts';
-import { claimSpec } from '../scenarioSupport.ts';
+import { claimSpec, onDelete } from '../scenarioSupport.ts';
 
 export const deployers = [
   { tool: 'kubectl', isServerSide: false },
@@ -30,6 +30,9 @@ export const deployers = [
  */
 export const healths = ['healthy', 'crashing', 'unready'] as const;
 
+/** How the controller orders pods. A DaemonSet has no `Parallel`. */
+export const policies = ['rolling', 'Parallel', 'OnDelete'] as const;
+
 export interface Values {
   readonly size?: string;
   readonly serviceName?: string;
@@ -42,6 +45,7 @@ export interface Setup {
   readonly kind: SetKind;
   readonly deployer: (typeof deployers)[number];
   readonly health: (typeof healths)[number];
+  readonly policy: (typeof policies)[number];
   readonly values?: Values | undefined;
 }
 
@@ -81,7 +85,7 @@ export class Twin implements AsyncDisposable {
 
   /** Deploys version 2, brings the pods into their state of health, and then patches the spec. */
   async prepare(spec: object | undefined, needsHistory = false): Promise<State> {
-    const { health, kind } = this.#setup;
+    const { health, kind, policy } = this.#setup;
     const patchPod = (name: string, patch: object) => this.#cluster.patch('pod', name, this.namespace, patch);
     if (needsHistory || health === 'crashing') {
       await this.deploy(1);
@@ -89,6 +93,11 @@ export class Twin implements AsyncDisposable {
     }
     await this.deploy(2, { isBroken: health === 'crashing' });
     let state = await this.settled();
+    // With OnDelete, somebody has to give the last pod the new revision.
+    if (policy === 'OnDelete' && health === 'crashing') {
+      await this.#cluster.delete('pod', state.pods.at(-1)?.metadata.name ?? '', this.namespace);
+      state = await this.settled();
+    }
     for (const pod of state.pods) {
       const { name } = pod.metadata;
       if (health === 'unready') await patchPod(name, { metadata: { labels: { [unreadyLabel]: 'true' } } });
@@ -102,7 +111,7 @@ export class Twin implements AsyncDisposable {
 
   /** Each version has its own image and variable, so that it changes, adds and removes a field. */
   manifest(version: number, changes: Values = {}) {
-    const { kind, values } = this.#setup;
+    const { kind, values, policy } = this.#setup;
     const {
       size = '1Mi',
       serviceName = 'db',
@@ -112,13 +121,20 @@ export class Twin implements AsyncDisposable {
     } = { ...values, ...changes };
     const container = { name: 'main', image: `db:${version}`, env: [{ name: `V${version}`, value: 'on' }] };
     const podLabels = isBroken ? { [unreadyLabel]: 'true' } : {};
+    const strategy = policy === 'OnDelete' ? onDelete : {};
     if (kind === 'DaemonSet') {
       // With more nodes, the controller would choose at random where a rollout begins.
       const nodeSelector = { 'kubernetes.io/hostname': 'worker-1' };
-      return workload(kind, 'db', { podLabels, podSpec: { containers: [container], nodeSelector } });
+      return workload(kind, 'db', {
+        spec: strategy,
+        podLabels,
+        podSpec: { containers: [container], nodeSelector },
+      });
     }
     const claim = { ...claimSpec, resources: { requests: { storage: size } } };
     const spec = {
+      ...strategy,
+      ...(policy === 'Parallel' && { podManagementPolicy: policy }),
       replicas: 2,
       serviceName,
       persistentVolumeClaimRetentionPolicy: { whenScaled, whenDeleted },

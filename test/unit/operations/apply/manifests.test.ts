@@ -6,7 +6,7 @@ import { fake, Uri } from '../../../support/fakeVscode.ts';
 import { applyRequests } from '../../../../src/operations/apply/protocol.ts';
 import { renderRequests } from '../../../../src/render/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
-import { fakePlanner, planWith, risk } from '../support.ts';
+import { fakePlanner, planWith } from '../support.ts';
 import type { Plan } from '../../../../src/plans/plan.ts';
 
 const { applyManifest } = await import('../../../../src/operations/apply/applyManifest.ui.ts');
@@ -106,22 +106,6 @@ test("explains why a file can't be applied, without a dialog", async () => {
   assert.deepEqual(fake.shown, []);
 });
 
-test("takes over another tool's fields only after showing them and asking", async () => {
-  fake.files = { '/a.yaml': configMap('a') };
-  const { runs, deps: all } = deps({
-    risks: [risk('data', 'conflict', 'Takes over data.color from helm.')],
-    extras: [{ type: 'takeOverFields', names: ['a'] }],
-  });
-  fake.reset('Apply');
-  await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'cancelled' });
-  assert.match(fake.texts('dialog').join(), /data\.color from helm/);
-  assert.deepEqual(fake.buttons, [['Show Plan', 'Take Over and Apply']]);
-  assert.equal(runs.length, 0);
-  fake.reset('Take Over and Apply');
-  await applyManifest(all, new Uri('/a.yaml'));
-  assert.equal(runs.length, 1);
-});
-
 test('reveals applied sets in their context and namespace', async () => {
   const set = (metadata: string): string =>
     `apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {${metadata}}\n`;
@@ -141,6 +125,7 @@ test('applies the files in a folder, or the Kustomize output if the folder has a
   fake.files = {
     '/plain/a.yaml': configMap('a'),
     '/plain/b.yml': configMap('b'),
+    '/plain/c.json': '{\n\t"apiVersion": "v1", "kind": "ConfigMap",\n\t"metadata": {"name": "c"}\n}',
     '/plain/notes.md': 'text',
     '/base/kustomization.yaml': 'resources: [a.yaml]\n',
     '/base/a.yaml': configMap('unbuilt'),
@@ -152,7 +137,7 @@ test('applies the files in a folder, or the Kustomize output if the folder has a
     await applyManifest(all, new Uri(path));
     return planned.flatMap((operation) => namesOf(operation).split(','));
   };
-  assert.deepEqual(await names('/plain'), ['a', 'b']);
+  assert.deepEqual(await names('/plain'), ['a', 'b', 'c']);
   assert.deepEqual(await names('/base'), ['built-base']);
   assert.deepEqual(await names('/base/kustomization.yaml'), ['built-base']);
   await assert.rejects(names('/part/kustomization.yaml'), { remedy: /"components" in a kustomization.yaml/ });

@@ -94,7 +94,7 @@ test('fits hundreds of risks with hostile names, and keeps the cluster and the w
   assert.equal(summarizePlan(plan).flat().length, plan.risks.length + 1, 'a language model gets all risks');
 });
 
-test('a lost quorum is worse than a blocked pod, a conflict, or claims whose volumes are retained', () => {
+test('a lost quorum is worse than a blocked pod, or claims whose volumes are retained', () => {
   const risks = describeRisks([
     {
       code: 'claims-at-risk',
@@ -103,7 +103,6 @@ test('a lost quorum is worse than a blocked pod, a conflict, or claims whose vol
       areVolumesRetained: true,
       areVolumesKnown: true,
     },
-    { code: 'conflict', object: 'db', manager: 'helm', fields: [], count: 0 },
     { code: 'excluded', set: 'agent', nodes: ['n1'] },
     { code: 'majority', set: 'db', ready: 1, members: 3, peers: [] },
   ]);

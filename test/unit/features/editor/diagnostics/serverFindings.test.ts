@@ -60,13 +60,8 @@ describe('serverFindings', () => {
     assert.deepEqual(shown(text, fine, failed()), ['error StatefulSet: refused']);
   });
 
-  it('shows conflicts, but no findings for applied and deferred objects', () => {
-    const conflict: ApplyOutcome = {
-      type: 'conflict',
-      error: { code: 'conflict', message: 'conflict' },
-      causes: [{ field: '.spec.replicas', message: 'owned by hpa' }],
-    };
-    assert.deepEqual(shown(text, { type: 'deferred' }, conflict), ['error -1: owned by hpa']);
+  it('shows no findings for applied and deferred objects', () => {
+    assert.deepEqual(shown(text, { type: 'deferred' }, fine), []);
     assert.deepEqual(shown(text, fine, { type: 'unchanged', warnings: [] }), []);
   });
 

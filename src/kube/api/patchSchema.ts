@@ -1,0 +1,91 @@
+import { ExpiringCache } from '../../base/cache.ts';
+import { hasCode } from '../../base/errors.ts';
+import { abortable } from '../../base/waiting.ts';
+import type { Client } from '../client.ts';
+import { STRATEGIC_MERGE_PATCH } from './api.ts';
+import { apiRoot } from './paths.ts';
+
+/** How a strategic merge patch treats a field. For a list, `field` returns the fields of its items. */
+export interface PatchSchema {
+  /** Any of `merge`, `replace` and `retainKeys`. Without one, maps are merged and lists are replaced. */
+  readonly strategies: readonly string[];
+  /** The field that identifies the items of a merged list. A list of strings has none. */
+  readonly mergeKey: string | undefined;
+  field(name: string): PatchSchema | undefined;
+}
+
+interface GroupVersionKind {
+  readonly kind?: string;
+}
+
+interface Schema {
+  readonly $ref?: string;
+  readonly allOf?: readonly Schema[];
+  readonly items?: Schema;
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly 'x-kubernetes-patch-strategy'?: string;
+  readonly 'x-kubernetes-patch-merge-key'?: string;
+  readonly 'x-kubernetes-group-version-kind'?: readonly GroupVersionKind[];
+}
+
+interface PatchOperation {
+  readonly 'x-kubernetes-group-version-kind'?: GroupVersionKind;
+  readonly requestBody?: { readonly content?: object };
+}
+
+/** The OpenAPI 3 document of one API version. */
+interface OpenApi {
+  readonly paths?: Readonly<Record<string, { readonly patch?: PatchOperation }>>;
+  readonly components?: { readonly schemas?: Readonly<Record<string, Schema>> };
+}
+
+/** A document has about 100 KB when compressed. Its strategies change only with an upgrade of the server. */
+const cache = new ExpiringCache(3_600_000);
+
+/**
+ * Reads the patch strategies of a kind from the server's OpenAPI document, as kubectl does. Returns undefined
+ * if the kind takes no strategic merge patch, like all custom resources.
+ * @throws UserError if the document can't be read
+ */
+export async function readPatchSchema(
+  client: Client,
+  { apiVersion, kind }: { readonly apiVersion: string; readonly kind: string },
+  signal?: AbortSignal,
+): Promise<PatchSchema | undefined> {
+  const { paths = {}, components: { schemas = {} } = {} } = await abortable(
+    readOpenApi(client, apiVersion),
+    signal,
+  );
+  const isStrategic = Object.values(paths).some(
+    ({ patch }) =>
+      patch?.['x-kubernetes-group-version-kind']?.kind === kind &&
+      STRATEGIC_MERGE_PATCH in (patch.requestBody?.content ?? {}),
+  );
+  const root = Object.values(schemas).find((schema) =>
+    schema['x-kubernetes-group-version-kind']?.some((type) => type.kind === kind),
+  );
+  return isStrategic && root ? toPatchSchema(root, schemas) : undefined;
+}
+
+async function readOpenApi(client: Client, apiVersion: string): Promise<OpenApi> {
+  try {
+    return await cache.get(client, apiVersion, () =>
+      client.json({ path: `/openapi/v3${apiRoot(apiVersion)}` }),
+    );
+  } catch (error) {
+    // The document of a custom group appears a moment after its definition.
+    if (hasCode(error, 'not-found') && apiVersion.includes('.')) return {};
+    throw error;
+  }
+}
+
+function toPatchSchema(schema: Schema, schemas: Readonly<Record<string, Schema>>): PatchSchema {
+  const element = schema.items ?? schema;
+  const reference = (element.allOf?.[0] ?? element).$ref?.replace('#/components/schemas/', '');
+  const { properties = {} } = schemas[reference ?? ''] ?? element;
+  return {
+    strategies: schema['x-kubernetes-patch-strategy']?.split(',') ?? [],
+    mergeKey: schema['x-kubernetes-patch-merge-key'],
+    field: (name) => properties[name] && toPatchSchema(properties[name], schemas),
+  };
+}

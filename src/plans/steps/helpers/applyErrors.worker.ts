@@ -1,0 +1,93 @@
+import type { UserError } from '../../../base/errors.ts';
+import type { FieldCause } from '../../../kube/api/types.ts';
+import { ApiError } from '../../../kube/http/serverErrors.ts';
+import type { ApplyOutcome } from '../../model/applyOutcome.ts';
+
+const TYPED = /^failed to create typed patch object \([^)]*\): /;
+const CONVERT = /^failed to convert new object .*?: (?:error decoding from json: )?(?=[^:]*$)/;
+
+const CREATED = /^\w+ in version "[^"]*" cannot be handled as a \w+: /;
+const UNMERGEABLE = /does not contain declared merge key|^list element types are not identical/;
+
+/** The error for a patch quotes the patch or the patched object, which can have credentials. */
+const PATCHED = /^[^:]*: patch: Invalid value: "(?:[^"\\]|\\.)*": /;
+
+/** Returns whether an error only means that the document doesn't match the schema of its kind. */
+export function isDecodingFailure(error: ApiError): boolean {
+  const text = error.body?.message ?? '';
+  const patterns = [TYPED, PATCHED, CREATED, UNMERGEABLE, /^failed to convert new object /];
+  return patterns.some((pattern) => pattern.test(text));
+}
+
+/**
+ * Returns the rejected fields and why each was rejected. Paths have no leading dot.
+ * The causes come from the server's Status, or from the error messages of structured-merge-diff and strict
+ * decoding.
+ */
+export function applyCauses(error: UserError): readonly FieldCause[] {
+  if (error.reason === 'UnknownKind') return [{ field: 'kind', message: error.message }];
+  if (error.reason === 'UnknownVersion') return [{ field: 'apiVersion', message: error.message }];
+  if (error.reason === 'NoName') return [{ field: 'metadata.name', message: error.message }];
+  if (!(error instanceof ApiError)) return [{ field: '', message: error.message }];
+  const whole = error.body?.message ?? error.message;
+  const text = whole.replace(PATCHED, '');
+  const listed = (error.body?.details?.causes ?? []).map((cause) => ({
+    field: withoutDot(cause.field ?? ''),
+    message: cause.message ?? text,
+  }));
+  if (listed.length > 0 && text === whole) return listed;
+  if (TYPED.test(text)) return typedCauses(text.replace(TYPED, ''));
+  const strict = [...text.matchAll(/(unknown|duplicate) field "([^"]+)"/g)];
+  if (strict.length > 0) return strict.map((m) => ({ field: withoutDot(m[2] ?? ''), message: m[0] }));
+  return [{ field: '', message: text.replace(CONVERT, '').replace(CREATED, '') }];
+}
+
+/** Parses a message like `.spec.foo: field not declared in schema`, or a list of them after `errors:`. */
+function typedCauses(text: string): readonly FieldCause[] {
+  return text
+    .replace(/^errors:\s*/, '')
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line, i) => line !== '' && (i === 0 || line.startsWith('.')))
+    .map((line) => {
+      const at = endOfPath(line);
+      return {
+        field: withoutDot(line.slice(0, at)),
+        message: withoutValue(line.slice(at).replace(/^:\s*/, '')),
+      };
+    });
+}
+
+/** Returns the end of a line's leading field path: the first colon outside brackets and quotes. */
+function endOfPath(line: string): number {
+  if (!line.startsWith('.')) return 0;
+  let depth = 0;
+  let quoted = false;
+  for (let i = 0; i < line.length; i++) {
+    const c = line[i];
+    if (c === '\\' && quoted) i++;
+    else if (c === '"') quoted = !quoted;
+    else if (quoted) continue;
+    else if (c === '[') depth++;
+    else if (c === ']') depth--;
+    else if (c === ':' && depth === 0 && line[i + 1] === ' ') return i;
+  }
+  return 0;
+}
+
+const withoutDot = (path: string): string => path.replace(/^\./, '');
+
+/** Removes the rejected value, `got &value.valueUnstructured{Value:true}`, which may come from a Secret. */
+const withoutValue = (message: string): string => message.split(', got ')[0] ?? '';
+
+/** Returns the server's rejection of an object, with the fields that it names. */
+export function failedOutcome(error: UserError): ApplyOutcome & { readonly type: 'failed' } {
+  const causes = applyCauses(error);
+  const data = error.toData();
+  // The server returns 500 for a document that it can't decode.
+  if (error instanceof ApiError && isDecodingFailure(error)) {
+    const message = causes.map((c) => (c.field === '' ? c.message : `${c.field}: ${c.message}`)).join('; ');
+    return { type: 'failed', error: { ...data, code: 'invalid', message }, causes };
+  }
+  return { type: 'failed', error: data, causes };
+}

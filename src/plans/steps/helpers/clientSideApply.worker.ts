@@ -1,0 +1,178 @@
+import * as l10n from '@vscode/l10n';
+import { UserError, type ErrorCode } from '../../../base/errors.ts';
+import { isSameJson } from '../../../base/json.ts';
+import { MERGE_PATCH, STRATEGIC_MERGE_PATCH, type ApiRequest } from '../../../kube/api/api.ts';
+import { objectPath } from '../../../kube/api/discovery.ts';
+import { readPatchSchema } from '../../../kube/api/patchSchema.ts';
+import { getObject, ifExists, typedClients } from '../../../kube/api/typedClients.ts';
+import type { ManifestObject, RawObject } from '../../../kube/api/types.ts';
+import type { Client } from '../../../kube/client.ts';
+import { ApiError } from '../../../kube/http/serverErrors.ts';
+import type { ApplyOutcome } from '../../model/applyOutcome.ts';
+import { applyOrder } from '../../model/deleteOrder.ts';
+import { goJson, lastApplied, withLastApplied } from '../../model/lastApplied.ts';
+import { stableContent } from '../../model/mergePatch.ts';
+import { threeWayPatch } from '../../model/threeWayPatch.ts';
+import { failedOutcome, isDecodingFailure } from './applyErrors.worker.ts';
+import { parseExactly, providedBy, kindKey, namespaceKey } from './provided.ts';
+
+// Sends the requests of plain `kubectl apply` (k8s.io/kubectl/pkg/cmd/apply). The next deployment depends on
+// the annotation and the field manager that they leave behind, so both are kubectl's.
+
+export const CLIENT_SIDE_MANAGER = 'kubectl-client-side-apply';
+
+export interface ApplyOptions {
+  readonly dryRun: boolean;
+  /** The namespace for documents that don't specify one. */
+  readonly defaultNamespace: string;
+  readonly signal?: AbortSignal;
+}
+
+/** Failures that would affect the remaining objects, too. */
+export const FATAL: readonly ErrorCode[] = [
+  'unreachable',
+  'bad-certificate',
+  'unauthorized',
+  'credentials',
+  'timeout',
+  'cancelled',
+];
+
+/** The result of a dry run. */
+export interface Trial extends Attempt {
+  readonly object: ManifestObject;
+  /** Whether the manifest creates or changes the definition of the object's kind. */
+  readonly isKindNew: boolean;
+}
+
+/**
+ * Tries a manifest's documents in a dry run with strict field validation. Returns the results in the order of
+ * `objects`. The outcome is `deferred` if the same manifest creates the document's kind or namespace.
+ * @throws UserError if the server can't be reached
+ */
+export async function tryAll(
+  client: Client,
+  objects: readonly ManifestObject[],
+  options: Pick<ApplyOptions, 'defaultNamespace' | 'signal'>,
+): Promise<readonly Trial[]> {
+  const provided = new Set<string>();
+  const trials = new Map<ManifestObject, Trial>();
+  for (const object of applyOrder(objects)) {
+    const attempt = await applyOnce(client, object, { ...options, dryRun: true }, provided);
+    if (attempt.outcome.type !== 'unchanged') for (const key of providedBy(object)) provided.add(key);
+    trials.set(object, { ...attempt, object, isKindNew: provided.has(kindKey(object)) });
+  }
+  return objects.map((object) => trials.get(object) as Trial);
+}
+
+export interface Attempt {
+  readonly outcome: ApplyOutcome;
+  /** The object before the apply. Undefined if it didn't exist or wasn't read. */
+  readonly before?: RawObject;
+  readonly after?: RawObject;
+}
+
+/** Applies a document once. @throws UserError only for failures that would affect other objects, too */
+export async function applyOnce(
+  client: Client,
+  object: ManifestObject,
+  options: ApplyOptions,
+  provided: ReadonlySet<string> = new Set(),
+): Promise<Attempt> {
+  try {
+    return await send(client, object, options, provided);
+  } catch (error) {
+    if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;
+    const outcome = withAdvice(failedOutcome(error));
+    // A dry run doesn't install the manifest's CRDs, so the server may reject a valid custom resource.
+    const premature = options.dryRun && outcome.error.code !== 'forbidden';
+    return { outcome: premature && provided.has(kindKey(object)) ? { type: 'deferred' } : outcome };
+  }
+}
+
+async function send(
+  client: Client,
+  object: ManifestObject,
+  { dryRun, defaultNamespace, signal }: ApplyOptions,
+  provided: ReadonlySet<string>,
+): Promise<Attempt> {
+  if (object.name === '') throw nameless();
+  const { path, namespace } = await objectPath(client, object, defaultNamespace, signal);
+  const wanted = withLastApplied(parseExactly(object), namespace);
+  const before = await getObject(client, path, signal);
+  if (dryRun && !before && namespace !== undefined && provided.has(namespaceKey(namespace))) {
+    const { core } = await typedClients(client, { signal });
+    if (!(await ifExists(core.readNamespace({ name: namespace })))) return { outcome: { type: 'deferred' } };
+  }
+  const write = async (request: ApiRequest) => {
+    const query = { ...WRITE_QUERY, dryRun: dryRun ? 'All' : undefined };
+    try {
+      return await client.request<RawObject>({ ...request, query, signal });
+    } catch (error) {
+      const isUndecodable = error instanceof ApiError && isDecodingFailure(error);
+      throw (isUndecodable && (await findInvalidFields(client, path, wanted, signal))) || error;
+    }
+  };
+  if (!before) {
+    // A backup has the version of the old object, which the server rejects in a new one.
+    const body = goJson({ ...wanted, metadata: { ...wanted.metadata, resourceVersion: undefined } });
+    const created = await write({ method: 'POST', path: path.slice(0, path.lastIndexOf('/')), body });
+    return { outcome: { type: 'created', warnings: created.warnings }, after: created.body };
+  }
+  const schema = await readPatchSchema(client, object, signal);
+  const patch = threeWayPatch({ last: lastApplied(before), wanted, live: before }, schema);
+  if (isSameJson(patch, {})) return { outcome: { type: 'unchanged', warnings: [] }, before, after: before };
+  const contentType = schema ? STRATEGIC_MERGE_PATCH : MERGE_PATCH;
+  const { body: after, warnings } = await write({ method: 'PATCH', path, contentType, body: goJson(patch) });
+  const type = isSameJson(stableContent(before), stableContent(after)) ? 'unchanged' : 'configured';
+  return { outcome: { type, warnings }, before, after };
+}
+
+const WRITE_QUERY = { fieldManager: CLIENT_SIDE_MANAGER, fieldValidation: 'Strict' };
+
+/**
+ * Returns an error that names the fields which don't match the schema. The server says only "cannot convert
+ * int64 to string" about a patch, but is precise in the dry run of a server-side apply.
+ */
+async function findInvalidFields(
+  client: Client,
+  path: string,
+  manifest: RawObject,
+  signal: AbortSignal | undefined,
+): Promise<ApiError | undefined> {
+  const query = { ...WRITE_QUERY, dryRun: 'All', force: true };
+  const contentType = 'application/apply-patch+yaml';
+  try {
+    await client.request({ method: 'PATCH', path, query, contentType, body: goJson(manifest), signal });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    return isDecodingFailure(error) ? error : undefined;
+  }
+}
+
+type Failure = ReturnType<typeof failedOutcome>;
+
+/** Adds the remedy for the failures that come from the way kubectl applies, and not from the content. */
+function withAdvice(failure: Failure): Failure {
+  const { error, causes } = failure;
+  if (error.reason === 'Conflict' || causes.some(({ field }) => field === 'metadata.uid')) {
+    const message = l10n.t('The manifest is a copy of an earlier version of the object.');
+    const remedy = l10n.t('Remove metadata.resourceVersion and metadata.uid from it.');
+    return { type: 'failed', error: { ...error, message, remedy }, causes: [{ field: 'metadata', message }] };
+  }
+  if (causes.some(({ field, message }) => field === 'metadata.annotations' && /^Too long/.test(message))) {
+    const remedy = l10n.t('The annotation with its copy exceeds 256 KiB. Use "kubectl apply --server-side".');
+    return { ...failure, error: { ...error, remedy } };
+  }
+  return failure;
+}
+
+function nameless(): UserError {
+  return new UserError({
+    code: 'invalid',
+    message: l10n.t('Missing metadata.name.'),
+    remedy: l10n.t("Set a name. Objects with generateName can't be applied."),
+    reason: 'NoName',
+  });
+}

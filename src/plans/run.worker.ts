@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../base/errors.ts';
 import { sentence } from '../base/text.ts';
+import { delay } from '../base/waiting.ts';
 import { objectLabel, objectsText } from './model/changeText.ts';
 import { deletedUids, type Effect } from './model/consequences.ts';
 import { nameKey } from './model/item.ts';
@@ -24,6 +25,10 @@ export interface Runner extends StepRunner {
 
 /** After this time (ms), a prediction is checked again before a step that can delete data indirectly. */
 const FRESH_MS = 1_000;
+/** The pause (ms) before a step that has to wait is tried again. */
+const TURN_POLL_MS = 500;
+
+type RunnableStep = RunnablePlan['steps'][number];
 
 /**
  * Runs a confirmed plan. After a failure, continues with other groups, unless the connection is lost.
@@ -35,32 +40,40 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
   const failures: Failure[] = [];
   const failed = new Set<string | undefined>();
   let [done, predicted] = [0, clock.now()];
-  for (const [at, step] of plan.steps.entries()) {
-    if (failed.has(step.group)) continue;
+  const queue = [...plan.steps];
+
+  const assertCovered = async (step: RunnableStep): Promise<void> => {
+    const canDeleteData = handlerOf(step).canDeleteData(step);
+    const isDirect = canDeleteData === 'directly';
+    if (!canDeleteData || (!isDirect && clock.now() - predicted < FRESH_MS)) return;
+    // The other steps are checked when their turn comes.
+    const rest = isDirect ? [step] : [step, ...queue];
+    const snapshot = new Snapshot(client, signal, runner.readSecrets);
+    const prediction = await assess(snapshot, rest, { skipsDependents: isDirect });
+    assertNoMoreLoss(prediction, plan);
+    if (step.type === 'replacePod') assertComesBack(step.object, prediction, plan);
+    if (!isDirect) predicted = clock.now();
+  };
+
+  const tryToRun = async (step: RunnableStep, report: (message: string) => void) => {
     const handler = handlerOf(step);
+    const awaited = await handler.findAwaited?.(step, runner);
+    report(awaited === undefined ? step.text : l10n.t('Waiting for {0}', awaited));
+    if (awaited !== undefined) return 'lostTurn';
+    await assertCovered(step);
+    return handler.run(step, runner, report);
+  };
+
+  for (let step = queue.shift(); step; step = queue.shift()) {
+    if (failed.has(step.group)) continue;
     const report = (message: string): void => runner.report({ done, message });
-    const assertCovered = async (): Promise<void> => {
-      const canDeleteData = handler.canDeleteData(step);
-      const isDirect = canDeleteData === 'directly';
-      if (!canDeleteData || (!isDirect && clock.now() - predicted < FRESH_MS)) return;
-      // The other steps are checked when their turn comes.
-      const rest = plan.steps.slice(at, isDirect ? at + 1 : undefined);
-      const snapshot = new Snapshot(client, signal, runner.readSecrets);
-      const prediction = await assess(snapshot, rest, { skipsDependents: isDirect });
-      assertNoMoreLoss(prediction, plan);
-      if (step.type === 'replacePod') assertComesBack(step.object, prediction, plan);
-      if (!isDirect) predicted = clock.now();
-    };
     try {
       signal.throwIfAborted();
-      report(step.text);
-      let recovery;
-      do {
-        await handler.waitForTurn?.(step, runner, report);
-        await assertCovered();
-        recovery = await handler.run(step, runner, report);
-      } while (recovery === 'lostTurn');
-      runner.report({ done: ++done, message: '', recovery: recovery ?? undefined });
+      const recovery = await tryToRun(step, report);
+      if (recovery === 'lostTurn') {
+        requeue(queue, step);
+        await delay(clock, TURN_POLL_MS, signal);
+      } else runner.report({ done: ++done, message: '', recovery: recovery ?? undefined });
     } catch (error) {
       if (!(error instanceof UserError) || error.code === 'cancelled') throw error;
       failures.push({ object: step.object, error: error.toData() });
@@ -69,6 +82,17 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
     }
   }
   return { done, failures };
+}
+
+/**
+ * Puts back a step that has to wait. It goes behind the steps for failing pods: if its own pod has recovered,
+ * it waits for those, and only their replacement may make them ready.
+ */
+function requeue(queue: RunnableStep[], step: RunnableStep): void {
+  const last = queue.findLastIndex(
+    (other) => other.group === step.group && other.type === 'replacePod' && other.isFailing,
+  );
+  queue.splice(last + 1, 0, step);
 }
 
 /** @throws UserError (`conflict`) if a pod's successor has an obstacle that the confirmed plan didn't name */

@@ -1,5 +1,6 @@
+import * as l10n from '@vscode/l10n';
 import { ExpiringCache } from '../../base/cache.ts';
-import { hasCode } from '../../base/errors.ts';
+import { hasCode, UserError } from '../../base/errors.ts';
 import { abortable } from '../../base/waiting.ts';
 import type { Client } from '../client.ts';
 import { STRATEGIC_MERGE_PATCH } from './api.ts';
@@ -73,9 +74,12 @@ async function readOpenApi(client: Client, apiVersion: string): Promise<OpenApi>
       client.json({ path: `/openapi/v3${apiRoot(apiVersion)}` }),
     );
   } catch (error) {
-    // The document of a custom group appears a moment after its definition.
-    if (hasCode(error, 'not-found') && apiVersion.includes('.')) return {};
-    throw error;
+    if (!hasCode(error, 'not-found', 'forbidden', 'server')) throw error;
+    // Custom groups have no strategies, and their documents appear only a moment after their definitions.
+    if (apiVersion.includes('.') && !apiVersion.includes('.k8s.io/')) return {};
+    const message = l10n.t("Can't read the OpenAPI document of {0}: {1}", apiVersion, error.message);
+    const remedy = l10n.t('Try again, or use kubectl.');
+    throw new UserError({ code: 'server', message, remedy }, { cause: error });
   }
 }
 

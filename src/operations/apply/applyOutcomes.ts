@@ -16,5 +16,6 @@ export function firstFailure(
   });
   if (!first) return undefined;
   const more = rest.length > 0 ? l10n.t(' ({0} more in the Problems view.)', rest.length) : '';
-  return { ...first.error, message: `${objectLabel(first.object)}: ${sentence(first.error.message)}${more}` };
+  const [label, problem] = [objectLabel(first.object), sentence(first.error.message)];
+  return { ...first.error, message: `${problem.startsWith(label) ? '' : `${label}: `}${problem}${more}` };
 }

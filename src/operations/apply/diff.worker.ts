@@ -5,7 +5,7 @@ import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { LAST_APPLIED } from '../../plans/model/lastApplied.ts';
 import { tryAll, type ApplyOptions } from '../../plans/steps/helpers/clientSideApply.worker.ts';
-import { parseDocument } from '../../plans/steps/helpers/provided.ts';
+import { parseDocument } from '../../plans/steps/helpers/parseDocument.ts';
 import type { Comparison } from './protocol.ts';
 import { SERVER_METADATA, merged } from '../../plans/model/mergePatch.ts';
 

@@ -26,7 +26,7 @@ import type { RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
 import { tryAll, type Trial } from '../../plans/steps/helpers/clientSideApply.worker.ts';
 import { withUnblocking } from '../rollout/unblocking.worker.ts';
 import { firstFailure } from './applyOutcomes.ts';
-import { parseDocument } from '../../plans/steps/helpers/provided.ts';
+import { parseDocument } from '../../plans/steps/helpers/parseDocument.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import { sentences } from '../../plans/dialog/riskType.ts';
 import { invalidError } from '../../plans/model/errors.ts';
@@ -41,8 +41,6 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   const { objects, namespace, problems = [] } = operation;
   const { client, signal } = snapshot;
   const tried = await tryAll(client, objects, { defaultNamespace: namespace, signal });
-  const terminating = tried.find(({ before }) => before?.metadata?.deletionTimestamp);
-  if (terminating) return refusedTerminating(terminating.object);
   const all: Planned[] = [];
   for (const trial of tried) all.push((await withRecreation(snapshot, trial, namespace)) ?? trial);
   const outcomes = all.map(({ outcome }) => outcome);
@@ -80,16 +78,10 @@ export function rejected(error: ErrorData, outcomes: Draft['outcomes']): Draft {
   return { ...refused(error.code === 'forbidden' ? 'forbidden' : 'rejected', withRemedy(error)), outcomes };
 }
 
-/** kubectl would only warn, and the object would disappear after a successful apply. */
-function refusedTerminating(object: ManifestObject): Draft {
-  const message = l10n.t('{0} is being deleted. Apply the manifest when it is gone.', objectLabel(object));
-  return refused('terminating', message);
-}
-
 /** Controllers would act on each version, while the dry runs show only how each differs from the cluster. */
 function refusedDuplicate(object: StepObject): Draft {
   const message = l10n.t(
-    '{0} is defined twice, with different contents. Remove one definition.',
+    '{0} is defined twice, with different contents. Nothing was applied. Remove one definition.',
     objectLabel(object),
   );
   return refused('duplicate', message);
@@ -183,5 +175,7 @@ async function withRecreation(
   const step = await planRecreation(snapshot, set, { ...mutable.spec, ...immutablePart(next, fields) });
   if (!step) return undefined;
   const after = { ...mutable, spec: { ...mutable.spec, ...immutablePart(parseDefinition(step.saved).spec) } };
-  return { ...rest, object, after, recreation: step };
+  // An exported manifest names the old set, which the server would not accept for the new one.
+  const withoutIdentity = merged(manifest, { metadata: { uid: null, resourceVersion: null } });
+  return { ...rest, object: { ...object, text: JSON.stringify(withoutIdentity) }, after, recreation: step };
 }

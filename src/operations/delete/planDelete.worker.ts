@@ -1,5 +1,5 @@
 import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
-import { parseDocument } from '../../plans/steps/helpers/provided.ts';
+import { parseDocument } from '../../plans/steps/helpers/parseDocument.ts';
 import { missingError } from '../../plans/model/errors.ts';
 import type { OperationOf } from '../operation.ts';
 import type { Draft } from '../../plans/draft.worker.ts';

@@ -27,7 +27,8 @@ async function restart(snapshot: Snapshot, set: SetItem): Promise<Draft> {
     const failing = await findReplaceable(snapshot, members);
     const others = members.filter((pod) => !pod.isTerminating && !pod.hasEnded && !failing.includes(pod));
     const steps = [...failingReplacements(set, failing), ...replacements(set, others)];
-    return combined([{ steps }, recoveryHint(snapshot, others, 'deletePod')]);
+    const risks = failing.length > 1 ? [{ code: 'one-by-one' } as const] : [];
+    return combined([{ steps, risks }, recoveryHint(snapshot, others, 'deletePod')]);
   }
   const annotations = {
     'kubectl.kubernetes.io/restartedAt': new Date(snapshot.client.clock.date()).toISOString(),

@@ -16,8 +16,8 @@ import { type Risk, isRefusal } from '../../plans/dialog/riskTypes.ts';
 import { offsetIn, revisionOf, isTemplateClaim } from '../../plans/model/sets.ts';
 
 /**
- * Adds the steps that delete what would keep a change of StatefulSets from taking effect: claims that wait for
- * a volume of the old storage class, and for each set at most one pod that keeps crashing or can't start.
+ * Adds the steps that delete what would keep a change of StatefulSets from taking effect: claims that wait
+ * for a volume of the old storage class, and for each set at most one pod that keeps crashing or can't start.
  * With OrderedReady, a second pod would return only after the first is ready, which may need that peer.
  */
 export async function withUnblocking(snapshot: Snapshot, draft: Draft): Promise<Draft> {
@@ -57,19 +57,21 @@ async function unblock(
   }));
   // The controller re-creates the claims of the other pending pods, too.
   const users = new Set(claims.flatMap((claim) => model.usersOf(claim)).map(({ uid }) => uid));
-  const pending = podsInRange(snapshot, set).find(({ uid }) => users.has(uid));
   const outdated = awaitedPods(snapshot, rollout).filter(({ uid }) => !users.has(uid));
-  const lowest = outdated.filter((pod) => isBroken(snapshot, pod)).slice(0, pending ? 0 : 1);
-  const [failing] = await findReplaceable(snapshot, lowest, [...earlier, ...steps]);
-  if (pending) steps.push({ type: 'deletePod', object: stepObject(pending), after, group });
-  if (failing)
-    steps.push({ type: 'deletePod', object: stepObject(failing), after, group, onlyIfFailing: true });
+  const lowestBroken = outdated.filter((pod) => isBroken(snapshot, pod)).slice(0, 1);
+  const [failing] = await findReplaceable(snapshot, lowestBroken, [...earlier, ...steps]);
+  const replaced = podsInRange(snapshot, set).find(({ uid }) => uid === failing?.uid || users.has(uid));
+  if (replaced) {
+    const deletion = { type: 'deletePod', object: stepObject(replaced), after, group } as const;
+    steps.push(users.has(replaced.uid) ? deletion : { ...deletion, onlyIfFailing: true });
+  }
   if ((await trySteps(snapshot, steps)).risks?.some(isRefusal))
     return { steps: [], risks: [{ code: 'not-unblocked', objects: steps.map(({ object }) => object) }] };
   const risks: Risk[] = claims.length > 0 ? [{ code: 'unbound-claims' }] : [];
-  if (!pending && !failing) return combined([{ steps, risks }, recoveryHint(snapshot, outdated, 'unblock')]);
-  const hasMore = outdated.some((pod) => pod !== failing && mayBeReplaced(pod));
-  return { steps, risks: hasMore ? [...risks, { code: 'more-blockers' }] : risks };
+  if (!replaced) return combined([{ steps, risks }, recoveryHint(snapshot, outdated, 'unblock')]);
+  if (outdated.some((pod) => pod.uid !== replaced.uid && mayBeReplaced(pod)))
+    risks.push({ code: 'more-blockers', pod: replaced.name });
+  return { steps, risks };
 }
 
 /**

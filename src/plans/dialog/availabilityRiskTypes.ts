@@ -135,7 +135,10 @@ export const availabilityRiskTypes = {
     message: ({ objects, first }) =>
       sentences(
         waitingText(objectsText(objects, 3), first),
-        l10n.t('Pods return one at a time. If {0} needs its peers to get ready, delete only {0}.', first),
+        l10n.t(
+          "Pods return one at a time. If {0} can't get ready without its peers, delete only {0}.",
+          first,
+        ),
       ),
   }),
   excluded: defineRisk<{ set: string; nodes: Names }>({

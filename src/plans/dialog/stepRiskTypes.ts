@@ -108,11 +108,19 @@ export const stepRiskTypes = {
         remedy === 'unblock' ? l10n.t('Unblock Rollout') : l10n.t('Delete Pod'),
       ),
   }),
-  'more-blockers': defineRisk({
+  'more-blockers': defineRisk<{ pod: string }>({
     meaning: 'One failing pod is replaced, and others block the rollout next',
     level: 'other',
+    message: ({ pod }) =>
+      l10n.t("Only {0} is deleted now. If the others don't recover, use Unblock Rollout.", pod),
+  }),
+  'one-by-one': defineRisk({
+    meaning: '_Restart_ replaces several failing pods, each after the successor of the previous one is ready',
+    level: 'availability',
     message: () =>
-      l10n.t("Only the first failing pod is replaced. If the others don't recover, use Unblock Rollout."),
+      l10n.t(
+        'Each failing pod is replaced only after the previous one is ready. If none can get ready without its peers, use Delete Pod.',
+      ),
   }),
   orphaned: defineRisk({
     meaning: 'Pods lose their workload',

@@ -14,8 +14,8 @@ interface Versions<T> {
 
 /**
  * Returns the patch that `kubectl apply` sends. It sets what `wanted` has, removes what only `last` has, and
- * leaves the rest of `live` alone. With a schema, it is a strategic merge patch (`CreateThreeWayMergePatch` in
- * k8s.io/apimachinery/pkg/util/strategicpatch). Without one, it is a JSON merge patch.
+ * leaves the rest of `live` alone. With a schema, it is a strategic merge patch (`CreateThreeWayMergePatch`
+ * in k8s.io/apimachinery/pkg/util/strategicpatch). Without one, it is a JSON merge patch.
  */
 export function threeWayPatch(versions: Versions<Fields>, schema: PatchSchema | undefined): Fields {
   const { last, wanted, live } = versions;
@@ -76,7 +76,7 @@ function itemsPatch(key: string, lists: Versions<readonly unknown[]>, schema: Pa
   const { mergeKey = '' } = schema;
   const idOf = (item: unknown): unknown => fieldsOf(item)[mergeKey];
   // Items can share an ID, such as one port for TCP and UDP. kubectl pairs those from the end, and can
-  // only remove them together (kubernetes/kubernetes#39188).
+  // only remove them together (kubernetes/kubectl#1750).
   const byId = (list: readonly unknown[]) => Map.groupBy(list.toReversed(), idOf);
   const [last, wanted, live] = [byId(lists.last), byId(lists.wanted), byId(lists.live)];
 

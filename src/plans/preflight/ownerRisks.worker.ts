@@ -8,7 +8,7 @@ import { namesText, objectLabel } from '../model/changeText.ts';
 import { hasType, isClaim, types, ownerRef } from '../model/item.ts';
 import type { Prediction } from '../risks/prediction.ts';
 import type { Snapshot } from './snapshot.worker.ts';
-import { parseDocument } from '../steps/helpers/provided.ts';
+import { parseDocument } from '../steps/helpers/parseDocument.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { affects } from '../model/diff.ts';

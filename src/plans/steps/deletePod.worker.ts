@@ -54,7 +54,7 @@ export const deletePodHandler: StepHandler<DeletePodStep> = {
       const message = l10n.t("{0} may be recovering now, so it wasn't replaced.", step.object.name);
       throw invalidError(message, l10n.t('Wait for it, or use Delete Pod.'));
     };
-    await deletePod(client, step, signal, step.after || step.onlyIfFailing ? isStillStuck : undefined);
+    await deletePod(client, step, signal, step.after ? isStillStuck : undefined);
   },
 };
 

@@ -2,8 +2,7 @@ import type { V1EndpointSlice } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Event } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
-import { Backoff } from '../../base/timers.ts';
-import { delay, onAbort, poll, until } from '../../base/waiting.ts';
+import { delay, onAbort, until } from '../../base/waiting.ts';
 import type { Api } from '../../kube/api/api.ts';
 import { listAll } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
@@ -69,46 +68,38 @@ export const replacePodHandler: StepHandler<ReplacePodStep> = {
     };
     if (!step.isFailing && !simulation.waitUntil(isReady)) return;
     model.delete(old);
-    simulation.waitUntil(() => !model.find(old) && (step.isFailing ?? isReady()));
+    simulation.waitUntil(() => !model.find(old) && (step.isFailing === true || isReady()));
   },
   dryRun: (step, api, signal) => deletePod(api, step, signal),
-  async waitForTurn(step, runner, report) {
-    const { client, signal } = runner;
-    const isTurn = async (): Promise<boolean> => {
-      const awaited = await findAwaited(step, runner);
-      if (awaited !== undefined) report(l10n.t('Waiting for {0}', awaited));
-      return awaited === undefined;
-    };
-    await poll(isTurn, { clock: client.clock, interval: new Backoff(250, 1_000), signal });
-  },
+  findAwaited,
   // The runner calls `replacePod` below, with the session that watches the pod.
   run: (step, runner) =>
     runner.replacePod(step.object, async () => (await findAwaited(step, runner)) === undefined),
 };
 
-/**
- * Returns the name of what a step has to wait for, or undefined if its pod may be deleted now. The watches
- * can hold a step back, but only the server can let it begin: they may be stale.
- * @throws UserError (`conflict`) if the set has changed
- */
+/** The watches can hold a step back, but only the server can let it begin: they may be stale. */
 async function findAwaited(step: ReplacePodStep, runner: StepRunner): Promise<string | undefined> {
   const { client, signal } = runner;
   const { namespace = '', name } = step.object;
   const pod = step.isFailing && (await readPod(client, { namespace, name }, signal));
-  const failingPod = pod && isFailingPod(pod, client.clock.date()) ? name : undefined;
-  const unready = failingPod ? undefined : await runner.findUnready(step.set);
-  if (unready !== undefined) return unready;
+  if (pod && isFailingPod(pod, client.clock.date())) return findAwaitedPredecessor(step, runner);
+  return (await runner.findUnready(step.set)) ?? findUnreadyOnServer(step, runner);
+}
 
+/** Returns the lower ordinal that the successor of a failing pod would wait for. */
+async function findAwaitedPredecessor(step: ReplacePodStep, { client, signal }: StepRunner) {
   const set = await readSame<AnySet>(client, step.set, signal);
-  if (step.set.kind === 'StatefulSet') {
-    if (failingPod && set.spec?.podManagementPolicy === 'Parallel') return undefined;
-    // A failing pod has its turn when it is the first one that isn't ready.
-    const first = await findUnreadyOrdinal(client, set, signal);
-    return first === failingPod ? undefined : first;
-  }
+  if (step.set.kind !== 'StatefulSet' || set.spec?.podManagementPolicy === 'Parallel') return undefined;
+  const first = await findUnreadyOrdinal(client, set, signal);
+  return first === step.object.name ? undefined : first;
+}
+
+async function findUnreadyOnServer(step: ReplacePodStep, { client, signal }: StepRunner) {
+  const set = await readSame<AnySet>(client, step.set, signal);
+  if (step.set.kind === 'StatefulSet') return findUnreadyOrdinal(client, set, signal);
   // Listing thousands of pods before each of their deletions would take too long.
   const { numberReady = 0, desiredNumberScheduled = 0 } = set.status ?? {};
-  return failingPod || numberReady >= desiredNumberScheduled ? undefined : step.set.name;
+  return numberReady < desiredNumberScheduled ? step.set.name : undefined;
 }
 
 /** Returns the name of the lowest pod of a StatefulSet that is missing or not ready. */

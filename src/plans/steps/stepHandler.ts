@@ -48,8 +48,8 @@ export interface StepHandler<S extends BaseStep> {
    * @throws UserError if the server rejects a write
    */
   dryRun?(step: S, api: Api, signal: AbortSignal | undefined): Promise<object | void>;
-  /** Waits until the step may begin. The check for lost data follows it. */
-  waitForTurn?(step: S, runner: StepRunner, report: (message: string) => void): Promise<void>;
+  /** Returns the name of what the step must wait for, if anything. The check for lost data follows it. */
+  findAwaited?(step: S, runner: StepRunner): Promise<string | undefined>;
   /**
    * Makes the change in the cluster. `report` shows what it waits for. After `lostTurn`, nothing has changed,
    * and the step waits for its turn again.

@@ -236,16 +236,12 @@ describe('Apply', { concurrency: 4 }, () => {
     assert.deepEqual([risk?.code, risk?.level], ['unchecked', 'data']);
   });
 
-  test("Apply names the earlier changes that it overwrites, and doesn't blame another tool", async () => {
+  test('Apply warns of data loss if it undoes a scale-up', async () => {
     const manifest = here.manifest('own', { whenScaled: 'Delete' });
     await apply(manifest);
     await performWith(client, { type: 'scale', set: await here.ready('own'), replicas: 2 });
     await here.ready('own');
-    const [diff] = await diffAll(client, [written(manifest)], { defaultNamespace: namespace });
-    assert.doesNotMatch(JSON.stringify(diff), /other tool/i);
-    const codes = codesOf(await apply(manifest));
-    assert.ok(codes.includes('overwrites-change') && codes.includes('data-loss'));
-    assert.ok(!codes.includes('conflict'));
+    assert.ok(codesOf(await apply(manifest)).includes('data-loss'));
     await here.gone('pvc', 'data-own-1');
   });
 

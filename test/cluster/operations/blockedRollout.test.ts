@@ -9,7 +9,7 @@ import { untilReady } from '../controllers.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { clientOf } from '../support.ts';
 import { runSteps } from './clientSupport.ts';
-import { changedPlan, commandDeps, perform, planOf, stepLabels } from './commandSupport.ts';
+import { changedPlan, commandDeps, perform, planOf, riskCodes, stepLabels } from './commandSupport.ts';
 import { claimTemplate, editWorld, setNamedDb } from './editSupport.ts';
 import { answering, crash, isReady, onDelete, Scenario, withImage, type Pod } from './scenarioSupport.ts';
 import { makePlan } from '../../../src/operations/planners.worker.ts';
@@ -123,6 +123,38 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
       await eventually(`the new ${pod} runs`, isRunning(pod));
       if (pod === 'db-0') assert.equal(await scenario.uid('pod', 'db-1'), next);
       await cluster.patch('pod', pod, namespace, { metadata: { labels: { [unreadyLabel]: null } } });
+    }
+    await restarting;
+  });
+
+  test("with OnDelete, a pod that has recovered doesn't keep Restart from the next failing one", async (t) => {
+    const spec = { replicas: 3, ...onDelete };
+    const { namespace, worker, open } = await editWorld(t, cluster, { spec });
+    const scenario = new Scenario(cluster, namespace, '');
+    await scenario.ready('db');
+    for (const pod of ['db-0', 'db-1', 'db-2']) {
+      await scenario.failProbe(pod);
+      await crash(cluster, namespace, pod);
+    }
+    const operation = { type: 'restart', sets: [(await open()).set] } as const;
+    const plan = await planOf(worker, operation);
+    assert.ok(riskCodes(plan).includes('one-by-one'));
+    // The successor of db-0 gets ready only after db-1 has recovered.
+    const heal = (pod: string) =>
+      cluster.patch('pod', pod, namespace, { metadata: { labels: { [unreadyLabel]: null } } });
+    await scenario.change('db', withImage('db:2', { [unreadyLabel]: 'true' }));
+    const old = await scenario.uid('pod', 'db-2');
+    const hasNew = (pod: string) => async () =>
+      (await scenario.get<Pod>('pod', pod))?.spec?.containers?.[0]?.image === 'db:2';
+    const restarting = perform(worker, operation);
+    await eventually('db-0 is new', hasNew('db-0'));
+    await heal('db-1');
+    await eventually('db-1 is ready', async () => isReady(await scenario.get('pod', 'db-1')));
+    await heal('db-0');
+    await scenario.gone('pod', 'db-2', old);
+    for (const pod of ['db-2', 'db-1']) {
+      await eventually(`${pod} is new`, hasNew(pod));
+      await heal(pod);
     }
     await restarting;
   });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { suite, test } from 'node:test';
+import { after, suite, test } from 'node:test';
 import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -11,8 +11,10 @@ import { perform, planOf } from './commandSupport.ts';
 import { written } from './deleteSupport.ts';
 import { isReady, noClaims, ordered, Scenario, type Pod } from './scenarioSupport.ts';
 
+after(async () => skip || (await realNodeCluster()).stop());
+
 test('a corrected manifest has one plan throughout a crash loop, and ends it', { skip }, async (t) => {
-  await using cluster = await realNodeCluster();
+  const cluster = await realNodeCluster();
   await using here = await Scenario.start(cluster, 'crash-loop');
   const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: ['default'] });
   t.after(() => worker.dispose());

@@ -104,7 +104,7 @@ describe('operations on manifests', { concurrency: 4 }, () => {
     );
     assert.match(
       (await run(good.replace('serviceName: db', 'serviceName: [db')))[0] ?? '',
-      /^: Invalid YAML on line \d+/,
+      /^: Invalid YAML: /,
     );
     const secret = 'apiVersion: v1\nkind: Secret\nmetadata: {name: s}\ndata: {a: "%%"}\n';
     assert.match((await run(secret, document('Secret', 's', secret)))[0] ?? '', /^: illegal base64/);

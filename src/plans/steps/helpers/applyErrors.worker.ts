@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import type { UserError } from '../../../base/errors.ts';
 import type { FieldCause } from '../../../kube/api/types.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
@@ -7,7 +8,16 @@ const TYPED = /^failed to create typed patch object \([^)]*\): /;
 const CONVERT = /^failed to convert new object .*?: (?:error decoding from json: )?(?=[^:]*$)/;
 
 const CREATED = /^\w+ in version "[^"]*" cannot be handled as a \w+: /;
-const UNMERGEABLE = /does not contain declared merge key|^list element types are not identical/;
+
+/** The failures of a strategic merge, with our texts. Those of the server quote the items of a list. */
+const UNMERGEABLE: readonly (readonly [RegExp, (name: string) => string])[] = [
+  [/ does not contain declared merge key: (\w+)$/, (key) => l10n.t('A list item has no "{0}".', key)],
+  [/^list element types are not identical/, () => l10n.t('A list has items of the wrong type.')],
+  [
+    /^The order in patch list:/,
+    () => l10n.t("A list has several items with the same name or port, and can't be merged. Remove one."),
+  ],
+];
 
 /** The error for a patch quotes the patch or the patched object, which can have credentials. */
 const PATCHED = /^[^:]*: patch: Invalid value: "(?:[^"\\]|\\.)*": /;
@@ -15,7 +25,13 @@ const PATCHED = /^[^:]*: patch: Invalid value: "(?:[^"\\]|\\.)*": /;
 /** Returns whether an error only means that the document doesn't match the schema of its kind. */
 export function isDecodingFailure(error: ApiError): boolean {
   const text = error.body?.message ?? '';
-  const patterns = [TYPED, PATCHED, CREATED, UNMERGEABLE, /^failed to convert new object /];
+  const patterns = [
+    TYPED,
+    PATCHED,
+    CREATED,
+    /^failed to convert new object /,
+    ...UNMERGEABLE.map(([pattern]) => pattern),
+  ];
   return patterns.some((pattern) => pattern.test(text));
 }
 
@@ -30,6 +46,10 @@ export function applyCauses(error: UserError): readonly FieldCause[] {
   if (error.reason === 'NoName') return [{ field: 'metadata.name', message: error.message }];
   if (!(error instanceof ApiError)) return [{ field: '', message: error.message }];
   const whole = error.body?.message ?? error.message;
+  for (const [pattern, describe] of UNMERGEABLE) {
+    const match = pattern.exec(whole);
+    if (match) return [{ field: '', message: describe(match[1] ?? '') }];
+  }
   const text = whole.replace(PATCHED, '');
   const listed = (error.body?.details?.causes ?? []).map((cause) => ({
     field: withoutDot(cause.field ?? ''),

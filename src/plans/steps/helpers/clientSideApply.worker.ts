@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { UserError, type ErrorCode } from '../../../base/errors.ts';
-import { isSameJson } from '../../../base/json.ts';
+import { isMap, isSameJson } from '../../../base/json.ts';
 import { MERGE_PATCH, STRATEGIC_MERGE_PATCH, type ApiRequest } from '../../../kube/api/api.ts';
 import { objectPath } from '../../../kube/api/discovery.ts';
 import { readPatchSchema } from '../../../kube/api/patchSchema.ts';
@@ -9,12 +9,15 @@ import type { ManifestObject, RawObject } from '../../../kube/api/types.ts';
 import type { Client } from '../../../kube/client.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { ApplyOutcome } from '../../model/applyOutcome.ts';
+import { objectLabel } from '../../model/changeText.ts';
+import { invalidError } from '../../model/errors.ts';
 import { applyOrder } from '../../model/deleteOrder.ts';
 import { goJson, lastApplied, withLastApplied } from '../../model/lastApplied.ts';
 import { stableContent } from '../../model/mergePatch.ts';
 import { threeWayPatch } from '../../model/threeWayPatch.ts';
 import { failedOutcome, isDecodingFailure } from './applyErrors.worker.ts';
-import { parseExactly, providedBy, kindKey, namespaceKey } from './provided.ts';
+import { parseDocument, parseExactly } from './parseDocument.ts';
+import { providedBy, kindKey, namespaceKey } from './provided.ts';
 
 // Sends the requests of plain `kubectl apply` (k8s.io/kubectl/pkg/cmd/apply). The next deployment depends on
 // the annotation and the field manager that they leave behind, so both are kubectl's.
@@ -83,7 +86,7 @@ export async function applyOnce(
     return await send(client, object, options, provided);
   } catch (error) {
     if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;
-    const outcome = withAdvice(failedOutcome(error));
+    const outcome = withAdvice(failedOutcome(error), parseDocument(object));
     // A dry run doesn't install the manifest's CRDs, so the server may reject a valid custom resource.
     const premature = options.dryRun && outcome.error.code !== 'forbidden';
     return { outcome: premature && provided.has(kindKey(object)) ? { type: 'deferred' } : outcome };
@@ -100,6 +103,8 @@ async function send(
   const { path, namespace } = await objectPath(client, object, defaultNamespace, signal);
   const wanted = withLastApplied(parseExactly(object), namespace);
   const before = await getObject(client, path, signal);
+  // kubectl would only warn, and the object would disappear after a successful apply.
+  if (before?.metadata?.deletionTimestamp) throw terminating(object);
   if (dryRun && !before && namespace !== undefined && provided.has(namespaceKey(namespace))) {
     const { core } = await typedClients(client, { signal });
     if (!(await ifExists(core.readNamespace({ name: namespace })))) return { outcome: { type: 'deferred' } };
@@ -109,13 +114,13 @@ async function send(
     try {
       return await client.request<RawObject>({ ...request, query, signal });
     } catch (error) {
-      const isUndecodable = error instanceof ApiError && isDecodingFailure(error);
-      throw (isUndecodable && (await findInvalidFields(client, path, wanted, signal))) || error;
+      if (!(error instanceof ApiError) || !isDecodingFailure(error)) throw error;
+      throw (await findInvalidFields(client, path, wanted, signal)) ?? error;
     }
   };
   if (!before) {
     // A backup has the version of the old object, which the server rejects in a new one.
-    const body = goJson({ ...wanted, metadata: { ...wanted.metadata, resourceVersion: undefined } });
+    const body = goJson(withoutNulls({ ...wanted, metadata: { ...wanted.metadata, resourceVersion: null } }));
     const created = await write({ method: 'POST', path: path.slice(0, path.lastIndexOf('/')), body });
     return { outcome: { type: 'created', warnings: created.warnings }, after: created.body };
   }
@@ -126,6 +131,14 @@ async function send(
   const { body: after, warnings } = await write({ method: 'PATCH', path, contentType, body: goJson(patch) });
   const type = isSameJson(stableContent(before), stableContent(after)) ? 'unchanged' : 'configured';
   return { outcome: { type, warnings }, before, after };
+}
+
+/** In a new object, the server would turn a null into '' or 0, for example into a CPU limit of 0. */
+function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (!isMap(value)) return value;
+  const entries = Object.entries(value).filter(([, inner]) => inner !== null);
+  return Object.fromEntries(entries.map(([key, inner]) => [key, withoutNulls(inner)]));
 }
 
 const WRITE_QUERY = { fieldManager: CLIENT_SIDE_MANAGER, fieldValidation: 'Strict' };
@@ -154,9 +167,10 @@ async function findInvalidFields(
 type Failure = ReturnType<typeof failedOutcome>;
 
 /** Adds the remedy for the failures that come from the way kubectl applies, and not from the content. */
-function withAdvice(failure: Failure): Failure {
+function withAdvice(failure: Failure, { metadata }: RawObject): Failure {
   const { error, causes } = failure;
-  if (error.reason === 'Conflict' || causes.some(({ field }) => field === 'metadata.uid')) {
+  const isOutdated = error.reason === 'Conflict' && metadata?.resourceVersion !== undefined;
+  if (isOutdated || causes.some(({ field }) => field === 'metadata.uid')) {
     const message = l10n.t('The manifest is a copy of an earlier version of the object.');
     const remedy = l10n.t('Remove metadata.resourceVersion and metadata.uid from it.');
     return { type: 'failed', error: { ...error, message, remedy }, causes: [{ field: 'metadata', message }] };
@@ -166,6 +180,11 @@ function withAdvice(failure: Failure): Failure {
     return { ...failure, error: { ...error, remedy } };
   }
   return failure;
+}
+
+function terminating(object: ManifestObject): UserError {
+  const message = l10n.t('{0} is being deleted.', objectLabel(object));
+  return invalidError(message, l10n.t('Apply the manifest when it is gone.'));
 }
 
 function nameless(): UserError {

@@ -66,12 +66,13 @@ const manifests = await readManifests(
 
 /** Picks an object that the server accepts. Two of three are sets. */
 async function pickManifest(random: Random): Promise<Manifest> {
-  for (;;) {
+  for (let attempt = 0; attempt < 100; attempt++) {
     const manifest = pick(random, manifests.get(pick(random, pick(random, [SETS, SETS, OTHERS]))) ?? []);
     const options = { input: JSON.stringify(manifest) };
     if (manifest && (await cluster.kubectl(['create', '--dry-run=server', '-f', '-'], options)).code === 0)
       return manifest;
   }
+  throw new Error('The server accepts none of the manifests');
 }
 
 /** One of the two namespaces. Methods that change the object return their error, or '' after a success. */
@@ -104,7 +105,6 @@ class Side implements AsyncDisposable {
   }
 
   async kubectl(args: readonly string[], manifest?: Manifest): Promise<string> {
-    await untilObserved(cluster, this.namespace);
     const { kind, metadata } = this.#object;
     const target = manifest ? ['-f', '-'] : [`${kind}/${metadata.name}`];
     const options = { input: manifest && toYaml(manifest) };
@@ -122,7 +122,7 @@ class Side implements AsyncDisposable {
     );
   }
 
-  /** Confirms only what Enter would. Instead of failing like kubectl, a plan can offer a re-creation. */
+  /** Where kubectl fails, a plan can offer a re-creation. That counts as a failure, too. */
   async applyManifest(manifest: Manifest): Promise<string> {
     const operation = applying(this.namespace, { ...written(manifest), text: toYaml(manifest) });
     try {
@@ -147,10 +147,7 @@ class Side implements AsyncDisposable {
     if (!live) return undefined;
     const owners = live.metadata?.managedFields
       ?.filter(({ manager }) => manager !== 'kube-controller-manager')
-      .map(({ manager, operation, subresource, fieldsV1 }) => [
-        `${manager} ${operation} ${subresource}`,
-        fieldsV1,
-      ]);
+      .map((entry) => [`${entry.manager} ${entry.operation} ${entry.subresource}`, entry.fieldsV1] as const);
     const description = {
       object: withoutServerFields(live),
       generation: live.kind === 'Deployment' ? undefined : live.metadata?.generation,
@@ -181,7 +178,7 @@ const deployments = [
   'helm --server-side=true --force-conflicts',
 ];
 
-/** Returns three to six steps. At least one is Apply Manifest, and the first one creates the object. */
+/** Returns three to six steps. At least one is Apply Manifest, and the first one tries to create the object. */
 function pickSteps({ kind }: Manifest, random: Random): readonly string[] {
   const operations = [
     'edit',
@@ -224,7 +221,9 @@ async function compareHistory(random: Random, report: (line: string) => void): P
     // A deployment can repeat the last version, or return to an earlier one, as after a hot fix.
     const latest = versions.at(-1) ?? original;
     const next = changed(latest, random);
-    const manifest = at === 0 ? original : pick(random, [next, next, next, latest, pick(random, versions)]);
+    const manifest = pick(random, [next, next, next, latest, pick(random, versions)]);
+    // Otherwise, a controller could skip a revision on one side.
+    await both(({ namespace }) => untilObserved(cluster, namespace));
     const errors = await run(step, manifest);
     const stage = `step ${at + 1} (${step})`;
     assert.equal(errors[0] === '', errors[1] === '', `Only one ${stage} has failed: ${errors.join('')}`);

@@ -68,7 +68,8 @@ suite('Apply Manifest', () => {
     const secret = (stringData: object) => here.object('v1', 'Secret', 'kept', { stringData });
     await kubectl('apply', secret({ user: 'app', password: 'only-copy' }));
     await kubectl('apply', secret({ user: 'app' }));
-    assert.deepEqual((await plan(secret({ user: 'app' }))).steps, []);
+    assert.deepEqual((await apply(secret({ user: 'app' }))).steps, []);
+    assert.equal(await kubectl('get secret/kept -o jsonpath={.data.password}'), btoa('only-copy'));
   });
 
   test('removes a variable that has come from an edit, once a manifest has had it', async () => {
@@ -123,6 +124,40 @@ suite('Apply Manifest', () => {
       text,
       /DNS names change when they are next re-created: named-0\.named becomes named-0\.nmaed/,
     );
+  });
+
+  test('re-creates a set from an exported manifest, with its other changes', async () => {
+    await apply(withVariables('exported', 'A'));
+    const { metadata } = await here.ready('exported').then(() => here.set('exported'));
+    const changed = here.manifest('exported', { spec: { ...noClaims, serviceName: 'other' }, image: 'db:2' });
+    await apply(withMetadata(changed, { uid: metadata.uid }));
+    await here.runs('exported', ['db:2']);
+  });
+
+  test('leaves empty values out of a new object', async () => {
+    const spec = { clusterIP: 'None', selector: { app: 'db', version: null } };
+    await apply(here.object('v1', 'Service', 'empty', { spec }));
+    assert.equal(await kubectl('get service/empty -o jsonpath={.spec.selector}'), '{"app":"db"}');
+    assert.deepEqual((await plan(here.object('v1', 'Service', 'empty', { spec }))).steps, []);
+  });
+
+  test("explains a list that can't be merged, without its values", async () => {
+    const withEnv = (...env: readonly object[]) =>
+      here.manifest('lists', { spec: noClaims, container: { env } });
+    const [first, between] = [
+      { name: 'T', value: '1' },
+      { name: 'A', value: '1' },
+    ];
+    await apply(withEnv(first, between, first));
+    const changedTwice = [first, between, first].map((item) => ({ ...item, value: 'hidden' }));
+    for (const [env, message] of [
+      [[{ value: 'hidden' }], /A list item has no "name"/],
+      [changedTwice, /several items with the same name or port|duplicate entries/],
+    ] as const) {
+      const refused = withoutContents(await plan(withEnv(...env)));
+      assert.match(findRefusal(refused)?.message ?? '', message);
+      assert.doesNotMatch(JSON.stringify(refused), /hidden/);
+    }
   });
 
   test('applies nothing if one object is invalid, and says so', async () => {

@@ -81,6 +81,13 @@ export const cases: Readonly<Record<string, Case>> = {
     policies: ['OnDelete'],
     healths: ['healthy'],
   },
+  'Restart with OnDelete and a corrected template': {
+    operation: ({ set }) => ({ type: 'restart', sets: [set] }),
+    writes: /^$/,
+    policies: ['OnDelete'],
+    healths: ['crashing'],
+    preparation: { template: correctedTemplate },
+  },
   'Roll Back': {
     operation: ({ set }) => ({ type: 'rollBack', set }),
     writes: /^rollout undo set$/,

@@ -139,11 +139,12 @@ async function runCommands(twin: Twin, state: State, example: Case): Promise<voi
   for (const command of commands) await twin.run(command);
 }
 
-/** Returns the number of pods that an operation deletes, although its plain command doesn't. */
-function expectedReplacements({ type }: Operation, { kind, health, policy }: Setup, { pods }: State): number {
-  if (type === 'restart' && policy === 'OnDelete') return pods.length;
+/** Returns the pods that an operation deletes, although its plain command doesn't. */
+function expectedReplacements({ type }: Operation, { kind, health, policy }: Setup, { pods }: State) {
+  if (type === 'restart' && policy === 'OnDelete') return pods.map(({ metadata }) => metadata.name);
   const changesTemplate = ['apply', 'edit', 'restart', 'rollBack'].includes(type);
-  return Number(changesTemplate && kind === 'StatefulSet' && policy === 'rolling' && health === 'crashing');
+  const isBlocked = kind === 'StatefulSet' && policy === 'rolling' && health === 'crashing';
+  return changesTemplate && isBlocked ? ['db-1'] : [];
 }
 
 async function compare(example: Case, setup: Setup): Promise<void> {
@@ -168,7 +169,7 @@ async function compare(example: Case, setup: Setup): Promise<void> {
     await using _ours = resizer(ours);
     await using _theirs = resizer(theirs);
     const plan = await perform(worker, operation);
-    assert.equal(namedPods(plan).length, expectedReplacements(operation, setup, initial));
+    assert.deepEqual(namedPods(plan), expectedReplacements(operation, setup, initial));
     await runCommands(theirs, states[1], example);
   }
   await assertSame('after the operation');
@@ -199,6 +200,7 @@ const SHORT = [
   'Restart, unready rolling StatefulSet, kubectl server-side',
   'Restart, crashing Parallel StatefulSet, kubectl client-side',
   'Restart with OnDelete, healthy OnDelete StatefulSet, helm client-side',
+  'Restart with OnDelete and a corrected template, crashing OnDelete StatefulSet, kubectl client-side',
   'Roll Back, crashing rolling StatefulSet, helm server-side',
   'Roll Back, healthy rolling DaemonSet, helm client-side',
   'Hold Rollout, crashing rolling StatefulSet, kubectl server-side',

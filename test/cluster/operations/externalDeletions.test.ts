@@ -179,7 +179,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     await cluster.apply(kustomization(system, { prune: true }));
     const changing = (spec: object) => planApplying(system, kustomization(system, { prune: true, ...spec }));
     assert.deepEqual(atRisk(await changing({ path: 'other' })), ['data-pruned-0', 'data-scaled-0']);
-    assert.deepEqual(codesOf(await changing({})), []);
+    assert.deepEqual(codesOf(await changing({})), ['only-recorded']);
   });
 
   test('a changed source puts the claims of its Kustomization at risk', async () => {
@@ -199,7 +199,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     const resource = here.object(`${GROUP}/v1`, 'Database', 'main', { spec: { size: 1 } });
     assert.deepEqual(codesOf(await planApplying(here, resource)), []);
     await cluster.apply(resource);
-    assert.deepEqual(codesOf(await planApplying(here, resource)), []);
+    assert.deepEqual(codesOf(await planApplying(here, resource)), ['only-recorded']);
     const operation = deleting(here.namespace, [resource, here.manifest('db')], 'data');
     const plan = await planOf(worker, operation);
     assert.deepEqual([codesOf(plan), keptNames(plan)], [['unknown-controller'], []]);
@@ -257,7 +257,7 @@ suite('claims that others delete', { concurrency: 5 }, () => {
     const { resource } = await operated(here, {}, { nodeSets: [{ name: 'data', count: 2 }] });
     const resizing = (count: number) =>
       planApplying(here, { ...resource, spec: { nodeSets: [{ name: 'data', count }] } });
-    assert.deepEqual(codesOf(await resizing(2)), []);
+    assert.deepEqual(codesOf(await resizing(2)), ['only-recorded']);
     assert.deepEqual(atRisk(await resizing(1)), STORE);
   });
 

@@ -195,12 +195,12 @@ describe('indirect loss of data', { concurrency: 4 }, () => {
     await untilDeleted(here, 'archive');
   });
 
-  test('a manifest drops the finalizer that keeps a deleted claim', async () => {
+  test("a manifest can't drop the finalizer that keeps a deleted claim", async () => {
     await using here = await Scenario.start(cluster, 'unheld');
     await createArchive(here, { finalizers: ['example.com/keep'] });
     await cluster.delete('pvc', 'archive', here.namespace);
-    assert.deepEqual(lostNames(await perform(worker, applying(here, archive(here)))), ['archive']);
-    await here.gone('pvc', 'archive');
+    await assert.rejects(perform(worker, applying(here, archive(here))), { reason: 'terminating' });
+    assert.ok(await here.get('pvc', 'archive'));
   });
 
   test('a volume gets the reclaim policy Recycle', async () => {

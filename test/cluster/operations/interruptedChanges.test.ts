@@ -264,8 +264,8 @@ test('stops applying when the connection is lost', async (t) => {
     namespace,
     text: definition(name, { replicas: 0 }),
   }));
-  const isWrite = ({ method, path, query }: Request): boolean =>
-    method === 'PATCH' && path.endsWith('/b') && !query?.['dryRun'];
+  const isWrite = ({ method, body, query }: Request): boolean =>
+    method === 'POST' && String(body).includes('"name":"b"') && !query?.['dryRun'];
   fail(t, isWrite, { code: 'unreachable', count: 1 });
   await assert.rejects(performWith(client, applying(namespace, ...objects)), { code: 'unreachable' });
   const found = await Promise.all(objects.map(({ name }) => cluster.get('sts', name, namespace)));

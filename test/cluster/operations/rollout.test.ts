@@ -248,7 +248,7 @@ describe('rolling updates', { concurrency: 4 }, () => {
     });
     const plan = await perform(it.worker, { type: 'restart', sets: [set] });
     await left;
-    assert.deepEqual(stepLabels(plan), ['deletePod Pod db-1', 'replacePod Pod db-2', 'replacePod Pod db-0']);
+    assert.deepEqual(stepLabels(plan), ['replacePod Pod db-1', 'replacePod Pod db-2', 'replacePod Pod db-0']);
     await eventually('all pods are replaced', async () => (await it.ready()) === 'db-0:3 db-1:3 db-2:3');
   });
 

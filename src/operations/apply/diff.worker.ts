@@ -61,14 +61,20 @@ function masked(secret: Record<string, unknown>, mask: Mask): Record<string, unk
     Object.fromEntries(
       Object.entries(map ?? {}).map(([key, value]) => [key, mask(String(value ?? ''), encoding)]),
     );
-  const { data, stringData, ...rest } = secret;
+  const { apiVersion, kind, metadata, type, immutable, ...contents } = secret;
   // Some tools copy the whole object into an annotation, even compressed.
-  const { annotations, ...metadata } = rest['metadata'] as Record<string, unknown>;
+  const { annotations, ...rest } = metadata as Record<string, unknown>;
+  // A document that is shown as written can have its values under a misspelled key.
+  const fields = Object.entries(contents).map(([key, map]): [string, object] => [
+    key,
+    values(map, key === 'data' ? 'base64' : 'utf8'),
+  ]);
   return {
-    ...rest,
-    metadata:
-      annotations === undefined ? metadata : { ...metadata, annotations: values(annotations, 'utf8') },
-    ...(data === undefined ? {} : { data: values(data, 'base64') }),
-    ...(stringData === undefined ? {} : { stringData: values(stringData, 'utf8') }),
+    apiVersion,
+    kind,
+    metadata: annotations === undefined ? rest : { ...rest, annotations: values(annotations, 'utf8') },
+    ...(type === undefined ? {} : { type }),
+    ...(immutable === undefined ? {} : { immutable }),
+    ...Object.fromEntries(fields),
   };
 }

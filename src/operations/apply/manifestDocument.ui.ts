@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../base/errors.ts';
+import { seqAt } from '../../manifests/yaml/nodes.ts';
 import { LineMap } from '../../base/text.ts';
 import { editScheme } from '../../host/contributions.ts';
 import { showDialog } from '../../host/notify.ts';
@@ -61,6 +62,7 @@ async function openUri(
   uri: vscode.Uri,
   worker: Pick<WorkerClient, 'request'>,
   needs: Needs,
+  { mayBeEmpty = false } = {},
 ): Promise<readonly OpenManifest[]> {
   // As a manifest, it would go to the current context, and overwrite the changes of others.
   if (uri.scheme === editScheme) {
@@ -82,6 +84,7 @@ async function openUri(
     if (isKustomization(uri.path) || kinds.length > 0)
       return [await buildKustomization(vscode.Uri.joinPath(uri, '..'), worker, needs)];
     assertValid(document, manifest);
+    if (mayBeEmpty && manifest.documents.every(({ root }) => !root || root.type === 'scalar')) return [];
     assertNoPlaceholders(manifest, needs);
     return [{ document, manifest, objects: extractObjects(manifest) }];
   }
@@ -89,9 +92,12 @@ async function openUri(
     vscode.Uri.joinPath(uri, name),
   );
   if (files.some(({ path }) => isKustomization(path))) return [await buildKustomization(uri, worker, needs)];
-  const manifests = files.filter(({ path }) => MANIFEST_FILE.test(path));
-  if (manifests.length === 0) throw invalidError(vscode.l10n.t('The folder has no YAML or JSON files.'));
-  return (await Promise.all(manifests.map((file) => named(file, () => openUri(file, worker, needs))))).flat();
+  const opened = files
+    .filter(({ path }) => MANIFEST_FILE.test(path))
+    .map((file) => named(file, () => openUri(file, worker, needs, { mayBeEmpty: true })));
+  const manifests = (await Promise.all(opened)).flat();
+  if (manifests.length === 0) throw invalidError(vscode.l10n.t('The folder has no manifests.'));
+  return manifests;
 }
 
 async function buildKustomization(
@@ -151,13 +157,23 @@ function extractObjects(manifest: Manifest): readonly ManifestObject[] {
       apiVersion: object.apiVersion,
       kind: object.kind,
       name: object.name ?? '',
-      namespace: object.namespace,
+      namespace: object.namespace || undefined,
     })),
   );
   if (objects.length === 0) {
     throw invalidError(
       vscode.l10n.t('No Kubernetes objects in this file.'),
       vscode.l10n.t('Each document needs apiVersion, kind and metadata.name.'),
+    );
+  }
+  const stray = manifest.documents.find(
+    ({ root, objects }) => root?.type === 'map' && objects.length === 0 && !seqAt(root, 'items'),
+  );
+  if (stray?.root) {
+    const { line } = new LineMap(manifest.text).positionAt(stray.root.range.start);
+    throw invalidError(
+      vscode.l10n.t('The document on line {0} lacks apiVersion or kind.', line + 1),
+      vscode.l10n.t('Correct it and try again.'),
     );
   }
   const unnamed = objects.find((object) => object.name === '');

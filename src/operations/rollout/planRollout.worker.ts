@@ -8,7 +8,14 @@ import { isUnchecked, Model } from '../../plans/model/model.ts';
 import { Rollout } from '../../plans/simulation/rollout.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
-import { isStuck, recoveryHint, findReplaceable, withUnblocking, podsInRange } from './unblocking.worker.ts';
+import {
+  isStuck,
+  recoveryHint,
+  findReplaceable,
+  withUnblocking,
+  podsInRange,
+  returnsOutdated,
+} from './unblocking.worker.ts';
 import { offsetIn, revisionOf } from '../../plans/model/sets.ts';
 
 export function createRollout(snapshot: Snapshot, set: SetItem): Rollout {
@@ -73,16 +80,19 @@ export async function planRollBack(snapshot: Snapshot, operation: OperationOf<'r
 export async function planUnblock(snapshot: Snapshot, operation: OperationOf<'unblock'>): Promise<Draft> {
   const set = await snapshot.set(operation.set);
   const { partition } = trimStatefulSet(set.raw);
-  const { current, update } = createRollout(snapshot, set);
+  const rollout = createRollout(snapshot, set);
+  const { current, update } = rollout;
   const pods = podsInRange(snapshot, set).filter(
     (pod) => isStuck(pod) && revisionOf(pod) !== (offsetIn(set, pod) < partition ? current : update),
   );
   if (pods.length === 0)
     return refused('not-blocked', l10n.t('No outdated pod blocks the rollout of {0}.', set.name));
   const after = stepObject(set);
-  return {
+  const deletions: Draft = {
     steps: pods.map((pod) => ({ type: 'deletePod', object: stepObject(pod), after, group: set.uid })),
   };
+  const needsPartition = pods.some((pod) => returnsOutdated(snapshot, rollout, pod));
+  return needsPartition ? combined([setPartition(set, 0), deletions]) : deletions;
 }
 
 /** Keeps the remaining pods at their revision. If no rollout is in progress, it holds all pods. */

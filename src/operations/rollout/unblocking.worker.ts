@@ -68,6 +68,8 @@ async function unblock(
   if ((await trySteps(snapshot, steps)).risks?.some(isRefusal))
     return { steps: [], risks: [{ code: 'not-unblocked', objects: steps.map(({ object }) => object) }] };
   const risks: Risk[] = claims.length > 0 ? [{ code: 'unbound-claims' }] : [];
+  if (!replaced && lowestBroken.some((pod) => returnsOutdated(snapshot, rollout, pod)))
+    return { steps, risks: [...risks, { code: 'returns-outdated', objects: lowestBroken }] };
   if (!replaced) return combined([{ steps, risks }, recoveryHint(snapshot, outdated, 'unblock')]);
   if (outdated.some((pod) => pod.uid !== replaced.uid && mayBeReplaced(pod)))
     risks.push({ code: 'more-blockers', pod: replaced.name });
@@ -87,6 +89,21 @@ function awaitedPods(snapshot: Snapshot, { set, initial, update }: Rollout): rea
   return podsInRange(snapshot, set).filter(
     (pod) => offsetIn(set, pod) >= partition && revisionOf(pod) !== update,
   );
+}
+
+/**
+ * Returns whether a pod would be re-created from the old revision although the set has no partition. Without
+ * `rollingUpdate`, the number of pods at that revision acts as one (`newVersionedStatefulSetPod`).
+ */
+export function returnsOutdated(
+  snapshot: Snapshot,
+  { set, current, update }: Rollout,
+  pod: PodItem,
+): boolean {
+  const { type, rollingUpdate } = set.raw.spec?.updateStrategy ?? {};
+  if (type !== 'RollingUpdate' || rollingUpdate || current === update) return false;
+  const others = podsInRange(snapshot, set).filter(({ uid }) => uid !== pod.uid);
+  return offsetIn(set, pod) < others.filter((other) => revisionOf(other) === current).length;
 }
 
 /** Returns the broken pods whose successors would get the latest revision, and can start at once. */

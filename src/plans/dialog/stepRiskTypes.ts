@@ -108,6 +108,15 @@ export const stepRiskTypes = {
         remedy === 'unblock' ? l10n.t('Unblock Rollout') : l10n.t('Delete Pod'),
       ),
   }),
+  'returns-outdated': defineRisk<Objects>({
+    meaning: 'A failing pod stays, because it would return with the old template',
+    level: 'other',
+    message: ({ objects }) =>
+      l10n.t(
+        '{0} would return with the old template, because updateStrategy lacks rollingUpdate. Unblock Rollout adds that and replaces the pod.',
+        objectsText(objects),
+      ),
+  }),
   'more-blockers': defineRisk<{ pod: string }>({
     meaning: 'One failing pod is replaced, and others block the rollout next',
     level: 'other',

@@ -167,6 +167,25 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
     assert.ok(dialogText(plan).flat().includes('Will be re-created: Pod db-0'));
   });
 
+  test('without rollingUpdate, Unblock Rollout adds it, so that the pod returns updated', async (t) => {
+    const { namespace, worker, scenario, set, operations } = await blocked(t);
+    await scenario.change('db', { updateStrategy: { type: 'RollingUpdate', rollingUpdate: null } });
+    await cluster.patch('pod', 'db-1', namespace, { metadata: { labels: { [unreadyLabel]: null } } });
+    await crash(cluster, namespace, 'db-0');
+    const plan = await perform(worker, operations.restart);
+    assert.deepEqual(plan.extras, []);
+    assert.ok(riskCodes(plan).includes('returns-outdated'));
+    await scenario.change('db', withImage('db:3'));
+    await perform(worker, { type: 'unblock', set });
+    await eventually('db-0 is updated', async () => {
+      const pod = await scenario.get<Pod>('pod', 'db-0');
+      return pod?.spec?.containers?.[0]?.image === 'db:3';
+    });
+    assert.partialDeepStrictEqual((await scenario.set('db')).spec?.updateStrategy, {
+      rollingUpdate: { partition: 0 },
+    });
+  });
+
   test('a new storage class replaces one pending pod, and the claims of all', async (t) => {
     const spec = {
       podManagementPolicy: 'Parallel',

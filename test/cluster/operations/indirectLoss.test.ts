@@ -199,7 +199,7 @@ describe('indirect loss of data', { concurrency: 4 }, () => {
     await using here = await Scenario.start(cluster, 'unheld');
     await createArchive(here, { finalizers: ['example.com/keep'] });
     await cluster.delete('pvc', 'archive', here.namespace);
-    await assert.rejects(perform(worker, applying(here, archive(here))), { reason: 'terminating' });
+    await assert.rejects(perform(worker, applying(here, archive(here))), /is being deleted/);
     assert.ok(await here.get('pvc', 'archive'));
   });
 

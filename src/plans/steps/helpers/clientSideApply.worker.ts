@@ -17,7 +17,7 @@ import { stableContent } from '../../model/mergePatch.ts';
 import { threeWayPatch } from '../../model/threeWayPatch.ts';
 import { failedOutcome, isDecodingFailure } from './applyErrors.worker.ts';
 import { parseDocument, parseExactly } from './parseDocument.ts';
-import { providedBy, kindKey, namespaceKey } from './provided.ts';
+import { providedBy, boundRoleKey, kindKey, namespaceKey } from './provided.ts';
 
 // Sends the requests of plain `kubectl apply` (k8s.io/kubectl/pkg/cmd/apply). The next deployment depends on
 // the annotation and the field manager that they leave behind, so both are kubectl's.
@@ -50,7 +50,7 @@ export interface Trial extends Attempt {
 
 /**
  * Tries a manifest's documents in a dry run with strict field validation. Returns the results in the order of
- * `objects`. The outcome is `deferred` if the same manifest creates the document's kind or namespace.
+ * `objects`. The outcome is `deferred` if the same manifest creates the document's kind, namespace or role.
  * @throws UserError if the server can't be reached
  */
 export async function tryAll(
@@ -88,8 +88,10 @@ export async function applyOnce(
     if (!(error instanceof UserError) || FATAL.includes(error.code)) throw error;
     const outcome = withAdvice(failedOutcome(error), parseDocument(object));
     // A dry run doesn't install the manifest's CRDs, so the server may reject a valid custom resource.
-    const premature = options.dryRun && outcome.error.code !== 'forbidden';
-    return { outcome: premature && provided.has(kindKey(object)) ? { type: 'deferred' } : outcome };
+    const lacksKind = outcome.error.code !== 'forbidden' && provided.has(kindKey(object));
+    // Unless the user may bind any role, the server looks up the role of a binding.
+    const lacksRole = outcome.error.code === 'not-found' && provided.has(boundRoleKey(object));
+    return { outcome: options.dryRun && (lacksKind || lacksRole) ? { type: 'deferred' } : outcome };
   }
 }
 

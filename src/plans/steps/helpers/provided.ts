@@ -12,9 +12,16 @@ interface Definition {
 export const namespaceKey = (name: string): string => `namespace ${name}`;
 export const kindKey = ({ apiVersion, kind }: ManifestObject): string => `${apiVersion} ${kind}`;
 
-/** Returns the keys of a document's namespace or custom kinds. The server needs them to validate others. */
+/** Returns the key of the role that a binding refers to. */
+export function boundRoleKey(object: ManifestObject): string {
+  const { roleRef } = parseDocument(object) as { readonly roleRef?: Partial<ManifestObject> };
+  return `role ${roleRef?.kind} ${roleRef?.name}`;
+}
+
+/** Returns the keys of a document's namespace, role or custom kinds. The server needs them for others. */
 export function providedBy(object: ManifestObject): readonly string[] {
   if (kindKey(object) === 'v1 Namespace') return [namespaceKey(object.name)];
+  if (['Role', 'ClusterRole'].includes(object.kind)) return [`role ${object.kind} ${object.name}`];
   return isDefinition(object) ? definedKinds(object) : [];
 }
 

@@ -165,6 +165,20 @@ suite('Apply Manifest', () => {
     assert.match(await refusal(withVariables('valid'), invalid), /spec\.replicas.* Nothing was applied\./);
   });
 
+  test('lets the administrator of a namespace apply a role together with its binding', async (t) => {
+    await kubectl('create rolebinding ada --clusterrole=admin --user=apply-ada');
+    const own = await clientOf(await cluster.user('apply-ada'));
+    t.after(() => own.dispose());
+    const apiGroup = 'rbac.authorization.k8s.io';
+    const rules = [{ apiGroups: [''], resources: ['pods'], verbs: ['get'] }];
+    const binding = here.object(`${apiGroup}/v1`, 'RoleBinding', 'peers', {
+      roleRef: { apiGroup, kind: 'Role', name: 'peers' },
+    });
+    const role = here.object(`${apiGroup}/v1`, 'Role', 'peers', { rules });
+    await performWith(own, applying(namespace, written(binding), written(role)));
+    assert.ok(await here.get('rolebinding', 'peers'));
+  });
+
   test('names a field of the wrong type without its value, in a new or an existing object', async () => {
     const secret = (password: unknown) => here.object('v1', 'Secret', 'typed', { stringData: { password } });
     for (const exists of [false, true]) {

@@ -76,6 +76,11 @@ spec:
     assert.match(text, /kapp\.k14s\.io\/original: <25 utf8>\n/);
   });
 
+  it('masks values under a misspelled key', () => {
+    const text = diffText({ kind: 'Secret', metadata: { name: 's' }, stringdata: { p: 'plain' } }, mask);
+    assert.doesNotMatch(text, /plain/);
+  });
+
   it("doesn't mask a ConfigMap", () => {
     const text = diffText({ kind: 'ConfigMap', metadata: { name: 'c' }, data: { p: 'plain' } }, mask);
     assert.match(text, /p: plain/);

@@ -80,6 +80,17 @@ test('Apply Manifest applies all selected files after one confirmation', async (
   ]);
 });
 
+test('skips the empty files of a folder, like kubectl', async () => {
+  fake.files = { '/app/a.yaml': configMap('a'), '/app/b.yaml': '', '/app/c.yaml': '---\n# kind: Ingress\n' };
+  const { runs, deps: all } = deps();
+  fake.reset('Apply');
+  await applyManifest(all, new Uri('/app'));
+  assert.deepEqual(
+    runs.map(({ operation }) => namesOf(operation)),
+    ['a'],
+  );
+});
+
 test('applies nothing if a selected file is invalid, and reports that file', async () => {
   fake.files = { '/a.yaml': configMap('a'), '/b.yaml': 'just: notes\n' };
   const files = Object.keys(fake.files).map((path) => new Uri(path));
@@ -96,6 +107,11 @@ test("explains why a file can't be applied, without a dialog", async () => {
     [
       'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: half\n  labels: {app: \n',
       /^Invalid YAML on line 5: /,
+      /^Correct it/,
+    ],
+    [
+      `${configMap('a')}---\napiversion: v1\nkind: Secret\n`,
+      /^The document on line \d+ lacks/,
       /^Correct it/,
     ],
     ['Dear diary,\n\ttoday: [I learned "YAML\n', /^Invalid YAML on line 2: /, /^Correct it/],

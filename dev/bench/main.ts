@@ -7,6 +7,7 @@ import * as charts from './charts.ts';
 import * as files from './files.ts';
 import * as firstRows from './firstRows.ts';
 import * as forward from './forward.ts';
+import * as link from './link.ts';
 import * as lint from './lint.ts';
 import * as map from './map.ts';
 import * as logs from './logs.ts';
@@ -28,6 +29,7 @@ const benches: Readonly<Record<string, () => Promise<BenchResult[]>>> = {
   scale: scale.run,
   map: map.run,
   forward: forward.run,
+  link: link.run,
   names: connectByName.run,
   logs: logs.run,
   plans: plans.run,

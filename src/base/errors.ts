@@ -22,6 +22,7 @@ export type ErrorCode =
   | 'conflict' // 409: changed, replaced or already exists
   | 'invalid' // 400, 422
   | 'gone' // 410: outdated resource version
+  | 'busy' // 429: throttled, and not processed
   | 'server' // 5xx, or a response that isn't from Kubernetes
   | 'port-taken' // the local port is in use
   | 'no-such-member' // unknown set, pod, node or port

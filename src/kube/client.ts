@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import type { Dispatcher } from 'undici';
-import { Emitter } from '../base/emitter.ts';
+import { Emitter, type Event } from '../base/emitter.ts';
 import { UserError, cancelled } from '../base/errors.ts';
 import type { Log } from '../base/log.ts';
 import { systemClock, type Clock } from '../base/timers.ts';
-import { abortable, onAbort } from '../base/waiting.ts';
+import { abortable, delay, onAbort } from '../base/waiting.ts';
 import {
   changes,
   readOnlyError,
@@ -19,7 +19,8 @@ import { Credentials, type Credential } from './auth/credentials.ts';
 import type { CredentialsDeps } from './auth/pluginCredential.ts';
 import type { Env, ClusterIdentity } from './auth/types.ts';
 import { Agents } from './http/agents.ts';
-import { Dialer, destroyWhenDead } from './http/dialer.ts';
+import { Dialer } from './http/dialer.ts';
+import { Liveness } from './http/liveness.ts';
 import { changeError, incompleteResponse } from './http/networkErrors.ts';
 import { proxyFor } from './http/proxy.ts';
 import { readBody, parseWarnings } from './http/response.ts';
@@ -34,8 +35,9 @@ import {
 import type { PodSocket } from './http/webSocket.ts';
 
 const TIMEOUT = 25_000;
-/** How long (ms) a result of {@link Client.isReachable} is reused. */
-const REACHABLE_CACHE_MS = 4_000;
+/** How often a request is repeated after `Retry-After`, as in client-go, and its total wait (ms). */
+const MAX_RETRIES = 10;
+const MAX_RETRY_WAIT_MS = 60_000;
 const MAX_PLUGIN_OUTPUT = 4_000;
 const USER_AGENT = 'kube-sets';
 /** The responses to an upgrade that don't depend on its protocol. */
@@ -53,9 +55,10 @@ export interface ClientDeps {
 }
 
 /**
- * Connects to one API server as one user. Most requests and all WebSockets use HTTP/1.1. Streams can be quiet
- * for hours, so they use HTTP/2 if possible: its pings detect dead connections. Connections are reused until
- * the client certificate changes. Every failure is a UserError. A 401 renews the credentials once.
+ * Connects to one API server as one user. Streams and reads share an HTTP/2 connection if possible. Changes,
+ * large responses and WebSockets use HTTP/1.1. Connections are reused until the client certificate changes.
+ * Every failure is a UserError. A 401 renews the credentials once. Except for streams, whose callers
+ * reconnect anyway, a request waits for `Retry-After`.
  */
 export class Client implements Api {
   target: ClusterIdentity;
@@ -65,7 +68,7 @@ export class Client implements Api {
   readonly #dialer: Dialer;
   readonly #agents: Agents;
   readonly #base: URL;
-  readonly #compress: boolean;
+  readonly #liveness: Liveness;
   readonly #sockets = new Set<PodSocket>();
   readonly #abort = new AbortController();
   readonly #pluginChanged = new Emitter<void>();
@@ -73,7 +76,6 @@ export class Client implements Api {
   #isBuffered = false;
   #plugin: string | undefined;
   #pluginOutput = '';
-  #reachable: { readonly at: number; readonly answer: Promise<boolean> } | undefined;
 
   readonly onDidChangePlugin = this.#pluginChanged.event;
 
@@ -83,14 +85,12 @@ export class Client implements Api {
     this.clock = new ServerClock(deps.clock ?? systemClock);
     this.#base = new URL(target.cluster.server);
     this.#dialer = new Dialer(this.#base, proxyFor(this.#base, target.cluster.proxyUrl, deps.env));
+    this.#liveness = new Liveness(this.clock, () => this.isReachable());
     // With HTTP/2, undici joins repeated headers with commas. The server would see two impersonated groups as
     // one.
     const { groups = [], extra = {} } = target.user.as ?? {};
     const repeatsHeaders = groups.length > 1 || Object.values(extra).flat().length > 1;
-    this.#agents = new Agents(this.#dialer, () => this.isReachable(), !repeatsHeaders);
-    // If the server is on this machine, compression costs more than it saves.
-    const isLocal = /^(localhost|127\..*|\[::1\])$/.test(this.#base.hostname);
-    this.#compress = !isLocal && !target.cluster.disableCompression;
+    this.#agents = new Agents(this.#dialer, this.#liveness, !repeatsHeaders);
     this.#credentials = this.#createCredentials(target, lender);
   }
 
@@ -101,6 +101,7 @@ export class Client implements Api {
       env: deps.env,
       log: deps.log,
       readFile: deps.readFile ?? ((path) => readFile(path, 'utf8')),
+      isReachable: () => this.isReachable(),
       onPlugin: (command) => {
         this.#plugin = command;
         this.#pluginOutput = '';
@@ -136,6 +137,15 @@ export class Client implements Api {
     if (is) this.#bufferingFound.fire();
   }
 
+  /** Whether the server has been silent for so long that watches may be behind. They stay open. */
+  get isStale(): boolean {
+    return this.#liveness.isStale;
+  }
+
+  get onDidChangeStale(): Event<void> {
+    return this.#liveness.onDidChange;
+  }
+
   /** The credential plugin that is currently running, if any. All requests wait for it. */
   get plugin(): string | undefined {
     return this.#plugin;
@@ -161,7 +171,8 @@ export class Client implements Api {
   }
 
   async text(request: ApiRequest): Promise<string> {
-    return (await this.#read(request)).body.toString('utf8');
+    // With HTTP/2, a text that was cut off would look complete.
+    return (await this.#read({ ...request, ownConnection: true })).body.toString('utf8');
   }
 
   async request<T>(request: ApiRequest): Promise<ApiResponse<T>> {
@@ -171,21 +182,21 @@ export class Client implements Api {
       return { status, warnings: parseWarnings(answer), body: parse(body, request) as T };
     } catch {
       // A canceled HTTP/2 stream ends like a complete one.
-      if (request.multiplexed && /json|protobuf/.test(String(answer.headers['content-type'])))
+      if (isMultiplexed(request) && /json|protobuf/.test(String(answer.headers['content-type'])))
         throw incompleteResponse(this.server);
       throw fromResponse({ status, contentType: 'text/html', text: '' }, this.server);
     }
   }
 
   /**
-   * Returns the body in chunks, for as long as the server keeps the connection open. A dead connection fails
-   * within 20 s. Resolves after the headers have arrived, and rejects for an error response. The request ends
-   * when the iteration stops or the signal aborts.
+   * Returns the body in chunks, until the server ends it or the connection is dead. Resolves after the
+   * headers have arrived, and rejects for an error response. The request ends when the iteration stops or the
+   * signal aborts.
    */
   async stream(request: ApiRequest): Promise<AsyncIterable<Uint8Array>> {
     const scope = this.#scope(request);
     try {
-      const answer = await this.#send(request, scope, 0);
+      const answer = await this.#withCredential(scope, this.#sender(request, scope, 0));
       return this.#chunks(answer.body, scope);
     } catch (error) {
       scope.end();
@@ -197,8 +208,7 @@ export class Client implements Api {
    * Opens a WebSocket, or else a SPDY connection with the same messages. The caller must close it.
    * If the server rejects the upgrade, the error has the server's message.
    * `signal` can cancel the opening, but doesn't close an open WebSocket.
-   * Pass `neverStalls` if the server keeps reading even when the pod doesn't. In that case, a silent
-   * connection is treated as dead.
+   * Pass `neverStalls` if the server keeps reading even when the pod doesn't, and so always answers pings.
    */
   async connect(
     path: string,
@@ -211,7 +221,7 @@ export class Client implements Api {
     const scope = this.#scope({ path, signal });
     const upgrade = { path, query, subprotocols, neverStalls };
     try {
-      return await this.#withCredential(scope, (credential) => this.#upgrade(upgrade, credential, scope));
+      return await this.#withRetries(scope, true, (credential) => this.#upgrade(upgrade, credential, scope));
     } catch (error) {
       throw fromFailure(error, this.server, scope.signal);
     } finally {
@@ -224,6 +234,7 @@ export class Client implements Api {
     this.#abort.abort(cancelled());
     this.#credentials.dispose();
     for (const socket of this.#sockets) socket.terminate();
+    this.#liveness.dispose();
     this.#agents.dispose();
     this.#dialer.dispose();
   }
@@ -237,7 +248,7 @@ export class Client implements Api {
     credential: Credential,
     { signal }: Scope,
   ): Promise<Attempt<PodSocket>> {
-    const { openWebSocket } = await import('./http/webSocket.ts');
+    const { monitored, openWebSocket } = await import('./http/webSocket.ts');
     const { openSpdy, spdyProtocol } = await import('./http/spdySocket.ts');
     const headers = { ...credential.headers, 'user-agent': USER_AGENT };
     const request = { url: this.#url(path, query), subprotocols, headers, signal };
@@ -253,7 +264,7 @@ export class Client implements Api {
     if ('refused' in opened) return opened;
     const { open } = opened;
     this.#sockets.add(open);
-    destroyWhenDead(open, socket, neverStalls ? undefined : () => this.isReachable());
+    this.#liveness.add(monitored(open, socket, neverStalls));
     open.once('close', () => this.#sockets.delete(open));
     return opened;
   }
@@ -267,7 +278,8 @@ export class Client implements Api {
     if (changes(request)) this.#assertWritable();
     const scope = this.#scope(request);
     try {
-      const answer = await this.#send(request, scope, request.timeout ?? TIMEOUT);
+      const sender = this.#sender(request, scope, request.timeout ?? TIMEOUT);
+      const answer = await this.#withRetries(scope, changes(request), sender);
       return { answer, body: await readBody(answer) };
     } catch (error) {
       const failure = fromFailure(error, this.server, scope.signal);
@@ -288,11 +300,22 @@ export class Client implements Api {
     }
   }
 
+  /** Like {@link #withCredential}, but waits and tries again as long as the server asks for that. */
+  async #withRetries<T>(scope: Scope, isChange: boolean, attempt: Sender<T>): Promise<T> {
+    for (let retries = 0, waited = 0; ; retries++) {
+      try {
+        return await this.#withCredential(scope, attempt);
+      } catch (error) {
+        const pause = retryDelay(error, isChange);
+        if (pause === undefined || retries === MAX_RETRIES || waited + pause > MAX_RETRY_WAIT_MS) throw error;
+        waited += pause;
+        await delay(this.clock, pause, scope.signal);
+      }
+    }
+  }
+
   /** Runs `attempt`, and after a 401 once more with new credentials. Rejects if the server refuses it. */
-  async #withCredential<T>(
-    scope: Scope,
-    attempt: (credential: Credential) => Promise<Attempt<T>>,
-  ): Promise<T> {
+  async #withCredential<T>(scope: Scope, attempt: Sender<T>): Promise<T> {
     let credential = await abortable(this.#credentials.current(), scope.signal);
     for (let isRenewed = false; ; isRenewed = true) {
       scope.startTimeout();
@@ -307,9 +330,9 @@ export class Client implements Api {
     }
   }
 
-  /** Sends a request. Rejects unless the status is 2xx. */
-  #send(request: ApiRequest, scope: Scope, bodyTimeout: number): Promise<Dispatcher.ResponseData> {
-    return this.#withCredential<Dispatcher.ResponseData>(scope, async (credential) => {
+  /** Returns the function that sends a request. Any status but 2xx is a refusal. */
+  #sender(request: ApiRequest, scope: Scope, bodyTimeout: number): Sender<Dispatcher.ResponseData> {
+    return async (credential) => {
       const sender = request.asSelf ? asSelf(credential) : credential;
       const answer = await this.#dispatch(request, sender, scope.signal, bodyTimeout);
       this.clock.update(answer.headers.date?.toString());
@@ -322,7 +345,7 @@ export class Client implements Api {
         retryAfter: answer.headers['retry-after']?.toString(),
       };
       return { refused };
-    });
+    };
   }
 
   async #dispatch(
@@ -334,8 +357,10 @@ export class Client implements Api {
     const { method = 'GET', body } = request;
     const url = this.#url(request.path, request.query ?? {});
     const { requests, streams } = this.#agents.of(credential.tls);
+    // If the server is on this machine, compression costs more than it saves.
+    const compresses = bodyTimeout > 0 && !this.#dialer.isLocal && !this.target.cluster.disableCompression;
     const send = async (): Promise<Dispatcher.ResponseData> => {
-      const answer = await (bodyTimeout > 0 && !request.multiplexed ? requests : streams).request({
+      const answer = await (isMultiplexed(request) ? streams : requests).request({
         origin: url.origin,
         path: url.pathname + url.search,
         method,
@@ -343,7 +368,7 @@ export class Client implements Api {
           ...credential.headers,
           accept: request.protobuf ? `${PROTOBUF}, application/json` : (request.accept ?? 'application/json'),
           'user-agent': USER_AGENT,
-          ...(this.#compress && bodyTimeout > 0 ? { 'accept-encoding': 'gzip' } : {}),
+          ...(compresses ? { 'accept-encoding': 'gzip' } : {}),
           ...(body === undefined ? {} : { 'content-type': request.contentType ?? 'application/json' }),
         },
         body: body === undefined ? null : typeof body === 'string' ? body : JSON.stringify(body),
@@ -361,23 +386,20 @@ export class Client implements Api {
     } catch (error) {
       // The server may have closed the idle connection just as this request reused it.
       const code = (error as NodeJS.ErrnoException).code;
-      if (method !== 'GET' || signal.aborted || (code !== 'UND_ERR_SOCKET' && code !== 'ECONNRESET'))
+      if (changes(request) || signal.aborted || (code !== 'UND_ERR_SOCKET' && code !== 'ECONNRESET'))
         throw error;
       return send();
     }
   }
 
-  /** Returns whether the server responds at all. Checks at most every 4 s. */
-  isReachable(): Promise<boolean> {
-    const now = performance.now();
-    if (!this.#reachable || now - this.#reachable.at > REACHABLE_CACHE_MS) {
-      const answer = this.text({ path: '/version', timeout: 2 * REACHABLE_CACHE_MS }).then(
-        () => true,
-        (error: unknown) => error instanceof ApiError,
-      );
-      this.#reachable = { at: now, answer };
+  /** Returns whether the server accepts a new connection. Needs no sign-in, and sends no request. */
+  async isReachable(): Promise<boolean> {
+    try {
+      (await this.#dialer.dial(await this.#credentials.knownTls(), this.#abort.signal)).destroy();
+      return true;
+    } catch {
+      return false; // The next request reports the cause.
     }
-    return this.#reachable.answer;
   }
 
   #url(path: string, query: Query): URL {
@@ -421,15 +443,29 @@ function isBlocked({ status, contentType, text }: ErrorResponse): boolean {
   return text === '' || contentType.includes('html') || text.includes('Upgrade request required');
 }
 
+/** A change has its own connection, so that it doesn't end when the shared one is replaced. */
+function isMultiplexed(request: ApiRequest): boolean {
+  return !request.ownConnection && !changes(request);
+}
+
+/** Returns the pause (ms) that the server asks for, or undefined if the request must not be repeated. */
+function retryDelay(error: unknown, isChange: boolean): number | undefined {
+  if (!(error instanceof ApiError)) return undefined;
+  // The server rejects a request with 429 before it does anything. After a 5xx, a change may have happened.
+  return error.code === 'busy' || (error.status >= 500 && !isChange) ? error.retryAfter : undefined;
+}
+
 function asSelf(credential: Credential): Credential {
   const headers = Object.entries(credential.headers).filter(([name]) => !name.startsWith('impersonate-'));
   return { ...credential, headers: Object.fromEntries(headers) };
 }
 
-function parse(body: Buffer, { protobuf, multiplexed }: ApiRequest): unknown {
-  if (protobuf && isProtobuf(body)) return decodeList(body, protobuf);
-  return body.length === 0 && !multiplexed ? undefined : JSON.parse(body.toString('utf8'));
+function parse(body: Buffer, request: ApiRequest): unknown {
+  if (request.protobuf && isProtobuf(body)) return decodeList(body, request.protobuf);
+  return body.length === 0 && !isMultiplexed(request) ? undefined : JSON.parse(body.toString('utf8'));
 }
+
+type Sender<T> = (credential: Credential) => Promise<Attempt<T>>;
 
 interface Upgrade {
   readonly path: string;

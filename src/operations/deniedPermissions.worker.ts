@@ -54,7 +54,6 @@ async function deniedIn(
   const { status } = await client.json<Json<V1SelfSubjectRulesReview>>({
     method: 'POST',
     path: '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews',
-    multiplexed: true,
     body: {
       apiVersion: 'authorization.k8s.io/v1',
       kind: 'SelfSubjectRulesReview',

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Draw } from './draw.ts';
+import { BUFFER } from './network.ts';
 import { runWithRetries } from './workload.ts';
 import { rules, user, type World } from './world.ts';
 import { stateRequests } from '../../src/state/protocol.ts';
@@ -75,6 +76,24 @@ const network: readonly Kind[] = [
     },
   },
   {
+    weight: 1,
+    draw: (draw) => ({
+      what: 'the network stalls',
+      ms: draw.int(13_000, 30_000),
+      begin: (world) => world.network.hold('all', ['up', 'down']),
+      end: (world) => world.network.release(),
+    }),
+  },
+  {
+    weight: 1,
+    draw: () => ({
+      what: '1 Mbit/s with a deep buffer',
+      ms: 10_000,
+      begin: (world) => void Object.assign(world.network, { rate: 125_000, buffer: 4 << 20 }),
+      end: (world) => void Object.assign(world.network, { rate: Infinity, buffer: BUFFER }),
+    }),
+  },
+  {
     weight: 2,
     draw(draw) {
       const share = draw.pick([0.3, 1]);
@@ -147,6 +166,15 @@ const machine: readonly Kind[] = [
 ];
 
 const userActions: readonly Kind[] = [
+  {
+    weight: 2,
+    draw: () => ({
+      what: 'the login expires, and is renewed in a terminal',
+      ms: 8_000,
+      begin: (world) => world.plugin.signOut(),
+      end: (world) => world.plugin.signIn(),
+    }),
+  },
   {
     weight: 2,
     draw: () => ({

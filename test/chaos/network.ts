@@ -3,6 +3,8 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { freePorts } from '../../dev/cluster/processes.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+export const BUFFER = 256 << 10;
+
 /** `down` is from the API server to the worker. */
 type Direction = 'up' | 'down';
 type Links = 'existing' | 'new' | 'all';
@@ -27,14 +29,21 @@ export class FaultyNetwork implements AsyncDisposable {
   readonly #server: Server;
   readonly #links = new Set<Link>();
   readonly #heldForNew = new Set<Direction>();
+  /** For each direction, resolves when all waiting packets have passed the bottleneck. */
+  readonly #queues = { up: Promise.resolve(), down: Promise.resolve() };
   #port = 0;
   #losesNew = false;
   #release = Promise.withResolvers<void>();
 
   /** The latency in each direction, in ms. */
   latency = 0;
-  /** The bandwidth limit for each connection and direction, in bytes per second. */
+  /** The bandwidth limit for each direction, in bytes per second. All connections share it. */
   rate = Infinity;
+  /** How many bytes of one connection can be on their way in each direction. */
+  buffer = BUFFER;
+  /** The number of connections that were opened, and of bytes that the worker has received. */
+  connections = 0;
+  receivedBytes = 0;
   /** The time at which the worker received the last byte (performance.now()). */
   receivedAt = performance.now();
 
@@ -112,6 +121,7 @@ export class FaultyNetwork implements AsyncDisposable {
     const server = connect({ port: this.#target, host: '127.0.0.1', allowHalfOpen: true });
     const link: Link = { client, server, held: new Set(this.#heldForNew), lost: false, left: Infinity };
     this.#links.add(link);
+    this.connections++;
     for (const socket of [client, server]) {
       socket.setNoDelay(true);
       socket.on('error', () => undefined); // a `close` event follows
@@ -134,29 +144,60 @@ export class FaultyNetwork implements AsyncDisposable {
   }
 
   async #carry(link: Link, direction: Direction, from: Socket, to: Socket): Promise<void> {
+    const underway: { readonly size: number; readonly arrival: Promise<void> }[] = [];
+    let last = Promise.resolve();
+    let size = 0;
     try {
-      for await (const chunk of from as AsyncIterable<Buffer>) {
-        if (this.latency > 0) await sleep(this.latency);
-        for (let rest = chunk; rest.length > 0;) {
-          const size = Math.min(rest.length, Math.ceil(this.rate / 20));
-          if (this.rate < Infinity) await sleep(50);
-          while (link.held.has(direction)) await this.#release.promise;
-          await this.#deliver(link, direction, rest.subarray(0, size), to);
-          rest = rest.subarray(size);
+      // The TCP handshake takes a round trip.
+      if (direction === 'up' && this.latency > 0) await sleep(2 * this.latency);
+      for await (const chunk of from.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+        for (const packet of this.#packets(chunk)) {
+          last = Promise.all([last, this.#travel(direction, packet.length)]).then(async () => {
+            while (link.held.has(direction)) await this.#release.promise;
+            await this.#deliver(link, direction, packet, to);
+          });
+          last.catch(() => undefined); // It is awaited later.
+          underway.push({ size: packet.length, arrival: last });
+          size += packet.length;
+          while (size > this.buffer) {
+            const oldest = underway.shift();
+            await oldest?.arrival;
+            size -= oldest?.size ?? 0;
+          }
         }
       }
+      await last;
       while (link.held.has(direction)) await this.#release.promise;
       if (!link.lost) to.end();
-      else if (direction === 'up') from.destroy();
     } catch {
-      // One side broke the connection, and `close` has notified the other.
+      // One side broke the connection, and `close` notifies the other.
     }
+    from.destroy();
+  }
+
+  /** Splits data into parts that take up to 50 ms at the current rate. */
+  *#packets(chunk: Buffer): Generator<Buffer> {
+    for (let rest = chunk; rest.length > 0;) {
+      const size = Math.min(rest.length, Math.ceil(this.rate / 20));
+      yield rest.subarray(0, size);
+      rest = rest.subarray(size);
+    }
+  }
+
+  /** Waits while a packet queues behind those of all connections, and crosses the network. */
+  async #travel(direction: Direction, size: number): Promise<void> {
+    this.#queues[direction] = this.#queues[direction].then(async () => {
+      if (this.rate < Infinity) await sleep((1000 * size) / this.rate);
+    });
+    await this.#queues[direction];
+    if (this.latency > 0) await sleep(this.latency);
   }
 
   async #deliver(link: Link, direction: Direction, bytes: Buffer, to: Socket): Promise<void> {
     if (link.lost) return;
     if (direction === 'down') {
       this.receivedAt = performance.now();
+      this.receivedBytes += bytes.length;
       if (bytes.length >= link.left) {
         link.lost = true;
         to.end(bytes.subarray(0, link.left));

@@ -4,7 +4,7 @@ import { checks } from './checks.ts';
 import { Draw } from './draw.ts';
 import { drawFault, runFault } from './faults.ts';
 import { Transfer } from './transfers.ts';
-import { limit, within } from './within.ts';
+import { limit, lostConnectionLimit, within } from './within.ts';
 import { runWithRetries, namespaces, type Workload } from './workload.ts';
 import type { World } from './world.ts';
 import { lookups, stateRequests } from '../../src/state/protocol.ts';
@@ -95,7 +95,7 @@ class Use {
   async end(): Promise<string | undefined> {
     const [, ...others] = this.#timers;
     for (const timer of others) clearInterval(timer);
-    const hanging = await within(limit, () => {
+    const hanging = await within(lostConnectionLimit, () => {
       const open = [...this.#asked, ...this.#transfers.filter((t) => !t.over).map(({ what }) => what)];
       return open.length === 0 ? undefined : `hangs: ${open.join(', ')}`;
     });

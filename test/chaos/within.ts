@@ -3,6 +3,8 @@ import { poll } from '../../src/base/waiting.ts';
 
 /** The time limit in ms for recovering after the last fault, and for each request. */
 export const limit = 30_000;
+/** The same for a forwarded connection that was silently lost. It could still be a stall for a minute. */
+export const lostConnectionLimit = 75_000;
 
 /** Returns `undefined` if the system has recovered, otherwise the remaining problem. */
 type Check = () => Promise<string | undefined> | string | undefined;

@@ -5,6 +5,7 @@ import { Api } from '../../dev/cluster/api.ts';
 import { startCluster, type Cluster } from '../../dev/cluster/cluster.ts';
 import { pkiFolder } from '../../dev/cluster/components.ts';
 import { eventually } from '../../dev/lib/waiting.ts';
+import { useFakePlugin, type FakePlugin } from '../support/fakePlugin.ts';
 import { TestWorker } from '../support/worker.ts';
 import { LogReader } from './logReader.ts';
 import { FaultyNetwork } from './network.ts';
@@ -28,6 +29,8 @@ export interface World extends AsyncDisposable {
    * Two kubeconfigs for the worker's user. One goes through the faulty network, and the other bypasses it.
    */
   readonly kubeconfig: { readonly faulty: string; readonly direct: string };
+  /** The worker's credential plugin. It needs the faulty network every few seconds. */
+  readonly plugin: FakePlugin;
   readonly worker: TestWorker;
   readonly sleepy: SleepyWorker;
   readonly screens: { readonly sets: Screen; readonly nodes: Screen };
@@ -51,6 +54,7 @@ export async function makeWorld(): Promise<World> {
   const faulty = join(cluster.dir, 'faulty.kubeconfig');
   const text = await readFile(direct, 'utf8');
   await writeFile(faulty, text.replace(cluster.server, `https://127.0.0.1:${network.port}`), { mode: 0o600 });
+  const plugin = await useFakePlugin(faulty);
 
   let sleepy: SleepyWorker | undefined;
   const worker = new TestWorker(
@@ -85,6 +89,7 @@ export async function makeWorld(): Promise<World> {
     api,
     network,
     kubeconfig,
+    plugin,
     worker,
     sleepy,
     screens,

@@ -11,7 +11,7 @@ export interface ProxiedCluster extends AsyncDisposable {
    * Resets all connections and refuses new ones, like a stopped API server. `network.listen()` ends the
    * outage.
    */
-  disconnect(): void;
+  readonly disconnect: () => void;
 }
 
 /** Starts a proxy in front of the API server, and writes an administrator's kubeconfig for it. */

@@ -127,7 +127,7 @@ export class Helper {
       } catch (error) {
         if (!(error instanceof UserError)) throw error;
         log('info', `Job ${this.#job}: ${error.message}`);
-        if (!hasCode(error, 'unreachable', 'timeout', 'server', 'cancelled')) break;
+        if (!hasCode(error, 'unreachable', 'timeout', 'server', 'busy', 'cancelled')) break;
         await delay(clock, CHECK_INTERVAL, signal);
       }
     }

@@ -252,10 +252,10 @@ function resolvePort(remotePort: number | string, pod: string, ports: readonly P
 
 /**
  * Returns whether another attempt may succeed soon. The watch and the kubelet may briefly disagree about a
- * re-created pod, or the API server may be unavailable. A `server` error (a 5xx from the API server or the
- * kubelet) is retried only a few times.
+ * re-created pod, the API server may be unavailable, or a credential plugin may be about to run again. An
+ * error of the API server or the kubelet is retried only a few times.
  */
 function worthRetrying(error: unknown, tries: number): boolean {
-  if (hasCode(error, 'server')) return tries < 5;
-  return hasCode(error, 'not-found', 'gone', 'unreachable', 'timeout');
+  if (hasCode(error, 'server', 'busy')) return tries < 5;
+  return hasCode(error, 'not-found', 'gone', 'unreachable', 'timeout', 'credentials');
 }

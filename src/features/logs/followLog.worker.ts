@@ -10,7 +10,7 @@ import { LineSplitter } from '../../kube/api/lines.ts';
 import { podPath } from '../../kube/api/paths.ts';
 import { MAX_DENIALS } from '../../kube/api/watch.ts';
 import type { Client } from '../../kube/client.ts';
-import { isCut } from '../../kube/http/serverErrors.ts';
+import { ApiError, isCut } from '../../kube/http/serverErrors.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { readSamePod } from '../../state/session/stream.ts';
@@ -66,7 +66,7 @@ class LogFollower {
   readonly #signal: AbortSignal;
   readonly #options: LogOptions;
   readonly #name: string;
-  readonly #backoff = new Backoff(500, 10_000);
+  readonly #backoff = new Backoff(500, 5_000);
   /** The number of the latest run whose log was read. */
   #run: number | undefined;
   #lines: LogLines;
@@ -104,6 +104,9 @@ class LogFollower {
           if (this.#signal.aborted || !(error instanceof UserError) || !this.#isTemporary(error)) throw error;
           await this.#report(error.message);
           hasFailed = true;
+          // The pod's changes must not shorten a pause that the server has asked for.
+          const retryAfter = error instanceof ApiError ? (error.retryAfter ?? 0) : 0;
+          if (retryAfter > 0) await delay(this.#options.clock, Math.min(retryAfter, 60_000), this.#signal);
         }
         await this.#pause(hasFailed);
       }
@@ -114,7 +117,7 @@ class LogFollower {
 
   #isTemporary(error: UserError): boolean {
     // The user may sign in again.
-    if (error.code === 'unauthorized') return this.#wasAllowed;
+    if (error.code === 'unauthorized' || error.code === 'credentials') return this.#wasAllowed;
     if (error.code === 'forbidden') return this.#wasAllowed && ++this.#denials < MAX_DENIALS;
     return isTemporary(error);
   }
@@ -304,7 +307,7 @@ export function noticeLine(text: string): LogLine {
 function isTemporary(error: UserError): boolean {
   if (error.code === 'invalid')
     return /waiting to start|is terminated|not available|initializing/.test(error.message);
-  return ['unreachable', 'server', 'timeout'].includes(error.code);
+  return ['unreachable', 'server', 'busy', 'timeout'].includes(error.code);
 }
 
 function neverRestarted(): UserError {

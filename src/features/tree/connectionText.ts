@@ -37,6 +37,13 @@ export function connectionText(state: ConnectionState, hasRows: boolean, now: nu
       };
     case 'retrying': {
       const { at, why } = state.watch;
+      if (state.isOutdated) {
+        const message = l10n.t(
+          'The kubeconfig has changed: select Refresh. {0}',
+          disconnected(state, why.message),
+        );
+        return { description: l10n.t('{0} · disconnected', where), message, problem: 'none' };
+      }
       if (why.reason === 'SignInRequired') return signIn(why, where, state, hasRows);
       const text = failed(why, l10n.t('{0} · disconnected', where), hasRows);
       if (text.message === undefined) return text;

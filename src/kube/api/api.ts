@@ -12,8 +12,8 @@ export interface ApiRequest {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** The path relative to the server's address, with URL-encoded segments, for example `/api/v1/pods`. */
   readonly path: string;
-  /** Uses the connection of the streams, which saves a handshake for each concurrent request. */
-  readonly multiplexed?: boolean;
+  /** Uses HTTP/1.1 instead of the shared connection. That costs a handshake, but transfers faster. */
+  readonly ownConnection?: boolean;
   readonly query?: Query;
   /** The request body. A string is sent unchanged, and anything else is sent as JSON. */
   readonly body?: unknown;

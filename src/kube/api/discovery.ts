@@ -112,7 +112,7 @@ export async function collectedResources(
 async function listResources(client: Client, apiVersion: string): Promise<Json<V1APIResourceList>> {
   const path = apiRoot(apiVersion);
   try {
-    return await cache.get(client, apiVersion, () => client.json({ path, multiplexed: true }));
+    return await cache.get(client, apiVersion, () => client.json({ path }));
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) throw unknownVersion(apiVersion);
     throw error;

@@ -4,7 +4,7 @@ import type { RawObject } from './types.ts';
 
 export interface ListOptions<T> extends Pick<
   ApiRequest,
-  'path' | 'query' | 'accept' | 'protobuf' | 'signal' | 'multiplexed' | 'timeout'
+  'path' | 'query' | 'accept' | 'protobuf' | 'signal' | 'timeout'
 > {
   readonly client: Api;
   readonly trim: (raw: unknown) => T | undefined;
@@ -39,7 +39,7 @@ export async function* listPages<T>(
   const read = (limit: number, token?: string): Promise<RawList> => {
     const query = { ...request.query, limit, continue: token };
     // Later pages are large, and HTTP/1.1 transfers them faster.
-    const page = client.json<RawList>({ ...request, query, multiplexed: request.multiplexed && !token });
+    const page = client.json<RawList>({ ...request, query, ownConnection: token !== undefined });
     // The caller gets the error when it needs the page.
     page.catch(() => undefined);
     return page;

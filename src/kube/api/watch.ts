@@ -20,7 +20,7 @@ const STABLE_AFTER_MS = 5_000;
 /** A watch that ends within this time (ms) wasn't cut for being quiet. */
 const BRIEF_MS = 1_000;
 const ENDED_EARLY = 'EndedEarly';
-/** The time limit for a silent reconnect. With the pings, a dead network is reported within 20 s. */
+/** The time limit (ms) for a silent reconnect. */
 const RECONNECT_MS = 10_000;
 
 /** The API server sends a watch's headers at once. After this time, a gateway probably holds them back. */
@@ -156,7 +156,7 @@ class WatchRun<T> {
   constructor(options: ResolvedOptions<T>, sink: Sink<T>) {
     this.#options = options;
     this.#sink = sink;
-    this.#backoff = new Backoff(500, 10_000, options.random);
+    this.#backoff = new Backoff(500, 5_000, options.random);
     this.#denied = new Backoff(2_000, 60_000, options.random);
   }
 
@@ -187,7 +187,7 @@ class WatchRun<T> {
     const { client, path, query = {}, protobuf, trim, log } = this.#options;
     const objects: T[] = [];
     let version = '';
-    const request = { client, path, query, trim, signal: this.#signal, protobuf, multiplexed: true };
+    const request = { client, path, query, trim, signal: this.#signal, protobuf };
     for await (const page of listPages(request)) {
       if (this.#signal.aborted) throw cancelled();
       for (const object of page.objects) objects.push(object);

@@ -69,6 +69,17 @@ export class Credentials {
     return next === rejected ? undefined : next;
   }
 
+  /** Returns the latest TLS material, or else only what verifies the server. Never runs the plugin. */
+  async knownTls(): Promise<TlsMaterial> {
+    if (this.#kept) return this.#kept.tls;
+    const { caData, caFile, insecure, tlsServerName } = this.#target.cluster;
+    return {
+      insecure,
+      ca: await this.#pem('certificate-authority', caData, caFile),
+      serverName: tlsServerName,
+    };
+  }
+
   allowSignIn(): void {
     this.#plugin?.allow();
   }

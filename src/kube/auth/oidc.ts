@@ -152,7 +152,7 @@ async function request(
   form?: Form,
 ): Promise<Answer> {
   const dialer = new Dialer(url, proxyFor(url, undefined, env));
-  const agents = new Agents(dialer, () => Promise.resolve(false));
+  const agents = new Agents(dialer);
   try {
     const answer = await agents.of({ insecure: false, ca }).requests.request({
       origin: url.origin,

@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { YAMLException, loadAll } from 'js-yaml';
 import { UserError, cancelled } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
-import type { Clock } from '../../base/timers.ts';
+import { Backoff, type Clock } from '../../base/timers.ts';
 import { kubeFolder } from './environment.ts';
 import { runExecPlugin, SIGN_IN, type ExecCredential, findPlugin } from './execPlugin.ts';
 import type { ClusterEntry, Env, ExecEntry } from './types.ts';
@@ -14,6 +14,8 @@ export interface CredentialsDeps {
   readonly env: Env;
   readonly log: Log;
   readonly readFile: (path: string) => Promise<string>;
+  /** Returns whether the API server responds. If not, a plugin has probably failed for that reason. */
+  readonly isReachable: () => Promise<boolean>;
   /** Gets the command when a plugin starts, and undefined when it ends. It may ask the user to sign in. */
   onPlugin?(command: string | undefined): void;
   /** Receives what a running plugin writes to standard error, without secrets. */
@@ -26,9 +28,16 @@ const TIMEOUT = 180_000;
 const RENEW_BEFORE_MS = 30_000;
 /** A plugin that fails this late probably waited for the user. A retry would open another login page. */
 const INTERACTIVE_AFTER_MS = 10_000;
-/** The delay before a failed plugin runs again. The short one is for plugins that never prompt. */
+/** A plugin that fails this soon (ms) hasn't waited for a person, not even for Cancel. */
+const UNATTENDED_WITHIN_MS = 3_000;
+/** What plugins print when they open a login page, or ask the user to. */
+const PROMPT = /\b(?:browser|visit|device code|enter the code|open (?:the |https?:))/i;
+/** The delay (ms) before a failed plugin that may have prompted runs again. */
 const RERUN_DELAY = 5 * 60_000;
-const SHORT_RERUN_DELAY = 5_000;
+/** The delays (ms) for other plugins. They succeed once the user has signed in elsewhere. */
+const SHORT_RERUN_DELAYS = [4_000, 20_000] as const;
+/** The server counts as available at the start of a run if it responds within this time (ms). */
+const REACHABLE_WITHIN_MS = 5_000;
 /** If the server rejects a new credential within this time (ms), renewing it again won't help. */
 const MIN_CREDENTIAL_AGE_MS = 60_000;
 
@@ -41,11 +50,19 @@ interface CachedCredential {
   readonly replacement: boolean;
 }
 
+interface Failure {
+  readonly error: Error;
+  /** The time before which the plugin doesn't run again. */
+  readonly until: number;
+  /** Whether the server was out of reach, too. Its return ends the pause. */
+  readonly wasOffline: boolean;
+}
+
 /**
  * Gets a credential from an exec plugin, and caches it until it expires or is rejected. Concurrent callers
- * share one run. A plugin may open a login page each time it runs, so a failed plugin isn't retried for a few
- * minutes. If the plugin seemed to be waiting for the user, it isn't retried until the user's next action
- * ({@link allow}).
+ * share one run. A plugin may open a login page each time it runs, so the pause after a failure depends on
+ * how likely that was: seconds, minutes, or until the user's next action ({@link allow}). A failure without a
+ * network says nothing about that, and lasts only until the server responds again.
  */
 export class PluginCredential {
   readonly #entry: ExecEntry;
@@ -54,7 +71,8 @@ export class PluginCredential {
   readonly #abort = new AbortController();
   #kept: CachedCredential | undefined;
   #running: Promise<ExecCredential> | undefined;
-  #failed: { readonly error: Error; readonly until: number } | undefined;
+  #failed: Failure | undefined;
+  readonly #backoff = new Backoff(...SHORT_RERUN_DELAYS);
   #replacing = false;
   #rejectedUntil = -Infinity;
 
@@ -66,10 +84,8 @@ export class PluginCredential {
 
   /** Returns the credential, and runs the plugin if necessary. `ca` is the cluster's CA as PEM. */
   current(ca: string | undefined): Promise<ExecCredential> {
-    const now = this.#deps.clock.now();
     if (this.#kept && this.#isGood(this.#kept)) return Promise.resolve(this.#kept.credential);
-    if (this.#failed && now < this.#failed.until) return Promise.reject(this.#failed.error);
-    this.#running ??= this.#run(ca).finally(() => (this.#running = undefined));
+    this.#running ??= this.#renew(ca).finally(() => (this.#running = undefined));
     return this.#running;
   }
 
@@ -107,9 +123,33 @@ export class PluginCredential {
     this.#abort.abort(cancelled());
   }
 
+  async #renew(ca: string | undefined): Promise<ExecCredential> {
+    const { clock, isReachable } = this.#deps;
+    const failed = this.#failed;
+    const isPaused = failed !== undefined && clock.now() < failed.until;
+    if (isPaused && !(failed.wasOffline && (await isReachable()))) throw failed.error;
+
+    // The plugin runs even without the server, because some open the tunnel to it.
+    const started = clock.now();
+    const wasReachable =
+      isPaused || isReachable().then((is) => is && clock.now() - started < REACHABLE_WITHIN_MS);
+    try {
+      return await this.#run(ca);
+    } catch (error) {
+      const until = clock.now() + this.#delayAfter(error, clock.now() - started);
+      const mayNeedNetwork = error instanceof UserError && error.reason === SIGN_IN;
+      const wasOffline = mayNeedNetwork && !((await wasReachable) && (await isReachable()));
+      // Signing in wouldn't help without a network.
+      const reported = wasOffline
+        ? new UserError({ ...error.toData(), reason: 'Offline' })
+        : (error as Error);
+      this.#failed = { error: reported, until, wasOffline };
+      throw reported;
+    }
+  }
+
   async #run(ca: string | undefined): Promise<ExecCredential> {
     const { clock, env, log } = this.#deps;
-    const started = clock.now();
     const { command } = this.#entry;
     log('debug', `Running the credential plugin ${command}`);
     this.#deps.onPlugin?.(command);
@@ -120,11 +160,8 @@ export class PluginCredential {
       this.#kept = { credential, at: clock.now(), replacement: this.#replacing };
       this.#replacing = false;
       this.#failed = undefined;
+      this.#backoff.reset();
       return credential;
-    } catch (error) {
-      const now = clock.now();
-      this.#failed = { error: error as Error, until: now + this.#delayAfter(error, now - started) };
-      throw error;
     } finally {
       this.#deps.onPlugin?.(undefined);
     }
@@ -141,10 +178,10 @@ export class PluginCredential {
   }
 
   #delayAfter(error: unknown, ran: number): number {
-    const mayAsk = error instanceof UserError && error.reason === SIGN_IN;
-    if (!mayAsk) return SHORT_RERUN_DELAY;
+    if (!(error instanceof UserError) || error.reason !== SIGN_IN) return this.#backoff.next();
     if (ran >= INTERACTIVE_AFTER_MS) return Infinity;
-    return this.#entry.interactiveMode === 'Never' ? SHORT_RERUN_DELAY : RERUN_DELAY;
+    const isUnattended = ran < UNATTENDED_WITHIN_MS && !PROMPT.test(error.message);
+    return isUnattended || this.#entry.interactiveMode === 'Never' ? this.#backoff.next() : RERUN_DELAY;
   }
 }
 

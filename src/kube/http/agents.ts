@@ -1,31 +1,37 @@
+import type { ClientHttp2Session } from 'node:http2';
+import type { Socket } from 'node:net';
 import { Agent } from 'undici';
+import symbols from 'undici/lib/core/symbols.js';
 import { cancelled } from '../../base/errors.ts';
-import { type Dialer, type TlsMaterial, destroyWhenSilent, PING_INTERVAL } from './dialer.ts';
+import type { Dialer, TlsMaterial } from './dialer.ts';
+import type { Liveness } from './liveness.ts';
 
 /** The HTTP/2 flow control window. It fits 100 streams of 256 KB, so an unread one can't block others. */
 const CONNECTION_WINDOW = 32 << 20;
+/** How long (ms) an unused connection for streams and reads stays open. A new one takes two round trips. */
+const IDLE_MS = 60_000;
 
 interface Pair {
   readonly tls: TlsMaterial;
-  /** The agent for ordinary requests. It uses HTTP/1.1. */
+  /** The agent for changes and large responses. It uses HTTP/1.1. */
   readonly requests: Agent;
-  /** The agent for streams. It uses HTTP/2 if the server supports it. */
+  /** The agent for streams and reads. It uses HTTP/2 if the server supports it. */
   readonly streams: Agent;
 }
 
 /** The connections to an API server. They are replaced when the TLS material changes. */
 export class Agents {
   readonly #dialer: Dialer;
-  readonly #isReachable: () => Promise<boolean>;
+  readonly #liveness: Liveness | undefined;
   readonly #allowH2: boolean;
   readonly #abort = new AbortController();
   #pair: Pair | undefined;
 
-  /** `isReachable` decides whether a quiet connection is alive. Without `allowH2`, streams use HTTP/1.1. */
-  constructor(dialer: Dialer, isReachable: () => Promise<boolean>, allowH2 = true) {
+  /** Only streams need `liveness`. Without `allowH2`, they use HTTP/1.1. */
+  constructor(dialer: Dialer, liveness?: Liveness, allowH2 = true) {
     this.#allowH2 = allowH2;
     this.#dialer = dialer;
-    this.#isReachable = isReachable;
+    this.#liveness = liveness;
   }
 
   of(tls: TlsMaterial): Pair {
@@ -48,13 +54,13 @@ export class Agents {
     return new Agent({
       pipelining: 1,
       allowH2,
-      h2Options: { pingInterval: PING_INTERVAL, connectionWindowSize: CONNECTION_WINDOW },
+      ...(allowH2 && { keepAliveTimeout: IDLE_MS }),
+      // undici would close a connection whose ping is late, even while data arrives.
+      h2Options: { pingInterval: 0, connectionWindowSize: CONNECTION_WINDOW },
       connect: (_options, callback) => {
         this.#dialer.dial(tls, this.#abort.signal, allowH2 ? ['h2', 'http/1.1'] : undefined).then(
           (socket) => {
-            // undici closes a connection whose ping isn't answered. But it sends no pings with HTTP/1.1, or
-            // after the server's GOAWAY.
-            if (forStreams) destroyWhenSilent(socket, this.#isReachable);
+            if (forStreams) this.#monitor(socket);
             callback(null, socket);
           },
           (error: unknown) => callback(error as Error, null),
@@ -62,4 +68,19 @@ export class Agents {
       },
     });
   }
+
+  #monitor(socket: Socket): void {
+    // Without pings, only TCP can find a single dead connection. After 8 s, it sends up to 10 probes.
+    socket.setKeepAlive(true, 8_000);
+    this.#liveness?.add({ socket, isReplaceable: true, ping: () => ping(socket) });
+  }
+}
+
+/** Returns false with HTTP/1.1, or after the server's GOAWAY. undici has no public way to the session. */
+function ping(socket: Socket): boolean {
+  const session = Reflect.get(socket, symbols.kHTTP2Session) as ClientHttp2Session | undefined;
+  if (!session || session.closed || session.destroyed) return false;
+  // The answer counts when its bytes arrive.
+  session.ping(() => undefined);
+  return true;
 }

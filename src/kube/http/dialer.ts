@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { lookup } from 'node:dns/promises';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { connect as netConnect, isIP, type Socket } from 'node:net';
@@ -16,10 +17,17 @@ import * as l10n from '@vscode/l10n';
 import { SocksClient } from 'socks';
 import { UserError } from '../../base/errors.ts';
 import { DisposableStore } from '../../base/disposable.ts';
-import { onAbort } from '../../base/waiting.ts';
-import type { PodSocket } from './webSocket.ts';
+import { abortable, onAbort } from '../../base/waiting.ts';
+import { isUnknownAuthority } from './networkErrors.ts';
+import { race } from './race.ts';
 
 const CONNECT_TIMEOUT = 15_000;
+/** The pause (ms) before a dial without an answer starts over. The network may have returned meanwhile. */
+const REDIAL_MS = 3_000;
+/** The head start (ms) of each address of a server, as in Go. */
+const NEXT_ADDRESS_MS = 300;
+/** A faster handshake (ms) can't have passed through a tunnel to another site. */
+const LOCAL_HANDSHAKE_MS = 15;
 
 /** The TLS options for a connection. Certificates and keys are PEM-encoded. */
 export interface TlsMaterial {
@@ -44,10 +52,19 @@ export class Dialer {
   readonly #open = new Set<Socket>();
   #shared: Shared | undefined;
   #disposed = false;
+  /** Reading the system's roots can block for seconds, so it happens only if Node's don't suffice. */
+  #needsSystemRoots = false;
+  #fastestHandshake = Infinity;
 
   constructor(server: URL, proxy: URL | undefined) {
     this.#server = server;
     this.#proxy = proxy;
+  }
+
+  /** Whether the server is on this machine. A tunnel has the same address, but takes longer to connect. */
+  get isLocal(): boolean {
+    const isLoopback = /^(localhost|127\..*|\[::1\])$/.test(this.#server.hostname);
+    return isLoopback && this.#fastestHandshake < LOCAL_HANDSHAKE_MS;
   }
 
   /**
@@ -58,23 +75,44 @@ export class Dialer {
     const controller = new AbortController();
     const timer = setTimeout(() => controller.abort(timedOut()), CONNECT_TIMEOUT);
     const subscription = onAbort(signal, (reason) => controller.abort(reason));
+    const attempt = (own: AbortSignal): Promise<Socket> => this.#connect(tls, protocols, own);
+    const attempts = Array.from({ length: CONNECT_TIMEOUT / REDIAL_MS }, () => attempt);
+    const hadSystemRoots = this.#needsSystemRoots;
     try {
-      const secure = this.#server.protocol === 'https:';
-      // Reject invalid certificates before a tunnel is open.
-      if (secure) this.#sharedBy(tls);
-      const tunnel = this.#proxy ? await this.#viaProxy(this.#proxy, tls, controller.signal) : undefined;
-      const socket = secure ? this.#encrypt(tls, tunnel, protocols) : (tunnel ?? netConnect(this.#address));
-      this.#keep(socket);
-      await ready(socket, secure ? 'secureConnect' : 'connect', controller.signal);
-      socket.setNoDelay(true);
-      // Detect a dead connection even when it is idle. After 8 s, the system sends up to 10 probes, one per
-      // second.
-      socket.setKeepAlive(true, 8_000);
-      return socket;
+      return await race(attempts, { pause: REDIAL_MS, isFailureFinal: true, signal: controller.signal });
+    } catch (error) {
+      if (tls.ca || hadSystemRoots || !isUnknownAuthority(error)) throw error;
     } finally {
       clearTimeout(timer);
       subscription.dispose();
     }
+    if (!this.#needsSystemRoots) this.#shared = undefined;
+    this.#needsSystemRoots = true;
+    return this.dial(tls, signal, protocols);
+  }
+
+  async #connect(tls: TlsMaterial, protocols: string[], signal: AbortSignal): Promise<Socket> {
+    const secure = this.#server.protocol === 'https:';
+    // Reject invalid certificates before a tunnel is open.
+    if (secure) this.#sharedBy(tls);
+    const started = performance.now();
+    const plain = await this.#connectPlainly(tls, signal);
+    const socket = secure ? this.#keep(this.#encrypt(tls, plain, protocols)) : plain;
+    if (secure) await ready(socket, 'secureConnect', signal);
+    this.#fastestHandshake = Math.min(this.#fastestHandshake, performance.now() - started);
+    return socket.setNoDelay(true);
+  }
+
+  async #connectPlainly(tls: TlsMaterial, signal: AbortSignal): Promise<Socket> {
+    if (this.#proxy)
+      return ready(this.#keep(await this.#viaProxy(this.#proxy, tls, signal)), 'connect', signal);
+    // Node's own choice between addresses gives up on each after 250 ms, even if it is the only working one.
+    const { host, port } = this.#address;
+    const addresses = await abortable(lookup(host, { all: true }), signal);
+    const connectTo = (address: string) => (own: AbortSignal) =>
+      ready(this.#keep(netConnect({ host: address, port })), 'connect', own);
+    const attempts = addresses.map(({ address }) => connectTo(address));
+    return race(attempts, { pause: NEXT_ADDRESS_MS, isFailureFinal: false, signal });
   }
 
   dispose(): void {
@@ -82,12 +120,13 @@ export class Dialer {
     for (const socket of this.#open) socket.destroy();
   }
 
-  #keep(socket: Socket): void {
+  #keep(socket: Socket): Socket {
     if (this.#disposed) socket.destroy();
     this.#open.add(socket);
     // Without a listener, an error could crash the thread. Code that uses the socket also receives the error.
     socket.on('error', () => undefined);
     socket.once('close', () => this.#open.delete(socket));
+    return socket;
   }
 
   get #address(): { readonly host: string; readonly port: number } {
@@ -95,7 +134,8 @@ export class Dialer {
   }
 
   #sharedBy(tls: TlsMaterial): Shared {
-    if (this.#shared?.of !== tls) this.#shared = { of: tls, secureContext: buildSecureContext(tls) };
+    if (this.#shared?.of !== tls)
+      this.#shared = { of: tls, secureContext: buildSecureContext(tls, this.#needsSystemRoots) };
     return this.#shared;
   }
 
@@ -112,17 +152,19 @@ export class Dialer {
     };
   }
 
-  #encrypt(tls: TlsMaterial, tunnel: Socket | undefined, protocols: string[]): Socket {
+  #encrypt(tls: TlsMaterial, plain: Socket, protocols: string[]): Socket {
     const shared = this.#sharedBy(tls);
+    // Node can crash if a socket is destroyed before the TLS socket that wraps it.
+    this.#open.delete(plain);
     const socket = tlsConnect({
-      ...(tunnel ? { socket: tunnel } : this.#address),
+      socket: plain,
       ...this.#trust(tls, this.#address.host),
       ALPNProtocols: protocols,
       session: shared.session,
     });
     socket.on('session', (next: Buffer) => (shared.session = next));
-    tunnel?.on('error', (error) => socket.destroy(error));
-    socket.once('close', () => tunnel?.destroy());
+    plain.on('error', (error) => socket.destroy(error));
+    socket.once('close', () => plain.destroy());
     return socket;
   }
 
@@ -189,9 +231,14 @@ export class Dialer {
  * of the system.
  * @throws UserError (`bad-kubeconfig`, `credentials`) for invalid certificates or keys
  */
-function buildSecureContext({ ca, cert, key, insecure }: TlsMaterial): SecureContext {
+function buildSecureContext(
+  { ca, cert, key, insecure }: TlsMaterial,
+  withSystemRoots: boolean,
+): SecureContext {
   const roots = (): string[] =>
-    insecure ? [] : [...getCACertificates('default'), ...getCACertificates('system')];
+    insecure
+      ? []
+      : [...getCACertificates('default'), ...(withSystemRoots ? getCACertificates('system') : [])];
   const trust = ca ? { ca: certificatesIn(ca), allowPartialTrustChain: true } : { ca: roots() };
   // Like Go, accept 1024-bit RSA keys. Electron's BoringSSL already does, and has no security levels.
   const level = process.versions['electron'] ? {} : { ciphers: `${DEFAULT_CIPHERS}:@SECLEVEL=1` };
@@ -228,9 +275,9 @@ function certificatesIn(pem: string): string[] {
   });
 }
 
-function ready(socket: Socket, event: 'connect' | 'secureConnect', signal: AbortSignal): Promise<void> {
+function ready(socket: Socket, event: 'connect' | 'secureConnect', signal: AbortSignal): Promise<Socket> {
   // A proxy's tunnel is already connected.
-  if (event === 'connect' && !socket.connecting && !socket.destroyed) return Promise.resolve();
+  if (event === 'connect' && !socket.connecting && !socket.destroyed) return Promise.resolve(socket);
   return new Promise((resolve, reject) => {
     const subscriptions = new DisposableStore();
     const settle = (error?: Error): void => {
@@ -238,7 +285,7 @@ function ready(socket: Socket, event: 'connect' | 'secureConnect', signal: Abort
       socket.removeListener('error', settle);
       socket.removeListener('close', onClose);
       socket.removeListener(event, onReady);
-      if (error === undefined) return resolve();
+      if (error === undefined) return resolve(socket);
       socket.once('error', () => undefined); // The promise reports the error.
       socket.destroy();
       reject(error);
@@ -270,68 +317,4 @@ function proxyError(message: string): UserError {
     message,
     remedy: l10n.t('Check `proxy-url` in the kubeconfig, or HTTPS_PROXY and NO_PROXY.'),
   });
-}
-
-/** The interval (ms) between checks of a connection. */
-const INTERVAL = 4_000;
-/** How many checks in a row may find no new data. A dead connection is detected within 16 s. */
-const MAX_QUIET = 2;
-
-/** The interval (ms) between HTTP/2 pings. A healthy connection is never quiet for longer than this. */
-export const PING_INTERVAL = 4_000;
-
-/**
- * Destroys a connection that has gone silent because the network is down.
- * If neither side sends pings, `isAlive` decides whether to keep it.
- * Counts checks rather than elapsed time, so the connection gets a chance to receive data after the computer
- * wakes from sleep.
- */
-export function destroyWhenSilent(
-  socket: Socket,
-  isAlive?: () => Promise<boolean>,
-  interval = INTERVAL,
-): void {
-  let received = socket.bytesRead;
-  let quiet = 0;
-  const timer = setInterval(() => {
-    if (socket.bytesRead !== received) {
-      received = socket.bytesRead;
-      quiet = 0;
-    } else if (++quiet > MAX_QUIET) {
-      socket.destroy(Object.assign(new Error('The connection is silent'), { code: 'ETIMEDOUT' }));
-    } else {
-      void isAlive?.().then((alive) => {
-        if (alive) quiet = 0;
-      });
-    }
-  }, interval);
-  timer.unref();
-  socket.once('close', () => clearInterval(timer));
-}
-
-/** How many bytes the API server and the kubelet can buffer when a pod isn't reading. */
-const SMALL = 256 << 10;
-
-/**
- * Pings a WebSocket, and destroys its connection when the network is down.
- * Missing pongs don't prove an outage, because pongs also stop while either side isn't reading. A paused
- * WebSocket therefore stays open. If a lot of data is on its way to the pod, the connection stays open as
- * long as `isReachable` returns true. Omit `isReachable` if the client never sends much data.
- */
-export function destroyWhenDead(
-  ws: PodSocket,
-  socket: Socket,
-  isReachable?: () => Promise<boolean>,
-  interval = PING_INTERVAL,
-): void {
-  let written = socket.bytesWritten;
-  ws.on('message', () => (written = socket.bytesWritten));
-  const pings = setInterval(() => ws.ping(), interval);
-  pings.unref();
-  ws.once('close', () => clearInterval(pings));
-  const isAlive = async (): Promise<boolean> => {
-    if (ws.isPaused) return true;
-    return isReachable !== undefined && socket.bytesWritten - written > SMALL && isReachable();
-  };
-  destroyWhenSilent(socket, isAlive, interval);
 }

@@ -56,6 +56,11 @@ const UNKNOWN_AUTHORITY = [
   'CERT_UNTRUSTED',
 ];
 
+/** Returns whether a handshake has failed because none of the trusted roots has signed the certificate. */
+export function isUnknownAuthority(error: unknown): boolean {
+  return collectFailures(error).some(({ code }) => UNKNOWN_AUTHORITY.includes(code));
+}
+
 /** OpenSSL's other certificate errors: https://nodejs.org/api/tls.html#x509-certificate-error-codes */
 const INVALID_CERTIFICATE =
   /^(?:CERT_\w+|CRL_\w+|ERROR_IN_(?:CERT|CRL)_\w+|UNABLE_TO_(?:GET|DECRYPT|DECODE)_\w+|INVALID_(?:CA|PURPOSE)|PATH_LENGTH_EXCEEDED|HOSTNAME_MISMATCH|UNSPECIFIED)$/;
@@ -143,6 +148,10 @@ function explainFailure(failure: Failure, server: string): ErrorData | undefined
   if (!NETWORK.has(code) && !code.startsWith('ERR_SSL_')) return undefined;
   const message = NETWORK.get(code)?.(server) ?? l10n.t('TLS error ({0}): {1}.', code, server);
   return { code: 'unreachable', message, remedy: networkRemedy(failure) };
+}
+
+export function noResponse(server: string): ErrorData {
+  return { code: 'unreachable', message: l10n.t('No response from {0}.', server), remedy: networkRemedy({}) };
 }
 
 export function incompleteResponse(server: string): UserError {

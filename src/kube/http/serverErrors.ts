@@ -94,8 +94,10 @@ function explain(status: number, body: V1Status, server: string): ErrorData {
     case 410:
       return { code: 'gone', message };
     case 429:
+      // The server uses the same status for an eviction that a PodDisruptionBudget forbids.
+      if (message.includes('disruption budget')) return { code: 'invalid', message };
       return {
-        code: 'server',
+        code: 'busy',
         message: l10n.t('The server is busy: {0}', message),
         remedy: l10n.t('Try again in a moment.'),
       };
@@ -150,9 +152,9 @@ function notKubernetes(answer: ErrorResponse, server: string): ErrorData {
   const text = html ? '' : maskCredentials(answer.text).trim().slice(0, 500);
   const code: ErrorCode =
     answer.status === 404 ? 'not-found' : answer.status === 403 ? 'forbidden' : 'server';
+  // Gateways throttle too, and the API server's own limits answer in plain text.
+  if (answer.status === 429) return explain(answer.status, { message: text || 'HTTP 429' }, server);
   if (text !== '') {
-    // The API server's own limits answer in plain text.
-    if (answer.status === 429) return explain(answer.status, { message: text }, server);
     const message = l10n.t('HTTP {0}: {1}', answer.status, text);
     // Go's response to a plain HTTP request on a TLS port.
     if (!/HTTP request to an HTTPS server/.test(text)) return { code, message };

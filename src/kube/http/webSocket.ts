@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { WebSocket, type RawData } from 'ws';
 import { onAbort } from '../../base/waiting.ts';
+import type { Monitored } from './liveness.ts';
 import type { Attempt, ErrorResponse } from './serverErrors.ts';
 
 const MAX_BODY = 64 * 1024;
@@ -93,6 +94,23 @@ export function openWebSocket(request: WebSocketRequest): Promise<Attempt<WebSoc
       ws.terminate();
     });
   });
+}
+
+/** How many bytes the API server and the kubelet can buffer when a pod isn't reading. */
+const BUFFERED_BYTES = 256 << 10;
+
+/**
+ * Describes a connection to a pod for the liveness check. Pongs stop while either side isn't reading. With
+ * `neverStalls`, the server keeps reading even when the pod doesn't.
+ */
+export function monitored(ws: PodSocket, socket: Socket, neverStalls: boolean): Monitored {
+  let written = socket.bytesWritten;
+  ws.on('message', () => (written = socket.bytesWritten));
+  const ping = (): boolean => {
+    ws.ping();
+    return !ws.isPaused && (neverStalls || socket.bytesWritten - written <= BUFFERED_BYTES);
+  };
+  return { socket, isReplaceable: false, ping };
 }
 
 /** Reads the response of a rejected upgrade, even if its body is incomplete. */

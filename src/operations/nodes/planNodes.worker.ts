@@ -69,7 +69,8 @@ async function tryEviction(
     return undefined;
   } catch (error) {
     // If a pod has several disruption budgets, the server rejects its eviction with status 500.
-    if (!(error instanceof ApiError) || error.status === 401 || error.status > 500) throw error;
+    if (!(error instanceof ApiError) || error.status > 500) throw error;
+    if (error.code === 'unauthorized' || error.code === 'busy') throw error;
     return error.status === 404 ? undefined : describeRejection(error);
   }
 }

@@ -21,7 +21,7 @@ const UNCHECKED: PreflightResult = { isUnchecked: true };
 
 /**
  * Changes nothing. The result is unchecked if `steps` would change it, or the server gives no answer.
- * @throws UserError if the server can't be reached
+ * @throws UserError if the server can't be reached, or stays busy
  */
 export async function runCheck(
   snapshot: Snapshot,
@@ -42,11 +42,16 @@ export async function runCheck(
         return snapshot.hasAllNodes ? {} : { ...UNCHECKED, missingPermission: 'list nodes' };
     }
   } catch (error) {
-    const isUnanswered = error instanceof ApiError ? error.status !== 401 : hasCode(error, 'timeout');
+    const isUnanswered = isAnswer(error) || hasCode(error, 'timeout');
     if (!isUnanswered) throw error;
     const permission = missingPermission(error);
     return { ...UNCHECKED, missingPermission: permission, hasFailed: permission === undefined };
   }
+}
+
+/** Returns false for errors that pass, and say nothing about the check. */
+function isAnswer(error: unknown): error is ApiError {
+  return error instanceof ApiError && !hasCode(error, 'unauthorized', 'busy');
 }
 
 function changesObject(step: Step): boolean {
@@ -81,25 +86,32 @@ async function askAdmission(
   { objectType, object }: CheckOf<'admission'>,
 ): Promise<PreflightResult> {
   const { name = '', namespace } = object.metadata ?? {};
-  const options = { signal: snapshot.signal, multiplexed: true };
+  const options = { signal: snapshot.signal };
   const create = (asName: string) => {
     // The server never generates a suffix with a vowel.
     const body = { ...object, metadata: { ...object.metadata, name: asName.replace('*', 'check') } };
     return createObject(dryRun(snapshot.client), { ...objectType, namespace }, body, options);
   };
+  // Admission runs before the name check. If the name is taken, another one shows what admission adds.
+  const createRenamed = (): Promise<PreflightResult> =>
+    create(`${name}999`).then(
+      (admitted) => ({ admitted }),
+      (error: unknown) => {
+        if (!isAnswer(error)) throw error;
+        return {};
+      },
+    );
+  const key = nameKey({ ...objectType, namespace, name });
+  const isTaken = snapshot.all.some((item) => item.name === name && nameKey(item) === key);
+  const renamed = isTaken ? createRenamed() : undefined;
+  renamed?.catch(() => undefined); // The caller gets the error if the result is needed.
   try {
     return { admitted: await create(name) };
   } catch (error) {
-    if (!(error instanceof ApiError) || missingPermission(error)) throw error;
+    if (!isAnswer(error) || missingPermission(error)) throw error;
     if (error.reason !== 'AlreadyExists') return parseRejection(snapshot, error, namespace);
   }
-  // Admission runs before the name check, so it has passed. Another name shows what it adds.
-  try {
-    return { admitted: await create(`${name}999`) };
-  } catch (error) {
-    if (error instanceof ApiError) return {};
-    throw error;
-  }
+  return renamed ?? createRenamed();
 }
 
 const EXCEEDED = /exceeded quota: ([\w.-]+), requested: (\S+), used: (\S+), limited: (\S+)$/;

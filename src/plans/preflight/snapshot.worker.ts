@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { hasCode, ifForbidden, UserError } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
 import { dryRun, type Api } from '../../kube/api/api.ts';
@@ -99,9 +100,11 @@ export class Snapshot implements ClusterState {
 
   /** Like {@link set}, for any object. */
   async existing(type: Type, { namespace, name, uid }: Named): Promise<SimulatedObject> {
-    const found = await this.find({ ...type, namespace, name });
+    const [found] = await Promise.all([
+      this.find({ ...type, namespace, name }),
+      namespace !== undefined && this.loadNamespace(namespace),
+    ]);
     if (!found || (uid !== undefined && uid !== found.uid)) throw missingError({ ...type, name, uid }, found);
-    if (namespace !== undefined) await this.loadNamespace(namespace);
     return found;
   }
 
@@ -114,7 +117,11 @@ export class Snapshot implements ClusterState {
       const isWhole = READ_WHOLE.some((whole) => hasType(ref, whole));
       const path = apiPath(type.apiVersion, type.resource, ref);
       const raw = await getObject(client, path, signal, isWhole ? undefined : METADATA);
-      return raw && this.#add(isWhole ? createItem(type, raw) : metadataItem(type, raw), !isWhole);
+      if (!raw) return undefined;
+      const item = isWhole ? createItem(type, raw) : metadataItem(type, raw);
+      // A listed pod has only some of its fields.
+      if (isPod(item)) this.items.delete(item.uid);
+      return this.#add(item, !isWhole);
     });
   }
 
@@ -140,6 +147,7 @@ export class Snapshot implements ClusterState {
   }
 
   async loadNamespace(namespace: string): Promise<void> {
+    assertPathSegment(namespace);
     this.#namespaces.add(namespace);
     await this.#once(`namespace ${namespace}`, () =>
       inParallel(NAMESPACED, async (type) => {
@@ -347,13 +355,17 @@ export class Snapshot implements ClusterState {
     const { client, signal } = this;
     const path = apiPath(type.apiVersion, type.resource, { namespace });
     const page = await this.#orUnchecked(type, namespace, () =>
-      listFirst({ ...options, client, path, signal, multiplexed: true }, most),
+      listFirst({ ...options, client, path, signal }, most),
     );
     if (page?.complete === false) this.unchecked.push({ resource: type.resource, namespace });
     return page?.objects ?? [];
   }
 
-  /** Records a failed request in `unchecked`, and returns undefined. A removed kind counts as empty. */
+  /**
+   * Records a missing permission or a broken extension in `unchecked`, and returns undefined. A removed kind
+   * counts as empty.
+   * @throws UserError for other failures. They pass, and a plan without this data would mislead.
+   */
   async #orUnchecked<T>(
     type: Type,
     namespace: string | undefined,
@@ -362,14 +374,20 @@ export class Snapshot implements ClusterState {
     try {
       return await read();
     } catch (error) {
-      const status = error instanceof ApiError ? error.status : undefined;
-      const isSilent = hasCode(error, 'timeout') && isExtension(type);
-      if ((status === undefined && !isSilent) || hasCode(error, 'unauthorized')) throw error;
-      if (status !== 404)
-        this.unchecked.push({ resource: type.resource, namespace, isForbidden: status === 403 });
+      const isAnswer = error instanceof ApiError && !hasCode(error, 'unauthorized', 'busy');
+      const status = isAnswer ? error.status : undefined;
+      if (status === 404) return undefined;
+      const isBroken = isExtension(type) && (isAnswer || hasCode(error, 'timeout'));
+      if (status !== 403 && !isBroken) throw error instanceof ApiError ? unreadError(type, error) : error;
+      this.unchecked.push({ resource: type.resource, namespace, isForbidden: status === 403 });
       return undefined;
     }
   }
+}
+
+function unreadError({ resource }: Type, cause: ApiError): UserError {
+  const message = l10n.t("Can't read {0}. {1}", resource, cause.message);
+  return new UserError({ ...cause.toData(), message }, { cause });
 }
 
 function keysIn(object: unknown, maps: readonly string[]): readonly string[] {

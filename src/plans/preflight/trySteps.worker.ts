@@ -17,8 +17,13 @@ import type { Risk } from '../dialog/riskTypes.ts';
  */
 export async function trySteps(snapshot: Snapshot, steps: readonly Step[]): Promise<Draft> {
   const checked = steps.filter((step) => !handlerOf(step).skipsAccessReview);
+  const tried = tryAll(snapshot, steps);
+  tried.catch(() => undefined); // A missing permission explains more.
   const refusals = await checkPermissions(snapshot, requiredPermissions(checked));
-  if (refusals.length > 0) return { steps, risks: refusals };
+  return refusals.length > 0 ? { steps, risks: refusals } : tried;
+}
+
+async function tryAll(snapshot: Snapshot, steps: readonly Step[]): Promise<Draft> {
   const removal = steps.findIndex(
     ({ type, object }) => type === 'delete' && groupOf(object) === 'admissionregistration.k8s.io',
   );

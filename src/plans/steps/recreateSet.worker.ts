@@ -271,7 +271,7 @@ async function retrying({ clock }: Client, advance: () => Promise<boolean>): Pro
     advance().catch((error: unknown) => {
       const isTransient =
         (error instanceof ApiError && error.status === 409) ||
-        hasCode(error, 'unreachable', 'timeout', 'server');
+        hasCode(error, 'unreachable', 'timeout', 'server', 'busy');
       if (isTransient) return false;
       throw error;
     });

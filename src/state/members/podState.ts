@@ -230,7 +230,7 @@ export function podFacts(
     ...podStatus(pod),
     ...(pod.nodeName === undefined ? {} : { node: pod.nodeName }),
     created,
-    containers: [...pod.containers].sort((a, b) => Number(a.init) - Number(b.init)).map((c) => c.name),
+    containers: containerNames(pod),
     ports: pod.ports,
     updated,
     ...(role && { role }),
@@ -238,6 +238,13 @@ export function podFacts(
     ...(repairSince(labels) !== undefined && { isInRepair: true }),
     ...(pod.claims.length > 0 && { claims: pod.claims }),
   };
+}
+
+/** Lists the default container first, and init containers last. */
+function containerNames({ containers, defaultContainer }: Pod): readonly string[] {
+  const rank = ({ name, init }: Pod['containers'][number]): number =>
+    name === defaultContainer ? -1 : Number(init);
+  return containers.toSorted((a, b) => rank(a) - rank(b)).map(({ name }) => name);
 }
 
 /** The columns of `kubectl get pods`, and the data that commands need. */

@@ -195,6 +195,8 @@ export interface Pod {
   readonly message?: string;
   readonly conditions: readonly Condition[];
   readonly containers: readonly ContainerFacts[];
+  /** The container that kubectl uses for logs and shells, if the pod names one. */
+  readonly defaultContainer?: string;
   readonly ports: readonly PortFacts[];
   /** The names of its claims, including `ephemeralClaims`. */
   readonly claims: readonly string[];

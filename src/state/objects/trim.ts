@@ -409,6 +409,8 @@ export function trimPod(raw: unknown): Pod {
     if (!hasOnlyStoppedImages(pod)) trimmed.hasRestoredImage = true;
   }
   if (spec?.hostNetwork) trimmed.hostNetwork = true;
+  const defaultContainer = pod.metadata?.annotations?.['kubectl.kubernetes.io/default-container'];
+  if (defaultContainer) trimmed.defaultContainer = intern(defaultContainer);
   const startedAt = time(status?.startTime);
   if (startedAt !== undefined && trimmed.phase === 'Pending') trimmed.startedAt = startedAt;
   const graceEnd = time(pod.metadata?.deletionTimestamp);

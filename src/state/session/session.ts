@@ -11,6 +11,7 @@ import { ResourceWatch } from '../../kube/api/watch.ts';
 import { clusterId } from '../../kube/auth/clusterIdentity.ts';
 import type { ClusterIdentity } from '../../kube/auth/types.ts';
 import type { Client } from '../../kube/client.ts';
+import { noResponse } from '../../kube/http/networkErrors.ts';
 import type { ConnectionState, SetInManifest } from '../protocol.ts';
 import {
   pathOf,
@@ -90,6 +91,7 @@ export class Session implements Disposable {
     this.target = deps.target;
     this.client = deps.client;
     this.client.onDidChangePlugin(() => this.#changed.fire());
+    this.client.onDidChangeStale(() => this.#onWatchStateChange());
     this.clusterId = deps.clusterId ?? clusterId(deps.target);
     this.store = new Store(deps.target.context.name, this.clusterId);
   }
@@ -341,6 +343,7 @@ export class Session implements Disposable {
     const retrying = sources.map((s) => s.watched.state).filter((s) => s.type === 'retrying');
     const [next] = retrying.sort((a, b) => a.at - b.at);
     if (next) return next;
+    if (this.client.isStale) return { type: 'retrying', at: 0, why: noResponse(this.client.server) };
     const essential = sources.filter((s) => resources[s.resource].essential);
     const states = essential.map((s) => s.watched.state);
     const denied = states.find((s) => s.type === 'denied');

@@ -108,15 +108,15 @@ describe('port forwards over a failing network', { concurrency: true }, () => {
     ['tunnels', podConnector],
     ['channels', channelsThrough],
   ] as const) {
-    test(`with ${way}: resets a connection within 20 s after it is silently lost`, async () => {
+    test(`with ${way}: resets a connection a minute after it is silently lost`, async () => {
       await using made = await connected(through);
       const { caller, network } = made;
       caller.socket.write('question');
       network.lose('existing'); // the server still accepts new connections
       const asked = performance.now();
-      await eventually('the end', () => caller.over, 30_000);
+      await eventually('the end', () => caller.over, 90_000);
       assert.equal(caller.error, 'ECONNRESET');
-      assert.ok(performance.now() - asked < 20_000, `${performance.now() - asked} ms`);
+      assert.ok(performance.now() - asked > 60_000, `${performance.now() - asked} ms`);
     });
 
     test(`with ${way}: keeps an upload open while the pod doesn't read for 30 s`, async () => {

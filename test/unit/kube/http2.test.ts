@@ -7,22 +7,20 @@ import { setImmediate } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import type { UserError } from '../../../src/base/errors.ts';
 import { PROTOBUF } from '../../../src/kube/api/protobuf.ts';
-import { PING_INTERVAL } from '../../../src/kube/http/dialer.ts';
-import { clientFor, testCertificate } from './support.ts';
-import { until } from '../waiting.ts';
+import { Client } from '../../../src/kube/client.ts';
+import { FakeClock } from '../fakeClock.ts';
+import { targetFor, testCertificate } from './support.ts';
 
 const { NGHTTP2_CANCEL: CANCEL, NGHTTP2_INTERNAL_ERROR: INTERNAL_ERROR } = constants;
 
 /**
- * Starts a fake HTTP/2 server that also answers `/version` over HTTP/1.1. `silence` drops all responses on
- * the open connections.
+ * Starts a fake HTTP/2 server. `silence` drops all responses on the open connections.
  */
 async function serve(t: TestContext, handle: (stream: ServerHttp2Stream) => void) {
   const { cert, key } = await testCertificate();
-  const server = createSecureServer({ cert, key, allowHTTP1: true }, (request, response) => {
-    if (request.url === '/version') response.end('{}');
-    else handle(request.stream.on('error', () => undefined));
-  });
+  const server = createSecureServer({ cert, key, allowHTTP1: true }, (request) =>
+    handle(request.stream.on('error', () => undefined)),
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const upstreams: Socket[] = [];
   const relay = createServer((socket) => {
@@ -33,14 +31,16 @@ async function serve(t: TestContext, handle: (stream: ServerHttp2Stream) => void
   });
   await once(relay.listen(0, '127.0.0.1'), 'listening');
   const { port } = relay.address() as AddressInfo;
-  const client = clientFor(`https://127.0.0.1:${port}`, {}, { insecure: true });
+  const clock = new FakeClock();
+  const target = targetFor(`https://127.0.0.1:${port}`, {}, { insecure: true });
+  const client = new Client(target, { env: {}, log: () => undefined, clock });
   t.after(() => {
     client.dispose();
     for (const upstream of upstreams) upstream.destroy();
     relay.close();
     server.close();
   });
-  return { client, silence: () => upstreams.forEach((upstream) => upstream.unpipe()) };
+  return { client, clock, silence: () => upstreams.forEach((upstream) => upstream.unpipe()) };
 }
 
 async function watch(t: TestContext) {
@@ -73,7 +73,7 @@ const resets = {
 for (const [when, reset] of Object.entries(resets)) {
   test(`reports a stream that is reset ${when} as a network problem`, async (t) => {
     const { client } = await serve(t, reset);
-    await assert.rejects(client.json({ path: '/', protobuf: {}, multiplexed: true }), {
+    await assert.rejects(client.json({ path: '/', protobuf: {} }), {
       code: 'unreachable',
     });
   });
@@ -93,11 +93,10 @@ for (const [what, abort] of Object.entries(aborts)) {
 }
 
 test('keeps a quiet watch open after the server has sent GOAWAY', async (t) => {
-  t.mock.timers.enable({ apis: ['setInterval'] });
-  const { client, chunks, stream } = await watch(t);
+  const { client, clock, chunks, stream } = await watch(t);
   stream.session?.goaway();
-  for (let i = 0; i < 8; i++) {
-    t.mock.timers.tick(PING_INTERVAL);
+  for (let i = 0; i < 80; i++) {
+    clock.advance(1000);
     assert.ok(await client.isReachable());
     await setImmediate();
   }
@@ -106,15 +105,11 @@ test('keeps a quiet watch open after the server has sent GOAWAY', async (t) => {
 });
 
 test('ends a watch whose connection is dead, even if the server is reachable', async (t) => {
-  t.mock.timers.enable({ apis: ['setInterval'] });
-  const { client, chunks, silence } = await watch(t);
+  const { client, clock, chunks, silence } = await watch(t);
   let code: string | undefined;
   chunks.next().catch((error: UserError) => (code = error.code));
   silence();
   assert.ok(await client.isReachable());
-  await until('the watch ends', () => {
-    t.mock.timers.tick(PING_INTERVAL);
-    return code;
-  });
+  await clock.advanceUntil('the watch ends', () => code);
   assert.equal(code, 'unreachable');
 });

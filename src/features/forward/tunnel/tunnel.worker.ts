@@ -98,6 +98,8 @@ export class Tunnel {
       send: (bytes) => {
         this.#ws.send(dataFrame(streams.data, bytes), this.#onSent);
         this.#ahead++;
+        // On a slow link, a ping behind all queued frames would be answered only after minutes.
+        if (this.#ahead % FRAMES_PER_PING === 0 && this.#pendingPings > 0) this.#ws.ping();
         if (this.#pendingPings === 0 && this.#ahead >= FRAMES_PER_PING) this.#ping();
         return this.#ws.bufferedAmount <= KEEP && this.#ahead < MAX_AHEAD;
       },

@@ -6,8 +6,11 @@ import type { PresentPod } from '../types.ts';
 import type { Carrier } from './carrier.worker.ts';
 import { Tunnel } from './tunnel.worker.ts';
 
-const IDLE_TIMEOUT_MS = 30_000; // ms until an idle tunnel is closed
-const MAX_IDLE = 4;
+/** The time (ms) until an idle tunnel is closed. The last one stays, because it needs no new credentials. */
+const IDLE_TIMEOUT_MS = 30_000;
+const MAX_IDLE = 10;
+/** If opening a tunnel takes longer (ms), clients notice it. */
+const SLOW_OPEN_MS = 200;
 const PING_TIMEOUT_MS = 2_000; // ms for the kubelet to respond through an idle tunnel, whose connection may be dead
 
 /** Opens a tunnel's WebSocket to a pod. @throws UserError */
@@ -22,6 +25,10 @@ export class TunnelPool implements Disposable {
   readonly #idle = new Map<Tunnel, Disposable>();
   #spare: { readonly uid: string; readonly tunnel: Promise<Tunnel | undefined> } | undefined;
   #abort = new AbortController();
+  /** How long (ms) the last tunnel took to open. */
+  #openTime = 0;
+  /** The UID of the pod that has had a connection. */
+  #used: string | undefined;
 
   constructor(clock: Clock, openSocket: OpenSocket) {
     this.#clock = clock;
@@ -51,20 +58,38 @@ export class TunnelPool implements Disposable {
 
   /** Opens a connection to a pod's port. Rejects with a `UserError` or the signal's reason. */
   async take(pod: PresentPod, port: number, signal: AbortSignal): Promise<Carrier> {
-    for (;;) {
-      const used = this.#takeIdle(pod.uid);
-      if (!used) break;
-      const carrier = await this.#tryOpen(used, port, signal);
-      if (carrier) return carrier;
-    }
+    const isFirst = this.#used !== pod.uid;
+    this.#used = pod.uid;
+    const carrier = await this.#connect(pod, port, signal);
+    if (isFirst && this.#openTime > SLOW_OPEN_MS) this.#fill(pod);
+    return carrier;
+  }
+
+  async #connect(pod: PresentPod, port: number, signal: AbortSignal): Promise<Carrier> {
+    const used = this.#takeIdle(pod.uid);
+    const carrier = used && (await this.#tryOpen(used, port, signal));
+    if (carrier) return carrier;
+    // What has ended one idle tunnel, such as a sleep, has probably ended all.
+    if (used) for (const idle of [...this.#idle.keys()]) idle.terminate();
     const tunnel = (await this.#takeSpare(pod.uid, signal)) ?? (await this.#open(pod, signal));
     return tunnel.open(port, signal);
+  }
+
+  /** After their first connection, drivers and browsers open several at once. Each needs its own tunnel. */
+  #fill(pod: PresentPod): void {
+    for (let count = this.#tunnels.size; count < MAX_IDLE; count++) {
+      this.#open(pod, this.#abort.signal).then(
+        (tunnel) => this.#park(tunnel),
+        () => undefined, // The next connection will run into the error again, and report it.
+      );
+    }
   }
 
   /** Closes the tunnels to every pod except `uid`, once their connections have ended. */
   keepOnly(uid: string | undefined): void {
     for (const [tunnel, of] of [...this.#tunnels]) if (of !== uid) tunnel.retire();
-    if (!this.#spare || this.#spare.uid === uid) return;
+    if ((this.#spare?.uid ?? this.#used ?? uid) === uid) return;
+    this.#used = undefined;
     this.#spare = undefined;
     this.#abort.abort(cancelled());
     this.#abort = new AbortController();
@@ -77,7 +102,10 @@ export class TunnelPool implements Disposable {
   }
 
   async #open(pod: PresentPod, signal: AbortSignal): Promise<Tunnel> {
-    const tunnel = new Tunnel(await this.#openSocket(pod, signal), {
+    const started = this.#clock.now();
+    const socket = await this.#openSocket(pod, signal);
+    this.#openTime = this.#clock.now() - started;
+    const tunnel = new Tunnel(socket, {
       clock: this.#clock,
       onIdle: (idle) => this.#park(idle),
       onClosed: (closed) => {
@@ -129,7 +157,11 @@ export class TunnelPool implements Disposable {
 
   #park(tunnel: Tunnel): void {
     if (this.#idle.size >= MAX_IDLE || this.#abort.signal.aborted) return tunnel.terminate();
-    const expiry = this.#clock.after(IDLE_TIMEOUT_MS, () => tunnel.terminate());
+    const expiry = this.#clock.after(IDLE_TIMEOUT_MS, () => {
+      if (this.#idle.size === 1) return;
+      this.#idle.delete(tunnel);
+      tunnel.terminate();
+    });
     this.#idle.set(tunnel, expiry);
   }
 }

@@ -49,7 +49,7 @@ export function createObject(
   api: Api,
   { apiVersion, kind, resource, namespace }: Omit<StepObject, 'name'>,
   object: object,
-  options: Pick<Parameters<Api['json']>[0], 'signal' | 'query' | 'multiplexed'>,
+  options: Pick<Parameters<Api['json']>[0], 'signal' | 'query'>,
 ): Promise<RawObject> {
   const path = apiPath(apiVersion, resource, { namespace });
   return api.json({ ...options, method: 'POST', path, body: { ...object, apiVersion, kind } });

@@ -29,7 +29,7 @@ async function progressOn(name: string, text: string, { client, signal }: StepRu
     if (node && isNodeReady(trimNode(node))) return text;
     return l10n.t("Node {0} isn't ready. Wait for it, or cancel and try again later.", name);
   } catch (error) {
-    if (!hasCode(error, 'forbidden', 'timeout', 'server')) throw error;
+    if (!hasCode(error, 'forbidden', 'timeout', 'server', 'busy')) throw error;
     return l10n.t('{0}. If this takes long, check that node {1} is ready.', text, name);
   }
 }

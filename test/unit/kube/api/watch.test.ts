@@ -202,7 +202,7 @@ test('waits for Retry-After after a 429, and retries after a 500', async () => {
   await until('it waits', () => bench.is('retrying'));
   const state = bench.watched.state;
   assert.ok(
-    state.type === 'retrying' && state.at >= 9000 && state.why.code === 'server',
+    state.type === 'retrying' && state.at >= 9000 && state.why.code === 'busy',
     JSON.stringify(state),
   );
   bench.clock.advance(8999);
@@ -244,7 +244,7 @@ test("hurry() doesn't shorten a wait that the server requested", async () => {
   assert.equal(bench.watches.length, 1);
 });
 
-test('waits up to 10 s between attempts', async () => {
+test('waits up to 5 s between attempts', async () => {
   await using bench = new Bench();
   bench.list = 500;
   await bench.start();
@@ -258,7 +258,7 @@ test('waits up to 10 s between attempts', async () => {
     await until('it tried again', () => bench.lists === i + 2);
     await until('it failed again', () => bench.watched.state !== state);
   }
-  assert.deepEqual(waits, [375, 750, 1500, 3000, 6000, 7500, 7500, 7500, 7500, 7500]);
+  assert.deepEqual(waits, [375, 750, 1500, 3000, 3750, 3750, 3750, 3750, 3750, 3750]);
 });
 
 test('reports a missing permission, and lists again after it is granted', async () => {

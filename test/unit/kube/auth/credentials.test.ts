@@ -22,6 +22,7 @@ function credentials(
     clock,
     env: { PATH: process.env['PATH'] },
     log: () => undefined,
+    isReachable: () => Promise.resolve(true),
     readFile: (path) => {
       const text = files[path];
       return text === undefined

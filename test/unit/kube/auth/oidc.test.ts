@@ -9,7 +9,13 @@ const { ca, ...tls } = await testCertificate();
 
 function tokenOf(config: Record<string, string>, clock = new FakeClock(), name = 'oidc'): Promise<string> {
   const user = { 'client-id': 'kubernetes', 'client-secret': 's', 'id-token': jwtUntil(0), ...config };
-  const deps = { clock, env: {}, log: () => undefined, readFile: () => Promise.reject(new Error('unused')) };
+  const deps = {
+    clock,
+    env: {},
+    log: () => undefined,
+    isReachable: () => Promise.resolve(true),
+    readFile: () => Promise.reject(new Error('unused')),
+  };
   return oidcToken({ name, config: user }, 'c', deps, () => Promise.resolve(ca));
 }
 

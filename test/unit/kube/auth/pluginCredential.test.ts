@@ -13,26 +13,25 @@ import { until } from '../../waiting.ts';
 
 const MINUTE = 60_000;
 
-function credentialFor(
-  entry: ExecEntry,
-  kuberc?: string,
-): { clock: FakeClock; credential: PluginCredential } {
+function credentialFor(entry: ExecEntry, kuberc?: string) {
   const clock = new FakeClock();
+  const network = { isUp: true };
   const credential = new PluginCredential(entry, targetFor('https://h').cluster, {
     clock,
     env: { PATH: process.env['PATH'], HOME: '/home/me' },
     log: () => undefined,
+    isReachable: () => Promise.resolve(network.isUp),
     readFile: (path) =>
       kuberc !== undefined && path === '/home/me/.kube/kuberc'
         ? Promise.resolve(kuberc)
         : Promise.reject(Object.assign(new Error('none'), { code: 'ENOENT' })),
   });
-  return { clock, credential };
+  return { clock, credential, network };
 }
 
 /** Requests the credential every 30 s, like watches in the background. */
 async function retry(
-  { clock, credential }: ReturnType<typeof credentialFor>,
+  { clock, credential }: Pick<ReturnType<typeof credentialFor>, 'clock' | 'credential'>,
   minutes: number,
 ): Promise<void> {
   for (let i = 0; i < minutes * 2; i++) {
@@ -61,8 +60,26 @@ test('if a plugin was waiting for a login, reruns it only when the user asks', p
   assert.equal(await entry.runs(), 2);
 });
 
-test('if a plugin failed quickly, reruns it after five minutes, or when the user asks', posix, async () => {
-  const entry = await plugin('exit 1');
+test('if a plugin failed without a network, reruns it once the server responds', posix, async () => {
+  const entry = await plugin('echo "Opening the browser" >&2; exit 1');
+  const { clock, credential, network } = credentialFor(entry);
+  network.isUp = false;
+  await assert.rejects(credential.current(undefined), { reason: 'Offline' });
+  await retry({ clock, credential }, 2);
+  assert.equal(await entry.runs(), 1);
+  network.isUp = true;
+  await retry({ clock, credential }, 4);
+  assert.equal(await entry.runs(), 2);
+});
+
+test('if a plugin failed at once without a prompt, reruns it within half a minute', posix, async () => {
+  const entry = await plugin('echo "Token has expired and refresh failed" >&2; exit 1');
+  await retry(credentialFor(entry), 3);
+  assert.equal(await entry.runs(), 6);
+});
+
+test('if a plugin has prompted, reruns it after five minutes, or when the user asks', posix, async () => {
+  const entry = await plugin('echo "Please visit https://login.example" >&2; exit 1');
   const { clock, credential } = credentialFor(entry);
   await retry({ clock, credential }, 4);
   assert.equal(await entry.runs(), 1);

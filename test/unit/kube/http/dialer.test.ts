@@ -1,10 +1,58 @@
 import assert from 'node:assert/strict';
+import dns from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
-import { test } from 'node:test';
+import { syncBuiltinESMExports } from 'node:module';
+import net, { type AddressInfo, type Socket, type TcpNetConnectOpts } from 'node:net';
+import { afterEach, mock, test } from 'node:test';
+import tls from 'node:tls';
 import { Dialer } from '../../../../src/kube/http/dialer.ts';
 import { fakeSocksProxy } from '../../../support/fakeSocksProxy.ts';
+import { FakeApiServer, testCertificate } from '../support.ts';
+
+afterEach(() => {
+  mock.restoreAll();
+  syncBuiltinESMExports();
+});
+
+test("connects if the handshake is slow, and the other address family doesn't work", async (t) => {
+  await using server = await new FakeApiServer().start();
+  const addresses = [
+    { address: '127.0.0.1', family: 4 },
+    { address: '2001:db8::1', family: 6 },
+  ];
+  mock.method(dns, 'lookup', () => Promise.resolve(addresses));
+  mock.method(net, 'connect', (options: TcpNetConnectOpts) => {
+    // The resolver delays the connection, or keeps it from ever opening.
+    const lookup: TcpNetConnectOpts['lookup'] = (_host, _options, done) => {
+      if (options.host === '127.0.0.1') setTimeout(done, 1000, null, options.host, 4);
+    };
+    return new net.Socket().connect({ ...options, host: 'slow.invalid', lookup, autoSelectFamily: false });
+  });
+  syncBuiltinESMExports();
+  const dialer = new Dialer(new URL(server.url.replace('127.0.0.1', 'cluster.invalid')), undefined);
+  t.after(() => dialer.dispose());
+  assert.equal((await dialer.dial({ insecure: false })).remoteAddress, '127.0.0.1');
+});
+
+for (const [store, read] of [
+  ['default', ['default']],
+  ['system', ['default', 'default', 'system']],
+] as const) {
+  test(`reads the system's roots only if necessary: the CA is in the ${store} store`, async (t) => {
+    const { ca, cert, key } = await testCertificate();
+    await using server = await new FakeApiServer({ cert, key }).start();
+    const roots = mock.method(tls, 'getCACertificates', (type: string) => (type === store ? [ca] : []));
+    syncBuiltinESMExports();
+    const dialer = new Dialer(new URL(server.url), undefined);
+    t.after(() => dialer.dispose());
+    await dialer.dial({ insecure: false });
+    assert.deepEqual(
+      roots.mock.calls.map((call) => call.arguments[0]),
+      read,
+    );
+  });
+}
 
 test("accepts a proxy's password with an unescaped percent sign", async (t) => {
   const authorizations: unknown[] = [];

@@ -17,7 +17,7 @@ test("maps a Status to an error code, and keeps the server's message", () => {
     [409, 'Conflict', 'conflict'],
     [410, 'Expired', 'gone'],
     [422, 'Invalid', 'invalid'],
-    [429, 'TooManyRequests', 'server'],
+    [429, 'TooManyRequests', 'busy'],
     [500, 'InternalError', 'server'],
     [503, 'ServiceUnavailable', 'server'],
     [504, 'Timeout', 'timeout'],

@@ -55,8 +55,8 @@ test("the command line prints a waiting plugin's message", posix, async (t) => {
   assert.equal(stderr, `${PROMPT}\n`);
 });
 
-test('reruns a failed credential plugin only after user actions', posix, async () => {
-  const exec = await plugin('echo please log in >&2; exit 1');
+test('reruns a credential plugin that has prompted only after user actions', posix, async () => {
+  const exec = await plugin('echo please log in with your browser >&2; exit 1');
   const { apiVersion, command, interactiveMode } = exec;
   const kubeconfig = join(folder, 'config');
   const config = {
@@ -77,7 +77,7 @@ test('reruns a failed credential plugin only after user actions', posix, async (
     });
     assert.match(why.message, /please log in/);
     assert.equal(await exec.runs(), expected);
-    assert.equal(why.reason, 'SignInRequired');
+    assert.equal(why.reason, 'Offline');
   };
   try {
     await client.show('sets', true);

@@ -185,16 +185,16 @@ test('if a tunnel accepts no more streams, closes it when its connection ends', 
   await until('closed', () => connectionsTo(kubelet.server) === 0);
 });
 
-test('keeps at most four idle tunnels, for 30 s', async () => {
-  const all = await Promise.all([1, 2, 3, 4, 5, 6].map(() => connect()));
-  assert.equal(connectionsTo(kubelet.server), 6);
+test('keeps ten idle tunnels for 30 s, and one after that', async () => {
+  const all = await Promise.all(Array.from({ length: 12 }, () => connect()));
+  assert.equal(connectionsTo(kubelet.server), 12);
   for (const { carrier } of all) carrier.close();
-  await until('two are closed', () => connectionsTo(kubelet.server) === 4);
-  await until('four are idle', () => clock.pending === 4);
-  clock.advance(29_999);
+  await until('two are closed', () => connectionsTo(kubelet.server) === 10);
+  await until('ten are idle', () => clock.pending === 10);
+  clock.advance(30_000);
+  await until('nine more are closed', () => connectionsTo(kubelet.server) === 1);
   await connect();
-  clock.advance(1);
-  await until('the unused ones are closed', () => connectionsTo(kubelet.server) === 1);
+  assert.equal(kubelet.sessions.length, 12);
 });
 
 test('reuses a tunnel only after the kubelet has finished the previous connection', async () => {

@@ -50,7 +50,8 @@ const planners: { readonly [T in Operation['type']]: Planner<T> } = {
 };
 
 /**
- * Predicts what an operation will do, from the objects as they are now. Changes nothing.
+ * Predicts what an operation will do, from the objects as they are now. Changes nothing. A preview is
+ * planned again before it runs, so it doesn't read pods and claims a second time.
  * @throws UserError if the server can't be reached, or an object of the operation can't be read or no longer
  * exists
  */
@@ -59,10 +60,11 @@ export async function makePlan(
   operation: Operation,
   signal?: AbortSignal,
   readSecrets?: boolean,
+  { isPreview = false } = {},
 ): Promise<RunnablePlan> {
   const snapshot = new Snapshot(client, signal, readSecrets);
   const planner = planners[operation.type] as Planner<Operation['type']>;
-  const plan = await completePlan(snapshot, await planner(snapshot, operation), operation);
+  const plan = await completePlan(snapshot, await planner(snapshot, operation), { ...operation, isPreview });
   const extras = findExtras(operation, plan.steps);
   return { ...plan, extras, fingerprint: plan.fingerprint + JSON.stringify(extras) };
 }

@@ -45,7 +45,7 @@ export function servePlans(services: ViewServices, forwards: ForwardList): void 
       isProtected: isProtected(session),
     };
     const plan = await sessions.keepAliveDuring(session, () =>
-      makePlan(client, request.operation, signal, sessions.settings.readSecrets),
+      makePlan(client, request.operation, signal, sessions.settings.readSecrets, { isPreview: true }),
     );
     return { cluster, plan: withoutContents(plan) };
   });

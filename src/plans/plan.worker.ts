@@ -34,12 +34,12 @@ export interface RunnablePlan extends Plan {
 export async function completePlan(
   snapshot: Snapshot,
   draft: Draft,
-  { retainVolumes }: { readonly retainVolumes?: boolean },
+  { retainVolumes, isPreview }: { readonly retainVolumes?: boolean; readonly isPreview?: boolean },
 ): Promise<Omit<RunnablePlan, 'extras'>> {
   const tried = await trySteps(snapshot, draft.steps);
   const retaining = retainVolumes ? await retainSteps(snapshot, tried.steps) : [];
   const { steps, risks: stepRisks = [] } = combined([await trySteps(snapshot, retaining), tried]);
-  const prediction = await assess(snapshot, steps);
+  const prediction = await assess(snapshot, steps, { isPreview });
   const missingOwners = await ownerRisks(snapshot, prediction);
   const effects = describeEffects(prediction.effects);
   const availability = draft.stopsRollout ? [] : prediction.availability;
@@ -94,12 +94,12 @@ export function describeEffects(effects: readonly Effect[]): readonly DescribedE
 export async function assess(
   snapshot: Snapshot,
   steps: readonly Step[],
-  options?: Parameters<typeof predict>[2],
+  options?: Parameters<typeof predict>[2] & { readonly isPreview?: boolean },
 ): Promise<Prediction> {
   let outcome = await predict(snapshot, steps, options);
   // A custom resource can take seconds to read, so this comes before the last look at pods and claims.
   const related = await readRelatedObjects(snapshot, { ...outcome, steps });
-  if (!options?.skipsDependents && outcome.model.drained.size === 0) {
+  if (!options?.skipsDependents && !options?.isPreview && outcome.model.drained.size === 0) {
     await snapshot.reloadPodsAndClaims();
     outcome = await predict(snapshot, steps, options);
   }

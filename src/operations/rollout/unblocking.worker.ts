@@ -95,12 +95,10 @@ function awaitedPods(snapshot: Snapshot, { set, initial, update }: Rollout): rea
  * Returns whether a pod would be re-created from the old revision although the set has no partition. Without
  * `rollingUpdate`, the number of pods at that revision acts as one (`newVersionedStatefulSetPod`).
  */
-export function returnsOutdated(
-  snapshot: Snapshot,
-  { set, current, update }: Rollout,
-  pod: PodItem,
-): boolean {
+export function returnsOutdated(snapshot: Snapshot, { set, update }: Rollout, pod: PodItem): boolean {
   const { type, rollingUpdate } = set.raw.spec?.updateStrategy ?? {};
+  // A simulated rollout has already moved on from that revision.
+  const current = (snapshot.items.get(set.uid)?.raw as AnySet | undefined)?.status?.currentRevision;
   if (type !== 'RollingUpdate' || rollingUpdate || current === update) return false;
   const others = podsInRange(snapshot, set).filter(({ uid }) => uid !== pod.uid);
   return offsetIn(set, pod) < others.filter((other) => revisionOf(other) === current).length;

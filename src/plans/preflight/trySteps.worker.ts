@@ -3,7 +3,7 @@ import { hasCode, UserError } from '../../base/errors.ts';
 import { sentence } from '../../base/text.ts';
 import type { Permission } from '../../kube/api/types.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import { groupOf } from '../model/item.ts';
+import { groupOf, isSet } from '../model/item.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
 import { handlerOf, type Step } from '../steps/table.worker.ts';
 import { combined, isAllowed, type Draft } from '../draft.worker.ts';
@@ -38,7 +38,9 @@ async function tryAll(snapshot: Snapshot, steps: readonly Step[]): Promise<Draft
 async function tryStep(snapshot: Snapshot, step: Step, isAdmissionRemoved: boolean): Promise<Draft> {
   const handler = handlerOf(step);
   try {
-    const mutation = await handler.dryRun?.(step, snapshot.dryRun, snapshot.signal);
+    const item = snapshot.items.get(step.object.uid ?? '');
+    const set = item && isSet(item) ? item.raw : undefined;
+    const mutation = await handler.dryRun?.(step, snapshot.dryRun, snapshot.signal, set);
     return { steps: [mutation ? { ...step, mutation } : step] };
   } catch (error) {
     // The object has just changed. The step detects that when it runs, by UID and generation.

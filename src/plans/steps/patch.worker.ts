@@ -29,8 +29,8 @@ export const patchHandler: StepHandler<PatchStep> = {
   },
   canDeleteData: () => false,
   simulate: ({ object, patch }, { model }) => simulatePatch(model, object, patch),
-  dryRun: ({ object, patch, subresource }, api, signal) =>
-    tryPatch(api, object, patch, { signal, subresource }),
+  dryRun: ({ object, patch, subresource }, api, signal, set) =>
+    tryPatch(api, object, patch, { signal, subresource }, set),
   async run({ object, patch, subresource }, { client, signal }) {
     await patchSame(client, object, () => patch, { signal, subresource });
   },

@@ -1,5 +1,5 @@
 import type { Api } from '../../kube/api/api.ts';
-import type { Permission } from '../../kube/api/types.ts';
+import type { Permission, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
@@ -45,9 +45,10 @@ export interface StepHandler<S extends BaseStep> {
   /**
    * Tries all writes with `api`, which sends dry runs, and returns the step's `mutation`. Omit this only if
    * the planner does the dry run.
+   * If the step's object is a set, `set` is the version that the plan has read.
    * @throws UserError if the server rejects a write
    */
-  dryRun?(step: S, api: Api, signal: AbortSignal | undefined): Promise<object | void>;
+  dryRun?(step: S, api: Api, signal: AbortSignal | undefined, set?: RawObject): Promise<object | void>;
   /** Returns the name of what the step must wait for, if anything. The check for lost data follows it. */
   findAwaited?(step: S, runner: StepRunner): Promise<string | undefined>;
   /**

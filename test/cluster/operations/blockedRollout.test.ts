@@ -174,7 +174,7 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
     await crash(cluster, namespace, 'db-0');
     const plan = await perform(worker, operations.restart);
     assert.deepEqual(plan.extras, []);
-    assert.ok(riskCodes(plan).includes('returns-outdated'));
+    assert.partialDeepStrictEqual(riskCodes(plan), ['returns-outdated']);
     await scenario.change('db', withImage('db:3'));
     await perform(worker, { type: 'unblock', set });
     await eventually('db-0 is updated', async () => {

@@ -55,10 +55,10 @@ export function createObject(
   return api.json({ ...options, method: 'POST', path, body: { ...object, apiVersion, kind } });
 }
 
-export async function retryOnConflict<T>(change: () => Promise<T>): Promise<T> {
+export async function retryOnConflict<T>(change: (attempt: number) => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await change();
+      return await change(attempt);
     } catch (error) {
       if (!(error instanceof ApiError) || error.status !== 409 || attempt === ATTEMPTS) throw error;
     }
@@ -100,7 +100,7 @@ export function patchSame(
 
 /**
  * Tries a patch, and returns what the server would change beyond it, as a merge patch. `api` must send dry
- * runs.
+ * runs. `known` is the whole object, if it has just been read.
  * @throws UserError like {@link readSame}, or if the server rejects the patch
  */
 export function tryPatch(
@@ -108,9 +108,10 @@ export function tryPatch(
   object: StepObject,
   patch: Patch,
   options: PatchOptions,
+  known?: RawObject,
 ): Promise<object | undefined> {
-  return retryOnConflict(async () => {
-    const live = await readSame(api, object, options.signal);
+  return retryOnConflict(async (attempt) => {
+    const live = attempt === 1 && known ? known : await readSame(api, object, options.signal);
     const response = await sendPatch(api, object, live, patch, options);
     const expected = merged(live, patch) as RawObject;
     if (options.subresource !== 'scale') return findMutation(expected, response);

@@ -279,8 +279,15 @@ export class Client implements Api {
     const scope = this.#scope(request);
     try {
       const sender = this.#sender(request, scope, request.timeout ?? TIMEOUT);
-      const answer = await this.#withRetries(scope, changes(request), sender);
-      return { answer, body: await readBody(answer) };
+      for (let mayRepeat = !changes(request); ; mayRepeat = false) {
+        const answer = await this.#withRetries(scope, changes(request), sender);
+        try {
+          return { answer, body: await readBody(answer) };
+        } catch (error) {
+          // The shared connection may have been replaced.
+          if (!mayRepeat || !isReset(error)) throw error;
+        }
+      }
     } catch (error) {
       const failure = fromFailure(error, this.server, scope.signal);
       throw changes(request) ? changeError(failure) : failure;
@@ -385,9 +392,7 @@ export class Client implements Api {
       return await send();
     } catch (error) {
       // The server may have closed the idle connection just as this request reused it.
-      const code = (error as NodeJS.ErrnoException).code;
-      if (changes(request) || signal.aborted || (code !== 'UND_ERR_SOCKET' && code !== 'ECONNRESET'))
-        throw error;
+      if (changes(request) || signal.aborted || !isReset(error)) throw error;
       return send();
     }
   }
@@ -446,6 +451,11 @@ function isBlocked({ status, contentType, text }: ErrorResponse): boolean {
 /** A change has its own connection, so that it doesn't end when the shared one is replaced. */
 function isMultiplexed(request: ApiRequest): boolean {
   return !request.ownConnection && !changes(request);
+}
+
+function isReset(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'UND_ERR_SOCKET' || code === 'ECONNRESET';
 }
 
 /** Returns the pause (ms) that the server asks for, or undefined if the request must not be repeated. */

@@ -37,18 +37,15 @@ export function connectionText(state: ConnectionState, hasRows: boolean, now: nu
       };
     case 'retrying': {
       const { at, why } = state.watch;
-      if (state.isOutdated) {
-        const message = l10n.t(
-          'The kubeconfig has changed: select Refresh. {0}',
-          disconnected(state, why.message),
-        );
-        return { description: l10n.t('{0} · disconnected', where), message, problem: 'none' };
-      }
       if (why.reason === 'SignInRequired') return signIn(why, where, state, hasRows);
       const text = failed(why, l10n.t('{0} · disconnected', where), hasRows);
       if (text.message === undefined) return text;
       const shown = hasRows ? disconnected(state, text.message) : text.message;
-      return { ...text, message: `${shown} ${nextTry(at - now)}` };
+      // A restarted local cluster has a new port.
+      const hint = state.isOutdated
+        ? ` ${l10n.t('The kubeconfig has changed. Refresh reads it again.')}`
+        : '';
+      return { ...text, message: `${shown} ${nextTry(at - now)}${hint}` };
     }
     case 'denied':
       return failed(state.watch.what, where, hasRows);

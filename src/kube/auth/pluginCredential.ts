@@ -31,13 +31,16 @@ const INTERACTIVE_AFTER_MS = 10_000;
 /** A plugin that fails this soon (ms) hasn't waited for a person, not even for Cancel. */
 const UNATTENDED_WITHIN_MS = 3_000;
 /** What plugins print when they open a login page, or ask the user to. */
-const PROMPT = /\b(?:browser|visit|device code|enter the code|open (?:the |https?:))/i;
+const PROMPT =
+  /\b(?:browser|visit|device code|enter the code|(?:open(?:ing)?|navigate to|go to) (?:the |https?:))/i;
 /** The delay (ms) before a failed plugin that may have prompted runs again. */
 const RERUN_DELAY = 5 * 60_000;
 /** The delays (ms) for other plugins. They succeed once the user has signed in elsewhere. */
 const SHORT_RERUN_DELAYS = [4_000, 20_000] as const;
 /** The server counts as available at the start of a run if it responds within this time (ms). */
 const REACHABLE_WITHIN_MS = 5_000;
+/** Each slow failure may have left a login page open, even if the network was gone when it ended. */
+const MAX_SLOW_FAILURES = 3;
 /** If the server rejects a new credential within this time (ms), renewing it again won't help. */
 const MIN_CREDENTIAL_AGE_MS = 60_000;
 
@@ -73,6 +76,7 @@ export class PluginCredential {
   #running: Promise<ExecCredential> | undefined;
   #failed: Failure | undefined;
   readonly #backoff = new Backoff(...SHORT_RERUN_DELAYS);
+  #slowFailures = 0;
   #replacing = false;
   #rejectedUntil = -Infinity;
 
@@ -115,6 +119,7 @@ export class PluginCredential {
   /** Lets the plugin run again, whatever its last result. Call this after a request by the user. */
   allow(): void {
     this.#failed = undefined;
+    this.#slowFailures = 0;
     this.#rejectedUntil = -Infinity;
     if (this.#kept) this.#kept = { ...this.#kept, replacement: false };
   }
@@ -137,7 +142,12 @@ export class PluginCredential {
       return await this.#run(ca);
     } catch (error) {
       const until = clock.now() + this.#delayAfter(error, clock.now() - started);
-      const mayNeedNetwork = error instanceof UserError && error.reason === SIGN_IN;
+      if (clock.now() - started >= INTERACTIVE_AFTER_MS) this.#slowFailures++;
+      const mayNeedNetwork =
+        error instanceof UserError &&
+        error.reason === SIGN_IN &&
+        !PROMPT.test(error.message) &&
+        this.#slowFailures <= MAX_SLOW_FAILURES;
       const wasOffline = mayNeedNetwork && !((await wasReachable) && (await isReachable()));
       // Signing in wouldn't help without a network.
       const reported = wasOffline
@@ -160,6 +170,7 @@ export class PluginCredential {
       this.#kept = { credential, at: clock.now(), replacement: this.#replacing };
       this.#replacing = false;
       this.#failed = undefined;
+      this.#slowFailures = 0;
       this.#backoff.reset();
       return credential;
     } finally {

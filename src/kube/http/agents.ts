@@ -1,6 +1,6 @@
 import type { ClientHttp2Session } from 'node:http2';
 import type { Socket } from 'node:net';
-import { Agent } from 'undici';
+import { Agent, Client, type Dispatcher } from 'undici';
 import symbols from 'undici/lib/core/symbols.js';
 import { cancelled } from '../../base/errors.ts';
 import type { Dialer, TlsMaterial } from './dialer.ts';
@@ -51,7 +51,7 @@ export class Agents {
 
   #agent(tls: TlsMaterial, forStreams: boolean): Agent {
     const allowH2 = forStreams && this.#allowH2;
-    return new Agent({
+    const agent = new Agent({
       pipelining: 1,
       allowH2,
       ...(allowH2 && { keepAliveTimeout: IDLE_MS }),
@@ -67,6 +67,12 @@ export class Agents {
         );
       },
     });
+    // After GOAWAY, watches continue on the old connection. undici counts them against `pipelining`, and
+    // wouldn't open a new connection for waiting requests. API servers send GOAWAY to balance their load.
+    agent.on('disconnect', (_origin, targets, { message }) => {
+      if (message.includes('GOAWAY')) setPipelining(targets, Number.MAX_SAFE_INTEGER);
+    });
+    return agent.on('connect', (_origin, targets) => setPipelining(targets, 1));
   }
 
   #monitor(socket: Socket): void {
@@ -74,6 +80,10 @@ export class Agents {
     socket.setKeepAlive(true, 8_000);
     this.#liveness?.add({ socket, isReplaceable: true, ping: () => ping(socket) });
   }
+}
+
+function setPipelining(targets: readonly Dispatcher[], pipelining: number): void {
+  for (const target of targets) if (target instanceof Client) target.pipelining = pipelining;
 }
 
 /** Returns false with HTTP/1.1, or after the server's GOAWAY. undici has no public way to the session. */

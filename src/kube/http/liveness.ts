@@ -103,10 +103,9 @@ export class Liveness implements Disposable {
     const isReachable = await this.#isReachable();
     this.#isProbing = false;
     if (!isReachable) return;
-    for (const entry of suspects.filter(({ received }, i) => received === before[i])) {
-      if (entry.expectsAnswer) entry.overtakenAt = entry.silence;
-      else entry.silence = 0;
-    }
+    for (const entry of this.#entries) if (!entry.expectsAnswer) entry.silence = 0;
+    for (const [i, entry] of suspects.entries())
+      if (entry.expectsAnswer && entry.received === before[i]) entry.overtakenAt = entry.silence;
   }
 }
 

@@ -79,8 +79,8 @@ function explain(status: number, body: V1Status, server: string): ErrorData {
   // Validation and webhooks can quote the values of an object.
   const message = maskCredentials(body.message ?? body.reason ?? String(status));
   // A webhook can choose any status for its denial, even those that otherwise mean that the object is gone or
-  // has changed.
-  if ((status === 404 || status === 409) && WEBHOOK_DENIAL.test(message)) return { code: 'invalid', message };
+  // has changed, or that the server is busy.
+  if ([404, 409, 429].includes(status) && WEBHOOK_DENIAL.test(message)) return { code: 'invalid', message };
   if (INVALID_STATUSES.includes(status)) return { code: 'invalid', message };
   switch (status) {
     case 401:

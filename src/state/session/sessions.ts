@@ -318,8 +318,6 @@ export class Sessions implements Disposable {
     if (!this.#isVisible && this.state.watch.type === 'idle') return;
     this.#nextKubeconfigCheck = this.#deps.clock.after(KUBECONFIG_POLL_MS, () => void this.#pollKubeconfig());
     if (!haveChanged) return;
-    // Many tools write the kubeconfig when the user signs in.
-    for (const session of this.all) session.allowSignIn();
     if (this.current?.hasAnswered) return this.#reviewChangedKubeconfig();
     this.#forgetKubeconfig();
     await this.#select().catch(() => undefined); // `state.error` reports the error.

@@ -87,7 +87,7 @@ suite('on a laptop', { concurrency: 3 }, () => {
     await writeFile(laptop.kubeconfig, text.replace(/https:\S+?:\d+/, cluster.server));
     await eventually('the view names the kubeconfig', () => {
       const message = worker.state && connectionText(worker.state, true, Date.now()).message;
-      return message?.startsWith('The kubeconfig has changed: select Refresh.');
+      return message?.includes('The kubeconfig has changed.');
     });
   });
 

@@ -104,6 +104,28 @@ test('keeps a quiet watch open after the server has sent GOAWAY', async (t) => {
   assert.equal(String((await chunks.next()).value), 'event');
 });
 
+test('answers reads after GOAWAY, while a watch keeps the old connection open', async (t) => {
+  let count = 0;
+  const { client } = await serve(t, (stream) => {
+    stream.respond(json);
+    if (++count === 2) stream.session?.goaway(0, stream.id);
+    if (count > 1) stream.end('{}');
+  });
+  await client.stream({ path: '/' });
+  await Promise.all([1, 2, 3].map(() => client.json({ path: '/' })));
+});
+
+test('repeats a read whose connection is replaced in the middle of its body', async (t) => {
+  let count = 0;
+  const { client, clock, silence } = await serve(t, (stream) => {
+    stream.respond(json);
+    if (++count > 1) stream.end('{}');
+    else stream.write('{', () => stream.session?.ping(() => silence()));
+  });
+  assert.deepEqual(await clock.advanceDuring(client.json({ path: '/' })), {});
+  assert.equal(count, 2);
+});
+
 test('ends a watch whose connection is dead, even if the server is reachable', async (t) => {
   const { client, clock, chunks, silence } = await watch(t);
   let code: string | undefined;

@@ -33,6 +33,7 @@ export interface ApplyOptions {
 
 /** Failures that would affect the remaining objects, too. */
 export const FATAL: readonly ErrorCode[] = [
+  'busy',
   'unreachable',
   'bad-certificate',
   'unauthorized',
@@ -161,7 +162,7 @@ async function findInvalidFields(
     await client.request({ method: 'PATCH', path, query, contentType, body: goJson(manifest), signal });
     return undefined;
   } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
+    if (!(error instanceof ApiError) || error.code === 'busy') throw error;
     return isDecodingFailure(error) ? error : undefined;
   }
 }

@@ -60,16 +60,25 @@ test('if a plugin was waiting for a login, reruns it only when the user asks', p
   assert.equal(await entry.runs(), 2);
 });
 
-test('if a plugin failed without a network, reruns it once the server responds', posix, async () => {
-  const entry = await plugin('echo "Opening the browser" >&2; exit 1');
-  const { clock, credential, network } = credentialFor(entry);
+test('if a plugin failed without a network, reruns it as soon as the server responds', posix, async () => {
+  const entry = await plugin('echo "Could not connect" >&2; exit 1');
+  const { credential, network } = credentialFor(entry);
   network.isUp = false;
-  await assert.rejects(credential.current(undefined), { reason: 'Offline' });
-  await retry({ clock, credential }, 2);
+  for (let i = 0; i < 3; i++) await assert.rejects(credential.current(undefined), { reason: 'Offline' });
   assert.equal(await entry.runs(), 1);
   network.isUp = true;
-  await retry({ clock, credential }, 4);
+  for (let i = 0; i < 3; i++) await assert.rejects(credential.current(undefined));
   assert.equal(await entry.runs(), 2);
+});
+
+test("doesn't open another login page each time the network returns", posix, async () => {
+  const entry = await plugin('echo "Opening https://login.example" >&2; exit 1');
+  const { credential, network } = credentialFor(entry);
+  for (let i = 0; i < 6; i++) {
+    network.isUp = !network.isUp;
+    await assert.rejects(credential.current(undefined), { reason: 'SignInRequired' });
+  }
+  assert.equal(await entry.runs(), 1);
 });
 
 test('if a plugin failed at once without a prompt, reruns it within half a minute', posix, async () => {

@@ -74,6 +74,11 @@ test('reads Retry-After from the header or the Status', () => {
   assert.equal(fromResponse(answer, SERVER).retryAfter, undefined);
 });
 
+test("doesn't take the denial of a webhook for throttling", () => {
+  const text = status(429, '', 'admission webhook "evictions.example" denied the request: migrating');
+  assert.equal(fromResponse({ status: 429, contentType: 'application/json', text }, SERVER).code, 'invalid');
+});
+
 test('gives a remedy for a 429 in plain text', () => {
   const text = 'Too many requests, please try again later.';
   const { message, remedy } = fromResponse({ status: 429, contentType: 'text/plain', text }, SERVER);

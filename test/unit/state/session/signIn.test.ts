@@ -77,7 +77,7 @@ test('reruns a credential plugin that has prompted only after user actions', pos
     });
     assert.match(why.message, /please log in/);
     assert.equal(await exec.runs(), expected);
-    assert.equal(why.reason, 'Offline');
+    assert.equal(why.reason, 'SignInRequired');
   };
   try {
     await client.show('sets', true);

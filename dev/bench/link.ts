@@ -78,8 +78,13 @@ async function measureRound(laptop: Laptop, compare: Compare): Promise<void> {
     async () => ask((ours = await laptop.forward(worker))),
     async () => ask((theirs = await laptop.kubectlForward())),
   );
-  for (const [name, count] of Object.entries({ 'the next connection': 1, 'ten connections at once': 10 })) {
-    await sleep(1_000);
+  const bursts = [
+    { name: 'the next connection', count: 1, pause: 1_000 },
+    { name: 'ten connections at once', count: 10, pause: 1_000 },
+    { name: 'ten at once, after 35 idle seconds', count: 10, pause: 35_000 },
+  ];
+  for (const { name, count, pause } of bursts) {
+    await sleep(pause);
     const askAll = (port: number) => () => Promise.all(Array.from({ length: count }, () => ask(port)));
     await compare(name, peer, askAll(ours), askAll(theirs));
   }

@@ -19,6 +19,7 @@ const harmless = ['isIP', 'isIPv4', 'isIPv6', 'BlockList'];
  */
 const exceptions = {
   'kube/http/dialer.ts': {
+    'node:dns/promises': 'lookup',
     'node:net': '*',
     'node:tls': '*',
     'node:http': '*',
@@ -26,7 +27,7 @@ const exceptions = {
     socks: '*',
   },
   // These three get their sockets from the dialer.
-  'kube/http/agents.ts': { undici: 'Agent' },
+  'kube/http/agents.ts': { undici: 'Agent', 'undici/lib/core/symbols.js': '*' },
   'kube/http/spdySocket.ts': { 'node:http': 'request' },
   'kube/http/webSocket.ts': { ws: 'WebSocket' },
   // It connects only to loopback addresses, to check whether a port is in use.

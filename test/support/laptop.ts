@@ -4,7 +4,7 @@ import { testNamespace, type Cluster } from '../../dev/cluster/cluster.ts';
 import { eventually } from '../../dev/lib/waiting.ts';
 import { logData, logRequests } from '../../src/features/logs/protocol.ts';
 import { streamEnded } from '../../src/state/protocol.ts';
-import { patternServer, Transfer } from '../chaos/transfers.ts';
+import { patternServer, type Transfer } from '../chaos/transfers.ts';
 import { untilReady } from '../cluster/controllers.ts';
 import { useFakePlugin } from './fakePlugin.ts';
 import { loggingPods, openLog } from './logs.ts';

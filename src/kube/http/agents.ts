@@ -1,6 +1,6 @@
 import type { ClientHttp2Session } from 'node:http2';
 import type { Socket } from 'node:net';
-import { Agent, Client, type Dispatcher } from 'undici';
+import { Agent, type Dispatcher } from 'undici';
 import symbols from 'undici/lib/core/symbols.js';
 import { cancelled } from '../../base/errors.ts';
 import type { Dialer, TlsMaterial } from './dialer.ts';
@@ -82,8 +82,9 @@ export class Agents {
   }
 }
 
+/** The last target is undici's `Client` for one connection. */
 function setPipelining(targets: readonly Dispatcher[], pipelining: number): void {
-  for (const target of targets) if (target instanceof Client) target.pipelining = pipelining;
+  Object.assign(targets.at(-1) ?? {}, { pipelining });
 }
 
 /** Returns false with HTTP/1.1, or after the server's GOAWAY. undici has no public way to the session. */

@@ -35,16 +35,20 @@ export function isDecodingFailure(error: ApiError): boolean {
   return patterns.some((pattern) => pattern.test(text));
 }
 
+const FIELD_OF_REASON: Readonly<Record<string, string>> = {
+  UnknownKind: 'kind',
+  UnknownVersion: 'apiVersion',
+  NoName: 'metadata.name',
+};
+
 /**
  * Returns the rejected fields and why each was rejected. Paths have no leading dot.
  * The causes come from the server's Status, or from the error messages of structured-merge-diff and strict
  * decoding.
  */
 export function applyCauses(error: UserError): readonly FieldCause[] {
-  if (error.reason === 'UnknownKind') return [{ field: 'kind', message: error.message }];
-  if (error.reason === 'UnknownVersion') return [{ field: 'apiVersion', message: error.message }];
-  if (error.reason === 'NoName') return [{ field: 'metadata.name', message: error.message }];
-  if (!(error instanceof ApiError)) return [{ field: '', message: error.message }];
+  if (!(error instanceof ApiError))
+    return [{ field: FIELD_OF_REASON[error.reason ?? ''] ?? '', message: error.message }];
   const whole = error.body?.message ?? error.message;
   for (const [pattern, describe] of UNMERGEABLE) {
     const match = pattern.exec(whole);

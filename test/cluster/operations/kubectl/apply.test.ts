@@ -178,7 +178,7 @@ const deployments = [
   'helm --server-side=true --force-conflicts',
 ];
 
-/** Returns three to six steps. At least one is Apply Manifest, and the first one tries to create the object. */
+/** Returns three to six steps. At least one is Apply Manifest, and the first tries to create the object. */
 function pickSteps({ kind }: Manifest, random: Random): readonly string[] {
   const operations = [
     'edit',

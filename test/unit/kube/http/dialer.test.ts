@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { syncBuiltinESMExports } from 'node:module';
 import net, { type AddressInfo, type Socket, type TcpNetConnectOpts } from 'node:net';
 import { afterEach, mock, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import tls from 'node:tls';
 import { Dialer } from '../../../../src/kube/http/dialer.ts';
 import { fakeSocksProxy } from '../../../support/fakeSocksProxy.ts';
@@ -22,17 +23,23 @@ test("connects if the handshake is slow, and the other address family doesn't wo
     { address: '2001:db8::1', family: 6 },
   ];
   mock.method(dns, 'lookup', () => Promise.resolve(addresses));
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const handshakes: (() => void)[] = [];
   mock.method(net, 'connect', (options: TcpNetConnectOpts) => {
-    // The resolver delays the connection, or keeps it from ever opening.
-    const lookup: TcpNetConnectOpts['lookup'] = (_host, _options, done) => {
-      if (options.host === '127.0.0.1') setTimeout(done, 1000, null, options.host, 4);
-    };
+    // A resolver that doesn't answer holds the connection back.
+    const lookup: TcpNetConnectOpts['lookup'] = (_host, _options, done) =>
+      void handshakes.push(() => done(null, options.host ?? '', 4));
     return new net.Socket().connect({ ...options, host: 'slow.invalid', lookup, autoSelectFamily: false });
   });
   syncBuiltinESMExports();
   const dialer = new Dialer(new URL(server.url.replace('127.0.0.1', 'cluster.invalid')), undefined);
   t.after(() => dialer.dispose());
-  assert.equal((await dialer.dial({ insecure: false })).remoteAddress, '127.0.0.1');
+  const dialed = dialer.dial({ insecure: false });
+  await setImmediate();
+  t.mock.timers.tick(1000);
+  assert.equal(handshakes.length, 2);
+  handshakes[0]?.();
+  assert.equal((await dialed).remoteAddress, '127.0.0.1');
 });
 
 for (const [store, read] of [

@@ -20,9 +20,9 @@ interface Versions<T> {
 export function threeWayPatch(versions: Versions<Fields>, schema: PatchSchema | undefined): Fields {
   const { last, wanted, live } = versions;
   const removed = keysNotIn(last, wanted).map((key): Entry => [key, null]);
-  const changed = Object.keys(wanted).flatMap((key) => {
+  const changed = Object.keys(wanted).flatMap((key): readonly Entry[] => {
     // For custom resources, null removes a field only when it is new in the manifest.
-    if (!schema && wanted[key] === null && last[key] === null) return [];
+    if (!schema && wanted[key] === null) return last[key] === null ? [] : [[key, null]];
     return fieldPatch(key, { last: last[key], wanted: wanted[key], live: live[key] }, schema);
   });
   const entries = [...removed, ...changed];

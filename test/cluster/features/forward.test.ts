@@ -125,7 +125,11 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       };
       // The first request allocates resources that the client keeps, so send one before taking the baseline.
       await client.json({ path: '/version' });
-      await eventually('idle connections to close', () => connectionsTo(cluster.server) === 0, 20_000);
+      await eventually(
+        'only the shared connection is left',
+        () => connectionsTo(cluster.server) === 1,
+        20_000,
+      );
       const atStart = resources();
       const { forward, member } = forwardTo(0, 'mongo', connector);
       await forward.start();
@@ -183,8 +187,8 @@ describe('port forwards through a real API server', { concurrency: false }, () =
       for (const socket of served) socket.destroy();
       await eventually('the clients to be disconnected', () => acceptedOn(port) === 0, 20_000);
       await eventually(
-        'the connections to the server to close',
-        () => connectionsTo(cluster.server) === 0,
+        'all but the shared connection to close',
+        () => connectionsTo(cluster.server) === 1,
         20_000,
       );
       assert.equal(listenersOn(port), 0);
@@ -214,7 +218,8 @@ describe('port forwards through a real API server', { concurrency: false }, () =
         caller.socket.resetAndDestroy(); // the simulated kubelet ignores a FIN, but containerd doesn't
       }
       assert.equal(accepted, 50);
-      assert.ok(tunnels <= 10, `${tunnels} tunnels for 50 connections`);
+      // If the first tunnel opens slowly, nine more are opened in advance.
+      assert.ok(tunnels <= 20, `${tunnels} tunnels for 50 connections`);
       assert.equal(forward.lastError, undefined);
     } finally {
       server.off('connection', count);

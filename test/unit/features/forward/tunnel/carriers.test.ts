@@ -185,6 +185,18 @@ test('if a tunnel accepts no more streams, closes it when its connection ends', 
   await until('closed', () => connectionsTo(kubelet.server) === 0);
 });
 
+test('on a slow link, opens ten tunnels after the first connection', async (t) => {
+  const { openTunnel } = kubelet;
+  t.mock.method(kubelet, 'openTunnel').mock.mockImplementationOnce((...args) => {
+    clock.advance(500);
+    return openTunnel(...args);
+  });
+  await connect();
+  await until('nine are idle', () => clock.pending === 9);
+  await Promise.all(Array.from({ length: 9 }, () => connect()));
+  assert.equal(kubelet.sessions.length, 10);
+});
+
 test('keeps ten idle tunnels for 30 s, and one after that', async () => {
   const all = await Promise.all(Array.from({ length: 12 }, () => connect()));
   assert.equal(connectionsTo(kubelet.server), 12);

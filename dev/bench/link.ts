@@ -80,7 +80,7 @@ async function measureRound(laptop: Laptop, compare: Compare): Promise<void> {
   );
   const bursts = [
     { name: 'the next connection', count: 1, pause: 1_000 },
-    { name: 'ten connections at once', count: 10, pause: 1_000 },
+    { name: 'ten connections at once', count: 10, pause: 0 },
     { name: 'ten at once, after 35 idle seconds', count: 10, pause: 35_000 },
   ];
   for (const { name, count, pause } of bursts) {

@@ -3,7 +3,7 @@ import type { SleepyWorker } from './sleepyWorker.ts';
 import { limit, within } from './within.ts';
 
 /** The maximum number of idle tunnels per port forward. They stay open for half a minute. */
-const spareTunnels = 10;
+const spareTunnels = 12;
 /**
  * The number of extra timers and connections allowed for reading events. The worker reads events only while a
  * pod isn't ready.

@@ -8,7 +8,8 @@ import { Tunnel } from './tunnel.worker.ts';
 
 /** The time (ms) until an idle tunnel is closed. The last one stays, because it needs no new credentials. */
 const IDLE_TIMEOUT_MS = 30_000;
-const MAX_IDLE = 10;
+/** Enough for a driver's two monitoring connections, and a pool of ten. */
+const MAX_IDLE = 12;
 /** If opening a tunnel takes longer (ms), clients notice it. */
 const SLOW_OPEN_MS = 200;
 const PING_TIMEOUT_MS = 2_000; // ms for the kubelet to respond through an idle tunnel, whose connection may be dead

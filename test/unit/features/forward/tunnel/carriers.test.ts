@@ -185,28 +185,28 @@ test('if a tunnel accepts no more streams, closes it when its connection ends', 
   await until('closed', () => connectionsTo(kubelet.server) === 0);
 });
 
-test('on a slow link, opens ten tunnels after the first connection', async (t) => {
+test('on a slow link, opens twelve tunnels after the first connection', async (t) => {
   const { openTunnel } = kubelet;
   t.mock.method(kubelet, 'openTunnel').mock.mockImplementationOnce((...args) => {
     clock.advance(500);
     return openTunnel(...args);
   });
   await connect();
-  await until('nine are idle', () => clock.pending === 9);
-  await Promise.all(Array.from({ length: 9 }, () => connect()));
-  assert.equal(kubelet.sessions.length, 10);
+  await until('eleven are idle', () => clock.pending === 11);
+  await Promise.all(Array.from({ length: 11 }, () => connect()));
+  assert.equal(kubelet.sessions.length, 12);
 });
 
-test('keeps ten idle tunnels for 30 s, and one after that', async () => {
-  const all = await Promise.all(Array.from({ length: 12 }, () => connect()));
-  assert.equal(connectionsTo(kubelet.server), 12);
+test('keeps twelve idle tunnels for 30 s, and one after that', async () => {
+  const all = await Promise.all(Array.from({ length: 14 }, () => connect()));
+  assert.equal(connectionsTo(kubelet.server), 14);
   for (const { carrier } of all) carrier.close();
-  await until('two are closed', () => connectionsTo(kubelet.server) === 10);
-  await until('ten are idle', () => clock.pending === 10);
+  await until('two are closed', () => connectionsTo(kubelet.server) === 12);
+  await until('twelve are idle', () => clock.pending === 12);
   clock.advance(30_000);
-  await until('nine more are closed', () => connectionsTo(kubelet.server) === 1);
+  await until('eleven more are closed', () => connectionsTo(kubelet.server) === 1);
   await connect();
-  assert.equal(kubelet.sessions.length, 12);
+  assert.equal(kubelet.sessions.length, 14);
 });
 
 test('reuses a tunnel only after the kubelet has finished the previous connection', async () => {

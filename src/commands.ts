@@ -233,7 +233,7 @@ export const commands = {
     menus: [bannerMenu('askInChat')],
   },
   searchForError: {
-    title: () => l10n.t('Search for This Error'),
+    title: () => l10n.t('Search for Error'),
     load: async () => (await import('./features/page/getHelp.ui.ts')).searchForError,
     menus: [bannerMenu('searchForError')],
   },

@@ -58,7 +58,7 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   const { detail } = await act(window.dialog('Apply'));
   assert.match(detail, /Used by StatefulSet cache, StatefulSet queue/);
   await act(window.toast(/Restart cache/, 'Restart…'));
-  await act(window.dialog('Replace Pod'));
+  await act(window.dialog('Restart'));
   await untilReady(cluster, namespace, 'cache');
   assert.equal(await restarts(), 0);
   assert.ok(actions <= 8);

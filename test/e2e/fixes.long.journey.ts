@@ -61,7 +61,7 @@ async function walk({ window, cluster, t }: Journey): Promise<void> {
     await window.page.keyboard.press('Control+S');
     await window.page.locator('.monaco-dialog-box').waitFor();
     await window.milestone(`${name}-plan`);
-    await window.dialog(isRunning ? 'Apply' : 'Replace Pod');
+    await window.dialog('Apply');
     if (isRunning) {
       await window.until(name, /rollout blocked/i);
       await window.menu(name, 'Unblock Rollout');

@@ -25,7 +25,7 @@ journey(
     await page.getByText('no known remedy').waitFor();
     await window.milestone('no-remedy');
 
-    await page.getByRole('button', { name: 'Search for This Error' }).click();
+    await page.getByRole('button', { name: 'Search for Error' }).click();
     const query = window.page.locator('.quick-input-box input');
     await untilPasses(async () =>
       assert.equal(await query.inputValue(), 'Kubernetes ledger of is out of balance on password'),
@@ -53,7 +53,7 @@ journey(
     await page.getByRole('button', { name: 'More Actions: Get help' }).click();
     await window.menuItem('Ask in Chat').waitFor();
     await window.milestone('menu');
-    await window.clickMenuItem('Search for This Error');
+    await window.clickMenuItem('Search for Error');
     await untilPasses(async () => assert.match(await query.inputValue(), /OOMKilled/));
     await window.page.keyboard.press('Escape');
   },

@@ -45,7 +45,7 @@ journey(
     await heading('db');
     await page.getByText('1/2 ready').waitFor();
     assert.ok(await window.view('Sets').evaluate('document.activeElement.matches(".pane .monaco-list")'));
-    await page.getByRole('button', { name: 'Search for This Error' }).waitFor();
+    await page.getByRole('button', { name: 'Search for Error' }).waitFor();
 
     // A pod is selected on the page of its set. Its name, log and events stay text.
     await window.expand('db');
@@ -75,7 +75,7 @@ journey(
         'Copy as Markdown',
         'More Actions: db',
         'Last log lines of main before it exited',
-        'Search for This Error',
+        'Search for Error',
         'db-0',
         'worker-1',
         'Show Pod Logs: db-0',

@@ -57,7 +57,7 @@ async function walk({ window, cluster }: Journey): Promise<void> {
 
   // 3. Save, and 4. confirm.
   await window.page.keyboard.press('Control+S');
-  await window.dialog('Replace Pod');
+  await window.dialog('Apply');
   await untilReady(cluster, namespace, 'mongodb');
 }
 

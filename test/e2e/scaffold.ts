@@ -22,6 +22,7 @@ export async function finishScaffold(window: JourneyWindow): Promise<string> {
     }));
     assert.match(inSight, /^kind: (?:Stateful|Daemon)Set$/m);
     assert.doesNotMatch(inSight, /^ *password: "\w/m);
+    if (/^kind: Secret$/m.test(await window.editorText())) assert.match(inSight, /Don't commit it/);
     assert.equal(isSelected, false);
     assert.match((await window.lenses()).join(), /Apply Manifest/);
   });

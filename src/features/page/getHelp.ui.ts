@@ -25,10 +25,10 @@ export async function askInChat({ worker }: { worker: WorkerClient }, clicked?: 
   await vscode.commands.executeCommand(OPEN_CHAT, options);
 }
 
-/** *Search for This Error* lets the user edit a query, and then opens the browser. */
+/** *Search for Error* lets the user edit a query, and then opens the browser. */
 export async function searchForError({ worker }: { worker: WorkerClient }, clicked?: unknown): Promise<void> {
   const query = await askText({
-    title: vscode.l10n.t('Search for This Error'),
+    title: vscode.l10n.t('Search for Error'),
     prompt: vscode.l10n.t('This text is sent to DuckDuckGo. Remove anything private.'),
     value: await worker.request(pageRequests.searchQuery, locate(clicked)),
     validate: (text) => (text.trim() === '' ? vscode.l10n.t('Enter a query.') : undefined),

@@ -56,7 +56,7 @@ function renderObjects(
     return text;
   };
   const destination = { name: answer('name'), namespace: answer('namespace'), domain: answer('domain') };
-  const objects = system.render({ destination, random, answer });
+  const objects = withSecretWarning(system.render({ destination, random, answer }), system);
   const { namespace } = destination;
   const exists =
     isBuiltIn(namespace) ||
@@ -71,6 +71,19 @@ function renderObjects(
     ${first}
   `;
   return [withAdvice, ...others];
+}
+
+/** The file opens at the workload, where the comment of the Secret is out of sight. */
+function withSecretWarning(objects: Objects, system: ScaffoldDefinition): Objects {
+  const indexOf = (kind: string): number =>
+    objects.findIndex((object) => object && object.lines.includes(`kind: ${kind}`));
+  if (indexOf('Secret') === -1) return objects;
+  const at = indexOf(system.kind);
+  const workload = yaml`
+    # This file has a Secret with plain-text credentials. Don't commit it unencrypted.
+    ${objects[at]}
+  `;
+  return objects.with(at, workload);
 }
 
 function answerTo(question: ScaffoldQuestion, answers: Answers): string {

@@ -63,8 +63,8 @@ function question({ set, ordinal }: Member, claims: readonly Named[]): Question 
     operation: { type: 'replaceVolume', set, ordinal, claims },
     message: (place) =>
       claims.length === 1
-        ? vscode.l10n.t('Replace volume {0} of pod {1} in {2}?', names, pod, place)
-        : vscode.l10n.t('Replace volumes {0} of pod {1} in {2}?', names, pod, place),
+        ? vscode.l10n.t('Replace volume claim {0} of pod {1} in {2}?', names, pod, place)
+        : vscode.l10n.t('Replace volume claims {0} of pod {1} in {2}?', names, pod, place),
     action: (plan) => (hasRisk(plan, 'forced') ? vscode.l10n.t('Force Replace') : vscode.l10n.t('Replace')),
     known: () => ({ deleted: claims.map(({ name }) => ({ kind: 'PersistentVolumeClaim', name })) }),
     name: pod,

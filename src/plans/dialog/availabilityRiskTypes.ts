@@ -57,7 +57,11 @@ export const availabilityRiskTypes = {
     brief: (quorum) =>
       quorum.peers.length > 0
         ? sharedQuorumText(quorum)
-        : l10n.t('With {0} of {1} pods ready, it has no majority.', quorum.ready, quorum.members),
+        : l10n.t(
+            '{0} of {1} pods will be ready, which is less than a majority.',
+            quorum.ready,
+            quorum.members,
+          ),
   }),
   'half-ready': defineRisk<Quorum>({
     meaning: 'Half of the members stay ready, and another workload, such as an arbiter, may break the tie',
@@ -128,7 +132,7 @@ export const availabilityRiskTypes = {
     message: ({ objects, changes }) =>
       l10n.t('{0} will be updated to another revision: {1}.', objectsText(objects), changeText(changes)),
     brief: ({ objects, changes }) =>
-      l10n.t('An unfinished update is applied to {0}: {1}.', objectsText(objects), shortChangeText(changes)),
+      l10n.t('The unfinished rollout will update {0}: {1}.', objectsText(objects), shortChangeText(changes)),
   }),
   obstacle: defineRisk<BlockedPods>({
     meaning: "A pod won't come back, or a [new pod](plans.md#new-pods) won't start",
@@ -304,22 +308,27 @@ function obstacleRemedy({ reason }: BlockedPods): string | undefined {
   return reason.type === 'waitsForOrdinal' || hasNoRemedy ? undefined : remedy;
 }
 
-function obstacleText({ daemonSet, positions, reason, peer, lacksNode, isLost }: BlockedPods): string {
+function obstacleText(pods: BlockedPods): string {
+  const { daemonSet, positions, reason } = pods;
   const names = namesText(positions, 3);
   const subject = daemonSet === undefined ? names : l10n.t('{0} on {1}', daemonSet, names);
   if (reason.type === 'waitsForOrdinal') return waitingText(subject, reason.pod);
+  const outcome = outcomeText(subject, pods);
   const cause = sentence(lookUpCause(reason).summary);
+  // Two colons in one sentence are hard to read.
+  return cause.includes(': ') ? sentences(sentence(outcome), cause) : l10n.t('{0}: {1}', outcome, cause);
+}
+
+function outcomeText(subject: string, { peer, lacksNode, isLost }: BlockedPods): string {
   if (peer !== undefined) {
     return isLost
-      ? l10n.t("{0} probably won't come back: {1}", subject, cause)
-      : l10n.t("{0} probably won't start: {1}", subject, cause);
+      ? l10n.t("{0} probably won't come back", subject)
+      : l10n.t("{0} probably won't start", subject);
   }
   if (lacksNode) {
     return isLost
-      ? l10n.t("{0} won't come back on the current nodes: {1}", subject, cause)
-      : l10n.t("{0} won't start on the current nodes: {1}", subject, cause);
+      ? l10n.t("{0} won't come back on the current nodes", subject)
+      : l10n.t("{0} won't start on the current nodes", subject);
   }
-  return isLost
-    ? l10n.t("{0} won't come back: {1}", subject, cause)
-    : l10n.t("{0} won't start: {1}", subject, cause);
+  return isLost ? l10n.t("{0} won't come back", subject) : l10n.t("{0} won't start", subject);
 }

@@ -100,7 +100,7 @@ export const dataRiskTypes = {
   'node-ready': defineRisk<{ node: string }>({
     meaning: 'The node of a force-deleted pod is ready',
     level: 'data',
-    message: ({ node }) => l10n.t('Node {0} is ready, so its pods can be deleted normally.', node),
+    message: ({ node }) => l10n.t("You probably don't need to force this: node {0} is ready.", node),
   }),
   'node-not-ready': defineRisk<{ node: string }>({
     meaning: "The node of a force-deleted pod isn't ready",

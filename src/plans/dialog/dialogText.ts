@@ -151,9 +151,13 @@ function restOfKnownRisk(risk: DescribedRisk, { extras }: Plan, { deleted = [] }
     : l10n.t("Their volumes aren't retained.");
 }
 
-/** Says how many pods stay ready while others are re-created, unless a risk does. */
+/** Says which pods keep running while their set or their peers are re-created, unless a risk does. */
 function readinessLines(plan: Plan): readonly string[] {
-  const recreates = plan.effects.some(({ kind, action }) => kind === 'Pod' && action === 'recreate');
+  const podActions = plan.effects.filter(({ kind }) => kind === 'Pod').map(({ action }) => action);
+  const recreates = podActions.includes('recreate');
+  const recreatesSet = plan.extras.some(({ type }) => type === 'recreateSets');
+  const sparesPods = !recreates && !podActions.includes('delete') && !hasRisk(plan, 'unchecked');
+  if (recreatesSet && sparesPods) return [l10n.t('No pod is restarted.')];
   return recreates && !hasRisk(plan, 'no-ready-pod', 'majority', 'half-ready') ? availabilityLines(plan) : [];
 }
 

@@ -144,6 +144,11 @@ function shownEffects(plan: Plan): readonly DescribedEffect[] {
   const queued = new Set(
     risks.flatMap((risk) => (risk.code === 'ordered-return' ? risk.objects.map(({ uid }) => uid) : [])),
   );
+  const newClaims = risks
+    .flatMap((risk) => (risk.code === 'empty-volume' ? risk.claims : []))
+    .map(({ claim }) => ({ kind: CLAIM, name: claim }));
+  const isInRisk = (effect: DescribedEffect): boolean =>
+    queued.has(effect.uid) || (effect.action === 'create' && isAmong(newClaims, effect));
   const isInExtra = (effect: DescribedEffect): boolean =>
     written.has(nameKey(effect)) &&
     extras.some(({ type, names }) => EXTRA_KINDS[type] === effect.kind && names.includes(effect.name));
@@ -152,7 +157,7 @@ function shownEffects(plan: Plan): readonly DescribedEffect[] {
   return effects
     .filter((effect) => !isDerived(effect) && effect.cause !== 'reclaim' && !isLostClaim(effect))
     .filter(({ uid, namespace = '' }) => named.has(uid) || !emptied.has(namespace))
-    .filter((effect) => isCertain(effect) && !queued.has(effect.uid) && !isInExtra(effect));
+    .filter((effect) => isCertain(effect) && !isInRisk(effect) && !isInExtra(effect));
 }
 
 interface ListOptions extends Limits {

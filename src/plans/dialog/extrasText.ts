@@ -13,14 +13,8 @@ const MAX_NAMES = 3;
 const sentences = {
   recreateSets: (names: string, isOne: boolean) =>
     isOne
-      ? l10n.t(
-          "StatefulSet {0} can't change in place, so it is re-created. Its pods aren't deleted with it.",
-          names,
-        )
-      : l10n.t(
-          "StatefulSets {0} can't change in place, so they are re-created. Their pods aren't deleted with them.",
-          names,
-        ),
+      ? l10n.t("StatefulSet {0} is re-created, because Kubernetes can't make this change in place.", names)
+      : l10n.t("StatefulSets {0} are re-created, because Kubernetes can't make this change in place.", names),
   replacePods: (names: string, isOne: boolean) =>
     isOne
       ? l10n.t("Pod {0} isn't ready and blocks the rollout, so Kube Sets deletes it.", names)
@@ -29,12 +23,12 @@ const sentences = {
     l10n.t('The update strategy is OnDelete, so Kube Sets deletes {0} itself.', names),
   deleteClaims: (names: string, isOne: boolean) =>
     isOne
-      ? l10n.t('The unbound claim {0} is replaced. It has no data.', names)
-      : l10n.t('The unbound claims {0} are replaced. They have no data.', names),
+      ? l10n.t('The empty, unbound claim {0} is replaced.', names)
+      : l10n.t('The empty, unbound claims {0} are replaced.', names),
   retainVolumes: (_: string, isOne: boolean) =>
     isOne
-      ? l10n.t("First, the PersistentVolume is set to Retain, so that it isn't deleted.")
-      : l10n.t("First, the PersistentVolumes are set to Retain, so that they aren't deleted."),
+      ? l10n.t('The current PersistentVolume is kept: its reclaim policy is set to Retain first.')
+      : l10n.t('The current PersistentVolumes are kept: their reclaim policy is set to Retain first.'),
   detachClaims: (names: string) => l10n.t('The claims are detached from {0} first.', names),
   restorePolicy: () => l10n.t('Its retention policy is restored.'),
 };
@@ -52,13 +46,10 @@ export function extraLines(extras: readonly Extra[]): readonly string[] {
   ].filter(Boolean);
 }
 
-/** Returns the label of the gravest extra, or `action` if all extras only protect data. */
+/** Returns the label of the gravest extra, or else `action`. Every rollout replaces pods, so that isn't one. */
 export function gravestAction(extras: readonly Extra[], action: string): string {
   const countOf = (wanted: Extra['type']) => extras.find(({ type }) => type === wanted)?.names.length ?? 0;
   if (countOf('recreateSets') > 0) return l10n.t('{0} and Re-create', action);
-  if (countOf('deleteClaims') > 0)
-    return countOf('deleteClaims') === 1 ? l10n.t('Replace Claim') : l10n.t('Replace Claims');
-  const pods = countOf('replacePods') + countOf('restartPods');
-  if (pods === 0) return action;
-  return pods === 1 ? l10n.t('Replace Pod') : l10n.t('Replace Pods');
+  if (countOf('deleteClaims') === 0) return action;
+  return countOf('deleteClaims') === 1 ? l10n.t('Replace Claim') : l10n.t('Replace Claims');
 }

@@ -67,6 +67,12 @@ export const otherRiskTypes = {
     message: ({ objects }) =>
       l10n.t('Used by {0}.', namesText(objects.map(({ kind, name }) => `${kind} ${name}`))),
   }),
+  'credentials-deleted': defineRisk<Objects>({
+    meaning: 'A workload is deleted with a Secret that it uses, but its claims stay',
+    level: 'other',
+    message: ({ objects }) =>
+      l10n.t('Keep a copy of Secret {0}: you may need it to access the data again.', objectsText(objects)),
+  }),
   'stale-environment': defineRisk<Objects & { kind: string; name: string }>({
     meaning: 'Pods keep the old values of a ConfigMap or Secret until they restart',
     level: 'other',

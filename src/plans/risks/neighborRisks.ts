@@ -1,15 +1,16 @@
 import type { V1CronJob, V1PodSpec, V1Service } from '@kubernetes/client-node';
 import { isSameJson } from '../../base/json.ts';
 import type { Json } from '../../kube/api/types.ts';
+import { workloadUsesClaim } from '../../state/needs/claims.ts';
 import { findPodReferences } from '../../state/needs/references.ts';
 import type { Effect } from '../model/consequences.ts';
-import { groupOf, hasType, isPod, isSet, types } from '../model/item.ts';
+import { groupOf, hasType, isClaim, isPod, isSet, types } from '../model/item.ts';
 import type { AnySet, SimulatedObject, PodItem, Type } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import type { Prediction, SimulatedChange } from './prediction.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
-import { selects } from '../model/sets.ts';
+import { isTemplateClaim, selects } from '../model/sets.ts';
 
 // What a change breaks in objects that it doesn't touch.
 
@@ -47,14 +48,20 @@ function podSpecOf({ kind, raw }: SimulatedObject): Json<V1PodSpec> {
   return spec?.template?.spec ?? {};
 }
 
-function refersTo(workload: SimulatedObject, { kind, namespace, name }: SimulatedObject): boolean {
+/** Returns whether the containers of a workload read a ConfigMap or Secret. */
+function reads(workload: SimulatedObject, { kind, namespace, name }: SimulatedObject): boolean {
+  const references = findPodReferences(podSpecOf(workload));
+  return workload.namespace === namespace && references.some((one) => one.kind === kind && one.name === name);
+}
+
+function refersTo(workload: SimulatedObject, object: SimulatedObject): boolean {
+  const { kind, namespace, name } = object;
   if (workload.namespace !== namespace) return false;
   if (kind === 'Service') return (workload.raw as AnySet).spec?.serviceName === name;
   const spec = podSpecOf(workload);
   if (kind === 'ServiceAccount') return spec.serviceAccountName === name;
-  const others = kind === 'Secret' ? (spec.imagePullSecrets ?? []) : [];
-  const references = findPodReferences(spec).filter((reference) => reference.kind === kind);
-  return [...references, ...others].some((reference) => reference.name === name);
+  const pullSecrets = kind === 'Secret' ? (spec.imagePullSecrets ?? []) : [];
+  return reads(workload, object) || pullSecrets.some((reference) => reference.name === name);
 }
 
 /** Finds the deleted or edited objects that a remaining workload refers to. */
@@ -76,6 +83,21 @@ export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
       const missing = missingKeys(object, users).filter((key) => !known.includes(key));
       yield { code: 'config-in-use', objects: users, missing };
     }
+  }
+}
+
+/** Finds the deleted Secrets of deleted sets whose claims stay. A database keeps its password with its data. */
+export function* deletedCredentials(prediction: Prediction): Iterable<Risk> {
+  const { model } = prediction;
+  const secrets = deletedReferences(prediction).filter(({ kind }) => kind === 'Secret');
+  if (secrets.length === 0) return;
+  const claims = [...model.items.values()].filter(isClaim).filter(({ isTerminating }) => !isTerminating);
+  for (const set of model.deleted().filter(isSet)) {
+    const isUsed = ({ namespace, name }: SimulatedObject): boolean =>
+      namespace === set.namespace &&
+      (isTemplateClaim(name, set) || workloadUsesClaim(set.name, set.raw.spec ?? {}, name));
+    const objects = secrets.filter((secret) => reads(set, secret));
+    if (objects.length > 0 && claims.some(isUsed)) yield { code: 'credentials-deleted', objects };
   }
 }
 

@@ -16,7 +16,7 @@ import type { SimulatedObject, PodItem, SetItem } from '../model/item.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { shiftedOrdinals, unmountedVolumes, reconfiguredDirectories } from './unmountRisks.ts';
-import { lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
+import { deletedCredentials, lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import { networkRisks } from './networkRisks.ts';
 import type { Prediction } from './prediction.ts';
 import { managerRisks, managedPods } from './managerRisks.ts';
@@ -62,6 +62,7 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   takenNames,
   hostPorts,
   objectsInUse,
+  deletedCredentials,
   lostEndpoints,
   preemptions,
   lostResizes,

@@ -105,7 +105,7 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
     ]);
     const [{ text, buttons }] = await answering([], () => restart(commandDeps(worker), set, [set]));
     assert.match(text, /^Restart .*\n.*Kube Sets deletes db-0, db-1 itself[^]*use Delete Pod/);
-    assert.deepEqual(buttons, ['Show Plan', 'Replace Pods']);
+    assert.deepEqual(buttons, ['Show Plan', 'Restart']);
   });
 
   test('with OnDelete, Restart replaces a failing pod only after the previous one is ready', async (t) => {

@@ -213,7 +213,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
       },
       60_000,
     );
-    await run(rollBack, 'Revision 2', 'Replace Pod');
+    await run(rollBack, 'Revision 2', 'Roll Back');
     await successor(broken.metadata.uid);
     await writer.progress();
   });

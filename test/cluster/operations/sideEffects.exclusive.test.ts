@@ -120,6 +120,23 @@ suite('side effects', { concurrency: 4 }, () => {
     assert.equal(successor?.spec?.containers?.[0]?.resources?.limits?.['memory'], '1Gi');
   });
 
+  test('Delete names the Secret that the kept data may need, even without pods', async () => {
+    await using here = await Scenario.start(cluster, 'password');
+    const secrets = ['login', 'registry'].map((name) => here.object('v1', 'Secret', name));
+    await cluster.apply(...secrets);
+    await here.create('db', {
+      container: { envFrom: [{ secretRef: { name: 'login' } }] },
+      pod: { imagePullSecrets: [{ name: 'registry' }] },
+    });
+    await here.change('db', { replicas: 0 });
+    await eventually('the pod is gone', async () => (await here.pods('db')).length === 0);
+    const objects = [...secrets, here.manifest('db')];
+    const keeping = await planOf(worker, deleting(here.namespace, objects, 'data'));
+    assert.match(riskOf(keeping, 'credentials-deleted').message, /^Keep a copy of Secret login: /);
+    const losing = await planOf(worker, deleting(here.namespace, objects));
+    assert.ok(!codesOf(losing).includes('credentials-deleted'));
+  });
+
   test('Delete names the set that still needs a ServiceAccount', async () => {
     await using here = await Scenario.start(cluster, 'account');
     const account = here.object('v1', 'ServiceAccount', 'shared');

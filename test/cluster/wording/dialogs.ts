@@ -93,7 +93,10 @@ export async function commonDialogs(here: support.Scenario): Promise<ReadonlyMap
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'mongodb' } },
     mongo.object('v1', 'Secret', 'mongodb-root', { stringData: { password: 'a' } }),
     service('mongodb', 'mongodb'),
-    mongo.manifest('mongodb', { replicas: 3 }),
+    mongo.manifest('mongodb', {
+      replicas: 3,
+      container: { envFrom: [{ secretRef: { name: 'mongodb-root' } }] },
+    }),
   ];
   await show('Apply a scaffold', applyManifest, file(...tutorial));
   await cluster.apply(...tutorial);

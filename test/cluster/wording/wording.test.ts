@@ -88,8 +88,6 @@ test('the common dialogs and banners are short, and read as in the snapshot', as
     // Logs are quoted whole.
     for (const line of lines.filter((one) => !one.includes('>> ')))
       assert.ok(line.length <= MAX_LINE_LENGTH[dialogs.has(situation) ? 'dialog' : 'banner'], line);
-    // This is the title of a command, which other texts refer to.
-    for (const button of buttons.filter((one) => one !== 'Search for This Error'))
-      assert.ok(button.split(' ').length <= MAX_BUTTON_WORDS, button);
+    for (const button of buttons) assert.ok(button.split(' ').length <= MAX_BUTTON_WORDS, button);
   }
 });

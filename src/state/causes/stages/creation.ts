@@ -28,7 +28,7 @@ export const creation = {
           .replace(/(?<![^,/])[^,/]*\//g, '')
           .replaceAll(',', ', '),
       ),
-    remedy: () => l10n.t("Raise the namespace's ResourceQuota, or request less."),
+    remedy: () => l10n.t("Raise the namespace's ResourceQuota, or use less of it."),
     responsibleObject: ({ quota }) => editCommand('ResourceQuota', quota),
   }),
   'quota-incomplete': defineCause<{ field: string; quota: string }>({

@@ -43,6 +43,6 @@ export async function continueRollout(deps: ConfirmDeps, arg?: unknown): Promise
     operation: { type: 'continue', set, pods },
     message: (place) => vscode.l10n.t('Continue the rollout of StatefulSet {0} in {1}?', set.name, place),
     action: vscode.l10n.t('Continue'),
-    known: () => ({ paths: PARTITION }),
+    known: () => ({ paths: PARTITION, continuesRollout: true }),
   });
 }

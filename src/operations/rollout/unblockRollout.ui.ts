@@ -58,5 +58,6 @@ export async function unblockRollout(deps: ConfirmDeps, arg?: unknown): Promise<
         place,
       ),
     action: vscode.l10n.t('Delete'),
+    known: () => ({ continuesRollout: true }),
   });
 }

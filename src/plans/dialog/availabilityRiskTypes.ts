@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { sentence } from '../../base/text.ts';
 import { lookUpCause } from '../../state/causes/cause.ts';
+import { resourceNames } from '../../state/causes/stages/creation.ts';
 import type { MemberCommands } from '../../systems/definition.ts';
 import { listMismatchText } from '../../systems/members.ts';
 import {
@@ -132,7 +133,11 @@ export const availabilityRiskTypes = {
     message: ({ objects, changes }) =>
       l10n.t('{0} will be updated to another revision: {1}.', objectsText(objects), changeText(changes)),
     brief: ({ objects, changes }) =>
-      l10n.t('The unfinished rollout will update {0}: {1}.', objectsText(objects), shortChangeText(changes)),
+      l10n.t(
+        'An earlier rollout is unfinished, so this also updates {0} ({1}).',
+        objectsText(objects),
+        shortChangeText(changes),
+      ),
   }),
   obstacle: defineRisk<BlockedPods>({
     meaning: "A pod won't come back, or a [new pod](plans.md#new-pods) won't start",
@@ -308,27 +313,29 @@ function obstacleRemedy({ reason }: BlockedPods): string | undefined {
   return reason.type === 'waitsForOrdinal' || hasNoRemedy ? undefined : remedy;
 }
 
-function obstacleText(pods: BlockedPods): string {
-  const { daemonSet, positions, reason } = pods;
+function obstacleText({ daemonSet, positions, reason, peer, lacksNode, isLost }: BlockedPods): string {
   const names = namesText(positions, 3);
   const subject = daemonSet === undefined ? names : l10n.t('{0} on {1}', daemonSet, names);
   if (reason.type === 'waitsForOrdinal') return waitingText(subject, reason.pod);
-  const outcome = outcomeText(subject, pods);
-  const cause = sentence(lookUpCause(reason).summary);
-  // Two colons in one sentence are hard to read.
-  return cause.includes(': ') ? sentences(sentence(outcome), cause) : l10n.t('{0}: {1}', outcome, cause);
-}
-
-function outcomeText(subject: string, { peer, lacksNode, isLost }: BlockedPods): string {
+  const { code, values, summary } = lookUpCause(reason);
+  if (code === 'quota-exceeded' && isLost && peer === undefined)
+    return l10n.t(
+      "{0} won't come back while the quota for {1} is full.",
+      subject,
+      resourceNames(values['amounts'] ?? ''),
+    );
+  const cause = sentence(summary);
   if (peer !== undefined) {
     return isLost
-      ? l10n.t("{0} probably won't come back", subject)
-      : l10n.t("{0} probably won't start", subject);
+      ? l10n.t("{0} probably won't come back: {1}", subject, cause)
+      : l10n.t("{0} probably won't start: {1}", subject, cause);
   }
   if (lacksNode) {
     return isLost
-      ? l10n.t("{0} won't come back on the current nodes", subject)
-      : l10n.t("{0} won't start on the current nodes", subject);
+      ? l10n.t("{0} won't come back on the current nodes: {1}", subject, cause)
+      : l10n.t("{0} won't start on the current nodes: {1}", subject, cause);
   }
-  return isLost ? l10n.t("{0} won't come back", subject) : l10n.t("{0} won't start", subject);
+  return isLost
+    ? l10n.t("{0} won't come back: {1}", subject, cause)
+    : l10n.t("{0} won't start: {1}", subject, cause);
 }

@@ -4,6 +4,7 @@ import { visible } from '../../base/visible.ts';
 import { clauseSentences, effectClauses, isAmong, type Known } from './effectsText.ts';
 import { extraLines } from './extrasText.ts';
 import { availabilityLines, hasRisk } from './planText.ts';
+import { objectsText, shortChangeText } from '../model/changeText.ts';
 import type { Plan } from '../plan.ts';
 import { sentences } from './riskType.ts';
 import type { DescribedRisk } from './riskTypes.ts';
@@ -83,11 +84,10 @@ interface TextOptions {
  * it is only fills free lines. If anything else is left out or shortened, the last line says so.
  */
 export function dialogText(plan: Plan, { preface, note, known }: TextOptions = {}): readonly string[] {
-  const texts = (risks: readonly DescribedRisk[]) => risks.map((risk) => riskText(risk, plan, known));
   const [first, ...extras] = extraLines(plan.extras);
-  const warnings = [sentences(preface, first), ...extras, ...texts(seriousRisks(plan))].filter(Boolean);
+  const warnings = [sentences(preface, first), ...extras, ...seriousLines(plan, known)].filter(Boolean);
   const others = plan.risks.filter((risk) => risk.level === 'other' && !isDangerous(risk));
-  const remarks = [...texts(others), note ?? ''].filter(Boolean);
+  const remarks = [...others.map((risk) => riskText(risk, plan, known)), note ?? ''].filter(Boolean);
 
   const limits = { maxNames: MAX_NAMES, maxLength: SHORT_LINE_LENGTH - LIST_MARGIN, hasShortFields: true };
   const { effects, kept } = effectClauses(plan, known, limits);
@@ -103,12 +103,33 @@ export function dialogText(plan: Plan, { preface, note, known }: TextOptions = {
     ...readinessLines(plan),
   ];
 
-  const lines = [...shownSerious, ...allEffects.slice(0, room), ...shownRemarks];
+  // The button already says that a set is re-created, and the change is the reason.
+  const startsWithChange = recreatesSet(plan) && !preface && seriousRisks(plan).length === 0;
+  const position = startsWithChange ? Math.min(1, needed.length) : 0;
+  const lines = [...allEffects.slice(0, room).toSpliced(position, 0, ...shownSerious), ...shownRemarks];
   const shown = lines.map((line) => shortened(line, MAX_LINE_LENGTH));
   const hiddenRisks = serious.length + remarks.length - shownSerious.length - shownRemarks.length;
   const isComplete = needed.length <= room && lines.every(({ length }) => length <= MAX_LINE_LENGTH);
   if (hiddenRisks === 0 && isComplete) return shown;
   return [...shown.slice(0, -1), `${sentence(shown.at(-1) ?? '')} ${moreText(hiddenRisks)}`];
+}
+
+function recreatesSet({ extras }: Plan): boolean {
+  return extras.some(({ type }) => type === 'recreateSets');
+}
+
+/** Returns a line for each serious risk. The updates that the user has asked for share one. */
+function seriousLines(plan: Plan, known: Known = {}): readonly string[] {
+  const lines: string[] = [];
+  const updates: string[] = [];
+  for (const risk of seriousRisks(plan)) {
+    if (risk.code === 'revision' && known.continuesRollout)
+      updates.push(l10n.t('{0} ({1})', objectsText(risk.objects), shortChangeText(risk.changes)));
+    else lines.push(riskText(risk, plan, known));
+  }
+  return updates.length > 0
+    ? [...lines, l10n.t('The rollout goes on to update {0}.', updates.join(', '))]
+    : lines;
 }
 
 /** Returns whether users may fear for what stays. Nobody expects a rollout to delete claims. */
@@ -155,9 +176,8 @@ function restOfKnownRisk(risk: DescribedRisk, { extras }: Plan, { deleted = [] }
 function readinessLines(plan: Plan): readonly string[] {
   const podActions = plan.effects.filter(({ kind }) => kind === 'Pod').map(({ action }) => action);
   const recreates = podActions.includes('recreate');
-  const recreatesSet = plan.extras.some(({ type }) => type === 'recreateSets');
   const sparesPods = !recreates && !podActions.includes('delete') && !hasRisk(plan, 'unchecked');
-  if (recreatesSet && sparesPods) return [l10n.t('No pod is restarted.')];
+  if (recreatesSet(plan) && sparesPods) return [l10n.t('No pod is restarted.')];
   return recreates && !hasRisk(plan, 'no-ready-pod', 'majority', 'half-ready') ? availabilityLines(plan) : [];
 }
 

@@ -20,6 +20,8 @@ export interface Known {
   readonly changed?: Named | undefined;
   /** The objects whose deletion is the question. */
   readonly deleted?: readonly Named[];
+  /** True if the question is to let a rollout go on, so that its updates are no side effect. */
+  readonly continuesRollout?: boolean;
 }
 
 type Named = Pick<ObjectRef, 'kind' | 'name'>;
@@ -87,10 +89,7 @@ export function effectClauses(
     deletionClause(textOf(deleted), { hasOtherDeletions, isInNamespace }),
     // The first change usually explains why pods are re-created.
     ...changes.slice(0, 1),
-    recreated.length > 0 &&
-      (isAdmitted(plan)
-        ? l10n.t('re-creates {0}', textOf(recreated))
-        : l10n.t('deletes {0} for re-creation', textOf(recreated))),
+    recreated.length > 0 && recreationClause(plan, recreated, textOf(recreated)),
     created.length > 0 && l10n.t('creates {0}', textOf(created, true)),
     ...changes.slice(1),
   ];
@@ -98,6 +97,14 @@ export function effectClauses(
     effects: effects.filter((clause) => clause !== false),
     kept: plan.kept.length > 0 ? [l10n.t('keeps {0}', textOf(plan.kept, true))] : [],
   };
+}
+
+/** Returns false if an extra already names all of these pods. */
+function recreationClause(plan: Plan, pods: readonly Named[], text: string): string | false {
+  if (!isAdmitted(plan)) return l10n.t('deletes {0} for re-creation', text);
+  const replaced = plan.extras.find(({ type }) => type === 'replacePods')?.names ?? [];
+  const isInExtra = pods.length === replaced.length && pods.every(({ name }) => replaced.includes(name));
+  return !isInExtra && l10n.t('re-creates {0}', text);
 }
 
 /** `isInNamespace` means that the question names the namespace, whose other contents aren't listed. */

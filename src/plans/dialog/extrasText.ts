@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { namesText } from '../model/changeText.ts';
 
-/** Writes beyond the kubectl equivalent of an operation. The text of the dialog starts with them. */
+/** Writes beyond the kubectl equivalent of an operation. The dialog never leaves them out. */
 export interface Extra {
   readonly type: keyof typeof sentences;
   /** The names of the objects of its steps. */
@@ -17,18 +17,18 @@ const sentences = {
       : l10n.t("StatefulSets {0} are re-created, because Kubernetes can't make this change in place.", names),
   replacePods: (names: string, isOne: boolean) =>
     isOne
-      ? l10n.t("Pod {0} isn't ready and blocks the rollout, so Kube Sets deletes it.", names)
-      : l10n.t("Pods {0} aren't ready and block the rollout, so Kube Sets deletes them.", names),
+      ? l10n.t("Pod {0} isn't ready and blocks the rollout, so Kube Sets replaces it.", names)
+      : l10n.t("Pods {0} aren't ready and block the rollout, so Kube Sets replaces them.", names),
   restartPods: (names: string) =>
     l10n.t('The update strategy is OnDelete, so Kube Sets deletes {0} itself.', names),
   deleteClaims: (names: string, isOne: boolean) =>
     isOne
-      ? l10n.t('The empty, unbound claim {0} is replaced.', names)
-      : l10n.t('The empty, unbound claims {0} are replaced.', names),
+      ? l10n.t('The empty, unbound claim {0} is replaced, too.', names)
+      : l10n.t('The empty, unbound claims {0} are replaced, too.', names),
   retainVolumes: (_: string, isOne: boolean) =>
     isOne
-      ? l10n.t('The current PersistentVolume is kept: its reclaim policy is set to Retain first.')
-      : l10n.t('The current PersistentVolumes are kept: their reclaim policy is set to Retain first.'),
+      ? l10n.t('Kube Sets keeps the old PersistentVolume by setting its reclaim policy to Retain.')
+      : l10n.t('Kube Sets keeps the old PersistentVolumes by setting their reclaim policy to Retain.'),
   detachClaims: (names: string) => l10n.t('The claims are detached from {0} first.', names),
   restorePolicy: () => l10n.t('Its retention policy is restored.'),
 };

@@ -112,11 +112,11 @@ function managedText({ manager, action, state }: Managed & { state?: OperatorSta
       state.mark,
     );
   if (manager.type === 'operator') return l10n.t('Managed by {0}. Its operator may undo this change.', name);
-  if (action === 'delete') return l10n.t('Managed by {0}. Its next deployment may undo this deletion.', name);
+  if (action === 'delete') return l10n.t('Managed by {0}. Redeploying it may undo this deletion.', name);
   if (action === 'recreate')
     return l10n.t(
-      'Managed by {0}. Its next deployment may fail or undo this change, unless its source has it, too.',
+      'Managed by {0}. Redeploying it may fail or undo this change, unless its source has it, too.',
       name,
     );
-  return l10n.t('Managed by {0}. Its next deployment may undo this change or need --force-conflicts.', name);
+  return l10n.t('Managed by {0}. Redeploying it may undo this change or need --force-conflicts.', name);
 }

@@ -22,7 +22,7 @@ export const sharedFailures = {
     },
     remedy: () =>
       l10n.t(
-        "The data is probably intact. If no other pod is upgraded yet, go back to the image that wrote the data. To change versions, follow the program's upgrade guide.",
+        "The data is probably intact. If other pods are already upgraded, follow the program's upgrade guide. Otherwise, go back to the image that wrote the data.",
       ),
     fix: 'image',
     source: 'https://www.postgresql.org/docs/current/upgrading.html',

@@ -184,7 +184,7 @@ test('Roll Back names only the pod that it re-creates', async () => {
   });
   await crash(cluster, namespace, 'stuck-4');
   const [{ text }] = await answering(['Revision 1', 'Roll Back'], () => rollBack(deps, setRow(set)));
-  assert.match(text, / re-creates pod stuck-4\.$/m);
+  assert.match(text, /^Pod stuck-4 .* replaces it\.\nThis changes [^,]*$/m);
   await here.runs('stuck', Array<string>(5).fill('db:1'));
   assert.deepEqual((await uidsOf('stuck')).slice(0, 4), old.slice(0, 4));
 });

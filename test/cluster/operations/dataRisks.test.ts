@@ -82,7 +82,7 @@ test('Delete Pod offers to retain a volume that only the pod keeps', async (t) =
   const [first] = await answering(["Don't Retain Volumes"], () => deletePod(deps, row));
   const [second] = await answering(['Retain Volumes First', 'Delete'], () => deletePod(deps, row));
   assertWarnsOfLoss(first, /data-last-0 is being deleted, and goes with its pod/);
-  assert.match(second.text, /set to Retain[^]*deletes volume claim data-last-0/);
+  assert.match(second.text, /reclaim policy to Retain[^]*deletes volume claim data-last-0/);
   await here.gone('pvc', 'data-last-0', claim);
   const released = await eventually('the volume is released', async () => {
     const live = await here.get<{

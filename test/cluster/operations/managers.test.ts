@@ -169,7 +169,7 @@ interface Case {
   readonly held?: readonly string[];
 }
 
-const reverts = /^Managed by Helm release shop\d+\. Its next deployment may undo this change or need/;
+const reverts = /^Managed by Helm release shop\d+\. Redeploying it may undo this change or need/;
 const noLine = /^Managed by Helm release \w+\.$/;
 
 const cases: Readonly<Record<string, Case>> = {
@@ -256,7 +256,7 @@ suite('Helm', { concurrency: 4 }, () => {
     {
       await using _resizer = fakeResizer(cluster, namespace);
       const plan = await perform(worker, { type: 'grow', set: release.set, template: 'data', size: '2Mi' });
-      assert.match(messageOf(plan, 'managed'), /Its next deployment may fail/);
+      assert.match(messageOf(plan, 'managed'), /Redeploying it may fail/);
     }
     for (const { deploy } of deployments)
       await assert.rejects(deploy(release), /updates to statefulset spec|immutable/);

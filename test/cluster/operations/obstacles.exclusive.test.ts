@@ -107,7 +107,7 @@ describe('admission rejects the successor', { concurrency: 3 }, () => {
       await untilRejected(here, account);
       const plan = await perform(worker, deletePod(here, 'db-1'));
       assert.deepEqual(podEffects(plan), [`delete db-1 ${code}`]);
-      assert.match(obstacleOf(plan).headline ?? '', /^db-1 won't come back[:.] /);
+      assert.match(obstacleOf(plan).headline ?? '', /^db-1 won't come back(?::| while the quota) /);
       await untilEvent(here, event);
       assert.equal(await here.get('pod', 'db-1'), undefined);
     });
@@ -135,7 +135,7 @@ describe('quotas and claims', { concurrency: 3 }, () => {
       [podEffects(plan), effectsOn('PersistentVolumeClaim', plan)],
       [[], ['create data-db-2']],
     );
-    assert.match(obstacleOf(plan).message, /^db-2 won't start\. Quota exceeded: limits\.memory\./);
+    assert.match(obstacleOf(plan).message, /^db-2 won't start: Quota exceeded: limits\.memory\./);
     await untilEvent(here, /db-2.*exceeded quota/);
   });
 
@@ -275,7 +275,7 @@ describe("the successor exists, but doesn't start", { concurrency: 3 }, () => {
     assert.deepEqual(podEffects(plan), ['delete db-0 image-not-found']);
     assert.match(
       obstacleOf(plan).message,
-      /^db-0 probably won't come back\. Image not found.* db-1 already fails this way/,
+      /^db-0 probably won't come back: Image not found.* db-1 already fails this way/,
     );
   });
 

@@ -17,18 +17,19 @@ function violatesBaseline(violations: string): boolean {
   return others.test(violations) || added.some((name) => !BASELINE_CAPABILITIES.has(name));
 }
 
+/** Converts the amounts in a quota's message: `count/pods=1,limits.cpu=2` → `pods, limits.cpu`. */
+export function resourceNames(amounts: string): string {
+  return amounts
+    .replace(/=[^,]*/g, '')
+    .replace(/(?<![^,/])[^,/]*\//g, '')
+    .replaceAll(',', ', ');
+}
+
 export const creation = {
   'quota-exceeded': defineCause<{ amounts: string; quota?: string }>({
     messages: from('admission', /exceeded quota: (?<quota>[\w.-]+), requested: (?<amounts>\S+), used: /),
-    summary: ({ amounts }) =>
-      l10n.t(
-        'Quota exceeded: {0}',
-        amounts
-          .replace(/=[^,]*/g, '')
-          .replace(/(?<![^,/])[^,/]*\//g, '')
-          .replaceAll(',', ', '),
-      ),
-    remedy: () => l10n.t("Raise the namespace's ResourceQuota, or use less of it."),
+    summary: ({ amounts }) => l10n.t('Quota exceeded: {0}', resourceNames(amounts)),
+    remedy: () => l10n.t("Raise the namespace's ResourceQuota, or reduce its usage."),
     responsibleObject: ({ quota }) => editCommand('ResourceQuota', quota),
   }),
   'quota-incomplete': defineCause<{ field: string; quota: string }>({

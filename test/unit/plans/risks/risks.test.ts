@@ -43,7 +43,7 @@ for (const [name, metadata] of Object.entries({
   'kubectl apply --server-side': { managedFields: [{ manager: 'kubectl', operation: 'Apply' }] },
 })) {
   test(`names ${name} in one line, unless only pods are replaced`, () => {
-    const line = `other: Managed by ${name}. Its next deployment may undo this change or need --force-conflicts.`;
+    const line = `other: Managed by ${name}. Redeploying it may undo this change or need --force-conflicts.`;
     for (const change of [scale(5), hold, rollBack]) assert.equal(managed(metadata, change), line);
     assert.deepEqual(codesOf(predicted(statefulSet({ metadata }), scale(2))), ['managed']);
     assert.doesNotMatch(managed(metadata, restart), /^other/);

@@ -73,3 +73,33 @@ journey(
     await window.milestone('completed');
   },
 );
+
+journey(
+  'walkthrough-again',
+  'completes the walkthrough after the same steps from the README',
+  { newWindow: 'trusted' },
+  async ({ window }) => {
+    const { page } = window;
+    await window.openView('Kube Sets');
+    await window.palette('Scaffold StatefulSet');
+    await window.choose('MongoDB');
+    await finishScaffold(window);
+
+    await window.command('workbench.action.openWalkthrough', 'kube-sets.kube-sets#start');
+    await page.locator('[data-step-id$="#write"]').click();
+    await page.getByRole('button', { name: 'Scaffold StatefulSet' }).click();
+    await window.choose('MongoDB');
+    await finishScaffold(window);
+    await completes(window, 'write');
+
+    await page.locator('[data-step-id$="#see"]').click();
+    await page.getByRole('button', { name: 'Open Sets View' }).click();
+    await completes(window, 'write', 'see');
+
+    await page.locator('[data-step-id$="#apply"]').click();
+    await page.getByRole('button', { name: 'Apply Manifest' }).click();
+    const { message, detail } = await window.dialog('Cancel');
+    assert.match(message, /^Apply mongodb-2\.yaml/);
+    assert.match(detail, /creates namespace mongodb/);
+  },
+);

@@ -6,6 +6,7 @@ import { completeStep } from '../../host/walkthrough.ts';
 import { catalogue, type ListedSystem } from '../../manifests/scaffold/catalogue.ts';
 import { installGuides } from '../../manifests/scaffold/installGuides.ts';
 import {
+  existingNamespaces,
   nameConflictWarning,
   initialAnswer,
   listExistingObjects,
@@ -84,8 +85,7 @@ export async function runScaffold(
   const answers = toAnswers(steps);
   const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
   const domain = deps.settings.cluster.clusterDomain;
-  const existing = await findObjects(undefined);
-  const namespaces = existing.filter((object) => object.kind === 'Namespace').map(({ name }) => name);
+  const namespaces = existingNamespaces(system, answers, await findObjects(undefined));
   const manifest = scaffold(system, { ...variant.answers, ...answers, domain }, random, namespaces);
   await deps.choices.rememberScaffold(system.id, answers);
   const name = answers['name'] ?? system.id;

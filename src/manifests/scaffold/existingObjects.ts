@@ -44,6 +44,23 @@ function detectSystems(set: MapNode): readonly string[] {
   );
 }
 
+/**
+ * Returns the namespaces that a scaffold must not declare. A file with the same workload doesn't count,
+ * because the scaffold is applied instead of it.
+ */
+export function existingNamespaces(
+  system: ScaffoldDefinition,
+  answers: Answers,
+  objects: readonly ExistingObject[],
+): readonly string[] {
+  const isSameWorkload = ({ kind, name, namespace }: ExistingObject): boolean =>
+    kind === system.kind && name === answers['name'] && namespace === answers['namespace'];
+  const superseded = new Set(objects.filter(isSameWorkload).map(({ where }) => where));
+  return objects
+    .filter(({ kind, where }) => kind === 'Namespace' && !superseded.has(where))
+    .map(({ name }) => name);
+}
+
 /** Returns the answer to prefill. Prefers an existing StatefulSet, then `answers`, then the default. */
 export function initialAnswer(
   question: ScaffoldQuestion,

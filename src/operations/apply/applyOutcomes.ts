@@ -17,5 +17,12 @@ export function firstFailure(
   if (!first) return undefined;
   const more = rest.length > 0 ? l10n.t(' ({0} more in the Problems view.)', rest.length) : '';
   const [label, problem] = [objectLabel(first.object), sentence(first.error.message)];
-  return { ...first.error, message: `${problem.startsWith(label) ? '' : `${label}: `}${problem}${more}` };
+  const remedy = /namespaces "[^"]+" not found/.test(problem)
+    ? l10n.t('Create the namespace first, or add it to the manifest.')
+    : first.error.remedy;
+  return {
+    ...first.error,
+    ...(remedy && { remedy }),
+    message: `${problem.startsWith(label) ? '' : `${label}: `}${problem}${more}`,
+  };
 }

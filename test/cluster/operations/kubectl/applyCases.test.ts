@@ -165,6 +165,11 @@ suite('Apply Manifest', () => {
     assert.match(await refusal(withVariables('valid'), invalid), /spec\.replicas.* Nothing was applied\./);
   });
 
+  test('says what to do about a missing namespace', async () => {
+    const lost = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'lost', namespace: 'nowhere' } };
+    assert.match(await refusal(lost), /not found\. Create the namespace first/);
+  });
+
   test('lets the administrator of a namespace apply a role together with its binding', async (t) => {
     await kubectl('create rolebinding ada --clusterrole=admin --user=apply-ada');
     const own = await clientOf(await cluster.user('apply-ada'));

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import {
+  existingNamespaces,
   nameConflictWarning,
   initialAnswer,
   listExistingObjects,
@@ -35,6 +36,20 @@ describe('suggestions', () => {
       suggestions('Namespace', undefined, known).map(({ value }) => value),
       ['mongodb'],
     );
+  });
+});
+
+describe('existingNamespaces', () => {
+  const same = { name: 'mongodb', namespace: 'mongodb' };
+
+  it('ignores an earlier scaffold of the same workload', () => {
+    assert.deepEqual(existingNamespaces(mongodb, same, known), []);
+  });
+
+  it("has the cluster's namespaces, and those in the files of other workloads", () => {
+    const live = { kind: 'Namespace', name: 'mongodb', namespace: undefined, where: 'context prod' };
+    assert.deepEqual(existingNamespaces(mongodb, same, [...known, live]), ['mongodb']);
+    assert.deepEqual(existingNamespaces(mongodb, { ...same, name: 'orders' }, known), ['mongodb']);
   });
 });
 

@@ -75,6 +75,7 @@ function causeRow([code, type]: [string, CauseType<never> & { source?: string }]
     'status',
     'timeout',
     'newer',
+    ...(code === 'variable-missing' ? ['other'] : []),
     ...(code === 'probe-failed' ? ['line'] : []),
     ...(code === 'disk-full' ? ['percent'] : []),
   ];

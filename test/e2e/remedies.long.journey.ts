@@ -96,7 +96,8 @@ journey(
     // The repaired set moves to the end.
     await untilPasses(async () => assert.equal((await window.labels()).at(-1), 'queue-0'));
     await window.menu('data-db-1', 'Replace Volume');
-    const question = /^Replace volume claim data-db-1 of pod db-1 in .*\? New pods won't get the old data\.$/;
+    const question =
+      /^Replace volume claim data-db-1 of pod db-1 in .*\? The old data will no longer be mounted\.$/;
     assert.match((await window.dialog('Cancel')).message, question);
     await window.moreActions('db', 'Replace Volume');
     assert.match((await window.dialog('Cancel')).message, question);

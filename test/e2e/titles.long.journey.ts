@@ -61,5 +61,9 @@ journey(namespace, 'the title alone shows which dialogs are dangerous', {}, asyn
   await check('lose-quorum', /\? zookeeper will lose its quorum\.$/, 'Show Plan');
   await here.quota({ pods: '1' });
   await start('Delete Pod', 'cart', 'cart-2');
-  await check('no-successor', /\? cart-2 won't come back while the quota for pods is full\.$/, 'Show Plan');
+  await check(
+    'no-successor',
+    /\? cart-2 won't come back, because the quota for pods is too low\.$/,
+    'Show Plan',
+  );
 });

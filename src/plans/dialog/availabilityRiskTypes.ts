@@ -126,18 +126,20 @@ export const availabilityRiskTypes = {
     message: ({ objects }) =>
       l10n.t('The primary is affected: {0}. Writes can fail until there is a new one.', objectsText(objects)),
   }),
-  revision: defineRisk<Objects & { changes: readonly FieldChange[] }>({
+  revision: defineRisk<Objects & { changes: readonly FieldChange[]; isResumed: boolean }>({
     meaning: 'Pods get a template that was waiting for them, such as a held update',
     level: 'availability',
     confirms: [],
     message: ({ objects, changes }) =>
-      l10n.t('{0} will be updated to another revision: {1}.', objectsText(objects), changeText(changes)),
-    brief: ({ objects, changes }) =>
-      l10n.t(
-        'An earlier rollout is unfinished, so this also updates {0} ({1}).',
-        objectsText(objects),
-        shortChangeText(changes),
-      ),
+      l10n.t('{0} will be re-created with another revision: {1}.', objectsText(objects), changeText(changes)),
+    brief: ({ objects, changes, isResumed }) =>
+      isResumed
+        ? undefined
+        : l10n.t(
+            'An earlier rollout is unfinished, so {0} will be re-created and updated ({1}).',
+            objectsText(objects),
+            shortChangeText(changes),
+          ),
   }),
   obstacle: defineRisk<BlockedPods>({
     meaning: "A pod won't come back, or a [new pod](plans.md#new-pods) won't start",
@@ -320,7 +322,7 @@ function obstacleText({ daemonSet, positions, reason, peer, lacksNode, isLost }:
   const { code, values, summary } = lookUpCause(reason);
   if (code === 'quota-exceeded' && isLost && peer === undefined)
     return l10n.t(
-      "{0} won't come back while the quota for {1} is full.",
+      "{0} won't come back, because the quota for {1} is too low.",
       subject,
       resourceNames(values['amounts'] ?? ''),
     );

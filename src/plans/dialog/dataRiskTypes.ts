@@ -24,7 +24,7 @@ export const dataRiskTypes = {
   'volume-released': defineRisk<Objects & { volumes: Names }>({
     meaning: 'A claim will be deleted, but its data stays in a released PersistentVolume',
     level: 'data',
-    headline: () => l10n.t("New pods won't get the old data."),
+    headline: () => l10n.t('The old data will no longer be mounted.'),
     message: ({ objects, volumes }) =>
       l10n.t(
         "Volume claims will be deleted: {0}. Their data stays in released PersistentVolumes (reclaim policy Retain), which new pods won't use: {1}.",
@@ -100,7 +100,7 @@ export const dataRiskTypes = {
   'node-ready': defineRisk<{ node: string }>({
     meaning: 'The node of a force-deleted pod is ready',
     level: 'data',
-    message: ({ node }) => l10n.t("You probably don't need to force this: node {0} is ready.", node),
+    message: ({ node }) => l10n.t("Node {0} is ready, so you probably don't need force there.", node),
   }),
   'node-not-ready': defineRisk<{ node: string }>({
     meaning: "The node of a force-deleted pod isn't ready",

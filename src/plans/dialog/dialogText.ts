@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { sentence } from '../../base/text.ts';
 import { visible } from '../../base/visible.ts';
-import { clauseSentences, effectClauses, isAmong, type Known } from './effectsText.ts';
+import { clauseSentences, effectClauses, isAmong, podsReturn, type Known } from './effectsText.ts';
 import { extraLines } from './extrasText.ts';
 import { availabilityLines, hasRisk } from './planText.ts';
 import { objectsText, shortChangeText } from '../model/changeText.ts';
@@ -84,7 +84,7 @@ interface TextOptions {
  * it is only fills free lines. If anything else is left out or shortened, the last line says so.
  */
 export function dialogText(plan: Plan, { preface, note, known }: TextOptions = {}): readonly string[] {
-  const [first, ...extras] = extraLines(plan.extras);
+  const [first, ...extras] = extraLines(plan.extras, podsReturn(plan));
   const warnings = [sentences(preface, first), ...extras, ...seriousLines(plan, known)].filter(Boolean);
   const others = plan.risks.filter((risk) => risk.level === 'other' && !isDangerous(risk));
   const remarks = [...others.map((risk) => riskText(risk, plan, known)), note ?? ''].filter(Boolean);
@@ -103,9 +103,7 @@ export function dialogText(plan: Plan, { preface, note, known }: TextOptions = {
     ...readinessLines(plan),
   ];
 
-  // The button already says that a set is re-created, and the change is the reason.
-  const startsWithChange = recreatesSet(plan) && !preface && seriousRisks(plan).length === 0;
-  const position = startsWithChange ? Math.min(1, needed.length) : 0;
+  const position = needed.length === 1 && !preface && startsWithChange(plan) ? 1 : 0;
   const lines = [...allEffects.slice(0, room).toSpliced(position, 0, ...shownSerious), ...shownRemarks];
   const shown = lines.map((line) => shortened(line, MAX_LINE_LENGTH));
   const hiddenRisks = serious.length + remarks.length - shownSerious.length - shownRemarks.length;
@@ -114,8 +112,9 @@ export function dialogText(plan: Plan, { preface, note, known }: TextOptions = {
   return [...shown.slice(0, -1), `${sentence(shown.at(-1) ?? '')} ${moreText(hiddenRisks)}`];
 }
 
-function recreatesSet({ extras }: Plan): boolean {
-  return extras.some(({ type }) => type === 'recreateSets');
+/** The button already says that a set is re-created. Unless a warning comes first, its reason does. */
+function startsWithChange(plan: Plan): boolean {
+  return plan.extras.some(({ type }) => type === 'recreateSets') && seriousRisks(plan).length === 0;
 }
 
 /** Returns a line for each serious risk. The updates that the user has asked for share one. */
@@ -128,7 +127,7 @@ function seriousLines(plan: Plan, known: Known = {}): readonly string[] {
     else lines.push(riskText(risk, plan, known));
   }
   return updates.length > 0
-    ? [...lines, l10n.t('The rollout goes on to update {0}.', updates.join(', '))]
+    ? [...lines, l10n.t('The rollout goes on, and re-creates {0}.', updates.join(', '))]
     : lines;
 }
 
@@ -172,12 +171,9 @@ function restOfKnownRisk(risk: DescribedRisk, { extras }: Plan, { deleted = [] }
     : l10n.t("Their volumes aren't retained.");
 }
 
-/** Says which pods keep running while their set or their peers are re-created, unless a risk does. */
+/** Says how many pods stay ready while others are re-created, unless a risk does. */
 function readinessLines(plan: Plan): readonly string[] {
-  const podActions = plan.effects.filter(({ kind }) => kind === 'Pod').map(({ action }) => action);
-  const recreates = podActions.includes('recreate');
-  const sparesPods = !recreates && !podActions.includes('delete') && !hasRisk(plan, 'unchecked');
-  if (recreatesSet(plan) && sparesPods) return [l10n.t('No pod is restarted.')];
+  const recreates = plan.effects.some(({ kind, action }) => kind === 'Pod' && action === 'recreate');
   return recreates && !hasRisk(plan, 'no-ready-pod', 'majority', 'half-ready') ? availabilityLines(plan) : [];
 }
 
@@ -189,7 +185,7 @@ export function summarizePlan(plan: Plan): readonly (readonly string[])[] {
   return [
     risks('data'),
     [...risks('availability'), ...readinessLines(plan)],
-    [...extraLines(plan.extras), ...clauseSentences([...effects, ...kept], 0)],
+    [...extraLines(plan.extras, podsReturn(plan)), ...clauseSentences([...effects, ...kept], 0)],
     risks('other'),
   ].filter((lines) => lines.length > 0);
 }

@@ -11,7 +11,7 @@ import { nameKey } from '../model/item.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import type { DescribedEffect, Plan } from '../plan.ts';
 import type { Extra } from './extrasText.ts';
-import { emptiedNamespaces, isDerived } from './planText.ts';
+import { emptiedNamespaces, hasRisk, isDerived } from './planText.ts';
 
 /** What the reader already knows, such as from the question of a dialog. */
 export interface Known {
@@ -99,12 +99,15 @@ export function effectClauses(
   };
 }
 
-/** Returns false if an extra already names all of these pods. */
+/** Returns false if the extras and risks already name all of these pods. */
 function recreationClause(plan: Plan, pods: readonly Named[], text: string): string | false {
   if (!isAdmitted(plan)) return l10n.t('deletes {0} for re-creation', text);
   const replaced = plan.extras.find(({ type }) => type === 'replacePods')?.names ?? [];
-  const isInExtra = pods.length === replaced.length && pods.every(({ name }) => replaced.includes(name));
-  return !isInExtra && l10n.t('re-creates {0}', text);
+  const updated = plan.risks.flatMap((risk) => (risk.code === 'revision' ? risk.objects : []));
+  const named = new Set([...replaced, ...updated.map(({ name }) => name)]);
+  // The count tells apart pods of the same name in other namespaces.
+  const areNamed = pods.length === named.size && pods.every(({ name }) => named.has(name));
+  return !(areNamed && podsReturn(plan)) && l10n.t('re-creates {0}', text);
 }
 
 /** `isInNamespace` means that the question names the namespace, whose other contents aren't listed. */
@@ -140,6 +143,11 @@ const isLostClaim = ({ kind, losesData }: DescribedEffect): boolean => losesData
 /** Admission may reject what controllers create, so nothing promises it unless that was checked. */
 function isAdmitted({ risks }: Plan): boolean {
   return !risks.some((risk) => 'includesAdmission' in risk && risk.includesAdmission);
+}
+
+/** Returns whether the plan can promise a successor for each pod that it replaces. */
+export function podsReturn(plan: Plan): boolean {
+  return isAdmitted(plan) && !hasRisk(plan, 'obstacle', 'ordered-return', 'waits-for-node', 'finalizer');
 }
 
 function shownEffects(plan: Plan): readonly DescribedEffect[] {

@@ -13,32 +13,47 @@ const MAX_NAMES = 3;
 const sentences = {
   recreateSets: (names: string, isOne: boolean) =>
     isOne
-      ? l10n.t("StatefulSet {0} is re-created, because Kubernetes can't make this change in place.", names)
-      : l10n.t("StatefulSets {0} are re-created, because Kubernetes can't make this change in place.", names),
-  replacePods: (names: string, isOne: boolean) =>
-    isOne
-      ? l10n.t("Pod {0} isn't ready and blocks the rollout, so Kube Sets replaces it.", names)
-      : l10n.t("Pods {0} aren't ready and block the rollout, so Kube Sets replaces them.", names),
+      ? l10n.t(
+          "StatefulSet {0} can't change in place, so it is re-created. That alone doesn't restart ready pods.",
+          names,
+        )
+      : l10n.t(
+          "StatefulSets {0} can't change in place, so they are re-created. That alone doesn't restart ready pods.",
+          names,
+        ),
+  replacePods(names: string, isOne: boolean, podsReturn: boolean) {
+    if (podsReturn) {
+      return isOne
+        ? l10n.t("Pod {0} will be re-created, because it isn't ready and would block the change.", names)
+        : l10n.t("Pods {0} will be re-created, because they aren't ready and would block the change.", names);
+    }
+    return isOne
+      ? l10n.t("Pod {0} will be deleted, because it isn't ready and would block the change.", names)
+      : l10n.t("Pods {0} will be deleted, because they aren't ready and would block the change.", names);
+  },
   restartPods: (names: string) =>
     l10n.t('The update strategy is OnDelete, so Kube Sets deletes {0} itself.', names),
   deleteClaims: (names: string, isOne: boolean) =>
     isOne
-      ? l10n.t('The empty, unbound claim {0} is replaced, too.', names)
-      : l10n.t('The empty, unbound claims {0} are replaced, too.', names),
+      ? l10n.t('The empty, unbound claim {0} is replaced.', names)
+      : l10n.t('The empty, unbound claims {0} are replaced.', names),
   retainVolumes: (_: string, isOne: boolean) =>
     isOne
-      ? l10n.t('Kube Sets keeps the old PersistentVolume by setting its reclaim policy to Retain.')
-      : l10n.t('Kube Sets keeps the old PersistentVolumes by setting their reclaim policy to Retain.'),
+      ? l10n.t('Kube Sets keeps the existing PersistentVolume by setting its reclaim policy to Retain.')
+      : l10n.t('Kube Sets keeps the existing PersistentVolumes by setting their reclaim policy to Retain.'),
   detachClaims: (names: string) => l10n.t('The claims are detached from {0} first.', names),
   restorePolicy: () => l10n.t('Its retention policy is restored.'),
 };
 
-/** Returns up to two lines: one about the set and its volumes, and one about what is replaced. */
-export function extraLines(extras: readonly Extra[]): readonly string[] {
+/**
+ * Returns up to two lines: one about the set and its volumes, and one about what is replaced.
+ * @param podsReturn true if deleted pods are certain to be re-created
+ */
+export function extraLines(extras: readonly Extra[], podsReturn = false): readonly string[] {
   const lineOf = (...types: readonly Extra['type'][]): string =>
     types
       .flatMap((wanted) => extras.filter(({ type }) => type === wanted))
-      .map(({ type, names }) => sentences[type](namesText(names, MAX_NAMES), names.length === 1))
+      .map(({ type, names }) => sentences[type](namesText(names, MAX_NAMES), names.length === 1, podsReturn))
       .join(' ');
   return [
     lineOf('retainVolumes', 'detachClaims', 'recreateSets', 'restorePolicy'),

@@ -71,7 +71,12 @@ export const otherRiskTypes = {
     meaning: 'A workload is deleted with a Secret that it uses, but its claims stay',
     level: 'other',
     message: ({ objects }) =>
-      l10n.t('Keep a copy of Secret {0}: you may need it to access the data again.', objectsText(objects)),
+      objects.length === 1
+        ? l10n.t('Keep a copy of Secret {0}: you may need it to access the data again.', objectsText(objects))
+        : l10n.t(
+            'Keep a copy of Secrets {0}: you may need them to access the data again.',
+            objectsText(objects),
+          ),
   }),
   'stale-environment': defineRisk<Objects & { kind: string; name: string }>({
     meaning: 'Pods keep the old values of a ConfigMap or Secret until they restart',

@@ -379,7 +379,8 @@ function* pendingRevisions({ steps, rollouts, effects }: Prediction): Iterable<R
     // Pods with the same old and new revision share one `changes` array, so it works as a key.
     for (const [all = [], objects] of Map.groupBy(pods, ({ changes }) => changes)) {
       const changes = all.filter(({ path }) => path.at(-1) !== 'kubectl.kubernetes.io/restartedAt');
-      if (changes.length > 0) yield { code: 'revision', objects, changes: describeChanges(changes, 'Pod') };
+      if (changes.length > 0)
+        yield { code: 'revision', objects, isResumed, changes: describeChanges(changes, 'Pod') };
     }
   }
 }

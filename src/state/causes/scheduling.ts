@@ -38,7 +38,7 @@ function shortageText({ resource, requested, nodes }: Shortage): string {
   const request = l10n.t('The pod requests {0} {1}.', text(requested), resource);
   const largest = Math.max(...nodes.map(({ allocatable }) => allocatable));
   if (nodes.length > 0 && requested > largest)
-    return `${request} ${l10n.t('The largest node that it may use has {0} in total.', text(largest))}`;
+    return `${request} ${l10n.t('The largest eligible node has only {0}.', text(largest))}`;
   const room = nodes.map(({ name, free, allocatable }) =>
     l10n.t('{0} of {1} free on {2}', text(free), text(allocatable), name),
   );

@@ -22,7 +22,7 @@ export const sharedFailures = {
     },
     remedy: () =>
       l10n.t(
-        "The data is probably intact. If other pods are already upgraded, follow the program's upgrade guide. Otherwise, go back to the image that wrote the data.",
+        "The data is probably intact. Unless other pods are already upgraded, go back to the image that wrote it. Then follow the program's upgrade guide.",
       ),
     fix: 'image',
     source: 'https://www.postgresql.org/docs/current/upgrading.html',
@@ -128,7 +128,7 @@ export const sharedFailures = {
   'variable-missing': {
     endedLog: [
       /Database is uninitialized and [^]{1,200}?\b(?<name>(?:POSTGRES|MYSQL_ROOT|MARIADB_ROOT)_PASSWORD)/,
-      /error: missing (?<name>'MONGO_INITDB_ROOT_USERNAME' or '\w+')/,
+      /error: missing '(?<name>MONGO_INITDB_ROOT_USERNAME)' or '(?<other>\w+)'/,
       /ERROR ==> The (?<name>\w+) environment variable is empty or not set/,
       /dub ensure (?<name>\w{1,64})\] FAILED/,
     ],
@@ -137,8 +137,10 @@ export const sharedFailures = {
       /(?:Missing required configuration ["`]|environment variable "(?=\w+" is not set))(?<name>[\w.]+)/,
       /\b(?<name>[A-Z][A-Z\d_]{2,64})(?:: unbound variable|: parameter not set| is (?:required|not set))/,
     ],
-    summary: ({ name = '' }) => l10n.t('Not set: {0}', name.replaceAll("'", '')),
-    remedy: () => l10n.t("Add it to the container's env or configuration. Its value must not be empty."),
+    summary: ({ name = '', other }) =>
+      other ? l10n.t('Both required: {0} and {1}', name, other) : l10n.t('Not set: {0}', name),
+    remedy: () =>
+      l10n.t("Add the missing setting to the container's env or configuration. Its value must not be empty."),
     source: 'https://github.com/docker-library/docs/blob/master/postgres/README.md#environment-variables',
   },
   'probe-password': {

@@ -138,7 +138,7 @@ test('Delete Pod and Failover Drill warn about a lost quorum, but not for Redis 
   await here.failProbe('trio-2');
   const row = await here.podRow('trio-0');
   const [deletion] = await answering([], () => deletePod(deps, row));
-  assert.match(deletion.text, /trio will lose its quorum\.\nWith 1 of 3/);
+  assert.match(deletion.text, /trio will lose its quorum\.\n1 of 3/);
   assertDangerous(deletion, /^trio will lose its quorum\.$/);
 });
 
@@ -146,7 +146,7 @@ test('Failover Drill says that it updates the pod of an OnDelete set', async () 
   const set = await here.create('pending', { replicas: 2, spec: { ...noClaims, ...onDelete } });
   await here.change('pending', withImage('db:2'));
   const [{ text }] = await answering(['pending-1', 'Run Drill'], () => failoverDrill(deps, setRow(set)));
-  assert.match(text, /update is applied to pending-1: .*db:1 → db:2/);
+  assert.match(text, /unfinished, so pending-1 will be re-created and updated .*db:1 → db:2/);
   await here.runs('pending', ['db:1', 'db:2']);
 });
 
@@ -184,7 +184,7 @@ test('Roll Back names only the pod that it re-creates', async () => {
   });
   await crash(cluster, namespace, 'stuck-4');
   const [{ text }] = await answering(['Revision 1', 'Roll Back'], () => rollBack(deps, setRow(set)));
-  assert.match(text, /^Pod stuck-4 .* replaces it\.\nThis changes [^,]*$/m);
+  assert.match(text, /^Pod stuck-4 will be re-created, .*\nThis changes [^,]*$/m);
   await here.runs('stuck', Array<string>(5).fill('db:1'));
   assert.deepEqual((await uidsOf('stuck')).slice(0, 4), old.slice(0, 4));
 });

@@ -107,7 +107,7 @@ describe('admission rejects the successor', { concurrency: 3 }, () => {
       await untilRejected(here, account);
       const plan = await perform(worker, deletePod(here, 'db-1'));
       assert.deepEqual(podEffects(plan), [`delete db-1 ${code}`]);
-      assert.match(obstacleOf(plan).headline ?? '', /^db-1 won't come back(?::| while the quota) /);
+      assert.match(obstacleOf(plan).headline ?? '', /^db-1 won't come back(?::|, because the quota) /);
       await untilEvent(here, event);
       assert.equal(await here.get('pod', 'db-1'), undefined);
     });

@@ -29,7 +29,7 @@ export const creation = {
   'quota-exceeded': defineCause<{ amounts: string; quota?: string }>({
     messages: from('admission', /exceeded quota: (?<quota>[\w.-]+), requested: (?<amounts>\S+), used: /),
     summary: ({ amounts }) => l10n.t('Quota exceeded: {0}', resourceNames(amounts)),
-    remedy: () => l10n.t("Raise the namespace's ResourceQuota, or reduce its usage."),
+    remedy: () => l10n.t("Raise the namespace's ResourceQuota, free up some of it, or request less."),
     responsibleObject: ({ quota }) => editCommand('ResourceQuota', quota),
   }),
   'quota-incomplete': defineCause<{ field: string; quota: string }>({

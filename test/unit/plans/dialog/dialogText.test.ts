@@ -39,7 +39,7 @@ test('says what a routine change deletes and keeps, and then its remarks', () =>
 });
 
 test("doesn't repeat the headline below the title, but has that of another risk", () => {
-  const headline = "db-1 won't come back while the quota for pods is full.";
+  const headline = "db-1 won't come back, because the quota for pods is too low.";
   const obstacle = { ...risk('availability', 'obstacle', `${headline} Raise the quota.`), headline };
   const [outage] = describeRisks([
     { code: 'no-ready-pod', kind: 'StatefulSet', set: 'db', isTemporary: true },

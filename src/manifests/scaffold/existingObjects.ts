@@ -6,6 +6,8 @@ import type { Manifest } from '../yaml/parse.ts';
 import { previewObjects, validateAnswer } from './scaffold.ts';
 import type { Answers, ScaffoldQuestion, SuggestedKind, ScaffoldDefinition } from './definition.ts';
 
+const WORKLOAD_KINDS = ['StatefulSet', 'DaemonSet', 'Deployment', 'CronJob'];
+
 export interface ExistingObject {
   readonly kind: string;
   readonly name: string;
@@ -45,7 +47,7 @@ function detectSystems(set: MapNode): readonly string[] {
 }
 
 /**
- * Returns the namespaces that a scaffold must not declare. A file with the same workload doesn't count,
+ * Returns the namespaces that a scaffold must not declare. A file with only the same workload doesn't count,
  * because the scaffold is applied instead of it.
  */
 export function existingNamespaces(
@@ -55,9 +57,10 @@ export function existingNamespaces(
 ): readonly string[] {
   const isSameWorkload = ({ kind, name, namespace }: ExistingObject): boolean =>
     kind === system.kind && name === answers['name'] && namespace === answers['namespace'];
-  const superseded = new Set(objects.filter(isSameWorkload).map(({ where }) => where));
+  const workloads = objects.filter(({ kind }) => WORKLOAD_KINDS.includes(kind));
+  const workloadsByFile = Map.groupBy(workloads, ({ where }) => where);
   return objects
-    .filter(({ kind, where }) => kind === 'Namespace' && !superseded.has(where))
+    .filter(({ kind, where }) => kind === 'Namespace' && !workloadsByFile.get(where)?.every(isSameWorkload))
     .map(({ name }) => name);
 }
 

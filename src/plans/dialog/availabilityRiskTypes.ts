@@ -59,7 +59,7 @@ export const availabilityRiskTypes = {
       quorum.peers.length > 0
         ? sharedQuorumText(quorum)
         : l10n.t(
-            '{0} of {1} pods will be ready, which is less than a majority.',
+            '{0} of {1} pods will stay ready, which is less than a majority.',
             quorum.ready,
             quorum.members,
           ),
@@ -131,12 +131,12 @@ export const availabilityRiskTypes = {
     level: 'availability',
     confirms: [],
     message: ({ objects, changes }) =>
-      l10n.t('{0} will be re-created with another revision: {1}.', objectsText(objects), changeText(changes)),
+      l10n.t('Re-creating {0} applies another revision: {1}.', objectsText(objects), changeText(changes)),
     brief: ({ objects, changes, isResumed }) =>
       isResumed
         ? undefined
         : l10n.t(
-            'An earlier rollout is unfinished, so {0} will be re-created and updated ({1}).',
+            'An earlier rollout is unfinished, so re-creating {0} also changes {1}.',
             objectsText(objects),
             shortChangeText(changes),
           ),

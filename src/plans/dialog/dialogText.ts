@@ -122,7 +122,7 @@ function seriousLines(plan: Plan, known: Known = {}): readonly string[] {
   const lines: string[] = [];
   const updates: string[] = [];
   for (const risk of seriousRisks(plan)) {
-    if (risk.code === 'revision' && known.continuesRollout)
+    if (risk.code === 'revision' && known.continuesRollout && podsReturn(plan))
       updates.push(l10n.t('{0} ({1})', objectsText(risk.objects), shortChangeText(risk.changes)));
     else lines.push(riskText(risk, plan, known));
   }

@@ -61,7 +61,7 @@ export function extraLines(extras: readonly Extra[], podsReturn = false): readon
   ].filter(Boolean);
 }
 
-/** Returns the label of the gravest extra, or else `action`. Every rollout replaces pods, so that isn't one. */
+/** Returns the label of the gravest extra, or `action`. Pods don't count: every rollout replaces them. */
 export function gravestAction(extras: readonly Extra[], action: string): string {
   const countOf = (wanted: Extra['type']) => extras.find(({ type }) => type === wanted)?.names.length ?? 0;
   if (countOf('recreateSets') > 0) return l10n.t('{0} and Re-create', action);

@@ -86,7 +86,7 @@ export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
   }
 }
 
-/** Finds the deleted Secrets of deleted sets whose claims stay. A database keeps its password with its data. */
+/** Finds the Secrets that go with a set whose claims stay. A database keeps its password with its data. */
 export function* deletedCredentials(prediction: Prediction): Iterable<Risk> {
   const { model } = prediction;
   const secrets = deletedReferences(prediction).filter(({ kind }) => kind === 'Secret');

@@ -22,7 +22,7 @@ export const sharedFailures = {
     },
     remedy: () =>
       l10n.t(
-        "The data is probably intact. Unless other pods are already upgraded, go back to the image that wrote it. Then follow the program's upgrade guide.",
+        "The data is probably intact. Go back to the image that wrote it, then follow the program's upgrade guide. If other pods are already upgraded, don't go back: only follow the guide.",
       ),
     fix: 'image',
     source: 'https://www.postgresql.org/docs/current/upgrading.html',

@@ -241,7 +241,7 @@ test('Resume shows an old definition, and what it does to the pods and claims of
   assertWarnsOfLoss(dialog, /2 volume claims will be deleted: data-stale-1, data-stale-2/);
   assert.match(dialog.text, /gets whenScaled: Delete/);
   assert.match(dialog.text, /definition saved on \d{4}-/);
-  assert.match(dialog.text, /stale-0 will be re-created with another revision.*db:2 → db:1/);
+  assert.match(dialog.text, /stale-0 applies another revision.*db:2 → db:1/);
   assert.match(shownPlan(), /Saved definition\n.*image: "?db:1/s);
   await here.runs('stale', ['db:1']);
   for (const claim of ['data-stale-1', 'data-stale-2']) await here.gone('pvc', claim);

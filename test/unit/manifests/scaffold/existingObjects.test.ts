@@ -50,6 +50,8 @@ describe('existingNamespaces', () => {
     const live = { kind: 'Namespace', name: 'mongodb', namespace: undefined, where: 'context prod' };
     assert.deepEqual(existingNamespaces(mongodb, same, [...known, live]), ['mongodb']);
     assert.deepEqual(existingNamespaces(mongodb, { ...same, name: 'orders' }, known), ['mongodb']);
+    const neighbor = { kind: 'Deployment', name: 'shop', namespace: 'mongodb', where: 'db/mongodb.yaml' };
+    assert.deepEqual(existingNamespaces(mongodb, same, [...known, neighbor]), ['mongodb']);
   });
 });
 

@@ -22,7 +22,7 @@ export const sharedFailures = {
     },
     remedy: () =>
       l10n.t(
-        "The data is probably intact. Go back to the image that wrote it, then follow the program's upgrade guide. If other pods are already upgraded, don't go back: only follow the guide.",
+        "The data is probably intact. If no other pod is upgraded yet, go back to the image that wrote the data. Either way, follow the program's upgrade guide.",
       ),
     fix: 'image',
     source: 'https://www.postgresql.org/docs/current/upgrading.html',

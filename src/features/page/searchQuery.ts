@@ -30,7 +30,7 @@ const QUOTED = /"[^"]{0,300}"|(?<![a-z])'[^']{0,300}'|`[^`']{0,300}[`']|‘[^’
 const IDENTIFYING = [
   /:\/\/|@/, // URLs, e-mail addresses and digests
   /\d\.\d{1,3}\.\d{1,3}\.\d|::|:[\da-f]{1,4}:|:\d\d/i, // IP addresses, ports and times
-  /\w\.(?:svc|local|internal|lan|corp|cloud|dev|app|example|intra|home|tech|com|net|org|gov|edu|biz|io|[a-z]{2}(?<!\.(?:go|py|rb|js|sh|db|id|so|wt)))(?![\w.-]*[\w-])/, // hosts
+  /\w\.(?:svc|local|internal|lan|corp|cloud|dev|app|example|intra|home|tech|com|net|org|gov|edu|biz|io|[a-z]{2}(?<!\.(?:go|py|rb|js|sh|db|id|so|wt)))(?!\.*[\w-])/, // hosts
   /\w\.svc\b|^arn:|^system:/,
   /\d{5}|[\da-f]{8}/i, // numeric and hexadecimal IDs
 ];

@@ -85,8 +85,8 @@ function pathName(path: string): string {
 
 function fieldName(path: string): string {
   const [, key] = /^(?:data|binaryData)\.(.+)/.exec(path) ?? [];
-  const [, variable] = /\.env\[([^\]]+)\]/.exec(path) ?? [];
-  const [, type, resource = ''] = /\.resources\.(limits|requests)(?:\.(.+))?$/.exec(path) ?? [];
+  const [, variable] = /\.env\[([^[\]]+)\]/.exec(path) ?? [];
+  const [, type, resource = ''] = /\.resources\.(limits|requests)(?:\.(.+))?$/s.exec(path) ?? [];
   if (path.startsWith('spec.ephemeralContainers[')) return l10n.t('debug container');
   if (key) return l10n.t('key {0}', key);
   if (variable) return l10n.t('variable {0}', variable);

@@ -73,8 +73,12 @@ describe('names in scaffolds and invalid manifests', () => {
           const back = renamed(after, again.range.start, occurrence.name);
           assert.equal(back, text);
           // The linter recognizes credentials by their keys, so renaming a key can change the findings.
-          if (!occurrence.kind.endsWith('Key'))
-            assert.deepEqual(codesOf(after), codesOf(text), `${occurrence.kind} ${occurrence.name}`);
+          if (occurrence.kind.endsWith('Key')) return;
+          const [found, expected] = [codesOf(after), [...codesOf(text)]];
+          // A misspelled reference is reported only while an object has a similar name.
+          if (found.length < expected.length && expected.includes('reference-missing'))
+            expected.splice(expected.indexOf('reference-missing'), 1);
+          assert.deepEqual(found, expected, `${occurrence.kind} ${occurrence.name}`);
         }),
         { numRuns: rounds(1, 12) },
       );

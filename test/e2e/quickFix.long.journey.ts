@@ -41,13 +41,8 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.row('mongodb').locator('.label-name').click();
   await window.webview.getByText(/^Next step: Add MONGO_INITDB_ROOT_USERNAME/).waitFor();
   await window.milestone('page');
-  assert.doesNotMatch(
-    await window.webview
-      .getByText(/mongodb: exit code 1/)
-      .first()
-      .innerText(),
-    /must both be set/,
-  );
+  const banner = await window.webview.locator('.problem').first().innerText();
+  assert.equal(banner.match(/must both be set/g)?.length, 1, banner);
 
   // 2. Make the quick fix.
   await window.webview.getByRole('button', { name: 'Fix in Editor' }).first().click();

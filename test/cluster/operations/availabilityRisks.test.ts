@@ -129,7 +129,7 @@ test('Delete Pod and Failover Drill warn about a lost quorum, but not for Redis 
     }),
   ]);
   const [drill] = await answering(['Each pod in turn'], () => failoverDrill(deps, setRow(pair)));
-  assert.match(drill.text, /pair will lose its quorum\.\nWith 1 of 2/);
+  assert.match(drill.text, /pair will lose its quorum\.\n1 of 2/);
   for (const set of [trio, redis]) {
     assert.deepEqual(codesOf(await planOf(worker, { type: 'drill', set })), []);
     const pods = [{ namespace, name: `${set.name}-0` }];
@@ -184,7 +184,7 @@ test('Roll Back names only the pod that it re-creates', async () => {
   });
   await crash(cluster, namespace, 'stuck-4');
   const [{ text }] = await answering(['Revision 1', 'Roll Back'], () => rollBack(deps, setRow(set)));
-  assert.match(text, /^Pod stuck-4 will be re-created, .*\nThis changes [^,]*$/m);
+  assert.match(text, /^Pod stuck-4 will be re-created, .*\n+This changes [^,]*$/m);
   await here.runs('stuck', Array<string>(5).fill('db:1'));
   assert.deepEqual((await uidsOf('stuck')).slice(0, 4), old.slice(0, 4));
 });

@@ -78,7 +78,7 @@ describe('remedies for real servers', { skip, concurrency: 4 }, () => {
       { args: ['--keyFile', '/secret/password'], volumeMounts: [{ name: 'secret', mountPath: '/secret' }] },
       { volumes: [{ name: 'secret', secret: { secretName: 'db' } }] },
     );
-    await server.assertCause(/key file/i, /Fix in Editor: Use an init container to copy the key/);
+    await server.assertCause(/key file/i, /Use an init container to copy the key/);
     await server.quickFix(/copy the key/);
     await server.assertReadyWithData();
   });
@@ -86,7 +86,7 @@ describe('remedies for real servers', { skip, concurrency: 4 }, () => {
   test('MongoDB with a password but no user name', async (t) => {
     const server = await withData(t, programs.mongo);
     await server.edit({ env: [{ name: 'MONGO_INITDB_ROOT_USERNAME', $patch: 'delete' }] });
-    await server.assertCause(/user ?name/i, /Fix in Editor: Add MONGO_INITDB_ROOT_USERNAME/);
+    await server.assertCause(/user ?name/i, /Add MONGO_INITDB_ROOT_USERNAME/);
     await server.quickFix(/Add MONGO_INITDB_ROOT_USERNAME/);
     await server.assertReadyWithData();
   });

@@ -125,6 +125,8 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
     (error: Error) => (result = error),
   );
   const isWaiting = (): boolean => {
+    // A pod's replacement starts with this message instead of its text while other pods aren't ready.
+    if (currentSteps.get(request.id)?.startsWith('Waiting for ')) return true;
     const step = plan.steps.find(({ text }) => text === currentSteps.get(request.id));
     const metadata = view.objects.get(step?.object.uid ?? '')?.metadata;
     // The request of the step has been sent if its object is terminating or gone.

@@ -41,8 +41,11 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.row('mongodb').locator('.label-name').click();
   await window.webview.getByText(/^Next step: Add MONGO_INITDB_ROOT_USERNAME/).waitFor();
   await window.milestone('page');
-  const banner = await window.webview.locator('.problem').first().innerText();
-  assert.equal(banner.match(/must both be set/g)?.length, 1, banner);
+  // A log that was read just before the exit is quoted until the next read.
+  await untilPasses(async () => {
+    const banner = await window.webview.locator('.problem').first().innerText();
+    assert.equal(banner.match(/must both be set/g)?.length, 1, banner);
+  }, 60_000);
 
   // 2. Make the quick fix.
   await window.webview.getByRole('button', { name: 'Fix in Editor' }).first().click();

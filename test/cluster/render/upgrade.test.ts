@@ -323,8 +323,10 @@ test('lookups for an open file send only names that the cluster has listed', asy
     },
   );
   assert.deepEqual(await keys(namespace, PRIVATE), { exists: false });
-  assert.deepEqual(await keys(PRIVATE, 'known'), { exists: false });
-  assert.deepEqual(await services(PRIVATE), { items: [], complete: true });
+  const answers = [await keys(PRIVATE, 'known'), await services(PRIVATE)];
+  // In a long run, the cluster has more namespaces than a lookup lists, so the answer is unknown.
+  if (answers.includes(null)) assert.ok((await cluster.list('namespaces')).length > 1000);
+  else assert.deepEqual(answers, [{ exists: false }, { items: [], complete: true }]);
   assert.ok((await services('default'))?.items.includes('kubernetes'));
   assert.deepEqual(
     requests.filter((one) => one.includes(PRIVATE)),

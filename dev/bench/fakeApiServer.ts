@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { Agent, createServer, request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -25,22 +25,20 @@ export async function startFakeApiServer(cluster: Cluster): Promise<FakeApiServe
   };
   const { cert: ca } = await read('ca');
   const agent = new Agent({ keepAlive: true, ca, ...(await read('admin')) });
-  const pages = new Map<string, { readonly type: string | undefined; readonly body: Buffer }>();
+  const pages = new Map<string, { readonly headers: IncomingHttpHeaders; readonly body: Buffer }>();
 
   const respond = (incoming: IncomingMessage, response: ServerResponse): void => {
     const { method, url = '', headers } = incoming;
     const key = `${headers.accept} ${url}`;
     const page = pages.get(key);
-    if (page) return void response.writeHead(200, { 'content-type': page.type }).end(page.body);
+    if (page) return void response.writeHead(200, page.headers).end(page.body);
     const outgoing = request(cluster.server + url, { method, headers, agent }, (answer) => {
       response.writeHead(answer.statusCode ?? 0, answer.headers).flushHeaders();
       answer.pipe(response);
       if (answer.statusCode !== 200 || !/[?&]limit=/.test(url)) return;
       const chunks: Buffer[] = [];
       answer.on('data', (chunk: Buffer) => chunks.push(chunk));
-      answer.on('end', () =>
-        pages.set(key, { type: answer.headers['content-type'], body: Buffer.concat(chunks) }),
-      );
+      answer.on('end', () => pages.set(key, { headers: answer.headers, body: Buffer.concat(chunks) }));
     });
     outgoing.on('error', (error) => response.destroy(error));
     response.on('close', () => outgoing.destroy());

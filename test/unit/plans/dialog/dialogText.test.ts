@@ -191,3 +191,10 @@ test('names new claims with random names once', () => {
     'This creates volume claim agent-*-scratch.',
   ]);
 });
+
+test("doesn't promise to re-create a blocking pod if its successor has an obstacle", () => {
+  const extras = [{ type: 'replacePods', names: ['db-1'] }] as const;
+  const risks = [risk('availability', 'obstacle', 'The quota for pods is too low.')];
+  assert.match(dialogText(planWith({ extras })).join(' '), /^Pod db-1 will be re-created/);
+  assert.match(dialogText(planWith({ extras, risks })).join(' '), /^Pod db-1 will be deleted/);
+});

@@ -82,8 +82,7 @@ export function scaleUp(podEvidence: PodEvidence, now: number): Reason | undefin
   const event = podEvidence.progress?.find(
     ({ reason }) => reason === 'TriggeredScaleUp' || reason === 'Nominated',
   );
-  const first = Math.min(event?.meta.created ?? 0, event?.last ?? 0);
-  return event && now < first + LIMITS.newNode ? found('scaling-up', {}, event.message) : undefined;
+  return event && now < event.first + LIMITS.newNode ? found('scaling-up', {}, event.message) : undefined;
 }
 
 interface Waiting {

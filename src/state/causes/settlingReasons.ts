@@ -29,12 +29,12 @@ export function settlingReasons(evidence: ObservedPod, until: number, now: numbe
     (warning) => warning.last >= since - MAX_EVENT_INTERVAL && isFlapping(warning, minReady, evidence),
   );
   if (!flapping) return [];
-  const { count, meta, last, message, container } = flapping;
+  const { count, first, last, message, container } = flapping;
   const text = l10n.t(
     'minReadySeconds is {0}, but the probe has failed on and off, {1} times in {2}. {3}',
     minReady / 1000,
     count,
-    minutesText(meta.created, last),
+    minutesText(first, last),
     message,
   );
   return [found('readiness-flapping', {}, text, container ? aboutContainer(container) : undefined)];
@@ -45,7 +45,7 @@ function isFlapping(event: Warning, minReady: number, { pod, podEvidence }: Obse
   const { container = pod.containers.find(({ init }) => !init)?.name ?? '', count, message } = event;
   const probe = podEvidence?.checks?.[container]?.readiness;
   if (!probe || !message.startsWith('Readiness')) return false;
-  const span = event.last - event.meta.created;
+  const span = event.last - event.first;
   const passing = span - count * probe.period;
   const flaps = count / probe.failureThreshold;
   return flaps >= MIN_FLAPS && passing > span / 4 && passing / flaps < minReady;

@@ -237,6 +237,8 @@ export interface Warning {
   readonly container?: string;
   /** The node whose kubelet reported it. */
   readonly node?: string;
+  /** When it first occurred (ms since 1970). The Event can be created minutes later. */
+  readonly first: number;
   /** When the warning last occurred (ms since 1970). */
   readonly last: number;
 }

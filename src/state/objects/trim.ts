@@ -492,6 +492,7 @@ export function trimWarning(raw: unknown): Warning {
     ...(container && { container }),
     ...(event.source?.host && { node: event.source.host }),
     count: event.series?.count ?? event.count ?? 1,
+    first: time(event.firstTimestamp) ?? time(event.eventTime) ?? meta.created,
     last:
       time(event.series?.lastObservedTime) ??
       time(event.lastTimestamp) ??

@@ -102,7 +102,7 @@ const STATES: Readonly<Record<string, readonly [(minutes: number) => Situation, 
       const scaleUp = event('TriggeredScaleUp', minutes);
       return {
         pod: unschedulable(minutes, '0/1 nodes are available: 1 Insufficient cpu.'),
-        evidence: { progress: [{ ...scaleUp, meta: { ...scaleUp.meta, created: scaleUp.last } }] },
+        evidence: { progress: [{ ...scaleUp, first: scaleUp.last }] },
       };
     },
     4,

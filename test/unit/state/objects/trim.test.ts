@@ -67,6 +67,14 @@ test('reads the count and the last time from both formats of events', () => {
   for (const event of [old, young, once]) assert.equal(event.last, Date.parse(last));
 });
 
+test('reads when an event first occurred, even if it has reached the server late', () => {
+  const first = '2026-03-01T11:00:00Z';
+  const metadata = { creationTimestamp: '2026-03-01T11:02:00Z' };
+  assert.equal(trimWarning({ metadata, firstTimestamp: first }).first, Date.parse(first));
+  assert.equal(trimWarning({ metadata, eventTime: first }).first, Date.parse(first));
+  assert.equal(trimWarning({ metadata }).first, Date.parse(metadata.creationTimestamp));
+});
+
 /** A complete pod as an API server returns it. */
 function wholePod(i: number): string {
   const condition = (type: string): object => ({

@@ -383,7 +383,7 @@ describe('a pod that is ready but not available', () => {
     const withFailuresPerHour = (count: number) =>
       verdictOf(10, {
         evidence,
-        warnings: [{ ...failure, count, meta: { ...failure.meta, created: NOW - 3_600_000 } }],
+        warnings: [{ ...failure, count, first: NOW - 3_600_000 }],
       });
     assert.deepEqual([9, 90, 355].map(withFailuresPerHour), [
       'progressing settling',

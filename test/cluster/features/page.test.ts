@@ -154,6 +154,8 @@ test("lists a DaemonSet's nodes in pages with problems first, and links to the p
   const page = new TestPage(worker, set);
   await page.until(({ status }) => assert.match(status, /^25\/25 ready/));
   await page.until(({ members }) => assert.equal(members[0]?.state, 'Ready'));
+  // The excluded node gets its tile when the nodes are listed, which can be after the pods.
+  await page.until(() => assert.equal(page.tiles.size, 26));
   const subject = { kind: 'Node', ...clusterRef(set), name: 'n1' } as const;
   assert.match(
     await worker.client.request(pageRequests.diagnosis, { subject }),

@@ -291,6 +291,16 @@ export class Driver {
   }
 
   /**
+   * Closes the menu of a webview with Escape. VS Code focuses the webview again 50 ms later, which would
+   * close a menu that opens at that moment.
+   */
+  async closeWebviewMenu(): Promise<void> {
+    await this.page.keyboard.press('Escape');
+    await this.page.locator('.monaco-menu').waitFor({ state: 'hidden' });
+    await this.#afterTimers(50);
+  }
+
+  /**
    * Selects an item of a row's context menu. An open menu doesn't change, so first wait for the state of the
    * row that the item needs.
    */

@@ -115,8 +115,7 @@ journey(
     await window.command('workbench.action.editorLayoutSingle');
     await page.getByRole('button', { name: 'More Actions: db', exact: true }).press('Enter');
     await window.menuItem('Delete Workload').waitFor();
-    await keyboard.press('Escape');
-    await window.menuItem('Delete Workload').waitFor({ state: 'hidden' });
+    await window.closeWebviewMenu();
     // VS Code does this only if it polls the webview's focus at the right moment.
     await page.locator('body').evaluate('window.focus()');
     assert.equal(await focus(), 'More Actions: db');

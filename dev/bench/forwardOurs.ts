@@ -15,7 +15,7 @@ const forward = new Forward({
   identity: { context: 'bench', namespace, member: { type: 'pod', name }, remotePort: Number(port) },
   localPort: 0,
   member: {
-    targetPod: { type: 'ready', name, uid: 'bench', ports: [] },
+    targetPod: { type: 'ready', name, uid: 'bench', sandbox: 'bench', ports: [] },
     onDidChange: () => ({ dispose: () => undefined }),
     dispose: () => undefined,
   },

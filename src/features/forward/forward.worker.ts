@@ -109,7 +109,7 @@ export class Forward extends LocalPort {
     if (targetPod.type === 'absent' && targetPod.forGood) return this.close(targetPod.why);
     this.#targetSelector.note();
     for (const connection of [...this.clients]) connection.onMemberChange();
-    this.#carriers.keepOnly(this.#targetSelector.present);
+    this.#carriers.keepOnly(targetPod.type === 'absent' ? undefined : targetPod.sandbox);
     if (this.state.type !== 'starting') this.#followMember();
   }
 
@@ -119,7 +119,7 @@ export class Forward extends LocalPort {
     const { targetPod } = this.#options.member;
     const gone = targetPod.type === 'absent' && targetPod.isGone ? { isGone: targetPod.isGone } : {};
     if (!servable) return this.setState({ type: 'waiting', why: this.#targetSelector.why, ...gone });
-    if (this.state.type !== 'listening') this.#carriers.warm(servable);
+    this.#carriers.warm(servable);
     if (servable.uid !== this.#inspected) this.#inspection = this.#inspect(servable);
     this.setState({ type: 'listening' });
   }

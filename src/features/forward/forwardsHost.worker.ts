@@ -187,11 +187,14 @@ function absence(store: Store, { namespace, member }: ForwardIdentity, leaving: 
 /** A pod accepts connections once it is Ready, even before minReadySeconds have passed. */
 function targetPod(pod: Pod, now: number): TargetPod {
   const { name, uid } = pod.meta;
+  const running = pod.containers.filter(({ state }) => state === 'running');
+  // A new sandbox restarts all containers. The minimum ignores a sidecar that keeps crashing.
+  const sandbox = `${uid}/${Math.min(...running.map(({ restarts }) => restarts))}`;
+  const present = { name, uid, sandbox, ports: pod.ports };
   const { state } = podState(pod, now, 0);
-  if (state === 'ready') return { type: 'ready', name, uid, ports: pod.ports };
-  const running = pod.phase === 'Running' && pod.containers.some((c) => c.state === 'running');
-  return running
-    ? { type: 'unready', why: l10n.t("pod {0} isn't ready", name), name, uid, ports: pod.ports }
+  if (state === 'ready') return { type: 'ready', ...present };
+  return pod.phase === 'Running' && running.length > 0
+    ? { type: 'unready', why: l10n.t("pod {0} isn't ready", name), ...present }
     : { type: 'absent', why: l10n.t("pod {0} hasn't started", name) };
 }
 

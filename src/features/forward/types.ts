@@ -28,6 +28,11 @@ export interface Inspection extends ForwardServer {
 export interface PresentPod {
   readonly name: string;
   readonly uid: string;
+  /**
+   * Stands for the pod's current sandbox, which the API doesn't name. A tunnel leads to one sandbox
+   * (`PortForwardRequest` in k8s.io/cri-api), and stays open after the kubelet has replaced that.
+   */
+  readonly sandbox: string;
   readonly ports: readonly PortFacts[];
 }
 

@@ -67,7 +67,7 @@ export class WatchedPod implements MemberWatch {
 function occupantOf(pod: Pod | undefined): TargetPod {
   if (!pod) return { type: 'absent', why: 'no pod' };
   if (pod.meta.deleting !== undefined) return { type: 'absent', why: 'Terminating', leaving: [pod.meta.uid] };
-  const present = { name: pod.meta.name, uid: pod.meta.uid, ports: pod.ports };
+  const present = { name: pod.meta.name, uid: pod.meta.uid, sandbox: pod.meta.uid, ports: pod.ports };
   if (isTrue(pod, 'Ready')) return { type: 'ready', ...present };
   return pod.phase === 'Running'
     ? { type: 'unready', why: 'not Ready', ...present }

@@ -225,7 +225,11 @@ class EndpointMember implements MemberWatch {
     const leaving = [...this.#chosen.keys()].filter((uid) => uid !== chosen?.uid);
     if (chosen) {
       this.#chosen.set(chosen.uid, { name: chosen.pod, isEndpoint: true });
-      return { type: 'ready', name: chosen.pod, uid: chosen.uid, ports: chosen.ports, leaving };
+      // EndpointSlices don't show restarts, but a new sandbox usually gets new addresses. Each IP family has
+      // its own slice.
+      const addresses = staying.filter(({ uid }) => uid === chosen.uid).flatMap((one) => one.addresses);
+      const sandbox = [chosen.uid, ...addresses.sort()].join('/');
+      return { type: 'ready', name: chosen.pod, uid: chosen.uid, sandbox, ports: chosen.ports, leaving };
     }
     const [first] = staying;
     const why = first

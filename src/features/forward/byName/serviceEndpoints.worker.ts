@@ -28,6 +28,7 @@ export interface Endpoint {
   readonly service: string;
   readonly pod: string;
   readonly uid: string;
+  readonly addresses: readonly string[];
   /** The pod's host name. Present if the pod belongs to a StatefulSet whose `serviceName` is this Service. */
   readonly host: string | undefined;
   readonly isReady: boolean;
@@ -66,7 +67,7 @@ function trimSlice(raw: unknown): Slice {
     );
   return {
     uid: metadata.uid ?? '',
-    endpoints: (endpoints ?? []).flatMap(({ hostname, conditions, targetRef }) => {
+    endpoints: (endpoints ?? []).flatMap(({ addresses = [], hostname, conditions, targetRef }) => {
       if (targetRef?.kind !== 'Pod' || !targetRef.name || !targetRef.uid) return [];
       // The API server doesn't validate this name, and `..` would change the path of a request.
       if (targetRef.name.startsWith('.')) return [];
@@ -74,6 +75,7 @@ function trimSlice(raw: unknown): Slice {
         service,
         pod: targetRef.name,
         uid: targetRef.uid,
+        addresses,
         host: hostname,
         isReady: conditions?.ready !== false,
         isTerminating: conditions?.terminating === true,

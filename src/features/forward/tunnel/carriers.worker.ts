@@ -51,8 +51,8 @@ export class Carriers implements Disposable {
     return carrier;
   }
 
-  keepOnly(uid: string | undefined): void {
-    this.#pool.keepOnly(uid);
+  keepOnly(sandbox: string | undefined): void {
+    this.#pool.keepOnly(sandbox);
   }
 
   dispose(): void {

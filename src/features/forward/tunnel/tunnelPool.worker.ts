@@ -21,14 +21,15 @@ type OpenSocket = (pod: PresentPod, signal: AbortSignal) => Promise<PodSocket>;
 export class TunnelPool implements Disposable {
   readonly #clock: Clock;
   readonly #openSocket: OpenSocket;
+  /** All tunnels, with their sandboxes. */
   readonly #tunnels = new Map<Tunnel, string>();
   /** Idle tunnels with their timers, in the order in which they became idle. */
   readonly #idle = new Map<Tunnel, Disposable>();
-  #spare: { readonly uid: string; readonly tunnel: Promise<Tunnel | undefined> } | undefined;
+  #spare: { readonly sandbox: string; readonly tunnel: Promise<Tunnel | undefined> } | undefined;
   #abort = new AbortController();
   /** How long (ms) the last tunnel took to open. */
   #openTime = 0;
-  /** The UID of the pod that has had a connection. */
+  /** The sandbox that has had a connection. */
   #used: string | undefined;
 
   constructor(clock: Clock, openSocket: OpenSocket) {
@@ -38,7 +39,8 @@ export class TunnelPool implements Disposable {
 
   /** Opens a tunnel in advance, unless there is an idle one. */
   warm(pod: PresentPod): void {
-    if (this.#spare || [...this.#idle.keys()].some((tunnel) => this.#tunnels.get(tunnel) === pod.uid)) return;
+    if (this.#spare || [...this.#idle.keys()].some((tunnel) => this.#tunnels.get(tunnel) === pod.sandbox))
+      return;
     const tunnel = this.#open(pod, this.#abort.signal).then(
       (opened) => {
         if (this.#spare === spare) {
@@ -53,26 +55,26 @@ export class TunnelPool implements Disposable {
         return undefined;
       },
     );
-    const spare = { uid: pod.uid, tunnel };
+    const spare = { sandbox: pod.sandbox, tunnel };
     this.#spare = spare;
   }
 
   /** Opens a connection to a pod's port. Rejects with a `UserError` or the signal's reason. */
   async take(pod: PresentPod, port: number, signal: AbortSignal): Promise<Carrier> {
-    const isFirst = this.#used !== pod.uid;
-    this.#used = pod.uid;
+    const isFirst = this.#used !== pod.sandbox;
+    this.#used = pod.sandbox;
     const carrier = await this.#connect(pod, port, signal);
     if (isFirst && this.#openTime > SLOW_OPEN_MS) this.#fill(pod);
     return carrier;
   }
 
   async #connect(pod: PresentPod, port: number, signal: AbortSignal): Promise<Carrier> {
-    const used = this.#takeIdle(pod.uid);
+    const used = this.#takeIdle(pod.sandbox);
     const carrier = used && (await this.#tryOpen(used, port, signal));
     if (carrier) return carrier;
     // What has ended one idle tunnel, such as a sleep, has probably ended all.
     if (used) for (const idle of [...this.#idle.keys()]) idle.terminate();
-    const tunnel = (await this.#takeSpare(pod.uid, signal)) ?? (await this.#open(pod, signal));
+    const tunnel = (await this.#takeSpare(pod.sandbox, signal)) ?? (await this.#open(pod, signal));
     return tunnel.open(port, signal);
   }
 
@@ -86,10 +88,10 @@ export class TunnelPool implements Disposable {
     }
   }
 
-  /** Closes the tunnels to every pod except `uid`, once their connections have ended. */
-  keepOnly(uid: string | undefined): void {
-    for (const [tunnel, of] of [...this.#tunnels]) if (of !== uid) tunnel.retire();
-    if ((this.#spare?.uid ?? this.#used ?? uid) === uid) return;
+  /** Closes the tunnels to every other sandbox, once their connections have ended. */
+  keepOnly(sandbox: string | undefined): void {
+    for (const [tunnel, of] of [...this.#tunnels]) if (of !== sandbox) tunnel.retire();
+    if ((this.#spare?.sandbox ?? this.#used ?? sandbox) === sandbox) return;
     this.#used = undefined;
     this.#spare = undefined;
     this.#abort.abort(cancelled());
@@ -115,7 +117,7 @@ export class TunnelPool implements Disposable {
         this.#tunnels.delete(closed);
       },
     });
-    this.#tunnels.set(tunnel, pod.uid);
+    this.#tunnels.set(tunnel, pod.sandbox);
     if (signal.aborted) {
       tunnel.terminate();
       throw signal.reason;
@@ -137,8 +139,8 @@ export class TunnelPool implements Disposable {
     }
   }
 
-  #takeIdle(uid: string): Tunnel | undefined {
-    const found = [...this.#idle].reverse().find(([tunnel]) => this.#tunnels.get(tunnel) === uid);
+  #takeIdle(sandbox: string): Tunnel | undefined {
+    const found = [...this.#idle].reverse().find(([tunnel]) => this.#tunnels.get(tunnel) === sandbox);
     if (!found) return undefined;
     const [tunnel, expiry] = found;
     expiry.dispose();
@@ -146,9 +148,9 @@ export class TunnelPool implements Disposable {
     return tunnel;
   }
 
-  async #takeSpare(uid: string, signal: AbortSignal): Promise<Tunnel | undefined> {
+  async #takeSpare(sandbox: string, signal: AbortSignal): Promise<Tunnel | undefined> {
     const spare = this.#spare;
-    if (spare?.uid !== uid) return undefined;
+    if (spare?.sandbox !== sandbox) return undefined;
     this.#spare = undefined;
     const tunnel = await spare.tunnel;
     if (!signal.aborted) return tunnel;

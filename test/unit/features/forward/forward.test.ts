@@ -214,6 +214,21 @@ test('keeps connections when readiness changes, and waits until a successor is r
   next.socket.destroy();
 });
 
+test('replaces the tunnels when the pod gets a new sandbox, but keeps open connections', async () => {
+  const f = await start();
+  const open = new Client(f.localPort);
+  await until('banner', () => open.bytes > 0);
+  member.set({ type: 'ready', ...pod('a'), sandbox: 'second' });
+  await until('a tunnel to the new sandbox', () => connectionsTo(kubelet.server) === 2);
+  open.socket.write('on');
+  await until('still connected', () => open.text.endsWith('on'));
+  open.socket.resetAndDestroy();
+  await until('the old tunnel is closed', () => connectionsTo(kubelet.server) === 1);
+  const next = new Client(f.localPort);
+  await until('served', () => next.text === '<mongodb-0.a>');
+  next.socket.destroy();
+});
+
 test('reports why waiting for a pod timed out', async () => {
   member.targetPod = absent('0/5 nodes available');
   const f = await start({ limits: { wait: 60 } });
@@ -286,7 +301,7 @@ test("looks up a port name in the current pod, and lists the pod's ports if the 
   assert.equal(kubelet.streams[0]?.port, 27017);
   client.socket.destroy();
   const ports = [{ container: 'db', name: 'mongo', port: 27018, protocol: 'TCP' }];
-  member.set({ type: 'ready', name: 'mongodb-0', uid: 'b', ports });
+  member.set({ type: 'ready', name: 'mongodb-0', uid: 'b', sandbox: 'b', ports });
   const lost = new Client(f.localPort);
   await until('closed', () => lost.closed);
   assert.match(f.lastError ?? '', /no port named db.*mongo \(27018\)/);

@@ -5,7 +5,13 @@ import type { TargetPod } from '../../../../src/features/forward/types.ts';
 import { watchMember } from '../../../../src/features/forward/forwardsHost.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 
-const ready = (uid: string): TargetPod => ({ type: 'ready', name: 'mongodb-0', uid, ports: [] });
+const ready = (uid: string): TargetPod => ({
+  type: 'ready',
+  name: 'mongodb-0',
+  uid,
+  sandbox: uid,
+  ports: [],
+});
 
 /** Returns a fake session with the events that the watch uses. */
 function fakeSession(changed = new Emitter<void>()): Session {

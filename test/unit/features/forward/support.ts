@@ -30,6 +30,7 @@ export function pod(uid: string): PresentPod {
   return {
     name: `mongodb-0.${uid}`,
     uid,
+    sandbox: uid,
     ports: [{ container: 'db', name: 'db', port: 27017, protocol: 'TCP' }],
   };
 }

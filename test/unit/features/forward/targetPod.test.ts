@@ -55,6 +55,19 @@ test('with maxSurge, uses the old pod until it is deleted', () => {
   assert.equal(found?.type === 'ready' && found.uid, 'old');
 });
 
+test('assumes a new sandbox if all containers have restarted, even if none was seen stopped', () => {
+  const set = statefulSet();
+  const sandboxAfter = (...counts: readonly number[]): string => {
+    const first = pod('web-0', set, { uid: 'same' });
+    const containers = counts.flatMap((restarts) => first.containers.map((one) => ({ ...one, restarts })));
+    const found = at(ordinal, [{ ...first, containers }], set);
+    assert.ok(found?.type === 'ready');
+    return found.sandbox;
+  };
+  assert.notEqual(sandboxAfter(1, 6), sandboxAfter(0, 5));
+  assert.equal(sandboxAfter(0, 6), sandboxAfter(0, 5));
+});
+
 test("doesn't read all pods of the set", () => {
   const store = new Store('c');
   store.podsOf = () => assert.fail('reads all pods');

@@ -202,6 +202,11 @@ phase: Succeeded
 `;
 
 const living = absent('.metadata.deletionTimestamp');
+/**
+ * Without a grace period, the API server removes the pod itself. KWOK can miss that, and deletes by name, so
+ * it would delete the pod's successor.
+ */
+const inGracePeriod = among('.metadata.deletionGracePeriodSeconds > 0 | tostring', 'true');
 const pending = among('.status.phase', 'Pending');
 const started = present('.status.startTime');
 const isDatabase = `[ .spec.containers.[].image | test("${databaseImage}") ] | any | tostring`;
@@ -289,7 +294,7 @@ function stages(databases: boolean): readonly object[] {
     stage(
       'pod-delete',
       'Pod',
-      [present('.metadata.deletionTimestamp'), absent('.metadata.finalizers')],
+      [inGracePeriod, absent('.metadata.finalizers')],
       { delete: true },
       { from: delays.terminate, ms: terminatingMs },
     ),
@@ -298,10 +303,7 @@ function stages(databases: boolean): readonly object[] {
     stage(
       'pod-end',
       'Pod',
-      [
-        among('.metadata.finalizers.[]', 'foregroundDeletion'),
-        among('.metadata.deletionGracePeriodSeconds > 0 | tostring', 'true'),
-      ],
+      [among('.metadata.finalizers.[]', 'foregroundDeletion'), inGracePeriod],
       { delete: true },
       { from: delays.terminate, ms: terminatingMs },
     ),

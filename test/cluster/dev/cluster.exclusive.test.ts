@@ -139,6 +139,33 @@ describe('the test cluster', { concurrency: false }, () => {
     );
   });
 
+  test("doesn't delete the unscheduled successor of a deleted pod", async () => {
+    await using space = await testNamespace(cluster, 'successor');
+    const create = (name: string, spec: object) =>
+      cluster.create(space.name, {
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata: { name, annotations: { [delays.terminate]: '2s' } },
+        spec: { containers: [{ name: 'web', image: 'web:1' }], ...spec },
+      });
+    // It takes many pods for one of them to lose the race in KWOK.
+    const names = Array.from({ length: 50 }, (_, index) => `web-${index}`);
+    await Promise.all(
+      names.map(async (name) => {
+        await create(name, { nodeName: 'worker-1', terminationGracePeriodSeconds: 0 });
+        await cluster.delete('pod', name, space.name);
+        await create(name, { schedulerName: 'none' });
+      }),
+    );
+    await create('last', { nodeName: 'worker-1' });
+    await cluster.delete('pod', 'last', space.name);
+    await eventually(
+      'earlier deletions are due',
+      async () => !(await cluster.get('pod', 'last', space.name)),
+    );
+    assert.equal((await cluster.list('pods', space.name)).length, names.length);
+  });
+
   test("doesn't change the permissions of a folder that a user's volume refers to", async (t) => {
     const path = await mkdtemp(join(tmpdir(), 'kube-sets-private-'));
     t.after(() => rm(path, { recursive: true }));

@@ -33,6 +33,8 @@ async function blocked(t: TestContext) {
   const scenario = new Scenario(cluster, namespace, '');
   await scenario.change('db', withImage('db:2'));
   await scenario.runs('db', ['db:2', 'db:2']);
+  // The new revision becomes the current one only if the controller sees both pods ready.
+  await scenario.ready('db');
   for (const pod of ['db-0', 'db-1']) await scenario.failProbe(pod);
   const edit = await world.open();
   const { set } = edit;
@@ -171,6 +173,7 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
     const { namespace, worker, scenario, set, operations } = await blocked(t);
     await scenario.change('db', { updateStrategy: { type: 'RollingUpdate', rollingUpdate: null } });
     await cluster.patch('pod', 'db-1', namespace, { metadata: { labels: { [unreadyLabel]: null } } });
+    await eventually('db-1 is ready', async () => isReady(await scenario.get('pod', 'db-1')));
     await crash(cluster, namespace, 'db-0');
     const plan = await perform(worker, operations.restart);
     assert.deepEqual(plan.extras, []);

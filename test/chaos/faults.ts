@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { V1PodList } from '@kubernetes/client-node';
 import type { Draw } from './draw.ts';
 import { BUFFER } from './network.ts';
 import { runWithRetries } from './workload.ts';
@@ -197,6 +198,15 @@ async function showViews({ client }: World['worker'], visible: boolean): Promise
   await Promise.all([client.show('sets', visible), client.show('nodes', visible)]);
 }
 
+/** Finishes the deletions of pods that the API server was killed in. KWOK leaves them to the server. */
+async function finishDeletions({ api }: World): Promise<void> {
+  for (const { metadata = {} } of (await api.get<V1PodList>('/api/v1/pods')).items) {
+    const { namespace, name, uid, deletionGracePeriodSeconds } = metadata;
+    if (deletionGracePeriodSeconds === 0)
+      await api.delete(`/api/v1/namespaces/${namespace}/pods/${name}`, { preconditions: { uid } });
+  }
+}
+
 const flowControl = '/apis/flowcontrol.apiserver.k8s.io/v1';
 
 const server: readonly Kind[] = [
@@ -205,7 +215,10 @@ const server: readonly Kind[] = [
     draw: () => ({
       what: 'the API server is killed',
       begin: (world) => world.cluster.killApiServer(),
-      end: (world) => world.cluster.startApiServer(),
+      async end(world) {
+        await world.cluster.startApiServer();
+        await change(world, finishDeletions);
+      },
     }),
   },
   {

@@ -448,6 +448,7 @@ export async function testNamespace(
 ): Promise<TestNamespace> {
   const name = `${prefix}-${crypto.randomUUID().slice(0, 6)}`;
   await cluster.create('', { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } });
+  await eventually('the ServiceAccount', () => cluster.get('serviceaccount', 'default', name));
   const remove = (): Promise<void> => cluster.removeNamespace(name);
   return { name, remove, [Symbol.asyncDispose]: remove };
 }

@@ -216,7 +216,6 @@ test('reports unreachable servers, unknown authorities and wrong host names', as
 
 test('authenticates with tokens, and gets a new token from the plugin after a 401', posix, async () => {
   await using ns = await testNamespace(cluster, 'token');
-  await eventually('the service account exists', () => cluster.get('serviceaccount', 'default', ns.name));
   const token = (await cluster.must(['create', 'token', 'default', '-n', ns.name])).trim();
   const account = `system:serviceaccount:${ns.name}:default`;
   const good = await clientOf(cluster.kubeconfig, { token });

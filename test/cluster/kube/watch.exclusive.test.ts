@@ -95,7 +95,6 @@ async function apply(of: Cluster, namespace: string, yaml: string): Promise<void
 test('the watch has the same pods as the server after creation, re-creation and deletion', async () => {
   await using ns = await testNamespace(cluster, 'watch');
   using watch = await watchPods(cluster, ns.name);
-  await eventually('the ServiceAccount', () => cluster.get('serviceaccount', 'default', ns.name));
   // This pod doesn't belong to a set, so the watch doesn't receive it.
   await cluster.must(['run', 'alone', '--image=x', '-n', ns.name]);
   await apply(cluster, ns.name, statefulSet('db', 3));

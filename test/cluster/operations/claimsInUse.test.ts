@@ -323,6 +323,7 @@ describe('claims that are in use', { concurrency: 4 }, () => {
       '--role=claims',
       `--user=${ns.name}`,
     ]);
+    await untilBound(cluster, ns.name);
     const client = await clientOf(await cluster.user(ns.name));
     try {
       const operation = deleting(ns.name, [data]);

@@ -119,10 +119,6 @@ for (const [name, spec, refusal] of rollouts) {
 test('is refused for a pod that a waiting scale-down would delete', async () => {
   await here.create('shrinking', { replicas: 2, spec: { ...noClaims, ...ordered } });
   await here.failProbe('shrinking-0');
-  await eventually(
-    'the controller has seen it',
-    async () => (await here.set('shrinking')).status?.readyReplicas === 1,
-  );
   await here.change('shrinking', { replicas: 1 });
   assert.match(await refusalFor('shrinking-1'), /is scaling down.*Scale it up first/);
   assert.equal(await refusalFor('shrinking-0'), '');

@@ -136,11 +136,18 @@ export class Scenario implements AsyncDisposable {
     });
   }
 
+  /** Makes a pod unready, and waits until the controller of its StatefulSet has seen that. */
   async failProbe(pod: string): Promise<void> {
     await this.cluster.patch('pod', pod, this.namespace, {
       metadata: { labels: { [unreadyLabel]: 'true' } },
     });
     await eventually(`${pod} isn't ready`, async () => !isReady(await this.get<Pod>('pod', pod)));
+    const [owner] = (await this.get<Pod>('pod', pod))?.metadata.ownerReferences ?? [];
+    if (owner?.kind !== 'StatefulSet') return;
+    await eventually(`${owner.name} counts only its ready pods`, async () => {
+      const { readyReplicas = 0 } = (await this.set(owner.name)).status ?? {};
+      return readyReplicas === (await this.pods(owner.name)).filter(isReady).length;
+    });
   }
 
   /** Returns the argument of a command that runs on the row of a pod. */

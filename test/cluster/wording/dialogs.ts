@@ -65,6 +65,7 @@ async function createShop(here: support.Scenario, worker: TestWorker) {
   await here.change('events', withImage('db:2'));
   await here.change('sessions', { ...withImage('db:2'), ...partition(1) });
   await here.runs('sessions', ['db:1', 'db:2']);
+  await here.ready('sessions');
   await here.failProbe('sessions-1');
   await crash(cluster, namespace, 'sessions-1');
   await here.change('sessions', partition(0));

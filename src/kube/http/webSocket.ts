@@ -105,9 +105,17 @@ const BUFFERED_BYTES = 256 << 10;
  */
 export function monitored(ws: PodSocket, socket: Socket, neverStalls: boolean): Monitored {
   let written = socket.bytesWritten;
-  ws.on('message', () => (written = socket.bytesWritten));
+  let hasReceived = false;
+  ws.on('message', () => {
+    written = socket.bytesWritten;
+    hasReceived = true;
+  });
   const ping = (): boolean => {
-    ws.ping();
+    // Unless this is a tunnel, the server closes it after the last byte. TCP then answers a ping with a
+    // reset, which discards the data that is still on its way.
+    const isReceiving = hasReceived || ws.isPaused;
+    if (neverStalls || !isReceiving) ws.ping();
+    hasReceived = false;
     return !ws.isPaused && (neverStalls || socket.bytesWritten - written <= BUFFERED_BYTES);
   };
   return { socket, isReplaceable: false, ping };

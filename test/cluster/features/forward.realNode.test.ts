@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
+import { connect } from 'node:net';
 import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../../src/base/timers.ts';
 import { Client } from '../../../src/kube/client.ts';
 import { loadKubeconfig } from '../../../src/kube/auth/kubeconfig.ts';
@@ -211,6 +213,17 @@ describe('port forwards through a real kubelet and containerd', { skip, concurre
       await eventually('the connection to be closed', () => acceptedOn(made.forward.localPort) === 0, 30_000);
       assert.equal(caller.error, undefined);
     });
+  });
+
+  test('completes a slow download through a channel that the server has already closed', async () => {
+    await using channels = await forwardTo(LARGE, ways.channels(client));
+    let bytes = 0;
+    for await (const data of connect(channels.forward.localPort, '127.0.0.1') as AsyncIterable<Buffer>) {
+      bytes += data.length;
+      // At 500 KB per second, the rest waits in the server's buffer for longer than the interval of pings.
+      await sleep(data.length / 500);
+    }
+    assert.equal(bytes, SIZE);
   });
 
   test('completes downloads while the pod is being deleted, like kubectl', async (t) => {

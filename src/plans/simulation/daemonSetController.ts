@@ -27,8 +27,10 @@ export function syncDaemonSet(rollout: Rollout): void {
   const failed = nodes.filter((node) => !manage(rollout, node, surges));
   // After an error on any node, `updateDaemonSet` skips the rolling update.
   if (type === 'OnDelete' || failed.length > 0 || model.version !== version) return;
-  if (surges) surge(rollout, nodes, Math.max(1, resolvePercentage(rollingUpdate.maxSurge ?? 1, desired)));
-  else replace(rollout, nodes, Math.max(1, resolvePercentage(rollingUpdate.maxUnavailable ?? 1, desired)));
+  // If no node should run a pod, any percentage is 0.
+  const maxSurge = resolvePercentage(rollingUpdate.maxSurge ?? 0, desired);
+  if (maxSurge > 0) surge(rollout, nodes, maxSurge);
+  else replace(rollout, nodes, resolvePercentage(rollingUpdate.maxUnavailable ?? 1, desired));
 }
 
 function hasSurge({ set }: Rollout): boolean {

@@ -4,7 +4,6 @@ import { isOutage, placementOn } from '../../state/needs/placement.ts';
 import { detectRole } from '../../state/objects/managers.ts';
 import { compareNames } from '../../domain/names.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import { missingError } from '../../plans/model/errors.ts';
 import type { OperationOf } from '../operation.ts';
 import { refused, type Draft } from '../../plans/draft.worker.ts';
 import { stepObject, types, type PodItem, type SetItem } from '../../plans/model/item.ts';
@@ -38,9 +37,14 @@ export async function planDrill(snapshot: Snapshot, operation: OperationOf<'dril
       l10n.t("{0} isn't ready. Wait until all pods of {1} are ready.", name, set.name),
     );
   }
-  const { pod } = operation;
+  const pod = operation.pod && (await snapshot.existing(types.Pod, operation.pod));
   const chosen = members.filter(({ uid }) => pod === undefined || pod.uid === uid);
-  if (pod && chosen.length === 0) throw missingError({ ...types.Pod, ...pod }, true);
+  if (pod && chosen.length === 0) {
+    return refused(
+      'no-successor',
+      l10n.t("{0} {1} wouldn't re-create pod {2}. Select another pod.", set.kind, set.name, pod.name),
+    );
+  }
   return { steps: replacements(set, chosen) };
 }
 

@@ -33,6 +33,7 @@ export type RefusalCode =
   | 'smaller'
   | 'terminating'
   | 'unknown-user'
+  | 'no-successor'
   | `no-${'browsing' | 'debugging' | 'member' | 'peer' | 'pods' | 'repair' | 'revision' | 'template'}`
   | `not-${'blocked' | 'held' | 'ready' | 'rolling'}`;
 

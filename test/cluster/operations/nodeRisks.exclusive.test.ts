@@ -3,8 +3,10 @@ import { execFile } from 'node:child_process';
 import { dirname } from 'node:path';
 import { after, test } from 'node:test';
 import { promisify } from 'node:util';
+import type { V1DaemonSet } from '@kubernetes/client-node';
 import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { present } from '../../../src/views/text/present.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -22,6 +24,7 @@ import {
 
 const { cordonNode, previewDrain, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
 const { deletePod, forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
+const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
 
 // Risks that depend on the state of a node.
 
@@ -101,6 +104,36 @@ test('Uncordon warns of the claims that a waiting scale-down then deletes', asyn
   const plan = await perform(worker, { type: 'cordon', nodes: [{ name: NODE }], unschedulable: false });
   assert.deepEqual(codesOf(plan), ['claims-at-risk']);
   await other.gone('pvc', 'data-db-1');
+});
+
+test("Failover Drill refuses only the pod that wouldn't return to its tainted node", async (t) => {
+  const podSpec = { containers: [{ name: 'main', image: 'agent:1' }] };
+  await cluster.create(namespace, workload('DaemonSet', 'drilled', { namespace, podSpec }));
+  t.after(() => cluster.delete('ds', 'drilled', namespace));
+  await cluster.must(['-n', namespace, 'rollout', 'status', 'ds/drilled']);
+  // The command tries the pod of the last node before it asks.
+  await cluster.must(['taint', 'node', 'worker-1', 'maintenance:NoSchedule']);
+  t.after(() => cluster.must(['taint', 'node', 'worker-1', 'maintenance-']));
+  // The taint alone doesn't make the controller update the status.
+  await eventually('the controller has seen the taint', async () => {
+    const annotations = { sync: crypto.randomUUID() };
+    await cluster.patch('ds', 'drilled', namespace, { metadata: { annotations } });
+    return (await here.get<V1DaemonSet>('ds', 'drilled'))?.status?.numberMisscheduled === 1;
+  });
+  const pods = await here.pods('drilled');
+  const podOn = (name: string) => pods.find(({ spec }) => spec?.nodeName === name)?.metadata.name ?? '';
+  const set = {
+    kind: 'DaemonSet',
+    context,
+    namespace,
+    name: 'drilled',
+    uid: await here.uid('ds', 'drilled'),
+  };
+  const drill = () => failoverDrill(commandDeps(worker), { row: { type: 'daemonset', set } });
+
+  await assert.rejects(answering([podOn('worker-1')], drill), /DaemonSet drilled wouldn't re-create pod/);
+  const [{ text }] = await answering([podOn(NODE)], drill);
+  assert.ok(text.startsWith(`Delete pod ${podOn(NODE)} to test the failover`), text);
 });
 
 /** Waits until the node's row has a matching description. */

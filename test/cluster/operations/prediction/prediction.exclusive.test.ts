@@ -105,6 +105,20 @@ function resize({ kind, metadata, spec, status }: Live): void {
   });
 }
 
+/**
+ * A rollout can wait for a scale-down while all remaining pods are ready. After the repair, the controller
+ * may replace a pod before the drill does, and the drill then stops.
+ */
+function isOvertakenByRollout(
+  { history }: Scenario,
+  { type }: Operation,
+  result?: RunResult | Error,
+): boolean {
+  if (type !== 'drill' || !history.wasScaledDown || !history.hasPendingRevision) return false;
+  const [failure] = result && 'failures' in result ? result.failures : [];
+  return failure?.error.message.endsWith('was replaced in the meantime.') === true;
+}
+
 /** Confirms a plan, and checks its prediction. Returns the new plan instead if the worker asks again. */
 async function confirm(world: World, operation: Operation, plan: Plan): Promise<Plan | undefined> {
   const { view } = world;
@@ -161,6 +175,7 @@ async function confirm(world: World, operation: Operation, plan: Plan): Promise<
     source.cancel();
   }
   if (result && 'changed' in result) return result.changed;
+  if (isOvertakenByRollout(world.scenario, operation, result)) return undefined;
   assert.ok(!isRejected(), result instanceof Error ? result : JSON.stringify(result));
   assert.deepEqual(comparison.obstacleRisk(), []);
   verified.push(...new Set(plan.effects.flatMap(({ obstacle }) => obstacle?.code ?? [])));
@@ -219,8 +234,10 @@ async function check(scenario: Scenario): Promise<Operation['type'] | (typeof wi
   const { operation } = first;
   await world.interfere();
   // Hold Rollout asks again only if data is at stake, so its first plan lacks the pods that the colleague has
-  // added.
-  const isOutdated = operation.type === 'hold' && scenario.colleague?.does === 'scaleUp';
+  // added, and the changes of a webhook that came with the colleague.
+  const isOutdated =
+    operation.type === 'hold' &&
+    (scenario.colleague?.does === 'scaleUp' || scenario.obstacles.policy?.type === 'mutate');
   let plan: Plan | undefined = isOutdated ? await planOf(operation) : first.plan;
   for (let asked = 1; plan && (await isPossible(world, operation, plan)); asked++) {
     const shown: Plan = plan;

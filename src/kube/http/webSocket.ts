@@ -99,23 +99,26 @@ export function openWebSocket(request: WebSocketRequest): Promise<Attempt<WebSoc
 /** How many bytes the API server and the kubelet can buffer when a pod isn't reading. */
 const BUFFERED_BYTES = 256 << 10;
 
+/** How many pings are left out for a reader that has paused. That is 30 s, half of nginx's idle timeout. */
+const PAUSED_TURNS = 10;
+
 /**
  * Describes a connection to a pod for the liveness check. Pongs stop while either side isn't reading. With
  * `neverStalls`, the server keeps reading even when the pod doesn't.
  */
 export function monitored(ws: PodSocket, socket: Socket, neverStalls: boolean): Monitored {
   let written = socket.bytesWritten;
-  let hasReceived = false;
+  let quietTurns = 0;
   ws.on('message', () => {
     written = socket.bytesWritten;
-    hasReceived = true;
+    quietTurns = 0;
   });
   const ping = (): boolean => {
     // Unless this is a tunnel, the server closes it after the last byte. TCP then answers a ping with a
     // reset, which discards the data that is still on its way.
-    const isReceiving = hasReceived || ws.isPaused;
+    const isReceiving = quietTurns < (ws.isPaused ? PAUSED_TURNS : 1);
     if (neverStalls || !isReceiving) ws.ping();
-    hasReceived = false;
+    quietTurns++;
     return !ws.isPaused && (neverStalls || socket.bytesWritten - written <= BUFFERED_BYTES);
   };
   return { socket, isReplaceable: false, ping };

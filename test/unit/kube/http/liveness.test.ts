@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Liveness } from '../../../../src/kube/http/liveness.ts';
+import { monitored, type PodSocket } from '../../../../src/kube/http/webSocket.ts';
 import { FakeClock } from '../../fakeClock.ts';
 
 class FakeSocket extends EventEmitter {
@@ -89,4 +90,19 @@ test("keeps a connection that can't answer pings, for as long as the server is r
   network.isReachable = false;
   await pass(70);
   assert.equal(socket.code, 'ETIMEDOUT');
+});
+
+test('pings a stream only while no data is on its way, or after its reader has paused for long', () => {
+  const ping = mock.fn();
+  const fakeWebSocket = Object.assign(new EventEmitter(), { isPaused: false, ping });
+  const stream = monitored(fakeWebSocket as unknown as PodSocket, { bytesWritten: 0 } as Socket, false);
+  const pingsAfterMessage = (turns: number): number => {
+    ping.mock.resetCalls();
+    fakeWebSocket.emit('message');
+    for (let i = 0; i < turns; i++) stream.ping();
+    return ping.mock.callCount();
+  };
+  assert.deepEqual([1, 3].map(pingsAfterMessage), [0, 2]);
+  fakeWebSocket.isPaused = true;
+  assert.deepEqual([10, 12].map(pingsAfterMessage), [0, 2]);
 });

@@ -30,7 +30,7 @@ export async function planDrill(snapshot: Snapshot, operation: OperationOf<'dril
   if (set.isTerminating) return refused('terminating', l10n.t('{0} is being deleted.', set.name));
   const members = await readMembers(snapshot, set);
   const unready = members.find((pod) => !isAvailable(pod));
-  if (unready || members.length < Math.max(1, desiredPods(set))) {
+  if (unready || members.length < Math.max(1, expectedMembers(snapshot, set))) {
     const name = (unready ?? set).name;
     return refused(
       'not-ready',
@@ -69,6 +69,13 @@ export async function readMembers(snapshot: Snapshot, set: SetItem): Promise<rea
     const placement = node && placementOn(spec, node);
     return !placement || placement.shouldRun || isOutage(placement.reasons);
   });
+}
+
+/** A DaemonSet's status still counts a node after it has got a NoSchedule taint (`syncNodeUpdate`). */
+function expectedMembers({ nodes, hasAllNodes }: Snapshot, set: SetItem): number {
+  if (set.kind === 'StatefulSet' || !hasAllNodes) return desiredPods(set);
+  const spec = placementSpec(set.raw.spec?.template?.spec);
+  return [...nodes.values()].filter((node) => node && placementOn(spec, node).shouldRun).length;
 }
 
 function desiredPods({ kind, raw }: SetItem): number {

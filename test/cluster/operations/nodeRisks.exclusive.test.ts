@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { dirname } from 'node:path';
 import { after, test } from 'node:test';
 import { promisify } from 'node:util';
-import type { V1DaemonSet } from '@kubernetes/client-node';
 import { exclusiveCluster } from '../../../dev/cluster/cluster.ts';
 import { delays } from '../../../dev/cluster/kwok.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
@@ -114,12 +113,6 @@ test("Failover Drill refuses only the pod that wouldn't return to its tainted no
   // The command tries the pod of the last node before it asks.
   await cluster.must(['taint', 'node', 'worker-1', 'maintenance:NoSchedule']);
   t.after(() => cluster.must(['taint', 'node', 'worker-1', 'maintenance-']));
-  // The taint alone doesn't make the controller update the status.
-  await eventually('the controller has seen the taint', async () => {
-    const annotations = { sync: crypto.randomUUID() };
-    await cluster.patch('ds', 'drilled', namespace, { metadata: { annotations } });
-    return (await here.get<V1DaemonSet>('ds', 'drilled'))?.status?.numberMisscheduled === 1;
-  });
   const pods = await here.pods('drilled');
   const podOn = (name: string) => pods.find(({ spec }) => spec?.nodeName === name)?.metadata.name ?? '';
   const set = {
@@ -128,12 +121,15 @@ test("Failover Drill refuses only the pod that wouldn't return to its tainted no
     namespace,
     name: 'drilled',
     uid: await here.uid('ds', 'drilled'),
-  };
+  } as const;
   const drill = () => failoverDrill(commandDeps(worker), { row: { type: 'daemonset', set } });
 
   await assert.rejects(answering([podOn('worker-1')], drill), /DaemonSet drilled wouldn't re-create pod/);
   const [{ text }] = await answering([podOn(NODE)], drill);
   assert.ok(text.startsWith(`Delete pod ${podOn(NODE)} to test the failover`), text);
+  await perform(worker, { type: 'drill', set });
+  await here.gone('pod', podOn(NODE));
+  await here.uid('pod', podOn('worker-1'));
 });
 
 /** Waits until the node's row has a matching description. */

@@ -142,11 +142,11 @@ export class Scenario implements AsyncDisposable {
       metadata: { labels: { [unreadyLabel]: 'true' } },
     });
     await eventually(`${pod} isn't ready`, async () => !isReady(await this.get<Pod>('pod', pod)));
-    const [owner] = (await this.get<Pod>('pod', pod))?.metadata.ownerReferences ?? [];
-    if (owner?.kind !== 'StatefulSet') return;
-    await eventually(`${owner.name} counts only its ready pods`, async () => {
-      const { readyReplicas = 0 } = (await this.set(owner.name)).status ?? {};
-      return readyReplicas === (await this.pods(owner.name)).filter(isReady).length;
+    const [{ kind, name = '' } = {}] = (await this.get<Pod>('pod', pod))?.metadata.ownerReferences ?? [];
+    if (kind !== 'StatefulSet') return;
+    await eventually(`${name} counts only its ready pods`, async () => {
+      const { readyReplicas = 0 } = (await this.set(name)).status ?? {};
+      return readyReplicas === (await this.pods(name)).filter(isReady).length;
     });
   }
 

@@ -30,6 +30,8 @@ const taintOf = {
   NetworkUnavailable: 'network-unavailable',
 };
 
+const OUTAGE_TAINTS = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/network-unavailable'];
+
 const nodeName = (i: number): string => `n${i}`;
 
 const labels = fc.record(
@@ -326,7 +328,7 @@ describe('placement agrees with the DaemonSet controller', { concurrency: false 
       // Unlike the controller, rows still count a failed node if its pod belongs there after it recovers.
       const failed = world.nodes.filter((node) => {
         if (!there.has(node.meta.name) || placementOn(set.placement, node).shouldRun) return false;
-        const taints = node.taints.filter(({ key }) => key !== 'node.kubernetes.io/not-ready');
+        const taints = node.taints.filter(({ key }) => !OUTAGE_TAINTS.includes(key));
         return placementOn(set.placement, { ...node, taints }).shouldRun;
       }).length;
       if (eligible !== wanted + failed || counts.misscheduled !== strays - failed || counts.missing !== 0) {

@@ -34,8 +34,8 @@ export function hasLastingObstacle({ effects, risks }: Plan): boolean {
 
 /**
  * Returns what is left to chance, so that only numbers can be compared. A DaemonSet replaces its pods in
- * random order, so no plan can say at which pod its rollout gets stuck. And any pod or claim of a batch can
- * get the last of a quota.
+ * random order, so no plan can say at which pod its rollout gets stuck, or on which node it surges. And any
+ * pod or claim of a batch can get the last of a quota.
  */
 function chanceIn({ steps, effects, risks }: Plan, { set, obstacles }: Scenario): Chance {
   if (!risks.some(({ code }) => code === 'obstacle')) return 'nothing';
@@ -43,10 +43,12 @@ function chanceIn({ steps, effects, risks }: Plan, { set, obstacles }: Scenario)
     kind === 'Pod' && uid !== undefined && !steps.some(({ object }) => object.uid === uid);
   if (set.kind === 'DaemonSet' && effects.some(isByController)) return 'deletions and creations';
   const hasBatches = set.kind === 'DaemonSet' || set.podManagementPolicy === 'Parallel';
-  return hasBatches && obstacles.quota ? 'creations' : 'nothing';
+  if (hasBatches && obstacles.quota) return 'creations';
+  const addsPod = effects.some(({ kind, action }) => kind === 'Pod' && action === 'create');
+  return set.kind === 'DaemonSet' && set.surges && addsPod ? 'surge nodes' : 'nothing';
 }
 
-type Chance = 'nothing' | 'creations' | 'deletions and creations';
+type Chance = 'nothing' | 'surge nodes' | 'creations' | 'deletions and creations';
 
 /** Returns whether an object is a pod, or is deleted with one. */
 function goesWithPod({ kind, name }: { readonly kind: string; readonly name: string }): boolean {
@@ -138,7 +140,13 @@ export class Comparison {
     const effects = this.#dueEffects(moment);
     const pods = effects.filter(({ kind }) => kind === 'Pod');
     const claims = effects.filter(({ kind }) => kind === 'PersistentVolumeClaim');
+    const newPods = {
+      what: 'new pods',
+      actual: this.#added('Pod').length,
+      predicted: pods.filter(({ action }) => action === 'create' || action === 'recreate').length,
+    };
     return [
+      ...(this.#chance === 'surge nodes' ? [newPods] : []),
       {
         what: 'deleted pods',
         actual: this.#gone().filter(({ kind }) => kind === 'Pod').length,

@@ -7,7 +7,8 @@ import { type Page, topProblems } from './page.ts';
  * at the top of the page, or else on its first line, which names the others.
  */
 export function lineCauses(page: Page): ReadonlyMap<string, string> {
-  const atTop = topProblems(page).map(({ summary }) => summary);
+  // A blocked rollout has its pod's cause as evidence.
+  const atTop = topProblems(page).flatMap(({ summary, evidence }) => [summary, evidence]);
   const texts = new Map<string, string>();
   for (const [cause, [first, ...others]] of Map.groupBy(page.members, (member) => member.cause)) {
     if (!first || cause === undefined || atTop.includes(cause)) continue;

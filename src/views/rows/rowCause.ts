@@ -48,8 +48,9 @@ function setCause(row: SetRow): Cause | undefined {
   const cause = lookUpCause(unready.reason ?? found('unknown', { message: l10n.t('Not ready') }));
   const evidence = `${unready.member}: ${cause.evidence}`;
   if (dependsOnTemplate(cause)) {
-    // The template was corrected, so the pod's own cause no longer needs a remedy.
-    if (rollout?.code === 'rollout-blocked') return { ...rollout, evidence };
+    // The template was corrected, so the pod's own cause no longer needs a remedy or details.
+    if (rollout?.code === 'rollout-blocked')
+      return { ...rollout, evidence: `${unready.member}: ${cause.summary}` };
     if (row.awaitsDeletion) return { ...withDeletion(cause, unready.state), evidence };
   }
   return { ...(isOutsideTemplate(cause) ? cause : withLastChange(cause, row)), evidence };

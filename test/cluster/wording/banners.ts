@@ -7,6 +7,7 @@ import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { commands } from '../../../src/commands.ts';
 import { pageButtons } from '../../../src/features/page/buttons.ts';
+import { lineCauses } from '../../../src/features/page/lineCauses.ts';
 import type { PageProblem } from '../../../src/features/page/page.ts';
 import { computeContextValue } from '../../../src/host/command.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
@@ -235,7 +236,7 @@ export async function commonBanners(here: Scenario): Promise<ReadonlyMap<string,
       (await worker.client.request(stateRequests.sets)).find((one) => one.name === name),
     );
     const page = new TestPage(worker, set);
-    const { problem = assert.fail() } = await page.until(({ problem }) => {
+    const shown = await page.until(({ problem }) => {
       const { summary, evidence, remedy } = final.get(name) ?? assert.fail();
       assert.equal(problem?.summary, summary);
       assert.ok(remedy.startsWith(problem.remedy), problem.remedy);
@@ -245,6 +246,11 @@ export async function commonBanners(here: Scenario): Promise<ReadonlyMap<string,
       );
       assert.ok(!log || problem.logs?.length, `${situation}: the log`);
     });
+    const { problem = assert.fail(), members } = shown;
+    if (log) {
+      const repeated = lineCauses(shown).get(members[0]?.id ?? assert.fail());
+      assert.equal(repeated, undefined, `${situation}: the table repeats the banner with "${repeated}"`);
+    }
     const row = page.row ?? assert.fail();
     const contextValue = computeContextValue(commands, row, {}, pageCause(row));
     const help = rowCause(row) ? ['askInChat', 'searchForError'] : [];

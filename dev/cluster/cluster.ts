@@ -198,11 +198,11 @@ export class Cluster extends Objects {
   }
 
   /** Suspends a process. Its connections stay open but don't respond. */
-  pause(name: 'kube-apiserver' | 'etcd'): Promise<void> {
+  pause(name: 'kube-apiserver' | 'etcd' | 'kwok'): Promise<void> {
     return this.#order(`pause ${name}`);
   }
 
-  resume(name: 'kube-apiserver' | 'etcd'): Promise<void> {
+  resume(name: 'kube-apiserver' | 'etcd' | 'kwok'): Promise<void> {
     return this.#order(`resume ${name}`);
   }
 

@@ -157,12 +157,16 @@ describe('the test cluster', { concurrency: false }, () => {
       const pods = await cluster.list<Pod>('pods', space.name);
       return pods.every(({ status }) => status.phase === 'Running');
     });
-    await Promise.all(
-      names.map(async (name) => {
+    // KWOK can miss a pod's removal if that arrives right after the pod's last update.
+    await cluster.pause('kwok');
+    try {
+      for (const name of names) {
         await cluster.delete('pod', name, space.name);
         await create(name, { schedulerName: 'none' });
-      }),
-    );
+      }
+    } finally {
+      await cluster.resume('kwok');
+    }
     await create('last', { nodeName: 'worker-1' });
     await cluster.delete('pod', 'last', space.name);
     await eventually(

@@ -1,6 +1,6 @@
 import type { ErrorData } from '../base/errors.ts';
 import type { WatchState } from '../kube/api/types.ts';
-import type { ContextInfo } from '../kube/auth/types.ts';
+import type { ContextInfo, HiddenEntry } from '../kube/auth/types.ts';
 import { notification, request } from '../rpc/messages.ts';
 import type {
   KeyedKind,
@@ -101,11 +101,17 @@ export const lookups = {
   placementPreview: request<{ podSpec: unknown }, Lookup<PlacementPreview>>('lookup/placement'),
 };
 
+export interface ListedContext extends ContextInfo {
+  /** The unique short name. */
+  readonly label: string;
+  readonly hiddenEntries: readonly HiddenEntry[];
+}
+
 export const stateRequests = {
   configure: request<WorkerSettings, void>('configure'),
   /** Returns the cluster that commands use, and the default namespace for objects. */
   where: request<void, Where>('where'),
-  contexts: request<void, readonly (ContextInfo & { readonly label: string })[]>('contexts'),
+  contexts: request<void, readonly ListedContext[]>('contexts'),
   namespaces: request<void, readonly string[]>('namespaces'),
   /** Reads the kubeconfig and lists everything again. */
   refresh: request<void, void>('refresh'),

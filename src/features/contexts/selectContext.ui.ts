@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import type { Choices } from '../../host/choices.ts';
 import { pick } from '../../host/quickInput.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
+import type { HiddenEntry } from '../../kube/auth/types.ts';
 import { stateRequests } from '../../state/protocol.ts';
 import { join } from '../../views/text/rowText.ts';
 import type { Views } from '../tree/views.ui.ts';
@@ -22,7 +23,7 @@ export async function selectContext({ worker, choices, views }: Deps): Promise<v
       context.label === context.name ? '' : context.name,
       context.name === chosen || (chosen === undefined && context.current) ? vscode.l10n.t('selected') : '',
     ),
-    detail: `${context.server} · ${context.user}`,
+    detail: join(...context.hiddenEntries.map(hiddenText), context.server, context.user),
     context,
   }));
   const answer = await pick(items, {
@@ -34,4 +35,10 @@ export async function selectContext({ worker, choices, views }: Deps): Promise<v
   await choices.setContext(answer.context.name);
   await worker.configure();
   views.reset();
+}
+
+function hiddenText({ type, name, file, hiddenBy }: HiddenEntry): string {
+  const baseName = (path: string): string => path.split(/[\\/]/).at(-1) ?? path;
+  const shown = (path: string): string => (baseName(file) === baseName(hiddenBy) ? path : baseName(path));
+  return vscode.l10n.t('{0} hides {1} "{2}" of {3}', shown(hiddenBy), type, name, shown(file));
 }

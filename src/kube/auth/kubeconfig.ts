@@ -2,9 +2,10 @@ import { stat } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import { kubeFolder } from './environment.ts';
 import { type KubeconfigFile, parseKubeconfigFile } from './kubeconfigFile.ts';
-import type { ClusterEntry, ClusterIdentity, ContextInfo, Env, UserEntry } from './types.ts';
+import type { ClusterEntry, ClusterIdentity, ContextInfo, Env, HiddenEntry, UserEntry } from './types.ts';
 
 export interface KubeconfigDeps {
   /** Reads a file. Only bytes can be UTF-16. Rejects with code `ENOENT` if the file doesn't exist. */
@@ -60,9 +61,11 @@ export class Kubeconfig {
   readonly files: readonly string[];
   readonly #clusters: ReadonlyMap<string, ClusterEntry>;
   readonly #users: ReadonlyMap<string, UserEntry>;
+  readonly #read: readonly KubeconfigFile[];
 
   constructor(read: readonly KubeconfigFile[], files: readonly string[]) {
     this.files = files;
+    this.#read = read;
     this.currentContext = read.find((f) => f.currentContext !== undefined)?.currentContext;
     this.#clusters = firstByName(read.flatMap((f) => f.clusters));
     this.#users = firstByName(read.flatMap((f) => f.users));
@@ -104,6 +107,25 @@ export class Kubeconfig {
     return { context, cluster, user };
   }
 
+  /**
+   * Returns the entries that a file defines for a context, but that an earlier file hides with other content.
+   * The context may then lead to another server or user than that file says.
+   */
+  hiddenEntries(contextName: string): readonly HiddenEntry[] {
+    return this.#read.flatMap((file) => {
+      const context = file.contexts.find(({ name }) => name === contextName);
+      if (!context) return [];
+      const names = { context: context.name, cluster: context.cluster, user: context.user };
+      return ENTRY_TYPES.flatMap((type) => {
+        const name = names[type];
+        const entryIn = (other: KubeconfigFile) => other[`${type}s`].find((entry) => entry.name === name);
+        const [entry, firstFile = file] = [entryIn(file), this.#read.find(entryIn)];
+        if (!entry || isSameEntry(entry, entryIn(firstFile))) return [];
+        return { type, name, file: file.file, hiddenBy: firstFile.file };
+      });
+    });
+  }
+
   #noContext(): UserError {
     if (this.contexts.length === 0) {
       return new UserError({
@@ -129,6 +151,14 @@ export class Kubeconfig {
       remedy: l10n.t('Correct the kubeconfig, or choose another context with Kube Sets: Select Context.'),
     });
   }
+}
+
+const ENTRY_TYPES = ['context', 'cluster', 'user'] as const;
+
+/** Ignores the folder of a plugin, which is that of its kubeconfig. */
+function isSameEntry(a: UserEntry, b: UserEntry | undefined): boolean {
+  const contentOf = (entry: UserEntry | undefined) => ({ ...entry, exec: { ...entry?.exec, folder: '' } });
+  return isSameJson(contentOf(a), contentOf(b));
 }
 
 /** An invalid address can still contain a password, for example one with an unescaped `/`. */

@@ -8,6 +8,15 @@ export interface ContextInfo {
   readonly current: boolean;
 }
 
+/** An entry of a kubeconfig that isn't used, because an earlier file has one with the same name. */
+export interface HiddenEntry {
+  readonly type: 'context' | 'cluster' | 'user';
+  readonly name: string;
+  /** The absolute paths of its own file, and of the earlier one. */
+  readonly file: string;
+  readonly hiddenBy: string;
+}
+
 /** A `clusters` entry with absolute paths. `*Data` is base64. */
 export interface ClusterEntry {
   readonly name: string;

@@ -35,9 +35,7 @@ export function serveState(
   disposables.add(sessions.onDidAssignId(([own, id]) => router.notify(clusterIdAssigned, { own, id })));
   router.on(stateRequests.configure, (settings) => sessions.configure(settings));
   router.on(stateRequests.refresh, () => sessions.refresh());
-  router.on(stateRequests.contexts, async () =>
-    (await sessions.contexts()).map((context) => ({ ...context, label: sessions.labelOf(context.name) })),
-  );
+  router.on(stateRequests.contexts, () => sessions.contexts());
   router.on(stateRequests.namespaces, async (_, signal) =>
     namespaceNames((await sessions.openCurrent()).client, signal),
   );

@@ -12,7 +12,7 @@ import { Client } from '../../kube/client.ts';
 import { contextLabels } from '../objects/contextLabels.ts';
 import { matchesContext } from '../objects/contexts.ts';
 import { type ClusterRef, setResources } from '../objects/refs.ts';
-import type { ConnectionState, WorkerSettings } from '../protocol.ts';
+import type { ConnectionState, ListedContext, WorkerSettings } from '../protocol.ts';
 import type { ResourceName } from '../store/resources.ts';
 import { identityIn, KubeconfigFiles, leadsTo } from './kubeconfigFiles.ts';
 import { Renewals } from './renewals.ts';
@@ -264,10 +264,14 @@ export class Sessions implements Disposable {
     return only !== undefined && more.length === 0 ? only : target.context.namespace;
   }
 
-  async contexts(): Promise<readonly ContextInfo[]> {
+  async contexts(): Promise<readonly ListedContext[]> {
     const kubeconfig = await this.#files.load();
     this.#updateLabels(kubeconfig);
-    return kubeconfig.contexts;
+    return kubeconfig.contexts.map((context) => ({
+      ...context,
+      label: this.labelOf(context.name),
+      hiddenEntries: kubeconfig.hiddenEntries(context.name),
+    }));
   }
 
   /** Returns the contexts with a credential plugin. Leaves kubeconfig errors to whoever opens a context. */

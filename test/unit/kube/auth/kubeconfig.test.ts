@@ -255,3 +255,21 @@ contexts: [{name: c, context: {cluster: c, user: u}}]`;
   assert.deepEqual(relative.cluster.execConfig, { audience: 'z' });
   assert.equal((await load({ [B]: exec('login') })).target().user.exec?.command, 'login');
 });
+
+test('finds the entries of a context that an earlier file hides, unless they are equal', async () => {
+  const k3s = (context: string, server: string, token = 'same'): string => `
+clusters: [{name: default, cluster: {server: "${server}"}}]
+users: [{name: default, user: {token: ${token}, exec: {command: login}}}]
+contexts: [{name: ${context}, context: {cluster: default, user: default}}]
+`;
+  const hiddenAfterProd = async (second: string, context: string) =>
+    (await load({ [A]: k3s('prod', 'https://prod'), [B]: second })).hiddenEntries(context);
+  const hidden = (type: string, name = 'default') => ({ type, name, file: B, hiddenBy: A });
+
+  assert.deepEqual(await hiddenAfterProd(k3s('test', 'https://test'), 'test'), [hidden('cluster')]);
+  assert.deepEqual(await hiddenAfterProd(k3s('test', 'https://test'), 'prod'), []);
+  assert.deepEqual(await hiddenAfterProd(k3s('test', 'https://prod'), 'test'), []);
+  assert.deepEqual(await hiddenAfterProd(k3s('test', 'https://prod', 'other'), 'test'), [hidden('user')]);
+  assert.deepEqual(await hiddenAfterProd(k3s('prod', 'https://test'), 'prod'), [hidden('cluster')]);
+  assert.deepEqual(await hiddenAfterProd(whole('prod', 'https://test'), 'prod'), [hidden('context', 'prod')]);
+});

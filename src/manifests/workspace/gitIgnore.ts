@@ -1,6 +1,9 @@
 import ignore, { type Ignore } from 'ignore';
 import { memo } from '../../base/memo.ts';
 
+/** The time to match a pattern grows exponentially with its wildcards, so those with more are skipped. */
+const MAX_WILDCARDS = 5;
+
 /** The `.gitignore` files below a root. Paths are relative to it and use `/`, which also ends folders. */
 export class GitIgnore {
   readonly #read: (path: string) => Promise<string | undefined>;
@@ -26,12 +29,16 @@ export class GitIgnore {
   #rulesIn(folder: string): Promise<Ignore | undefined> {
     return memo(this.#rules, folder, async () => {
       const text = await this.#read(`${folder}.gitignore`);
-      return text === undefined ? undefined : ignoring(text);
+      return text === undefined ? undefined : ignoring(text.split(/\r?\n/).filter(hasFewWildcards));
     });
   }
 }
 
+function hasFewWildcards(pattern: string): boolean {
+  return (pattern.match(/\*+/g)?.length ?? 0) <= MAX_WILDCARDS;
+}
+
 /** Compiles patterns in the syntax of `.gitignore`. */
-export function ignoring(patterns: string | readonly string[]): Ignore {
+export function ignoring(patterns: readonly string[]): Ignore {
   return ignore({ ignorecase: false, allowRelativePaths: true }).add(patterns);
 }

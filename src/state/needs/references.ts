@@ -1,4 +1,4 @@
-import type { V1Container, V1PodSpec, V1Volume } from '@kubernetes/client-node';
+import type { V1Container, V1PodSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
 
 /** An object in the pod's namespace that a pod refers to. For claims, see claims.ts. */
@@ -9,19 +9,18 @@ export interface PodReference {
   readonly key: string | undefined;
   /** True if the pod also starts without the object or key. */
   readonly isOptional: boolean;
-  /** True for variables and mounts with a `subPath`, which the kubelet reads only when a container starts. */
+  /** True for variables, and if a mount has a `subPath`. The kubelet reads those only at a container's start. */
   readonly isReadOnce: boolean;
 }
 
 type Source = Pick<PodReference, 'kind' | 'name' | 'key' | 'isOptional'>;
 
-/** Returns the ConfigMaps and Secrets that a pod's containers read, once for each use. */
+/** Returns the ConfigMaps and Secrets that a pod's containers read, once for each variable and volume. */
 export function findPodReferences(spec: Json<V1PodSpec> | undefined): readonly PodReference[] {
   const { containers = [], initContainers = [], volumes = [] } = spec ?? {};
-  return [...containers, ...initContainers].flatMap((container) => [
-    ...variableReferences(container),
-    ...mountReferences(container, volumes),
-  ]);
+  const allContainers = [...containers, ...initContainers];
+  const mounts = allContainers.flatMap(({ volumeMounts = [] }) => volumeMounts);
+  return [...allContainers.flatMap(variableReferences), ...volumeReferences(volumes, mounts)];
 }
 
 export function findConfigMaps(spec: Json<V1PodSpec> | undefined): readonly string[] {
@@ -41,7 +40,7 @@ export function findVariableSources(
   if (path) {
     const mounts = volumeMounts.filter(({ mountPath = '' }) => path.startsWith(mountPath));
     const file = mounts.find(({ mountPath }) => mountPath === path)?.subPath ?? path.split('/').at(-1);
-    return mountReferences({ volumeMounts: mounts }, volumes)
+    return volumeReferences(volumes, mounts)
       .map((source) => ({ ...source, key: source.key ?? file }))
       .filter(({ key }) => key === file);
   }
@@ -64,21 +63,24 @@ function variableReferences({ env = [], envFrom = [] }: Json<V1Container>): read
   return [...objects, ...keys].map((source) => ({ ...source, isReadOnce: true }));
 }
 
-function mountReferences(
-  { volumeMounts = [] }: Json<V1Container>,
+/** Visits each mounted volume once, however often it is mounted. */
+function volumeReferences(
   volumes: readonly Json<V1Volume>[],
+  mounts: readonly Json<V1VolumeMount>[],
 ): readonly PodReference[] {
-  return volumeMounts.flatMap(({ name, subPath, subPathExpr }) => {
-    const volume = volumes.find((declared) => declared.name === name);
+  const mountsByVolume = Map.groupBy(mounts, ({ name }) => name);
+  return volumes.flatMap((volume) => {
+    const volumeMounts = mountsByVolume.get(volume.name);
+    if (!volumeMounts) return [];
     const sources = [
-      ...sourceOf('ConfigMap', volume?.configMap),
-      ...sourceOf('Secret', { ...volume?.secret, name: volume?.secret?.secretName }),
-      ...(volume?.projected?.sources ?? []).flatMap(({ configMap, secret }) => [
+      ...sourceOf('ConfigMap', volume.configMap),
+      ...sourceOf('Secret', volume.secret && { ...volume.secret, name: volume.secret.secretName }),
+      ...(volume.projected?.sources ?? []).flatMap(({ configMap, secret }) => [
         ...sourceOf('ConfigMap', configMap),
         ...sourceOf('Secret', secret),
       ]),
     ];
-    const isReadOnce = Boolean(subPath ?? subPathExpr);
+    const isReadOnce = volumeMounts.some(({ subPath, subPathExpr }) => Boolean(subPath ?? subPathExpr));
     return sources.map((source) => ({ ...source, isReadOnce }));
   });
 }

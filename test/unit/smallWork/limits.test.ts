@@ -2,14 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Variables } from '../../../src/features/forward/variables.worker.ts';
 import { parseKubeconfigFile } from '../../../src/kube/auth/kubeconfigFile.ts';
+import { GitIgnore } from '../../../src/manifests/workspace/gitIgnore.ts';
+import { Scope } from '../../../src/manifests/workspace/scope.ts';
 import { parse } from '../../../src/manifests/yaml/parse.ts';
 import { substituted } from '../../../src/render/gitops/substitution.ts';
 import { chartsIn } from '../../../src/render/helm/dependencies.ts';
+import { findPodReferences } from '../../../src/state/needs/references.ts';
 import { readContainer } from '../../../src/systems/container.ts';
 import { analyzeStorage } from '../../../src/systems/dataLocation.ts';
 import { mountAt } from '../../../src/systems/mounts.ts';
 import { unmountedData } from '../../../src/systems/unmountedData.ts';
-import { fileOf } from '../manifests/lint/support.ts';
+import { fileOf, find } from '../manifests/lint/support.ts';
 import { codesOf, predicted, remove, restart, scale, statefulSet } from '../plans/support.ts';
 import { ALIASES } from './manifests.ts';
 
@@ -110,4 +113,40 @@ test('the mounts are searched once for each path', (t) => {
   get.mock.resetCalls();
   assert.equal(mountAt(watched, '/data/a'), mounts[0]);
   assert.equal(get.mock.callCount(), 0);
+});
+
+test('a volume is visited once, however often it is mounted', () => {
+  const volumeMounts = [{ name: 'v' }, { name: 'v', subPath: 'a' }];
+  const volumes = ['v', 'unmounted'].map((name) => ({ name, configMap: { name } }));
+  assert.deepEqual(findPodReferences({ containers: [{ volumeMounts }, { volumeMounts }], volumes }), [
+    { kind: 'ConfigMap', name: 'v', key: undefined, isOptional: false, isReadOnce: true },
+  ]);
+});
+
+test("a container's envFrom is resolved once, and only up to a limit", (t) => {
+  const named = t.mock.method(Scope.prototype, 'named');
+  const lintWith = (references: number, sources: number) => {
+    const data = Object.fromEntries(Array.from({ length: 400 }, (_, i) => [`K${i}`, 'x']));
+    const value = Array.from({ length: references }, (_, i) => `$(A${i})`).join();
+    const envFrom = Array.from({ length: sources }, () => ({ configMapRef: { name: 'c' } }));
+    const containers = [{ name: 'db', image: 'app:1', env: [{ name: 'ALL', value }], envFrom }];
+    const objects = [
+      { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'c' }, data },
+      { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'db' }, spec: { containers } },
+    ];
+    named.mock.resetCalls();
+    const findings = find(objects.map((object) => JSON.stringify(object)).join('\n---\n'));
+    const undefinedCount = findings.filter(({ code }) => code === 'env-reference-undefined').length;
+    return { undefinedCount, lookups: named.mock.callCount() };
+  };
+  assert.deepEqual(lintWith(5, 2), { undefinedCount: 5, lookups: lintWith(1, 2).lookups });
+  assert.equal(lintWith(5, 4).undefinedCount, 0);
+});
+
+test('a pattern of .gitignore with many wildcards is skipped', async () => {
+  const patterns = `${'**/a/'.repeat(6)}b\r\n${'*a'.repeat(6)}\r\n**/build/**/*.out.*\r\n`;
+  const gitIgnore = new GitIgnore((path) => Promise.resolve(path === '.gitignore' ? patterns : undefined));
+  assert.equal(await gitIgnore.ignores(`${'a/'.repeat(6)}b`), false);
+  assert.equal(await gitIgnore.ignores('aaaaaa'), false);
+  assert.equal(await gitIgnore.ignores('a/build/b/c.out.yaml'), true);
 });

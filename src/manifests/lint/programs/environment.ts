@@ -42,14 +42,23 @@ export function mountedFiles(context: RuleContext, { mounts }: ContainerView) {
     .flatMap(({ node }) => [...readConfigData(context, 'ConfigMap', stringAt(node, 'configMap', 'name'))]);
 }
 
+/** Once a container has imported this many variables, its remaining sources count as unknown. */
+const MAX_IMPORTS = 1000;
+
 /** Returns the variables from `envFrom`, and those of its items that may add others. */
 export function resolveEnvFrom(context: RuleContext, container: YamlNode) {
   const variables = new Map<string, Variable>();
   const unknown: YamlNode[] = [];
+  let imports = 0;
   for (const { map } of mapsAt(container, 'envFrom')) {
+    if (imports >= MAX_IMPORTS) {
+      unknown.push(map);
+      continue;
+    }
     const [kind, field] = at(map, 'secretRef') ? ['Secret', 'secretRef'] : ['ConfigMap', 'configMapRef'];
     const name = stringAt(map, field, 'name') ?? '';
     const data = readConfigData(context, kind, name);
+    imports += data.size;
     const sources = context.scope.named(kind, context.object.namespace, name);
     // A distant source may belong to another application.
     if (data.size === 0 || !sources.some((source) => context.scope.isTogether(source))) unknown.push(map);

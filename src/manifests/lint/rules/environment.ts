@@ -67,15 +67,16 @@ export const envReferenceUndefined: Rule = {
       // A container without an image is a patch. Its variables may be defined elsewhere.
       if (!at(node, 'image')) continue;
       const defined = new Set<string>();
+      const environment = { container: node, defined, isImported: importCheck(context, node) };
       for (const { map: item } of mapsAt(node, 'env')) {
         const value = scalarAt(item, 'value');
-        if (value) yield* undefinedIn(context, value, { container: node, defined });
+        if (value) yield* undefinedIn(context, value, environment);
         defined.add(scalarAt(item, 'name')?.text ?? '');
       }
       const words = wordsOf(node);
       // In a shell, `$(…)` runs a command.
       if (words.some(isShell)) continue;
-      for (const word of words) yield* undefinedIn(context, word, { container: node, defined });
+      for (const word of words) yield* undefinedIn(context, word, environment);
     }
   },
 };
@@ -85,10 +86,17 @@ function findVariable(container: MapNode, name: string): MapNode | undefined {
 }
 
 /** Returns whether `envFrom` sets the variable, or undefined if that depends on an unknown source. */
-function isImported(context: RuleContext, container: MapNode, variable: string): boolean | undefined {
-  const { variables, unknown } = resolveEnvFrom(context, container);
-  if (variables.has(variable)) return true;
-  return unknown.some((source) => variable.startsWith(stringAt(source, 'prefix') ?? '')) ? undefined : false;
+type ImportCheck = (variable: string) => boolean | undefined;
+
+/** Resolves `envFrom` once, and only if needed: the result of a rule that reads other objects isn't cached. */
+function importCheck(context: RuleContext, container: MapNode): ImportCheck {
+  let imports: ReturnType<typeof resolveEnvFrom> | undefined;
+  return (variable) => {
+    imports ??= resolveEnvFrom(context, container);
+    if (imports.variables.has(variable)) return true;
+    const maySet = imports.unknown.some((source) => variable.startsWith(stringAt(source, 'prefix') ?? ''));
+    return maySet ? undefined : false;
+  };
 }
 
 /** Returns the variables that a string refers to. `$$(NAME)` is an escape sequence, not a reference. */
@@ -107,6 +115,7 @@ function isServiceVariable(name: string): boolean {
 interface Environment {
   readonly container: MapNode;
   readonly defined: ReadonlySet<string>;
+  readonly isImported: ImportCheck;
 }
 
 function* undefinedIn(
@@ -119,7 +128,7 @@ function* undefinedIn(
     if (environment.defined.has(name)) continue;
     const item = findVariable(environment.container, name);
     const below = item && at(item, 'value') !== node;
-    const imported = isImported(context, environment.container, name);
+    const imported = environment.isImported(name);
     if (imported || (!below && (imported === undefined || isServiceVariable(name)))) continue;
     const written = text.indexOf(`$(${name})`, node.range.start);
     const inside = written >= 0 && written < node.range.end;
@@ -218,11 +227,12 @@ function* withoutShell(context: RuleContext, container: MapNode, holder: MapNode
   if (words.some((word) => isShell(word) || /(?:\.sh|envsubst)$/.test(word.text))) return;
   // Spring Boot, Elasticsearch and their like replace ${NAME} in their own settings.
   const runsJava = words.some(({ text }) => /(?:^|\/)java$|^-[DE]\w+\./.test(text));
+  const isImported = importCheck(context, container);
   for (const word of words) {
     if (runsJava && word.text.includes('=${')) continue;
     const name = /^(?:-[\w.-]+[= ]?)?\$\{?([A-Z_][A-Z0-9_]*)\}?$/.exec(word.text)?.[1];
     // Other names may be placeholders for a deployment script.
-    if (!name || !(findVariable(container, name) ?? isImported(context, container, name))) continue;
+    if (!name || !(findVariable(container, name) ?? isImported(name))) continue;
     const message =
       holder === container
         ? l10n.t("${0} isn't expanded without a shell. Use $({0}).", name)

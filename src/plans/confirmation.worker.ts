@@ -1,8 +1,9 @@
 import { hash } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
+import { RESTARTED_AT } from '../state/objects/templateChange.ts';
 import { type DescribedRisk, describeRisk, type Risk } from './dialog/riskTypes.ts';
 import type { Draft } from './draft.worker.ts';
-import { changeText, describeChanges, objectLabel } from './model/changeText.ts';
+import { changeText, describeChanges, objectLabel, shortChangeText } from './model/changeText.ts';
 import type { Effect } from './model/consequences.ts';
 import type { Change } from './model/diff.ts';
 import { hasType, isClaim, isPod, nameKey, type PodItem, stepObject, types } from './model/item.ts';
@@ -43,6 +44,7 @@ export function confirmationOf(prediction: Prediction, risks: readonly Risk[], d
     ...lostPods(prediction),
     ...prediction.steps.flatMap(stepTerms),
     ...overwrittenFields(prediction),
+    ...stagedTemplates(prediction),
     ...draftTerms(draft),
   ];
   const podsWithData = described.some(affectsEachPod)
@@ -239,6 +241,29 @@ function overwrittenFields(prediction: Prediction): readonly Term[] {
       };
     }),
   );
+}
+
+/**
+ * With OnDelete, a new template waits until someone deletes the pods. So a plan that deletes them installs it,
+ * although no step writes it.
+ */
+function stagedTemplates({ rollouts, effects, model }: Prediction): readonly Term[] {
+  const changesByUid = new Map(effects.map(({ uid, changes }) => [uid, changes]));
+  return rollouts.flatMap(({ set, initialPods }) => {
+    const isWritten = model.changed.has(set);
+    if (isWritten || set.raw.spec?.updateStrategy?.type !== 'OnDelete') return [];
+    // Pods of the same revision share one list of changes.
+    const lists = new Set(initialPods.map(({ uid }) => changesByUid.get(uid)));
+    return [...lists].flatMap((allChanges = []) => {
+      const changes = allChanges.filter(({ path }) => path.at(-1) !== RESTARTED_AT);
+      const text = shortChangeText(describeChanges(changes, 'Pod'));
+      return changes.map((change) => ({
+        key: keyOf('staged', set.uid, hash('sha256', keyOf(change))),
+        subject: set.uid,
+        news: l10n.t('The template of {0} has changed, so this also applies: {1}.', set.name, text),
+      }));
+    });
+  });
 }
 
 /** *Continue Rollout* derives this value from the number of replicas, which may have changed. */

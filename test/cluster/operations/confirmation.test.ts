@@ -4,12 +4,13 @@ import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { dialogText } from '../../../src/plans/dialog/dialogText.ts';
+import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { applying } from './clientSupport.ts';
 import { planOf, runPlan } from './commandSupport.ts';
 import { written, type Manifest } from './deleteSupport.ts';
-import { crash, isReady, noClaims, ordered, Scenario } from './scenarioSupport.ts';
+import { crash, isReady, noClaims, onDelete, ordered, Scenario, withImage } from './scenarioSupport.ts';
 
 const cluster = await sharedCluster();
 await cluster.apply(expandableClass);
@@ -98,6 +99,23 @@ describe('a confirmation', { concurrency: 3 }, () => {
     const news = await confirmAfter({ type: 'scale', set, replicas: 1 }, policy('Delete'));
     assert.match(news, /^New: PersistentVolumeClaim \S+data-db-1 will be deleted with its data\./);
   });
+
+  const deletions: Record<string, (here: Scenario, set: SetRef) => Operation> = {
+    Restart: (_here, set) => ({ type: 'restart', sets: [set] }),
+    'Delete Pod': (here) => deletePod(here, 'db-1'),
+  };
+  for (const [command, operationOn] of Object.entries(deletions)) {
+    test(`of ${command} doesn't cover a template that was staged for OnDelete`, async () => {
+      await using here = await Scenario.start(cluster, 'staged');
+      const set = await here.create('db', { replicas: 2, spec: { ...noClaims, ...onDelete } });
+      const confirmAfterStaging = (image: string) =>
+        confirmAfter(operationOn(here, set), () => here.change('db', withImage(image)));
+      const news = 'New: The template of db has changed, so this also applies: image db:1 → ';
+      assert.equal(await confirmAfterStaging('db:2'), `${news}db:2.`);
+      assert.equal(await confirmAfterStaging('db:3'), `${news}db:3.`);
+      assert.equal(await confirmAfterStaging('db:3'), 'done');
+    });
+  }
 
   test("doesn't cover the emptyDir of a pod that the plan spared", async () => {
     await using here = await Scenario.start(cluster, 'spared');

@@ -318,10 +318,9 @@ function* primaries({ model, steps, rollouts }: Prediction): Iterable<Risk> {
 /** Finds pods that have an ordinal's name but aren't in its set, for example after a change of labels. */
 function* takenNames({ model, rollouts }: Prediction): Iterable<Risk> {
   for (const { set } of rollouts.filter(({ set }) => set.kind === 'StatefulSet' && !set.isTerminating)) {
-    const pods = model.pods.filter(
-      (pod) =>
-        pod.namespace === set.namespace && controllerOf(pod)?.uid !== set.uid && offsetIn(set, pod) >= 0,
-    );
+    const pods = model.pods
+      .filter((pod) => pod.namespace === set.namespace && !pod.isTerminating)
+      .filter((pod) => controllerOf(pod)?.uid !== set.uid && offsetIn(set, pod) >= 0);
     if (pods.length > 0) yield { code: 'name-taken', set: set.name, objects: pods };
   }
 }

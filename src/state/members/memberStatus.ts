@@ -53,8 +53,10 @@ function creationFailure(set: SetObject, member: string, sources: MemberSources)
 function vacancyReasons(member: string, { vacancy }: MemberSources): readonly Reason[] {
   if (vacancy?.member !== member) return [];
   const { otherPod, eventsError: error } = vacancy;
-  if (otherPod !== undefined) {
-    const evidence = l10n.t("Pod {0} doesn't belong to the StatefulSet. Its labels: {1}", member, otherPod);
+  if (otherPod?.isTerminating) return [found('predecessor-terminating', { pod: member })];
+  if (otherPod) {
+    const { labels } = otherPod;
+    const evidence = l10n.t("Pod {0} doesn't belong to the StatefulSet. Its labels: {1}", member, labels);
     return [found('name-taken', { pod: member }, evidence)];
   }
   const inner = found('unknown', { message: l10n.t('No pod') });

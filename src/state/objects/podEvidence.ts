@@ -150,8 +150,8 @@ export interface Vacancy {
   readonly member: string;
   /** The generation of the set at that time. */
   readonly generation: number;
-  /** The labels of a pod with this name that the set doesn't own, if there is one. */
-  readonly otherPod?: string | undefined;
+  /** A pod with this name that the set doesn't own, if there is one. */
+  readonly otherPod?: { readonly labels: string; readonly isTerminating: boolean } | undefined;
   /** Why the set's events can't be read. */
   readonly eventsError?: string | undefined;
 }

@@ -114,7 +114,10 @@ export class Investigator {
     const isOwn = ownerReferences.some((owner) => owner.uid === uid);
     const pods = store.podsOf(uid);
     if (isOwn || pods.some(({ meta, targetNode }) => meta.name === member || targetNode === member)) return;
-    const otherPod = other && selectorText(labels).replaceAll(',', ', ');
+    const otherPod = other && {
+      labels: selectorText(labels).replaceAll(',', ', '),
+      isTerminating: other.metadata?.deletionTimestamp !== undefined,
+    };
     // A controller needs minutes to create thousands of pods.
     const active = pods.reduce((latest, { meta }) => Math.max(latest, meta.created), set.meta.created);
     const denial = this.#session.denied('statefulsetWarnings', namespace);

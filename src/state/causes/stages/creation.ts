@@ -169,6 +169,12 @@ export const creation = {
         'Restore the labels that the selector requires. Only if nothing else needs that pod, delete it instead.',
       ),
   }),
+  'predecessor-terminating': defineCause<{ pod: string }>({
+    summary: ({ pod }) => l10n.t('Still terminating: the previous {0}', pod),
+    remedy: () => l10n.t("Wait until it is gone. If it doesn't end, check its node and its finalizers."),
+    isMild: true,
+    isOutsideTemplate: true,
+  }),
   'not-created': {
     summary: () => l10n.t("The controller hasn't created the pod"),
     remedy: () => l10n.t("Check the workload's events, and whether kube-controller-manager is running."),

@@ -399,7 +399,8 @@ async function offerRetryOrThrow(
 ): Promise<void> {
   const [{ error }] = failures as [Failure];
   const objects = new Set(plan.steps.map(({ object }) => objectLabel(object)));
-  if (objects.size === 1 && done === 0) throw new UserError(error);
+  // If all steps have run, only the wait for their result has failed.
+  if ((objects.size === 1 && done === 0) || done === plan.steps.length) throw new UserError(error);
   const lines = failures.map((failure) => `${objectLabel(failure.object)}: ${failure.error.message}`);
   const progress = vscode.l10n.t('Completed {0} of {1} steps.', done, plan.steps.length);
   if (question.canRetry && done > 0) {

@@ -95,15 +95,12 @@ async function runIfConfirmed(
     report: (progress) => router.notify(planProgress, { id, ...progress }),
     ...sessionActions(services, forwards, session, signal),
   };
-  let isComplete = false;
   try {
-    const result = await runPlan(runner, plan);
-    isComplete = result.done === plan.steps.length;
-    return result;
+    return await runPlan(runner, plan);
   } finally {
     if (operation.type === 'delete') {
       const objects = plan.effects.filter(({ action }) => action === 'delete');
-      router.notify(deletionEnded, { cluster: clusterRef(store), objects, isComplete });
+      router.notify(deletionEnded, { cluster: clusterRef(store), objects });
     }
     for (const keepAlive of keepAlives) keepAlive.dispose();
   }

@@ -8,11 +8,11 @@ import { objectLabel, objectsText } from './model/changeText.ts';
 import { deletedUids, type Effect } from './model/consequences.ts';
 import { conflictError } from './model/errors.ts';
 import { nameKey, types } from './model/item.ts';
-import type { StepObject } from './model/refs.ts';
+import { type StepObject, stepObjects } from './model/refs.ts';
 import type { DescribedEffect, Failure, Plan, Progress, StepResults } from './plan.ts';
 import { assess, type RunnablePlan } from './plan.worker.ts';
 import { withDataReads } from './preflight/dataReads.worker.ts';
-import { Snapshot } from './preflight/snapshot.worker.ts';
+import { inParallel, Snapshot } from './preflight/snapshot.worker.ts';
 import type { Prediction } from './risks/prediction.ts';
 import { claimsInUse } from './risks/risks.ts';
 import { deletesClaimOrData } from './simulation/effects.ts';
@@ -36,7 +36,7 @@ type RunnableStep = RunnablePlan['steps'][number];
 
 /**
  * Runs a confirmed plan. After a failure, continues with other groups, unless the connection is lost.
- * @returns the number of finished steps, and the errors of those that failed
+ * @returns the number of steps that have run, and the errors of those that failed
  * @throws UserError (`cancelled`)
  */
 export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepResults> {
@@ -48,19 +48,25 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
   let done = 0;
   let predictionTime = clock.now();
   const queue = [...plan.steps];
+  const unfinishedSteps: RunnableStep[] = [];
+  const report = (message: string): void => runner.report({ done, message });
 
   /** Predicts again before a step that can delete data. Throws if it would do more than was confirmed. */
   const assertStillConfirmed = async (step: RunnableStep): Promise<void> => {
     const canDeleteData = handlerOf(step).canDeleteData(step);
     if (!canDeleteData) return;
     const isDirect = canDeleteData === 'directly';
-    const isFresh = clock.now() - predictionTime < FRESH_MS;
+    // A pause between deletions would let them hit what is applied meanwhile.
+    const isFresh = clock.now() - predictionTime < FRESH_MS || unfinishedSteps.length > 0;
     if (!isDirect && isFresh) return;
     // The other steps are checked when their turn comes.
     const stepsToCheck = isDirect ? [step] : [step, ...queue];
     const prediction = await withDataReads(
       new Snapshot(client, signal, runner.readSecrets),
-      (snapshot) => assess(snapshot, stepsToCheck, { skipsDependents: isDirect }),
+      async (snapshot) => {
+        await readDeletedObjects(snapshot, stepsToCheck);
+        return assess(snapshot, stepsToCheck, { skipsDependents: isDirect });
+      },
       (_prediction, { resource }) => resource !== types.Volume.resource && !wasUnread(plan, resource),
     );
     assertNoMoreLoss(prediction, plan);
@@ -69,7 +75,7 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
   };
 
   /** Returns 'lostTurn' if the step has to wait, or else how its pod has recovered, if it replaces one. */
-  const tryToRun = async (step: RunnableStep, report: (message: string) => void) => {
+  const tryToRun = async (step: RunnableStep) => {
     const handler = handlerOf(step);
     const awaitedName = await handler.findAwaited?.(step, stepRunner);
     report(awaitedName === undefined ? step.text : l10n.t('Waiting for {0}', awaitedName));
@@ -78,27 +84,46 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
     return handler.run(step, stepRunner, report);
   };
 
+  /** Returns the error of a failed step. Rethrows a cancellation, and bugs. */
+  const noteFailure = ({ object }: RunnableStep, error: unknown): UserError => {
+    if (!(error instanceof UserError) || error.code === 'cancelled') throw error;
+    failures.push({ object, error: error.toData() });
+    return error;
+  };
+
   for (let step = queue.shift(); step; step = queue.shift()) {
     if (failedGroups.has(step.group)) continue;
-    const report = (message: string): void => runner.report({ done, message });
     try {
       signal.throwIfAborted();
-      const outcome = await tryToRun(step, report);
+      const outcome = await tryToRun(step);
       if (outcome === 'lostTurn') {
         requeue(queue, step);
         await delay(clock, TURN_POLL_MS, signal);
         continue;
       }
+      if (handlerOf(step).finish) unfinishedSteps.push(step);
       done++;
       runner.report({ done, message: '', recovery: outcome ?? undefined });
     } catch (error) {
-      if (!(error instanceof UserError) || error.code === 'cancelled') throw error;
-      failures.push({ object: step.object, error: error.toData() });
+      const { code } = noteFailure(step, error);
       failedGroups.add(step.group);
-      if (step.group === undefined || FATAL.includes(error.code)) break;
+      if (step.group === undefined || FATAL.includes(code)) break;
+    }
+  }
+  for (const step of unfinishedSteps) {
+    if (failures.length > 0) break;
+    try {
+      await handlerOf(step).finish?.(step, stepRunner, report);
+    } catch (error) {
+      noteFailure(step, error);
     }
   }
   return { done, failures };
+}
+
+/** A prediction reads only workloads, claims and the like by itself, and skips a step without its object. */
+async function readDeletedObjects(snapshot: Snapshot, steps: readonly RunnableStep[]): Promise<void> {
+  await inParallel(stepObjects(steps, 'delete'), (object) => snapshot.find(object));
 }
 
 /** Returns whether the plan already had to do without a kind. */

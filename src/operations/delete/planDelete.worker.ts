@@ -1,26 +1,24 @@
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
-import { objectLabel } from '../../plans/model/changeText.ts';
-import { deleteOrder, isWorkload } from '../../plans/model/deleteOrder.ts';
+import { deleteOrder } from '../../plans/model/deleteOrder.ts';
 import { missingError } from '../../plans/model/errors.ts';
-import type { AnySet, SetItem, SimulatedObject } from '../../plans/model/item.ts';
+import type { SetItem, SimulatedObject } from '../../plans/model/item.ts';
 import { createItem, hasType, isClaim, isPod, isSet, stepObject, types } from '../../plans/model/item.ts';
-import type { ClusterState, Model } from '../../plans/model/model.ts';
+import type { ClusterState } from '../../plans/model/model.ts';
 import { deletesClaims, isTemplateClaim } from '../../plans/model/sets.ts';
 import { predict } from '../../plans/preflight/predict.worker.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { hasUnknownContents, isSnapshot } from '../../plans/simulation/effects.ts';
 import { simulate } from '../../plans/simulation/simulate.worker.ts';
-import type { DeletedObject, DeleteStep } from '../../plans/steps/delete.worker.ts';
+import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
 import { parseDocument } from '../../plans/steps/helpers/parseDocument.ts';
-import { pathOf } from '../../plans/steps/helpers/requests.worker.ts';
 import { type RetainClaimsStep, retainedOwners } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import type { OperationOf } from '../operation.ts';
 
 /** Plans to delete objects in dependency order, with their StatefulSets' claims at any ordinal. */
 export async function planDelete(snapshot: Snapshot, operation: OperationOf<'delete'>): Promise<Draft> {
-  const { found, sets, absent, risks } = await findObjects(snapshot, operation);
+  const { found, sets, risks } = await findObjects(snapshot, operation);
   const { all } = snapshot;
   const isOfSets = ({ namespace, name }: SimulatedObject): boolean =>
     sets.some((set) => set.namespace === namespace && isTemplateClaim(name, set));
@@ -47,41 +45,14 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
     const state: ClusterState = { items, nodes, hasAllNodes, unchecked, checkResults, minorVersion, date };
     const candidates = objects.filter((item) => !isClaim(item) || !item.isTerminating);
     const { steps, kept } = keepingData(state, candidates);
-    return { steps: inSequence(model, steps, absent), kept, risks };
+    return { steps, kept, risks };
   }
   // A claim in a deleted namespace goes with it, after the other pods that may use it.
   const emptied = new Set(objects.filter((item) => hasType(item, types.Namespace)).map(({ name }) => name));
   const deletions = objects
     .filter((item) => !isClaim(item) || !emptied.has(item.namespace ?? ''))
     .map(deletion);
-  return { steps: inSequence(model, deletions, absent), risks };
-}
-
-/** Adds to each deletion the pods that it waits for, and the objects that must not be back. */
-function inSequence(model: Model, steps: readonly Step[], absent: readonly DeletedObject[]): readonly Step[] {
-  const pods = model.deleted().filter(isPod);
-  const strandedPods = pods.filter((pod) => model.isStuck(pod)).map(({ uid }) => uid);
-  const gone = [...absent];
-  return steps.map((step) => {
-    if (step.type !== 'delete') return step;
-    const deletedObjects = [...gone];
-    const item = model.state.items.get(step.object.uid ?? '');
-    if (item && isSlowToDelete(item)) gone.push({ label: objectLabel(item), path: pathOf(item) });
-    if (!item || !isWorkload(item.kind)) return { ...step, deletedObjects };
-    return { ...step, deletedObjects, strandedPods, podSelector: podSelectorOf(item) };
-  });
-}
-
-function isSlowToDelete({ kind, finalizers }: SimulatedObject): boolean {
-  return isWorkload(kind) || finalizers.length > 0;
-}
-
-function podSelectorOf(workload: SimulatedObject): string | undefined {
-  if (isPod(workload)) return undefined;
-  const labels = (workload.raw as AnySet).spec?.selector?.matchLabels ?? {};
-  return Object.entries(labels)
-    .map(([key, value]) => `${key}=${value}`)
-    .join(',');
+  return { steps: deletions, risks };
 }
 
 function deletion(item: SimulatedObject): DeleteStep {
@@ -150,8 +121,6 @@ interface Selection {
   readonly found: readonly SimulatedObject[];
   /** Includes the StatefulSets that exist only in the manifest, because their claims may still exist. */
   readonly sets: readonly SetItem[];
-  /** The workloads that exist only in the manifest. */
-  readonly absent: readonly DeletedObject[];
   readonly risks: readonly Risk[];
 }
 
@@ -161,7 +130,6 @@ async function findObjects(
 ): Promise<Selection> {
   const found = new Set<SimulatedObject>();
   const sets: SetItem[] = [];
-  const absent: DeletedObject[] = [];
   const unknown: string[] = [];
   for (const object of objects) {
     const location = await snapshot.locate(object, defaultNamespace);
@@ -169,17 +137,16 @@ async function findObjects(
       unknown.push(`${object.kind} ${object.name}`);
       continue;
     }
-    const { namespace, path } = location;
+    const { namespace } = location;
     const { text: _, ...ref } = { ...object, namespace };
     const live = await snapshot.find(ref);
     if (object.uid !== undefined && live && live.uid !== object.uid) throw missingError(ref, live);
     if (live) found.add(live);
-    else if (isWorkload(ref.kind)) absent.push({ label: objectLabel(ref), path });
     if (namespace !== undefined) await snapshot.loadNamespace(namespace);
     if (!hasType(ref, types.StatefulSet)) continue;
     const metadata = { namespace, name: ref.name };
     sets.push((live ?? createItem(types.StatefulSet, { ...parseDocument(object), metadata })) as SetItem);
   }
   const risks: Risk[] = unknown.length > 0 ? [{ code: 'unknown-kind', names: unknown }] : [];
-  return { found: [...found], sets, absent, risks };
+  return { found: [...found], sets, risks };
 }

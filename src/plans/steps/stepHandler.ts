@@ -56,6 +56,11 @@ export interface StepHandler<S extends BaseStep> {
    * @throws UserError if it fails
    */
   run(step: S, runner: StepRunner, report: (message: string) => void): Promise<Recovery | 'lostTurn' | void>;
+  /**
+   * Waits for the result of `run`, after all steps have run. Changes nothing.
+   * @throws UserError if it takes too long
+   */
+  finish?(step: S, runner: StepRunner, report: (message: string) => void): Promise<void>;
 }
 
 /** What steps need from a simulation. */

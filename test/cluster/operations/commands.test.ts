@@ -120,7 +120,7 @@ test('deletes one StatefulSet of a file, then the rest without its data, and the
 test('Delete shows kubectl commands for a set, and deletes one of its retained claims', async () => {
   const row = setRow(await here.create('cache', { replicas: 2 }));
   await answering(['Delete, Keep Claims', 'Show Plan'], () => deleteRows(deps, row));
-  assert.match(shownCommands(), /delete statefulset\S*\/cache --ignore-not-found/);
+  assert.match(shownCommands(), /delete statefulset\S*\/cache --wait=false --ignore-not-found/);
   await answering(['Delete, Keep Claims', 'Delete, Keep Claims'], () => deleteRows(deps, row));
 
   await worker.client.show('sets', true);

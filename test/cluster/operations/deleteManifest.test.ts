@@ -26,10 +26,16 @@ import {
   riskCodes,
   stepLabels,
 } from './commandSupport.ts';
+import { planWith, runSteps } from './clientSupport.ts';
+import { clientOf } from '../support.ts';
 import { untilReady } from '../controllers.ts';
 
 const cluster = await sharedCluster();
-after(() => cluster.stop());
+const client = await clientOf(cluster.kubeconfig);
+after(() => {
+  client.dispose();
+  return cluster.stop();
+});
 
 const create = cluster.create.bind(cluster);
 
@@ -176,32 +182,11 @@ describe('Delete Manifest Objects in Order', { concurrency: 6 }, () => {
     assert.deepEqual(product.changes(), [`DELETE Namespace ${ns.name}`]);
   });
 
-  test('reads only the pods of the workload while it waits for them', async () => {
-    await using ns = await testNamespace(cluster, 'few-reads');
-    await using product = await RecordedWorker.start(cluster, ns.name);
-    const set = statefulSet('web', { replicas: 2, templates: [] });
-    await create(ns.name, set);
-    await untilReady(cluster, ns.name, 'web');
-    // The finalizer keeps the deleted pod, as if its node didn't respond.
-    await cluster.must([
-      '-n',
-      ns.name,
-      'patch',
-      'pod',
-      'web-1',
-      '-p',
-      '{"metadata":{"finalizers":["test.example/hold"]}}',
-    ]);
-    const run = perform(product.worker, deleting(ns.name, [set]));
-    await eventually('the deletion has started', () => product.proxy.changes.length > 0);
-    product.proxy.reads.length = 0;
-    const began = performance.now();
-    const read = (): readonly string[] => product.proxy.reads.filter((path) => path.includes('/pods'));
-    await eventually('the pods were listed repeatedly', () => read().length >= 5);
-    const [lists, seconds] = [read(), (performance.now() - began) / 1000];
-    await cluster.must(['-n', ns.name, 'patch', 'pod', 'web-1', '-p', '{"metadata":{"finalizers":null}}']);
-    await run;
-    assert.ok(lists.length <= 4 + seconds, `${lists.length} lists in ${seconds} s`);
-    for (const path of lists) assert.match(path, /labelSelector=app%3Dweb/);
+  test("doesn't delete a namespace that has got a claim since the last plan", async () => {
+    await using ns = await testNamespace(cluster, 'late-claim');
+    const plan = await planWith(client, deleting(ns.name, [simple('Namespace', ns.name)]));
+    await create(ns.name, claim('late'));
+    await assert.rejects(runSteps(client, plan), /would now also delete PersistentVolumeClaim \S+late/);
+    assert.deepEqual(Object.keys(await claims(ns.name)), ['late']);
   });
 });

@@ -8,7 +8,7 @@ import type { ApplyOutcome } from '../../../src/plans/model/applyOutcome.ts';
 import { claimTemplate, clientOf, statefulSet } from '../support.ts';
 import type { ManifestObject } from '../../../src/kube/api/types.ts';
 import { applyOnce, type ApplyOptions } from '../../../src/plans/steps/helpers/clientSideApply.worker.ts';
-import { deleteObject } from '../../../src/plans/steps/delete.worker.ts';
+import { untilGone } from '../../../src/plans/steps/delete.worker.ts';
 import { applying, performWith, planWith, runSteps, verdicts } from './clientSupport.ts';
 import { keptNames, lostNames, riskCodes, stepLabels } from './commandSupport.ts';
 import { untilReady } from '../controllers.ts';
@@ -163,7 +163,8 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
     assert.deepEqual(stepLabels(some), ['delete StatefulSet db', 'delete Service db']);
     assert.deepEqual(keptNames(some), claims);
     assert.equal((await cluster.list('pvc', namespace)).length, 2, 'kept');
-    assert.equal(await cluster.must(['get', 'pods,sts,svc', '-n', namespace, '-o', 'name']), '');
+    assert.equal(await cluster.must(['get', 'sts,svc', '-n', namespace, '-o', 'name']), '');
+    await eventually('the pods are gone', async () => (await cluster.list('pods', namespace)).length === 0);
     assert.deepEqual([...new Set(progress)], [0, 1, 2]);
 
     // The StatefulSet was deleted without its claims. The plan to delete the namespace must still list them.
@@ -179,7 +180,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
 
   test("a deletion reports what blocks it, can be canceled, and doesn't delete a re-created StatefulSet", async () => {
     await using ns = await testNamespace(cluster, 'blocked');
-    const operation = deleting((await deploy(ns.name, claimTemplate)).slice(1), 'data');
+    const operation = deleting((await deploy(ns.name, claimTemplate)).slice(1), 'nothing');
     const plan = await planWith(client, operation);
     const patch = (value: string) =>
       cluster.must([
@@ -200,17 +201,15 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
       report: ({ message }) => void messages.add(message),
       signal: controller.signal,
     });
-    await eventually('one pod is left', () => messages.has('StatefulSet db: 1 pod left'));
+    const waiting = `Waiting until PersistentVolumeClaim ${ns.name}/data-db-1 is gone`;
+    await eventually('the deletion waits', () => messages.has(waiting));
     controller.abort();
     await assert.rejects(run);
-    await assert.rejects(
-      deleteObject(client, plan.steps[0] ?? assert.fail(), { report: () => undefined, timeout: 500 }),
-      (e: Error & { code?: string }) => {
-        assert.equal(e.code, 'timeout');
-        assert.match(e.message, /StatefulSet db.*pod db-1 \(finalizers test.example\/hold\)/);
-        return true;
-      },
-    );
+    const held = plan.steps.find(({ object }) => object.name === 'data-db-1') ?? assert.fail();
+    await assert.rejects(untilGone(client, held.object, { timeout: 500 }), {
+      code: 'timeout',
+      message: /PersistentVolumeClaim data-db-1 .* Blocked by: a pod that still uses it\.$/,
+    });
     await patch('null');
     await eventually('the set is deleted', async () => !(await cluster.get('statefulset', 'db', ns.name)));
     await deploy(ns.name, '');

@@ -202,6 +202,7 @@ function unavoidableKeys(prediction: Prediction): ReadonlySet<string> {
   const terms = [
     ...described.filter((risk) => !isOwn(risk)).flatMap(dangerTerms),
     ...described.filter((risk) => affectsEachPod(risk) && !deletesOtherPods).flatMap(dataRiskTerms),
+    ...stagedTemplates({ ...outcome, effects }),
   ];
   return new Set([...doomedPods, ...terms.map(({ key }) => key)]);
 }
@@ -244,22 +245,22 @@ function overwrittenFields(prediction: Prediction): readonly Term[] {
 }
 
 /**
- * With OnDelete, a new template waits until someone deletes the pods. So a plan that deletes them installs it,
- * although no step writes it.
+ * A new template can wait for its pods: with OnDelete, or behind a partition. A plan that re-creates them
+ * installs it, although no step writes it.
  */
-function stagedTemplates({ rollouts, effects, model }: Prediction): readonly Term[] {
+function stagedTemplates({ rollouts, effects }: Pick<Prediction, 'rollouts' | 'effects'>): readonly Term[] {
   const changesByUid = new Map(effects.map(({ uid, changes }) => [uid, changes]));
-  return rollouts.flatMap(({ set, initialPods }) => {
-    const isWritten = model.changed.has(set);
-    if (isWritten || set.raw.spec?.updateStrategy?.type !== 'OnDelete') return [];
+  return rollouts.flatMap(({ set, initialPods, initial, update }) => {
+    const writesTemplate = update !== initial;
+    if (writesTemplate) return [];
     // Pods of the same revision share one list of changes.
     const lists = new Set(initialPods.map(({ uid }) => changesByUid.get(uid)));
     return [...lists].flatMap((allChanges = []) => {
       const changes = allChanges.filter(({ path }) => path.at(-1) !== RESTARTED_AT);
       const text = shortChangeText(describeChanges(changes, 'Pod'));
       return changes.map((change) => ({
-        key: keyOf('staged', set.uid, hash('sha256', keyOf(change))),
-        subject: set.uid,
+        key: keyOf('staged', nameKey(set), hash('sha256', keyOf(change))),
+        subject: keyOf('staged', nameKey(set)),
         news: l10n.t('The template of {0} has changed, so this also applies: {1}.', set.name, text),
       }));
     });

@@ -7,7 +7,7 @@ import type { Client } from '../kube/client.ts';
 import { objectLabel, objectsText } from './model/changeText.ts';
 import { deletedUids, type Effect } from './model/consequences.ts';
 import { conflictError } from './model/errors.ts';
-import { nameKey, types } from './model/item.ts';
+import { hasType, nameKey, types } from './model/item.ts';
 import { type StepObject, stepObjects } from './model/refs.ts';
 import type { DescribedEffect, Failure, Plan, Progress, StepResults } from './plan.ts';
 import { assess, type RunnablePlan } from './plan.worker.ts';
@@ -56,9 +56,10 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
     const canDeleteData = handlerOf(step).canDeleteData(step);
     if (!canDeleteData) return;
     const isDirect = canDeleteData === 'directly';
+    const isFresh = clock.now() - predictionTime < FRESH_MS;
     // A pause between deletions would let them hit what is applied meanwhile.
-    const isFresh = clock.now() - predictionTime < FRESH_MS || unfinishedSteps.length > 0;
-    if (!isDirect && isFresh) return;
+    const isInHurry = unfinishedSteps.length > 0 && !mayHoldData(step.object);
+    if (!isDirect && (isFresh || isInHurry)) return;
     // The other steps are checked when their turn comes.
     const stepsToCheck = isDirect ? [step] : [step, ...queue];
     const prediction = await withDataReads(
@@ -119,6 +120,10 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
     }
   }
   return { done, failures };
+}
+
+function mayHoldData(object: StepObject): boolean {
+  return hasType(object, types.Definition) || hasType(object, types.Volume);
 }
 
 /** A prediction reads only workloads, claims and the like by itself, and skips a step without its object. */

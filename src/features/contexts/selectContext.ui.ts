@@ -23,7 +23,7 @@ export async function selectContext({ worker, choices, views }: Deps): Promise<v
       context.label === context.name ? '' : context.name,
       context.name === chosen || (chosen === undefined && context.current) ? vscode.l10n.t('selected') : '',
     ),
-    detail: join(...context.hiddenEntries.map(hiddenText), context.server, context.user),
+    detail: join(context.server, hiddenText(context.hiddenEntries), context.user),
     context,
   }));
   const answer = await pick(items, {
@@ -37,8 +37,18 @@ export async function selectContext({ worker, choices, views }: Deps): Promise<v
   views.reset();
 }
 
-function hiddenText({ type, name, file, hiddenBy }: HiddenEntry): string {
-  const baseName = (path: string): string => path.split(/[\\/]/).at(-1) ?? path;
-  const shown = (path: string): string => (baseName(file) === baseName(hiddenBy) ? path : baseName(path));
-  return vscode.l10n.t('{0} hides {1} "{2}" of {3}', shown(hiddenBy), type, name, shown(file));
+/** For example `prod.yaml hides cluster "default", user "default" of test.yaml`. */
+function hiddenText(entries: readonly HiddenEntry[]): string {
+  const byFiles = Map.groupBy(entries, ({ file, hiddenBy }) => `${file}\n${hiddenBy}`);
+  const texts = [...byFiles.values()].map((group) => {
+    const [{ file, hiddenBy }] = group as [HiddenEntry];
+    const shown = (path: string): string => (baseName(file) === baseName(hiddenBy) ? path : baseName(path));
+    const names = group.map(({ type, name }) => `${type} "${name}"`).join(', ');
+    return vscode.l10n.t('{0} hides {1} of {2}', shown(hiddenBy), names, shown(file));
+  });
+  return join(...texts);
+}
+
+function baseName(path: string): string {
+  return path.split(/[\\/]/).at(-1) ?? path;
 }

@@ -2,7 +2,7 @@ import ignore, { type Ignore } from 'ignore';
 import { memo } from '../../base/memo.ts';
 
 /** The time to match a pattern grows exponentially with its wildcards, so those with more are skipped. */
-const MAX_WILDCARDS = 5;
+const MAX_WILDCARDS = 4;
 
 /** The `.gitignore` files below a root. Paths are relative to it and use `/`, which also ends folders. */
 export class GitIgnore {

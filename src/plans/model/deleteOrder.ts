@@ -30,9 +30,3 @@ export function deleteOrder<T extends { readonly kind: string }>(objects: readon
 export function applyOrder<T extends { readonly kind: string }>(objects: readonly T[]): readonly T[] {
   return deleteOrder(objects).toReversed();
 }
-
-const WORKLOADS = STEPS.find((kinds) => kinds.includes('Pod')) ?? [];
-
-export function isWorkload(kind: string): boolean {
-  return WORKLOADS.includes(kind);
-}

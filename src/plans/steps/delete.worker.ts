@@ -53,7 +53,7 @@ export const deleteHandler: StepHandler<DeleteStep> = {
     await sendDeletion(client, step, signal);
   },
   async finish({ object }, { client, signal }, report) {
-    report(l10n.t('Waiting until {0} is gone', objectLabel(object)));
+    report(l10n.t("Waiting until {0} is gone. The deletion can't be undone.", objectLabel(object)));
     await untilGone(client, object, { signal });
   },
 };
@@ -85,7 +85,7 @@ export async function untilGone(
       reasons,
     ),
     remedy: l10n.t(
-      'It finishes by itself once you fix the cause, such as a node that is down or a missing controller.',
+      "Fix the cause, such as a node that is down. Only if a finalizer's controller is gone for good, remove the finalizer.",
     ),
   });
 }

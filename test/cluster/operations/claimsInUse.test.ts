@@ -5,7 +5,7 @@ import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { clientOf } from '../support.ts';
 import { claim, RecordedWorker, deleting, statefulSet, untilBound, type Manifest } from './deleteSupport.ts';
 import { findRefusal } from '../../../src/plans/dialog/planText.ts';
-import { performWith, planWith } from './clientSupport.ts';
+import { performWith, planWith, runSteps } from './clientSupport.ts';
 import { changedPlan, perform, planOf } from './commandSupport.ts';
 import { untilRolesApply } from '../../../dev/cluster/roles.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
@@ -273,32 +273,16 @@ describe('claims that are in use', { concurrency: 4 }, () => {
     await exists(ns.name, 'pvc', 0);
   });
 
-  test('checks a claim again after waiting for earlier objects to be deleted', async () => {
-    await using ns = await testNamespace(cluster, 'claims-wait');
-    await using product = await RecordedWorker.start(cluster, ns.name);
-    const metadata = { name: 'slow', namespace: ns.name, finalizers: ['test.example/hold'] };
-    const objects = [{ apiVersion: 'v1', kind: 'ConfigMap', metadata }, claim('data-old-0', ns.name)];
+  test('checks a claim again right before it is deleted', async (t) => {
+    await using ns = await testNamespace(cluster, 'claims-late');
+    const client = await clientOf(cluster.kubeconfig);
+    t.after(() => client.dispose());
+    const objects = [claim('data-old-0', ns.name)];
     await cluster.apply(...objects);
     await untilBound(cluster, ns.name);
-    const refused = assert.rejects(perform(product.worker, deleting(ns.name, objects)), {
-      code: 'conflict',
-      message: /^Pod rescue uses/,
-    });
-    await eventually('the deletion has started', () =>
-      product.proxy.changes.some((c) => c.method === 'DELETE'),
-    );
+    const plan = await planWith(client, deleting(ns.name, objects));
     await cluster.apply(pod('rescue', ns.name, mount('data-old-0')));
-    await cluster.must([
-      '-n',
-      ns.name,
-      'patch',
-      'configmap',
-      'slow',
-      '-p',
-      '{"metadata":{"finalizers":null}}',
-    ]);
-    await refused;
-    assert.deepEqual(product.changes(), [`DELETE ConfigMap ${ns.name}/slow`]);
+    await assert.rejects(runSteps(client, plan), { code: 'conflict', message: /^Pod rescue uses/ });
   });
 
   test("doesn't delete a claim if pods can't be listed", async () => {

@@ -110,12 +110,20 @@ describe('a confirmation', { concurrency: 3 }, () => {
       const set = await here.create('db', { replicas: 2, spec: { ...noClaims, ...onDelete } });
       const confirmAfterStaging = (image: string) =>
         confirmAfter(operationOn(here, set), () => here.change('db', withImage(image)));
-      const news = 'New: The template of db has changed, so this also applies: image db:1 → ';
-      assert.equal(await confirmAfterStaging('db:2'), `${news}db:2.`);
-      assert.equal(await confirmAfterStaging('db:3'), `${news}db:3.`);
+      assert.match(await confirmAfterStaging('db:2'), /^New: The template of db has changed.* db:1 → db:2\./);
+      assert.match(await confirmAfterStaging('db:3'), /^New: .* db:1 → db:3\./);
       assert.equal(await confirmAfterStaging('db:3'), 'done');
     });
   }
+
+  test("of Continue Rollout doesn't cover another template behind the partition", async () => {
+    await using here = await Scenario.start(cluster, 'held');
+    const updateStrategy = { rollingUpdate: { partition: 2 } };
+    const set = await here.create('db', { replicas: 2, spec: { ...noClaims, updateStrategy } });
+    await here.change('db', withImage('db:2'));
+    const stage = () => here.change('db', withImage('db:3'));
+    assert.match(await confirmAfter({ type: 'continue', set, pods: 'all' }, stage), /db:1 → db:3\./);
+  });
 
   test("doesn't cover the emptyDir of a pod that the plan spared", async () => {
     await using here = await Scenario.start(cluster, 'spared');

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, suite, test, type TestContext } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
-import { workload } from '../../../dev/cluster/workload.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { dialogText, findHeadline } from '../../../src/plans/dialog/dialogText.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
 import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { clientOf, targetOf } from '../support.ts';
-import { applying, performWith, planWith, runSteps } from './clientSupport.ts';
+import { applying, performWith, planWith } from './clientSupport.ts';
 import { deleting, service, simple, written } from './deleteSupport.ts';
 import { noClaims, ordered, Scenario, type SetOptions } from './scenarioSupport.ts';
 
@@ -134,17 +133,6 @@ suite('a check that fails', { concurrency: 3 }, () => {
     await here.gone('sts', 'db');
   });
 
-  test("isn't awaited again while the pods of a deleted workload end", async (t) => {
-    const { here, proxy, client } = await start(t);
-    const podSpec = { containers: [{ name: 'main', image: 'web:1' }] };
-    const web = workload('Deployment', 'web', { podSpec });
-    await cluster.create(here.namespace, web);
-    proxy.throttles = (url) => url.includes('/pods?') && new Promise(() => undefined);
-    const plan = await planWith(client, deleting(here.namespace, [web]));
-    // A request times out after 25 s.
-    await runSteps(client, plan, { signal: AbortSignal.timeout(20_000) });
-  });
-
   for (const status of [403, 503]) {
     test(`doesn't stop a deletion halfway if getting its objects ends with ${status}`, async (t) => {
       const { here, fail, perform } = await start(t);
@@ -166,21 +154,4 @@ suite('a check that fails', { concurrency: 3 }, () => {
       assert.deepEqual(plan.kept, []);
     });
   }
-});
-
-test('a deletion stops if an object whose finalizer it has awaited is applied again', async (t) => {
-  const { here, proxy, perform } = await start(t);
-  const { namespace } = here;
-  const objects = [simple('ConfigMap', 'web'), service('web')];
-  for (const object of objects) await cluster.create(namespace, object);
-  await cluster.patch('service', 'web', namespace, { metadata: { finalizers: ['test.example/hold'] } });
-  proxy.throttles = async (url) => {
-    if (proxy.changes.length === 0 || !url.endsWith('/services/web')) return false;
-    proxy.throttles = () => false;
-    await cluster.patch('service', 'web', namespace, { metadata: { finalizers: null } });
-    await cluster.create(namespace, service('web'));
-    return false;
-  };
-  await assert.rejects(perform(deleting(namespace, objects)), /Service \S+ was re-created/);
-  assert.ok(await here.uid('configmap', 'web'));
 });

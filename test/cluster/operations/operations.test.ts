@@ -201,7 +201,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
       report: ({ message }) => void messages.add(message),
       signal: controller.signal,
     });
-    const waiting = `Waiting until PersistentVolumeClaim ${ns.name}/data-db-1 is gone`;
+    const waiting = `Waiting until PersistentVolumeClaim ${ns.name}/data-db-1 is gone. The deletion can't be undone.`;
     await eventually('the deletion waits', () => messages.has(waiting));
     controller.abort();
     await assert.rejects(run);

@@ -57,7 +57,7 @@ suite('side effects', { concurrency: 4 }, () => {
     const restart = await planOf(worker, { type: 'restart', sets: [set] });
     const deletion = await perform(worker, deleting(here.namespace, [here.manifest('redis')], 'data'));
     assert.deepEqual(riskOf(deletion, 'empty-dir'), riskOf(restart, 'empty-dir'));
-    assert.deepEqual(await here.pods('redis'), []);
+    await here.gone('pod', 'redis-0');
   });
 
   test("a claim for something else doesn't hide data in an emptyDir", async () => {

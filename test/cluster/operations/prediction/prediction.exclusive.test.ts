@@ -149,20 +149,13 @@ async function confirm(
   );
   const isWaiting = (): boolean => {
     // A pod's replacement starts with this message instead of its text while other pods aren't ready.
-    if (currentSteps.get(request.id)?.startsWith('Waiting for ')) return true;
-    const step = plan.steps.find(({ text }) => text === currentSteps.get(request.id));
-    const metadata = view.objects.get(step?.object.uid ?? '')?.metadata;
-    // The request of the step has been sent if its object is terminating or gone.
-    return (
-      step?.type === 'replacePod' || (step?.type === 'delete' && (!metadata || !!metadata.deletionTimestamp))
-    );
+    if (currentSteps.get(request.id)?.startsWith('Waiting ')) return true;
+    return plan.steps.find(({ text }) => text === currentSteps.get(request.id))?.type === 'replacePod';
   };
   const isRejected = (): boolean =>
     result !== undefined && (!('failures' in result) || result.failures.length > 0);
   const compare = async (includesDelayed: boolean): Promise<void> => {
-    // The steps after a deletion that never ends don't run.
-    const isStalled = operation.type === 'delete' && mayWait(plan, true);
-    const moment = { includesDelayed: includesDelayed && !isStalled };
+    const moment = { includesDelayed };
     const missing = () => comparison.missing(moment);
     const isDone = () =>
       isRejected() ||

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { IDLE_MS } from '../../src/kube/http/agents.ts';
 import type { SleepyWorker } from './sleepyWorker.ts';
-import { limit, within } from './within.ts';
+import { within } from './within.ts';
 
 /** The maximum number of idle tunnels per port forward. They stay open for half a minute. */
 const spareTunnels = 12;
@@ -9,8 +10,8 @@ const spareTunnels = 12;
  * pod isn't ready.
  */
 const forEvents = 1;
-/** How long to wait for a port forward to release its idle tunnels, in ms. */
-const patience = limit + 10_000;
+/** How long to wait for idle connections to close, in ms. They outlast the idle tunnels of port forwards. */
+const patience = IDLE_MS + 10_000;
 /**
  * The number of bytes by which the heap may grow over many rounds. Changed objects and compiled code need
  * some memory.

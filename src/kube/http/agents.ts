@@ -9,7 +9,7 @@ import type { Liveness } from './liveness.ts';
 /** The HTTP/2 flow control window. It fits 100 streams of 256 KB, so an unread one can't block others. */
 const CONNECTION_WINDOW = 32 << 20;
 /** How long (ms) an unused connection for streams and reads stays open. A new one takes two round trips. */
-const IDLE_MS = 60_000;
+export const IDLE_MS = 60_000;
 
 interface Pair {
   readonly tls: TlsMaterial;

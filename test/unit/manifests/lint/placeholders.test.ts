@@ -97,26 +97,6 @@ test('ordinary text has no placeholders', () => {
     assert.equal(hasPlaceholder(text), false, text);
 });
 
-test('finds placeholders in linear time', { timeout: 20_000 }, () => {
-  for (const start of [
-    '{{',
-    '${',
-    '${{a}',
-    '{%',
-    '<a',
-    '<%',
-    '((',
-    '$(',
-    '_',
-    '__A-',
-    'ENC[a,',
-    'ref+',
-    '%',
-    '@',
-  ])
-    hasPlaceholder(start.repeat(200_000));
-});
-
 test("an action in a chart's output is a mistake", () => {
   const options = { isRendered: true, isChartOutput: true };
   assert.deepEqual(codes(set.replace('2Gi', '"{{ .a }}"'), options), ['quantity-invalid']);

@@ -294,7 +294,7 @@ function filterMessage(tree: RowTree): string | undefined {
   return problems === 0 ? vscode.l10n.t('All workloads are ready.') : vscode.l10n.t('Showing only problems.');
 }
 
-function badge(tree: RowTree): vscode.ViewBadge | undefined {
+export function badge(tree: Pick<RowTree, 'count'>): vscode.ViewBadge | undefined {
   const notReady = tree.count('notReady');
   const errors = tree.count('errors');
   const atRisk = tree.count('atRisk');

@@ -7,12 +7,14 @@ import { daemonSet, node } from '../../state/support.ts';
 /** Forwards ports to a set without pods, with fake forwards. */
 function forwardAll(set: { readonly kind: string }, nodes: readonly object[] = []) {
   const forwards = new Map<string, { isClosed: boolean; localPort: number }>();
+  const members: unknown[] = [];
   const session = { listed: () => true, store: { setNamed: () => set, podsOf: () => [], nodes } };
   const deps = {
     sessions: { findForCluster: () => session, keepAlive: () => ({ dispose: () => undefined }) },
     forwards: {
       get: (id: string) => forwards.get(id),
-      start(_: unknown, localPort: number) {
+      start({ member }: { member: unknown }, localPort: number) {
+        members.push(member);
         forwards.set(String(localPort), { isClosed: false, localPort });
         return Promise.resolve(String(localPort));
       },
@@ -25,7 +27,7 @@ function forwardAll(set: { readonly kind: string }, nodes: readonly object[] = [
   const member = { type: 'set', setKind: set.kind as 'StatefulSet', set: 'web' } as const;
   const identity = { context: 'c', namespace: 'shop', member, remotePort: 80 };
   const start = () => sets.start(session as never, { identity, localPort: 8080 });
-  return { forwards, sets, start };
+  return { forwards, members, sets, start };
 }
 
 test('reserves a port for a failed node, but not for an excluded one', async () => {
@@ -63,4 +65,13 @@ test('rejects a huge set without listing its ordinals', async () => {
   await assert.rejects(new SetForwards({} as never).start(session as never, { identity, localPort: 0 }), {
     message: /^web has 2000000000 pods/,
   });
+});
+
+test('opens ports only for the ordinals from ordinals.start', async () => {
+  const set = { kind: 'StatefulSet', meta: { uid: 'web' }, replicas: 2, start: 5 };
+  const { members, sets, start } = forwardAll(set);
+  await start();
+  assert.partialDeepStrictEqual(members, [{ ordinal: 5 }, { ordinal: 6 }]);
+  assert.equal(members.length, 2);
+  sets.dispose();
 });

@@ -280,3 +280,35 @@ test('Try Again makes a new plan, and runs it only after another confirmation', 
     assert.match(fake.texts('dialog')[2] ?? '', /^Delete pod db-0 in .*\nData loss\./);
   }
 });
+
+for (const [title, asked, answers, runResults] of [
+  ['an alternative', withAlternative, ['Cordon Instead', 'Cordon'], []],
+  ['another question', { ...question, onPlan: () => evacuate }, ['Cordon'], []],
+  ['Try Again', { ...question, canRetry: true }, ['Delete', 'Try Again', 'Delete'], results],
+] as const) {
+  test(`${title} is planned and run in the cluster of the first plan`, async () => {
+    const cluster = { context: 'ctx', clusterId: 'first' };
+    const { result, targets, runs } = confirm(answers, { clusterId: 'first', results: runResults }, asked);
+    await result;
+    assert.deepEqual([targets[1], runs.at(-1)?.target], [cluster, cluster]);
+  });
+}
+
+test('runs only in the cluster of the plan, even if the question names only a context', async () => {
+  const { result, runs } = confirm(['Delete'], { clusterId: 'first' });
+  await result;
+  assert.deepEqual(runs[0]?.target, { context: 'ctx', clusterId: 'first' });
+});
+
+test('tells the worker which pods the confirmed plan spares', async () => {
+  const { result, runs } = confirm(['Delete'], { plan: () => planWith({ sparedPods: ['db-1'] }) });
+  await result;
+  assert.deepEqual(runs[0]?.confirmed.sparedPods, ['db-1']);
+});
+
+test('the command can prevent the run after the confirmation', async () => {
+  const beforeRun = () => assert.fail('Edited');
+  const { result, runs } = confirm(['Delete'], {}, { ...question, beforeRun });
+  await assert.rejects(result, { message: 'Edited' });
+  assert.deepEqual(runs, []);
+});

@@ -50,6 +50,8 @@ interface Responses {
   /** The results of the first runs. Later runs succeed. */
   readonly results?: readonly RunResult[];
   readonly isProtected?: boolean;
+  /** The identity of the cluster in which the plans are made. */
+  readonly clusterId?: string;
   /** Responds to all other requests. */
   readonly other?: (method: string, params: never) => unknown;
 }
@@ -59,10 +61,12 @@ export function fakePlanner({
   plan = () => planWith(),
   results = [],
   isProtected = false,
+  clusterId,
   other,
 }: Responses = {}) {
   const methods: string[] = [];
   const planned: Operation[] = [];
+  const targets: PlanRequest['target'][] = [];
   const runs: RunRequest[] = [];
   const request = async ({ method }: { method: string }, params: unknown): Promise<unknown> => {
     methods.push(method);
@@ -71,12 +75,19 @@ export function fakePlanner({
     if (method !== planRequests.plan.method) return other?.(method, params as never);
     const { target, operation } = params as PlanRequest;
     planned.push(operation);
+    targets.push(target);
     return {
       plan: {
         ...plan(operation),
         ...(operation.retainVolumes && { extras: [{ type: 'retainVolumes', names: ['pv'] }] }),
       },
-      cluster: { ...target, label: target.context, server: 'https://test', isProtected },
+      cluster: {
+        ...target,
+        ...(clusterId && { clusterId }),
+        label: target.context,
+        server: 'https://test',
+        isProtected,
+      },
     };
   };
   const opened: string[] = [];
@@ -85,5 +96,5 @@ export function fakePlanner({
     settings: { cluster: { kubeconfig: [] } } as unknown as Settings,
     differences: { showText: (_title: string, text: string) => Promise.resolve(void opened.push(text)) },
   };
-  return { methods, planned, runs, opened, services, deps: services as never };
+  return { methods, planned, targets, runs, opened, services, deps: services as never };
 }

@@ -61,3 +61,12 @@ test('offers a choice only if there is one', async () => {
   assert.deepEqual(await run({ steps: [], kept }, 'Delete with Data'), ['nothing']);
   await assert.rejects(run({ steps: [] }), { code: 'not-found' });
 });
+
+test('names the selected set and claim by UID, so that their successors stay', async () => {
+  const { deps, planned } = fakePlanner();
+  const claim = { type: 'claim', context: 'ctx', namespace: 'shop', name: 'old', retained: 'claim-uid' };
+  const rows = [{ row: { type: 'statefulset', set } }, { row: claim }];
+  fake.reset('Delete');
+  await deleteRows(deps, rows[0], rows);
+  assert.partialDeepStrictEqual(planned, [{ objects: [{ uid: 'db' }, { uid: 'claim-uid' }] }]);
+});

@@ -73,7 +73,7 @@ function openEditor({ text = `${base}spec: {replicas: 2}`, plan = () => planWith
     await saving;
   };
   const state = () => ({ isKept: liveEdits.get(uri)?.text === text, errors, runs: runs.length });
-  return { apply, save, saveAndClose, state };
+  return { document, apply, save, saveAndClose, state };
 }
 
 test('reopens an editor that was saved on closing if the change fails, but not if it is canceled', async () => {
@@ -108,4 +108,16 @@ test('applies an edit that was saved on closing, also after Show Plan', async ()
   const editor = openEditor();
   await editor.saveAndClose();
   assert.deepEqual(editor.state(), { isKept: false, errors: [], runs: 1 });
+});
+
+test('applies nothing if the text has changed since it was planned', async () => {
+  fake.reset('Apply');
+  const editor = openEditor({
+    plan() {
+      Object.assign(editor.document, { isDirty: true });
+      return planWith();
+    },
+  });
+  await editor.apply();
+  assert.deepEqual(editor.state(), { isKept: true, errors: ['invalid'], runs: 0 });
 });

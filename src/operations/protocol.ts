@@ -36,8 +36,9 @@ export const planRequests = {
 
 export interface Deletion {
   readonly cluster: ClusterRef;
-  /** They can still exist after a failure or cancellation, or be back already. */
   readonly objects: readonly ObjectRef[];
+  /** False after a failure or cancellation. Some of the objects may still exist then. */
+  readonly isComplete: boolean;
 }
 
 /** Follows the deletion of workloads or manifests, but not *Delete Pod* or a re-creation. */

@@ -95,12 +95,15 @@ async function runIfConfirmed(
     report: (progress) => router.notify(planProgress, { id, ...progress }),
     ...sessionActions(services, forwards, session, signal),
   };
+  let isComplete = false;
   try {
-    return await runPlan(runner, plan);
+    const result = await runPlan(runner, plan);
+    isComplete = result.done === plan.steps.length;
+    return result;
   } finally {
     if (operation.type === 'delete') {
       const objects = plan.effects.filter(({ action }) => action === 'delete');
-      router.notify(deletionEnded, { cluster: clusterRef(store), objects });
+      router.notify(deletionEnded, { cluster: clusterRef(store), objects, isComplete });
     }
     for (const keepAlive of keepAlives) keepAlive.dispose();
   }

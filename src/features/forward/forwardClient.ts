@@ -118,15 +118,18 @@ export class ForwardClient {
   }
 
   async #stopIfDeleted(id: string, forward: StartForward, deletion: Deletion): Promise<void> {
-    const { cluster, objects } = deletion;
+    const { cluster, objects, isComplete } = deletion;
     const { kind, namespace, name } = workloadOf(forward);
     if (forward.identity.clusterId !== cluster.clusterId) return;
     const isAffected = objects.some(
       (object) => object.kind === kind && object.namespace === namespace && object.name === name,
     );
     if (!isAffected) return;
-    const hasWorkload = await this.#worker.request(forwardRequests.hasWorkload, forward);
-    if (!hasWorkload) await this.stop(id);
+    if (!isComplete) {
+      const hasWorkload = await this.#worker.request(forwardRequests.hasWorkload, forward);
+      if (hasWorkload) return;
+    }
+    await this.stop(id);
   }
 
   /** Prevents a restarting worker or the next window from starting anything again. */

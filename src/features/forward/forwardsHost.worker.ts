@@ -4,9 +4,8 @@ import { Emitter, type Event } from '../../base/emitter.ts';
 import { hasCode, UserError } from '../../base/errors.ts';
 import { isSameJson } from '../../base/json.ts';
 import type { Clock } from '../../base/timers.ts';
-import { getOrList } from '../../kube/api/getOrList.ts';
 import { apiPath } from '../../kube/api/paths.ts';
-import { accessReview } from '../../kube/api/typedClients.ts';
+import { accessReview, getObject, METADATA } from '../../kube/api/typedClients.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
 import { memberLabel, podsAt } from '../../state/members/member.ts';
@@ -79,7 +78,9 @@ export async function hasWorkload(
   const { kind, ...location } = workloadOf(forward);
   const path =
     kind === 'Pod' ? apiPath('v1', 'pods', location) : apiPath('apps/v1', setKinds[kind].resource, location);
-  const workload = await sessions.keepAliveDuring(session, () => getOrList(session.client, path, { signal }));
+  const workload = await sessions.keepAliveDuring(session, () =>
+    getObject(session.client, path, signal, METADATA),
+  );
   return workload !== undefined && !workload.metadata?.deletionTimestamp;
 }
 

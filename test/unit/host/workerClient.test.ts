@@ -42,7 +42,6 @@ class FakeThread implements WorkerThread {
       if (code) return new ResponseError(-32_000, 'no', { code, message: 'Refused' });
       return { id: `again-${localPort}`, localPort };
     });
-    far.onRequest(forwardRequests.hasWorkload.method, () => false);
     far.listen();
     this.far = far;
     this.terminate = () => {
@@ -130,7 +129,7 @@ test('stops all forwards of a deleted workload, even if stopping one fails', asy
   t.after(() => client.dispose());
   for (const port of [1, 2]) await forwards.start(forwardOn(port));
   // The fake thread rejects requests to stop.
-  const deletion = { cluster: {}, objects: [workloadOf(forwardOn(1))] };
+  const deletion = { cluster: {}, objects: [workloadOf(forwardOn(1))], isComplete: true };
   await threads[0]?.far.sendNotification(deletionEnded.method, deletion);
   await until('no forward is left', () => forwards.wanted.size === 0);
 });

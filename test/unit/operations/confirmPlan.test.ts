@@ -288,7 +288,8 @@ for (const [title, asked, answers, runResults] of [
 ] as const) {
   test(`${title} is planned and run in the cluster of the first plan`, async () => {
     const cluster = { context: 'ctx', clusterId: 'first' };
-    const { result, targets, runs } = confirm(answers, { clusterId: 'first', results: runResults }, asked);
+    const responses = { clusterId: 'first', plan: () => twoPods, results: runResults };
+    const { result, targets, runs } = confirm(answers, responses, asked);
     await result;
     assert.deepEqual([targets[1], runs.at(-1)?.target], [cluster, cluster]);
   });

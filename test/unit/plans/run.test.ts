@@ -108,6 +108,34 @@ describe('the deletion of a claim', () => {
   });
 });
 
+describe('the deletion of several objects', () => {
+  test('reads nothing between its requests, however long they take', async () => {
+    const api = apiWithSet();
+    api.put('ConfigMap', 'settings');
+    const plan = await api.plan(deleting('data', db, ref('ConfigMap', 'settings')));
+    const methods: string[] = [];
+    api.onRequest = ({ method = 'GET' }) => {
+      methods.push(method);
+      api.pass(60_000);
+    };
+    assert.equal(await api.run(plan), '');
+    assert.deepEqual(methods, ['DELETE', 'DELETE', 'GET', 'GET']);
+  });
+
+  test('stops before a volume that a new claim has taken in the meantime', async () => {
+    const api = new FakeApi();
+    api.put('ConfigMap', 'settings');
+    api.put('Volume', 'pv-new', policy('Retain'));
+    const plan = await api.plan(deleting('nothing', ref('ConfigMap', 'settings'), ref('Volume', 'pv-new')));
+    api.beforeFirst('DELETE', () => {
+      api.pass(60_000);
+      addClaim(api, 'new');
+    });
+    assert.match(await api.run(plan), /would now also delete/);
+    assert.deepEqual(api.writes, ['DELETE settings']);
+  });
+});
+
 describe('after a slow step, a claim that is being deleted by now stops', () => {
   const container = { name: 'repair' };
   const plans: Readonly<Record<string, (api: FakeApi) => Promise<RunnablePlan>>> = {

@@ -62,7 +62,7 @@ const isLayer = (name: string): name is LayerName => layerNames.includes(name as
 export const isLong = (file: string): boolean => file.includes('.long.');
 
 export function layerOf(file: string): LayerName {
-  if (file === 'test/cluster/systems/systems.long.test.ts') return 'systems';
+  if (file.startsWith('test/cluster/systems/')) return 'systems';
   if (file.startsWith('test/integration/desktop/')) return 'desktop';
   if (file.includes('.realNode.')) return 'real-node';
   const folder = file.split('/')[1] ?? '';

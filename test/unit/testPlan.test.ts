@@ -10,6 +10,7 @@ test('a file selects only itself and its layer', () => {
     ['test/unit/expressions.long.test.ts', 'unit'],
     ['test/integration/desktop/forward.test.ts', 'desktop'],
     ['test/cluster/systems/systems.long.test.ts', 'systems'],
+    ['test/cluster/systems/placements.long.test.ts', 'systems'],
     ['test/e2e/tree.journey.ts', 'e2e'],
   ] as const) {
     const { files, layers } = planTests([join(root, file)], root);

@@ -141,7 +141,9 @@ function seriousLines(plan: Plan, known: Known = {}, shownMessage?: string): rea
 }
 
 /** Returns whether users may fear for what stays. Nobody expects a rollout to delete claims. */
-function mentionsKept({ effects, steps, extras }: Plan): boolean {
+function mentionsKept({ effects, steps, extras, risks }: Plan): boolean {
+  // A kept claim is no comfort if the data isn't on it.
+  if (risks.some(({ code }) => code === 'container-files')) return false;
   const deletesPod = steps.some(({ type }) => type === 'deletePod') && extras.length === 0;
   return deletesPod || effects.some(({ action }) => action === 'delete');
 }

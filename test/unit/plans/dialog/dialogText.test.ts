@@ -38,6 +38,15 @@ test('says what a routine change deletes and keeps, and then its remarks', () =>
   ]);
 });
 
+test("doesn't mention a kept claim if the data is outside it", () => {
+  const plan = planWith({
+    effects: [deletion('db-1')],
+    kept: [{ ...podObject('data-db-1'), kind: 'PersistentVolumeClaim' }],
+    risks: [risk('data', 'container-files', 'The data is lost.')],
+  });
+  assert.deepEqual(dialogText(plan), ['The data is lost.', 'This deletes pod db-1.']);
+});
+
 test("doesn't repeat the headline below the title, but has that of another risk", () => {
   const headline = "db-1 won't come back, because the quota for pods is too low.";
   const obstacle = { ...risk('availability', 'obstacle', `${headline} Raise the quota.`), headline };

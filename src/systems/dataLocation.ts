@@ -58,6 +58,8 @@ export interface ContainerStorage {
   readonly isStateless: boolean;
   /** Undefined for unknown images, and for containers that don't run their image's server. */
   readonly data: DataLocation | undefined;
+  /** All directories that the server needs: `data`, and others such as that of a transaction log. */
+  readonly directories: readonly DataLocation[];
   /** The variables and arguments, if they are too long to expand. Any change to them may move the data. */
   readonly unexpanded: string | undefined;
 }
@@ -85,7 +87,9 @@ export function analyzeStorage(
     !isCertain &&
     all.some(({ data }) => data?.facts.system === facts.system && durability(data.mount) > durability(mount));
   return all.map((container) =>
-    container.data && isSidecar(container.data) ? { ...container, data: undefined } : container,
+    container.data && isSidecar(container.data)
+      ? { ...container, data: undefined, directories: [] }
+      : container,
   );
 }
 
@@ -106,14 +110,10 @@ export function dataMounts(containers: readonly ContainerStorage[]): readonly Mo
 }
 
 /** Returns the mounts of a server's data and of its other directories, such as a transaction log. */
-function serverMounts({ image, data, mounts, paths }: ContainerStorage): readonly Mount[] {
+function serverMounts({ data, directories, mounts }: ContainerStorage): readonly Mount[] {
   if (!data?.mount) return [];
-  const setting = paths.find(({ value }) => value === data.path)?.name;
-  const listed = paths.filter(({ name }) => name === setting).map(({ value }) => value);
-  const directories = [...(imageFacts(image)?.dataPaths.slice(1) ?? []), ...listed];
-  const isUsed = ({ path, mayHoldData }: Mount): boolean =>
-    directories.includes(path) || (mayHoldData && contains(data.path, path));
-  return mounts.filter((mount) => mount === data.mount || isUsed(mount));
+  const used = new Set(directories.map(({ mount }) => mount));
+  return mounts.filter((mount) => used.has(mount) || (mount.mayHoldData && contains(data.path, mount.path)));
 }
 
 function describe(container: unknown, volumes: readonly unknown[], pod: PodIdentity): ContainerStorage {
@@ -126,9 +126,18 @@ function describe(container: unknown, volumes: readonly unknown[], pod: PodIdent
   const paths = distinctPaths(settings);
   const server = detectServer(container, pod);
   const isStateless = server?.facts.data?.isStateless?.(server, `${pod.name} ${name}`) ?? false;
-  const data = server && !isStateless ? locate({ server, fields, mounts, settings }) : undefined;
+  const directories = server && !isStateless ? locateAll({ server, fields, mounts, settings }) : [];
   const unexpanded = expansion.isComplete ? undefined : JSON.stringify([...start.env, start.words]);
-  return { name, image: start.image, mounts, paths, isStateless, data, unexpanded };
+  return {
+    name,
+    image: start.image,
+    mounts,
+    paths,
+    isStateless,
+    data: directories[0],
+    directories,
+    unexpanded,
+  };
 }
 
 /** Variables can repeat a path thousands of times. */
@@ -159,8 +168,8 @@ interface DataLayout {
   readonly isExact: boolean;
   readonly settings: readonly string[];
   readonly programs: readonly string[];
-  /** A VOLUME of the image that is known to hide a mount above it. */
-  readonly imageVolume?: string | undefined;
+  /** The VOLUMEs of the image that are known to hide a mount above them. */
+  readonly volumes?: readonly string[] | undefined;
 }
 
 /** Returns the flags and variables that move a server's data directory, in the order of precedence. */
@@ -176,12 +185,13 @@ function findLayout({ server, fields, mounts }: ServerContainer): DataLayout {
   const { image, bitnami } = server.facts;
   const isExact = imageFacts(server.image) !== undefined;
   const layout = { settings: dataSettings(server), programs: image.programs ?? [] };
-  if (!isExact && isBitnami(server)) return { ...layout, isExact: true, directory: bitnami?.dataDirectory };
+  if (!isExact && isBitnami(server))
+    return { ...layout, isExact: true, directory: bitnami?.dataDirectory, volumes: bitnami?.volumes };
   const mountPaths = mounts.map(({ path }) => path);
-  const { dataDirectory, imageVolume } = findDataPaths(image, server, mountPaths);
+  const { dataDirectory, volumes } = findDataPaths(image, server, mountPaths);
   if (!isExact) return { ...layout, isExact, directory: dataDirectory };
   const workingDirectory = image.usesWorkingDirectory && textOf(fields['workingDir']);
-  return { ...layout, isExact, directory: workingDirectory || dataDirectory, imageVolume };
+  return { ...layout, isExact, directory: workingDirectory || dataDirectory, volumes };
 }
 
 interface ServerContainer {
@@ -191,25 +201,45 @@ interface ServerContainer {
   readonly settings: readonly Setting[];
 }
 
-function locate(container: ServerContainer): DataLocation | undefined {
-  const { server, mounts } = container;
+/** Returns the data directories, and then the directory of the transaction log. */
+function locateAll(container: ServerContainer): readonly DataLocation[] {
   const layout = findLayout(container);
+  const facts = imageFacts(container.server.image);
+  const logDirectory = facts?.dataPaths[1];
+  if (!facts || logDirectory === undefined) return locate(container, layout);
+  const logLayout = { ...layout, directory: logDirectory, settings: facts.image.logSettings ?? [] };
+  // A setting for one directory is no sign that the other one has moved.
+  const without = (names: readonly string[]): ServerContainer => ({
+    ...container,
+    settings: container.settings.filter(({ name }) => !names.includes(name)),
+  });
+  const data = locate(without(logLayout.settings), layout);
+  return data.length > 0 ? [...data, ...locate(without(layout.settings), logLayout)] : [];
+}
+
+function locate(container: ServerContainer, layout: DataLayout): readonly DataLocation[] {
+  const { server, mounts } = container;
   const directory = findDataDirectory(container, layout);
-  if (!directory) return undefined;
-  const { path, isSet, unresolved } = directory;
-  const visible = mounts.filter((mount) => !isHidden(mount, path, layout));
-  const candidates = visible.filter(({ mayHoldData }) => mayHoldData);
-  const own = mountAt(visible, path);
-  const nearest = mostDurable([own, ...candidates.filter((mount) => contains(path, mount.path))]);
-  // For another image or program, only a volume at the directory suggests that it is used.
+  if (!directory) return [];
+  const { paths, isSet, unresolved, hasHiddenSettings } = directory;
+  const { facts } = server;
   const isServer = mayRunServer(container, layout, isSet);
-  const hasTelltaleMount = mounts.some(({ path }) => path === server.facts.image.telltaleMount);
-  if (!isServer && !nearest && !hasTelltaleMount) return undefined;
-  const isCertain = isServer && directory.isCertain && nearest === own;
-  const mount = nearest ?? (directory.hasHiddenSettings && !isSet ? mostDurable(candidates) : undefined);
-  const mayBeMoved = directory.hasHiddenSettings && visible.some(canKeepData);
-  const storage = mount?.storage ?? 'container';
-  return { facts: server.facts, path, mount, storage, unresolved, isCertain, mayBeMoved };
+  const isCertain = isServer && directory.isCertain;
+  const mayBeMoved = hasHiddenSettings && mounts.some(canKeepData);
+  const hasTelltaleMount = mounts.some(({ path }) => path === facts.image.telltaleMount);
+  const subfolder = facts.data?.findSubfolder?.(server) ?? '';
+  return paths.flatMap((path) => {
+    const visible = mounts.filter((mount) => !isHidden(mount, path, layout));
+    const candidates = visible.filter(({ mayHoldData }) => mayHoldData);
+    const own = mountAt(visible, cleanPath(`${path}/${subfolder}`));
+    // For another image or program, only a volume at or below the directory suggests that it is used.
+    const below = isServer ? [] : candidates.filter((mount) => contains(path, mount.path));
+    const nearest = mostDurable([own, ...below]);
+    if (!isServer && !nearest && !hasTelltaleMount) return [];
+    const mount = nearest ?? (hasHiddenSettings && !isSet ? mostDurable(candidates) : undefined);
+    const storage = mount?.storage ?? 'container';
+    return { facts, path, mount, storage, unresolved, isCertain, mayBeMoved };
+  });
 }
 
 /** Some systems call their data a log, so a claim for logs counts, except in /var/log. */
@@ -258,9 +288,9 @@ function mayBeOverridden(container: ServerContainer, layout: DataLayout, { name 
 }
 
 /** The runtime mounts a temporary directory at the image's VOLUME, which hides a volume above it. */
-function isHidden(mount: Mount, path: string, { imageVolume }: DataLayout): boolean {
-  if (imageVolume === undefined || !contains(imageVolume, path)) return false;
-  return isPersistent(mount) && mount.path !== imageVolume && contains(mount.path, imageVolume);
+function isHidden(mount: Mount, path: string, { volumes = [] }: DataLayout): boolean {
+  const volume = volumes.find((other) => contains(other, path));
+  return volume !== undefined && isPersistent(mount) && mount.path !== volume && contains(mount.path, volume);
 }
 
 /** Returns whether a container starts the server directly or with a script, or runs something else. */
@@ -277,11 +307,16 @@ function startOf(
   return named.some(startsServer) ? 'script' : 'other';
 }
 
-interface Directory extends Pick<DataLocation, 'path' | 'unresolved' | 'isCertain'> {
+interface Directory extends Pick<DataLocation, 'unresolved' | 'isCertain'> {
+  /** A setting can list several directories. */
+  readonly paths: readonly string[];
   readonly isSet: boolean;
   /** True if a file, a script or another object may set the directory. */
   readonly hasHiddenSettings: boolean;
 }
+
+/** Each directory is compared with all mounts. */
+const MAX_DIRECTORIES = 32;
 
 function findDataDirectory(container: ServerContainer, layout: DataLayout): Directory | undefined {
   const { settings, fields } = container;
@@ -292,10 +327,12 @@ function findDataDirectory(container: ServerContainer, layout: DataLayout): Dire
   if (setting?.value.startsWith('/')) {
     const isCertain = isDirect && (setting.name.startsWith('-') || !hasConfigFile(container));
     const hasHiddenSettings = mayBeOverridden(container, layout, setting);
-    return { path: cleanPath(setting.value.split(',')[0]), isSet: true, isCertain, hasHiddenSettings };
+    const listed = setting.value.split(',', MAX_DIRECTORIES).map((path) => path.trim());
+    const paths = listed.filter((path) => path.startsWith('/')).map((path) => cleanPath(path));
+    return { paths, isSet: true, isCertain, hasHiddenSettings };
   }
   if (layout.directory === undefined) return undefined;
-  const byDefault = { path: cleanPath(layout.directory), isSet: false };
+  const byDefault = { paths: [cleanPath(layout.directory)], isSet: false };
   if (setting)
     return { ...byDefault, unresolved: withKey(setting, fields), isCertain: false, hasHiddenSettings: true };
   const isCertain = isDirect && !hasConfigFile(container) && !mayBeSet(container, layout);

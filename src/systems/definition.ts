@@ -80,10 +80,14 @@ export interface ImageDefinition extends ImageTraits {
   readonly dataPaths?: readonly string[];
   /** The default data directory, if it isn't the first of `dataPaths`. */
   readonly dataDirectory?: string;
-  /** Replaces the two fields above, if they depend on the version or on the server's role. */
+  /** The VOLUMEs for data. containerd mounts a temporary directory at each, which hides a volume above it. */
+  readonly volumes?: readonly string[];
+  /** Replaces the three fields above, if they depend on the version or on the server's role. */
   readonly findDataPaths?: (container: Container, mountPaths: readonly string[]) => DataPaths;
   /** The flags and variables that move the data directory, in the order of precedence. */
   readonly dataSettings?: readonly string[];
+  /** The flags and variables that move the second of `dataPaths`, which has the transaction log. */
+  readonly logSettings?: readonly string[];
   /** True if the default data directory is the container's `workingDir`. */
   readonly usesWorkingDirectory?: true;
   /** A mount at this path shows that a rebuild keeps its data like this image. */
@@ -93,13 +97,13 @@ export interface ImageDefinition extends ImageTraits {
 export interface DataPaths {
   readonly dataPaths: readonly string[];
   readonly dataDirectory: string | undefined;
-  /** A VOLUME of the image that is known to hide a mount above it. */
-  readonly imageVolume?: string;
+  readonly volumes: readonly string[];
 }
 
 /** How Bitnami's image of a system differs from its first image. */
 export interface BitnamiImage extends Pick<ImageTraits, 'unsupportedNames' | 'foreignNames'> {
   readonly dataDirectory: string;
+  readonly volumes?: readonly string[];
   /** Replaces the `dataSettings` of the first image. */
   readonly dataSettings?: readonly string[];
   readonly heap?: HeapSetting;
@@ -145,6 +149,8 @@ export interface DataDefinition {
   readonly mayBeCache?: true;
   /** Returns whether a server has a role without data. `names` are those of its pod and container. */
   readonly isStateless?: (container: Container, names: string) => boolean;
+  /** Returns the folder in the data directory that has all the data, so that a volume there is enough. */
+  readonly findSubfolder?: (container: Container) => string | undefined;
   /** Returns whether a server fails if its new data directory contains lost+found. Not asked for Bitnami. */
   readonly failsOnLostAndFound?: (container: Container) => boolean;
   /** True if an upgrade must not skip a major version. */

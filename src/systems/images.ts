@@ -89,8 +89,8 @@ export function findDataPaths(
   container: Container,
   mountPaths: readonly string[],
 ): DataPaths {
-  const { dataPaths = [], dataDirectory = dataPaths[0] } = image;
-  return image.findDataPaths?.(container, mountPaths) ?? { dataPaths, dataDirectory };
+  const { dataPaths = [], dataDirectory = dataPaths[0], volumes = [] } = image;
+  return image.findDataPaths?.(container, mountPaths) ?? { dataPaths, dataDirectory, volumes };
 }
 
 function findEndOfLife(image: ImageDefinition, version: readonly number[]): ImageFacts['endOfLife'] {

@@ -14,7 +14,12 @@ journey(namespace, 'the title alone shows which dialogs are dangerous', {}, asyn
   await here.create('zookeeper', {
     replicas: 3,
     image: 'zookeeper:3.9',
-    container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+    container: {
+      volumeMounts: [
+        { name: 'data', mountPath: '/data' },
+        { name: 'data', mountPath: '/datalog', subPath: 'log' },
+      ],
+    },
   });
   await here.change('cart', withImage('cart:2'));
   await here.runs('cart', ['cart:2', 'cart:2', 'cart:2']);

@@ -101,7 +101,8 @@ export function* containerFiles(outcome: Outcome): Iterable<Risk> {
       // A container that crashes or can't start has no files left to lose.
       .filter(({ pod }) => !pod.unsettled || !isFailing(pod.unsettled, outcome.model.state.date))
       .flatMap(({ pod, spec }) => currentStorage(pod, spec).filter(({ name }) => !hasFailure(pod, name)))
-      .find((container) => container.data?.storage === 'container')?.data;
+      .flatMap(({ directories }) => directories)
+      .find(({ storage }) => storage === 'container');
     if (data) yield { code: 'container-files', name, title: data.facts.title, isCertain: data.isCertain };
   }
 }

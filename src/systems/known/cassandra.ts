@@ -22,12 +22,14 @@ export const cassandra: SystemDefinition = {
       // cassandra-env.sh
       heap: { variable: 'MAX_HEAP_SIZE', format: (mebibytes) => `${mebibytes}M`, options: ['JVM_OPTS'] },
       dataPaths: ['/var/lib/cassandra'],
+      volumes: ['/var/lib/cassandra'],
     },
   ],
   bitnami: { dataDirectory: '/bitnami/cassandra/data' },
   login: { password: ['CASSANDRA_PASSWORD'] },
   keepsFirstPassword: true,
-  data: { upgradesStepwise: true },
+  // The commit log is beside the tables, but a regular shutdown writes it to them.
+  data: { findSubfolder: () => 'data', upgradesStepwise: true },
   members: {
     findPeers: true,
     order: 'one-by-one',

@@ -9,6 +9,7 @@ export const consul: SystemDefinition = {
       repositories: ['docker.io/hashicorp/consul', 'docker.io/library/consul'],
       programs: ['consul', 'agent'],
       dataPaths: ['/consul/data'],
+      volumes: ['/consul/data'],
       dataSettings: ['-data-dir'],
     },
   ],

@@ -52,7 +52,11 @@ export const elasticsearch: SystemDefinition = {
   ],
   bitnami: { dataDirectory: '/bitnami/elasticsearch/data' },
   login: { password: ['ELASTIC_PASSWORD', 'ELASTICSEARCH_PASSWORD'] },
-  data: { isStateless: hasNoDataRole, upgradesStepwise: true },
+  data: {
+    isStateless: hasNoDataRole,
+    findSubfolder: ({ image }) => (isAtLeast(image, [8]) ? undefined : 'nodes'),
+    upgradesStepwise: true,
+  },
   members: {
     findPeers: true,
     order: 'all-at-once',

@@ -41,6 +41,7 @@ export const kafka: SystemDefinition = {
       heap,
       dataPaths: ['/var/lib/kafka/data'],
       dataDirectory: '/tmp/kafka-logs',
+      volumes: ['/var/lib/kafka/data'],
       dataSettings,
       unsupportedNames: [zooKeeperMode],
       // KafkaDockerWrapper.scala in github.com/apache/kafka
@@ -68,6 +69,7 @@ export const kafka: SystemDefinition = {
       ],
       heap,
       dataPaths: ['/var/lib/kafka/data'],
+      volumes: ['/var/lib/kafka/data'],
       dataSettings,
       unsupportedNames: [
         { since: [5, 4], names: /^KAFKA_(?:ADVERTISED_)?(?:HOST|PORT)$/ },

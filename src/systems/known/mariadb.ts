@@ -28,6 +28,7 @@ export const mariadb: SystemDefinition = {
       ],
       hasSetupEntrypoint: true,
       dataPaths: ['/var/lib/mysql'],
+      volumes: ['/var/lib/mysql'],
       dataSettings: ['--datadir'],
       // github.com/MariaDB/mariadb-docker/issues/512
       unsupportedNames: [

@@ -91,7 +91,8 @@ export const mongodb: SystemDefinition = {
 /** See --configsvr in `mongod --help`. */
 function findDataPaths({ commandLine }: Container): DataPaths {
   const isConfigServer = /--configsvr\b/.test(commandLine);
-  return { dataPaths: ['/data/db'], dataDirectory: isConfigServer ? '/data/configdb' : '/data/db' };
+  const dataDirectory = isConfigServer ? '/data/configdb' : '/data/db';
+  return { dataPaths: ['/data/db'], dataDirectory, volumes: ['/data/db', '/data/configdb'] };
 }
 
 function isReplicaSetMember(container: Container): boolean {

@@ -40,6 +40,7 @@ export const mysql: SystemDefinition = {
       ],
       hasSetupEntrypoint: true,
       dataPaths: ['/var/lib/mysql'],
+      volumes: ['/var/lib/mysql'],
       dataSettings: ['--datadir'],
       // dev.mysql.com/doc/mysqld-version-reference, and `mysqld --validate-config` of 8.4.
       // A dot matches - or _.

@@ -64,6 +64,7 @@ export const postgres: SystemDefinition = {
   ],
   bitnami: {
     dataDirectory: '/bitnami/postgresql/data',
+    volumes: ['/bitnami/postgresql'],
     dataSettings: ['data_directory', '-D', 'PGDATA', 'POSTGRESQL_DATA_DIR'],
     joinsByVariables: true,
   },
@@ -86,12 +87,17 @@ export const postgres: SystemDefinition = {
   },
 };
 
-/** Returns the major version, unless a digest or an unknown tag hides it. Extensions use `0.8.0-pg17`. */
+/**
+ * Returns the major version, unless a digest or an unknown tag hides it. Extensions use `0.8.0-pg17`. The
+ * tags of other rebuilds, including `latest`, are their own.
+ */
 export function postgresMajor(image: string): number | undefined {
-  const { tag = '' } = parseImageReference(image);
+  const { repository, tag = '' } = parseImageReference(image);
   const ofExtension = /\bpg(\d+)/.exec(tag)?.[1];
   if (ofExtension !== undefined) return Number(ofExtension);
-  return isLatest(image) ? LATEST_MAJOR : parseImageVersion(image)?.[0];
+  const isOfficial = repository.endsWith('/library/postgres');
+  if (isOfficial && isLatest(image)) return LATEST_MAJOR;
+  return isOfficial || repository.endsWith('/postgis/postgis') ? parseImageVersion(image)?.[0] : undefined;
 }
 
 function findDataPaths({ image }: Container, mountPaths: readonly string[]): DataPaths {
@@ -100,6 +106,6 @@ function findDataPaths({ image }: Container, mountPaths: readonly string[]): Dat
   const major = postgresMajor(image) ?? (mountPaths.includes(old) ? 17 : LATEST_MAJOR);
   // Since version 18, each one has its own directory.
   return major >= 18
-    ? { dataPaths: [root], dataDirectory: `${root}/${major}/docker` }
-    : { dataPaths: [old], dataDirectory: old, imageVolume: old };
+    ? { dataPaths: [root], dataDirectory: `${root}/${major}/docker`, volumes: [root] }
+    : { dataPaths: [old], dataDirectory: old, volumes: [old] };
 }

@@ -15,6 +15,7 @@ export const rabbitmq: SystemDefinition = {
       hasSetupEntrypoint: true,
       dataPaths: ['/var/lib/rabbitmq'],
       dataDirectory: '/var/lib/rabbitmq/mnesia',
+      volumes: ['/var/lib/rabbitmq'],
       dataSettings: ['RABBITMQ_MNESIA_DIR', 'RABBITMQ_MNESIA_BASE'],
       // hub.docker.com/_/rabbitmq, and `deprecatedEnvVars` in the image's docker-entrypoint.sh
       unsupportedNames: [

@@ -37,6 +37,7 @@ export const zookeeper: SystemDefinition = {
       heap,
       dataPaths: ['/data', '/datalog'],
       dataSettings: ['ZOO_DATA_DIR'],
+      logSettings: ['ZOO_DATA_LOG_DIR'],
       // docker-entrypoint.sh in github.com/31z4/zookeeper-docker
       foreignNames: [{ names: /^ZOO(?:KEEPER)?_SERVER_ID$/, use: 'ZOO_MY_ID' }],
     },
@@ -50,6 +51,7 @@ export const zookeeper: SystemDefinition = {
       // zookeeper-server-start
       heap: { variable: 'KAFKA_HEAP_OPTS', byDefault: 512, format: heapOptions },
       dataPaths: ['/var/lib/zookeeper/data', '/var/lib/zookeeper/log'],
+      volumes: ['/var/lib/zookeeper/data', '/var/lib/zookeeper/log'],
     },
   ],
   // zookeeper-env.sh in github.com/bitnami/containers
@@ -59,6 +61,7 @@ export const zookeeper: SystemDefinition = {
     foreignNames: [{ names: /^ZOO_MY_ID$/, use: 'ZOO_SERVER_ID' }],
   },
   login: { password: ['ZOO_CLIENT_PASSWORD'] },
+  data: { findSubfolder: () => 'version-2' },
   members: {
     findPeers: true,
     order: 'all-at-once',

@@ -35,7 +35,12 @@ function deletePod({ namespace }: Scenario, name: string): Operation {
 
 const zookeeper = {
   image: 'zookeeper:3.9',
-  container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
+  container: {
+    volumeMounts: [
+      { name: 'data', mountPath: '/data' },
+      { name: 'data', mountPath: '/datalog', subPath: 'log' },
+    ],
+  },
 };
 
 describe('a confirmation', { concurrency: 3 }, () => {

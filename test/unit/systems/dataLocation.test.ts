@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { find } from '../manifests/lint/support.ts';
+import { dump } from 'js-yaml';
+import { find, fixesOf } from '../manifests/lint/support.ts';
 import { item, patch, pod, predicted, restart, statefulSet } from '../plans/support.ts';
 
 /** Each mount is `volume:path` or `volume:path:subPath`. The volume `data` is a claim template. */
@@ -57,11 +58,37 @@ describe('the linter and the plan of a restart agree', () => {
       'PGDATA outside the claim': container('postgres:17', `data:${PG}/data`, env('PGDATA', '/pg')),
       'a flag outside the claim': container('mysql:8', 'data:/var/lib/mysql', args('--datadir=/db')),
       "a claim above the image's volume": container('postgres:17', `data:${PG}`),
+      "a claim above MongoDB's volume": container('mongo:8', 'data:/data'),
+      "a claim above Kafka's volume": container('confluentinc/cp-kafka:7.9.0', 'data:/var/lib/kafka'),
+      "a claim above Bitnami's volume": container('bitnami/postgresql:17', 'data:/bitnami'),
+      'a claim below the directory': container('mongo:8', 'data:/data/db/data'),
+      'a claim below, with subPath and a slash': container('mysql:5.6', 'data:/var/lib/mysql/data/:db'),
+      'a claim below a moved directory': container('mongo:8', 'data:/db/data', args('--dbpath=/db/')),
+      'a claim below the moved directory of a rebuild': container(
+        'a/mongo:8',
+        'data:/db/data',
+        args('--dbpath=/db'),
+      ),
+      "a claim below Bitnami's directory": container('bitnami/mysql:8', 'data:/bitnami/mysql/data/db'),
+      "a claim beside Cassandra's tables": container('cassandra:5', 'data:/var/lib/cassandra/commitlog'),
+      "a claim for a log that Redis doesn't write": container('redis:8', 'data:/data/appendonlydir'),
+      'ZooKeeper without its transaction log': container('zookeeper:3.9', 'data:/data'),
+      'ZooKeeper with only its snapshots moved': container(
+        'zookeeper:3.9',
+        'data:/zk',
+        env('ZOO_DATA_DIR', '/zk'),
+      ),
+      'a second directory outside the claim': container(
+        'apache/kafka:4.0.0',
+        'data:/a',
+        env('KAFKA_LOG_DIRS', '/a/1,/b'),
+      ),
       'Bitnami with the official path': container('bitnami/mongodb:8', 'data:/data/db'),
       'Kafka without its variable': container('apache/kafka:4.0.0', 'data:/var/lib/kafka/data'),
     },
     'container-files?': {
       'a script that only starts the server': container('mongo:8', 'data:/mongo', script('mongod --quiet')),
+      'a script and a claim below': container('mongo:8', 'data:/data/db/data', script('mongod --quiet')),
       'a claim for the log': container('mongo:8', 'data:/mongo', args('--logpath', '/mongo/m.log')),
       'variables from a Secret': container('postgres:17', 'data:/pg', { envFrom: [{ secretRef: {} }] }),
       'a script and no volume': container('mongo:8', '', script('exec mongod')),
@@ -69,13 +96,40 @@ describe('the linter and the plan of a restart agree', () => {
     },
     'empty-dir': {
       'an emptyDir inside the claim': container('mongo:8', 'data:/data empty:/data/db'),
+      'a claim inside an emptyDir': container('mongo:8', 'empty:/data/db data:/data/db/data'),
       'Bitnami without persistence': container('bitnami/postgresql:17', 'empty:/bitnami/postgresql'),
     },
     '': {
       'the usual path': mongo,
       'PostgreSQL 18': container('postgres:18', `data:${PG}`),
       'an unknown version': container('postgres@sha256:0', `data:${PG}/data`),
-      'a claim inside the directory': container('cassandra:5', 'data:/var/lib/cassandra/data'),
+      "a claim at Cassandra's tables": container('cassandra:5', 'data:/var/lib/cassandra/data/'),
+      "a claim at Redis's log": container('redis:8', 'data:/data/appendonlydir', args('--appendonly', 'yes')),
+      'a claim at the nodes of Elasticsearch 7': container(
+        'elasticsearch:7.17.0',
+        'data:/usr/share/elasticsearch/data/nodes',
+      ),
+      'a rebuild with a claim below': container('example.org/openshift/mysql:8', 'data:/var/lib/mysql/data'),
+      'a file and a claim below': container('mysql:8', 'data:/var/lib/mysql/data files:/etc/mysql/conf.d'),
+      "a directory beside the image's volume": container('mongo:8', 'data:/data', args('--dbpath=/data/m')),
+      'both directories of ZooKeeper': container('zookeeper:3.9', 'data:/data a:/datalog'),
+      "ZooKeeper's log with its snapshots": container(
+        'zookeeper:3.9',
+        'data:/data',
+        env('ZOO_DATA_LOG_DIR', '/data/log'),
+      ),
+      'a file for ZooKeeper': container('zookeeper:3.9', 'data:/data files:/conf'),
+      'a rebuild of ZooKeeper': container(
+        'example/zookeeper:3.9',
+        'data:/data',
+        env('ZOO_DATA_DIR', '/data'),
+      ),
+      ...Object.fromEntries(
+        ['latest-postgres11-repmgr40', 'latest', '20.04', '2024.1'].map((tag) => [
+          `a rebuild with the tag ${tag}`,
+          container(`example/postgres:${tag}`, `data:${PG}/data`),
+        ]),
+      ),
       'a flag with a variable': container('mongo:8', 'data:/db', {
         ...env('D', '/db'),
         ...args('--dbpath=$(D)'),
@@ -114,6 +168,12 @@ describe('the linter and the plan of a restart agree', () => {
     }
   }
 
+  test("only a plan warns if a file may move the directory out of the image's volume", () => {
+    const items = world(container('mongo:8', 'data:/data files:/conf', args('--config=/conf/m.conf')));
+    assert.equal(dataRisks(items, restart), 'container-files?');
+    assert.ok(!find(JSON.stringify(items[0].raw)).some(({ code }) => code === 'data-not-kept'));
+  });
+
   test('only a plan warns if a script may override the directory', () => {
     const items = world(
       container('postgres:17', 'data:/pg', { ...env('PGDATA', '/db'), command: ['/boot.sh'] }),
@@ -121,6 +181,45 @@ describe('the linter and the plan of a restart agree', () => {
     assert.equal(dataRisks(items, restart), 'container-files?');
     assert.ok(!find(JSON.stringify(items[0].raw)).some(({ code }) => code === 'data-not-kept'));
   });
+});
+
+/** Lints a set that has no volumes but its claim template. */
+function lintAlone(server: object) {
+  return find(dump(world(server, { template: { spec: { containers: [server] } } })[0].raw));
+}
+
+describe('a quick fix moves a claim only if it has none of the data, and the directory is known', () => {
+  const cases: Record<string, readonly [container: object, isMoved: boolean]> = {
+    'a claim beside the directory': [container('mongo:8', 'data:/mongo'), true],
+    'a script': [container('mongo:8', 'data:/mongo', script('mongod --quiet')), false],
+    'a claim below the directory': [container('mongo:8', 'data:/data/db/journal'), false],
+    "a claim above the image's volume": [container('mongo:8', 'data:/data'), false],
+    'the claim of another directory': [container('zookeeper:3.9', 'data:/data'), false],
+    'an unknown version': [container('postgres@sha256:0', 'data:/pg'), false],
+    'a rebuild': [container('pgvector/pgvector:pg18', `data:${PG}/data`), false],
+    'an option for PostgreSQL': [container('postgres:17', `data:${PG}`, args('-D', `${PG}/pg`)), false],
+  };
+  for (const [name, [server, isMoved]] of Object.entries(cases)) {
+    test(`${name}: ${isMoved ? 'moves it' : 'leaves it'}`, () => {
+      const findings = lintAlone(server).filter(({ code }) =>
+        ['data-not-kept', 'postgres-data-path'].includes(code),
+      );
+      assert.equal(findings.length, 1);
+      const moves = findings.flatMap(fixesOf).filter(({ title }) => !title.startsWith('Add claim template'));
+      assert.equal(moves.length > 0, isMoved);
+    });
+  }
+});
+
+test("no quick fix makes an ignored variable move Kafka's data", () => {
+  const hasFix = (name: string): boolean => {
+    const server = container('confluentinc/cp-kafka:7.9.0', 'data:/var/lib/kafka/data', env(name, '/other'));
+    const finding = lintAlone(server).find(({ code }) => code === 'env-not-of-image');
+    return fixesOf(finding ?? assert.fail()).length > 0;
+  };
+  assert.equal(hasFix('KAFKA_CFG_LOG_DIRS'), false);
+  assert.equal(hasFix('KAFKA_CFG_METADATA_LOG_DIR'), false);
+  assert.equal(hasFix('KAFKA_CFG_PLUGIN_PATH'), true);
 });
 
 describe('a changed template', () => {
@@ -179,8 +278,8 @@ describe('a changed template', () => {
       ],
       'adds a flag': [plain, app('data:/data', args('--storage.path=/other'))],
       'upgrades a copy of PostgreSQL': [
-        { ...postgres, image: 'example.org/postgres:17' },
-        { ...postgres, image: 'example.org/postgres:18' },
+        { ...postgres, image: 'example.org/library/postgres:17' },
+        { ...postgres, image: 'example.org/library/postgres:18' },
       ],
     },
     'container-files': {

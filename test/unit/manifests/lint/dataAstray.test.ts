@@ -14,7 +14,7 @@ describe('a claim that is mounted at the wrong path', () => {
   });
 
   it('accepts a path that the configuration may use', () => {
-    for (const path of ['/data/db', '/data', '/data/', '/data/db/sub', '/']) {
+    for (const path of ['/data/db', '/data/db/']) {
       assert.equal(found(at(path)), 0, path);
     }
     const container = '        image: mongo:8.0\n';

@@ -223,10 +223,12 @@ test('postgres-data-path: depends on the version', () => {
   for (const image of ['postgres:18.6', 'postgres:17.11']) {
     assert.deepEqual(marks(postgres(image, old, pgdata)), [], image);
   }
-  assert.deepEqual(marks(postgres('acme/postgres:18.6', old)), []);
+  for (const image of ['acme/postgres:18.6', 'acme/postgres:latest-postgres11']) {
+    assert.deepEqual(marks(postgres(image, old)), [], image);
+  }
   const text = fixed(postgres('postgres:17.11', '/var/lib/postgresql'));
   assert.match(text, /mountPath: \/var\/lib\/postgresql\/data\n/);
-  assert.match(text, /- name: PGDATA\n {10}value: \/var\/lib\/postgresql\/data\/pgdata\n/);
+  assert.match(text, /- name: PGDATA\n {10}value: \/var\/lib\/postgresql\/data\/data\n/);
   assert.deepEqual(marks(text), []);
 });
 

@@ -39,7 +39,7 @@ test('data-not-kept: accepts any persistent volume', () => {
   assert.deepEqual(one(mongo({ mountPath: '/data/db' })), []);
   assert.deepEqual(one(mongo({ mountPath: '/elsewhere' })), ['warning@mongo:8.0.29']);
   assert.deepEqual(one(mongo({ mountPath: '/elsewhere', container: 'args: [--dbpath=/elsewhere]' })), []);
-  assert.deepEqual(one(mongo({ mountPath: '/data' })), []);
+  assert.deepEqual(one(mongo({ mountPath: '/data' })), ['warning@mongo:8.0.29']);
   assert.deepEqual(one(mongo({ container: 'args: [--dbpath=/tmp]' })), ['warning@mongo:8.0.29']);
   const volume = (source: string): string =>
     mongo({

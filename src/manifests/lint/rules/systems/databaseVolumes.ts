@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { analyzeStorage, type DataLocation } from '../../../../systems/dataLocation.ts';
 import { parseImageVersion } from '../../../../systems/imageReference.ts';
-import { type ImageFacts, imageFacts, imageUser } from '../../../../systems/images.ts';
-import { contains, isPersistent } from '../../../../systems/mounts.ts';
+import { type ImageFacts, imageFacts, imageUser, systemFacts } from '../../../../systems/images.ts';
+import { postgresMajor } from '../../../../systems/known/postgres.ts';
+import { cleanPath, contains, isPersistent } from '../../../../systems/mounts.ts';
 import { detectServer, failsOnLostAndFound } from '../../../../systems/server.ts';
 import { directorySettings } from '../../../../systems/unmountedData.ts';
 import { appending, appendTo, inSteps, putIn } from '../../../yaml/edits.ts';
@@ -84,7 +85,8 @@ export const dataAtVolumeRoot: Rule = {
   *check(context) {
     const { set } = context;
     if (!set || set.containers.some((container) => /lost\W{1,3}found/.test(commandLine(container)))) return;
-    for (const [container, { path, facts, unresolved }] of locateData(set)) {
+    for (const [container, [{ path, facts, unresolved, isCertain }]] of locateData(set)) {
+      if (!isCertain && hasUnknownLayout(container)) continue;
       const mount = claimMounts(set, container).find((candidate) => candidate.path === path);
       const server = mount && !mount.subPath && !unresolved && detectServer(toJs(container.node));
       if (!server || !failsOnLostAndFound(server) || mayConfigureDirectory(context, container)) continue;
@@ -103,6 +105,11 @@ export const dataAtVolumeRoot: Rule = {
     }
   },
 };
+
+/** PostgreSQL's default directory depends on its version. */
+function hasUnknownLayout({ image = '' }: ContainerView): boolean {
+  return systemFacts(image)?.system === 'postgres' && postgresMajor(image) === undefined;
+}
 
 /** Returns whether a ConfigMap or Secret may move the data directory, or deal with lost+found. */
 function mayConfigureDirectory(context: RuleContext, container: ContainerView): boolean {
@@ -132,7 +139,10 @@ function removeLostAndFound({ text, set }: RuleContext, container: ContainerView
   };
 }
 
-function locateData(set: SetView): Map<ContainerView, DataLocation> {
+/** A server's directories, the main one first. */
+type Directories = readonly [DataLocation, ...DataLocation[]];
+
+function locateData(set: SetView): Map<ContainerView, Directories> {
   const { podSpec, claimTemplates, containers, object } = set;
   const templates = claimTemplates.flatMap(({ name }) => name ?? []);
   const storage = analyzeStorage(podSpec && toJs(podSpec), templates, {
@@ -141,8 +151,9 @@ function locateData(set: SetView): Map<ContainerView, DataLocation> {
   });
   return new Map(
     containers.flatMap((container) => {
-      const data = storage.find(({ name }) => name === (container.name ?? ''))?.data;
-      return data ? [[container, data]] : [];
+      const [data, ...others] =
+        storage.find(({ name }) => name === (container.name ?? ''))?.directories ?? [];
+      return data ? [[container, [data, ...others]]] : [];
     }),
   );
 }
@@ -209,7 +220,7 @@ export const hostpathInSet: Rule = {
   kinds: ['StatefulSet'],
   *check({ set }) {
     if (!set?.volumes.some(({ hostPath }) => hostPath) || isTiedToNode(set)) return;
-    for (const { mount, storage } of locateData(set).values()) {
+    for (const [{ mount, storage }] of locateData(set).values()) {
       const path = scalarAt(set.volumes.find(({ name }) => name === mount?.volume)?.node, 'hostPath', 'path');
       if (!path || storage !== 'hostPath') continue;
       const message = l10n.t("Data in {0} isn't available on other nodes. Move it to a claim.", path.text);
@@ -235,8 +246,9 @@ export const dataNotKept: Rule = {
   *check(context) {
     const { set } = context;
     if (!set || hasStrayMounts(context)) return;
-    for (const [container, data] of locateData(set)) {
-      if (isPersistent(data) || (data.mayBeMoved && !confirmsPath(context, container, data))) continue;
+    for (const [container, directories] of locateData(set)) {
+      const data = directories.find((directory) => !isPersistent(directory));
+      if (!data || (data.mayBeMoved && !confirmsPath(context, container, data))) continue;
       // `postgres-data-path` has the better fix.
       if (imageFacts(container.image) && wrongPostgresMount(set, container)) continue;
       const { facts, path, isCertain } = data;
@@ -246,15 +258,30 @@ export const dataNotKept: Rule = {
         : l10n.t("{0} data may be lost with the pod: {1} isn't on a persistent volume.", facts.title, folder);
       yield problemAt(at(container.node, 'image') ?? container.node, message, {
         ...(facts.data?.mayBeCache && set.claimTemplates.length === 0 ? { severity: 'info' } : {}),
-        // If a volume is already mounted there, users have to decide what to keep.
         fixes: () =>
-          data.mount || data.unresolved || contains('/tmp', path)
-            ? []
-            : claimFixes(context, set, container, folder),
+          isFreeDataFolder(set, container, data, folder)
+            ? claimFixes(context, set, container, { data, directories, folder })
+            : [],
       });
     }
   },
 };
+
+/** Returns whether a claim is known to belong at `folder`, and can't hide any files there. */
+function isFreeDataFolder(
+  set: SetView,
+  container: ContainerView,
+  data: DataLocation,
+  folder: string,
+): boolean {
+  // If a volume is already mounted there, users have to decide what to keep.
+  if (data.mount || data.unresolved || contains('/tmp', data.path)) return false;
+  if (hasUnknownLayout(container)) return false;
+  // A claim below the folder can have a part of the data. With CRI-O, one above it has all of it.
+  return !claimMounts(set, container)
+    .map(({ path }) => cleanPath(path))
+    .some((path) => contains(folder, path) || contains(path, folder));
+}
 
 /** Returns whether a mounted configuration file, which can be read, names the data directory. */
 function confirmsPath(context: RuleContext, container: ContainerView, { path }: DataLocation): boolean {
@@ -275,7 +302,10 @@ export const volumeUnused: Rule = {
     if (unused.length === 0 || hasStrayMounts(context)) return;
     // Other rules report a mount with an unknown name, and a database without a volume.
     const names = new Set([...set.claimTemplates, ...set.volumes].map(({ name }) => name));
-    if ([...mounted].some((name) => !names.has(name)) || ![...locateData(set).values()].every(isPersistent))
+    if (
+      [...mounted].some((name) => !names.has(name)) ||
+      ![...locateData(set).values()].flat().every(isPersistent)
+    )
       return;
     for (const { name = '', node } of unused)
       yield problemAt(at(node, 'metadata', 'name') ?? node, l10n.t('No container mounts claim "{0}".', name));
@@ -296,7 +326,7 @@ function claimFixes(
   { object, text }: RuleContext,
   set: SetView,
   container: ContainerView,
-  folder: string,
+  { data, directories, folder }: { data: DataLocation; directories: Directories; folder: string },
 ): readonly Fix[] {
   const mounted = new Set(
     set.containers.flatMap(({ init, mounts }) => (init ? [] : mounts.map(({ name }) => name?.text))),
@@ -311,16 +341,22 @@ function claimFixes(
       title: l10n.t('Mount claim "{0}" at {1}', name, folder),
       edits: appendTo(text, container.node, 'volumeMounts', { name, mountPath: folder }),
     }));
-  const [claim, other] = claimMounts(set, container).filter(({ path }) => !otherPurpose.test(path));
+  const [claim, other] = claimMounts(set, container)
+    .filter(({ path }) => !otherPurpose.test(path))
+    .filter(({ path }) => !directories.some(({ mount }) => mount?.path === cleanPath(path)));
   const astray = scalarAt(claim?.node, 'mountPath');
-  if (astray) return other ? [] : [changeTo(astray, folder, l10n.t('Mount the claim at {0}', folder))];
+  // If the directory isn't certain, the claim may be where the data is.
+  if (astray)
+    return other || !data.isCertain
+      ? []
+      : [changeTo(astray, folder, l10n.t('Mount the claim at {0}', folder))];
   const name = freeVolumeName('data', set);
   const template: JsonValue = {
     metadata: { name },
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } },
   };
   const server = detectServer(toJs(container.node));
-  const isDataRoot = locateData(set).get(container)?.path === folder;
+  const isDataRoot = data.path === folder;
   const subPath = isDataRoot && server && failsOnLostAndFound(server) && { subPath: 'data' };
   const steps = [
     appending(container.node, 'volumeMounts', { name, mountPath: folder, ...subPath }),

@@ -8,6 +8,7 @@ import { changeTo, withoutItem } from '../../fixes.ts';
 import { resolveEnvironment } from '../../programs/environment.ts';
 import {
   claimMounts,
+  commandLine,
   lacks,
   problemOfEnv,
   secretFixes,
@@ -89,6 +90,7 @@ export const mysqlUserRoot: Rule = {
 };
 
 const { old, root } = postgresVolumes;
+const directoryOption = /(?<!\S)-D|data.directory|config.file/;
 
 export const postgresDataPath: Rule = {
   code: 'postgres-data-path',
@@ -108,7 +110,8 @@ export const postgresDataPath: Rule = {
         if (major >= 18) {
           return [changeTo(wrong, root)];
         }
-        const item = { name: 'PGDATA', value: `${old}/pgdata` };
+        // CRI-O ignores the image's VOLUME, so the claim may have the data in this folder.
+        const item = { name: 'PGDATA', value: `${old}/data` };
         const edits = inSteps(text, set.object, [
           () => setScalar(wrong, old),
           editing(container.node, (now, map) => appendTo(now, map, 'env', item, { after: 'image' })),
@@ -120,8 +123,8 @@ export const postgresDataPath: Rule = {
         major >= 18
           ? l10n.t('PostgreSQL {0} requires the volume at {1}.', major, root)
           : l10n.t('Data is lost with the pod: PostgreSQL {0} requires the volume at {1}.', major, old),
-        // With an unknown PGDATA, moving the mount could hide existing data.
-        isComplete ? { fixes } : { severity: 'warning' },
+        // If PGDATA is unknown or an option overrides it, moving the mount could hide existing data.
+        isComplete && !directoryOption.test(commandLine(container)) ? { fixes } : { severity: 'warning' },
       );
     }
   },

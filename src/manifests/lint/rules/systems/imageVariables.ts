@@ -56,7 +56,9 @@ export const envNotOfImage: Rule = {
             ? l10n.t('This image ignores {0}.', name)
             : l10n.t('This image ignores {0}. Use {1}.', name, meant);
         yield problemAt(node, message, {
-          fixes: () => (meant && node.type === 'scalar' ? [changeTo(node, meant)] : []),
+          // A directory that takes effect would move the server away from its data.
+          fixes: () =>
+            meant && !/_DIRS?$/.test(meant) && node.type === 'scalar' ? [changeTo(node, meant)] : [],
         });
       }
     }

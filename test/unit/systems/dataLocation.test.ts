@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { dump } from 'js-yaml';
+import { detectServer, failsOnLostAndFound } from '../../../src/systems/server.ts';
 import { find, fixesOf } from '../manifests/lint/support.ts';
 import { item, patch, pod, predicted, restart, statefulSet } from '../plans/support.ts';
 
@@ -191,6 +192,7 @@ function lintAlone(server: object) {
 describe('a quick fix moves a claim only if it has none of the data, and the directory is known', () => {
   const cases: Record<string, readonly [container: object, isMoved: boolean]> = {
     'a claim beside the directory': [container('mongo:8', 'data:/mongo'), true],
+    "Bitnami's PostgreSQL": [container('bitnami/postgresql:17', `data:${PG}/data`), true],
     'a script': [container('mongo:8', 'data:/mongo', script('mongod --quiet')), false],
     'a claim below the directory': [container('mongo:8', 'data:/data/db/journal'), false],
     "a claim above the image's volume": [container('mongo:8', 'data:/data'), false],
@@ -209,6 +211,12 @@ describe('a quick fix moves a claim only if it has none of the data, and the dir
       assert.equal(moves.length > 0, isMoved);
     });
   }
+});
+
+test("only the official MySQL's tag shows that it fails on lost+found", () => {
+  const fails = (image: string): boolean => failsOnLostAndFound(detectServer({ image }) ?? assert.fail());
+  assert.equal(fails('mysql:5'), true);
+  assert.equal(fails('example/mysql:5'), false);
 });
 
 test("no quick fix makes an ignored variable move Kafka's data", () => {

@@ -36,7 +36,7 @@ export const redis: SystemDefinition = {
   ],
   bitnami: { dataDirectory: '/bitnami/redis/data', dataSettings: ['--dir', 'REDIS_DATA_DIR'] },
   login: { password: ['REDIS_PASSWORD'] },
-  data: { mayBeCache: true, isStateless, findSubfolder },
+  data: { mayBeCache: true, isStateless },
   members: {
     joinedBy: /--cluster-enabled|--replicaof|--slaveof|--sentinel|_REPLICATION_MODE=|REDIS_NODES=/,
     areSingleByDefault: true,
@@ -51,18 +51,12 @@ export const redis: SystemDefinition = {
   },
 };
 
-const appendOnly = /--appendonly[ ="']{1,3}yes/;
-
-function findSubfolder(container: Container): string | undefined {
-  return appendOnly.test(joinArguments(container)) ? 'appendonlydir' : undefined;
-}
-
 /** Returns true for a Sentinel, and for a server that saves nothing. */
 function isStateless(container: Container): boolean {
   const line = joinArguments(container);
   const runsSentinel = findProgramNames(container).some((name) => /-sentinel$|sentinel\.sh$/.test(name));
   const hasNoSnapshots = /--save(?![ ="']{1,3}[\d$])/.test(line);
-  const mayAppend = appendOnly.test(line) || /\.conf\b/.test(line);
+  const mayAppend = /--appendonly[ ="']{1,3}yes|\.conf\b/.test(line);
   return runsSentinel || /--sentinel(?![\w-])/.test(line) || (hasNoSnapshots && !mayAppend);
 }
 

@@ -38,13 +38,12 @@ interface Server {
 
 const addressOf = ({ localPort }: Server): string => `127.0.0.1:${localPort}`;
 
-function manifestOf(server: Server, { mountPaths, env, args, workingDir }: Placement): object {
+function manifestOf(server: Server, { mountPaths, env, workingDir }: Placement): object {
   const { name, system } = server;
   const variables = { ...system.env?.(addressOf(server)), ...env };
   const container = {
     name: 'server',
     image: system.image.name,
-    args,
     workingDir,
     env: Object.entries(variables).map(([variable, value]) => ({ name: variable, value })),
     readinessProbe: { tcpSocket: { port: system.port }, periodSeconds: 1 },

@@ -15,7 +15,6 @@ export interface Placement {
   /** Each path gets its own folder of the claim. */
   readonly mountPaths: readonly string[];
   readonly env?: Variables;
-  readonly args?: readonly string[];
   readonly workingDir?: string;
   /** The reason in the log, if the server doesn't start. */
   readonly failure?: RegExp;
@@ -96,7 +95,6 @@ export const placedSystems: readonly PlacedSystem[] = [
       // Nothing can be mounted above the default directory.
       above: { mountPaths: ['/srv'], workingDir: '/srv/redis' },
       below: { mountPaths: ['/data/redis'] },
-      'below-at-files': { mountPaths: ['/data/appendonlydir'], args: ['--appendonly', 'yes'] },
       beside: { mountPaths: ['/redis-data'] },
     },
   },

@@ -72,7 +72,7 @@ describe('the linter and the plan of a restart agree', () => {
       ),
       "a claim below Bitnami's directory": container('bitnami/mysql:8', 'data:/bitnami/mysql/data/db'),
       "a claim beside Cassandra's tables": container('cassandra:5', 'data:/var/lib/cassandra/commitlog'),
-      "a claim for a log that Redis doesn't write": container('redis:8', 'data:/data/appendonlydir'),
+      "a claim below Redis's directory": container('redis:8', 'data:/data/redis'),
       'ZooKeeper without its transaction log': container('zookeeper:3.9', 'data:/data'),
       'ZooKeeper with only its snapshots moved': container(
         'zookeeper:3.9',
@@ -105,7 +105,6 @@ describe('the linter and the plan of a restart agree', () => {
       'PostgreSQL 18': container('postgres:18', `data:${PG}`),
       'an unknown version': container('postgres@sha256:0', `data:${PG}/data`),
       "a claim at Cassandra's tables": container('cassandra:5', 'data:/var/lib/cassandra/data/'),
-      "a claim at Redis's log": container('redis:8', 'data:/data/appendonlydir', args('--appendonly', 'yes')),
       'a claim at the nodes of Elasticsearch 7': container(
         'elasticsearch:7.17.0',
         'data:/usr/share/elasticsearch/data/nodes',

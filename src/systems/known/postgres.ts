@@ -1,6 +1,6 @@
 import { type Container, isBitnami } from '../container.ts';
 import type { DataPaths, SystemDefinition, UrlFormat } from '../definition.ts';
-import { isLatest, parseImageReference, parseImageVersion } from '../imageReference.ts';
+import { imageName, isLatest, parseImageReference, parseImageVersion } from '../imageReference.ts';
 
 const LATEST_MAJOR = 18;
 
@@ -97,7 +97,11 @@ export function postgresMajor(image: string): number | undefined {
   if (ofExtension !== undefined) return Number(ofExtension);
   const isOfficial = repository.endsWith('/library/postgres');
   if (isOfficial && isLatest(image)) return LATEST_MAJOR;
-  return isOfficial || repository.endsWith('/postgis/postgis') ? parseImageVersion(image)?.[0] : undefined;
+  const [major] = parseImageVersion(image) ?? [];
+  if (isOfficial || repository.endsWith('/postgis/postgis')) return major;
+  // A copy in a team's registry keeps the name and the tag.
+  const isRelease = major !== undefined && major >= 9 && major <= LATEST_MAJOR;
+  return imageName(image) === 'postgres' && isRelease ? major : undefined;
 }
 
 function findDataPaths({ image }: Container, mountPaths: readonly string[]): DataPaths {

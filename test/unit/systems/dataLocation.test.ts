@@ -212,10 +212,11 @@ describe('a quick fix moves a claim only if it has none of the data, and the dir
   }
 });
 
-test("only the official MySQL's tag shows that it fails on lost+found", () => {
+test('only the tag of the official MySQL, or of a copy, shows that it fails on lost+found', () => {
   const fails = (image: string): boolean => failsOnLostAndFound(detectServer({ image }) ?? assert.fail());
   assert.equal(fails('mysql:5'), true);
-  assert.equal(fails('example/mysql:5'), false);
+  assert.equal(fails('registry.example.org/mysql:5'), true);
+  assert.equal(fails('example/mysql-server:5'), false);
 });
 
 test("no quick fix makes an ignored variable move Kafka's data", () => {
@@ -285,8 +286,8 @@ describe('a changed template', () => {
       ],
       'adds a flag': [plain, app('data:/data', args('--storage.path=/other'))],
       'upgrades a copy of PostgreSQL': [
-        { ...postgres, image: 'example.org/library/postgres:17' },
-        { ...postgres, image: 'example.org/library/postgres:18' },
+        { ...postgres, image: 'example.org/postgres:17' },
+        { ...postgres, image: 'example.org/postgres:18' },
       ],
     },
     'container-files': {

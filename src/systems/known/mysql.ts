@@ -1,6 +1,6 @@
 import type { Container } from '../container.ts';
 import type { Login, SystemDefinition, UrlFormat } from '../definition.ts';
-import { imageName, parseImageVersion } from '../imageReference.ts';
+import { parseImageVersion } from '../imageReference.ts';
 
 export const mysqlUrl: UrlFormat = {
   credentials(login) {
@@ -96,8 +96,6 @@ export function mysqlLogin(...prefixes: readonly string[]): Login {
 
 /** Only 5.7 fails, according to docker-library/mysql#252 and a run of 8.4. The tag 5 means 5.7. */
 function failsOnLostAndFound({ image }: Container): boolean {
-  // The tags of a rebuild are its own, but a copy in a team's registry keeps the name and the tag.
-  if (imageName(image) !== 'mysql') return false;
   const [major, minor = 7] = parseImageVersion(image) ?? [];
   return major === 5 && minor === 7;
 }

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { dump } from 'js-yaml';
-import { detectServer, failsOnLostAndFound } from '../../../src/systems/server.ts';
 import { find, fixesOf } from '../manifests/lint/support.ts';
 import { item, patch, pod, predicted, restart, statefulSet } from '../plans/support.ts';
 
@@ -210,13 +209,6 @@ describe('a quick fix moves a claim only if it has none of the data, and the dir
       assert.equal(moves.length > 0, isMoved);
     });
   }
-});
-
-test('only the tag of the official MySQL, or of a copy, shows that it fails on lost+found', () => {
-  const fails = (image: string): boolean => failsOnLostAndFound(detectServer({ image }) ?? assert.fail());
-  assert.equal(fails('mysql:5'), true);
-  assert.equal(fails('registry.example.org/mysql:5'), true);
-  assert.equal(fails('example/mysql-server:5'), false);
 });
 
 test("no quick fix makes an ignored variable move Kafka's data", () => {

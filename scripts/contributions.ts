@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import manifest from '../package.json' with { type: 'json' };
 import texts from '../package.nls.json' with { type: 'json' };
-import { commands } from '../src/commands.ts';
+import { commands, inYaml } from '../src/commands.ts';
 import { commandEntries, type Command } from '../src/host/command.ts';
 
 type MenuItem = NonNullable<Command['menus']>[number];
@@ -40,9 +40,15 @@ function* rowItems(name: string, { rows, remedy, icon, single, rowMenu = {} }: C
 function createMenus(): object {
   const commandPalette: object[] = [];
   const submenu = (when: string) => ({ submenu: 'kubesets.more', when, group: '7_more' });
+  const inExplorer = {
+    submenu: 'kubesets.explorer',
+    when: `${inYaml} || explorerResourceIsFolder`,
+    group: 'z_kubesets',
+  };
   const menus: Record<string, { command?: string; when: string; group: string }[]> = {
     'view/item/context': [submenu(and(inTree, 'viewItem =~ /isSet|isPod/'))],
     'webview/context': [submenu(and(onPage, 'viewItem =~ /isSet|isPod/'))],
+    'explorer/context': [inExplorer],
   };
   for (const [name, entry] of commandEntries(commands)) {
     const command = `kubesets.${name}`;

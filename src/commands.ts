@@ -31,9 +31,8 @@ const patchSet = { statefulset: ['patch statefulsets.apps'], daemonset: ['patch 
 // `when` clauses. Our context keys are unset until the kubeconfig has been read.
 const hasTrust = 'kubesets.problem != untrusted';
 const mayConnect = `${hasTrust} && !kubesets.noContext`;
-const inYaml = 'resourceLangId =~ /^(yaml|helm)$/';
+export const inYaml = 'resourceLangId =~ /^(yaml|helm)$/';
 const inManifest = 'resource in kubesets.manifests';
-const inYamlOrFolder = `(${inYaml} || explorerResourceIsFolder)`;
 const inLog = 'resourceScheme == kubesets-log';
 const inLockedFile = 'resourceScheme == kubesets-volume && !kubesets.allFilesWritable';
 const inMap = 'activeWebviewPanelId == kubesets.map';
@@ -61,7 +60,7 @@ const scaffoldMenus = {
   palette: 'true',
   menus: [
     viewTitle('view == kubesets.sets', '1_write'),
-    { menu: 'explorer/context', when: `!listMultiSelection && ${inYamlOrFolder}`, group: '2_kubesets' },
+    { menu: 'kubesets.explorer', when: '!listMultiSelection', group: '1_write' },
   ],
 };
 
@@ -70,7 +69,7 @@ const manifestMenus = {
   palette: `${mayConnect} && (editorLangId =~ /^(yaml|helm|json|plaintext)$/ || ${inYaml})`,
   menus: [
     { menu: 'editor/context', when: inManifest, group: 'z_kubesets' },
-    { menu: 'explorer/context', when: inYamlOrFolder, group: 'z_kubesets' },
+    { menu: 'kubesets.explorer', when: 'true', group: '2_apply' },
   ],
 };
 
@@ -101,7 +100,6 @@ export const commands = {
     changes: true,
     palette: mayConnect,
     menus: [...manifestMenus.menus, editorTitle(inManifest)],
-    fileLens: () => l10n.t('Apply all objects in this file'),
   },
   diffManifest: {
     title: () => l10n.t('Diff Manifest with Cluster'),
@@ -308,6 +306,7 @@ export const commands = {
     title: () => l10n.t('Copy Connection String'),
     load: async () => (await import('./features/forward/copyForwardConnection.ui.ts')).copyForwardConnection,
     rows: isForward,
+    palette: 'kubesets.hasForwards',
     rowMenu: { group: '8_copy' },
   },
   stopForward: {

@@ -1,13 +1,14 @@
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Locator } from 'playwright-core';
-import { startCluster, type Cluster } from '../cluster/cluster.ts';
+import { startCluster } from '../cluster/cluster.ts';
 import { noWindow, openWindow, type JourneyWindow } from '../../test/e2e/window.ts';
 import { endChildren, runChild, runNode } from '../lib/child.ts';
 import { atEnd, end, endOnSignals } from '../lib/endings.ts';
 import { root } from '../lib/paths.ts';
 import { ensurePackages } from '../lib/systemPackages.ts';
 import { untilPasses } from '../lib/waiting.ts';
+import { takeTeamPicture } from './teamPicture.ts';
 
 // `npm run animation` records the README's animation and screenshots. It opens VS Code with a dedicated
 // cluster. Each frame is captured when the window is ready, so the result doesn't depend on the speed of the
@@ -59,11 +60,12 @@ async function record(): Promise<void> {
   atEnd(() => window.close());
   try {
     await animate(window);
-    await takePictures(window, cluster);
+    await takePictures(window);
   } catch (error) {
     console.error(`Pictures and logs: ${await window.capture()}`);
     throw error;
   }
+  await takeTeamPicture(join(images, 'team.png'));
 }
 
 async function animate(window: JourneyWindow): Promise<void> {
@@ -179,19 +181,10 @@ async function animate(window: JourneyWindow): Promise<void> {
 }
 
 /** Takes the README's other pictures, with the MongoDB of the animation. */
-async function takePictures(window: JourneyWindow, cluster: Cluster): Promise<void> {
+async function takePictures(window: JourneyWindow): Promise<void> {
   const { page } = window;
   await window.palette('View: Hide Panel');
   await page.setViewportSize({ width: 1160, height: 680 });
-  const tooMuchCpu = ['--requests=cpu=100', '--limits=cpu=100'];
-  await cluster.must(['-n', 'mongodb', 'set', 'resources', 'statefulset/mongodb', ...tooMuchCpu]);
-  await window.until('mongodb-2', /Insufficient cpu/);
-  await window.view('Sets').locator('.monaco-list-row[aria-level="2"] .label-name').first().click();
-  await window.webview.getByRole('button', { name: 'Roll Back' }).waitFor();
-  await page.mouse.move(0, 0);
-  await window.webview.locator('.problem').screenshot({ path: join(images, 'causes.png') });
-
-  await window.command('workbench.action.closeActiveEditor');
   await window.palette('Delete Manifest Objects in Order');
   const dialog = page.locator('.monaco-dialog-box');
   await window.choose('Delete with Data');

@@ -5,7 +5,7 @@ import type { CommandName, ManifestSelection } from './contributions.ts';
 
 /**
  * Runs a command. The type of `deps` declares the dependencies that it uses. `args` are the clicked row and
- * the selected rows, a {@link ManifestSelection}, or files. The palette passes none.
+ * the selected rows, a {@link ManifestSelection}, or files. The palette passes at most a `Suggestion`.
  */
 export type CommandFunction<Deps = never> = (deps: Deps, ...args: unknown[]) => unknown;
 

@@ -7,10 +7,11 @@ import { viewRequests } from '../views/protocol.ts';
 import { rowCause } from '../views/rows/rowCause.ts';
 import { isMember, isSetRow, type Row } from '../views/rows/rows.ts';
 import { present } from '../views/text/present.ts';
+import { join } from '../views/text/rowText.ts';
 import { isManifestSelection, type ManifestSelection } from './contributions.ts';
 import { withStatus } from './notify.ts';
-import { pick } from './quickInput.ts';
-import { rowOf, rowsOf } from './selection.ts';
+import { type Choice, pick, searchPick } from './quickInput.ts';
+import { highlightedRowOf, rowOf, rowsOf } from './selection.ts';
 import type { WorkerClient } from './workerClient.ts';
 
 /** A row for one ordinal of a StatefulSet or one node of a DaemonSet. */
@@ -52,7 +53,60 @@ export async function selectedMembers(
   const row = rowOf(clicked);
   if (row && isMember(row)) return [row];
   if (isManifestSelection(clicked)) return [await pickMember(worker, clicked.manifest, filter)];
-  return [await pickMember(worker, await selectedSet(worker, clicked, filter.title), filter)];
+  const { set, pod } = await selectedSetOrPod(worker, clicked, filter.title, (match) =>
+    filter.accepts(match),
+  );
+  return [pod ?? (await pickMember(worker, set, filter))];
+}
+
+interface SetOrPod {
+  readonly set: SetRef;
+  readonly pod?: SelectedMember | undefined;
+}
+
+/**
+ * Like {@link selectedSet}, but the user can also find one of the accepted pods by its name.
+ * @throws UserError if the cluster can't be read, or `cancelled`
+ */
+export async function selectedSetOrPod(
+  worker: WorkerClient,
+  arg: unknown,
+  title: string,
+  accepts: MemberFilter['accepts'] = () => true,
+): Promise<SetOrPod> {
+  if (isSetRow(rowOf(arg)) || isManifestSelection(arg)) return { set: await selectedSet(worker, arg, title) };
+  const highlighted = highlightedIn(arg);
+  const search = async (text: string) => {
+    const matches: readonly SetOrPod[] = await worker.request(viewRequests.findByName, { text });
+    const others = matches.filter(
+      ({ set }) => highlighted?.pod !== undefined || set.uid !== highlighted?.set.uid,
+    );
+    const shown = text === '' && highlighted ? [highlighted, ...others] : matches;
+    return shown.filter(({ pod }) => !pod || accepts(pod)).map(toChoice);
+  };
+  return searchPick(search, {
+    title,
+    placeHolder: vscode.l10n.t('Type the name of a StatefulSet, DaemonSet or pod'),
+    noMatches: vscode.l10n.t('No matches in the selected namespaces'),
+  });
+}
+
+function highlightedIn(arg: unknown): SetOrPod | undefined {
+  const row = highlightedRowOf(arg);
+  if (!row || !('set' in row) || !row.set) return undefined;
+  return { set: row.set, pod: isMember(row) ? row : undefined };
+}
+
+function toChoice({ set, pod }: SetOrPod): Choice & SetOrPod {
+  if (!pod) return { label: set.name, description: join(set.kind, set.namespace), set };
+  const { label, description } = present(pod);
+  const node = set.kind === 'DaemonSet' ? pod.pod?.node : undefined;
+  return {
+    label: pod.pod?.ref.name ?? label,
+    description: join(set.namespace, node, description),
+    set,
+    pod,
+  };
 }
 
 /** Returns the set of a command's row or manifest, or else asks for one. */
@@ -65,7 +119,7 @@ export async function selectedSet(
   const row = rowOf(arg);
   if (isSetRow(row)) return row.set;
   if (isManifestSelection(arg)) return (await worker.request(viewRequests.members, arg.manifest)).set;
-  return pickSet(worker, title, kind);
+  return pickSet(worker, title, kind, highlightedIn(arg)?.set);
 }
 
 export async function selectedSets(
@@ -109,13 +163,12 @@ function hasPod(row: SelectedMember): row is SelectedPod {
   return row.pod !== undefined;
 }
 
-async function pickSet(worker: WorkerClient, title: string, kind?: SetKind): Promise<SetRef> {
+async function pickSet(worker: WorkerClient, title: string, kind?: SetKind, first?: SetRef): Promise<SetRef> {
   const choices = async () => {
     const all = await worker.request(stateRequests.sets);
     const sets = all.filter((set) => kind === undefined || set.kind === kind);
-    if (sets.length > 0) {
-      return sets.map((set) => ({ label: set.name, description: `${set.kind} · ${set.namespace}`, set }));
-    }
+    sets.sort((a, b) => Number(b.uid === first?.uid) - Number(a.uid === first?.uid));
+    if (sets.length > 0) return sets.map((set) => toChoice({ set }));
     throw new UserError({
       code: 'no-such-member',
       message: vscode.l10n.t('No StatefulSets or DaemonSets in the selected namespaces.'),

@@ -4,10 +4,17 @@ import type { Row } from '../views/rows/rows.ts';
 import { type Command, commandEntries, type Commands } from './command.ts';
 import type { CommandName } from './contributions.ts';
 import { showError } from './errors.ts';
+import type { Suggestion } from './selection.ts';
+
+interface NestedRow {
+  readonly row: Row;
+  readonly parent: NestedRow | undefined;
+}
 
 interface RowSource {
   /** Returns the rows to which a keyboard shortcut in a view applies. */
-  chosenRows(view: 'sets'): Promise<readonly unknown[]>;
+  chosenRows(view: 'sets'): Promise<readonly NestedRow[]>;
+  highlightedRow(): Promise<Row | undefined>;
   /** Asks the user to choose among the rows that offer a command. */
   askForRows(command: CommandName, canPickMany: boolean): Promise<readonly unknown[]>;
 }
@@ -45,6 +52,8 @@ export function registerCommands<Deps extends { readonly pages: PageSource }>(
         if (row) return await run(deps, { row });
         const rows = await missingRows(name, command, args, options.views);
         if (rows) return await run(deps, rows[0], rows);
+        const highlighted = args.length === 0 && takesRows(command) && (await options.views.highlightedRow());
+        if (highlighted) return await run(deps, { highlighted } satisfies Suggestion);
         return await run(deps, ...args);
       } catch (error) {
         void showError(error, options.log);
@@ -73,8 +82,8 @@ function missingRows(
 ): Promise<readonly unknown[]> | undefined {
   const [clickedRow, selectedRows] = args;
   // Keybindings pass the name of their view instead of rows.
-  if (clickedRow === 'sets') return views.chosenRows(clickedRow);
-  if (!command.rows && !command.remedy) return undefined;
+  if (clickedRow === 'sets') return rowsForKey(command, views);
+  if (!takesRows(command)) return undefined;
   // VS Code passes undefined for a row that is gone, or whose parent it is reloading. The palette passes no
   // arguments.
   const lacksSelectedRow = Array.isArray(selectedRows) && selectedRows.includes(undefined);
@@ -83,4 +92,16 @@ function missingRows(
   if (!lacksSelectedRow && !lacksClickedRow) return undefined;
   const canPickMany = lacksSelectedRow && !command.single;
   return views.askForRows(name, canPickMany);
+}
+
+function takesRows({ rows, remedy }: Command): boolean {
+  return rows !== undefined || remedy !== undefined;
+}
+
+/** A key applies to each chosen row if it can, and otherwise to a row above it, such as the set of a pod. */
+async function rowsForKey({ rows }: Command, views: RowSource): Promise<readonly NestedRow[]> {
+  const offering = (node: NestedRow | undefined): NestedRow | undefined =>
+    !node || rows?.(node.row) ? node : offering(node.parent);
+  const chosenRows = await views.chosenRows('sets');
+  return [...new Set(chosenRows.map((node) => offering(node) ?? node))];
 }

@@ -1,6 +1,15 @@
 import { UserError } from '../base/errors.ts';
 import { commandRow, type Row } from '../views/rows/rows.ts';
 
+/** The argument of a command from the palette, while a row is highlighted. Pickers list that row first. */
+export interface Suggestion {
+  readonly highlighted: Row;
+}
+
+export function highlightedRowOf(arg: unknown): Row | undefined {
+  return (arg as Partial<Suggestion> | undefined)?.highlighted;
+}
+
 /** Returns the row on which a tree menu command was invoked. */
 export function rowOf(arg: unknown): Row | undefined {
   if (typeof arg !== 'object' || arg === null || !('row' in arg)) return undefined;

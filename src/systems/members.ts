@@ -11,6 +11,11 @@ export function isVoter(server: Server): boolean {
   return server.facts.members?.isVoter?.(server) ?? false;
 }
 
+/** Returns the ID of the system in these containers, given as JSON, that needs a majority of its members. */
+export function votingSystem(containers: readonly unknown[] = []): string | undefined {
+  return containers.flatMap((container) => detectServer(container) ?? []).find(isVoter)?.facts.system;
+}
+
 /**
  * How the pods of a StatefulSet become members of one system.
  * - `separate`: they don't. Each pod is a server with its own data. Unless `isCertain`, a script or a file

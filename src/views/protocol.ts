@@ -2,7 +2,7 @@ import { notification, request } from '../rpc/messages.ts';
 import type { PortFacts } from '../state/objects/objects.ts';
 import type { ClusterRef, SetRef } from '../state/objects/refs.ts';
 import type { SetInManifest } from '../state/protocol.ts';
-import type { NodeMemberRow, NodeRow, OrdinalRow, Row, SetRow } from './rows/rows.ts';
+import type { NodeMemberRow, NodePodRow, NodeRow, OrdinalRow, Row, SetRow } from './rows/rows.ts';
 
 export type ViewName = 'sets' | 'nodes' | 'forwards';
 
@@ -12,6 +12,12 @@ export interface RowChange {
   readonly row?: Row;
   /** Whether the row's children were added, removed or reordered. The root has the key ''. */
   readonly children: boolean;
+}
+
+/** A set, or one of its pods. */
+export interface NameMatch {
+  readonly set: SetRef;
+  readonly pod?: NodePodRow;
 }
 
 export const viewRequests = {
@@ -30,6 +36,8 @@ export const viewRequests = {
       members: readonly (OrdinalRow | NodeMemberRow)[];
     }
   >('members'),
+  /** Returns the sets and pods in the selected namespaces whose names match best. */
+  findByName: request<{ readonly text: string }, readonly NameMatch[]>('findByName'),
   nodes: request<void, readonly NodeRow[]>('nodes'),
 };
 

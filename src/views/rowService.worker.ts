@@ -18,6 +18,7 @@ import { createPolls, type Polls } from './polls/polls.worker.ts';
 import type { ExpandedRow, RowPoll } from './polls/rowPoll.worker.ts';
 import type { RowChange } from './protocol.ts';
 import { formatKey, memberRowKey, parseKey, rowId } from './rows/keys.ts';
+import { Labels } from './rows/labels.ts';
 import type { NodeRow, Row } from './rows/rows.ts';
 import type { RowSources, SetState } from './rows/rowSources.ts';
 import { childRows, rootRows, type TreeName } from './rows/rowTree.ts';
@@ -48,6 +49,7 @@ export class RowService implements Disposable {
   readonly #recreations = new Recreations();
   readonly #setRows = new Map<string, SetState>();
   readonly #nodeRows = new Map<string, NodeRow>();
+  readonly #labels = new Labels();
   readonly #jsonByRow = new WeakMap<Row, string>();
   readonly #store = new DisposableStore();
   readonly #changed = this.#store.add(new Emitter<{ view: TreeName; changes: readonly RowChange[] }>());
@@ -201,7 +203,7 @@ export class RowService implements Disposable {
     try {
       const rows =
         parent === '' ? rootRows(view, sources, namespaces) : childRows(parent, sources, namespaces);
-      return rows.map((row) => this.withPolledValues(row));
+      return this.#labels.addTo(rows, sources.view.nodes).map((row) => this.withPolledValues(row));
     } catch (error) {
       this.#log('error', stackText(error));
       const key = formatKey({ type: 'problem', parent, id: 'objects' });

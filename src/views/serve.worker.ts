@@ -1,10 +1,11 @@
 import { UserError } from '../base/errors.ts';
 import { setResources } from '../state/objects/refs.ts';
-import { findSet } from '../state/session/session.ts';
+import { allSets, findSet } from '../state/session/session.ts';
 import { sameCluster } from '../state/session/sessions.ts';
+import { findByName } from './findByName.ts';
 import { viewRequests } from './protocol.ts';
 import { everyMemberRow } from './rows/memberRows.ts';
-import { nodeRows } from './rows/nodeRows.ts';
+import { nodePodRow, nodeRows } from './rows/nodeRows.ts';
 import { setRow } from './rows/setRows.ts';
 import type { ViewServices } from './services.ts';
 
@@ -24,6 +25,15 @@ export function serveViews({ router, sessions, rows }: ViewServices, sendState: 
     const failure = session.failure('nodes');
     if (failure) throw new UserError(failure);
     return nodeRows(rows.of(session).sources).filter((row) => row.type === 'node');
+  });
+  router.on(viewRequests.findByName, async ({ text }, signal) => {
+    // The first list doesn't wait for the pods of a large cluster.
+    const resources = text === '' ? setResources : ([...setResources, 'pods'] as const);
+    const session = await sessions.openCurrentAndLoad(resources, signal);
+    const { store } = session;
+    const { sources } = rows.of(session);
+    const matches = findByName(text, allSets(session), ({ uid }) => store.podsOf(uid));
+    return matches.map(({ set, pod }) => ({ set, pod: pod && nodePodRow(pod, store.set(set.uid), sources) }));
   });
   router.on(viewRequests.members, async (wanted, signal) => {
     const session = await sessions.openCurrentAndLoad([...setResources, 'pods'], signal);

@@ -227,6 +227,34 @@ export class Driver {
     })()`);
   }
 
+  /** Returns the rows that are wholly on the screen, from top to bottom, with the characters that fit. */
+  rowsInSight(view = 'Sets'): Promise<{ level: number; label: string; description: string }[]> {
+    return this.page.evaluate(`(() => {
+      const list = document.querySelector('.pane:has(.pane-header[aria-label^="${view} "]) .monaco-list');
+      const { top, bottom } = list.getBoundingClientRect();
+      const textInSight = (row, selector) => {
+        const element = row.querySelector(selector);
+        const text = element && document.createTreeWalker(element, NodeFilter.SHOW_TEXT).nextNode();
+        if (!text) return '';
+        const container = row.querySelector('.monaco-icon-label-container');
+        const ellipsis = container.scrollWidth > container.clientWidth ? 13 : -1;
+        const right = container.getBoundingClientRect().right - ellipsis;
+        const range = new Range();
+        range.selectNodeContents(text);
+        while (range.endOffset > 0 && range.getBoundingClientRect().right > right) range.setEnd(text, range.endOffset - 1);
+        return range.toString();
+      };
+      return [...list.querySelectorAll('.monaco-list-rows > .monaco-list-row')]
+        .filter((row) => row.getBoundingClientRect().top >= top && row.getBoundingClientRect().bottom <= bottom)
+        .sort((a, b) => a.offsetTop - b.offsetTop)
+        .map((row) => ({
+          level: Number(row.ariaLevel),
+          label: textInSight(row, '.label-name'),
+          description: textInSight(row, '.label-description'),
+        }));
+    })()`);
+  }
+
   async until(label: string, description: string | RegExp, timeout = 60_000, view = 'Sets'): Promise<void> {
     const text = this.page.locator('.label-description', { hasText: description });
     await this.row(label, view).filter({ has: text }).waitFor({ timeout });
@@ -279,9 +307,9 @@ export class Driver {
     return this.page.locator('.monaco-menu [role=menuitem]').filter({ has: text });
   }
 
-  /** Clicks an item of the open menu, or of its submenu *More Actions*. */
+  /** Clicks an item of the open menu, or of its submenu *More Actions* or *Kube Sets*. */
   async clickMenuItem(label: string): Promise<void> {
-    const more = this.menuItem('More Actions');
+    const more = this.menuItem('More Actions').or(this.menuItem('Kube Sets'));
     await this.menuItem(label).or(more).first().waitFor();
     if ((await this.menuItem(label).count()) === 0) await more.hover();
     await this.menuItem(label).waitFor();

@@ -47,7 +47,7 @@ journey(
       if (typed !== 'Port Forward') await window.page.keyboard.press('Escape');
     }
     await window.page.keyboard.press('Enter');
-    await window.page.getByPlaceholder('Select a StatefulSet or DaemonSet').waitFor();
+    await window.page.getByPlaceholder('Type the name of a StatefulSet, DaemonSet or pod').waitFor();
     await window.choose('web');
     await window.choose('web-1');
     const one = await rowTo('web-1');

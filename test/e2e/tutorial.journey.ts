@@ -279,12 +279,7 @@ journey(
     const before = await inventory(cluster);
     for (const file of Object.keys(pastedFiles).sort()) {
       await window.openFile(file);
-      await untilPasses(async () =>
-        assert.deepEqual((await window.lenses()).slice(0, 2), [
-          'Apply Manifest',
-          'Diff Manifest with Cluster',
-        ]),
-      );
+      await window.page.locator('.editor-actions').getByRole('button', { name: 'Apply Manifest' }).waitFor();
     }
     await errors(window, /^.*requires MONGO_INITDB_ROOT_USERNAME.*$/);
 

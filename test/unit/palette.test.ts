@@ -71,9 +71,9 @@ test('offers the common commands before the kubeconfig has been read', () => {
   for (const name of common) assert.ok(shown.includes(name), name);
 });
 
-test('offers at most 25 commands for a plain manifest and a healthy cluster, even with port forwards', () => {
+test('offers at most 26 commands for a plain manifest and a healthy cluster, even with port forwards', () => {
   for (const health of ['ok', undefined])
-    assert.ok(palette({ health, hasForwards: true }, inYaml).length <= 25);
+    assert.ok(palette({ health, hasForwards: true }, inYaml).length <= 26);
 });
 
 test('offers other commands once they have something to work on', () => {
@@ -83,6 +83,7 @@ test('offers other commands once they have something to work on', () => {
     ['repairPod', palette({ health: 'problems' })],
     ['selectRelease', palette({ isChart: true })],
     ['stopForward', palette({ hasForwards: true })],
+    ['copyForwardConnection', palette({ hasForwards: true })],
     ['stopAllForwards', palette({ hasForwards: true })],
     ['showAll', palette({ onlyProblems: true })],
     ['cordon', palette({}, { activeWebviewPanelId: 'kubesets.map' })],

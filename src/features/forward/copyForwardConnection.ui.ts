@@ -3,7 +3,7 @@ import { UserError } from '../../base/errors.ts';
 import { shortListText } from '../../base/listText.ts';
 import { notify, showStatus } from '../../host/notify.ts';
 import { pick } from '../../host/quickInput.ts';
-import { forEachSelected } from '../../host/selection.ts';
+import { forEachSelected, rowOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
@@ -12,7 +12,7 @@ import { present } from '../../views/text/present.ts';
 import { nameRequests } from './byName/protocol.ts';
 import { chooseAddresses } from './copyForwardAddress.ui.ts';
 import { type CopiedString, forwardRequests } from './protocol.ts';
-import { selectedSingleForwards } from './stopForward.ui.ts';
+import { pickForward, selectedSingleForwards } from './stopForward.ui.ts';
 
 interface Copied extends CopiedString {
   readonly name: string;
@@ -25,7 +25,7 @@ export async function copyForwardConnection(
   { worker }: { worker: WorkerClient },
   ...args: readonly unknown[]
 ): Promise<void> {
-  const rows = selectedSingleForwards(args);
+  const rows = selectedSingleForwards(rowOf(args[0]) ? args : [await pickForward(worker)]);
   const addresses = await chooseAddresses(rows, { allowsUrls: false });
   const copied: Copied[] = [];
   try {

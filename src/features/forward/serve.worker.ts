@@ -4,6 +4,7 @@ import { type Clock, Throttle } from '../../base/timers.ts';
 import { matchesContext } from '../../state/objects/contexts.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import type { RowChange } from '../../views/protocol.ts';
+import { Labels } from '../../views/rows/labels.ts';
 import type { ForwardRow, ForwardSetRow } from '../../views/rows/rows.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { type NameProxies, serveNames } from './byName/nameProxies.worker.ts';
@@ -102,6 +103,7 @@ interface Sources {
 class ForwardRows extends DisposableStore {
   readonly #sources: Sources;
   readonly #push: Throttle;
+  readonly #labels = new Labels();
   /** The rows that were last pushed, serialized and indexed by key. */
   #pushedRows = new Map<string, string>();
 
@@ -140,13 +142,14 @@ class ForwardRows extends DisposableStore {
     const { sessions, forwards, sets, names } = this.#sources;
     const singleForwards = forwards.list().filter(({ memberOf }) => memberOf === undefined);
     const rows = [...names.list(), ...sets.list(), ...singleForwards];
-    return withDistinctions(rows, sessions.state.context).map((row) => withContextLabel(row, sessions));
+    const distinctRows = withDistinctions(rows, sessions.state.context);
+    return this.#labels.addTo(distinctRows.map((row) => withContextLabel(row, sessions)));
   }
 
   children(key: string): readonly TopRow[] {
     if (key === '') return this.all();
     const row = this.all().find((row) => row.key === key);
-    return row?.type === 'forwardSet' ? row.forwards : [];
+    return row?.type === 'forwardSet' ? this.#labels.addTo(row.forwards) : [];
   }
 
   row(id: string): ForwardRow | ForwardSetRow {

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
 import { notify } from '../../host/notify.ts';
-import { pick } from '../../host/quickInput.ts';
+import { type Choice, pick } from '../../host/quickInput.ts';
 import { forEachSelected, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
@@ -18,7 +18,7 @@ interface Deps {
 export async function stopForward({ worker, forwards }: Deps, ...args: readonly unknown[]): Promise<void> {
   const selected = selectedForwards(args);
   if (selected.length > 0) await stopAll(forwards, selected);
-  else await forwards.stop(await pickForwardId({ worker, forwards }));
+  else await forwards.stop((await pickForward(worker, pausedChoices(forwards))).id);
 }
 
 export async function stopAllForwards({ worker, forwards }: Deps): Promise<void> {
@@ -56,16 +56,20 @@ function stopAll(forwards: ForwardClient, rows: readonly TopRow[]): Promise<void
   );
 }
 
-async function pickForwardId({ worker, forwards }: Deps): Promise<string> {
+/** Asks for one of the running forwards, or one of the `others`. @throws UserError (`cancelled`) */
+export async function pickForward<Other extends Choice = never>(
+  worker: WorkerClient,
+  others: readonly Other[] = [],
+): Promise<Other | { readonly id: string; readonly row: TopRow }> {
   const rows = worker.running ? await worker.request(forwardRequests.forwards) : [];
   const started = rows.map((row) => {
     const { label, description } = present(row);
-    return { label, description, id: row.id };
+    return { label, description, id: row.id, row };
   });
-  const items = [...started, ...pausedChoices(forwards)];
+  const items = [...started, ...others];
   if (items.length === 0) {
     void notify('information', vscode.l10n.t('No port forwards.'));
     throw cancelled();
   }
-  return (await pick(items, { placeHolder: vscode.l10n.t('Select a port forward') })).id;
+  return pick(items, { placeHolder: vscode.l10n.t('Select a port forward') });
 }

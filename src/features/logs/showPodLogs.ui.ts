@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
 import { isManifestSelection } from '../../host/contributions.ts';
 import { containersPicker } from '../../host/pickContainer.ts';
-import { findPodWithCause, selectedPods, selectedSet, setOf } from '../../host/pickers.ts';
+import { findPodWithCause, selectedPods, selectedSetOrPod, setOf } from '../../host/pickers.ts';
 import { pickSome } from '../../host/quickInput.ts';
 import { rowOf, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -89,7 +89,8 @@ async function choose(worker: WorkerClient, args: readonly unknown[], title: str
   const isOnePod = isManifestSelection(arg) && arg.manifest.ordinal !== undefined;
   if (isOnePod || rowsOf(arg, args[1]).length > 0)
     return { pods: (await selectedPods(worker, args, title)).map(({ pod }) => pod) };
-  const set = await selectedSet(worker, arg, title);
+  const { set, pod: podRow } = await selectedSetOrPod(worker, arg, title, (row) => row.pod !== undefined);
+  if (podRow?.pod) return { pods: [podRow.pod] };
   const { members, containers } = await requestMembers(worker, set);
   const choices = members.flatMap((row) => {
     const { label, description } = present(row);

@@ -1,18 +1,10 @@
 import { notification, request } from '../../rpc/messages.ts';
-import type { SetRef } from '../../state/objects/refs.ts';
 import type { PageQuery, PageUpdate, Subject } from './page.ts';
 
 /** Main to worker: the pages that are visible. */
 export const pagesShown = notification<{ readonly queries: readonly PageQuery[] }>('pages/shown');
 
 export const pageChanged = notification<PageUpdate>('pages/changed');
-
-/** A set, or one of its pods. */
-export interface NameMatch {
-  readonly set: SetRef;
-  /** `member` is the `id` of the pod's line on the page of the set. */
-  readonly pod?: { readonly name: string; readonly member: string };
-}
 
 /** A set or node. `selected` is the `id` of the member whose cause comes first. */
 export interface ProblemLocation {
@@ -32,6 +24,4 @@ export const pageRequests = {
   diagnosis: request<ProblemLocation, HelpText>('pages/diagnosis'),
   /** Returns a query for the first cause, without names, addresses and IDs from the cluster. */
   searchQuery: request<ProblemLocation, HelpText>('pages/searchQuery'),
-  /** Returns the sets and pods in the selected namespaces whose names match best. */
-  findByName: request<{ readonly text: string }, readonly NameMatch[]>('pages/findByName'),
 };

@@ -5,18 +5,17 @@ import { pendingWork } from '../../base/pendingWork.ts';
 import { DeadlineTimer, Throttle } from '../../base/timers.ts';
 import type { DeniedPermissions } from '../../operations/deniedPermissions.worker.ts';
 import type { Node, SetObject } from '../../state/objects/objects.ts';
-import { setKinds, setResources } from '../../state/objects/refs.ts';
-import { allSets, type Session } from '../../state/session/session.ts';
+import { setKinds } from '../../state/objects/refs.ts';
+import type { Session } from '../../state/session/session.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import { listingState } from '../../views/rowService.worker.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { MapView } from '../map/mapView.worker.ts';
 import { buildPage } from './buildPage.worker.ts';
-import { findByName } from './findByName.ts';
 import { findSubject, isIn } from './findSubject.ts';
 import { serveHelp } from './getHelp.worker.ts';
 import type { PageQuery, PageRows, PageUpdate, Subject } from './page.ts';
-import { pageChanged, pageRequests, pagesShown } from './protocol.ts';
+import { pageChanged, pagesShown } from './protocol.ts';
 import { Reads } from './reads.worker.ts';
 
 /** The shortest interval (ms) between updates. */
@@ -37,12 +36,6 @@ export function servePages(services: ViewServices, denied: DeniedPermissions): v
   const pages = services.disposables.add(new VisiblePages(services, denied));
   serveHelp(services);
   services.router.onNotification(pagesShown, ({ queries }) => pages.show(queries));
-  services.router.on(pageRequests.findByName, async ({ text }, signal) => {
-    // The first list doesn't wait for the pods of a large cluster.
-    const resources = text === '' ? setResources : ([...setResources, 'pods'] as const);
-    const session = await services.sessions.openCurrentAndLoad(resources, signal);
-    return findByName(text, allSets(session), ({ uid }) => session.store.podsOf(uid));
-  });
 }
 
 /** Sends throttled updates to the visible pages. They show the window's session. */

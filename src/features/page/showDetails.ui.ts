@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { selectedSet } from '../../host/pickers.ts';
+import { selectedSetOrPod } from '../../host/pickers.ts';
 import { rowOf } from '../../host/selection.ts';
 import { requireTrust } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -12,9 +12,11 @@ export async function showDetails(
   ...[clicked, , options]: readonly unknown[]
 ): Promise<void> {
   const row = rowOf(clicked);
-  const location = (row && toPageLocation(row)) ?? {
-    subject: await selectedSet(worker, clicked, vscode.l10n.t('Show Details')),
-  };
+  let location = row && toPageLocation(row);
+  if (!location) {
+    const { set, pod } = await selectedSetOrPod(worker, clicked, vscode.l10n.t('Show Details'));
+    location = (pod && toPageLocation(pod)) ?? { subject: set };
+  }
   await pages.show(location, (options as { preserveFocus?: boolean } | undefined)?.preserveFocus === true);
 }
 

@@ -8,6 +8,8 @@ import type { CommandId } from '../../host/contributions.ts';
 export interface Action {
   readonly label: string;
   readonly icon: string;
+  /** The ID of the icon's theme color. */
+  readonly color?: string;
   readonly command: CommandId;
 }
 

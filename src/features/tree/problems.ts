@@ -34,7 +34,7 @@ export function problemRank(row: Row): number | undefined {
   if ('terminatingClaim' in row || 'atRisk' in row) return -2 * WORST_FIRST.length;
   const rank = readinessRank(row);
   if (rank === undefined) {
-    const hasWarning = 'problem' in row || 'fullVolume' in row || 'fullVolumes' in row;
+    const hasWarning = ['problem', 'fullVolume', 'fullVolumes', 'warnings'].some((fact) => fact in row);
     return hasWarning ? WORST_FIRST.length : undefined;
   }
   const isSummary = isSetRow(row) || row.type === 'namespace';

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
+import { isSameJson } from '../../base/json.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { systemClock, Throttle } from '../../base/timers.ts';
 import { escapeLinks } from '../../base/visible.ts';
@@ -19,6 +20,7 @@ import { rowId } from '../../views/rows/keys.ts';
 import { commandRow, isSetRow, type Row } from '../../views/rows/rows.ts';
 import type { Action } from './actions.ts';
 import type * as RowCode from './rowCode.ts';
+import { summaryAction } from './summary.ts';
 
 /** VS Code identifies tree elements by reference, so a node stays the same when its row changes. */
 export interface RowNode {
@@ -33,7 +35,7 @@ export interface RowNode {
 }
 
 export interface ActionNode {
-  readonly action: Action;
+  action: Action;
 }
 
 export type TreeNode = RowNode | ActionNode;
@@ -84,7 +86,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     }),
   );
   readonly onDidChangeTreeData = this.#changed.event;
-  /** Fires after {@link hasRows} or {@link count} may have changed. */
+  /** Fires after {@link hasRows} or {@link topRows} may have changed. */
   readonly onDidLoadRoot = this.#rootLoaded.event;
   /** Loaded before the first node is created. */
   #code!: typeof RowCode;
@@ -92,6 +94,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   #onlyProblems = false;
   #access: Access = { readOnly: false, isProtected: false, denied: {} };
   #actions: readonly ActionNode[] = [];
+  #summary: ActionNode | undefined;
 
   constructor(view: ViewName, worker: WorkerClient, commands: Commands, onFailure: (error: unknown) => void) {
     this.#view = view;
@@ -111,7 +114,11 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   /** Creates the view that shows this tree. */
   createView(id: string): vscode.TreeView<TreeNode> {
     const view = this.#store.add(
-      vscode.window.createTreeView<TreeNode>(id, { treeDataProvider: this, canSelectMany: true }),
+      vscode.window.createTreeView<TreeNode>(id, {
+        treeDataProvider: this,
+        canSelectMany: true,
+        showCollapseAll: this.#view !== 'forwards',
+      }),
     );
     this.#treeView = view;
     this.#store.add(vscode.commands.registerCommand(this.#clickCommand, () => this.#showSelected(view)));
@@ -162,7 +169,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       const nodes = rows.map((row) => this.#nodeFor(row, node));
       if (!node) this.#setRootRowCount(rows.length);
       if (!node && rows.length === 0) return [...this.#actions];
-      return this.#arrange(nodes);
+      return node ? this.#arrange(nodes) : [...this.#createSummary(), ...this.#arrange(nodes)];
     } catch (error) {
       if (!node) this.#setRootRowCount(0);
       this.#onFailure(error);
@@ -264,6 +271,19 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     return nodes.sort((a, b) => Number(b.isFirst) - Number(a.isFirst));
   }
 
+  #createSummary(): readonly ActionNode[] {
+    const action = summaryAction(this.topRows, this.#onlyProblems);
+    this.#summary = action && Object.assign(this.#summary ?? {}, { action });
+    return this.#summary ? [this.#summary] : [];
+  }
+
+  #updateSummary(): void {
+    const [summary, action] = [this.#summary, summaryAction(this.topRows, this.#onlyProblems)];
+    if (isSameJson(action, summary?.action)) return;
+    if (summary && action) summary.action = action;
+    this.#requestUpdate(action && summary);
+  }
+
   #comesFirst({ row, parent }: RowNode): boolean {
     return row.type === 'problem' ? !parent : this.#code.comesFirst(row);
   }
@@ -278,7 +298,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     node.isDropped = true;
     node.isToggled = false;
     const text = this.#code.present(node.row);
-    const item = new vscode.TreeItem(text.label, this.#collapsibleState(node.row));
+    const item = new vscode.TreeItem(text.shortLabel, this.#collapsibleState(node.row));
     // VS Code quotes a duplicate ID in a notification.
     item.id = escapeLinks(rowId(node.row));
     item.description = text.description;
@@ -365,11 +385,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#requestUpdate(undefined);
   }
 
-  /** Adds up one of the counts of all namespace rows. */
-  count(problem: 'notReady' | 'errors' | 'atRisk'): number {
-    const roots = this.#childRows('') ?? [];
-    const namespaces = roots.filter((row) => row.type === 'namespace');
-    return namespaces.reduce((sum, row) => sum + (row[problem] ?? 0), 0);
+  get topRows(): readonly Row[] {
+    return this.#childRows('') ?? [];
   }
 
   get hasRows(): boolean {
@@ -471,7 +488,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       else void this.loadFirst();
       return;
     }
-    const hasExpandableRoot = () => this.#childRows('')?.some((row) => row.expandable);
+    const hasExpandableRoot = () => this.topRows.some((row) => row.expandable);
     const hadExpandableRoot = hasExpandableRoot();
     const changedNodes: RowNode[] = [];
     for (const change of changes) {
@@ -491,7 +508,9 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     // VS Code indents rows if any of their siblings is expandable, but redraws only those that have changed.
     if (hasExpandableRoot() !== hadExpandableRoot) this.#requestUpdate(undefined);
     this.#requestUpdate(...changedNodes);
-    if (changedNodes.some(({ parent }) => !parent)) this.#rootLoaded.fire();
+    if (changedNodes.every(({ parent }) => parent)) return;
+    this.#updateSummary();
+    this.#rootLoaded.fire();
   }
 
   dispose(): void {
@@ -505,9 +524,11 @@ function startsExpanded(row: Row): boolean {
   return row.type === 'namespace' || (row.type === 'incident' && row.sets <= 8);
 }
 
-function actionItem({ label, icon, command }: Action): vscode.TreeItem {
+function actionItem({ label, icon, color, command }: Action): vscode.TreeItem {
   const item = new vscode.TreeItem(label);
-  item.iconPath = new vscode.ThemeIcon(icon);
+  // Without an ID, VS Code loses track of a row whose label changes.
+  item.id = command;
+  item.iconPath = new vscode.ThemeIcon(icon, color ? new vscode.ThemeColor(color) : undefined);
   item.command = { command, title: label };
   item.accessibilityInformation = { label, role: 'button' };
   return item;

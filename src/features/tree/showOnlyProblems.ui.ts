@@ -1,12 +1,13 @@
 import type { Views } from './views.ui.ts';
 
 interface Deps {
-  readonly views: Pick<Views, 'showOnlyProblems'>;
+  readonly views: Pick<Views, 'showOnlyProblems' | 'expandProblems'>;
 }
 
 /** *Show Only Problems* hides the rows of healthy workloads and pods in the Sets view. */
-export function showOnlyProblems({ views }: Deps): void {
+export async function showOnlyProblems({ views }: Deps): Promise<void> {
   views.showOnlyProblems(true);
+  await views.expandProblems();
 }
 
 /** Undoes {@link showOnlyProblems}. */

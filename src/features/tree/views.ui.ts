@@ -9,11 +9,13 @@ import type { SetRef } from '../../state/objects/refs.ts';
 import { connectionChanged, type ConnectionState } from '../../state/protocol.ts';
 import { rowsChanged, type ViewName } from '../../views/protocol.ts';
 import { formatKey } from '../../views/rows/keys.ts';
+import type { Row } from '../../views/rows/rows.ts';
 import { actionsFor } from './actions.ts';
 import { type ConnectionText, connectionText } from './connectionText.ts';
 import { type RowNode, RowTree, type TreeNode } from './rowTree.ui.ts';
 import { notifyOfSignIns } from './signInPrompt.ui.ts';
 import { StatusItem } from './statusItem.ui.ts';
+import { problemsText, sumOf } from './summary.ts';
 
 /** How long (ms) views show the notice that the worker was restarted. */
 const RESTART_NOTICE_MS = 60_000;
@@ -101,6 +103,18 @@ export class Views extends DisposableStore {
     this.#update();
   }
 
+  /** Expands the namespaces that the filter has left, so that their problems are in sight. */
+  async expandProblems(): Promise<void> {
+    const { tree, view } = this.#trees.sets;
+    const { problemRank } = await import('./rowCode.ts');
+    await tree.whileCurrent(async () => {
+      const rows = tree.topRows.filter((row) => tree.isCollapsed(row.key) && problemRank(row) !== undefined);
+      // The view scrolls to the row that is revealed last.
+      for (const node of rows.flatMap(({ key }) => tree.find(key) ?? []).reverse())
+        if (view.visible) await view.reveal(node, { select: false, expand: true });
+    });
+  }
+
   reset(): void {
     for (const { tree } of Object.values(this.#trees)) tree.reset();
   }
@@ -124,6 +138,20 @@ export class Views extends DisposableStore {
       if (wasDeselected) await vscode.commands.executeCommand('list.toggleSelection');
       return selection.filter((node) => 'row' in node);
     });
+  }
+
+  /** Returns the row with the keyboard's focus, or else a selected one. Leaves the selection as it is. */
+  async highlightedRow(): Promise<Row | undefined> {
+    const views = [this.#trees.sets.view, this.#trees.nodes.view].filter(({ visible }) => visible);
+    if (views.length === 0) return undefined;
+    const readSelection = () => views.flatMap(({ selection }) => selection);
+    const before = readSelection();
+    await vscode.commands.executeCommand('list.toggleSelection');
+    const after = readSelection();
+    await vscode.commands.executeCommand('list.toggleSelection');
+    const isToggled = (node: TreeNode): boolean => before.includes(node) !== after.includes(node);
+    const node = [...before, ...after].find(isToggled) ?? before[0];
+    return node && 'row' in node ? node.row : undefined;
   }
 
   /** Asks the user to choose among the visible rows that offer a command. Selected rows come first. */
@@ -151,7 +179,7 @@ export class Views extends DisposableStore {
     });
   }
 
-  /** Selects and expands a set. Returns false if it doesn't appear within a few seconds. */
+  /** Selects, focuses and expands a set. Returns false if it doesn't appear within a few seconds. */
   async revealSet({ context, namespace, uid }: SetRef): Promise<boolean> {
     const path = [
       formatKey({ type: 'namespace', context, name: namespace }),
@@ -161,7 +189,7 @@ export class Views extends DisposableStore {
     if (this.#onlyProblems) this.showOnlyProblems(false);
     const node = await poll(() => view.visible && tree.load(path), ROW_POLLING);
     if (!node) return false;
-    await tree.whileCurrent(() => view.reveal(node, { select: true, focus: false, expand: true }));
+    await tree.whileCurrent(() => view.reveal(node, { select: true, focus: true, expand: true }));
     return true;
   }
 
@@ -257,7 +285,9 @@ export class Views extends DisposableStore {
     };
     const { description, message, problem, remedies } = describe(sets.tree);
     nodes.view.description = description;
-    sets.view.description = description;
+    // The title stays in sight while the rows scroll. Outdated rows prove no problem.
+    const problems = isLive(state) ? problemsText(sets.tree.topRows) : '';
+    sets.view.description = problems === '' ? description : `${problems} · ${description}`;
     sets.tree.setActions(actionsFor(remedies));
     const filterNotice = this.#onlyProblems ? filterMessage(sets.tree) : undefined;
     setMessage(sets.view, message ?? filterNotice);
@@ -270,17 +300,20 @@ export class Views extends DisposableStore {
 
   #showHealth(state: ConnectionState | undefined): void {
     const { sets } = this.#trees;
-    const isLive = state?.watch.type === 'live' && !state.error;
-    sets.view.badge = isLive ? badge(sets.tree) : undefined;
+    sets.view.badge = isLive(state) ? badge(sets.tree.topRows) : undefined;
     const health = sets.view.badge ? 'problems' : 'ok';
     // A view that was never open has no rows to count.
-    const isKnown = isLive && (sets.view.visible || sets.tree.hasRows);
+    const isKnown = isLive(state) && (sets.view.visible || sets.tree.hasRows);
     void vscode.commands.executeCommand('setContext', 'kubesets.health', isKnown ? health : undefined);
   }
 
   #setProblem(problem: ViewProblem): void {
     void vscode.commands.executeCommand('setContext', 'kubesets.problem', problem);
   }
+}
+
+function isLive(state: ConnectionState | undefined): boolean {
+  return state?.watch.type === 'live' && !state.error;
 }
 
 /** Sets the message only if it has changed. Setting it makes VS Code delay the next row update by 200 ms. */
@@ -290,14 +323,14 @@ function setMessage(view: vscode.TreeView<TreeNode>, message = ''): void {
 
 function filterMessage(tree: RowTree): string | undefined {
   if (!tree.hasRows) return undefined;
-  const problems = tree.count('notReady') + tree.count('atRisk');
-  return problems === 0 ? vscode.l10n.t('All workloads are ready.') : vscode.l10n.t('Showing only problems.');
+  const isAllWell = sumOf(tree.topRows, 'notReady') === 0 && problemsText(tree.topRows) === '';
+  return isAllWell ? vscode.l10n.t('All workloads are ready.') : vscode.l10n.t('Showing only problems.');
 }
 
-export function badge(tree: Pick<RowTree, 'count'>): vscode.ViewBadge | undefined {
-  const notReady = tree.count('notReady');
-  const errors = tree.count('errors');
-  const atRisk = tree.count('atRisk');
+export function badge(topRows: readonly Row[]): vscode.ViewBadge | undefined {
+  const notReady = sumOf(topRows, 'notReady');
+  const errors = sumOf(topRows, 'errors');
+  const atRisk = sumOf(topRows, 'atRisk');
   const texts: string[] = [];
   if (notReady === 1) texts.push(vscode.l10n.t("1 workload isn't ready"));
   if (notReady > 1) texts.push(vscode.l10n.t("{0} workloads aren't ready", notReady));

@@ -4,8 +4,7 @@ import type { Json } from '../../kube/api/types.ts';
 import { findPodReferences } from '../../state/needs/references.ts';
 import { detectRole } from '../../state/objects/managers.ts';
 import { repairSince } from '../../state/objects/repair.ts';
-import { isVoter } from '../../systems/members.ts';
-import { detectServer } from '../../systems/server.ts';
+import { votingSystem } from '../../systems/members.ts';
 import type { Refusal, Risk } from '../dialog/riskTypes.ts';
 import { describeChanges } from '../model/changeText.ts';
 import type { Effect } from '../model/consequences.ts';
@@ -226,7 +225,7 @@ function* readiness({ availability, rollouts, model }: Prediction): Iterable<Ris
     if (ready === 0) {
       const isTemporary = pods.some(({ isReady }) => isReady);
       yield { code: 'no-ready-pod', kind: set.kind, set: set.name, namespace: set.namespace, isTemporary };
-    } else if (ready * 2 <= members && votingSystem(set) !== undefined) {
+    } else if (ready * 2 <= members && votingSystemOf(set) !== undefined) {
       const peers = votingPeers(model, set).map(({ name }) => name);
       const code = peers.length > 0 && ready * 2 === members ? 'half-ready' : 'majority';
       yield { code, set: set.name, namespace: set.namespace, ready, members, peers };
@@ -234,9 +233,8 @@ function* readiness({ availability, rollouts, model }: Prediction): Iterable<Ris
   }
 }
 
-function votingSystem({ raw }: SetItem): string | undefined {
-  const servers = raw.spec?.template?.spec?.containers?.flatMap((container) => detectServer(container) ?? []);
-  return servers?.find(isVoter)?.facts.system;
+function votingSystemOf({ raw }: SetItem): string | undefined {
+  return votingSystem(raw.spec?.template?.spec?.containers);
 }
 
 /** Returns the other sets that may vote with this one, such as an arbiter, and that keep a ready pod. */
@@ -245,10 +243,10 @@ function votingPeers(model: Model, set: SetItem): readonly SimulatedObject[] {
   // A peer's name must appear in the set's spec, unless the member list can be elsewhere: in MongoDB's
   // data, or in the configuration files of a release.
   const mayBeMember = ({ name }: SetItem) =>
-    votingSystem(set) === 'mongodb' || instanceOf(set) || JSON.stringify(set.raw.spec).includes(`${name}-`);
+    votingSystemOf(set) === 'mongodb' || instanceOf(set) || JSON.stringify(set.raw.spec).includes(`${name}-`);
   return model.sets
     .filter((other) => other.uid !== set.uid && other.namespace === set.namespace && mayBeMember(other))
-    .filter((other) => instanceOf(other) === instanceOf(set) && votingSystem(other) === votingSystem(set))
+    .filter((other) => instanceOf(other) === instanceOf(set) && votingSystemOf(other) === votingSystemOf(set))
     .filter((other) => readyPods(model, (pod) => controllerOf(pod)?.uid === other.uid).fewest > 0);
 }
 

@@ -95,6 +95,8 @@ export interface StatefulSet extends SetBase {
   readonly claimTemplates: readonly ClaimTemplate[];
   readonly whenScaled: string;
   readonly whenDeleted: string;
+  /** Set if its pods run a system that is known to stop without a majority of them. */
+  readonly needsMajority?: true;
   readonly status: {
     readonly observedGeneration: number;
     readonly replicas: number;

@@ -17,6 +17,7 @@ import type {
 } from '@kubernetes/client-node';
 import { maskCredentials } from '../../base/mask.ts';
 import type { Json } from '../../kube/api/types.ts';
+import { votingSystem } from '../../systems/members.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../needs/claims.ts';
 import { findConfigMaps } from '../needs/references.ts';
 import { literalCredentials } from './credentials.ts';
@@ -281,6 +282,7 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
     claimTemplates: (spec?.volumeClaimTemplates ?? []).map(trimClaimTemplate),
     whenScaled: spec?.persistentVolumeClaimRetentionPolicy?.whenScaled ?? 'Retain',
     whenDeleted: spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted ?? 'Retain',
+    ...(votingSystem(spec?.template?.spec?.containers) && { needsMajority: true }),
     status: {
       observedGeneration: status?.observedGeneration ?? 0,
       replicas: status?.replicas ?? 0,

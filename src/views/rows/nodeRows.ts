@@ -70,7 +70,7 @@ export function compareOnNode({ meta: a }: Pod, { meta: b }: Pod): number {
   return rank(a) - rank(b) || compareNames(a.name, b.name) || compareNames(a.namespace, b.namespace);
 }
 
-function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): NodePodRow {
+export function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSources): NodePodRow {
   const { view } = sources;
   const facts = podStateOnNode(pod, set, sources);
   expectStateChange(facts, sources);

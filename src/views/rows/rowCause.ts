@@ -121,7 +121,7 @@ function isOutsideTemplate({ code, object, command }: Cause): boolean {
 export type RowSeverity = 'ok' | 'progressing' | 'warning' | 'error';
 
 /**
- * Returns how bad the state of a row is. A set's problem is an error if no pod is ready, or if a StatefulSet
+ * Returns how bad the state of a row is. A set's problem is an error if no pod is ready, or if a quorum system
  * has lost its majority. A namespace or an incident is as bad as its worst set.
  */
 export function rowSeverity(row: Row): RowSeverity {
@@ -129,7 +129,7 @@ export function rowSeverity(row: Row): RowSeverity {
   if (isMember(row)) return memberSeverity(row);
   if (row.type === 'namespace') return namespaceSeverity(row);
   if (row.type === 'incident') return row.errors > 0 ? 'error' : 'warning';
-  return row.type === 'node' && (!row.ready || row.reason) ? 'warning' : 'ok';
+  return row.type === 'node' && (!row.ready || row.reason || row.unreadyPods) ? 'warning' : 'ok';
 }
 
 function setSeverity(row: SetRow): RowSeverity {
@@ -140,7 +140,7 @@ function setSeverity(row: SetRow): RowSeverity {
     return unready || row.rolling || row.outdated || row.deleting || ready < all ? 'progressing' : 'ok';
   if (cause.code === 'repair-undone') return 'error';
   if (causeTypes[cause.code].isMild && !unready?.otherProblems) return 'warning';
-  const needed = row.type === 'statefulset' ? Math.floor(all / 2) + 1 : 1;
+  const needed = row.type === 'statefulset' && row.needsMajority ? Math.floor(all / 2) + 1 : 1;
   // A full volume doesn't turn a restart into an outage.
   return unready?.isProblem && all > 0 && ready < needed ? 'error' : 'warning';
 }

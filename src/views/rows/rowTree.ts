@@ -34,7 +34,10 @@ export function rootRows(
   const sets = setsToRead(unready, sources);
   const rows = sets.map((set) => setRow(set, sources));
   for (const row of rows) sources.summarizes?.(row);
-  const byNamespace = Map.groupBy(rows, ({ set }) => set.namespace);
+  const byNamespace = Map.groupBy(
+    [...rows, ...readyRows(unready, sources, namespaces)],
+    ({ set }) => set.namespace,
+  );
   const top = [
     ...problems,
     ...(sources.isBadgeOnly ? [] : incidentRows(sets, sources)),
@@ -56,6 +59,20 @@ function setsToRead(unready: readonly SetObject[], sources: RowSources): readonl
   if (!sources.isBadgeOnly) return listed;
   const failed = sources.view.nodes?.filter((node) => !isNodeReady(node)).length ?? 0;
   return listed.filter(({ kind, status }) => kind === 'StatefulSet' || status.ready <= failed);
+}
+
+/** A ready set can have a problem, too. Namespaces count claims that are being deleted separately. */
+function readyRows(
+  unready: readonly SetObject[],
+  sources: RowSources,
+  namespaces: readonly string[] | undefined,
+): readonly SetRow[] {
+  if (sources.isBadgeOnly) return [];
+  const unreadyOnes = new Set(unready);
+  const readyOnes = sources.view.sets(namespaces).filter((set) => !unreadyOnes.has(set));
+  return setsToRead(readyOnes, sources)
+    .map((set) => setRow(set, sources))
+    .filter((row) => row.terminatingClaim === undefined);
 }
 
 function withSeverities(row: NamespaceRow, sets: readonly SetRow[] = []): NamespaceRow {

@@ -14,6 +14,8 @@ interface RowBase {
   /** Identifies the object of the row. See also `rowId`. */
   readonly key: string;
   readonly expandable: boolean;
+  /** Replaces the name in the sidebar, if it is long or a sibling has it, too. */
+  readonly shortName?: string;
 }
 
 interface MeasuredRow extends RowBase {
@@ -40,7 +42,7 @@ export interface NamespaceRow extends RowBase {
   readonly sets: number;
   /** The number of sets that have unready pods. */
   readonly notReady: number;
-  /** How many of those have the severity `error`, and how many `warning`. Absent if there are none. */
+  /** How many sets have the severity `error`, and how many `warning`. Absent if there are none. */
   readonly errors?: number;
   readonly warnings?: number;
   /** The number of other sets that use a claim that is being deleted. Absent if there are none. */
@@ -128,6 +130,7 @@ export interface StatefulSetRow extends SetRowBase {
   /** Whether the partition excludes some pods from the update. */
   readonly held: boolean;
   readonly hasClaims?: true;
+  readonly needsMajority?: true;
 }
 
 export interface DaemonSetRow extends SetRowBase {

@@ -300,6 +300,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): [StatefulSetRow,
     ...optionalFacts(set, sources),
     held: set.partition > 0 && set.updateStrategy === 'RollingUpdate',
     ...(set.claimTemplates.length > 0 ? { hasClaims: true } : {}),
+    ...(set.needsMajority && { needsMajority: true }),
     ...(blocked
       ? { blocked: { by: blocked.by, pod: blocked.pods[0]?.name ?? '', starting: blocked.starting } }
       : {}),

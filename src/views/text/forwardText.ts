@@ -12,11 +12,10 @@ interface Facts {
 
 export function forwardText(row: ForwardRow): RowText {
   const ports = String(row.localPort);
-  const label = forwardLabel(row, ports);
   const description = describeForward(row, conflictText(row), statusText(row.state, row.connections));
   return {
     noun: l10n.t('Port forward'),
-    label,
+    ...forwardLabels(row, ports),
     description,
     ...forwardIcon(row),
     tooltip: [
@@ -34,7 +33,6 @@ export function forwardSetText(row: ForwardSetRow): RowText {
   const { forwards, member, remotePort, localPort } = row;
   const [first] = forwards;
   const ports = first ? portsText(forwards.map((forward) => forward.localPort)) : String(localPort);
-  const label = forwardLabel(row, ports);
   const worst = (['closed', 'waiting', 'starting'] as const)
     .map((type) => forwards.filter(({ state }) => state.type === type))
     .find((some) => some.length > 0);
@@ -54,7 +52,7 @@ export function forwardSetText(row: ForwardSetRow): RowText {
   const description = describeForward(all, forwards.map(conflictText).find(Boolean), status);
   return {
     noun: l10n.t('Port forwards'),
-    label,
+    ...forwardLabels(row, ports),
     description,
     ...forwardIcon(all),
     tooltip: [
@@ -67,11 +65,15 @@ export function forwardSetText(row: ForwardSetRow): RowText {
 }
 
 /** For example `27018 → shop/mongodb-0`. The sidebar is narrow, so only the tooltip has the pod's port. */
-function forwardLabel(row: ForwardRow | ForwardSetRow, ports: string): string {
+function forwardLabels(
+  row: ForwardRow | ForwardSetRow,
+  ports: string,
+): Pick<RowText, 'label' | 'shortLabel'> {
   const { differsBy = [], namespace, member } = row;
   const target = differsBy.includes('namespace') ? `${namespace}/${member}` : member;
   // After the target, the context would be cut off.
-  return `${withContext(row, ports)} → ${target}`;
+  const source = withContext(row, ports);
+  return { label: `${source} → ${target}`, shortLabel: `${source} → ${row.shortName ?? target}` };
 }
 
 /** Adds the row's context to a text, unless all forwards lead to the selected context. */

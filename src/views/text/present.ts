@@ -44,6 +44,7 @@ export function present(row: Row): Presentation {
   return {
     ...text,
     label,
+    shortLabel: visible(text.shortLabel ?? row.shortName ?? text.label),
     description,
     tooltip: text.tooltip.map(visible),
     accessibilityLabel: [noun ? `${noun} ${label}` : label, severityText(row), description]
@@ -196,7 +197,8 @@ function nodeText(row: NodeRow): RowText {
     noun: l10n.t('Node'),
     label: row.name,
     description,
-    ...(row.ready && !row.reason ? { icon: 'server' } : warningIcon),
+    icon: 'server',
+    ...severityIcon(row),
     tooltip: [
       l10n.t('Node {0}', row.name),
       description,

@@ -4,6 +4,8 @@ import type { MemberState } from '../../state/members/memberState.ts';
 /** How VS Code displays a row. `icon` and `color` are IDs of product icons and theme colors. */
 export interface Presentation {
   readonly label: string;
+  /** The label in the sidebar, which has the row's `shortName`. */
+  readonly shortLabel: string;
   readonly description: string;
   readonly icon: string;
   readonly color?: string;
@@ -12,7 +14,9 @@ export interface Presentation {
   readonly accessibilityLabel: string;
 }
 
-export interface RowText extends Omit<Presentation, 'accessibilityLabel'> {
+export interface RowText extends Omit<Presentation, 'shortLabel' | 'accessibilityLabel'> {
+  /** Needed only if the label has more than the name. */
+  readonly shortLabel?: string;
   /** The kind of object, for screen readers. */
   readonly noun: string;
 }

@@ -17,7 +17,7 @@ kind: StatefulSet
 metadata: { name: mongodb, namespace: db }
 `;
 
-const verbs = ['Apply Manifest', 'Diff Manifest with Cluster'];
+const verbs = ['Diff Manifest with Cluster'];
 
 async function lenses(content: string): Promise<readonly vscode.CodeLens[]> {
   const { document } = await openText(content);
@@ -42,21 +42,15 @@ describe('code lenses', () => {
     assert.deepEqual(titles(all), verbs);
     assert.deepEqual(
       all.map(({ range }) => range.start.line),
-      [0, 0],
+      [0],
     );
     const known = await vscode.commands.getCommands(true);
     for (const { command } of all) assert.ok(command && known.includes(command.command), command?.command);
   });
 
-  it('shows Apply Manifest once in a file with a single object of any kind', async () => {
-    for (const type of ['v1\nkind: Secret', 'apps/v1\nkind: DaemonSet', 'example.com/v1\nkind: Database']) {
-      const all = await lenses(`apiVersion: ${type}\nmetadata: { name: db }\n`);
-      assert.deepEqual(titles(all), verbs, type);
-    }
-  });
-
-  it('ignores other YAML files', async () => {
+  it('ignores files without a StatefulSet or DaemonSet', async () => {
     for (const text of [
+      'apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: web }\n',
       'services:\n  web: { image: x }\n',
       'apiVersion: v1\nkind: Config\nclusters: []\n',
       'apiVersion: skaffold/v4beta11\nkind: Config\nmetadata: { name: db }\n',

@@ -25,6 +25,7 @@ function received(command: Partial<Command>, ...args: readonly unknown[]): unkno
   registerCommands({ restartSet: { ...command, load } } as never, {
     deps: () => Promise.resolve({ pages }),
     views: {
+      highlightedRow: () => Promise.resolve(undefined),
       chosenRows: () => assert.fail(),
       askForRows: (_, canPickMany) => Promise.resolve(canPickMany ? ['a', 'b'] : ['a']),
     },

@@ -39,8 +39,8 @@ export function registerCodeLenses(deps: Omit<SetLensesDeps, 'isEnabled' | 'chan
         const mayRender = vscode.workspace.isTrusted && document.uri.scheme === 'file';
         const isInChart = mayRender && (await findChartFolder(document.uri)) !== undefined;
         const manifest = deps.documents.get(document);
-        const isManifest = !isInChart && manifest !== undefined && isApplicable(manifest);
         const hasSets = manifest?.documents.some(({ objects }) => objects.some(setIn));
+        const isManifest = !isInChart && manifest !== undefined && hasSets && isApplicable(manifest);
         const isForChart = isInChart || (mayRender && !hasSets && hasChartValues(document.uri, manifest));
         if (!isManifest && !isForChart) return [];
         const lenses = await (loading ??= load());

@@ -5,7 +5,7 @@ import '../../../support/fakeVscode.ts';
 const { badge } = await import('../../../../src/features/tree/views.ui.ts');
 
 function badgeFor({ notReady = 0, errors = 0, atRisk = 0 }) {
-  return badge({ count: (problem) => ({ notReady, errors, atRisk })[problem] });
+  return badge([{ type: 'namespace', notReady, errors, atRisk } as never]);
 }
 
 test('has no badge without problems', () => {

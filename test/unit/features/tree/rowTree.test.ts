@@ -5,6 +5,7 @@ import { Emitter } from '../../../../src/base/emitter.ts';
 import { systemClock } from '../../../../src/base/timers.ts';
 import { commands } from '../../../../src/commands.ts';
 import type { RowNode } from '../../../../src/features/tree/rowTree.ui.ts';
+import { sumOf } from '../../../../src/features/tree/summary.ts';
 import type { RowChange, ViewName } from '../../../../src/views/protocol.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import { window } from '../../../support/fakeVscode.ts';
@@ -73,7 +74,7 @@ test('reports the current number of problems when the root is loaded', async () 
   };
   const tree = new RowTree('sets', worker as never, commands, (error) => assert.fail(String(error)));
   const counts: number[] = [];
-  tree.onDidLoadRoot(() => void counts.push(tree.count('notReady')));
+  tree.onDidLoadRoot(() => void counts.push(sumOf(tree.topRows, 'notReady')));
   await tree.getChildren();
   await tree.getChildren();
   assert.deepEqual(counts, [2, 0]);

@@ -125,7 +125,7 @@ describe('lensesOf', () => {
     const live = { context: 'test', server: 's', namespace: 'default' };
     const file = (facts: SetFacts): unknown[] =>
       fileLenses(commands, 'file', facts.live).map(({ title }) => title);
-    assert.deepEqual(file({ live }), ['Apply Manifest', 'Diff Manifest with Cluster']);
+    assert.deepEqual(file({ live }), ['Diff Manifest with Cluster']);
     const readOnly = { live: { ...live, readOnly: true } } as const;
     assert.deepEqual(file(readOnly), ['Diff Manifest with Cluster']);
     assert.deepEqual(titles(0, { row, ...readOnly }), [

@@ -1,7 +1,11 @@
-import { compareNames } from '../../domain/names.ts';
-import type { Pod } from '../../state/objects/objects.ts';
-import type { SetRef } from '../../state/objects/refs.ts';
-import type { NameMatch } from './protocol.ts';
+import { compareNames } from '../domain/names.ts';
+import type { Pod } from '../state/objects/objects.ts';
+import type { SetRef } from '../state/objects/refs.ts';
+
+interface NameMatch {
+  readonly set: SetRef;
+  readonly pod?: Pod;
+}
 
 const MAX_MATCHES = 100;
 
@@ -31,12 +35,8 @@ export function findByName(
     if (otherPods.length < MAX_MATCHES) pods.sort((a, b) => compareNames(a.meta.name, b.meta.name));
     for (const pod of pods) {
       const group = words.includes(pod.meta.name) ? exact : otherPods;
-      if (group.length < MAX_MATCHES) group.push(podMatch(set, pod));
+      if (group.length < MAX_MATCHES) group.push({ set, pod });
     }
   }
   return [...exact, ...otherSets, ...otherPods].slice(0, MAX_MATCHES);
-}
-
-function podMatch(set: SetRef, { meta: { name }, targetNode = '' }: Pod): NameMatch {
-  return { set, pod: { name, member: set.kind === 'DaemonSet' ? targetNode : name } };
 }

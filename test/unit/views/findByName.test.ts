@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findByName } from '../../../../src/features/page/findByName.ts';
-import type { Pod } from '../../../../src/state/objects/objects.ts';
-import type { SetRef } from '../../../../src/state/objects/refs.ts';
-import { pod, statefulSet } from '../../state/support.ts';
+import { findByName } from '../../../src/views/findByName.ts';
+import type { Pod } from '../../../src/state/objects/objects.ts';
+import type { SetRef } from '../../../src/state/objects/refs.ts';
+import { pod, statefulSet } from '../state/support.ts';
 
 const template = pod('web-0', statefulSet());
 
@@ -17,14 +17,13 @@ function podsOf({ name }: SetRef, count: number): readonly Pod[] {
   const pods = Array.from({ length: count }, (_, i) => ({
     ...template,
     meta: { ...template.meta, name: `${name}-${i}` },
-    targetNode: `node-${i}`,
   }));
   return pods.reverse();
 }
 
 function find(text: string, paths: readonly string[], replicas: number): readonly string[] {
   const matches = findByName(text, paths.map(setAt), (set) => podsOf(set, replicas));
-  return matches.map((match) => `${match.set.namespace}/${(match.pod ?? match.set).name}`);
+  return matches.map((match) => `${match.set.namespace}/${(match.pod?.meta ?? match.set).name}`);
 }
 
 test('lists exact names, then sets, then pods, and narrows them by namespace', () => {
@@ -39,11 +38,4 @@ test('returns 100 of 150,000 pods, and never drops the exact name', () => {
   const sets = [...Array.from({ length: 29 }, (_, i) => `shop/app${i}-db`), 'shop/db'];
   const found = find('db-4', sets, 5_000);
   assert.deepEqual([found.length, found[0]], [100, 'shop/db-4']);
-});
-
-test("a DaemonSet's pod leads to the line of its node", () => {
-  const [match] = findByName('agent-1', [{ ...setAt('shop/agent'), kind: 'DaemonSet' }], (set) =>
-    podsOf(set, 2),
-  );
-  assert.equal(match?.pod?.member, 'node-1');
 });

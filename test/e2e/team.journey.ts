@@ -1,0 +1,144 @@
+import assert from 'node:assert/strict';
+import { startCluster } from '../../dev/cluster/cluster.ts';
+import { addTeam, alertmanager, breakTeam, statefulSet } from '../../dev/demo/teamCluster.ts';
+import { untilPasses } from '../../dev/lib/waiting.ts';
+import { type Journey, journey } from './journey.ts';
+import type { JourneyWindow } from './window.ts';
+
+// Judges the sidebar by the characters that fit into it at 1280 × 800, not by the texts of its rows.
+
+const search = 'Type the name of a StatefulSet, DaemonSet or pod';
+
+/** Waits until each pattern matches a row in sight, and asserts that no two siblings look alike. */
+async function assertInSight(window: JourneyWindow, view: string, ...patterns: readonly RegExp[]) {
+  await untilPasses(async () => {
+    const rows = await window.rowsInSight(view);
+    const texts = rows.map(({ label, description }) => `${label} ${description}`);
+    for (const pattern of patterns) assert.match(texts.join('\n'), pattern);
+    const parents: string[] = [];
+    const paths = rows.map(({ level, label }) => {
+      parents.splice(level - 1, Infinity, label);
+      return parents.join(' › ');
+    });
+    assert.deepEqual(paths, [...new Set(paths)]);
+  });
+}
+
+async function collapseAll(window: JourneyWindow, view: string): Promise<void> {
+  await window.idle();
+  await window.view(view).hover();
+  await window.view(view).getByRole('button', { name: 'Collapse All' }).click();
+}
+
+async function findProblems({ window, cluster }: Journey): Promise<void> {
+  await assertInSight(window, 'Sets', /^Show 1 problem /);
+  const labelsBefore = await window.labels();
+  await breakTeam(cluster);
+  await assertInSight(window, 'Sets', /^Show 3 problems /);
+  assert.deepEqual((await window.labels()).slice(1), labelsBefore.slice(1), 'no row has moved');
+  assert.equal(await window.headline(), '3 problems · kube-sets');
+  await window.milestoneInThemes('first-screen');
+
+  await collapseAll(window, 'Sets');
+  await assertInSight(window, 'Sets', /^monitoring 1 warning/m, /^search 1 error/m);
+  await window.row('Show 3 problems').click();
+  await assertInSight(window, 'Sets', /^opensearch-cluster-data /m, /^prometheus…/m, /^rabbitmq Insuff/m);
+  await window.milestoneInThemes('problems');
+  await window.row('Show all 25 workloads').click();
+  await assertInSight(window, 'Sets', /^Show 3 problems /);
+}
+
+async function tellRowsApart({ window, cluster }: Journey): Promise<void> {
+  await window.unfold('Nodes');
+  await assertInSight(window, 'Nodes', /^…userpool…vmss000000 \d+ /m, /^…system…vmss000000 \d+ /m);
+  await collapseAll(window, 'Sets');
+  await window.expand('logging');
+  await window.expand('fluent-bit');
+  await assertInSight(window, 'Sets', /vmss000001 Ready/);
+  await window.milestoneInThemes('nodes');
+  await window.fold('Sets');
+  await assertInSight(window, 'Nodes', /^ip-10-42-0-11… \d+ /m, /^gke…\S+ \d+ /m);
+  await window.expand('…userpool…vmss000000');
+  await assertInSight(window, 'Nodes', /^…prometheus…\w{5} Ready/m);
+  await window.milestone('pods-of-a-node');
+  await window.unfold('Sets');
+
+  await collapseAll(window, 'Sets');
+  await window.expand('monitoring');
+  await window.expand('alertmanager…alertmanager');
+  await assertInSight(window, 'Sets', ...[0, 1, 2].map((n) => new RegExp(`^…alertmanager-${n} Ready`, 'm')));
+  const name = await window.row('…alertmanager-1').getAttribute('aria-label');
+  assert.match(name ?? '', new RegExp(`^Pod ${alertmanager}-1, Ready`));
+
+  await cluster.must(['-n', 'monitoring', 'scale', `statefulset/${alertmanager}`, '--replicas=2']);
+  await window.expand('Retained volumes');
+  await assertInSight(window, 'Sets', /^…alertmanager-2 Bound/m);
+}
+
+async function useKeyboard({ window }: Journey): Promise<void> {
+  const { page } = window;
+  const expectDialog = async (title: string): Promise<void> => {
+    await page.locator('.monaco-dialog-box').waitFor();
+    await window.milestone('dialog');
+    assert.match((await window.dialog('Cancel')).message, new RegExp(`^${title} in `));
+  };
+  await window.palette('Port Forward');
+  await page.getByPlaceholder(search).fill(`${alertmanager}-1`);
+  await window.choices
+    .first()
+    .filter({ hasText: `${alertmanager}-1` })
+    .waitFor();
+  await window.milestone('search');
+  await window.accept();
+  await window.unfold('Forwards');
+  await assertInSight(window, 'Forwards', /^\d+ → …alertmanager-1 (?:Listen|\d+ in)/);
+  await window.milestoneInThemes('forward');
+  await window.palette('Copy Connection String');
+  await window.choose(`${alertmanager}-1`);
+  await untilPasses(async () =>
+    assert.match(await window.bridge.run(({ env }) => env.clipboard.readText()), /^localhost:\d+$/),
+  );
+
+  await window.palette('Delete Pod');
+  await page.getByPlaceholder(search).waitFor();
+  await window.type('checkout-postgresql-read-1');
+  await expectDialog('Delete pod checkout-postgresql-read-1');
+
+  // The arrow keys move the focus, but not the selection.
+  await window.row('…alertmanager-0').locator('.label-name').click();
+  await window.webview.getByRole('heading', { name: alertmanager }).first().waitFor();
+  await window.milestoneInThemes('page');
+  const tree = window.view('Sets').getByRole('tree');
+  await tree.press('ArrowDown');
+  await window.idle();
+  await window.palette('Delete Pod');
+  await page.getByPlaceholder(search).waitFor();
+  await window.accept();
+  await expectDialog(`Delete pod ${alertmanager}-1`);
+  await tree.press('Shift+R');
+  await expectDialog(`Restart the pods of StatefulSet ${alertmanager}`);
+}
+
+async function findProblemAmongMany({ window, cluster }: Journey): Promise<void> {
+  const names = Array.from({ length: 55 }, (_, i) => `tenant-${i}`);
+  const namespaces = names.map((name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }));
+  const idleSets = names.flatMap((name) => ['a', 'b', 'c', 'd', 'e'].map((set) => statefulSet(name, set, 0)));
+  await cluster.apply(...namespaces, ...idleSets, statefulSet('tenant-54', 'last', 1, 'missing'));
+  await window.row('Show 4 problems').click();
+  await assertInSight(window, 'Sets', /^Show all 301 workloads/, /^last Storage class/m);
+  await window.row('Show all 301 workloads').click();
+}
+
+journey(
+  'team',
+  "shows the problems of a team's cluster first, tells its rows apart, and finds its pods by name",
+  { ownCluster: () => startCluster({ nodes: 0 }) },
+  async (context) => {
+    await addTeam(context.cluster);
+    await context.window.openView('Kube Sets');
+    await findProblems(context);
+    await tellRowsApart(context);
+    await useKeyboard(context);
+    await findProblemAmongMany(context);
+  },
+);

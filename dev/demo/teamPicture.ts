@@ -14,7 +14,7 @@ export async function takeTeamPicture(path: string): Promise<void> {
   try {
     await window.openView('Kube Sets');
     await breakTeam(cluster);
-    await window.row('Show 3 problems').click();
+    await window.actionRow('Show 3 problems').click();
     await window.until('rabbitmq', /Insufficient cpu/);
     await window.expand('prometheus…prometheus');
     await window.row('rabbitmq').locator('.label-name').click();

@@ -75,7 +75,7 @@ export async function selectedSetOrPod(
   accepts: MemberFilter['accepts'] = () => true,
 ): Promise<SetOrPod> {
   if (isSetRow(rowOf(arg)) || isManifestSelection(arg)) return { set: await selectedSet(worker, arg, title) };
-  const highlighted = highlightedIn(arg);
+  const highlighted = highlightedIn(arg, accepts);
   const search = async (text: string) => {
     const matches: readonly SetOrPod[] = await worker.request(viewRequests.findByName, { text });
     const others = matches.filter(
@@ -91,10 +91,11 @@ export async function selectedSetOrPod(
   });
 }
 
-function highlightedIn(arg: unknown): SetOrPod | undefined {
+/** Returns the pod of the highlighted row if it is accepted, and otherwise only its set. */
+function highlightedIn(arg: unknown, accepts?: MemberFilter['accepts']): SetOrPod | undefined {
   const row = highlightedRowOf(arg);
   if (!row || !('set' in row) || !row.set) return undefined;
-  return { set: row.set, pod: isMember(row) ? row : undefined };
+  return { set: row.set, pod: isMember(row) && accepts?.(row) ? row : undefined };
 }
 
 function toChoice({ set, pod }: SetOrPod): Choice & SetOrPod {

@@ -2,7 +2,7 @@ import { compareNames } from '../domain/names.ts';
 import type { Pod } from '../state/objects/objects.ts';
 import type { SetRef } from '../state/objects/refs.ts';
 
-interface NameMatch {
+interface Match {
   readonly set: SetRef;
   readonly pod?: Pod;
 }
@@ -18,14 +18,14 @@ export function findByName(
   text: string,
   sets: readonly SetRef[],
   podsOf: (set: SetRef) => readonly Pod[],
-): readonly NameMatch[] {
+): readonly Match[] {
   const words = text
     .toLowerCase()
     .split(/[\s/]+/)
     .filter(Boolean);
-  const exact: NameMatch[] = [];
-  const otherSets: NameMatch[] = [];
-  const otherPods: NameMatch[] = [];
+  const exact: Match[] = [];
+  const otherSets: Match[] = [];
+  const otherPods: Match[] = [];
   for (const set of sets) {
     const wanted = words.filter((word) => !set.namespace.includes(word));
     const matches = (name: string): boolean => wanted.every((word) => name.includes(word));

@@ -203,7 +203,7 @@ export class RowService implements Disposable {
     try {
       const rows =
         parent === '' ? rootRows(view, sources, namespaces) : childRows(parent, sources, namespaces);
-      return this.#labels.addTo(rows, sources.view.nodes).map((row) => this.withPolledValues(row));
+      return this.#labels.addTo(rows, sources.view).map((row) => this.withPolledValues(row));
     } catch (error) {
       this.#log('error', stackText(error));
       const key = formatKey({ type: 'problem', parent, id: 'objects' });

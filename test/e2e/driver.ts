@@ -201,6 +201,11 @@ export class Driver {
     return this.view(view).locator('.monaco-list-row[role=treeitem]').filter({ has: name }).first();
   }
 
+  /** Returns the row of the Sets view that runs a command, such as *Show 3 problems*. */
+  actionRow(label: string): Locator {
+    return this.view('Sets').locator('.monaco-list-row[role=button]', { hasText: label }).first();
+  }
+
   /** The content of the visible webview. */
   get webview(): FrameLocator {
     return this.page.frameLocator('iframe.webview.ready:visible').frameLocator('#active-frame');
@@ -231,6 +236,7 @@ export class Driver {
   rowsInSight(view = 'Sets'): Promise<{ level: number; label: string; description: string }[]> {
     return this.page.evaluate(`(() => {
       const list = document.querySelector('.pane:has(.pane-header[aria-label^="${view} "]) .monaco-list');
+      if (!list) return [];
       const { top, bottom } = list.getBoundingClientRect();
       const textInSight = (row, selector) => {
         const element = row.querySelector(selector);

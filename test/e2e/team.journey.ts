@@ -35,30 +35,30 @@ async function findProblems({ window, cluster }: Journey): Promise<void> {
   const labelsBefore = await window.labels();
   await breakTeam(cluster);
   await assertInSight(window, 'Sets', /^Show 3 problems /);
-  assert.deepEqual((await window.labels()).slice(1), labelsBefore.slice(1), 'no row has moved');
+  assert.deepEqual(await window.labels(), labelsBefore, 'no row has moved');
   assert.equal(await window.headline(), '3 problems · kube-sets');
   await window.milestoneInThemes('first-screen');
 
   await collapseAll(window, 'Sets');
   await assertInSight(window, 'Sets', /^monitoring 1 warning/m, /^search 1 error/m);
-  await window.row('Show 3 problems').click();
+  await window.actionRow('Show 3 problems').click();
   await assertInSight(window, 'Sets', /^opensearch-cluster-data /m, /^prometheus…/m, /^rabbitmq Insuff/m);
   await window.milestoneInThemes('problems');
-  await window.row('Show all 25 workloads').click();
+  await window.actionRow('Show all 25 workloads').click();
   await assertInSight(window, 'Sets', /^Show 3 problems /);
 }
 
 async function tellRowsApart({ window, cluster }: Journey): Promise<void> {
   await window.unfold('Nodes');
-  await assertInSight(window, 'Nodes', /^…userpool…vmss000000 \d+ /m, /^…system…vmss000000 \d+ /m);
+  await assertInSight(window, 'Nodes', /^aks-userpool…000000 \d+ /m, /^aks-system…000000 \d+ /m);
   await collapseAll(window, 'Sets');
   await window.expand('logging');
   await window.expand('fluent-bit');
-  await assertInSight(window, 'Sets', /vmss000001 Ready/);
+  await assertInSight(window, 'Sets', /000001 Ready/);
   await window.milestoneInThemes('nodes');
   await window.fold('Sets');
   await assertInSight(window, 'Nodes', /^ip-10-42-0-11… \d+ /m, /^gke…\S+ \d+ /m);
-  await window.expand('…userpool…vmss000000');
+  await window.expand('aks-userpool…000000');
   await assertInSight(window, 'Nodes', /^…prometheus…\w{5} Ready/m);
   await window.milestone('pods-of-a-node');
   await window.unfold('Sets');
@@ -90,7 +90,6 @@ async function useKeyboard({ window }: Journey): Promise<void> {
     .waitFor();
   await window.milestone('search');
   await window.accept();
-  await window.unfold('Forwards');
   await assertInSight(window, 'Forwards', /^\d+ → …alertmanager-1 (?:Listen|\d+ in)/);
   await window.milestoneInThemes('forward');
   await window.palette('Copy Connection String');
@@ -124,9 +123,9 @@ async function findProblemAmongMany({ window, cluster }: Journey): Promise<void>
   const namespaces = names.map((name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }));
   const idleSets = names.flatMap((name) => ['a', 'b', 'c', 'd', 'e'].map((set) => statefulSet(name, set, 0)));
   await cluster.apply(...namespaces, ...idleSets, statefulSet('tenant-54', 'last', 1, 'missing'));
-  await window.row('Show 4 problems').click();
+  await window.actionRow('Show 4 problems').click();
   await assertInSight(window, 'Sets', /^Show all 301 workloads/, /^last Storage class/m);
-  await window.row('Show all 301 workloads').click();
+  await window.actionRow('Show all 301 workloads').click();
 }
 
 journey(

@@ -25,7 +25,7 @@ export async function copyForwardConnection(
   { worker }: { worker: WorkerClient },
   ...args: readonly unknown[]
 ): Promise<void> {
-  const rows = selectedSingleForwards(rowOf(args[0]) ? args : [await pickForward(worker)]);
+  const rows = selectedSingleForwards(rowOf(args[0]) ? args : [await pickForward(worker, args[0])]);
   const addresses = await chooseAddresses(rows, { allowsUrls: false });
   const copied: Copied[] = [];
   try {

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { cancelled } from '../../base/errors.ts';
 import { notify } from '../../host/notify.ts';
 import { type Choice, pick } from '../../host/quickInput.ts';
-import { forEachSelected, rowsOf } from '../../host/selection.ts';
+import { forEachSelected, highlightedRowOf, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
 import { present } from '../../views/text/present.ts';
@@ -18,7 +18,7 @@ interface Deps {
 export async function stopForward({ worker, forwards }: Deps, ...args: readonly unknown[]): Promise<void> {
   const selected = selectedForwards(args);
   if (selected.length > 0) await stopAll(forwards, selected);
-  else await forwards.stop((await pickForward(worker, pausedChoices(forwards))).id);
+  else await forwards.stop((await pickForward(worker, args[0], pausedChoices(forwards))).id);
 }
 
 export async function stopAllForwards({ worker, forwards }: Deps): Promise<void> {
@@ -59,10 +59,13 @@ function stopAll(forwards: ForwardClient, rows: readonly TopRow[]): Promise<void
 /** Asks for one of the running forwards, or one of the `others`. @throws UserError (`cancelled`) */
 export async function pickForward<Other extends Choice = never>(
   worker: WorkerClient,
+  arg: unknown,
   others: readonly Other[] = [],
 ): Promise<Other | { readonly id: string; readonly row: TopRow }> {
   const rows = worker.running ? await worker.request(forwardRequests.forwards) : [];
-  const started = rows.map((row) => {
+  const isHighlighted = ({ key }: TopRow): number => Number(key === highlightedRowOf(arg)?.key);
+  const sortedRows = rows.toSorted((a, b) => isHighlighted(b) - isHighlighted(a));
+  const started = sortedRows.map((row) => {
     const { label, description } = present(row);
     return { label, description, id: row.id, row };
   });

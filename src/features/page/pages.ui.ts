@@ -9,7 +9,7 @@ import { notify, showStatus } from '../../host/notify.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { clusterRef } from '../../state/objects/refs.ts';
 import { connectionChanged, type ConnectionState, stateRequests } from '../../state/protocol.ts';
-import { pageCause, rowCause } from '../../views/rows/rowCause.ts';
+import { isNodeAtFault, pageCause, rowCause } from '../../views/rows/rowCause.ts';
 import type { Row } from '../../views/rows/rows.ts';
 import { pageButtons } from './buttons.ts';
 import { hasChat, unmaskedWarning } from './getHelp.ui.ts';
@@ -193,8 +193,7 @@ export class Pages implements Disposable {
 
   /** Returns the commands that take a problem elsewhere. Only banners offer them. */
   #helpCommands(row: Row): readonly string[] {
-    const hasProblem =
-      row.type === 'node' ? !row.ready || row.reason !== undefined : rowCause(row) !== undefined;
+    const hasProblem = row.type === 'node' ? isNodeAtFault(row) : rowCause(row) !== undefined;
     if (!hasProblem) return [];
     const chat = this.#hasChat ? ['askInChat'] : [];
     return 'set' in row && row.set ? [...chat, 'searchForError'] : chat;

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { selectedSetOrPod } from '../../host/pickers.ts';
-import { rowOf } from '../../host/selection.ts';
+import { highlightedRowOf, rowOf } from '../../host/selection.ts';
 import { requireTrust } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { toPageLocation } from './pageLocation.ts';
@@ -11,7 +11,7 @@ export async function showDetails(
   { worker, pages }: { worker: WorkerClient; pages: Pages },
   ...[clicked, , options]: readonly unknown[]
 ): Promise<void> {
-  const row = rowOf(clicked);
+  const row = rowOf(clicked) ?? highlightedRowOf(clicked);
   let location = row && toPageLocation(row);
   if (!location) {
     const { set, pod } = await selectedSetOrPod(worker, clicked, vscode.l10n.t('Show Details'));

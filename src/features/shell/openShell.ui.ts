@@ -9,8 +9,11 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { streamEnded } from '../../state/protocol.ts';
 import { isMember } from '../../views/rows/rows.ts';
+import { shortNames } from '../../views/text/shortNames.ts';
 import { NO_SHELL } from './noShell.ts';
 import { shellData, shellRequests, type ShellTarget } from './protocol.ts';
+
+const TERMINAL_NAME_WIDTH = 16;
 
 let count = 0;
 
@@ -37,8 +40,11 @@ export function showShell(
   greeting: readonly string[] = [],
 ): void {
   const pty = new Shell(worker, target, greeting);
+  // The list of terminals would cut off the ordinal.
+  const { name: pod } = target.pod;
+  const title = name.replace(pod, shortNames([pod], TERMINAL_NAME_WIDTH).get(pod) ?? pod);
   vscode.window
-    .createTerminal({ name: withoutLinks(name), iconPath: new vscode.ThemeIcon('terminal'), pty })
+    .createTerminal({ name: withoutLinks(title), iconPath: new vscode.ThemeIcon('terminal'), pty })
     .show();
 }
 

@@ -1,6 +1,6 @@
 import { isProblem } from '../../state/causes/podReasons.ts';
 import { type MemberState, SETTLED, WORST_FIRST } from '../../state/members/memberState.ts';
-import { expectedPodCount, rowSeverity } from '../../views/rows/rowCause.ts';
+import { expectedPodCount, isNodeAtFault, rowSeverity } from '../../views/rows/rowCause.ts';
 import { isSetRow, type Row } from '../../views/rows/rows.ts';
 
 /** Returns the rows that *Show Only Problems* keeps, with the worst first. */
@@ -16,7 +16,7 @@ export function comesFirst(row: Row): boolean {
     case 'incident':
       return true;
     case 'node':
-      return rowSeverity(row) !== 'ok';
+      return isNodeAtFault(row);
     case 'nodeMember':
       return isProblem(row) || hasClaimWarning(row);
     default:

@@ -13,7 +13,7 @@ export async function revealSet(
   arg?: unknown,
 ): Promise<void> {
   const set = arg as SetRef;
-  await vscode.commands.executeCommand('kubesets.sets.focus', { preserveFocus: true });
+  await vscode.commands.executeCommand('kubesets.sets.focus');
   if (await views.revealSet(set)) return;
   throw new UserError({
     code: 'no-such-member',

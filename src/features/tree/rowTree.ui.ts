@@ -92,6 +92,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   #code!: typeof RowCode;
   #rootRowCount = 0;
   #onlyProblems = false;
+  #isLive = false;
   #access: Access = { readOnly: false, isProtected: false, denied: {} };
   #actions: readonly ActionNode[] = [];
   #summary: ActionNode | undefined;
@@ -271,14 +272,18 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     return nodes.sort((a, b) => Number(b.isFirst) - Number(a.isFirst));
   }
 
+  #summaryAction(): Action | undefined {
+    return summaryAction(this.topRows, { isFiltered: this.#onlyProblems, isLive: this.#isLive });
+  }
+
   #createSummary(): readonly ActionNode[] {
-    const action = summaryAction(this.topRows, this.#onlyProblems);
+    const action = this.#summaryAction();
     this.#summary = action && Object.assign(this.#summary ?? {}, { action });
     return this.#summary ? [this.#summary] : [];
   }
 
   #updateSummary(): void {
-    const [summary, action] = [this.#summary, summaryAction(this.topRows, this.#onlyProblems)];
+    const [summary, action] = [this.#summary, this.#summaryAction()];
     if (isSameJson(action, summary?.action)) return;
     if (summary && action) summary.action = action;
     this.#requestUpdate(action && summary);
@@ -369,6 +374,13 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     const wasCollapsed = this.#collapsedKeys.delete(node.row.key);
     // VS Code loads dropped children by itself.
     if (wasCollapsed && !node.isDropped) this.#requestUpdate(node);
+  }
+
+  /** Sets whether the rows are current. Otherwise, the first row says nothing about their health. */
+  setLive(isLive: boolean): void {
+    if (isLive === this.#isLive) return;
+    this.#isLive = isLive;
+    this.#updateSummary();
   }
 
   /** Shows actions while there are no rows. */

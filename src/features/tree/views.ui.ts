@@ -142,16 +142,18 @@ export class Views extends DisposableStore {
 
   /** Returns the row with the keyboard's focus, or else a selected one. Leaves the selection as it is. */
   async highlightedRow(): Promise<Row | undefined> {
-    const views = [this.#trees.sets.view, this.#trees.nodes.view].filter(({ visible }) => visible);
+    const views = Object.values(this.#trees).flatMap(({ view }) => (view.visible ? [view] : []));
     if (views.length === 0) return undefined;
     const readSelection = () => views.flatMap(({ selection }) => selection);
-    const before = readSelection();
-    await vscode.commands.executeCommand('list.toggleSelection');
-    const after = readSelection();
-    await vscode.commands.executeCommand('list.toggleSelection');
-    const isToggled = (node: TreeNode): boolean => before.includes(node) !== after.includes(node);
-    const node = [...before, ...after].find(isToggled) ?? before[0];
-    return node && 'row' in node ? node.row : undefined;
+    return this.#trees.sets.tree.whileCurrent(async () => {
+      const before = readSelection();
+      await vscode.commands.executeCommand('list.toggleSelection');
+      const after = readSelection();
+      await vscode.commands.executeCommand('list.toggleSelection');
+      const isToggled = (node: TreeNode): boolean => before.includes(node) !== after.includes(node);
+      const node = [...before, ...after].find(isToggled) ?? before[0];
+      return node && 'row' in node ? node.row : undefined;
+    });
   }
 
   /** Asks the user to choose among the visible rows that offer a command. Selected rows come first. */
@@ -301,7 +303,8 @@ export class Views extends DisposableStore {
   #showHealth(state: ConnectionState | undefined): void {
     const { sets } = this.#trees;
     sets.view.badge = isLive(state) ? badge(sets.tree.topRows) : undefined;
-    const health = sets.view.badge ? 'problems' : 'ok';
+    sets.tree.setLive(isLive(state));
+    const health = sets.view.badge || problemsText(sets.tree.topRows) ? 'problems' : 'ok';
     // A view that was never open has no rows to count.
     const isKnown = isLive(state) && (sets.view.visible || sets.tree.hasRows);
     void vscode.commands.executeCommand('setContext', 'kubesets.health', isKnown ? health : undefined);

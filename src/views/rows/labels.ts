@@ -1,5 +1,6 @@
 import { isSameJson } from '../../base/json.ts';
 import type { Node } from '../../state/objects/objects.ts';
+import type { StoreView } from '../../state/store/storeView.ts';
 import { shortNames } from '../text/shortNames.ts';
 import { isSetRow, type Row } from './rows.ts';
 
@@ -16,14 +17,16 @@ export class Labels {
   /** A row that stays the same object isn't serialized again. */
   readonly #labeledRows = new WeakMap<Row, Row>();
 
-  /** @param nodes all nodes. A list of a DaemonSet has only some, which can depend on their health. */
-  addTo<R extends Row>(rows: readonly R[], nodes?: readonly Node[]): readonly R[] {
+  /** With `view`, a label doesn't depend on which nodes or sets share a state or an incident. */
+  addTo<R extends Row>(rows: readonly R[], view?: Pick<StoreView, 'nodes' | 'sets'>): readonly R[] {
     const names = uniqueNames(rows);
     const [first] = names.keys();
     if (!first) return rows;
-    const isNodeList = first.type === 'node' || first.type === 'nodeMember';
-    const shortForms =
-      isNodeList && nodes ? this.#shortenNodes(nodes) : shortNames([...names.values()], widthOf(first));
+    const nodes = first.type === 'node' || first.type === 'nodeMember' ? view?.nodes : undefined;
+    const otherSets = view && 'incident' in first ? view.sets().map(({ meta }) => meta.name) : [];
+    const shortForms = nodes
+      ? this.#shortenNodes(nodes)
+      : shortNames([...names.values(), ...otherSets], widthOf(first));
     return rows.map((row) => {
       const name = names.get(row) ?? '';
       const shortName = shortForms.get(name) ?? name;

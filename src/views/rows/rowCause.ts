@@ -4,7 +4,7 @@ import { isProblem } from '../../state/causes/podReasons.ts';
 import { causeTypes } from '../../state/causes/table.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
 import { fullVolumeCause } from '../text/volumeText.ts';
-import { isMember, isSetRow, type NamespaceRow, type Row, type SetRow } from './rows.ts';
+import { isMember, isSetRow, type NamespaceRow, type NodeRow, type Row, type SetRow } from './rows.ts';
 
 /** Returns why a set, pod or incident needs attention, or undefined if it is healthy or progressing. */
 export function rowCause(row: Row): Cause | undefined {
@@ -129,7 +129,12 @@ export function rowSeverity(row: Row): RowSeverity {
   if (isMember(row)) return memberSeverity(row);
   if (row.type === 'namespace') return namespaceSeverity(row);
   if (row.type === 'incident') return row.errors > 0 ? 'error' : 'warning';
-  return row.type === 'node' && (!row.ready || row.reason || row.unreadyPods) ? 'warning' : 'ok';
+  return row.type === 'node' && (isNodeAtFault(row) || row.unreadyPods) ? 'warning' : 'ok';
+}
+
+/** Returns whether a node has a problem itself, as opposed to one of its pods. */
+export function isNodeAtFault({ ready, reason }: NodeRow): boolean {
+  return !ready || reason !== undefined;
 }
 
 function setSeverity(row: SetRow): RowSeverity {

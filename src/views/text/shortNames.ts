@@ -53,7 +53,10 @@ function analyze(texts: readonly string[]): readonly Name[] {
 }
 
 function wordsOf(text: string): readonly string[] {
-  return text.split(/(?=[-./ ])/).flatMap((word) => (word.length > LONGEST_WORD ? [...word] : word));
+  // A counter such as that of `vmss000002` is a word, too.
+  return text
+    .split(/(?=[-./ ])|(?<=[a-z])(?=000)/)
+    .flatMap((word) => (word.length > LONGEST_WORD ? [...word] : word));
 }
 
 function lastWordIndex(words: readonly string[]): number {
@@ -72,7 +75,7 @@ function shorten({ words, required, forks }: Name, width: number): string {
   // A first word such as `aks` says less than a later one, such as the node pool.
   const laterForks = forks.filter((index) => index > 0);
   laterForks.forEach(keepIfFits);
-  if (forks.includes(0)) keepIfFits(0);
+  if (forks.includes(0) && words[0]?.length !== 1) keepIfFits(0);
   let index = lastWordIndex(words);
   while (index >= 0 && keepIfFits(index)) index--;
   return joinWords(words, kept);

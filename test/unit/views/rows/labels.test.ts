@@ -6,14 +6,14 @@ import type { Row } from '../../../../src/views/rows/rows.ts';
 
 function shortNamesOf(rows: readonly object[], nodeNames?: readonly string[]) {
   const nodes = nodeNames?.map((name) => ({ meta: { name } }) as Node);
-  return new Labels().addTo(rows as Row[], nodes).map(({ shortName }) => shortName);
+  return new Labels().addTo(rows as Row[], { nodes, sets: () => [] }).map(({ shortName }) => shortName);
 }
 
 test("a DaemonSet's node has the same label, whichever nodes share its state", () => {
   const nodes = ['aks-system-90317254-vmss000002', 'aks-userpool-28461937-vmss000002', 'worker-1'];
   const rows = nodes.map((node) => ({ type: 'nodeMember', node }));
-  assert.deepEqual(shortNamesOf(rows, nodes), ['…system…vmss000002', '…userpool…vmss000002', undefined]);
-  assert.deepEqual(shortNamesOf(rows.slice(0, 1), nodes), ['…system…vmss000002']);
+  assert.deepEqual(shortNamesOf(rows, nodes), ['aks-system…000002', 'aks-userpool…000002', undefined]);
+  assert.deepEqual(shortNamesOf(rows.slice(0, 1), nodes), ['aks-system…000002']);
 });
 
 test('namesakes get their namespace or their kind', () => {

@@ -107,7 +107,7 @@ describe('rows', () => {
       name: 'shop',
       sets: 2,
       notReady: 1,
-      errors: 1,
+      warnings: 1,
     });
     const sets = childRows(shop?.key ?? '', from);
     assert.deepEqual(words(sets), ['fluentd 1', 'mongodb 1']);

@@ -211,10 +211,13 @@ test("a full volume doesn't turn a restart into an error", () => {
 
 test('severity follows impact, and never shows only in color', () => {
   const crashing = { ready: false, status: container({ waiting: { reason: 'CrashLoopBackOff' } }) };
-  const shown = (kind: 'StatefulSet' | 'DaemonSet', up: number, all: number): string => {
+  const shown = (kind: 'StatefulSet' | 'DaemonSet', up: number, all: number, image = 'app:1'): string => {
+    const template = { containers: [{ name: 'main', image }] };
     const status = { readyReplicas: up, numberReady: up, desiredNumberScheduled: all };
     const set =
-      kind === 'DaemonSet' ? daemonSet({ status }) : statefulSet({ spec: { replicas: all }, status });
+      kind === 'DaemonSet'
+        ? daemonSet({ status })
+        : statefulSet({ spec: { replicas: all }, template, status });
     const nodes = Array.from({ length: all }, (_, i) => node(`n${i}`));
     const pods = nodes.map(({ meta }, i) =>
       pod(`web-${i}`, set, { node: meta.name, ...(i >= up && crashing) }),
@@ -237,10 +240,13 @@ test('severity follows impact, and never shows only in color', () => {
     return severity;
   };
   assert.deepEqual(
-    [5, 4, 3, 2, 0].map((up) => shown('StatefulSet', up, 5)),
+    [5, 4, 3, 2, 0].map((up) => shown('StatefulSet', up, 5, 'zookeeper:3.9')),
     ['ok', 'warning', 'warning', 'error', 'error'],
   );
-  assert.equal(shown('StatefulSet', 1, 2), 'error');
+  assert.deepEqual(
+    [1, 0].map((up) => shown('StatefulSet', up, 2)),
+    ['warning', 'error'],
+  );
   assert.deepEqual(
     [11, 1, 0].map((up) => shown('DaemonSet', up, 12)),
     ['warning', 'warning', 'error'],

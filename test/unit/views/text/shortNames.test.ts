@@ -15,6 +15,7 @@ const lists: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'aks-system-90317254-vmss000002': '…system…vmss000002',
     'aks-userpool-28461937-vmss000002': '…userpool…vmss000002',
     'aks-userpool-28461937-vmss000003': '…userpool…vmss000003',
+    'aks-largememory1-11461937-vmss00000a': '…largememory1…00000a',
   },
   'hosts that differ in their domain': {
     'node1.rack7.dc2.example.com': 'node1.rack7…',

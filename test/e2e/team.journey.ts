@@ -94,9 +94,8 @@ async function useKeyboard({ window }: Journey): Promise<void> {
   await window.milestoneInThemes('forward');
   await window.palette('Copy Connection String');
   await window.choose(`${alertmanager}-1`);
-  await untilPasses(async () =>
-    assert.match(await window.bridge.run(({ env }) => env.clipboard.readText()), /^localhost:\d+$/),
-  );
+  await window.toast(/^No connection string is available .* Use Copy Address instead/);
+  await window.command('notifications.clearAll');
 
   await window.palette('Delete Pod');
   await page.getByPlaceholder(search).waitFor();

@@ -94,7 +94,7 @@ async function useKeyboard({ window }: Journey): Promise<void> {
   await window.milestoneInThemes('forward');
   await window.palette('Copy Connection String');
   await window.choose(`${alertmanager}-1`);
-  await window.toast(/^No connection string is available .* Use Copy Address instead/);
+  await window.toast(/No connection string is available .* Use Copy Address instead/);
   await window.command('notifications.clearAll');
 
   await window.palette('Delete Pod');

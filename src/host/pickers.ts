@@ -104,7 +104,8 @@ function toChoice({ set, pod }: SetOrPod): Choice & SetOrPod {
   const node = set.kind === 'DaemonSet' ? pod.pod?.node : undefined;
   return {
     label: pod.pod?.ref.name ?? label,
-    description: join(set.namespace, node, description),
+    description: join(set.namespace, description),
+    detail: node,
     set,
     pod,
   };

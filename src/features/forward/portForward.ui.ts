@@ -14,6 +14,7 @@ import { viewRequests } from '../../views/protocol.ts';
 import type { ForwardRow, ForwardSetRow } from '../../views/rows/rows.ts';
 import { conflictText, isGone, withContext } from '../../views/text/forwardText.ts';
 import { present } from '../../views/text/present.ts';
+import { withShortName } from '../../views/text/shortNames.ts';
 import type { Views } from '../tree/views.ui.ts';
 import { askPorts, type Ports, portsFor, typePorts } from './askPorts.ui.ts';
 import type { ForwardClient } from './forwardClient.ts';
@@ -193,8 +194,11 @@ async function explainOtherPort(deps: Deps, startedForwards: readonly StartedFor
   const { wantedPort, localPort } = conflictingForward;
   const holders = await forwardsOnPort(deps, wantedPort);
   const holder = holders.find(({ state }) => isGone(state));
-  if (!holder)
-    return showStatus(vscode.l10n.t('{0}. Using {1}.', conflictText(conflictingForward), localPort));
+  if (!holder) {
+    // The status bar would cut off the end.
+    const conflict = withShortName(conflictText(conflictingForward), holders[0]?.member ?? '', 20);
+    return showStatus(vscode.l10n.t('{0}. Using {1}.', conflict, localPort));
+  }
   const name = withContext(holder, `${holder.namespace}/${holder.member}`);
   const message = vscode.l10n.t(
     'Port {0} is taken by your forward to {1}, whose workload is gone. Using {2}.',

@@ -9,7 +9,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { streamEnded } from '../../state/protocol.ts';
 import { isMember } from '../../views/rows/rows.ts';
-import { shortNames } from '../../views/text/shortNames.ts';
+import { withShortName } from '../../views/text/shortNames.ts';
 import { NO_SHELL } from './noShell.ts';
 import { shellData, shellRequests, type ShellTarget } from './protocol.ts';
 
@@ -41,8 +41,7 @@ export function showShell(
 ): void {
   const pty = new Shell(worker, target, greeting);
   // The list of terminals would cut off the ordinal.
-  const { name: pod } = target.pod;
-  const title = name.replace(pod, shortNames([pod], TERMINAL_NAME_WIDTH).get(pod) ?? pod);
+  const title = withShortName(name, target.pod.name, TERMINAL_NAME_WIDTH);
   vscode.window
     .createTerminal({ name: withoutLinks(title), iconPath: new vscode.ThemeIcon('terminal'), pty })
     .show();

@@ -33,6 +33,11 @@ export function shortNames(texts: readonly string[], width: number): ReadonlyMap
   }
 }
 
+/** Shortens a name that has no siblings, wherever a text has it. */
+export function withShortName(text: string, name: string, width: number): string {
+  return text.replace(name, () => shortNames([name], width).get(name) ?? name);
+}
+
 function analyze(texts: readonly string[]): readonly Name[] {
   const wordLists = texts.map(wordsOf);
   const nextWordsByStart = new Map<string, Set<string>>();

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { timeText } from '../../../base/duration.ts';
 import { visible } from '../../../base/visible.ts';
 import { nodePodsNote } from '../../../views/text/rowText.ts';
+import { shortNames, withShortName } from '../../../views/text/shortNames.ts';
 import type { Tile } from '../map.ts';
 import { problemText, tileText } from '../mapText.ts';
 import { arrange, type Block, groupTiles, HEADING, type Layout } from './layout.ts';
@@ -12,6 +13,10 @@ import { groupProblem, groupTitle } from './texts.ts';
 /** The heights of a line of text and of the line with a node's name. */
 const LINE_HEIGHT = 16;
 const NAME_HEIGHT = 28;
+/** A generous average, in pixels. */
+const CHARACTER_WIDTH = 9;
+/** The number of characters of a pod's name that leave room for its problem. */
+const POD_NAME_LENGTH = 16;
 
 /** Lays out and draws the tiles of a map. A canvas stays smooth with thousands of them. */
 export class TileScene {
@@ -65,16 +70,18 @@ export class TileScene {
       const tiles = block.tiles.map((tile) => this.#tiles.get(tile.name) ?? tile);
       drawHeading(context, { ...block, tiles }, blocks.length === 1, colors);
     }
+    const labels = shortNames(cell.isNamed ? [...this.#tiles.keys()] : [], cell.width / CHARACTER_WIDTH);
     for (const target of this.targets) {
       if (only && !only.has(target.name)) continue;
       if (only) context.clearRect(target.x, target.y, cell.width, cell.height);
       const tile = this.#tiles.get(target.name);
-      if (tile) this.#drawTile(context, tile, target, colors);
+      if (tile)
+        this.#drawTile(context, tile, { ...target, name: labels.get(tile.name) ?? tile.name }, colors);
     }
     context.globalAlpha = 1;
   }
 
-  #drawTile(context: CanvasRenderingContext2D, tile: Tile, { x, y }: Selectable, colors: Colors): void {
+  #drawTile(context: CanvasRenderingContext2D, tile: Tile, { x, y, name }: Selectable, colors: Colors): void {
     const { width, height, isNamed, lines } = this.#layout.cell;
     const size = isNamed ? 14 : height - Math.max(2, Math.round(height / 8));
     context.globalAlpha = this.#isShown(tile) ? 1 : 0.15;
@@ -82,9 +89,12 @@ export class TileScene {
     if (!isNamed) return;
     const text = { x: x + size + 8, y: y + NAME_HEIGHT / 2, width: width - size - 12 };
     context.fillStyle = colors.text;
-    const remaining = drawText(context, visible(tile.name), text);
+    const remaining = drawText(context, visible(name), text);
     context.fillStyle = colors.soft;
-    const cause = tile.reason && !tile.pod ? problemText(tile) : tileText(tile);
+    const cause =
+      tile.reason && !tile.pod
+        ? problemText(tile)
+        : withShortName(tileText(tile), tile.pod ?? '', POD_NAME_LENGTH);
     if (lines) drawWrapped(context, cause, { ...text, y: text.y + LINE_HEIGHT }, lines);
     else if (tile.state !== 'ready') drawText(context, cause, remaining);
   }

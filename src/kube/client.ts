@@ -5,6 +5,7 @@ import type { Disposable } from '../base/disposable.ts';
 import { Emitter, type Event } from '../base/emitter.ts';
 import { cancelled, UserError } from '../base/errors.ts';
 import type { Log } from '../base/log.ts';
+import { maskCredentials, maskValues } from '../base/mask.ts';
 import { type Clock, systemClock } from '../base/timers.ts';
 import { abortable, delay, onAbort } from '../base/waiting.ts';
 import {
@@ -323,10 +324,17 @@ export class Client implements Api {
       }
     } catch (error) {
       const failure = fromFailure(error, this.server, scope.signal);
+      if (failure instanceof ApiError) this.#logRejection(request, failure);
       throw changes(request) ? changeError(failure) : failure;
     } finally {
       scope.end();
     }
+  }
+
+  /** The error has only the first field, without a long value. A Secret needs its values to be logged. */
+  #logRejection({ path, secretValues }: ApiRequest, { body }: ApiError): void {
+    if (body?.reason !== 'Invalid' || (path.includes('/secrets') && !secretValues)) return;
+    this.#deps.log('warn', maskCredentials(maskValues(body.message ?? '', secretValues ?? [])));
   }
 
   async *#chunks(body: Dispatcher.ResponseData['body'], scope: Scope): AsyncGenerator<Uint8Array> {

@@ -4,6 +4,7 @@ import { cancelled, type ErrorCode, type ErrorData, UserError } from '../../base
 import { maskCredentials } from '../../base/mask.ts';
 import { inSequence } from '../../base/patterns.ts';
 import { isConnectionLost, networkError } from './networkErrors.ts';
+import { rejectionText } from './rejections.ts';
 
 export class ApiError extends UserError {
   readonly status: number;
@@ -82,7 +83,7 @@ function explain(status: number, body: V1Status, server: string): ErrorData {
   // A webhook can choose any status for its denial, even those that otherwise mean that the object is gone or
   // has changed, or that the server is busy.
   if ([404, 409, 429].includes(status) && WEBHOOK_DENIAL.test(message)) return { code: 'invalid', message };
-  if (INVALID_STATUSES.includes(status)) return { code: 'invalid', message };
+  if (INVALID_STATUSES.includes(status)) return { code: 'invalid', message: rejectionText(body) ?? message };
   switch (status) {
     case 401:
       return unauthorized(server);

@@ -5,6 +5,9 @@ import type { ManifestObject } from '../../kube/api/types.ts';
 import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 import { objectLabel } from '../../plans/model/changeText.ts';
 
+/** How the server starts a rejection. Our label has the namespace, too. */
+const NAME_OF_OBJECT = /^\S+ "[^"]*" is (?:invalid|forbidden): /;
+
 /** Returns the error of the first object that the server rejected. */
 export function firstFailure(
   objects: readonly ManifestObject[],
@@ -16,7 +19,8 @@ export function firstFailure(
   });
   if (!first) return undefined;
   const more = rest.length > 0 ? l10n.t(' ({0} more in the Problems view.)', rest.length) : '';
-  const [label, problem] = [objectLabel(first.object), sentence(first.error.message)];
+  const label = objectLabel(first.object);
+  const problem = sentence(first.error.message.replace(NAME_OF_OBJECT, ''));
   const remedy = /namespaces "[^"]+" not found/.test(problem)
     ? l10n.t('Create the namespace first, or add it to the manifest.')
     : first.error.remedy;

@@ -89,7 +89,7 @@ export function upgradeFindings(
               'The upgrade of {0} {1} will fail: {2}',
               object.kind,
               object.name ?? '',
-              sentence([field, withoutValue(message)].filter(Boolean).join(': ')),
+              sentence([field, message].filter(Boolean).join(': ')),
             ),
       })),
   ];
@@ -108,13 +108,6 @@ function canAdopt({ kind, node }: KubeObject, live: KubeObject): boolean {
 
 function hasValue(node: YamlNode | undefined): boolean {
   return node?.type === 'scalar' && node.value !== null && node.value !== '';
-}
-
-/** The server repeats the value, which can be a whole pod template. */
-function withoutValue(message: string): string {
-  return /^Invalid value: (?:[[{]|[\w.]+\{)/.test(message)
-    ? message.slice(message.lastIndexOf(': ') + 2)
-    : message;
 }
 
 function explain(

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { UserError } from '../../../base/errors.ts';
 import type { FieldCause } from '../../../kube/api/types.ts';
+import { endOfFirstPart, shortReason } from '../../../kube/http/rejections.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { ApplyOutcome } from '../../model/applyOutcome.ts';
 
@@ -58,7 +59,7 @@ export function applyCauses(error: UserError): readonly FieldCause[] {
   const text = whole.replace(PATCHED, '');
   const listed = (error.body?.details?.causes ?? []).map((cause) => ({
     field: withoutDot(cause.field ?? ''),
-    message: cause.message ?? text,
+    message: shortReason(cause.message ?? text),
   }));
   if (listed.length > 0 && text === whole) return listed;
   if (TYPED.test(text)) return typedCauses(text.replace(TYPED, ''));
@@ -75,29 +76,12 @@ function typedCauses(text: string): readonly FieldCause[] {
     .map((line) => line.trim())
     .filter((line, i) => line !== '' && (i === 0 || line.startsWith('.')))
     .map((line) => {
-      const at = endOfPath(line);
+      const at = line.startsWith('.') ? endOfFirstPart(line) : 0;
       return {
         field: withoutDot(line.slice(0, at)),
         message: withoutValue(line.slice(at).replace(/^:\s*/, '')),
       };
     });
-}
-
-/** Returns the end of a line's leading field path: the first colon outside brackets and quotes. */
-function endOfPath(line: string): number {
-  if (!line.startsWith('.')) return 0;
-  let depth = 0;
-  let quoted = false;
-  for (let i = 0; i < line.length; i++) {
-    const c = line[i];
-    if (c === '\\' && quoted) i++;
-    else if (c === '"') quoted = !quoted;
-    else if (quoted) continue;
-    else if (c === '[') depth++;
-    else if (c === ']') depth--;
-    else if (c === ':' && depth === 0 && line[i + 1] === ' ') return i;
-  }
-  return 0;
 }
 
 const withoutDot = (path: string): string => path.replace(/^\./, '');

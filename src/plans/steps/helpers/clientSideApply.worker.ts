@@ -123,7 +123,12 @@ async function send(
   const write = async (request: ApiRequest) => {
     const query = { ...WRITE_QUERY, dryRun: dryRun ? 'All' : undefined };
     try {
-      const { body, warnings } = await (checker ?? client).request<RawObject>({ ...request, query, signal });
+      const { body, warnings } = await (checker ?? client).request<RawObject>({
+        ...request,
+        query,
+        signal,
+        secretValues: values,
+      });
       return { body, warnings: warnings.map((warning) => maskValues(warning, values)) };
     } catch (error) {
       if (checker && isUnanswered(error) && !isRejectedPatch(request, error)) {

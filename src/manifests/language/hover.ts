@@ -109,16 +109,29 @@ function names({ replicas, first, last }: Numbers): string {
 }
 
 function update({ name, replicas, start, first, last }: Numbers, { spec }: SetView): string | undefined {
-  if (stringAt(spec, 'updateStrategy', 'type') === 'OnDelete') {
-    return l10n.t('Pods get a new revision only after you delete them.');
+  const type = stringAt(spec, 'updateStrategy', 'type') || 'RollingUpdate';
+  if (type === 'OnDelete') return l10n.t('Pods get a new revision only after you delete them.');
+  if (type === 'Recreate') {
+    return l10n.t(
+      'An update deletes all pods, and then creates new ones. This requires feature gate StatefulSetRecreateStrategy.',
+    );
   }
-  const partition = integerIn(mapAt(spec, 'updateStrategy', 'rollingUpdate'), 'partition', 0);
+  if (type !== 'RollingUpdate') return undefined;
+  const rollingUpdate = mapAt(spec, 'updateStrategy', 'rollingUpdate');
+  const partition = integerIn(rollingUpdate, 'partition', 0);
   if (partition === undefined) return undefined;
   // The partition counts from `ordinals.start` (`stateful_set_control.go`).
   if (partition >= replicas) {
     return l10n.t(
       'No pod gets a new revision, because all ordinals are below the partition. The last pod is {0}.',
       last,
+    );
+  }
+  if (partition <= 0 && replicas > 1 && integerIn(rollingUpdate, 'maxUnavailable', 1) !== 1) {
+    return l10n.t(
+      'Updates go from {0} down to {1}. If the cluster supports maxUnavailable, that many pods can be unavailable at once.',
+      last,
+      first,
     );
   }
   if (partition <= 0) {

@@ -7,6 +7,8 @@ export interface EnumValues {
   readonly notEmpty: boolean;
   /** For each value that was added later, the version that introduced it. */
   readonly later?: Readonly<Record<string, Version>>;
+  /** A further value that needs a feature gate, which exists since a version and is off by default. */
+  readonly gated?: { readonly value: string; readonly gate: string; readonly since: Version };
 }
 
 const word = (...values: readonly string[]): EnumValues => ({ values, notEmpty: false });
@@ -104,7 +106,9 @@ export const enums: ByField<EnumValues> = {
     volumeBindingMode: pointer('Immediate', 'WaitForFirstConsumer'),
   },
   StatefulSetSpec: { podManagementPolicy: word('OrderedReady', 'Parallel') },
-  StatefulSetUpdateStrategy: { type: updateStrategy },
+  StatefulSetUpdateStrategy: {
+    type: { ...updateStrategy, gated: { value: 'Recreate', gate: 'StatefulSetRecreateStrategy', since: 37 } },
+  },
   DaemonSetUpdateStrategy: { type: updateStrategy },
   StatefulSetPersistentVolumeClaimRetentionPolicy: { whenDeleted: retention, whenScaled: retention },
   DeploymentStrategy: { type: word('RollingUpdate', 'Recreate') },

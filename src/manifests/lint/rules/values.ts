@@ -47,9 +47,20 @@ export const valueUnknown = apiRule('value-unknown', 'any', function* (context) 
   }
 });
 
-function* unknown(node: ScalarNode, { values, notEmpty, later }: EnumValues): Generator<LintProblem> {
+function* unknown(node: ScalarNode, { values, notEmpty, later, gated }: EnumValues): Generator<LintProblem> {
   const { value } = node;
   if (typeof value !== 'string' || (value === '' && !notEmpty)) return;
+  if (value === gated?.value) {
+    const message = l10n.t(
+      '"{0}" requires Kubernetes {1} or newer, and feature gate {2}, which is off by default. Other values: {3}.',
+      value,
+      `1.${gated.since}`,
+      gated.gate,
+      values.join(', '),
+    );
+    yield problemAt(node, message);
+    return;
+  }
   const since = later?.[value];
   if (since !== undefined) {
     const known = values.filter((valid) => (later?.[valid] ?? 0) < since).join(', ');

@@ -69,6 +69,11 @@ describe('the hover in a StatefulSet', () => {
     assert.equal(update(2), 'Only `mongodb-2` gets a new revision. The other pods keep the old one.');
     assert.match(update(3), /^No pod gets a new revision, because .* The last pod is `mongodb-2`/);
     assert.match(here(set('updateStr¦ategy: {type: OnDelete}')), /only after you delete them/);
+    assert.match(here(set('updateStr¦ategy: {type: Recreate}')), /gate StatefulSetRecreateStrategy/);
+    for (const most of ['2', '"50%"']) {
+      const text = here(set(`updateStr¦ategy: {rollingUpdate: {maxUnavailable: ${most}}}`));
+      assert.match(text, /^Updates go from `mongodb-2` down to `mongodb-0`\. If the cluster supports/);
+    }
   });
 
   test('describes what happens to volume claims', () => {

@@ -12,7 +12,7 @@ import { ChartCache } from '../helm/chartCache.worker.ts';
 import type { ChartOutput } from '../helm/chartOutput.ts';
 import { objectsOf } from '../output.ts';
 import { Renderer } from '../renderer.worker.ts';
-import { Repositories } from '../repository.worker.ts';
+import { Repositories, Repository } from '../repository.worker.ts';
 import type { SourceLocation } from '../trace.ts';
 import { buildCandidates, type Candidate, chartCandidates } from './candidates.worker.ts';
 import { countDifferences } from './differences.ts';
@@ -46,7 +46,13 @@ export async function findSources(
   const repositories = new Repositories(search.openFiles);
   const cache = new ChartCache(env, { mayDownload: false });
   const finder = new SourceFinder(search, new Renderer({ ...search, env, repositories, cache, signal }));
-  const roots = new Set(await Promise.all(workspace.map((folder) => repositories.around(folder, workspace))));
+  const rootOf = async (folder: string): Promise<Repository> => {
+    const repository = await repositories.around(folder, workspace);
+    // The user has opened this folder, even if a repository around it ignores it.
+    const isIgnored = await repository.ignores(folder, true);
+    return isIgnored ? new Repository(folder, false, true, search.openFiles) : repository;
+  };
+  const roots = new Set(await Promise.all(workspace.map(rootOf)));
   const candidates = async (candidatesIn: typeof buildCandidates) =>
     (await Promise.all([...roots].map((repository) => candidatesIn(repository, search)))).flat();
   const { releases = [], sets = [] } = Object.groupBy(await candidates(buildCandidates), ({ named }) =>

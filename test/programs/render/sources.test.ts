@@ -92,6 +92,12 @@ test('finds a manifest that Git ignores only while it is open', async (t) => {
   assert.equal(await found(root, live, image(), { openFiles }), 'demo/db.yaml at db:1');
 });
 
+test('finds a manifest in an open folder that a repository around it ignores', async (t) => {
+  const files = { '.git/HEAD': '', '.gitignore': '.cache\n', '.cache/demo/db.yaml': toYaml(set) };
+  const folder = join(await temporaryFolder(t, files), '.cache/demo');
+  assert.equal(await found(folder, inNamespace('shop'), image()), 'db.yaml at db:1');
+});
+
 test("doesn't replace a value that differs from the cluster", async (t) => {
   const root = await temporaryFolder(t, { 'db.yaml': toYaml(set).replace('db:1', 'db:3') });
   assert.equal(await found(root, inNamespace('shop'), image('db:2')), 'db.yaml at db:3');

@@ -241,15 +241,27 @@ function namedText(
     case CLAIM:
       return isOne ? l10n.t('volume claim {0}', names) : l10n.t('volume claims {0}', names);
     case 'Namespace':
-      return emptied?.has(all[0]?.name ?? '')
-        ? l10n.t('namespace {0} with all contents', names)
-        : l10n.t('namespace {0}', names);
+      return namespacesText(all, names, emptied?.has(all[0]?.name ?? '') === true);
     default:
-      return `${kind} ${names}`;
+      return `${isOne ? kind : pluralOf(kind)} ${names}`;
   }
+}
+
+function namespacesText(all: readonly Listed[], names: string, isEmptied: boolean): string {
+  const [first, second] = all.map(({ name }) => name).sort();
+  let text = all.length === 1 ? l10n.t('namespace {0}', names) : l10n.t('namespaces {0}', names);
+  if (first && second && all.length === 2) text = l10n.t('namespaces {0} and {1}', first, second);
+  return isEmptied ? l10n.t('{0} with all contents', text) : text;
+}
+
+/** Kinds are English in every language. Some, such as Endpoints, are already plural. */
+function pluralOf(kind: string): string {
+  if (/[^aeiou]y$/.test(kind)) return `${kind.slice(0, -1)}ies`;
+  if (/(?:ss|us|x|ch|sh)$/.test(kind)) return `${kind}es`;
+  return kind.endsWith('s') ? kind : `${kind}s`;
 }
 
 function countText(kind: string, { length }: readonly Listed[]): string {
   if (kind === 'Pod') return l10n.t('{0} pods', length);
-  return kind === CLAIM ? l10n.t('{0} volume claims', length) : l10n.t('{0} {1} objects', length, kind);
+  return kind === CLAIM ? l10n.t('{0} volume claims', length) : `${length} ${pluralOf(kind)}`;
 }

@@ -1,14 +1,16 @@
 import type { V1HorizontalPodAutoscaler, V1PodDisruptionBudget } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
+import { isSameJson } from '../../base/json.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { findPodReferences } from '../../state/needs/references.ts';
 import { detectRole } from '../../state/objects/managers.ts';
 import { repairSince } from '../../state/objects/repair.ts';
+import { RESTARTED_AT } from '../../state/objects/templateChange.ts';
 import { votingSystem } from '../../systems/members.ts';
 import type { Refusal, Risk } from '../dialog/riskTypes.ts';
 import { describeChanges } from '../model/changeText.ts';
 import type { Effect } from '../model/consequences.ts';
-import { affects } from '../model/diff.ts';
+import { affects, type Change } from '../model/diff.ts';
 import type { PodItem, SetItem, SimulatedObject } from '../model/item.ts';
 import { controllerOf, hasType, isClaim, isPod, isSet, types } from '../model/item.ts';
 import { isUnchecked, type Model, reclaimPolicyOf, volumeOf } from '../model/model.ts';
@@ -369,15 +371,18 @@ function* delays(prediction: Prediction): Iterable<Risk> {
 }
 
 /** Finds the pods that pick up an earlier template change that hadn't reached them yet. */
-function* pendingRevisions({ steps, rollouts, effects }: Prediction): Iterable<Risk> {
+function* pendingRevisions({ steps, rollouts, effects, model }: Prediction): Iterable<Risk> {
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
-  for (const { initial, initialPods } of rollouts) {
+  for (const { set, initial, initialPods } of rollouts) {
+    const { changes: ownChanges = [] } = model.changeOf(set);
+    const isEarlier = (change: Change): boolean =>
+      change.path.at(-1) !== RESTARTED_AT && !ownChanges.some((own) => isSameJson(own, change));
     const outdated = initialPods.filter((pod) => isResumed || revisionOf(pod) !== initial);
     const uids = new Set(outdated.map(({ uid }) => uid));
     const pods = effects.filter(({ uid = '' }) => uids.has(uid));
     // Pods with the same old and new revision share one `changes` array, so it works as a key.
     for (const [all = [], objects] of Map.groupBy(pods, ({ changes }) => changes)) {
-      const changes = all.filter(({ path }) => path.at(-1) !== 'kubectl.kubernetes.io/restartedAt');
+      const changes = all.filter(isEarlier);
       if (changes.length > 0)
         yield { code: 'revision', objects, isResumed, changes: describeChanges(changes, 'Pod') };
     }

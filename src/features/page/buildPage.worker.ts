@@ -121,6 +121,8 @@ function setHeader(set: SetObject, from: PageSources): Header {
     explainedProblem(explanation, { isOfPod: row.unready?.isProblem === true }, from),
   );
   const blocked = row.type === 'statefulset' && row.blocked?.starting === false;
+  // A short table lists the excluded nodes, too.
+  const isInTable = row.type === 'daemonset' && expectedPodCount(row) + row.excluded <= PAGE_SIZE;
   return {
     row,
     status: visible(join(readyText(row), blocked ? l10n.t('Rollout blocked') : '', progressText(row))),
@@ -134,7 +136,7 @@ function setHeader(set: SetObject, from: PageSources): Header {
     problem: problem && withOthers(problem, others),
     facts: [
       ...fact(l10n.t('Pods'), from.sources.problem?.('pods')?.message),
-      ...(exclusions?.code === explained[0]?.cause.code
+      ...(isInTable || exclusions?.code === explained[0]?.cause.code
         ? []
         : fact(l10n.t('Excluded nodes'), exclusions?.evidence)),
       ...leftClaims(set, from.sources),

@@ -9,6 +9,7 @@ import { expandableClass } from '../../support/fakeResizer.ts';
 import { Scenario, type Dialog } from '../operations/scenarioSupport.ts';
 import { commonBanners, type Banner } from './banners.ts';
 import { commonDialogs } from './dialogs.ts';
+import { commonRejections } from './rejections.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { TestPage } from '../../support/page.ts';
@@ -20,7 +21,7 @@ import { TestWorker } from '../../support/worker.ts';
 const SNAPSHOT = join(import.meta.dirname, 'snapshot.txt');
 const MAX_LINES = 4;
 /** In characters. A banner is twice as wide as a dialog. */
-const MAX_LINE_LENGTH = { dialog: 140, banner: 200 };
+const MAX_LINE_LENGTH = { dialog: 140, banner: 200, notification: 250 };
 const MAX_BUTTON_WORDS = 3;
 
 const cluster = await startCluster();
@@ -43,6 +44,10 @@ interface Shown {
 function ofDialog({ text, buttons }: Dialog): Shown {
   const [title = '', ...lines] = text.split('\n').filter(Boolean);
   return { title, lines, buttons };
+}
+
+function ofNotification(title: string): Shown {
+  return { title, lines: [], buttons: [] };
 }
 
 function ofBanner({ problem, buttons }: Banner): Shown {
@@ -79,14 +84,17 @@ test('the common dialogs and banners are short, and read as in the snapshot', as
     new Map([...all].map(([situation, one]) => [situation, show(one)]));
   const dialogs = shownAs(await commonDialogs(await scenario('shop')), ofDialog);
   const banners = shownAs(await commonBanners(await scenario('banners')), ofBanner);
+  const rejections = shownAs(await commonRejections(await scenario('orders')), ofNotification);
   const text = [
     snapshotText('DIALOGS (Enter chooses the first button)', dialogs),
     snapshotText('BANNERS (>> is the marked line of a log, ▸ is folded)', banners),
+    snapshotText('REJECTIONS (notifications)', rejections),
   ].join('\n\n');
   if (process.env['KUBESETS_UPDATE']) writeFileSync(SNAPSHOT, `${text}\n`);
   assert.equal(`${text}\n`, readFileSync(SNAPSHOT, 'utf8'));
 
   assert.ok(dialogs.size >= 30 && banners.size >= 15);
+  for (const { title } of rejections.values()) assert.ok(title.length <= MAX_LINE_LENGTH.notification, title);
   for (const [situation, { lines, buttons }] of [...dialogs, ...banners]) {
     assert.ok(lines.length <= MAX_LINES, situation);
     // Logs are quoted whole.
@@ -108,9 +116,10 @@ test('a healthy DaemonSet has no banner, although a taint excludes a node', asyn
   t.after(() => worker.dispose());
   await worker.client.show('pages', true);
   const set = await eventually('the set', async () => (await worker.client.request(stateRequests.sets))[0]);
-  await new TestPage(worker, set).until(({ status, problem, facts }) => {
+  await new TestPage(worker, set).until(({ status, problem, facts, members }) => {
     assert.match(status, /^2\/2 ready/);
-    assert.match(JSON.stringify(facts), /Taint dedicated/);
+    assert.match(JSON.stringify(members), /Taint dedicated/);
+    assert.doesNotMatch(JSON.stringify(facts), /Taint dedicated/);
     assert.equal(problem, undefined);
   });
 });

@@ -57,7 +57,7 @@ function TileTable({ tiles }: { tiles: Tiles }) {
       {all.length > TABLE_SIZE && (
         <Pager offset={offset} size={TABLE_SIZE} count={all.length} onMove={move} />
       )}
-      <table aria-label={l10n.t('Nodes')}>
+      <table class="nodes" aria-label={l10n.t('Nodes')}>
         <thead>
           <tr>
             {[l10n.t('Node'), ...group, l10n.t('State'), l10n.t('Since'), l10n.t('Details')].map((title) => (

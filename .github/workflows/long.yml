@@ -76,3 +76,38 @@ jobs:
       # The runner has kind, kubectl and Maven.
       - run: kind create cluster --kubeconfig "$RUNNER_TEMP/kubeconfig" --wait 5m
       - run: KUBESETS_KUBECONFIG="$RUNNER_TEMP/kubeconfig" npm run test:long -- systems
+
+  # The tree relies on how `reveal` works inside VS Code, which can change without notice.
+  insiders:
+    name: VS Code Insiders with a cluster
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+          cache: npm
+          cache-dependency-path: |
+            package-lock.json
+            dev/vscode/package-lock.json
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: '1.26'
+          cache-dependency-path: dev/cluster/**/go.sum
+      # Installs Kubernetes, Helm, nginx and the databases.
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
+        with:
+          init-shell: none
+      - run: xvfb-run --auto-servernum npm run test:cluster -- integration desktop
+        env:
+          VSCODE_TEST_HOST: desktop
+          VSCODE_VERSION: insiders
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        if: failure()
+        with:
+          name: artifacts-insiders
+          path: test/artifacts
+          if-no-files-found: ignore

@@ -21,13 +21,14 @@ const originalPaths: Plugin = {
 /**
  * VS Code runs tests only for an extension in development. This one has no code, so that Kube Sets can be
  * installed like any other. It is also a fake of Red Hat's YAML extension, and of those that add the language
- * `helm`.
+ * `helm`. Its view is for tests of VS Code's trees.
  */
 const stub = {
   name: 'vscode-yaml',
   publisher: 'redhat',
   contributes: {
     languages: [{ id: 'helm' }],
+    views: { explorer: [{ id: 'test.tree', name: 'Test' }] },
     configuration: {
       properties: { 'yaml.schemas': { type: 'object' }, 'yaml.hover': { type: 'boolean', default: true } },
     },

@@ -42,7 +42,8 @@ const downloadTimeout = 15_000;
 /**
  * Returns the VS Code to test with. Uses `VSCODE_EXECUTABLE` if it is set. Otherwise, downloads the desktop
  * version, and falls back to the server if that fails or there is no display. Set `VSCODE_TEST_HOST` to
- * `desktop` or `server` to force either one.
+ * `desktop` or `server` to force either one, and `VSCODE_VERSION` to download another version, such as
+ * `insiders`.
  */
 export async function findHost(): Promise<Host> {
   const given = process.env['VSCODE_EXECUTABLE'];
@@ -53,8 +54,9 @@ export async function findHost(): Promise<Host> {
   let why = requested === 'server' ? 'VSCODE_TEST_HOST is "server"' : 'there is no display';
   if (requested !== 'server' && hasDisplay) {
     try {
-      const executable = await downloadAndUnzipVSCode({ version: 'stable', timeout: downloadTimeout });
-      return { type: 'vscode', executable, what: 'desktop VS Code' };
+      const version = process.env['VSCODE_VERSION'] ?? 'stable';
+      const executable = await downloadAndUnzipVSCode({ version, timeout: downloadTimeout });
+      return { type: 'vscode', executable, what: `desktop VS Code (${version})` };
     } catch (error) {
       why = `the desktop VS Code can't be downloaded (${(error as Error).message})`;
     }

@@ -5,7 +5,6 @@ import type { Disposable } from '../base/disposable.ts';
 import { Emitter, type Event } from '../base/emitter.ts';
 import { cancelled, UserError } from '../base/errors.ts';
 import type { Log } from '../base/log.ts';
-import { maskCredentials, maskValues } from '../base/mask.ts';
 import { type Clock, systemClock } from '../base/timers.ts';
 import { abortable, delay, onAbort } from '../base/waiting.ts';
 import {
@@ -25,6 +24,7 @@ import { Dialer } from './http/dialer.ts';
 import { Liveness } from './http/liveness.ts';
 import { changeError, incompleteResponse } from './http/networkErrors.ts';
 import { proxyFor } from './http/proxy.ts';
+import { loggedRejection, rejectionText } from './http/rejections.ts';
 import { parseWarnings, readBody } from './http/response.ts';
 import { ServerClock } from './http/serverClock.ts';
 import {
@@ -46,6 +46,7 @@ const SLOW_PLUGIN_MS = 5_000;
 const USER_AGENT = 'kube-sets';
 /** The responses to an upgrade that don't depend on its protocol. */
 const FINAL_STATUSES = [401, 404, 429];
+const SECRETS_PATH = /^\/api\/v1\/namespaces\/[^/]+\/secrets\b/;
 
 export interface ClientDeps {
   readonly env: Env;
@@ -331,10 +332,10 @@ export class Client implements Api {
     }
   }
 
-  /** The error has only the first field, without a long value. A Secret needs its values to be logged. */
+  /** The error has only the first field, without a long value. A Secret is logged only if its values are known. */
   #logRejection({ path, secretValues }: ApiRequest, { body }: ApiError): void {
-    if (body?.reason !== 'Invalid' || (path.includes('/secrets') && !secretValues)) return;
-    this.#deps.log('warn', maskCredentials(maskValues(body.message ?? '', secretValues ?? [])));
+    if (!body || rejectionText(body) === undefined || (SECRETS_PATH.test(path) && !secretValues)) return;
+    this.#deps.log('warn', loggedRejection(body, secretValues ?? []));
   }
 
   async *#chunks(body: Dispatcher.ResponseData['body'], scope: Scope): AsyncGenerator<Uint8Array> {

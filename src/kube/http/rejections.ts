@@ -1,21 +1,40 @@
 import type { V1Status } from '@kubernetes/client-node/dist/gen/models/V1Status.js';
 import * as l10n from '@vscode/l10n';
-import { maskCredentials } from '../../base/mask.ts';
+import { MASK, maskCredentials, maskValues } from '../../base/mask.ts';
+import type { FieldCause } from '../api/types.ts';
 
 /** A longer value would push the reason out of sight. */
 const MAX_VALUE_LENGTH = 50;
 /** The kinds of errors that quote the value (`ErrorBody` in k8s.io/apimachinery/pkg/util/validation/field). */
 const BEFORE_VALUE = /^(Invalid value|Unsupported value|Duplicate value|Not found): /;
+/** A string, JSON, or a Go value such as `core.PodSpec{`. For a custom resource, the value can be missing. */
+const START_OF_VALUE = /^(?:["[{(]|&?[\w.]+[[{(])/;
+/** The value of a variable in the diff of a pod's spec. */
+const VALUE_IN_DIFF = /(?<=^[-+]?\s{1,40}"?Value"?:\s{1,20}").*(?=")/gm;
+/** Follows the errors of a custom resource, and says nothing about a field. */
+const RULES_NOT_CHECKED = 'some validation rules were not checked';
+
+/** Returns the causes of a Status with their {@link shortReason}. The field is empty for the whole object. */
+export function rejectedFields({ details }: V1Status): readonly FieldCause[] {
+  return (details?.causes ?? [])
+    .filter(({ message }) => message && !message.includes(RULES_NOT_CHECKED))
+    .map(({ field = '', message = '' }) => ({
+      field: field === '<nil>' ? '' : field.replace(/^\./, ''),
+      message: shortReason(message),
+    }));
+}
 
 /**
  * Returns the object, the first rejected field and its reason, such as
  * `Job "setup" is invalid: spec.template: field is immutable`. Returns undefined if the Status names no field.
  */
-export function rejectionText({ details = {} }: V1Status): string | undefined {
-  const { kind, name, causes = [] } = details;
-  const [first, ...others] = causes.filter(({ field }) => field);
-  if (!first || !kind) return undefined;
-  const text = `${kind} "${name}" is invalid: ${first.field}: ${shortReason(first.message ?? '')}`;
+export function rejectionText(status: V1Status): string | undefined {
+  const { kind, name = '', causes = [] } = status.details ?? {};
+  const [first, ...others] = rejectedFields(status);
+  if (!first || !causes.some(({ field }) => field)) return undefined;
+  // The error for a patch that can't be decoded names no object.
+  if (!kind) return first.message;
+  const text = [`${kind} "${name}" is invalid`, first.field, first.message].filter(Boolean).join(': ');
   const more = new Set(others.map(({ field }) => field).filter((field) => field !== first.field)).size;
   if (more === 0) return text;
   return more === 1
@@ -23,9 +42,15 @@ export function rejectionText({ details = {} }: V1Status): string | undefined {
     : l10n.t('{0} (and {1} more fields)', text, more);
 }
 
+/** Returns the whole message of a Status for the log, without credentials and the values of a Secret. */
+export function loggedRejection({ message = '' }: V1Status, secretValues: readonly string[]): string {
+  return maskCredentials(maskValues(message, secretValues)).replace(VALUE_IN_DIFF, MASK);
+}
+
 /** Returns the message of a Status's cause without a long value, a regular expression or a diff. */
-export function shortReason(message: string): string {
-  const [line = ''] = withoutLongValue(maskCredentials(message)).split('\n');
+function shortReason(message: string): string {
+  // A mask can hide a bracket or quote, so the value is removed first.
+  const [line = ''] = maskCredentials(withoutLongValue(message)).split('\n');
   const examples = line.indexOf(' (e.g. ');
   return examples >= 0 && line.includes('regex used for validation') ? line.slice(0, examples) : line;
 }
@@ -35,7 +60,7 @@ function withoutLongValue(message: string): string {
   if (prefix === undefined) return message;
   const rest = message.slice(prefix.length);
   const length = endOfFirstPart(rest);
-  if (length <= MAX_VALUE_LENGTH) return message;
+  if (length <= MAX_VALUE_LENGTH || !START_OF_VALUE.test(rest)) return message;
   return rest.slice(length + ': '.length) || type;
 }
 

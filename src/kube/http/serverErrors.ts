@@ -79,7 +79,9 @@ const WEBHOOK_DENIAL = /^admission webhook "[^"]*" denied the request/;
 
 function explain(status: number, body: V1Status, server: string): ErrorData {
   // Validation and webhooks can quote the values of an object.
-  const message = maskCredentials(body.message ?? body.reason ?? String(status));
+  const masked = maskCredentials(body.message ?? body.reason ?? String(status));
+  // Kyverno gives its reason on the sixth line.
+  const message = WEBHOOK_DENIAL.test(masked) ? masked.replace(/\s+/g, ' ').trim() : masked;
   // A webhook can choose any status for its denial, even those that otherwise mean that the object is gone or
   // has changed, or that the server is busy.
   if ([404, 409, 429].includes(status) && WEBHOOK_DENIAL.test(message)) return { code: 'invalid', message };

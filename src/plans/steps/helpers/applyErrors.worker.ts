@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { UserError } from '../../../base/errors.ts';
 import type { FieldCause } from '../../../kube/api/types.ts';
-import { endOfFirstPart, shortReason } from '../../../kube/http/rejections.ts';
+import { endOfFirstPart, rejectedFields } from '../../../kube/http/rejections.ts';
 import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { ApplyOutcome } from '../../model/applyOutcome.ts';
 
@@ -57,10 +57,7 @@ export function applyCauses(error: UserError): readonly FieldCause[] {
     if (match) return [{ field: '', message: describe(match[1] ?? '') }];
   }
   const text = whole.replace(PATCHED, '');
-  const listed = (error.body?.details?.causes ?? []).map((cause) => ({
-    field: withoutDot(cause.field ?? ''),
-    message: shortReason(cause.message ?? text),
-  }));
+  const listed = rejectedFields(error.body ?? {});
   if (listed.length > 0 && text === whole) return listed;
   if (TYPED.test(text)) return typedCauses(text.replace(TYPED, ''));
   const strict = [...text.matchAll(/(unknown|duplicate) field "([^"]+)"/g)];

@@ -36,7 +36,7 @@ export function maskError(error: ApiError, values: readonly string[], server: st
 /** Drops the words of a webhook or policy about a Secret that wasn't read, because they can't be masked. */
 export function withoutAdmissionMessage(error: unknown): unknown {
   if (!(error instanceof ApiError)) return error;
-  const message = /^.*? denied (?:the )?request(?=:)/.exec(error.message)?.[0];
+  const message = /^.*? denied (?:the )?request(?=:)/.exec(error.body?.message ?? error.message)?.[0];
   if (message === undefined) return error;
   const remedy = l10n.t('The reason may quote the Secret. Use kubectl to see it.');
   const { status, retryAfter } = error;

@@ -332,7 +332,7 @@ export class Client implements Api {
     }
   }
 
-  /** The error has only the first field, without a long value. A Secret is logged only if its values are known. */
+  /** Logs what the error leaves out. For a Secret, that requires its values, to mask them. */
   #logRejection({ path, secretValues }: ApiRequest, { body }: ApiError): void {
     if (!body || rejectionText(body) === undefined || (SECRETS_PATH.test(path) && !secretValues)) return;
     this.#deps.log('warn', loggedRejection(body, secretValues ?? []));

@@ -5,7 +5,7 @@ import type { FieldCause } from '../api/types.ts';
 
 /** A longer value would push the reason out of sight. */
 const MAX_VALUE_LENGTH = 50;
-/** The kinds of errors that quote the value (`ErrorBody` in k8s.io/apimachinery/pkg/util/validation/field). */
+/** The errors that quote the value (`ErrorBody` in k8s.io/apimachinery/pkg/util/validation/field). */
 const BEFORE_VALUE = /^(Invalid value|Unsupported value|Duplicate value|Not found): /;
 /** A string, JSON, or a Go value such as `core.PodSpec{`. For a custom resource, the value can be missing. */
 const START_OF_VALUE = /^(?:["[{(]|&?[\w.]+[[{(])/;
@@ -26,7 +26,7 @@ export function rejectedFields({ details }: V1Status): readonly FieldCause[] {
 
 /**
  * Returns the object, the first rejected field and its reason, such as
- * `Job "setup" is invalid: spec.template: field is immutable`. Returns undefined if the Status names no field.
+ * `Job "setup" is invalid: spec.template: field is immutable`. Returns undefined if no field is named.
  */
 export function rejectionText(status: V1Status): string | undefined {
   const { kind, name = '', causes = [] } = status.details ?? {};

@@ -9,7 +9,7 @@ export interface PodReference {
   readonly key: string | undefined;
   /** True if the pod also starts without the object or key. */
   readonly isOptional: boolean;
-  /** True for variables, and if a mount has a `subPath`. The kubelet reads those only at a container's start. */
+  /** True for variables and `subPath` mounts. The kubelet reads those only at a container's start. */
   readonly isReadOnce: boolean;
 }
 

@@ -121,8 +121,8 @@ function isOutsideTemplate({ code, object, command }: Cause): boolean {
 export type RowSeverity = 'ok' | 'progressing' | 'warning' | 'error';
 
 /**
- * Returns how bad the state of a row is. A set's problem is an error if no pod is ready, or if a quorum system
- * has lost its majority. A namespace or an incident is as bad as its worst set.
+ * Returns how bad the state of a row is. A set's problem is an error if no pod is ready, or if a quorum
+ * system has lost its majority. A namespace or an incident is as bad as its worst set.
  */
 export function rowSeverity(row: Row): RowSeverity {
   if (isSetRow(row)) return setSeverity(row);
@@ -145,9 +145,12 @@ function setSeverity(row: SetRow): RowSeverity {
     return unready || row.rolling || row.outdated || row.deleting || ready < all ? 'progressing' : 'ok';
   if (cause.code === 'repair-undone') return 'error';
   if (causeTypes[cause.code].isMild && !unready?.otherProblems) return 'warning';
-  const needed = row.type === 'statefulset' && row.needsMajority ? Math.floor(all / 2) + 1 : 1;
   // A full volume doesn't turn a restart into an outage.
-  return unready?.isProblem && all > 0 && ready < needed ? 'error' : 'warning';
+  return unready?.isProblem && all > 0 && ready < podsNeededToServe(row) ? 'error' : 'warning';
+}
+
+function podsNeededToServe(row: SetRow): number {
+  return row.type === 'statefulset' && row.needsMajority ? Math.floor(expectedPodCount(row) / 2) + 1 : 1;
 }
 
 function memberSeverity(row: Extract<Row, { state: MemberState }>): RowSeverity {

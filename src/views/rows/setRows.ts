@@ -298,7 +298,7 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): [StatefulSetRow,
     updated: set.status.updated,
     rolling: isRolling(set),
     ...optionalFacts(set, sources),
-    held: set.partition > 0 && set.updateStrategy === 'RollingUpdate',
+    held: hasPartition(set),
     ...(set.claimTemplates.length > 0 ? { hasClaims: true } : {}),
     ...(set.needsMajority && { needsMajority: true }),
     ...(blocked
@@ -310,6 +310,10 @@ function statefulSetRow(set: StatefulSet, sources: RowSources): [StatefulSetRow,
     ports: set.ports,
   };
   return [row, members];
+}
+
+function hasPartition(set: StatefulSet): boolean {
+  return set.partition > 0 && set.updateStrategy === 'RollingUpdate';
 }
 
 /** Returns whether a rolling update is running. Ignores pods that a partition or OnDelete holds back. */

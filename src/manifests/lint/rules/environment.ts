@@ -88,7 +88,7 @@ function findVariable(container: MapNode, name: string): MapNode | undefined {
 /** Returns whether `envFrom` sets the variable, or undefined if that depends on an unknown source. */
 type ImportCheck = (variable: string) => boolean | undefined;
 
-/** Resolves `envFrom` once, and only if needed: the result of a rule that reads other objects isn't cached. */
+/** Resolves `envFrom` once, and only if needed: a rule that reads other objects isn't cached. */
 function importCheck(context: RuleContext, container: MapNode): ImportCheck {
   let imports: ReturnType<typeof resolveEnvFrom> | undefined;
   return (variable) => {

@@ -43,7 +43,10 @@ function mayServe({ containers = [], volumes = [] }: Json<V1PodSpec> = {}, name?
   const container = containers.find((other) => other.name === name);
   const claims = volumes.filter((volume) => volume.persistentVolumeClaim).map((volume) => volume.name);
   const writes = container?.volumeMounts?.some((mount) => !mount.readOnly && claims.includes(mount.name));
-  return container === containers[0] || writes === true || detectServer(container) !== undefined;
+  if (container === containers[0] || writes) return true;
+  // A script that needs the server's tools runs in the server's image.
+  const isHelper = container?.image === containers[0]?.image && !container?.ports?.length;
+  return !isHelper && detectServer(container) !== undefined;
 }
 
 /** A crash loop begins with the second crash, and passes through all three states. */

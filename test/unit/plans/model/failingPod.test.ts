@@ -63,3 +63,19 @@ for (const [name, expected, { main, sidecar, init, metadata, readinessProbe }] o
     assert.equal(isFailing(pod, NOW), expected);
   });
 }
+
+test("a container with the server's image is a helper, unless it has a port", () => {
+  const isFailingBeside = (second: object): boolean => {
+    const containers = [
+      { name: 'main', image: 'mongo:8' },
+      { name: 'second', image: 'mongo:8', ...second },
+    ];
+    const containerStatuses = [
+      { name: 'main', ...backOff },
+      { name: 'second', ...ready },
+    ];
+    return isFailing({ spec: { containers }, status: { containerStatuses } }, NOW);
+  };
+  assert.equal(isFailingBeside({ command: ['sh', '-c', 'mongosh --eval 1; sleep infinity'] }), true);
+  assert.equal(isFailingBeside({ ports: [{ containerPort: 27_018 }] }), false);
+});

@@ -60,7 +60,8 @@ const limits: Readonly<Record<keyof typeof LIMITS, string>> = {
   pull: 'An image is pulled',
   init: 'An init container finishes. It may also take twice as long as in a ready pod of its set',
   withoutEvents: "A pod's containers run, if its events can't be read",
-  listening: 'A program that logs no error accepts connections in its first run. After that, it is a warning',
+  firstStart:
+    "A pod that hasn't crashed becomes ready. After that, refused connections without an error in the log are a warning",
   progress: 'A program that is still starting logs more progress',
   shutdown: 'A preStop hook ends, however long the grace period is',
   finalizer: 'Finalizers are removed, after the grace period',
@@ -79,6 +80,7 @@ function causeRow([code, type]: [string, CauseType<never> & { source?: string }]
     ...(code === 'variable-missing' ? ['other'] : []),
     ...(code === 'probe-failed' ? ['line'] : []),
     'existing',
+    'hasNoRemedy',
   ];
   const values = new Proxy({}, { get: (_, name) => (absent.includes(name) ? undefined : '…') }) as never;
   const summary = `${type.summary(values, values)}${type.isNormal ? ' (not a problem)' : ''}`;
@@ -123,6 +125,9 @@ one node; the failure began with a change of the template.
 
 If a probe fails while the log ends with an error, that error is the cause. If the template is already corrected, the cause names the old pod or the
 unbound claim that still has the setting.
+
+A new pod that hasn't crashed is progressing for its first five minutes, whatever its log says. An error in the log is quoted, and its remedy applies only
+if the pod doesn't become ready. A probe that is wrong, or whose output is a known failure, is a problem sooner.
 
 A first start on a new volume is no problem while its startup probe runs. Neither is a recovery after a first crash or after a long run, while the log shows progress.
 

@@ -83,7 +83,12 @@ async function walk({ window, cluster, t }: Journey): Promise<void> {
     }),
     set('large', { resources: { requests: { cpu: '1000' } } }),
     set('slow', {
-      readinessProbe: probe('sleep', '2'),
+      // It passes at first, because a pod that has never been ready is progressing for five minutes.
+      readinessProbe: probe(
+        'sh',
+        '-c',
+        'if [ -e /dev/shm/probed ]; then sleep 2; else touch /dev/shm/probed; fi',
+      ),
       livenessProbe: { ...probe('true'), timeoutSeconds: 10 },
     }),
   );

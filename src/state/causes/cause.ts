@@ -93,7 +93,7 @@ function advise(
   if (type.needsPeers && situation.downPeer) return { remedy: bringBack(situation.downPeer) };
   if (situation.virtualNodeLabel) return { remedy: avoidVirtualNode(situation.virtualNodeLabel) };
   const remedy = type.remedy(values, { ...situation, inner: inner ?? NO_CAUSE });
-  const { command, fix } = (isWrapper && inner) || type;
+  const { command, fix } = (isWrapper && !type.isNormal && inner) || type;
   if (remedy === undefined || (inner?.hasNoRemedy && cause === 'restart-loop'))
     return { remedy: noRemedyText(), hasNoRemedy: true, ...(command && { command }) };
   // Without an error, nothing points to a field.
@@ -217,6 +217,7 @@ const EVENTS: Readonly<Record<string, readonly [MessageSource, CauseCode]>> = {
 function eventMatch({ reason, message }: Extract<Reason, { type: 'event' }>): Match {
   if (reason === 'FailedScheduling') return schedulerMatch(message);
   if (reason === 'FailedPostStartHook') return found('hook-failed', {});
+  if (reason === 'SandboxChanged') return found('sandbox-changed', {});
   if (reason === 'ReadinessGatesNotReady')
     return found('readiness-gate', { gate: /"([^"]+)"/.exec(message)?.[1] ?? '' });
   const [source, fallback] = (Object.hasOwn(EVENTS, reason) && EVENTS[reason]) || [];

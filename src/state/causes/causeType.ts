@@ -63,7 +63,7 @@ interface KubectlHint {
 export const NO_CAUSE = { summary: '', remedy: '' };
 
 /** The cause that another one holds, such as that of the last restart in a loop. */
-type InnerCause = typeof NO_CAUSE;
+type InnerCause = typeof NO_CAUSE & { readonly hasNoRemedy?: true | undefined };
 
 export interface CauseType<V = Values> {
   /** The messages that prove this cause, with its values as named groups. Other causes come from objects. */

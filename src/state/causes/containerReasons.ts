@@ -4,7 +4,7 @@ import { anyOf } from '../../base/patterns.ts';
 import { previousExit } from '../members/podState.ts';
 import type { ContainerFacts, Pod, Warning } from '../objects/objects.ts';
 import type { LogTail, PodEvidence, TimedRun } from '../objects/podEvidence.ts';
-import { aboutContainer, errorMatch, found, lookUpCause } from './cause.ts';
+import { aboutContainer, errorMatch, found, lookUpCause, matchReason } from './cause.ts';
 import { LIMITS } from './limits.ts';
 import type { ContainerReason, Reason } from './reason.ts';
 import { reasonText } from './reasonText.ts';
@@ -44,6 +44,7 @@ export function explainContainer(reason: Reason, evidence: ObservedPod): readonl
   const message = log?.lines.includes(firstLine) || isLogReadError(firstLine) ? undefined : ended.message;
   const probe = findKillReason(reason, evidence);
   const exit = { ...reason, ended: { ...ended, message } };
+  if (probe.some((kill) => matchReason(kill).cause === 'sandbox-changed')) return [...probe, exit];
   return log ? withLog(exit, log, probe) : [...probe, exit];
 }
 
@@ -73,7 +74,7 @@ function explainPull(reason: ContainerReason, warnings: readonly Warning[]): rea
 /** The usual exit codes of a program that the kubelet has stopped: a clean shutdown, SIGKILL and SIGTERM. */
 const STOPPED = [0, 137, 143];
 
-/** Returns the probe or hook that has stopped a container. After SIGTERM, the exit code can be anything. */
+/** Returns the probe, hook or event that has stopped a container. After SIGTERM, any exit code is possible. */
 function findKillReason(
   { name, ended }: ContainerReason,
   { pod, warnings, podEvidence = {} }: ObservedPod,
@@ -95,8 +96,8 @@ function findKillReason(
     (event) => event.reason === 'FailedPostStartHook' && isRecent(event, exit),
   );
   if (hook.length > 0) return hook;
-  const probe = reportedKill(events, exit) ?? unreportedKill(events, exit);
-  return probe ? [probe] : [];
+  const kill = sandboxKill(events, exit) ?? reportedKill(events, exit) ?? unreportedKill(events, exit);
+  return kill ? [kill] : [];
 }
 
 /** The last exit of a container. */
@@ -113,6 +114,21 @@ interface Exit {
 
 function isRecent({ last }: Warning, { finished }: Exit): boolean {
   return last >= finished - 3 * MAX_EVENT_INTERVAL;
+}
+
+/**
+ * Uses the event `SandboxChanged`, which also follows a reboot, and then explains no later exit. An event from
+ * before the run counts only if the kubelet keeps stopping the container, because it then drops most events.
+ */
+function sandboxKill(events: readonly Warning[], exit: Exit): Reason | undefined {
+  const { container, run, looksStopped, hasOwnError } = exit;
+  if (!run || (hasOwnError && !looksStopped)) return undefined;
+  const isLoop =
+    looksStopped &&
+    events.some(({ message, count }) => message === `Stopping container ${container}` && count > 1);
+  const fitsRun = (event: Warning): boolean =>
+    event.first <= run.finished + 1000 && (event.last > run.started || (isLoop && isRecent(event, exit)));
+  return latestReason(events, (event) => event.reason === 'SandboxChanged' && fitsRun(event))[0];
 }
 
 /**

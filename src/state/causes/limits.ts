@@ -30,8 +30,8 @@ export const LIMITS = {
   init: 10 * MINUTE,
   /** Until containers run, if no events can show what they wait for. */
   withoutEvents: MINUTE,
-  /** Until a program accepts connections in its first run. */
-  listening: 5 * MINUTE,
+  /** Until a pod that hasn't crashed is ready for the first time. */
+  firstStart: 5 * MINUTE,
   /** Until a starting program logs more progress. */
   progress: 5 * MINUTE,
   /** Until containers have stopped, however long the grace period is. */

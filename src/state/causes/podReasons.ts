@@ -35,7 +35,7 @@ import { latestReason, minutesText, type PodSources, sinceText } from './sources
 import { startReasons } from './startReasons.ts';
 import { withMistake } from './symptoms.ts';
 import { causeTypes } from './table.ts';
-import { withLogReason } from './waitReasons.ts';
+import { withFirstStart, withLogReason } from './waitReasons.ts';
 
 /** Returns whether the pod was scheduled or became Ready since the warning. Times are whole seconds. */
 export function isResolved({ reason, last }: Warning, pod: Pod): boolean {
@@ -88,8 +88,9 @@ function analyzePod(
       state: facts.state === 'terminating' ? 'terminating' : 'notReady',
       reasons: [leaving, ...facts.reasons],
     };
-  const logged = withLogReason(pod, withNetworkReason(pod, facts, sources), podEvidence, now);
-  const explained = withMistake(logged, podEvidence);
+  const observed = withNetworkReason(pod, facts, sources);
+  const logged = withMistake(withLogReason(pod, observed, podEvidence, now), podEvidence);
+  const explained = withFirstStart(pod, observed, logged, now);
   const joining = joiningNode(pod, explained, sources, now);
   return joining
     ? { state: 'starting', reasons: [joining] }

@@ -51,11 +51,8 @@ type Observation =
   /** The node lacks a network for pods. `plugin` is the cause, if that is known. */
   | { readonly type: 'network'; readonly node: string; readonly plugin?: PluginProblem }
   | { readonly type: 'nodeGone' } // its node was deleted
-  /**
-   * The container is running. Before `until`, failing probes are normal. At `probedAt`, its startup or
-   * readiness probe reaches its `failureThreshold`. Both times are in ms since 1970.
-   */
-  | { readonly type: 'startingUp'; readonly until: number; readonly probedAt: number }
+  /** The container is running. Before `until` (ms since 1970), failing probes are normal. */
+  | { readonly type: 'startingUp'; readonly until: number }
   /** The pod is Ready. At `until` (ms since 1970), it will have been Ready for minReadySeconds. */
   | { readonly type: 'settling'; readonly until: number };
 

@@ -1,10 +1,24 @@
 // Causes of pods whose log shows what they wait for.
 import * as l10n from '@vscode/l10n';
 import { shortListText } from '../../base/listText.ts';
-import { containerFailure, failedAt, hasCrashedOnce, type StateFacts } from '../members/podState.ts';
+import {
+  containerFailure,
+  failedAt,
+  hasCrashedOnce,
+  hasPendingProbe,
+  type StateFacts,
+} from '../members/podState.ts';
 import type { ContainerFacts, Pod } from '../objects/objects.ts';
 import type { LogTail, PodEvidence } from '../objects/podEvidence.ts';
-import { aboutContainer, errorMatch, found, lookUpCause, matchInnerReason } from './cause.ts';
+import {
+  aboutContainer,
+  errorMatch,
+  found,
+  lookUpCause,
+  matchInnerReason,
+  matchReason,
+  objectOf,
+} from './cause.ts';
 import { LIMITS } from './limits.ts';
 import { hostsIn } from './logTail.ts';
 import { probeOutput } from './messages.ts';
@@ -91,10 +105,9 @@ const NOT_LISTENING = [
 function quietStart(pod: Pod, symptom: Reason, now: number): StateFacts | undefined {
   const { values, evidence, object } = lookUpCause(symptom);
   const isRefused = values['probe'] === 'Readiness' && NOT_LISTENING.some((words) => words.test(evidence));
-  const starts = pod.containers.flatMap(({ startedAt }) => startedAt ?? []);
-  if (!isRefused || starts.length === 0 || !isFirstStart(pod)) return undefined;
-  const since = Math.min(...starts);
-  if (now < since + LIMITS.listening)
+  const since = firstStartTime(pod);
+  if (!isRefused || since === undefined) return undefined;
+  if (now < since + LIMITS.firstStart)
     return { state: 'starting', reasons: [found('not-listening-yet', {}, evidence, object)] };
   const time = minutesText(since, now);
   return {
@@ -129,11 +142,36 @@ function wasReadyInThisRun(pod: Pod, { startedAt = Infinity }: ContainerFacts): 
   return failedAt(pod) > startedAt + 1000;
 }
 
-/** Returns whether a pod runs, and has neither restarted nor been ready. */
+/** Returns whether a pod runs, and has neither restarted nor been ready since its init containers ended. */
 function isFirstStart(pod: Pod): boolean {
   const isFirstRun = (container: ContainerFacts) =>
-    container.restarts === 0 && !wasReadyInThisRun(pod, container);
+    (container.init && !container.sidecar) ||
+    (container.restarts === 0 && !wasReadyInThisRun(pod, container));
   return pod.phase === 'Running' && pod.containers.every(isFirstRun);
+}
+
+/** Returns when the first start began (ms since 1970), or undefined if the pod isn't in it. */
+function firstStartTime(pod: Pod): number | undefined {
+  const starts = pod.containers.flatMap(({ startedAt }) => startedAt ?? []);
+  return starts.length > 0 && isFirstStart(pod) ? Math.max(...starts) : undefined;
+}
+
+/**
+ * Shows a symptom, and what the log says about it, as progress early in a first start: programs log errors
+ * that they survive. `observed` has the reasons without the log.
+ */
+export function withFirstStart(pod: Pod, observed: StateFacts, facts: StateFacts, now: number): StateFacts {
+  const [first] = facts.reasons;
+  const isEarly = now < (firstStartTime(pod) ?? -Infinity) + LIMITS.firstStart;
+  if (!isEarly || !first || !findSymptom(observed) || causeTypes[matchReason(first).cause].isNormal)
+    return facts;
+  // Without a probe, a running container has nothing to wait for.
+  if (first.type === 'container' && !hasPendingProbe(pod)) return facts;
+  return { state: 'starting', reasons: [asFirstStart(first)] };
+}
+
+function asFirstStart(inner: Reason): Reason {
+  return { ...found('first-start', {}, reasonText(inner), objectOf(inner)), inner };
 }
 
 /** Returns the deadlock of a pod whose log waits for peers that OrderedReady holds back. */
@@ -157,5 +195,6 @@ export function deadlockReason(
     member.name,
   );
   const evidence = `${order} ${withLogLine(symptom, wait)}`;
-  return found('ordered-deadlock', { pod: member.name }, evidence);
+  const deadlock = found('ordered-deadlock', { pod: member.name }, evidence);
+  return causeTypes[matchReason(symptom).cause].isNormal ? asFirstStart(deadlock) : deadlock;
 }

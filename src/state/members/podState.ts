@@ -41,7 +41,7 @@ export function podState(pod: Pod, now: number, minReadySeconds: number): StateF
   if (failures.length > 0) return { state: 'failing', reasons: failures };
   const until = startupEnd(pod);
   const startingUp: readonly Reason[] =
-    pod.phase === 'Running' && now < until ? [{ type: 'startingUp', until, probedAt: probedAt(pod) }] : [];
+    pod.phase === 'Running' && now < until ? [{ type: 'startingUp', until }] : [];
   if (pod.phase === 'Pending' || pod.containers.some(isStarting)) {
     const crashes = pod.containers.flatMap(previousCrash);
     return { state: 'starting', reasons: crashes.length > 0 ? crashes : startingUp };
@@ -139,6 +139,11 @@ function startupEnd(pod: Pod): number {
 /** Returns when the probes of all unready containers reach their `failureThreshold` (ms since 1970). */
 function probedAt({ containers }: Pod): number {
   return Math.max(0, ...containers.map((container) => container.probedAt ?? 0));
+}
+
+/** Returns whether a running container hasn't passed its startup or readiness probe. */
+export function hasPendingProbe({ containers }: Pod): boolean {
+  return containers.some(({ probedFrom }) => probedFrom !== undefined);
 }
 
 /** Returns the last exit of a container that is running again. */

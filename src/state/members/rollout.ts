@@ -1,7 +1,7 @@
 import { isProblem } from '../causes/podReasons.ts';
 import type { Pod, SetObject, StatefulSet } from '../objects/objects.ts';
 import type { OrdinalMember } from './ordinalMembers.ts';
-import { isAvailable } from './podState.ts';
+import { hasPendingProbe, isAvailable } from './podState.ts';
 
 /**
  * A rolling update that can't continue (kubernetes/kubernetes#67250). With OrderedReady, the controller first
@@ -31,7 +31,7 @@ export function blockedRollout(
   if (!first || !isAwaited(first)) return undefined;
   const isOutdated = ({ pod, ordinal }: OrdinalMember): boolean =>
     pod?.revision !== targetRevision(set, ordinal);
-  const starting = isStarting(first, now);
+  const starting = isStarting(first);
   if (isOutdated(first))
     return {
       by: 'outdated',
@@ -73,10 +73,13 @@ function isAwaited({ state, reasons, pod }: OrdinalMember): boolean {
 }
 
 /** Returns whether a pod is still within the time allowed for scheduling and startup. */
-function isStarting(member: OrdinalMember, now: number): boolean {
+function isStarting(member: OrdinalMember): boolean {
   if (member.state !== 'starting' && member.state !== 'pending') return false;
-  const [first] = member.reasons;
-  return first?.type === 'startingUp' ? now < first.probedAt : !isProblem(member);
+  const {
+    pod,
+    reasons: [first],
+  } = member;
+  return pod && first?.type === 'startingUp' ? hasPendingProbe(pod) : !isProblem(member);
 }
 
 /** How long (ms) the first probe may take. Allows for start times that are rounded down to seconds. */

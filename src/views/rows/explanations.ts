@@ -78,7 +78,7 @@ function withOrderHint(cause: Cause, row: SetRow, sources: RowSources): Cause {
   const set = sources.view.set(row.set.uid);
   const { code, values } = cause.inner ?? cause;
   // The name of a pod that is held back would have been reported as a deadlock.
-  if (code === 'host-unknown' || causeTypes[code].isNormal) return cause;
+  if (code === 'host-unknown' || causeTypes[cause.code].isNormal) return cause;
   const isProbe =
     ['probe-failed', 'probe-suspected', 'container-not-ready', 'not-listening'].includes(code) &&
     !isProbeWrong(values);
@@ -99,7 +99,7 @@ function progressNote({ set, unready }: SetRow, sources: RowSources): Cause | un
   const { member, reason, podUid } = unready;
   if (
     reason?.type === 'found' &&
-    ['node-leaving', 'still-starting', 'not-listening-yet', 'stopping'].includes(reason.cause)
+    ['node-leaving', 'first-start', 'still-starting', 'not-listening-yet', 'stopping'].includes(reason.cause)
   )
     return lookUpCause(reason);
   if (reason?.type === 'settling') {

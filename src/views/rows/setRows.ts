@@ -98,11 +98,7 @@ function expectLimit({ expectChange, now }: RowSources): void {
 /** Schedules an update for states that change with time rather than through an event. */
 export function expectStateChange({ state, reasons }: StateFacts, sources: RowSources): void {
   if (TRANSITIONAL.has(state) || reasons[0]?.type === 'found') expectLimit(sources);
-  for (const reason of reasons) {
-    if ('until' in reason) sources.expectChange?.(reason.until);
-    if (reason.type === 'startingUp' && sources.now < reason.probedAt)
-      sources.expectChange?.(reason.probedAt);
-  }
+  for (const reason of reasons) if ('until' in reason) sources.expectChange?.(reason.until);
 }
 
 /**

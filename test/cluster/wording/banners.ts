@@ -59,6 +59,7 @@ const refusing = (seconds: number) => ({
   },
   log: "Warning: Unable to load 'zone.tab' as time zone. Skipping it.\n[Note] running /docker-entrypoint-initdb.d/dump.sql\n",
 });
+const noHost = 'Looking for a replica set\nMongoNetworkError: getaddrinfo ENOTFOUND mongodb-headless\n';
 export const crowded = {
   replicas: 3,
   spec: { podManagementPolicy: 'OrderedReady' },
@@ -135,11 +136,7 @@ const incidents = (): Readonly<Record<string, Incident>> => ({
   },
   'A first start that imports a dump': { ...refusing(35), code: 'not-listening-yet' },
   'A first start that takes days': { ...refusing(10 * 86_400), code: 'not-listening' },
-  "A probe fails because of the log's error": {
-    ...refusing(35),
-    code: 'host-unknown',
-    log: 'Looking for a replica set\nMongoNetworkError: getaddrinfo ENOTFOUND mongodb-headless\n',
-  },
+  "A probe fails because of the log's error": { ...refusing(600), code: 'host-unknown', log: noHost },
   'A write to a ConfigMap': {
     code: 'read-only-file-system',
     pod: { volumes: [{ name: 'config', configMap: { name: 'fluentd' } }] },

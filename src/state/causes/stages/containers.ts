@@ -89,6 +89,21 @@ function permissionRemedy(path: string, { mount }: Situation): string | undefine
   }
 }
 
+/** The runtime has one error for a directory over a file and the reverse. `source` is the path on the node. */
+function mountRemedy(source: string): string {
+  if (source.includes('/volume-subpaths/'))
+    return l10n.t(
+      "Check that subPath names an existing key or file, because a missing one is mounted as a directory. To mount a file, end mountPath with the file's name.",
+    );
+  return source.includes('/volumes/kubernetes.io~')
+    ? l10n.t(
+        "A whole volume can't replace a file. To mount one of its files, set subPath to that key or file name.",
+      )
+    : l10n.t(
+        'The host path and mountPath must both be files, or both be directories. To mount one file of a directory, set subPath.',
+      );
+}
+
 const NO_OTHER_RESOURCE = /^(?!.*(?:shared memory|\/dev\/shm|semget|inotify|is not full)).*?/i;
 const LINE_WITH_PATH = /^(?=(?:.*?[\s"'‘(])?\/\w).*?/i;
 const FAILED_LOOKUP =
@@ -136,6 +151,15 @@ export const containers = {
     summary: ({ path }) => l10n.t('Not a shared mount on the node: {0}', path),
     remedy: () => l10n.t('Make it shared with mount --make-rshared, or remove mountPropagation.'),
   }),
+  'mount-not-directory': defineCause<{ path: string; source: string }>({
+    messages: from(
+      'start',
+      /mounting \\*"(?<source>[^"]{1,500})" to rootfs at \\*"(?<path>[^"\\]{1,300}).{1,900}not a directory/, // runc
+      /mount `(?<source>[^`]{1,500})` to `(?<path>[^`]{1,300})`: Not a directory/, // crun
+    ),
+    summary: ({ path }) => l10n.t("Can't mount at {0}: not a directory", path),
+    remedy: ({ source }) => mountRemedy(source),
+  }),
   'start-failed': defineCause<{ why: string }>({
     summary: ({ why }) => l10n.t("Can't start: {0}", why),
     remedy: noRemedy,
@@ -162,6 +186,12 @@ export const containers = {
   'still-starting': defineCause<{ progress: string }>({
     summary: ({ progress }) => l10n.t('Still starting: {0}', progress),
     remedy: () => l10n.t('Wait. A restart would interrupt this.'),
+    isNormal: true,
+  }),
+  'first-start': defineCause<Values>({
+    summary: (_, inner) => l10n.t('Starting: {0}', inner.summary),
+    remedy: (_, { inner }) =>
+      inner.hasNoRemedy ? wait() : l10n.t("Only if the pod doesn't become ready: {0}", inner.remedy),
     isNormal: true,
   }),
   'not-listening-yet': {

@@ -56,6 +56,14 @@ export const sandbox = {
     summary: ({ why }) => l10n.t('Sandbox failed: {0}', why),
     remedy: () => l10n.t("Check the logs of the node's kubelet and container runtime."),
   }),
+  'sandbox-changed': {
+    summary: () => l10n.t('Pod sandbox changed'),
+    remedy: () =>
+      l10n.t(
+        "Check the node's container runtime: its log and that of the kubelet may show why the sandbox was replaced.",
+      ),
+    isOutsideTemplate: true,
+  },
   'creation-slow': defineCause<{ time: string }>({
     summary: ({ time }) => l10n.t('Containers not created for {0}', time),
     remedy: () => l10n.t("Check the logs of the node's kubelet and container runtime."),

@@ -468,10 +468,32 @@ describe('a program that refuses connections', () => {
 
   test("has its log's current error as the cause and the query", () => {
     const line = 'MongoNetworkError: getaddrinfo ENOTFOUND db.shop.svc';
-    assert.equal(started(line).verdict, 'error host-unknown');
+    assert.equal(started(line, { minutesLater: 3 }).verdict, 'error host-unknown');
     assert.equal(errorOf(started(line).cause ?? assert.fail()), line);
     assert.equal(errorOf(started('ERROR License expired').cause ?? assert.fail()), 'License expired');
     assert.equal(started(`${line}\nConnected to db`).verdict, 'progressing not-listening-yet');
+  });
+
+  test('is progressing for five minutes, whatever its log says and however its probe fails', () => {
+    for (const output of [refused, '', 'HTTP probe failed with statuscode: 503', 'command timed out'])
+      for (const log of ['', 'ERROR:  role "postgres" already exists', 'FATAL /a: Permission denied']) {
+        assert.match(started(log, { output }).verdict, /^progressing /);
+        assert.match(started(log, { output, minutesLater: 3 }).verdict, /^(?:error|warning) /);
+      }
+  });
+
+  test("quotes its log's error meanwhile, and gives the remedy with a condition", () => {
+    const line = 'MongoNetworkError: getaddrinfo ENOTFOUND db.shop.svc';
+    const [early, late] = [0, 3].map((minutesLater) => started(line, { minutesLater }).cause);
+    assert.equal(early?.summary, "Starting: Can't resolve db.shop.svc");
+    assert.ok(early.evidence.includes(line));
+    assert.equal(early.remedy, `Only if the pod doesn't become ready: ${late?.remedy}`);
+    assert.match(started('ERROR License expired').cause?.remedy ?? '', /^Wait/);
+  });
+
+  test('is an error at once if its probe is wrong', () => {
+    const output = 'HTTP probe failed with statuscode: 404';
+    assert.equal(started('', { output }).verdict, 'error probe-failed');
   });
 
   test("has its log's error as the cause if a probe stops it", () => {
@@ -534,4 +556,101 @@ describe('a pod without a node', () => {
     assert.deepEqual(buttons('RollingUpdate'), ['unblockRollout', undefined]);
     assert.deepEqual(buttons('OnDelete'), ['deletePod', undefined]);
   });
+});
+
+describe('the first start of a pod with a readiness probe', () => {
+  const container = { readinessProbe: { periodSeconds: 1 } };
+  function after(seconds: number, set: SetObject, log: string, status = {}, labels = {}) {
+    const main = {
+      name: 'main',
+      started: true,
+      restartCount: 0,
+      state: { running: { startedAt: ago(seconds) } },
+    };
+    const options = { ready: false, readyFor: seconds + 5, container, labels };
+    const subject = pod('web-0', set, { ...options, status: { containerStatuses: [main], ...status } });
+    return explain(set, [subject], { evidence: logOf(log) });
+  }
+
+  test("doesn't fail a rollout for five minutes", () => {
+    const set = statefulSet({ status: { updateRevision: 'r2' } });
+    const states = [10, 60, 290, 310].map((seconds) => {
+      const { row } = after(seconds, set, 'ERROR oops', {}, { 'controller-revision-hash': 'r2' });
+      return `${rowSeverity(row)} ${row.type === 'statefulset' && row.blocked?.starting}`;
+    });
+    assert.deepEqual(states, [...Array<string>(3).fill('progressing true'), 'error false']);
+  });
+
+  test('is a deadlock only after five minutes', () => {
+    const set = statefulSet({ spec: { replicas: 3 } });
+    const [early, late] = [60, 310].map((seconds) => after(seconds, set, 'Waiting for 2 more peers'));
+    assert.deepEqual([early?.verdict, late?.verdict], ['progressing first-start', 'error ordered-deadlock']);
+    assert.match(early?.cause?.remedy ?? '', /^Only if the pod doesn't become ready: .*Parallel/);
+  });
+
+  test('begins after an init container that needed a second attempt', () => {
+    const initContainerStatuses = [{ name: 'init', restartCount: 1, state: { terminated: { exitCode: 0 } } }];
+    assert.equal(after(60, web, 'ERROR oops', { initContainerStatuses }).verdict, 'progressing first-start');
+  });
+});
+
+describe('a container whose sandbox has changed', () => {
+  const message = 'Pod sandbox changed, it will be killed and re-created.';
+  /** The last run began 40 s ago, and ended 10 s ago. */
+  function exited(exitCode: number, [first, last]: readonly [number, number], stops = 0, log = '') {
+    const options = crashing(exitCode, 30);
+    const checks = containerChecks({ spec: { containers: [{ name: 'main' }] }, status: options.status });
+    const changed = { ...warning('', 'SandboxChanged', message, last), first: NOW - first * 1000, count: 5 };
+    const stopped = { ...warning('', 'Killing', 'Stopping container main', last), count: stops };
+    const progress = stops > 0 ? [changed, stopped] : [changed];
+    return explain(web, [pod('web-0', web, options)], { evidence: { checks, progress, ...logOf(log, true) } })
+      .cause;
+  }
+
+  test('has that as its cause if it has ended the last run', () => {
+    for (const exitCode of [0, 1, 137, 143]) {
+      const cause = exited(exitCode, [12, 12]);
+      assert.equal(cause?.code, 'sandbox-changed');
+      assert.ok(cause.evidence.includes(`SandboxChanged: ${message}`));
+      assert.match(cause.remedy, /node's container runtime/);
+    }
+  });
+
+  test('keeps that cause while the kubelet drops the events of a loop', () => {
+    assert.equal(exited(0, [400, 200], 4)?.code, 'sandbox-changed');
+    assert.equal(exited(0, [4000, 2000], 4)?.code, 'exits-normally');
+  });
+
+  test('has its own cause if the sandbox changed before or after that run, or if it has failed', () => {
+    assert.equal(exited(0, [90, 60])?.code, 'exits-normally');
+    assert.equal(exited(0, [60, 60], 1)?.code, 'exits-normally');
+    assert.equal(exited(0, [2, 2])?.code, 'exits-normally');
+    assert.equal(exited(1, [400, 2], 4, 'FATAL oops')?.code, 'crash');
+  });
+});
+
+test("names the path at which a file and a directory don't fit, with the advice for its source", () => {
+  const dir = '/var/lib/kubelet/pods/a47ee72c';
+  const [whole, part] = [
+    `${dir}/volumes/kubernetes.io~configmap/config`,
+    `${dir}/volume-subpaths/config/main/0`,
+  ];
+  const runc = (source: string, error = 'not a directory') =>
+    `error during container init: error mounting "${source}" to rootfs at "/etc/my.cnf": mount ${source}:/etc/my.cnf (via /proc/self/fd/6), flags: 0x5001: ${error}: unknown`;
+  const causeOf = (message: string) => {
+    const state = { waiting: { reason: 'RunContainerError', message } };
+    const status = { containerStatuses: [{ name: 'main', state }] };
+    return explain(web, [pod('web-0', web, { ready: false, status })]).cause;
+  };
+  for (const [message, remedy] of [
+    [runc(whole), /set subPath/],
+    [runc(whole).replaceAll('"', '\\"'), /set subPath/],
+    [`mount \`${whole}\` to \`/etc/my.cnf\`: Not a directory`, /set subPath/],
+    [runc(part), /subPath names an existing key.*mountPath/],
+    [runc('/etc/mysql'), /host path/],
+  ] as const) {
+    assert.equal(causeOf(message)?.summary, "Can't mount at /etc/my.cnf: not a directory");
+    assert.match(causeOf(message)?.remedy ?? '', remedy);
+  }
+  assert.equal(causeOf(runc(whole, 'no such device'))?.code, 'start-failed');
 });

@@ -294,7 +294,9 @@ function blockedText(row: SetRow, problem: UnreadyMember | undefined): string {
   if (row.blocked.starting && !problem) {
     const { pod } = row.blocked;
     const reason = row.unready?.member === pod ? row.unready.reason : undefined;
-    return join(reason?.type === 'event' ? causeText(reason) : '', l10n.t('Rollout waiting for {0}', pod));
+    const isFailure =
+      reason?.type === 'event' || (reason?.type === 'found' && reason.cause === 'first-start');
+    return join(isFailure ? causeText(reason) : '', l10n.t('Rollout waiting for {0}', pod));
   }
   return problem ? l10n.t('Rollout blocked') : l10n.t('Rollout blocked by {0}', row.blocked.pod);
 }

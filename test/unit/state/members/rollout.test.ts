@@ -65,29 +65,30 @@ describe('blockedRollout', () => {
     assert.equal(blocked(set(), ready, running('web-1', 'r0', 1, {})), 'outdated web-1 starting');
     const reverted = set({}, { currentRevision: 'r1', updateRevision: 'r1' });
     assert.equal(blocked(reverted, ready, running('web-1', 'r2', 1, {})), 'outdated web-1 starting');
-    assert.equal(blocked(reverted, ready, running('web-1', 'r2', 30, {})), 'outdated web-1');
+    assert.equal(blocked(reverted, ready, running('web-1', 'r2', 300, {})), 'outdated web-1');
     const creating = pod('web-1', set(), { ...revision('r0'), phase: 'Pending' });
     assert.equal(blocked(set(), ready, creating), 'outdated web-1 starting');
   });
 
-  test('reports a new pod as starting after its first failed probe, and as failed after the failure threshold', () => {
+  test('reports a new pod as starting after its first failed probe, and as failed after five minutes', () => {
     const after = (seconds: number, ...probes: readonly object[]): string | undefined =>
       blocked(set(), ready, running('web-1', 'r2', seconds, ...probes));
     assert.equal(after(0, {}), undefined);
     assert.equal(after(1, {}), 'template web-1 starting');
-    assert.equal(after(29, {}), 'template web-1 starting');
-    assert.equal(after(30, {}), 'template web-1');
+    assert.equal(after(299, {}), 'template web-1 starting');
+    assert.equal(after(300, {}), 'template web-1');
     // The kubelet probes every 2 s, but not in the first 5 s.
     const probe = { initialDelaySeconds: 5, periodSeconds: 2, failureThreshold: 3 };
     assert.equal(after(6, probe), undefined);
     assert.equal(after(7, probe), 'template web-1 starting');
-    assert.equal(after(11, probe), 'template web-1');
+    assert.equal(after(11, probe), 'template web-1 starting');
+    assert.equal(after(300, probe), 'template web-1');
     assert.equal(after(1), 'template web-1', 'without a probe');
   });
 
   test('gives a program as much time to start as its startup probe allows', () => {
-    const startup = { periodSeconds: 10, failureThreshold: 30 };
-    assert.equal(blocked(set(), ready, running('web-1', 'r2', 299, {}, startup)), 'template web-1 starting');
+    const startup = { periodSeconds: 10, failureThreshold: 60 };
+    assert.equal(blocked(set(), ready, running('web-1', 'r2', 599, {}, startup)), 'template web-1 starting');
   });
 
   test("doesn't report pods that the controller will replace, or that will become ready", () => {

@@ -106,8 +106,9 @@ describe('a pod that may wait for its peers', () => {
 
   test('is advised to wait if the same probe passes in another pod', () => {
     const warnings = probeFails('Readiness probe failed: Cluster is not yet ready');
-    assert.match(remedy(unready, {}, { warnings }), /wait.*recovery/);
-    assert.match(remedy(unready, unready, { warnings }), /no known remedy/);
+    const late = withStatus({ started: true, state: running(600) });
+    assert.match(remedy(late, {}, { warnings }), /^The same probe passes.*wait.*recovery/);
+    assert.match(remedy(late, late, { warnings }), /no known remedy/);
   });
 });
 

@@ -137,6 +137,7 @@ describe('a rolling update that waits for a pod', () => {
           uid: 'm2',
           ready: false,
           labels: { 'controller-revision-hash': 'r2' },
+          readyFor: seconds,
           status: startedAgo(seconds),
           container: probes,
         }),
@@ -155,9 +156,13 @@ describe('a rolling update that waits for a pod', () => {
     );
   });
 
-  test('shows a blocked rollout once the probe has reached its failure threshold', () => {
+  test('shows a blocked rollout once the probe has failed for five minutes', () => {
     assert.equal(
-      row(30, [probe])?.description,
+      row(299, [probe])?.description,
+      'Starting: Readiness probe failed: HTTP 503 · Rollout waiting for mongodb-2 · 1/3 updated · 2/3 ready',
+    );
+    assert.equal(
+      row(300, [probe])?.description,
       'Readiness probe failed: HTTP 503 · mongodb-2 · Rollout blocked · 1/3 updated · 2/3 ready',
     );
   });

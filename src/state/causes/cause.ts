@@ -58,7 +58,7 @@ export function lookUpCause(reason: Reason): Cause {
   const inner = innerReason && lookUpCause({ ...innerReason, situation });
   const text = summarize(match, inner);
   const object = objectOf(reason);
-  const advice = advise(match, situation, inner, reason.type === 'found');
+  const advice = advise(match, situation, inner, reason.type === 'found' && !causeTypes[cause].isNormal);
   return {
     code: cause,
     values,
@@ -93,7 +93,7 @@ function advise(
   if (type.needsPeers && situation.downPeer) return { remedy: bringBack(situation.downPeer) };
   if (situation.virtualNodeLabel) return { remedy: avoidVirtualNode(situation.virtualNodeLabel) };
   const remedy = type.remedy(values, { ...situation, inner: inner ?? NO_CAUSE });
-  const { command, fix } = (isWrapper && !type.isNormal && inner) || type;
+  const { command, fix } = (isWrapper && inner) || type;
   if (remedy === undefined || (inner?.hasNoRemedy && cause === 'restart-loop'))
     return { remedy: noRemedyText(), hasNoRemedy: true, ...(command && { command }) };
   // Without an error, nothing points to a field.

@@ -74,7 +74,7 @@ function explainPull(reason: ContainerReason, warnings: readonly Warning[]): rea
 /** The usual exit codes of a program that the kubelet has stopped: a clean shutdown, SIGKILL and SIGTERM. */
 const STOPPED = [0, 137, 143];
 
-/** Returns the probe, hook or event that has stopped a container. After SIGTERM, any exit code is possible. */
+/** Returns the probe, hook or event that has stopped a container. After SIGTERM, any exit code can follow. */
 function findKillReason(
   { name, ended }: ContainerReason,
   { pod, warnings, podEvidence = {} }: ObservedPod,
@@ -117,8 +117,8 @@ function isRecent({ last }: Warning, { finished }: Exit): boolean {
 }
 
 /**
- * Uses the event `SandboxChanged`, which also follows a reboot, and then explains no later exit. An event from
- * before the run counts only if the kubelet keeps stopping the container, because it then drops most events.
+ * Uses the event `SandboxChanged`. A reboot causes it, too, so one from before the run counts only if the
+ * kubelet keeps stopping the container. It then drops most events.
  */
 function sandboxKill(events: readonly Warning[], exit: Exit): Reason | undefined {
   const { container, run, looksStopped, hasOwnError } = exit;

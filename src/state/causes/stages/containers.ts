@@ -89,7 +89,7 @@ function permissionRemedy(path: string, { mount }: Situation): string | undefine
   }
 }
 
-/** The runtime has one error for a directory over a file and the reverse. `source` is the path on the node. */
+/** The runtime has one error for a directory over a file and the reverse. `source` is a path on the node. */
 function mountRemedy(source: string): string {
   if (source.includes('/volume-subpaths/'))
     return l10n.t(

@@ -58,7 +58,7 @@ export function lookUpCause(reason: Reason): Cause {
   const inner = innerReason && lookUpCause({ ...innerReason, situation });
   const text = summarize(match, inner);
   const object = objectOf(reason);
-  const advice = advise(match, situation, inner, reason.type === 'found');
+  const advice = advise(match, situation, inner, reason.type === 'found' && !causeTypes[cause].isNormal);
   return {
     code: cause,
     values,
@@ -217,6 +217,7 @@ const EVENTS: Readonly<Record<string, readonly [MessageSource, CauseCode]>> = {
 function eventMatch({ reason, message }: Extract<Reason, { type: 'event' }>): Match {
   if (reason === 'FailedScheduling') return schedulerMatch(message);
   if (reason === 'FailedPostStartHook') return found('hook-failed', {});
+  if (reason === 'SandboxChanged') return found('sandbox-changed', {});
   if (reason === 'ReadinessGatesNotReady')
     return found('readiness-gate', { gate: /"([^"]+)"/.exec(message)?.[1] ?? '' });
   const [source, fallback] = (Object.hasOwn(EVENTS, reason) && EVENTS[reason]) || [];

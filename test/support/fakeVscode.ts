@@ -113,7 +113,7 @@ export const window = {
   },
 };
 
-/** A quick pick with checkboxes. Each answer is a label to click, or `Enter` to accept the selection. */
+/** With checkboxes, each answer is a label to click, or `Enter`. Otherwise, the next answer is chosen. */
 class FakePicker {
   readonly #accepted = new Emitter<void>();
   readonly #selected = new Emitter<readonly Item[]>();
@@ -121,10 +121,25 @@ class FakePicker {
   readonly onDidAccept = this.#accepted.event;
   readonly onDidChangeSelection = this.#selected.event;
   readonly onDidHide = this.#hidden.event;
+  readonly onDidChangeValue = new Emitter<string>().event;
+  canSelectMany = false;
+  value = '';
   items: readonly Item[] = [];
   selectedItems: readonly Item[] = [];
 
   show(): void {
+    if (this.canSelectMany) this.#check();
+    // A search sets the items later.
+    else setImmediate(() => this.#choose());
+  }
+
+  #choose(): void {
+    const answer = fake.answers.shift();
+    this.selectedItems = this.items.filter(({ label }) => label === answer);
+    (this.selectedItems.length > 0 ? this.#accepted : this.#hidden).fire();
+  }
+
+  #check(): void {
     for (const label of fake.answers) {
       if (label === 'Enter') return this.#accepted.fire();
       const checked = this.selectedItems.filter((item) => item.label !== label);

@@ -44,7 +44,8 @@ export function explainContainer(reason: Reason, evidence: ObservedPod): readonl
   const message = log?.lines.includes(firstLine) || isLogReadError(firstLine) ? undefined : ended.message;
   const probe = findKillReason(reason, evidence);
   const exit = { ...reason, ended: { ...ended, message } };
-  if (probe.some((kill) => matchReason(kill).cause === 'sandbox-changed')) return [...probe, exit];
+  if (probe.some((kill) => matchReason(kill).cause === 'sandbox-changed'))
+    return [...probe, { ...exit, logError: log?.error }];
   return log ? withLog(exit, log, probe) : [...probe, exit];
 }
 

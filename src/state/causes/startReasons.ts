@@ -52,7 +52,7 @@ export function startReasons(
   const lasting = warnings.filter((warning) => !isHiccup(warning));
   const failure = pod.containers.some(hasRun) ? [] : failedStep(lasting, podEvidence);
   const [first] = failure;
-  if (!first) return slowCreation(pod, podEvidence, now);
+  if (!first) return changingSandbox(podEvidence, now) ?? slowCreation(pod, podEvidence, now);
   const since = Math.min(pod.startedAt ?? pod.meta.created, ...warnings.map(({ last }) => last));
   const { code, evidence } = lookUpCause(first);
   return code === 'volume-attached-elsewhere' && now < since + LIMITS.detach
@@ -129,6 +129,15 @@ function slowHook(
 /** Returns the kubelet's last event. Within a second, the name decides: it ends with the exact time. */
 function lastStep(events: readonly Warning[]): Warning | undefined {
   return events.toSorted((a, b) => b.last - a.last || (a.meta.name < b.meta.name ? 1 : -1))[0];
+}
+
+/** The kubelet reports a new sandbox as a normal event, but repeating it is no progress. */
+function changingSandbox(podEvidence: PodEvidence | undefined, now: number): readonly Reason[] | undefined {
+  const events = podEvidence?.progress ?? [];
+  const latest = lastStep(events);
+  if (latest?.reason !== 'SandboxChanged' || latest.count < 3 || now < latest.first + LIMITS.creation)
+    return undefined;
+  return latestReason(events, (event) => event === latest);
 }
 
 function slowCreation(pod: Pod, podEvidence: PodEvidence | undefined, now: number): readonly Reason[] {

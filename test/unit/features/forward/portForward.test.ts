@@ -104,6 +104,7 @@ test('from the palette, Port Forward asks for a set, and then for its pod or nod
   };
   const request = (type: unknown, params?: { name: keyof typeof members }) => {
     if (type === stateRequests.sets) return Promise.resolve([set, agent]);
+    if (type === viewRequests.findByName) return Promise.resolve([{ set }, { set: agent }]);
     return Promise.resolve(
       type === viewRequests.members && params ? { members: members[params.name] } : null,
     );

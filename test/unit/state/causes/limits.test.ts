@@ -64,6 +64,15 @@ const STATES: Readonly<Record<string, readonly [(minutes: number) => Situation, 
     6,
     'creation-slow',
   ],
+  'a sandbox that keeps changing': [
+    (minutes) => ({
+      pod: pending(minutes),
+      evidence: { progress: [{ ...event('SandboxChanged', 0), first: NOW - minutes * 60_000, count: 20 }] },
+    }),
+    4,
+    6,
+    'sandbox-changed',
+  ],
   'a pod whose events may not be read': [(minutes) => ({ pod: pending(minutes) }), 25, 35, 'creation-slow'],
   'an init container that took 40 minutes in another pod': [
     (minutes) => ({

@@ -1,19 +1,23 @@
 import { parseArgs } from 'node:util';
 import { catalogue } from '../src/manifests/scaffold/catalogue.ts';
 import type { Answers, ScaffoldDefinition } from '../src/manifests/scaffold/definition.ts';
+import { previewObjects } from '../src/manifests/scaffold/scaffold.ts';
+import { clientOf } from '../test/cluster/support.ts';
 import { allAnswers } from '../test/support/answers.ts';
 import { ScaffoldChecks } from '../test/support/scaffoldChecks.ts';
+import { applyEdits } from '../test/support/scaffoldEdits.ts';
 import { startStrictCluster } from '../test/support/strictCluster.ts';
 
 // `npm run scaffolds [-- system…]` tests scaffolds with all combinations of answers. It uses the linter and a
-// strict dry run, applies the scaffold to a strict cluster, and waits for its pods.
-// Prints a table, and exits with 1 after failures.
+// strict dry run, applies the scaffold to a strict cluster, and waits for its pods. Then it applies
+// edits of the file, once for each distinct list of objects. Prints a table, and exits with 1 after failures.
 
 interface Row {
   readonly scaffold: string;
   readonly linter: string;
   readonly server: string;
   readonly controllers: string;
+  readonly edits: string;
 }
 
 const { positionals } = parseArgs({ allowPositionals: true, options: {} });
@@ -39,10 +43,25 @@ async function attempt(work: () => Promise<string>): Promise<string> {
   }
 }
 
+const shapes = new Set<string>();
+
+/** Returns true for the first answers that give a system these kinds of objects. */
+function isNewShape(system: ScaffoldDefinition, answers: Answers): boolean {
+  const shape = [system.id, ...previewObjects(system, answers).map(({ kind }) => kind)].join();
+  if (shapes.has(shape)) return false;
+  shapes.add(shape);
+  return true;
+}
+
 const cluster = await startStrictCluster();
+const client = await clientOf(cluster.kubeconfig);
 try {
   const checks = new ScaffoldChecks(cluster);
   const row = async (system: ScaffoldDefinition, answers: Answers, namespace: string): Promise<Row> => {
+    let edits = '';
+    const edit = async (own: string, text: string): Promise<void> => {
+      if (isNewShape(system, answers)) edits = await attempt(() => applyEdits(cluster, client, own, text));
+    };
     return {
       scaffold: [system.id, ...Object.values(answers)].join(' '),
       linter: await attempt(async () => {
@@ -53,7 +72,8 @@ try {
       server: await attempt(
         async () => `${await checks.dryRun(system, answers, namespace)} objects accepted`,
       ),
-      controllers: await attempt(() => checks.run(system, answers)),
+      controllers: await attempt(() => checks.run(system, answers, edit)),
+      edits,
     };
   };
   const rows = await checks.inNamespace((namespace) =>
@@ -67,7 +87,7 @@ try {
     ),
   );
   const all: readonly Row[] = rows.flat();
-  const columns = ['scaffold', 'linter', 'server', 'controllers'] as const;
+  const columns = ['scaffold', 'linter', 'server', 'controllers', 'edits'] as const;
   const widths = columns.map((c) => Math.max(c.length, ...all.map((r) => r[c].length)));
   const line = (cells: readonly string[]): string =>
     cells
@@ -77,6 +97,7 @@ try {
   console.log([line(columns), ...all.map((r) => line(columns.map((c) => r[c])))].join('\n'));
   console.log(`\n${all.length} scaffolds, ${wrong} failed`);
 } finally {
+  client.dispose();
   await cluster.stop();
 }
 process.exitCode = wrong > 0 ? 1 : 0;

@@ -90,18 +90,25 @@ export class ScaffoldChecks {
   /**
    * Applies the scaffold with its own Namespace, waits for its controllers, and returns a summary. Before
    * returning, deletes everything and waits until the pods are gone, because the next scaffold may need the
-   * same port on a node.
+   * same port on a node. Calls `whileRunning` before that.
    */
-  async run(system: ScaffoldDefinition, answers: Answers): Promise<string> {
+  async run(
+    system: ScaffoldDefinition,
+    answers: Answers,
+    whileRunning?: (namespace: string, text: string) => Promise<void>,
+  ): Promise<string> {
     const namespace = `scaffold-${crypto.randomUUID().slice(0, 6)}`;
     let paths: readonly string[] = [];
     try {
       if (answers['output'] === 'scaffold') await this.#applyElasticsearchNamespace(namespace);
       const { text } = scaffold(system, movedTo(answers, namespace), random);
       paths = await this.#applyAll(text, namespace, '');
-      return system.kind === 'StatefulSet'
-        ? await this.#claimed(namespace)
-        : await this.#placed(namespace, answers['nodes']);
+      const summary =
+        system.kind === 'StatefulSet'
+          ? await this.#claimed(namespace)
+          : await this.#placed(namespace, answers['nodes']);
+      await whileRunning?.(namespace, text);
+      return summary;
     } finally {
       await this.#remove(namespace, paths);
     }

@@ -58,8 +58,15 @@ export async function connectionString(
   if (!copied) throw unknownProtocol(containers.map(({ image = '' }) => image).join(', '));
   // In a remote window, this port can differ from that of the forward.
   const clientPort = Number(address.slice(address.lastIndexOf(':') + 1));
-  const redirect = redirectText(session, identity, served, clientPort);
+  const redirect = redirectText(session, identity, served, clientPort) ?? singleMemberText(served.server);
   return redirect === undefined ? copied : { ...copied, warnings: [redirect, ...copied.warnings] };
+}
+
+function singleMemberText(server: Server): string | undefined {
+  if (server.facts.system !== 'mongodb' || !namesReplicaSet(server)) return undefined;
+  return l10n.t(
+    'A port forward reaches only one member of the replica set. Connect by Name follows the primary.',
+  );
 }
 
 /**

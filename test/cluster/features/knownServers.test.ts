@@ -145,6 +145,12 @@ const examples: Readonly<Record<string, Example>> = {
     ...mounted({ secret: { secretName: 'db' } }),
     text: 'mongodb://root:s%2F1@host:1/?directConnection=true',
   },
+  'a member of a replica set': {
+    image: 'bitnami/mongodb',
+    env: { MONGODB_REPLICA_SET_NAME: 'rs0', MONGODB_ROOT_PASSWORD: 's' },
+    text: 'mongodb://root:s@host:1/?directConnection=true',
+    warning: /^A port forward reaches only one member .* Connect by Name follows the primary\.$/,
+  },
   'the items of a Secret': {
     image: 'bitnami/mysql',
     env: { MYSQL_ROOT_PASSWORD_FILE: `${secrets}/other`, MYSQL_DATABASE: 'shop' },

@@ -112,6 +112,11 @@ const parallelStart = yaml`
   podManagementPolicy: Parallel
 `;
 
+const scaleDown = yaml`
+  # Scale down by one node at a time, and first move its shards to the others
+  # with the setting cluster.routing.allocation.exclude._name.
+`;
+
 function statefulSet(
   destination: Destination,
   replicas: string,
@@ -126,6 +131,7 @@ function statefulSet(
     ${parts.metadata(destination)}
     spec:
       serviceName: ${nameScalar(name)}
+      ${several && scaleDown}
       replicas: ${replicas}
       ${several && parallelStart}
       ${parts.selector(name)}

@@ -1,5 +1,6 @@
 import { realNodeOptions, sharedCluster, type Cluster } from '../../dev/cluster/cluster.ts';
 import { realNodeSupport } from '../../dev/cluster/realNode/support.ts';
+import { eventually } from '../../dev/lib/waiting.ts';
 
 const support = await realNodeSupport();
 
@@ -14,4 +15,14 @@ export async function realNodeCluster(): Promise<Cluster> {
   const cluster = await sharedCluster(realNodeOptions);
   await cluster.patch('node', 'worker-1', undefined, { spec: { unschedulable: true } });
   return cluster;
+}
+
+/** Waits until the running pods of MongoDB's scaffold have initiated their replica set, or have found one. */
+export async function untilInitiated(
+  kubectl: (...args: string[]) => Promise<string>,
+  set: string,
+): Promise<void> {
+  const isDone = async (): Promise<boolean> =>
+    (await kubectl('logs', `${set}-2`, '--container=initiate')).includes('Nothing left to do.');
+  await eventually('the replica set to be initiated', isDone, 300_000, 2_000);
 }

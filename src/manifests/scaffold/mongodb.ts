@@ -52,7 +52,6 @@ export function mongodb(): ScaffoldDefinition {
         parts.headlessService(destination, ports, { peers: isReplicaSet }),
         isReplicaSet && parts.disruptionBudget(destination),
         statefulSet(destination, topology, secret.name),
-        isReplicaSet && initiate(destination, secret.name),
       ];
     },
   };
@@ -78,6 +77,11 @@ const independent = yaml`
   # kubesets-ignore: members-not-joined
 `;
 
+const membership = yaml`
+  # After you scale up, add each new member with rs.add().
+  # Before you scale down, remove the last member with rs.remove().
+`;
+
 const replicaSetArgs = yaml`
   args: ["--replSet", "rs0", "--keyFile", "/etc/mongo-key/keyfile"]
 `;
@@ -97,6 +101,7 @@ function statefulSet(destination: Destination, topology: Topology, secretName: s
     spec:
       serviceName: ${nameScalar(name)}
       ${topology === '3' && independent}
+      ${isReplicaSet && membership}
       replicas: ${isReplicaSet ? '3' : topology}
       ${parts.selector(name)}
       template:
@@ -128,6 +133,7 @@ function statefulSet(destination: Destination, topology: Topology, secretName: s
                   mountPath: ${facts.dataPath}
                 ${temporary.mounts}
                 ${isReplicaSet && keyMount}
+            ${isReplicaSet && initiateContainer(destination, secretName)}
           volumes:
             ${temporary.volumes}
             ${isReplicaSet && keyVolumes(secretName)}
@@ -180,56 +186,47 @@ function keyVolumes(secretName: string): Fragment {
   `;
 }
 
-/** Returns a Job that initiates the replica set. It logs in only then: the password may have changed. */
-function initiate(destination: Destination, secretName: string): Fragment {
-  const { name, namespace } = destination;
-  const host = (n: number): string =>
-    `${name}-${n}.${name}.${namespace}.svc.${destination.domain}:${client.port}`;
-  const members = [0, 1, 2].map((n) => `{ _id: ${n}, host: "${host(n)}" },`);
+/**
+ * Returns a container that initiates the replica set. It asks all members, because any of them can have an
+ * empty volume. It logs in only to initiate: later, the password may have changed.
+ */
+function initiateContainer({ name, namespace, domain }: Destination, secretName: string): Fragment {
+  const hosts = [0, 1, 2].map((n) => `"${name}-${n}.${name}.${namespace}.svc.${domain}:${client.port}",`);
   return yaml`
-    # Initiates the replica set if this hasn't been done yet.
-    apiVersion: batch/v1
-    kind: Job
-    ${parts.metadata(destination, '-initiate')}
-    spec:
-      backoffLimit: 20
-      template:
-        metadata:
-          labels:
-            app.kubernetes.io/component: initiate
-        spec:
-          restartPolicy: OnFailure
-          enableServiceLinks: false
-          automountServiceAccountToken: false
-          securityContext:
-            runAsNonRoot: true
-            runAsUser: ${facts.uid}
-            seccompProfile:
-              type: RuntimeDefault
-          containers:
-            - name: initiate
-              image: ${parts.image(facts)}
-              env:
-                ${parts.fromSecret('USERNAME', secretName, 'username')}
-                ${parts.fromSecret('PASSWORD', secretName, 'password')}
-              command:
-                - sh
-                - -c
-                - |
-                  exec mongosh "mongodb://${host(0)}/admin?directConnection=true" \\
-                    --quiet --eval '
-                  if (!db.hello().setName) {
-                    db.auth(process.env.USERNAME, process.env.PASSWORD);
-                    rs.initiate({ _id: "rs0", members: [
-                      ${members}
-                    ] });
-                  }'
-              resources:
-                requests:
-                  cpu: 50m
-                  memory: 128Mi
-                limits:
-                  memory: 256Mi
-              ${parts.containerSecurity}
+    # Initiates the replica set from the third pod, unless a member already
+    # belongs to one. Then it sleeps. Unlike a Job, it can be changed later.
+    - name: initiate
+      image: ${parts.image(facts)}
+      command:
+        - sh
+        - -c
+        - |
+          trap exit TERM
+          [ "\${HOSTNAME##*-}" != 2 ] || until mongosh --nodb --quiet --eval '
+            const hosts = [
+              ${hosts}
+            ];
+            const admin = (host) => connect("mongodb://" + host + "/admin?directConnection=true");
+            for (const host of hosts) if (admin(host).hello().setName) quit();
+            db = admin(hosts[0]);
+            db.auth(process.env.USERNAME, process.env.PASSWORD);
+            rs.initiate({ _id: "rs0", members: hosts.map((host, _id) => ({ _id, host })) });
+          '; do sleep 5; done
+          echo "Nothing left to do."
+          sleep infinity & wait
+      env:
+        - name: HOME
+          value: /tmp
+        ${parts.fromSecret('USERNAME', secretName, 'username')}
+        ${parts.fromSecret('PASSWORD', secretName, 'password')}
+      resources:
+        requests:
+          cpu: 50m
+          memory: 64Mi
+        limits:
+          memory: 256Mi
+      ${parts.readOnlyContainer}
+      volumeMounts:
+        ${temporary.mounts}
   `;
 }

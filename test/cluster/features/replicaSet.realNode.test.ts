@@ -11,7 +11,7 @@ import { addDisk } from '../../../dev/cluster/realNode/disks.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import { realNodeCluster, skip } from '../realNodeSupport.ts';
+import { realNodeCluster, skip, untilInitiated } from '../realNodeSupport.ts';
 
 // The members of the scaffolded replica set run on a real kubelet, and find each other through the cluster's
 // DNS.
@@ -69,8 +69,8 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
     const { text } = scaffold(mongodb(), answers, (count) => randomBytes(count));
     for (const ordinal of [0, 1, 2]) await addDisk(cluster, namespace, `data-db-${ordinal}`);
     await cluster.must(['apply', '-f', '-'], { input: text });
-    await wait('--for=condition=Complete', 'job/db-initiate');
     await wait('--for=jsonpath={.status.readyReplicas}=3', 'sts/db');
+    await untilInitiated((...args) => cluster.must(['-n', namespace, ...args]), 'db');
     worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
   });
 

@@ -18,6 +18,7 @@ import { stateRequests } from '../../../src/state/protocol.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../../src/views/rows/rows.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
+import { untilInitiated } from '../realNodeSupport.ts';
 import { output } from './clients.ts';
 
 const { portForwardAll } = await import('../../../src/features/forward/portForward.ui.ts');
@@ -123,15 +124,14 @@ export class Deployment implements AsyncDisposable {
       2_000,
     );
     for (const set of this.#sets) await this.kubectl('rollout', 'status', set);
-    if (this.#text.includes('\nkind: Job\n'))
-      await this.kubectl('wait', '--for=condition=Complete', '--timeout=5m', 'job', '--all');
+    if (this.#text.includes('- name: initiate\n'))
+      await untilInitiated((...args) => this.kubectl(...args), 'mongodb');
   }
 
-  /** Applies the scaffold with another value for its passwords and key files. Its Jobs run again. */
+  /** Applies the scaffold with another value for its passwords and key files. */
   async applyWithPassword(password: string): Promise<void> {
     const text = this.#text.replace(/(password|keyfile): "\w+"/g, `$1: "${password}"`);
     assert.notEqual(text, this.#text);
-    await this.kubectl('delete', 'jobs', '--all');
     await this.#kubectl(['apply', '--filename=-'], text);
   }
 

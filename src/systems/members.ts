@@ -57,7 +57,8 @@ function findRegistration(server: Server, pod: Fields): Membership | undefined {
   const registration = server.facts.members?.registration?.(server);
   if (!registration) return undefined;
   // A sidecar could add the members.
-  const joinsManually = registration.joinsManually && !hasSidecar(pod);
+  const containers = itemsOf(pod['containers']).filter((container) => !onlyInitiates(container));
+  const joinsManually = registration.joinsManually && !hasSidecar({ containers });
   return { type: 'registered', server, joinsManually, commands: registration.commands };
 }
 
@@ -147,6 +148,12 @@ function mayBeConfigured(server: Server, container: Fields, pod: Fields, claims:
 /** Exporters of metrics don't count. */
 function hasSidecar({ containers }: Fields): boolean {
   return itemsOf(containers).filter((container) => !isProbablyExporter(container)).length > 1;
+}
+
+/** Returns whether a container's command initiates a MongoDB replica set, but adds no members later. */
+function onlyInitiates(container: unknown): boolean {
+  const command = JSON.stringify(fieldsOf(container)['command'] ?? []);
+  return command.includes('rs.initiate(') && !/rs\.(?:add|reconfig)|mongod\b/.test(command);
 }
 
 /** Guesses from the image's name, without registry, folder or tag: no field says what a container does. */

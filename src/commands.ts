@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Commands } from './host/command.ts';
 import type { ManifestSelection } from './host/contributions.ts';
-import { isMember, isSetRow, type Row } from './views/rows/rows.ts';
+import { type ForwardRow, isMember, isSetRow, type Row } from './views/rows/rows.ts';
 
 const isStatefulSet = (row?: Row) => row?.type === 'statefulset';
 const hasPod = (row: Row) => isMember(row) && row.pod !== undefined;
@@ -20,11 +20,15 @@ const hasClaims = (row: Row) => isStatefulSet(row) && row.hasClaims === true;
 const mayHaveClaims = (row: Row) => hasClaims(row) || (isMember(row) && row.set?.kind === 'StatefulSet');
 const isExistingClaim = (row: Row) => row.type === 'claim' && !['Missing', 'Loading'].includes(row.phase);
 const isClaimOfTemplate = (row: Row) => row.type === 'claim' && row.member !== undefined;
-const isForward = ({ type }: Row) => type === 'forward' || type === 'forwardSet' || type === 'names';
+const isForward = ({ type }: Row) => ['forwardGroup', 'forward', 'forwardSet', 'names'].includes(type);
 /** The forwards of a set stop only together. */
 const isStoppable = (row: Row) => (row.type === 'forward' ? row.memberOf === undefined : isForward(row));
-const isMongoDB = (row: Row) =>
-  row.type === 'forward' && row.system === 'mongodb' && row.state.type !== 'closed';
+
+/** Returns the forward of a row that has only one, unless it is closed. */
+function openForward(row: Row): ForwardRow | undefined {
+  const forward = row.type === 'forwardSet' && row.forwards.length === 1 ? row.forwards[0] : row;
+  return forward?.type === 'forward' && forward.state.type !== 'closed' ? forward : undefined;
+}
 
 const patchSet = { statefulset: ['patch statefulsets.apps'], daemonset: ['patch daemonsets.apps'] } as const;
 
@@ -282,11 +286,17 @@ export const commands = {
     rowMenu: { group: '2_forward', more: onSet },
     menus: [viewTitle('view == kubesets.forwards')],
   },
+  openInBrowser: {
+    title: () => l10n.t('Open in Browser'),
+    load: async () => (await import('./features/forward/openInBrowser.ui.ts')).openInBrowser,
+    rows: (row) => openForward(row)?.scheme !== undefined,
+    single: true,
+    rowMenu: { group: '1_open' },
+  },
   openInMongoDB: {
     title: () => l10n.t('Open in MongoDB'),
     load: async () => (await import('./features/forward/openInMongoDB.ui.ts')).openInMongoDB,
-    rows: (row) =>
-      (row.type === 'forwardSet' && row.forwards.length === 1 ? row.forwards : [row]).some(isMongoDB),
+    rows: (row) => openForward(row)?.system === 'mongodb',
     single: true,
     rowMenu: { group: '1_open', when: 'kubesets.hasMongoDB' },
   },
@@ -320,7 +330,7 @@ export const commands = {
   changeForwardPorts: {
     title: () => l10n.t('Change Ports'),
     load: async () => (await import('./features/forward/portForward.ui.ts')).changeForwardPorts,
-    rows: (row) => isStoppable(row) && row.type !== 'names',
+    rows: (row) => isStoppable(row) && (row.type === 'forward' || row.type === 'forwardSet'),
     rowMenu: { group: '2_forward' },
   },
   stopAllForwards: {

@@ -141,6 +141,8 @@ export async function startServer(options: {
   // Keep the sockets and downloaded charts in the temporary folder. `{}` disables the extension gallery and
   // its requests.
   const own = {
+    // This server has no proxy for ports, and runs on the browser's machine.
+    VSCODE_PROXY_URI: 'http://localhost:{{port}}/',
     EXTENSIONS_GALLERY: '{}',
     TMPDIR: options.temp,
     XDG_RUNTIME_DIR: options.temp,

@@ -9,6 +9,8 @@ export interface SystemDefinition {
   readonly title: string;
   /** The ports that the system listens on, starting with the client port. */
   readonly ports: readonly number[];
+  /** Those of `ports` that answer a browser. */
+  readonly httpPorts?: readonly number[];
   /** The time that the system may need to shut down, in seconds. */
   readonly grace?: number;
   /** The images whose Dockerfiles and start scripts are known. Scaffolds use the first one. */

@@ -18,7 +18,7 @@ import { createPolls, type Polls } from './polls/polls.worker.ts';
 import type { ExpandedRow, RowPoll } from './polls/rowPoll.worker.ts';
 import type { RowChange } from './protocol.ts';
 import { formatKey, memberRowKey, parseKey, rowId } from './rows/keys.ts';
-import { Labels, type Target } from './rows/labels.ts';
+import { Labels } from './rows/labels.ts';
 import type { Row } from './rows/rows.ts';
 import type { NodeState, RowSources, SetState } from './rows/rowSources.ts';
 import { childRows, rootRows, type TreeName } from './rows/rowTree.ts';
@@ -52,8 +52,6 @@ export class RowService implements Disposable {
   readonly #labels: Labels;
   #isShortening = true;
   #mayLabelsDiffer = true;
-  /** Whether the sets of all namespaces are known. */
-  #seesAll = false;
   readonly #jsonByRow = new WeakMap<Row, string>();
   readonly #store = new DisposableStore();
   readonly #changed = this.#store.add(new Emitter<{ view: TreeName; changes: readonly RowChange[] }>());
@@ -131,14 +129,10 @@ export class RowService implements Disposable {
     this.#push.request();
   }
 
-  /** Returns the label of a forward's or a terminal's target, in about `width` characters. */
-  labelOf(target: Target, width: number): ReturnType<Labels['ofTarget']> {
+  /** The current labels, for forwards and terminals. */
+  get labels(): Labels {
     this.#updateLabels();
-    const session = this.#session;
-    // A refresh doesn't change labels.
-    const isListed = this.#seesAll || setResources.every((what) => !session.unlisted(what));
-    this.#seesAll = !session.namespaces && isListed;
-    return this.#labels.ofTarget(target, width, this.#seesAll ? undefined : (session.namespaces ?? []));
+    return this.#labels;
   }
 
   /** Sets the rows that pages show. They are measured and investigated like those of the views. */

@@ -64,6 +64,12 @@ journey(
         new RegExp(`:${parseInt(one)}/?$`),
       ),
     );
+    const opened = window.page.context().waitForEvent('page');
+    await window.menu(one, 'Open in Browser', view);
+    const browserTab = await opened;
+    await browserTab.getByText(/:\d+ answers/).waitFor();
+    assert.match(browserTab.url(), new RegExp(`^http:.*\\b${parseInt(one)}/$`));
+    await browserTab.close();
     await window.inline(one, 'Stop Port Forward', view);
     await window.row(one, view).waitFor({ state: 'detached' });
     assert.equal(await ask(parseInt(one), 'ping'), undefined);
@@ -82,7 +88,7 @@ journey(
     await window.openView('Kube Sets');
     await window.unfold(view);
     assert.equal(await rowTo('web'), all);
-    assert.deepEqual(await window.labels(view), [all]);
+    assert.deepEqual(await window.labels(view), [namespace, all]);
     await window.expand(all);
     for (const pod of ['web-0', 'web-1']) await answers(await rowTo(pod));
     await window.milestone('restored');

@@ -12,32 +12,31 @@ const namespace = 'shop-staging';
 
 journey(
   namespace,
-  'completes the first steps with only the role edit in one namespace, from a context without a namespace',
-  { ownCluster: async () => startCluster({ nodes: 3, databases: await hasMongo(console.error) }) },
+  "follows the README's first steps with only the role edit in one namespace, from a context without a namespace",
+  {
+    newWindow: 'trusted',
+    ownCluster: async () => startCluster({ nodes: 3, databases: await hasMongo(console.error) }),
+  },
   async ({ window, cluster, kubeconfig, t }) => {
     if (!(await hasMongo(console.error))) return t.skip('MongoDB is required');
     await cluster.must(['label', 'namespace', namespace, 'team=shop']);
     await cluster.must(['-n', namespace, 'create', 'rolebinding', 'dev', '--clusterrole=edit', '--user=dev']);
     await copyFile(await cluster.user('dev'), kubeconfig);
-    await window.command('kubesets.refresh');
     const welcomes = (text: RegExp): Promise<void> =>
       untilPasses(async () => assert.match(await window.welcome(), text));
+    const nodeOf = (pod: string) =>
+      cluster.must(['-n', namespace, 'get', 'pod', pod, '-o', 'jsonpath={.spec.nodeName}']);
+    const showsNodesOfPods = async (): Promise<void> => {
+      const nodes = new Set(await Promise.all(['mongodb-0', 'mongodb-1', 'mongodb-2'].map(nodeOf)));
+      const labels = [...[...nodes].sort(), "Can't list other nodes"];
+      await untilPasses(async () => assert.deepEqual(await window.labels('Nodes'), labels));
+    };
     const contents = () =>
       cluster.must(['-n', namespace, 'get', 'statefulsets,services,pods,pvc,secrets', '-o', 'name']);
 
-    await window.openView('Kube Sets');
-    await window.unfold('Nodes');
-    await welcomes(/^Select a namespace in which you [^.]+\.\s+Select Namespaces/);
-    await untilPasses(async () => {
-      for (const view of ['Sets', 'Nodes'])
-        assert.deepEqual([await window.message(view), await window.labels(view)], ['', []]);
-    });
-    await window.milestone('first-screen');
-    await window.view('Sets').locator('.welcome-view-content').getByText('Select Namespaces').click();
+    await window.palette('Select Namespaces');
     await window.validation("You don't have permission to list namespaces");
     await window.type(namespace);
-    await welcomes(/^No StatefulSets or DaemonSets/);
-    await window.milestone('empty');
 
     const { warnings } = await observe(window, async () => {
       await window.palette('Scaffold StatefulSet');
@@ -52,7 +51,10 @@ journey(
       const { detail } = await window.dialog('Apply');
       assert.match(detail, /^This creates .*StatefulSet mongodb.*$/);
       for (const pod of ['mongodb-0', 'mongodb-1', 'mongodb-2']) await window.until(pod, /^Ready/, 60_000);
-      await window.menu('mongodb-0', 'Port Forward');
+      await window.unfold('Nodes');
+      await showsNodesOfPods();
+      await window.expand(await nodeOf('mongodb-0'));
+      await window.menu('mongodb-0', 'Port Forward', 'Nodes');
     });
     assert.deepEqual(warnings, []);
 
@@ -60,6 +62,12 @@ journey(
       const label = (await window.labels('Forwards')).find((one) => one.endsWith('mongodb-0'));
       return label ?? assert.fail('No port forward to mongodb-0');
     });
+    await window.row(forward, 'Forwards').and(window.page.locator('.selected')).waitFor();
+    assert.match(forward, /^\d+ → mongodb-0$/);
+    assert.deepEqual(
+      (await window.rowsInSight('Forwards')).map(({ label }) => label),
+      [namespace, forward],
+    );
     await window.milestone('forward');
     await window.menu(forward, 'Copy Connection String', 'Forwards');
     const uri = await untilPasses(async () => {
@@ -91,6 +99,7 @@ journey(
     await window.dialog('Delete Everything');
     await untilPasses(async () => assert.equal((await contents()).trim(), ''), 90_000);
     await welcomes(/^No StatefulSets or DaemonSets/);
+    await untilPasses(async () => assert.deepEqual(await window.labels('Nodes'), ["Can't show nodes"]));
     assert.partialDeepStrictEqual(await cluster.get('namespace', namespace), {
       metadata: { labels: { team: 'shop' } },
       status: { phase: 'Active' },
@@ -113,6 +122,10 @@ journey(
     await window.palette('Select Namespaces');
     await window.validation("You don't have permission to list namespaces");
     await window.type('');
-    await welcomes(/^Select a namespace/);
+    await welcomes(/^Select a namespace in which you [^.]+\.\s+Select Namespaces/);
+    await untilPasses(async () => {
+      for (const view of ['Sets', 'Nodes'])
+        assert.deepEqual([await window.message(view), await window.labels(view)], ['', []]);
+    });
   },
 );

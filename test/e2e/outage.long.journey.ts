@@ -39,7 +39,7 @@ journey(
       assert.match(await window.headline(), /^kube-sets · disconnected$/);
     });
     assert.deepEqual(await window.labels(), rows, 'stale rows remain');
-    assert.deepEqual(await window.labels('Forwards'), [forward], 'the port forward remains');
+    assert.deepEqual((await window.labels('Forwards')).slice(1), [forward], 'the port forward remains');
     // The message counts down the seconds.
     const counts = new Set<string>();
     await untilPasses(async () => {

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { readFile, writeFile } from 'node:fs/promises';
+import { dump, load } from 'js-yaml';
 import { startCluster } from '../../dev/cluster/cluster.ts';
 import { addTeam, alertmanager, breakTeam, statefulSet } from '../../dev/demo/teamCluster.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
@@ -97,7 +99,7 @@ async function useKeyboard({ window }: Journey): Promise<void> {
     .waitFor();
   await window.milestone('search');
   await window.accept();
-  await assertInSight(window, 'Forwards', /^\d+ → alertmanager…1 (?:Listen|\d+ in)/);
+  await assertInSight(window, 'Forwards', /^\d+ → alertmanager…1 (?:List|\d+)/m);
   await window.milestoneInThemes('forward');
   await window.palette('Copy Connection String');
   await window.choose(`${alertmanager}-1`);
@@ -131,20 +133,19 @@ async function setShortening(window: JourneyWindow, isOn: boolean): Promise<void
   );
 }
 
+async function forwardTo(window: JourneyWindow, pod: string): Promise<void> {
+  await window.palette('Port Forward');
+  await window.page.getByPlaceholder(search).fill(pod);
+  await window.choices.first().filter({ hasText: pod }).waitFor();
+  await window.accept();
+}
+
 async function tellProdFromStaging({ window }: Journey): Promise<void> {
-  const { page } = window;
-  const [prod, staging] = [/^\d+ → orders-prod…primary-0 /m, /^\d+ → orders-staging…0 /m];
-  for (const [stage, labels] of [
-    ['prod', [prod]],
-    ['staging', [prod, staging]],
-  ] as const) {
-    const pod = `orders-${stage}-postgresql-primary-0`;
-    await window.palette('Port Forward');
-    await page.getByPlaceholder(search).fill(pod);
-    await window.choices.first().filter({ hasText: pod }).waitFor();
-    await window.accept();
-    await assertInSight(window, 'Forwards', ...labels);
-  }
+  const [prod, staging] = [/^\d+ → orders-prod…0 /m, /^\d+ → orders-staging…0 /m];
+  await forwardTo(window, 'orders-prod-postgresql-primary-0');
+  await assertInSight(window, 'Forwards', prod);
+  await forwardTo(window, 'orders-staging-postgresql-primary-0');
+  await assertInSight(window, 'Forwards', prod, staging);
   await window.milestone('prod-and-staging-forwards');
 
   await window.fold('Sets');
@@ -158,13 +159,80 @@ async function tellProdFromStaging({ window }: Journey): Promise<void> {
     await window.view('Nodes').getByRole('tree').press('End');
     await assertInSight(window, 'Nodes', label);
   };
-  await showPodsIn('ams3', /^orders-staging…0 Ready/m);
+  await showPodsIn('ams3', /^orders-staging…primary-0 /m);
   await showPodsIn('fra1', /^orders-prod…primary-0 Ready/m);
   await window.milestone('prod-and-staging-nodes');
   await setShortening(window, false);
   await window.row('orders-prod-postgresql-primary-0', 'Nodes').waitFor();
   await setShortening(window, true);
   await window.unfold('Sets');
+}
+
+async function selectContext(window: JourneyWindow, name: string): Promise<void> {
+  await window.palette('Select Context');
+  await window.choose(name);
+  await untilPasses(async () => assert.match(await window.headline(), new RegExp(`problems · ${name}$`)));
+}
+
+async function tellForwardsApart({ window, cluster, kubeconfig }: Journey): Promise<void> {
+  const view = 'Forwards';
+  const mongodb = {
+    containers: [{ name: 'main', image: 'example.test/db:1', ports: [{ containerPort: 27_017 }] }],
+  };
+  await cluster.must(['create', 'namespace', 'orders-production']);
+  await cluster.apply(statefulSet('orders-production', 'mongodb', 1, 'standard', mongodb));
+  const config = load(await readFile(kubeconfig, 'utf8')) as { contexts: object[] };
+  config.contexts.push({ ...config.contexts[0], name: 'shop-eu' });
+  await writeFile(kubeconfig, dump(config));
+  await window.command('kubesets.refresh');
+  await window.fold('Nodes');
+  await collapseAll(window, 'Sets');
+  await window.expand('orders-production');
+  await window.until('mongodb', /1\/1 ready/);
+  await selectContext(window, 'shop-eu');
+  await forwardTo(window, 'mongodb-0');
+  await assertInSight(window, view, /^\d+ → mongodb-0 /m);
+  await selectContext(window, 'kube-sets');
+
+  // A new forward opens its group.
+  await window.row('checkout', view).locator('.monaco-tl-twistie').click();
+  await collapseAll(window, 'Sets');
+  await window.expand('checkout');
+  await window.menu('checkout-postgresql-read', 'Port Forward All');
+  const selected = window.view(view).locator('.monaco-list-row.selected');
+  await selected.filter({ hasText: 'read' }).locator('.monaco-tl-twistie').click();
+  await window.fold('Sets');
+  await forwardTo(window, 'mongodb-0');
+  await selected.filter({ hasText: 'mongodb-0' }).waitFor();
+  const assertRows = (expected: readonly string[]) =>
+    untilPasses(async () => {
+      const texts = (await window.rowsInSight(view)).map(({ level, label, description }) =>
+        level === 1 ? `${label} ${description}`.trim() : label.replace(/^[\d–, ]+ →/, 'port →'),
+      );
+      assert.deepEqual(texts, expected);
+    });
+  const checkout = [
+    'checkout',
+    'port → checkout…read',
+    'port → checkout…read-0',
+    'port → checkout…read-1',
+    'port → orders-prod…0',
+    'port → orders-staging…0',
+  ];
+  const orders = ['orders-production', 'port → mongodb-0', 'orders-production shop-eu', 'port → mongodb-0'];
+  await assertRows([...checkout, 'monitoring', 'port → alertmanager…1', ...orders]);
+  await window.milestoneInThemes('forwards');
+
+  // A range of forwards includes the rows of their groups.
+  const rows = window.view(view).locator('.label-name');
+  await rows.filter({ hasText: 'orders-staging' }).click();
+  await rows.filter({ hasText: 'alertmanager' }).click({ modifiers: ['Shift'] });
+  await window.menu('monitoring', 'Stop Port Forward', view);
+  await assertRows([...checkout.slice(0, -1), ...orders]);
+  await window.menu('checkout', 'Stop Port Forward', view);
+  await assertRows(orders);
+  await window.unfold('Sets');
+  await window.fold(view);
 }
 
 async function findProblemAmongMany({ window, cluster }: Journey): Promise<void> {
@@ -176,8 +244,8 @@ async function findProblemAmongMany({ window, cluster }: Journey): Promise<void>
   await window.fold('Nodes');
   await window.view('Sets').getByRole('tree').press('Home');
   await window.actionRow('Show 4 problems').click();
-  await assertInSight(window, 'Sets', /^Show all 303 workloads/, /^last Storage class/m);
-  await window.actionRow('Show all 303 workloads').click();
+  await assertInSight(window, 'Sets', /^Show all 304 workloads/, /^last Storage class/m);
+  await window.actionRow('Show all 304 workloads').click();
 }
 
 journey(
@@ -191,6 +259,7 @@ journey(
     await tellRowsApart(context);
     await useKeyboard(context);
     await tellProdFromStaging(context);
+    await tellForwardsApart(context);
     await findProblemAmongMany(context);
   },
 );

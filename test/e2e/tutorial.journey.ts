@@ -199,7 +199,7 @@ journey(
     await window.choose('mongodb-1');
     await window.dialog('Delete');
     await window.until('mongodb-1', /re-created in/, 60_000);
-    assert.equal((await window.labels('Forwards')).length, 1, 'the same port forward');
+    assert.deepEqual(await window.labels('Forwards'), ['mongodb', row], 'the same port forward');
 
     await window.command('kubesets.nodes.focus');
     for (const file of ['mongodb.yaml', 'fluentd.yaml']) {

@@ -1,14 +1,18 @@
 import * as vscode from 'vscode';
 import { pick } from '../../host/quickInput.ts';
-import { selectedSingleForwards } from './stopForward.ui.ts';
+import type { WorkerClient } from '../../host/workerClient.ts';
+import { expandGroups, selectedSingleForwards } from './stopForward.ui.ts';
 
 interface Listening {
   readonly address: string;
   readonly localPort: number;
 }
 
-export async function copyForwardAddress(_: object, ...args: readonly unknown[]): Promise<void> {
-  const forwards = selectedSingleForwards(args);
+export async function copyForwardAddress(
+  { worker }: { worker: WorkerClient },
+  ...args: readonly unknown[]
+): Promise<void> {
+  const forwards = selectedSingleForwards(await expandGroups(worker, args));
   if (forwards.length === 0) return;
   const addresses = await chooseAddresses(forwards, { allowsUrls: true });
   await vscode.env.clipboard.writeText(addresses.join('\n'));

@@ -12,7 +12,7 @@ import { present } from '../../views/text/present.ts';
 import { nameRequests } from './byName/protocol.ts';
 import { chooseAddresses } from './copyForwardAddress.ui.ts';
 import { type CopiedString, forwardRequests } from './protocol.ts';
-import { pickForward, selectedSingleForwards } from './stopForward.ui.ts';
+import { expandGroups, pickForward, selectedSingleForwards } from './stopForward.ui.ts';
 
 interface Copied extends CopiedString {
   readonly name: string;
@@ -25,7 +25,8 @@ export async function copyForwardConnection(
   { worker }: { worker: WorkerClient },
   ...args: readonly unknown[]
 ): Promise<void> {
-  const rows = selectedSingleForwards(rowOf(args[0]) ? args : [await pickForward(worker, args[0])]);
+  const selection = rowOf(args[0]) ? await expandGroups(worker, args) : [await pickForward(worker, args[0])];
+  const rows = selectedSingleForwards(selection);
   const addresses = await chooseAddresses(rows, { allowsUrls: false });
   const copied: Copied[] = [];
   try {

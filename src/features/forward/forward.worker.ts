@@ -30,7 +30,7 @@ export class Forward extends LocalPort {
   readonly #carriers: Carriers;
   /** Why {@link wantedPort} was unavailable when the forward started. */
   #conflict: PortConflict | undefined;
-  /** The well-known server in the pod, if there is one. */
+  /** The server at the pod's port, once the pod has been read. */
   #server: ForwardServer | undefined;
   /** The UID of the pod that was last inspected. */
   #inspectedUid: string | undefined;
@@ -130,7 +130,11 @@ export class Forward extends LocalPort {
       if (this.#inspectedUid !== uid) return;
       if (!inspection && !this.#server) return;
       if (inspection?.refusal !== undefined) return this.close(inspection.refusal);
-      this.#server = inspection && { system: inspection.system, warning: inspection.warning };
+      this.#server = inspection && {
+        system: inspection.system,
+        scheme: inspection.scheme,
+        warning: inspection.warning,
+      };
       this.changed.fire();
     } catch (error) {
       // The forward itself works without this.

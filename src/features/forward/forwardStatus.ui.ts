@@ -55,7 +55,7 @@ export function showForwardStatus({ worker, forwards, log }: Omit<RestoreDeps, '
 /** Names the same contexts as the rows, because the item is next to that of the selected context. */
 function openText(rows: readonly (ForwardRow | NamesRow)[]): string {
   const count = countText(rows.length);
-  const contexts = new Set(rows.filter(({ differsBy }) => differsBy?.includes('context')).map(shortName));
+  const contexts = new Set(rows.filter(({ hasOtherContext }) => hasOtherContext).map(shortName));
   return contexts.size === 0 ? count : `${count} (${withoutIcons([...contexts].join(', '))})`;
 }
 

@@ -11,6 +11,7 @@ import { type Member, memberAt } from '../../state/members/member.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { viewRequests } from '../../views/protocol.ts';
+import { forwardGroupKey } from '../../views/rows/keys.ts';
 import type { ForwardRow, ForwardSetRow } from '../../views/rows/rows.ts';
 import { conflictText, isGone, withContext } from '../../views/text/forwardText.ts';
 import { present } from '../../views/text/present.ts';
@@ -181,7 +182,7 @@ async function startAll<T>(
   if (warning) void notify('warning', warning);
   void explainOtherPort(deps, startedForwards).catch((error: unknown) => showError(error, deps.log));
   await vscode.commands.executeCommand('kubesets.forwards.focus', { preserveFocus: true });
-  await views.reveal('forwards', lastRow.key);
+  await views.reveal('forwards', [forwardGroupKey(lastRow), lastRow.key]);
   return lastRow;
 }
 

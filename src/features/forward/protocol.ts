@@ -35,7 +35,7 @@ export interface AdvertisedPorts {
   readonly localPorts: Readonly<Record<string, number>>;
 }
 
-/** A top-level row of the Forwards view. */
+/** The row of something that the user has started, and can stop. */
 export type TopRow = ForwardRow | ForwardSetRow | NamesRow;
 
 export const forwardRequests = {

@@ -1,15 +1,16 @@
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { type Clock, Throttle } from '../../base/timers.ts';
+import { compareNames } from '../../domain/names.ts';
 import { matchesContext } from '../../state/objects/contexts.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { Sessions } from '../../state/session/sessions.ts';
 import type { RowChange } from '../../views/protocol.ts';
-import type { Target } from '../../views/rows/labels.ts';
-import type { ForwardRow, ForwardSetRow } from '../../views/rows/rows.ts';
+import { forwardGroupKey } from '../../views/rows/keys.ts';
+import type { Labels } from '../../views/rows/labels.ts';
+import type { ForwardGroupRow, ForwardRow, ForwardSetRow, Row } from '../../views/rows/rows.ts';
 import type { ViewServices } from '../../views/services.ts';
-import { withContext } from '../../views/text/forwardText.ts';
-import { shortContextLabel } from '../../views/text/shortNames.ts';
+import { shortNames } from '../../views/text/shortNames.ts';
 import type { WindowRows } from '../../views/windowRows.worker.ts';
 import { type NameProxies, serveNames } from './byName/nameProxies.worker.ts';
 import { connectionString } from './connectionStrings.worker.ts';
@@ -68,8 +69,10 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
   return { forwards, forwardRows };
 }
 
-/** The room for a forward's target and context. Its label starts with the port. */
-const TARGET_WIDTH = 22;
+/** The room for a forward's pod, after its port. */
+const TARGET_WIDTH = 20;
+/** The room for a group's namespace, before its context. */
+const NAMESPACE_WIDTH = 25;
 
 interface Sources {
   readonly sessions: Sessions;
@@ -106,8 +109,9 @@ class ForwardRows extends DisposableStore {
   /** Returns what has changed since the last call. */
   #takeChanges(): readonly RowChange[] {
     const previousRows = this.#pushedRows;
-    const rows = this.all();
-    this.#followStores(rows);
+    const started = this.all();
+    this.#followStores(started);
+    const rows = [...this.#groupsOf(started), ...started];
     this.#pushedRows = new Map(rows.map((row) => [row.key, JSON.stringify(row)]));
     const changes = rows
       .filter(({ key }) => previousRows.get(key) !== this.#pushedRows.get(key))
@@ -133,7 +137,8 @@ class ForwardRows extends DisposableStore {
     return [
       ...names.list().map((row) => this.#withContext(row)),
       ...sets.list().map((row) => ({
-        ...this.#withLabel(row, { type: 'set', set: row.member }),
+        ...this.#withContext(row),
+        shortName: this.#labelsOf(row)?.ofSet(row.namespace, row.member, TARGET_WIDTH),
         forwards: row.forwards.map((forward) => this.#labelForward(forward)),
       })),
       ...singleForwards.map((row) => this.#labelForward(row)),
@@ -142,44 +147,54 @@ class ForwardRows extends DisposableStore {
 
   #labelForward(row: ForwardRow): ForwardRow {
     const member = this.#sources.forwards.get(row.id)?.identity.member;
-    return this.#withLabel(row, member ?? { type: 'pod', name: row.member });
+    const shortName = member && this.#labelsOf(row)?.ofMember(row.namespace, member, TARGET_WIDTH);
+    return { ...this.#withContext(row), shortName };
   }
 
-  /** A label never depends on other forwards, so it stays the same while they start and stop. */
-  #withLabel<R extends ForwardRow | ForwardSetRow>(plainRow: R, member: Target['member']): R {
-    const row = this.#withContext(plainRow);
-    const { namespace, differsBy = [] } = row;
+  #labelsOf(row: TopRow): Labels | undefined {
     const session = this.#sessionOf(row);
-    const width = TARGET_WIDTH - withContext(row, '', row.shortContext).length;
-    const { text, hasNamespace } = session
-      ? this.#sources.rows.of(session).labelOf({ namespace, member }, width)
-      : { text: `${namespace}/${row.member}`, hasNamespace: true };
-    return { ...row, shortName: text, differsBy: hasNamespace ? [...differsBy, 'namespace'] : differsBy };
+    return session && this.#sources.rows.of(session).labels;
   }
 
-  #withContext<R extends TopRow>(row: R): R {
+  /** Returns a row for each namespace with forwards, sorted by name. */
+  #groupsOf(rows: readonly TopRow[]): readonly ForwardGroupRow[] {
+    const forwards = rows
+      .filter((row) => row.type !== 'names')
+      .sort((a, b) => compareNames(a.namespace, b.namespace) || compareNames(a.context, b.context));
+    const width = this.#sources.sessions.settings.shortenNames === false ? Infinity : NAMESPACE_WIDTH;
+    const namespaces = forwards.map(({ namespace }) => namespace);
+    const shortForms = shortNames(namespaces, width);
+    const forwardByGroup = new Map(forwards.map((row) => [forwardGroupKey(row), row]));
+    return [...forwardByGroup].map(([key, { context, namespace }]) => {
+      const shortName = shortForms.get(namespace);
+      return this.#withContext({
+        type: 'forwardGroup',
+        key,
+        expandable: true,
+        context,
+        namespace,
+        shortName,
+      });
+    });
+  }
+
+  #withContext<R extends TopRow | ForwardGroupRow>(row: R): R {
     const { sessions } = this.#sources;
-    const contextLabel = sessions.labelOf(row.context);
-    const shortContext =
-      sessions.settings.shortenNames === false
-        ? contextLabel
-        : shortContextLabel(contextLabel, sessions.labels);
-    return {
-      ...row,
-      ...(shortContext !== contextLabel && { shortContext }),
-      ...(contextLabel !== row.context && { contextLabel }),
-      ...(row.context !== sessions.state.context && { differsBy: ['context'] }),
-    };
+    const hasOtherContext = row.context !== sessions.state.context;
+    return { ...row, contextLabel: sessions.labelOf(row.context), hasOtherContext };
   }
 
   #sessionOf({ context }: TopRow): Session | undefined {
     return this.#sources.sessions.all.find(({ store }) => store.context === context);
   }
 
-  children(key: string): readonly TopRow[] {
-    if (key === '') return this.all();
-    const row = this.all().find((row) => row.key === key);
-    return row?.type === 'forwardSet' ? row.forwards : [];
+  /** A proxy of *Connect by Name* can serve several namespaces, so it is in no group. */
+  children(key: string): readonly Row[] {
+    const rows = this.all();
+    if (key === '') return [...rows.filter(({ type }) => type === 'names'), ...this.#groupsOf(rows)];
+    const parent = rows.find((row) => row.key === key);
+    if (parent?.type === 'forwardSet') return parent.forwards;
+    return rows.filter((row) => row.type !== 'names' && forwardGroupKey(row) === key);
   }
 
   row(id: string): ForwardRow | ForwardSetRow {

@@ -7,8 +7,10 @@ import { readSet } from '../../plans/steps/helpers/requests.worker.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { PodIdentity } from '../../systems/container.ts';
+import type { SystemDefinition } from '../../systems/definition.ts';
 import { kafkaListeners } from '../../systems/known/kafka.ts';
 import { isRedisCluster } from '../../systems/known/redis.ts';
+import { systems } from '../../systems/known/systems.ts';
 import { detectServer, type Server } from '../../systems/server.ts';
 import type { AdvertisedPorts } from './protocol.ts';
 import type { ForwardIdentity, Inspection } from './types.ts';
@@ -73,14 +75,39 @@ export async function inspectServer(
   localPort: number,
 ): Promise<Inspection | undefined> {
   const pod = await readPod(session.client, { namespace: identity.namespace, name });
-  const served = serverAt(pod?.spec?.containers ?? [], identity.remotePort, podIdentity(identity, name));
-  if (!served) return undefined;
-  const refusal = wrongPortText(served, localPort);
+  if (!pod?.spec) return undefined;
+  const scheme = browserScheme(pod.spec.containers, identity.remotePort);
+  const served = serverAt(pod.spec.containers, identity.remotePort, podIdentity(identity, name));
+  if (!served) return { scheme };
   return {
     system: served.server.facts.system,
+    scheme,
     warning: redirectText(session, identity, served, localPort),
-    refusal,
+    refusal: wrongPortText(served, localPort),
   };
+}
+
+/** Returns how a browser connects to a pod's port, or undefined if it is known to have another protocol. */
+export function browserScheme(
+  containers: readonly V1Container[],
+  remotePort: number | string,
+): Inspection['scheme'] {
+  const { containerPort: port = Number(remotePort), name = '' } =
+    containers
+      .flatMap(({ ports = [] }) => ports)
+      .find(({ containerPort, name }) => containerPort === remotePort || name === remotePort) ?? {};
+  if (hasOtherProtocol(containers, port)) return undefined;
+  return port === 443 || port === 8443 || /https|\b(?:tls|ssl)\b/.test(name) ? 'https' : 'http';
+}
+
+function hasOtherProtocol(containers: readonly V1Container[], port: number): boolean {
+  // A client port keeps its protocol if it is moved to another number.
+  const usualPort = serverAt(containers, port)?.server.facts.ports[0] ?? port;
+  const systemsInPod = containers.flatMap((container) => detectServer(container)?.facts ?? []);
+  const system: SystemDefinition | undefined =
+    systemsInPod.find(({ ports }) => ports.includes(usualPort)) ??
+    Object.values(systems).find(({ ports }) => ports[0] === usualPort);
+  return system !== undefined && !system.httpPorts?.includes(usualPort);
 }
 
 /** Clients would move to the advertised port, which can be a forward to another cluster. */

@@ -4,6 +4,8 @@ import { notify } from '../../host/notify.ts';
 import { type Choice, pick } from '../../host/quickInput.ts';
 import { forEachSelected, highlightedRowOf, rowsOf } from '../../host/selection.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
+import { viewRequests } from '../../views/protocol.ts';
+import { forwardGroupKey } from '../../views/rows/keys.ts';
 import type { ForwardRow, NamesRow } from '../../views/rows/rows.ts';
 import { present } from '../../views/text/present.ts';
 import type { ForwardClient } from './forwardClient.ts';
@@ -16,7 +18,7 @@ interface Deps {
 }
 
 export async function stopForward({ worker, forwards }: Deps, ...args: readonly unknown[]): Promise<void> {
-  const selected = selectedForwards(args);
+  const selected = selectedForwards(await expandGroups(worker, args));
   if (selected.length > 0) await stopAll(forwards, selected);
   else await forwards.stop((await pickForward(worker, args[0], pausedChoices(forwards))).id);
 }
@@ -25,6 +27,22 @@ export async function stopAllForwards({ worker, forwards }: Deps): Promise<void>
   forwards.forget();
   if (!worker.running) return;
   await stopAll(forwards, await worker.request(forwardRequests.forwards));
+}
+
+/**
+ * Returns a command's arguments with the forwards of the selected groups. A range of rows can include a
+ * group and only some of its forwards. The others then stay out.
+ */
+export async function expandGroups(
+  worker: WorkerClient,
+  [clicked, selected]: readonly unknown[],
+): Promise<readonly unknown[]> {
+  const rows = [...rowsOf(clicked, selected)];
+  for (const { key } of rows.filter(({ type }) => type === 'forwardGroup')) {
+    if (rows.some((row) => 'remotePort' in row && forwardGroupKey(row) === key)) continue;
+    rows.push(...(await worker.request(viewRequests.children, { view: 'forwards', key })));
+  }
+  return [clicked, rows.map((row) => ({ row }))];
 }
 
 /** Returns the selected rows that can be stopped. A set's forwards can only be stopped together. */

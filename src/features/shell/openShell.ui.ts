@@ -36,7 +36,8 @@ export async function showShell(
   titleOf = (label: string): string => label,
   greeting: readonly string[] = [],
 ): Promise<void> {
-  const title = titleOf(await worker.request(shellRequests.podLabel, target.pod));
+  const podLabel = await worker.request(shellRequests.podLabel, target.pod);
+  const title = titleOf(`${podLabel} · ${target.pod.namespace}`);
   const pty = new Shell(worker, target, greeting);
   vscode.window
     .createTerminal({ name: withoutLinks(title), iconPath: new vscode.ThemeIcon('terminal'), pty })

@@ -46,9 +46,10 @@ export function serveShells(services: ViewServices): void {
     const { namespace, name } = ref;
     const session = services.sessions.findForCluster(ref);
     const pod = session?.store.podNamed(namespace, name);
-    if (!session || !pod) return `${namespace}/${name}`;
-    const target = { namespace, member: memberOf(pod), pod: name };
-    return services.rows.of(session).labelOf(target, LABEL_WIDTH).text;
+    if (!session || !pod) return name;
+    // A shell ends with its pod, so it isn't named after the node of a DaemonSet's pod.
+    const member = pod.meta.owner?.kind === 'DaemonSet' ? ({ type: 'pod', name } as const) : memberOf(pod);
+    return services.rows.of(session).labels.ofMember(namespace, member, LABEL_WIDTH);
   });
   router.on(shellRequests.writeShell, ({ id, text }) => shells.get(id)?.shell?.write(text));
   router.on(shellRequests.resizeShell, ({ id, columns, rows }) =>

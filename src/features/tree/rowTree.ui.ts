@@ -313,7 +313,9 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   }
 
   #comesFirst({ row, parent }: RowNode): boolean {
-    return row.type === 'problem' ? !parent : this.#code.comesFirst(row);
+    if (row.type !== 'problem') return this.#code.comesFirst(row);
+    // In the Nodes view, the row about the unlisted nodes stays last.
+    return this.#view === 'nodes' ? row.isPolled === true : !parent;
   }
 
   #childRows(parent: string): readonly Row[] | undefined {
@@ -556,7 +558,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
 
 /** A long list of sets would push everything else out of view. */
 function startsExpanded(row: Row): boolean {
-  return row.type === 'namespace' || (row.type === 'incident' && row.sets <= 8);
+  if (row.type === 'incident') return row.sets <= 8;
+  return row.type === 'namespace' || row.type === 'forwardGroup';
 }
 
 function actionItem({ label, icon, color, command }: Action): vscode.TreeItem {

@@ -173,13 +173,11 @@ export class Views extends DisposableStore {
     return askForRows(candidates, canPickMany);
   }
 
-  /** Selects a row if its view is visible and its parent has been expanded. */
-  async reveal(name: ViewName, key: string): Promise<void> {
+  /** Selects a row once its view is visible. `path` has the keys of its parents, followed by its own. */
+  async reveal(name: ViewName, path: readonly string[]): Promise<void> {
     const { tree, view } = this.#trees[name];
-    await tree.unlessStuck(async () => {
-      const node = tree.find(key);
-      if (node && view.visible) await view.reveal(node, { select: true, focus: false });
-    });
+    const node = await poll(() => view.visible && tree.load(path), ROW_POLLING);
+    if (node) await tree.unlessStuck(() => view.reveal(node, { select: true, focus: false }));
   }
 
   /** Selects, focuses and expands a set. Returns false if it doesn't appear within a few seconds. */

@@ -287,11 +287,6 @@ export class Sessions implements Disposable {
     return this.#labels?.byContext.get(context) ?? context;
   }
 
-  /** The short names of all contexts. */
-  get labels(): readonly string[] {
-    return [...(this.#labels?.byContext.values() ?? [])];
-  }
-
   #updateLabels(kubeconfig: Kubeconfig): void {
     if (this.#labels?.kubeconfig === kubeconfig) return;
     // A port forward can outlast the entry of its context.

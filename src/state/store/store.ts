@@ -239,6 +239,10 @@ export class Store implements StoreView, Disposable {
     return [...this.#unreadyByNode.get(node)];
   }
 
+  nodesWithPods(): readonly string[] {
+    return Array.from(this.#podsByNode.entries(), ([name]) => name).sort(compareNames);
+  }
+
   node(name: string): Node | undefined {
     return this.#nodes.get(name);
   }

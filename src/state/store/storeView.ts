@@ -19,6 +19,8 @@ export interface StoreView extends ClusterRef {
   podsOn(node: string): readonly Pod[];
   /** Like {@link podsOn}, but returns only pods with a container that isn't ready. */
   unreadyPodsOn(node: string): readonly Pod[];
+  /** Returns the names of the nodes for which {@link podsOn} has pods, sorted by `compareNames`. */
+  nodesWithPods(): readonly string[];
   node(name: string): Node | undefined;
   claim(namespace: string, name: string): Claim | undefined;
   /** Returns the pods that use a claim that is being deleted, unsorted and possibly repeated. */

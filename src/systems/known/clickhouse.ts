@@ -6,6 +6,7 @@ import { UNKNOWN_DIRECTORY } from './common.ts';
 export const clickhouse: SystemDefinition = {
   title: 'ClickHouse',
   ports: [8123, 9000],
+  httpPorts: [8123],
   images: [
     {
       repositories: ['docker.io/clickhouse/clickhouse-server'],

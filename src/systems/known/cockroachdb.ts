@@ -3,6 +3,7 @@ import type { SystemDefinition } from '../definition.ts';
 export const cockroachdb: SystemDefinition = {
   title: 'CockroachDB',
   ports: [26257, 8080],
+  httpPorts: [8080],
   images: [
     {
       repositories: ['docker.io/cockroachdb/cockroach'],

@@ -4,6 +4,7 @@ import { joinSettings } from '../flags.ts';
 export const consul: SystemDefinition = {
   title: 'Consul',
   ports: [8500, 8300],
+  httpPorts: [8500],
   images: [
     {
       repositories: ['docker.io/hashicorp/consul', 'docker.io/library/consul'],

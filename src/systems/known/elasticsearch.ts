@@ -18,6 +18,7 @@ const url: UrlFormat = {
 export const elasticsearch: SystemDefinition = {
   title: 'Elasticsearch',
   ports: [9200, 9300],
+  httpPorts: [9200],
   grace: 120,
   images: [
     {

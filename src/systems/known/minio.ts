@@ -7,6 +7,7 @@ import { joinWithoutComments, UNKNOWN_DIRECTORY } from './common.ts';
 export const minio: SystemDefinition = {
   title: 'MinIO',
   ports: [9000, 9001],
+  httpPorts: [9000, 9001],
   images: [
     {
       repositories: ['docker.io/minio/minio', 'quay.io/minio/minio'],

@@ -8,6 +8,7 @@ import { joinWithoutComments, UNKNOWN_DIRECTORY } from './common.ts';
 export const nats: SystemDefinition = {
   title: 'NATS',
   ports: [4222, 6222, 8222],
+  httpPorts: [8222],
   images: [
     {
       repositories: ['docker.io/library/nats'],

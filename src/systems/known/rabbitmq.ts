@@ -3,6 +3,7 @@ import type { SystemDefinition } from '../definition.ts';
 export const rabbitmq: SystemDefinition = {
   title: 'RabbitMQ',
   ports: [5672, 15672, 4369, 25672],
+  httpPorts: [15672],
   grace: 60,
   images: [
     {

@@ -7,6 +7,7 @@ import { joinWithoutComments, UNKNOWN_DIRECTORY } from './common.ts';
 export const vault: SystemDefinition = {
   title: 'Vault',
   ports: [8200, 8201],
+  httpPorts: [8200],
   images: [
     {
       repositories: ['docker.io/hashicorp/vault'],

@@ -19,6 +19,7 @@ const heap: HeapSetting = {
 export const zookeeper: SystemDefinition = {
   title: 'ZooKeeper',
   ports: [2181, 2888, 3888, 8080],
+  httpPorts: [8080],
   images: [
     {
       repositories: ['docker.io/library/zookeeper'],

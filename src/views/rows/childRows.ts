@@ -139,6 +139,12 @@ export function problemRow(sources: RowSources, parent: string, what: ResourceNa
   return [{ type: 'problem', key, expandable: false, what, error }];
 }
 
+/** Ends the rows of nodes with an explanation, if the user can't list nodes. */
+export function withNodesProblem(rows: readonly Row[], parent: string, sources: RowSources): readonly Row[] {
+  const [problem] = problemRow(sources, parent, 'nodes');
+  return problem ? [...rows, { ...problem, followsNodes: rows.length > 0 }] : rows;
+}
+
 /** Returns the top row that marks a view as not live, if any resource can't be watched. */
 export function polledRow(sources: RowSources): readonly ProblemRow[] {
   const polled = sources.polled?.();

@@ -56,6 +56,11 @@ export function memberRowKey(
     : formatKey({ type: 'nodeMember', context, uid, node: position });
 }
 
+/** Returns the key of the row that groups the forwards to a namespace. */
+export function forwardGroupKey({ context, namespace }: Pick<SetRef, 'context' | 'namespace'>): string {
+  return formatKey({ type: 'namespace', context, name: namespace });
+}
+
 /** Reverses {@link formatKey}. Returns undefined for the keys of the root and of port forwards. */
 export function parseKey(text: string): RowKey | undefined {
   const [type = '', ...parts] = text.split('/');

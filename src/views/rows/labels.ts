@@ -1,42 +1,30 @@
-import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import { memo } from '../../base/memo.ts';
 import { claimBase, parsePodName, podName } from '../../domain/names.ts';
-import type { Member } from '../../state/members/member.ts';
-import type { SetObject } from '../../state/objects/objects.ts';
+import { type Member, memberLabel } from '../../state/members/member.ts';
+import type { Pod, SetObject } from '../../state/objects/objects.ts';
 import type { StoreView } from '../../state/store/storeView.ts';
-import { shortNames, shortNodeNames, stagesIn } from '../text/shortNames.ts';
+import { shortNames, shortNodeNames } from '../text/shortNames.ts';
 import { isSetRow, type NodePodRow, type Row, type SetRow } from './rows.ts';
 
 // The default sidebar shows about 25 characters of a row. Those of pods and nodes leave room for the state.
 const WORKLOAD_WIDTH = 25;
 const POD_WIDTH = 22;
+const POD_ON_NODE_WIDTH = 27;
 const NODE_WIDTH = 20;
 const NAMESPACE_WIDTH = 20;
-/** A name gets this much room, even behind a long prefix. */
-const MIN_WIDTH = 12;
-/** The namespace and the node of a forward get this much room, even beside a long name. */
-const MIN_PLACE_WIDTH = 8;
-/** So many characters tell one stage from another. */
-const STAGE_START = 3;
+/** A name gets this much room, even behind a long prefix. It is enough for any word and an ordinal. */
+const MIN_WIDTH = 16;
 /** Stands for the five random characters at the end of the name of a DaemonSet's pod. */
 const RANDOM_SUFFIX = '00000';
 
-type View = Pick<StoreView, 'nodes' | 'sets' | 'podsOf' | 'podNames' | 'retainedClaims'>;
+type View = Pick<StoreView, 'nodes' | 'sets' | 'nodesWithPods' | 'podsOn' | 'podNames' | 'retainedClaims'>;
 type ShortForms = ReadonlyMap<string, string>;
 
 interface NodeForms {
   readonly objects: View['nodes'];
   readonly names: readonly string[];
   readonly shortForms: ShortForms;
-}
-
-/** A pod, the member that a forward follows, or all pods of a set. */
-export interface Target {
-  readonly namespace: string;
-  readonly member: Member | { readonly type: 'set'; readonly set: string };
-  /** The name of the pod, if the target doesn't follow the member to its next pod. */
-  readonly pod?: string;
 }
 
 /**
@@ -77,7 +65,7 @@ export class Labels {
 
   /** Gives rows their `shortName`. */
   addTo<R extends Row>(rows: readonly R[]): readonly R[] {
-    const hasNodes = rows.some(({ type }) => type === 'node' || type === 'nodeMember');
+    const hasNodes = rows.some(({ type }) => ['node', 'unlistedNode', 'nodeMember'].includes(type));
     const nodes = hasNodes ? this.#shortNodeNames(this.#room(NODE_WIDTH)) : new Map<string, string>();
     return rows.map((row) => {
       const name = nameOf(row);
@@ -87,59 +75,20 @@ export class Labels {
     });
   }
 
-  /**
-   * Returns the label of a forward or a terminal, which have no parent row to name their namespace. If the
-   * user sees only `selected` namespaces, any other may have a namesake. Those that are loaded anyway, for
-   * other forwards, then don't count.
-   */
-  ofTarget(
-    target: Target,
-    width: number,
-    selected?: readonly string[],
-  ): { text: string; hasNamespace: boolean } {
-    const { namespace, member } = target;
-    const set = member.type === 'pod' ? undefined : member.set;
-    const scope = selected && namespace;
-    const isAmbiguous =
-      scope !== undefined ||
-      set === undefined ||
-      stagesIn(namespace).length > 0 ||
-      this.#hasNamesake(set, namespace);
-    // Of all namesakes, only one can be in a namespace of that name.
-    const hasNamespace = isAmbiguous && namespace !== set;
-    const prefix = (room: number): string =>
-      hasNamespace ? `${this.#targetNamespace(namespace, room - 1, selected)}/` : '';
-    // The namespace gets the room that the member leaves.
-    const name = this.#target(target, width - prefix(0).length, scope);
-    const text = prefix(width - name.length) + name;
-    // The end of a label that is still too long is out of sight.
-    const hiddenStage = stagesIn(text).find(({ index }) => index > this.#room(width) - STAGE_START);
-    return { text: hiddenStage ? `${hiddenStage.word}: ${text}` : text, hasNamespace };
+  /** Shortens the name of a set among the sets of its namespace. */
+  ofSet(namespace: string, name: string, width: number): string {
+    return this.#set(name, width, namespace);
   }
 
-  #targetNamespace(name: string, width: number, selected?: readonly string[]): string {
-    // Other forwards may go to namespaces that differ from this one in any word.
-    if (selected && !selected.includes(name)) return name;
-    const room = this.#room(width, MIN_PLACE_WIDTH);
-    const forms = memo(this.#shortForms, `namespace ${name} ${room} ${selected?.join() ?? '*'}`, () =>
-      shortNames([name, ...(selected ?? this.#sets.map(({ meta }) => meta.namespace))], room),
-    );
-    return forms.get(name) ?? name;
-  }
-
-  #target({ namespace, member, pod }: Target, width: number, scope?: string): string {
-    switch (member.type) {
-      case 'pod':
-        return this.#podWithoutSet(namespace, member.name, width);
-      case 'set':
-        return this.#set(member.set, width, scope);
-      case 'ordinal':
-        return this.#pod(podName(member.set, member.ordinal), width, scope);
-      case 'node':
-        return pod === undefined
-          ? this.#setOnNode(member, width, scope)
-          : withSuffix(pod, member.set, this.#podForms(width, scope));
-    }
+  /** Shortens the name of a member among the sets of its namespace. */
+  ofMember(namespace: string, member: Member, width: number): string {
+    const name = memberLabel(member);
+    if (name.length <= this.#room(width)) return name;
+    if (member.type === 'pod') return this.#podWithoutSet(namespace, name, width);
+    if (member.type === 'ordinal') return withOrdinal(name, this.#podForms(width, namespace));
+    // The node comes first, because it says which pod is meant.
+    const node = this.#shortNodeNames(MIN_WIDTH, namespace).get(member.node) ?? member.node;
+    return `${node}: ${this.ofSet(namespace, member.set, MIN_WIDTH)}`;
   }
 
   /** A label keeps the last word, so only pods with the same one can be mistaken for each other. */
@@ -149,19 +98,10 @@ export class Labels {
     return shortNames([name, ...similar], this.#room(width)).get(name) ?? name;
   }
 
-  /** If both names don't fit, the node comes first: it says which pod is meant. */
-  #setOnNode(member: Member & { type: 'node' }, width: number, scope?: string): string {
-    const set = this.#set(member.set, MIN_WIDTH, scope);
-    const onNode = (node: string): string => l10n.t('{0} on {1}', set, node);
-    const room = this.#room(width - onNode('').length, MIN_PLACE_WIDTH);
-    const node = this.#shortNodeNames(room, scope).get(member.node) ?? member.node;
-    return onNode(node).length <= this.#room(width) ? onNode(node) : `${node}: ${set}`;
-  }
-
   #labelOf(row: Row, name: string): string {
     if (isSetRow(row)) return this.#setRow(row);
     if (row.type === 'nodePod') return this.#nodePod(row);
-    if (row.type === 'ordinal') return this.#pod(name, POD_WIDTH);
+    if (row.type === 'ordinal') return withOrdinal(name, this.#podForms(POD_WIDTH));
     if (row.type === 'claim') return this.#claim(name);
     return this.#namespace(name, WORKLOAD_WIDTH);
   }
@@ -179,8 +119,10 @@ export class Labels {
     const isAmbiguous = member.type === 'pod' || this.#hasNamesake(member.set, ref.namespace);
     const prefix = isAmbiguous ? this.#prefix(ref.namespace) : '';
     if (member.type === 'pod') return prefix + member.name;
+    const forms = this.#podForms(POD_ON_NODE_WIDTH - prefix.length);
     return (
-      prefix + this.#target({ namespace: ref.namespace, member, pod: ref.name }, POD_WIDTH - prefix.length)
+      prefix +
+      (member.type === 'node' ? withSuffix(ref.name, member.set, forms) : withOrdinal(ref.name, forms))
     );
   }
 
@@ -198,10 +140,6 @@ export class Labels {
 
   #set(name: string, width: number, scope?: string): string {
     return this.#forms('sets', width, ({ meta }) => meta.name, scope).get(name) ?? name;
-  }
-
-  #pod(name: string, width: number, scope?: string): string {
-    return withOrdinal(name, this.#podForms(width, scope));
   }
 
   #podForms(width: number, scope?: string): ShortForms {
@@ -236,8 +174,8 @@ export class Labels {
     return this.#sets.filter(({ meta }) => scope === undefined || meta.namespace === scope);
   }
 
-  #room(width: number, least = MIN_WIDTH): number {
-    return this.#isShortening ? Math.max(least, width) : Infinity;
+  #room(width: number): number {
+    return this.#isShortening ? Math.max(MIN_WIDTH, width) : Infinity;
   }
 
   #shortNodeNames(room: number, scope?: string): ShortForms {
@@ -254,8 +192,8 @@ export class Labels {
 
   /** A user who can't list nodes sees those that have pods. */
   #nodesOfPods(scope: string | undefined): readonly string[] {
-    const pods = this.#setsIn(scope).flatMap(({ meta }) => this.#view.podsOf(meta.uid));
-    return [...new Set(pods.flatMap(({ targetNode }) => targetNode ?? []))].sort();
+    const isInScope = ({ meta }: Pod): boolean => scope === undefined || meta.namespace === scope;
+    return this.#view.nodesWithPods().filter((node) => this.#view.podsOn(node).some(isInScope));
   }
 
   #withShortName<R extends Row>(row: R, shortName: string): R {
@@ -285,6 +223,7 @@ function nameOf(row: Row): string | undefined {
     case 'ordinal':
     case 'claim':
     case 'node':
+    case 'unlistedNode':
       return row.name;
     case 'statefulset':
     case 'daemonset':

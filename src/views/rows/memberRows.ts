@@ -7,7 +7,7 @@ import { isUnhealthy, podFacts } from '../../state/members/podState.ts';
 import { isUpdated } from '../../state/members/rollout.ts';
 import type { DaemonSet, SetObject, StatefulSet } from '../../state/objects/objects.ts';
 import { type SetRef, setRef } from '../../state/objects/refs.ts';
-import { problemRow } from './childRows.ts';
+import { withNodesProblem } from './childRows.ts';
 import { formatKey, type GroupName, memberRowKey, type RowKey } from './keys.ts';
 import type { FoldRow, GroupRow, MemberRow, NodeMemberRow, OrdinalRow, Row } from './rows.ts';
 import type { RowSources } from './rowSources.ts';
@@ -17,7 +17,8 @@ import { filterUnused, getNodeMembers, getOrdinalMembers, setKey } from './setRo
 const MAX_UNFOLDED_MEMBERS = 200;
 
 export function memberRows(set: SetObject, sources: RowSources): readonly Row[] {
-  return set.kind === 'StatefulSet' ? ordinalChildren(set, sources) : nodeChildren(set, sources);
+  if (set.kind === 'StatefulSet') return ordinalChildren(set, sources);
+  return withNodesProblem(nodeChildren(set, sources), setKey(setRef(set, sources.view)), sources);
 }
 
 function ordinalChildren(set: StatefulSet, sources: RowSources): readonly Row[] {
@@ -36,13 +37,11 @@ function ordinalChildren(set: StatefulSet, sources: RowSources): readonly Row[] 
 function nodeChildren(set: DaemonSet, sources: RowSources): readonly Row[] {
   const ref = setRef(set, sources.view);
   const { members, counts } = getNodeMembers(set, sources);
-  const problem = problemRow(sources, setKey(ref), 'nodes');
-  if (isFolded(members.length - counts.excluded)) return [...foldRows(ref, counts), ...problem];
+  if (isFolded(members.length - counts.excluded)) return foldRows(ref, counts);
   const shown = members.filter((member) => member.state !== 'excluded');
   return [
     ...shown.map((member) => memberRow(set, member, sources, ref)),
     ...foldRows(ref, { excluded: counts.excluded }),
-    ...problem,
   ];
 }
 

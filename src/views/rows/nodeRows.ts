@@ -9,15 +9,31 @@ import { placementOn } from '../../state/needs/placement.ts';
 import type { Meta, Node, Pod, SetObject } from '../../state/objects/objects.ts';
 import { isTrue } from '../../state/objects/podStatus.ts';
 import { clusterRef, setRef } from '../../state/objects/refs.ts';
-import { problemRow } from './childRows.ts';
+import { withNodesProblem } from './childRows.ts';
 import { formatKey } from './keys.ts';
-import type { NodePodRow, NodeRow, ProblemRow } from './rows.ts';
+import type { NodePodRow, NodeRow, Row, UnlistedNodeRow } from './rows.ts';
 import type { NodeState, RowSources } from './rowSources.ts';
 import { expectStateChange, podSources } from './setRows.ts';
 
-export function nodeRows(sources: RowSources): readonly (NodeRow | ProblemRow)[] {
-  const nodes = sources.view.nodes ?? [];
-  return [...nodes.map((node) => nodeRow(node, sources)), ...problemRow(sources, '', 'nodes')];
+/** Returns the top rows of the Nodes view. A user who can't list nodes gets those of their pods. */
+export function nodeRows(sources: RowSources): readonly Row[] {
+  const { view } = sources;
+  const rows = sources.problem?.('nodes')
+    ? view.nodesWithPods().map((name) => unlistedNodeRow(name, sources))
+    : (view.nodes ?? []).map((node) => nodeRow(node, sources));
+  return withNodesProblem(rows, '', sources);
+}
+
+function unlistedNodeRow(name: string, { view }: RowSources): UnlistedNodeRow {
+  const pods = view.podsOn(name);
+  return {
+    type: 'unlistedNode',
+    key: formatKey({ type: 'node', context: view.context, name }),
+    expandable: true,
+    name,
+    pods: pods.length,
+    unreadyPods: pods.filter((pod) => !isTrue(pod, 'Ready')).length,
+  };
 }
 
 export function nodeRow(node: Node, sources: RowSources): NodeRow {

@@ -238,6 +238,14 @@ export interface NodeRow extends MeasuredRow, NodeRef {
   readonly hasFailingPod?: true;
 }
 
+/** A node that is known only from its pods, because the user can't list nodes. */
+export interface UnlistedNodeRow extends RowBase {
+  readonly type: 'unlistedNode';
+  readonly name: string;
+  readonly pods: number;
+  readonly unreadyPods: number;
+}
+
 export interface NodePodRow extends WorkloadRow {
   readonly type: 'nodePod';
   readonly set?: SetRef;
@@ -255,6 +263,8 @@ export interface ProblemRow extends RowBase {
   readonly error: ErrorData;
   /** If true, the rows are shown but not live. `what` can then have several names. */
   readonly isPolled?: true;
+  /** If true, the row follows nodes that are known from their pods. */
+  readonly followsNodes?: boolean;
 }
 
 export type ForwardState =
@@ -264,10 +274,12 @@ export type ForwardState =
   | { readonly type: 'waiting'; readonly why: string; readonly isGone?: true }
   | { readonly type: 'closed'; readonly why: string };
 
-/** A well-known server behind a port forward. */
+/** The server behind a port forward. */
 export interface ForwardServer {
-  /** An ID such as `mongodb`. */
-  readonly system: string;
+  /** The ID of a well-known system, such as `mongodb`. */
+  readonly system?: string | undefined;
+  /** How a browser connects. Absent if the port is known to have another protocol. */
+  readonly scheme?: 'http' | 'https' | undefined;
   /** Why the server's clients can't work through the forward. */
   readonly warning?: string | undefined;
 }
@@ -277,13 +289,17 @@ export type PortConflict =
   { readonly with: 'forward'; readonly name: string } | { readonly with: 'program' | 'permission' };
 
 interface ForwardTargetRow extends RowBase, LabeledContext {
-  /** The parts that the label needs to tell the target from namesakes in other places. */
-  readonly differsBy?: readonly ('namespace' | 'context')[];
-  /** What the sidebar shows of a long `contextLabel`. */
-  readonly shortContext?: string;
+  /** True if the row's context isn't the selected one. */
+  readonly hasOtherContext?: boolean;
 }
 
-export interface ForwardRow extends ForwardTargetRow, Partial<ForwardServer> {
+/** Groups the forwards to one namespace of one context. */
+export interface ForwardGroupRow extends ForwardTargetRow {
+  readonly type: 'forwardGroup';
+  readonly namespace: string;
+}
+
+export interface ForwardRow extends ForwardTargetRow, ForwardServer {
   readonly type: 'forward';
   readonly id: string;
   /** The ID of the parent {@link ForwardSetRow}. */
@@ -346,7 +362,9 @@ export type Row =
   | ClaimRow
   | ContainerRow
   | NodeRow
+  | UnlistedNodeRow
   | ProblemRow
+  | ForwardGroupRow
   | ForwardRow
   | ForwardSetRow
   | NamesRow;

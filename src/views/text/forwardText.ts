@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { shortName } from '../../state/objects/refs.ts';
-import type { ForwardRow, ForwardSetRow, ForwardState, NamesRow } from '../rows/rows.ts';
+import type { ForwardGroupRow, ForwardRow, ForwardSetRow, ForwardState, NamesRow } from '../rows/rows.ts';
 import { join, type RowText, warningIcon } from './rowText.ts';
 
 interface Facts {
@@ -8,6 +8,16 @@ interface Facts {
   readonly exposed: boolean;
   readonly lastError?: string | undefined;
   readonly warning?: string | undefined;
+}
+
+export function forwardGroupText(row: ForwardGroupRow): RowText {
+  return {
+    noun: l10n.t('Namespace'),
+    label: row.namespace,
+    description: row.hasOtherContext ? shortName(row) : '',
+    icon: 'symbol-namespace',
+    tooltip: [l10n.t('Context {0}, namespace {1}', row.context, row.namespace)],
+  };
 }
 
 export function forwardText(row: ForwardRow): RowText {
@@ -64,27 +74,20 @@ export function forwardSetText(row: ForwardSetRow): RowText {
   };
 }
 
-/** For example `27018 → shop/mongodb-0`. The sidebar is narrow, so only the tooltip has the pod's port. */
+/** For example `27018 → shop/mongodb-0`. In the sidebar, the row's group has the namespace and context. */
 function forwardLabels(
   row: ForwardRow | ForwardSetRow,
   ports: string,
 ): Pick<RowText, 'label' | 'shortLabel'> {
-  const { differsBy = [], namespace, member } = row;
-  const target = differsBy.includes('namespace') ? `${namespace}/${member}` : member;
-  // After the target, the context would be cut off.
   return {
-    label: `${withContext(row, ports)} → ${target}`,
-    shortLabel: `${withContext(row, ports, row.shortContext)} → ${row.shortName ?? target}`,
+    label: `${withContext(row, ports)} → ${row.namespace}/${row.member}`,
+    shortLabel: `${ports} → ${row.shortName ?? row.member}`,
   };
 }
 
 /** Adds the row's context to a text, unless it is the selected context. */
-export function withContext(
-  row: ForwardRow | ForwardSetRow | NamesRow,
-  text: string,
-  context = shortName(row),
-): string {
-  return row.differsBy?.includes('context') ? `${text} (${context})` : text;
+export function withContext(row: ForwardRow | ForwardSetRow | NamesRow, text: string): string {
+  return row.hasOtherContext ? `${text} (${shortName(row)})` : text;
 }
 
 /**

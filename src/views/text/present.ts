@@ -15,9 +15,10 @@ import {
   type NodeRow,
   type Row,
   type SetRow,
+  type UnlistedNodeRow,
   type UnreadyMember,
 } from '../rows/rows.ts';
-import { forwardSetText, forwardText, namesText } from './forwardText.ts';
+import { forwardGroupText, forwardSetText, forwardText, namesText } from './forwardText.ts';
 import { incidentText } from './incidentText.ts';
 import { podText } from './podText.ts';
 import {
@@ -86,8 +87,12 @@ function describeRow(row: Row): RowText {
       return containerRowText(row);
     case 'node':
       return nodeText(row);
+    case 'unlistedNode':
+      return unlistedNodeText(row);
     case 'problem':
       return problemText(row);
+    case 'forwardGroup':
+      return forwardGroupText(row);
     case 'forward':
       return forwardText(row);
     case 'forwardSet':
@@ -210,6 +215,23 @@ function nodeText(row: NodeRow): RowText {
   };
 }
 
+function unlistedNodeText({ name, pods, unreadyPods }: UnlistedNodeRow): RowText {
+  const description =
+    unreadyPods === 0 ? podsText(pods) : l10n.t('{0}/{1} pods ready', pods - unreadyPods, pods);
+  return {
+    noun: l10n.t('Node'),
+    label: name,
+    description,
+    icon: 'server',
+    tooltip: [
+      l10n.t('Node {0}', name),
+      description,
+      l10n.t("The node's health is unknown, because you can't list nodes."),
+      nodePodsNote(),
+    ],
+  };
+}
+
 /** For example `2/3 ready`. */
 export function readyText(row: SetRow): string {
   return l10n.t('{0}/{1} ready', row.ready, expectedPodCount(row));
@@ -319,11 +341,13 @@ function memberText({ state, reason }: UnreadyMember, describe: typeof reasonTex
   return reason ? describe(reason) : stateText(state);
 }
 
-function problemText({ what, error, isPolled }: Extract<Row, { type: 'problem' }>): RowText {
+function problemText({ what, error, isPolled, followsNodes }: Extract<Row, { type: 'problem' }>): RowText {
   const noun = l10n.t('Problem');
   const tooltip = error.remedy ? [error.message, error.remedy] : [error.message];
-  if (!isPolled)
-    return { noun, label: l10n.t("Can't show {0}", what), description: error.message, icon: 'lock', tooltip };
+  if (!isPolled) {
+    const label = followsNodes ? l10n.t("Can't list other nodes") : l10n.t("Can't show {0}", what);
+    return { noun, label, description: error.message, icon: 'lock', tooltip };
+  }
   return {
     noun,
     label: l10n.t('Not live'),

@@ -4,10 +4,8 @@ import { memo } from '../../base/memo.ts';
 const LONGEST_WORD = 14;
 const SEPARATOR = /^[-./ _]/;
 /** Words such as `prod`. Mistaking these is so costly that they stay even if no similar name is known. */
-const STAGES =
-  /(?<![a-z\d])(?:(?:pre|non)-?)?(?:prod(?:uction)?|prd|live|stag(?:e|ing)|stg|dev(?:elopment)?|test|qa|uat|sandbox)\d*(?![a-z\d])/g;
-/** A context's label of this length leaves room for a forward's target. */
-const CONTEXT_WIDTH = 12;
+const STAGE =
+  /^(?:(?:pre|non)-?)?(?:prod(?:uction)?|prd|live|stag(?:e|ing)|stg|dev(?:elopment)?|test|qa|uat|sandbox)\d*$/;
 /** Generated words: hexadecimal ones, and those in the alphabet of `generateName`. */
 const HASH = /^\W(?=.*\d)(?:[\da-f]{7,}|[b-df-hj-np-tv-xz24-9]{5,10})$/;
 
@@ -25,9 +23,16 @@ interface Draft extends Name {
 }
 
 /**
- * Shortens names to about `width` characters by leaving out what they share, so `ip-10-42-0-11…` loses its
- * domain. A name keeps its last word (before a domain), its stage, and the words that tell it from the other
- * names, but hashes only if nothing else does. Different names never get the same result.
+ * Shortens names to about `width` characters by leaving out what they share. Different names never get the
+ * same result. For example, `shop-orders-prod-postgresql-primary-0` is shortened to 22 characters like this,
+ * next to `shop-billing-prod-postgresql-primary-0`:
+ *
+ * 1. Split it into words, and find its forks, the words at which another name goes another way: `orders`.
+ * 2. Keep the forks, the stage, and the last word before any domain: `…orders-prod…0`.
+ * 3. Drop forks that are hashes or don't fit, if the remaining words match no other name. Here, none is.
+ * 4. Fill the remaining room with words from the end: `…orders-prod…primary-0`.
+ * 5. If two results are equal, keep one more word of each, and repeat step 4.
+ *
  * @returns the short form of each name that has one
  */
 export function shortNames(
@@ -62,25 +67,8 @@ export function withShortName(text: string, name: string, width: number): string
   return text.replace(name, () => shortNames([name], width).get(name) ?? name);
 }
 
-/** Shortens a context's label to its first word, its stage, and the words that tell it from the others. */
-export function shortContextLabel(label: string, labels: readonly string[]): string {
-  if (label.length <= CONTEXT_WIDTH) return label;
-  // A few digits tell one account from another.
-  const split = (text: string) =>
-    splitWords(text).flatMap((word) => word.match(/\D*\d{4}(?=\d{4})|.+/gs) ?? []);
-  const words = split(label);
-  const forks = labels.map(split).map((others) => words.findIndex((word, i) => word !== others[i]));
-  const stages = [...words.keys()].filter((index) => isStage(words[index] ?? ''));
-  return joinWords(words, new Set([0, ...forks, ...stages]));
-}
-
-/** Returns the words such as `prod` in a text, and where they start. */
-export function stagesIn(text: string): readonly { readonly word: string; readonly index: number }[] {
-  return [...text.matchAll(STAGES)].map(({ 0: word, index }) => ({ word, index }));
-}
-
 function isStage(word: string): boolean {
-  return word.match(STAGES)?.[0] === word.replace(SEPARATOR, '');
+  return STAGE.test(word.replace(SEPARATOR, ''));
 }
 
 function analyze(texts: readonly string[]): readonly Name[] {
@@ -146,7 +134,7 @@ interface Rules {
   readonly isUnique: (words: readonly string[]) => boolean;
 }
 
-/** Starts with all forks, and gives up hashes and what doesn't fit while the rest suits no other name. */
+/** Returns the indexes of the words that a name must keep: steps 2 and 3 of {@link shortNames}. */
 function requiredWords(name: Name, { width, keepsStage, isUnique }: Rules): Set<number> {
   const { words, forks } = name;
   const last = lastWordIndex(name);

@@ -285,7 +285,7 @@ describe('Port Forward All', { concurrency: false }, () => {
           .label.replace(/^[^(→]+/, '')
           .replace(`${space.name}/`, ''),
       ),
-      ['→ agent', '(shop-staging) → agent'],
+      [`→ ${space.name}/agent`, `(shop-staging) → ${space.name}/agent`],
     );
     assert.equal((await own.client.request(stateRequests.where)).contextLabel, 'shop-prod');
   });

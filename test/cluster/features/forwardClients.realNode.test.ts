@@ -51,7 +51,7 @@ describe('real clients of a port forward', { skip, concurrency: true }, () => {
     const started = await worker.forwards.start({ identity, localPort: 0 });
     assert.ok(started.type === 'forward');
     const readRow = async () => {
-      const row = (await worker.children('forwards')).find(({ key }) => key === started.key);
+      const row = (await worker.all('forwards')).find(({ key }) => key === started.key);
       assert.ok(row?.type === 'forward');
       return row;
     };

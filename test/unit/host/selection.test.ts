@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
+import { forwardGroupKey } from '../../../src/views/rows/keys.ts';
 import type { Row } from '../../../src/views/rows/rows.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
@@ -130,4 +131,17 @@ test('Stop Port Forward and Copy Address apply to all selected forwards', async 
     sent.map(({ params }) => params),
     [{ id: 'a' }, { id: 'b' }],
   );
+});
+
+test('a selected group stands for its forwards, unless some of them are selected', async () => {
+  const place = { context: 'test', namespace: 'shop' };
+  const group = { row: { type: 'forwardGroup', key: forwardGroupKey(place), ...place } };
+  const rows = [forward('a', 8080), forward('b', 8081)].map(({ row }) => ({ ...row, ...place }));
+  const stopped = async (selection: readonly unknown[]) => {
+    const { sent, deps: all } = deps(() => rows);
+    await stopForward(all, group, selection);
+    return sent.flatMap(({ params }) => (params as { id?: string }).id ?? []);
+  };
+  assert.deepEqual(await stopped([group]), ['a', 'b']);
+  assert.deepEqual(await stopped([group, { row: rows[0] }]), ['a']);
 });

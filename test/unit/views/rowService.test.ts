@@ -134,7 +134,7 @@ describe('rows are updated with their dependencies', () => {
   });
 
   test("a pod's label changes when a similar set appears elsewhere, or shortening is turned off", () => {
-    const [blue, green] = ['blue', 'green'].map((color) =>
+    const [blue, green] = ['yellow', 'green'].map((color) =>
       statefulSet({ name: `orders-${color}-postgresql-primary` }),
     );
     assert.ok(blue && green);
@@ -150,7 +150,7 @@ describe('rows are updated with their dependencies', () => {
     screen.clock.advance(200);
     assert.deepEqual(
       [...labels, ...screen.changes.map(({ row }) => row && present(row).shortLabel)],
-      ['…postgresql-primary-0', '…blue…primary-0', 'orders-blue-postgresql-primary-0'],
+      ['…postgresql-primary-0', '…yellow…primary-0', 'orders-yellow-postgresql-primary-0'],
     );
   });
 

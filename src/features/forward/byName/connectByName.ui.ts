@@ -99,7 +99,7 @@ async function start({ worker, forwards, choices, views }: Deps, rows: readonly 
     namespace: only !== undefined && others.length === 0 ? only : where.namespace,
   });
   await vscode.commands.executeCommand('kubesets.forwards.focus', { preserveFocus: true });
-  await views.reveal('forwards', row.key);
+  await views.reveal('forwards', [row.key]);
   // Only the rows of the view have short names.
   return row.context === where.context ? { ...row, contextLabel: where.contextLabel } : row;
 }

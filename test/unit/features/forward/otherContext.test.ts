@@ -55,13 +55,12 @@ test('rows and the status bar name the context of a forward while another one is
     worker.settings = { ...worker.settings, context };
     await client.configure();
     await until(`the status in ${context}`, () => item.text === `$(arrow-swap) 3 port forwards${mark}`);
-    const namespace = mark === '' ? '' : 'shop/';
     const labels = async () => {
       const topRows = await client.request(forwardRequests.forwards);
       const children = topRows.flatMap((row) => (row.type === 'forwardSet' ? row.forwards : []));
       return [...topRows, ...children].map((row) => present(row).label.replace(/^\d+/, ''));
     };
-    const targets = ['names in shop', `${namespace}db`, 'shop/web', `${namespace}db-0`];
+    const targets = ['names in shop', 'shop/db', 'shop/web', 'shop/db-0'];
     const expected = targets.map((name) => `${mark} → ${name}`).join();
     await until(expected, async () => (await labels()).join() === expected);
   }

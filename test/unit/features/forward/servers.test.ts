@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { V1Container } from '@kubernetes/client-node';
-import { redirectText, serverAt } from '../../../../src/features/forward/servers.worker.ts';
+import { browserScheme, redirectText, serverAt } from '../../../../src/features/forward/servers.worker.ts';
 import { container, type Env } from '../../systems/support.ts';
 
 const withPorts = (image: string, ports: readonly number[], env: Env = {}): V1Container =>
@@ -49,4 +49,32 @@ test("says why Kafka's clients can't use a forward", () => {
   assert.equal(warning('29092:9094', env), undefined);
   // Bitnami's chart and Strimzi keep the listeners in a file.
   assert.match(warning('9093:9092', {}) ?? '', /only if this listener advertises localhost:9093/);
+});
+
+test('a browser gets a scheme, unless the port is known to have another protocol', () => {
+  const cases = [
+    ['prom/prometheus', { web: 9090 }, ['http']],
+    ['prom/alertmanager', { http: 9093 }, ['http']],
+    [
+      'nginx',
+      { a: 443, b: 8443, 'https-metrics': 9100, 'web-tls': 9443 },
+      ['https', 'https', 'https', 'https'],
+    ],
+    [
+      'rabbitmq',
+      { amqp: 5672, epmd: 4369, stats: 15672, metrics: 15692 },
+      [undefined, undefined, 'http', 'http'],
+    ],
+    ['opensearchproject/opensearch', { http: 9200, transport: 9300 }, ['http', undefined]],
+    ['clickhouse/clickhouse-server', { http: 8123, tcp: 9000 }, ['http', undefined]],
+    ['minio/minio', { api: 9000, console: 9001 }, ['http', 'http']],
+    ['mongo', { moved: 27018 }, [undefined]],
+    ['acme/own-database', { sql: 5432, api: 8008 }, [undefined, 'http']],
+  ] as const;
+  for (const [image, portsByName, schemes] of cases) {
+    const ports = Object.entries(portsByName).map(([name, containerPort]) => ({ name, containerPort }));
+    const schemeAt = (port: number | string) => browserScheme([{ name: 'main', image, ports }], port);
+    assert.deepEqual(Object.values(portsByName).map(schemeAt), schemes, image);
+    assert.deepEqual(Object.keys(portsByName).map(schemeAt), schemes, image);
+  }
 });

@@ -9,7 +9,7 @@ test("opens a shell in the container of a container's row without asking", async
   const never = () => ({ dispose: () => undefined });
   const request = (_: unknown, params: unknown) => {
     requests.push(params);
-    return Promise.resolve('shop/web-0');
+    return Promise.resolve('web-0');
   };
   const names: string[] = [];
   const createTerminal = ({ name, pty }: { name: string; pty: { open(): void } }) => {
@@ -25,6 +25,6 @@ test("opens a shell in the container of a container's row without asking", async
     { row: { type: 'container', pod, name: 'agent' } },
   );
   assert.partialDeepStrictEqual(requests, [pod, { pod, container: 'agent' }]);
-  assert.deepEqual(names, ['shop/web-0']);
+  assert.deepEqual(names, ['web-0 · shop']);
   assert.deepEqual(fake.shown, []);
 });

@@ -236,9 +236,11 @@ const variants: Readonly<Record<Row['type'], Parameters<typeof combinations>[0]>
   claim: { phase: ['Bound'], member: [{}], mountedBy: [{}], retained: [undefined, 'uid'] },
   container: { pod: [{}], status: ['NotReady'], restarts: [1] },
   node: { unschedulable: [true, false] },
-  forward: { system: [mongoDB.system], state: [mongoDB.state] },
+  forward: { system: [mongoDB.system], scheme: [undefined, 'http'], state: [mongoDB.state] },
   forwardSet: { forwards: [[mongoDB]] },
   names: { state: [mongoDB.state] },
+  forwardGroup: {},
+  unlistedNode: {},
   incident: {},
   namespace: {},
   fold: {},
@@ -336,4 +338,8 @@ test("a row's button is its remedy, or else Port Forward", () => {
   assert.deepEqual(buttons(row, { command: 'showPreviousLog' }), ['showPreviousLog']);
   assert.deepEqual(buttons(withClaims), ['portForward']);
   assert.deepEqual(buttons(withClaims, { command: 'rollBack', fix: {} }), ['fixInEditor']);
+});
+
+test("a node that can't be listed offers no commands", () => {
+  assert.deepEqual(contextValues('unlistedNode'), ['']);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Labels, type Target } from '../../../../src/views/rows/labels.ts';
+import { Labels } from '../../../../src/views/rows/labels.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 
 interface Cluster {
@@ -26,7 +26,8 @@ function labelsOf({
   const labels = new Labels({
     nodes: nodes?.map((name) => ({ meta: { name } })),
     sets: () => objects,
-    podsOf: () => nodesOfPods.map((targetNode) => ({ targetNode })),
+    nodesWithPods: () => nodesOfPods,
+    podsOn: () => [{ meta: { namespace: 'shop' } }],
     podNames: () => podNames,
     retainedClaims: () => [],
   } as never);
@@ -44,14 +45,9 @@ function podOnNode(namespace: string, set: string, ordinal = 0): object {
   return { type: 'nodePod', member: { type: 'ordinal', set, ordinal }, pod: { ref } };
 }
 
-/** Unless the user sees all namespaces, only that of the target is selected. */
-function targetLabel(cluster: Cluster, target: Target, seesAll: boolean): string {
-  return labelsOf(cluster).ofTarget(target, 22, seesAll ? undefined : [target.namespace]).text;
-}
-
-function forwardLabel(cluster: Cluster, target: string, seesAll: boolean, ordinal = 0): string {
+function forwardLabel(cluster: Cluster, target: string, width = 20): string {
   const [namespace = '', set = ''] = target.split('/');
-  return targetLabel(cluster, { namespace, member: { type: 'ordinal', set, ordinal } }, seesAll);
+  return labelsOf(cluster).ofMember(namespace, { type: 'ordinal', set, ordinal: 0 }, width);
 }
 
 const releases = ['blue', 'green'].map((color) => `orders-${color}-postgresql-primary`);
@@ -71,7 +67,7 @@ test('pods and claims differ from those below other rows', () => {
       shop,
       releases.map((set) => podOnNode('shop', set, 12)),
     ),
-    pods,
+    ['…blue-postgresql-primary-12', '…green-postgresql-primary-12'],
   );
   assert.deepEqual(
     shortNamesOf(
@@ -102,39 +98,31 @@ test('namesakes get their namespace or their kind', () => {
   ]);
 });
 
-test('a forward names its namespace if a namesake exists or may exist', () => {
-  assert.equal(forwardLabel({ sets: ['eu/db'] }, 'eu/db', true), 'db-0');
-  assert.equal(forwardLabel({ sets: ['eu/db', 'us/db'] }, 'eu/db', true), 'eu/db-0');
-  assert.equal(forwardLabel({ sets: ['eu/db'] }, 'eu/db', false), 'eu/db-0');
-  assert.equal(forwardLabel({ sets: ['prod/db'] }, 'prod/db', true), 'prod/db-0');
-  assert.equal(forwardLabel({ sets: ['db/db'] }, 'db/db', false), 'db-0');
+test('a pod under its node stays whole if it fits', () => {
+  const names = ['payments-redis-master', 'sessions-redis-master'];
+  const pods = names.map((set) => podOnNode('shop', set));
+  assert.deepEqual(shortNamesOf({ sets: names.map((set) => `shop/${set}`) }, pods), [undefined, undefined]);
 });
 
-test("a forward's label doesn't depend on the namespaces that other forwards load", () => {
+test("a forward's label depends only on the sets of its namespace", () => {
   const [blue = '', green = ''] = releases;
-  const [alone, withOther] = [[`eu/${blue}`], [`eu/${blue}`, `us/${green}`]].map((sets) =>
-    forwardLabel({ sets }, `eu/${blue}`, false),
-  );
-  assert.equal(withOther, alone);
+  const labelWith = (other: string) => forwardLabel({ sets: [`eu/${blue}`, other] }, `eu/${blue}`);
+  assert.equal(labelWith(`us/${blue}`), '…primary-0');
+  assert.equal(labelWith(`us/${green}`), '…primary-0');
+  assert.equal(labelWith(`eu/${green}`), '…blue…primary-0');
 });
 
-test("a forward's stage is in sight, even if no other stage is known", () => {
-  for (const stage of ['production', 'staging'])
-    for (const target of [
-      `shop/orders-${stage}-postgresql-primary`,
-      `payments-platform-backend-${stage}/db`,
-      `payments-platform-backend/orders-postgresql-primary-${stage}`,
-    ])
-      for (const [sets, seesAll] of [
-        [[target], true],
-        [[target], false],
-        [[], false],
-      ] as const)
-        assert.match(
-          forwardLabel({ sets }, target, seesAll).slice(0, 22),
-          new RegExp(stage.slice(0, 3)),
-          target,
-        );
+test('no label is only an ordinal', () => {
+  for (const set of [
+    'orders-postgresql',
+    'logs-elasticsearch',
+    'shop-victoriametrics',
+    'orders-db-5f3a9c1d',
+  ]) {
+    const sets = [`production/${set}`, `staging/${set}`];
+    assert.match(forwardLabel({ sets }, `production/${set}`, 1), /[a-z]{2}.0$/);
+    assert.match(shortNamesOf({ sets }, [podOnNode('production', set)]).join(), /\/.*[a-z]{2}.0$/);
+  }
 });
 
 test('without shortening, names are whole, and namesakes still differ', () => {
@@ -143,100 +131,49 @@ test('without shortening, names are whole, and namesakes still differ', () => {
   const cluster = { sets: [`eu/${set}`, `us/${set}`], nodes: [node], isShortening: false };
   const rows = [{ type: 'node', name: node }, { type: 'ordinal', name: `${set}-0` }, podOnNode('eu', set)];
   assert.deepEqual(shortNamesOf(cluster, rows), [undefined, undefined, `eu/${set}-0`]);
-  assert.equal(forwardLabel(cluster, `eu/${set}`, true), `eu/${set}-0`);
+  assert.equal(forwardLabel(cluster, `eu/${set}`), `${set}-0`);
 });
 
-test("a long namespace keeps its stage, and leaves room for a forward's pod", () => {
-  const labels = {
-    'payments-platform-backend-prod/orders-test-db': '…prod/orders-test-db-0',
-    'payments-platform-backend-staging/orders-test-db': '…staging/…test-db-0',
-    'payments-platform-production/postgresql-primary': '…production/…primary-0',
-    'payments-platform-production/postgresql-read': '…production/…read-0',
-    'customer-data-platform-team-eu/postgresql': '…team-eu/postgresql-0',
-    'kube-system/db': 'kube-system/db-0',
-  };
-  for (const [target, label] of Object.entries(labels))
-    assert.equal(forwardLabel({ sets: [target] }, target, false), label);
-  const target = 'payments-platform-prod/mongodb';
-  for (const seesAll of [true, false])
-    assert.equal(forwardLabel({ sets: [target] }, target, seesAll, 1), '…prod/mongodb-1');
-});
-
-test("a forward's namespace differs from the selected ones", () => {
-  const selected = ['orders-platform-backend', 'billing-platform-backend'];
-  const member = { type: 'ordinal', set: 'db', ordinal: 0 } as const;
-  assert.deepEqual(
-    selected.map((namespace) => labelsOf({}).ofTarget({ namespace, member }, 22, selected).text),
-    ['orders…backend/db-0', 'billing…backend/db-0'],
-  );
-});
-
-test('a namespace that is no longer selected stays whole, behind its stage', () => {
-  const member = { type: 'ordinal', set: 'orders-test-db', ordinal: 0 } as const;
-  const { text } = labelsOf({}).ofTarget({ namespace: 'payments-platform-backend-prod', member }, 22, [
-    'shop',
-  ]);
-  assert.equal(text, 'prod: payments-platform-backend-prod/orders-test-db-0');
-});
-
-test('pre-prod and non-prod never become prod', () => {
-  for (const stage of ['pre-prod', 'non-prod', 'non-production'])
+test("a forward keeps its pod's stage, and pre-prod never becomes prod", () => {
+  for (const stage of ['production', 'staging', 'pre-prod', 'non-prod', 'non-production'])
     for (const target of [
-      `payments-platform-backend-${stage}/mongodb`,
       `shop/orders-${stage}-postgresql-primary`,
       `shop/orders-postgresql-primary-${stage}`,
     ])
-      for (const sets of [[target], []])
-        assert.match(forwardLabel({ sets }, target, false).slice(0, 25), new RegExp(stage.slice(0, 7)));
+      assert.match(forwardLabel({ sets: [target] }, target).slice(0, 20), new RegExp(stage));
 });
 
 test("a forward to a DaemonSet's pod has its node in sight", () => {
   const lists = [
     { 'node-1': 'fluent-bit on node-1' },
     {
-      'ip-10-42-100-11.eu-west-1.compute.internal': 'fluent-bit on …100-11…',
-      'ip-10-42-100-12.eu-west-1.compute.internal': 'fluent-bit on …100-12…',
+      'ip-10-42-100-11.eu-west-1.compute.internal': 'ip-10-42-100-11…: fluent-bit',
+      'ip-10-42-100-12.eu-west-1.compute.internal': 'ip-10-42-100-12…: fluent-bit',
     },
     {
       'aks-system-90317254-vmss000001': '…system…000001: fluent-bit',
       'aks-userpool-28461937-vmss000001': '…userpool…000001: fluent-bit',
-      'aks-userpool-28461937-vmss000002': '…userpool…000002: fluent-bit',
-    },
-    {
-      'gke-shop-default-pool-3fa81c07-h2lx': '…default…h2lx: fluent-bit',
-      'gke-shop-default-pool-b65d90e4-r8wq': '…default…r8wq: fluent-bit',
-      'gke-shop-highmem-pool-0c94d3b1-k7pz': '…highmem…k7pz: fluent-bit',
     },
   ];
   const sets = ['shop/fluent-bit/DaemonSet'];
   for (const list of lists) {
     const nodes = Object.keys(list);
-    const labels = (cluster: Cluster, seesAll: boolean): string[] =>
-      nodes.map((node) =>
-        targetLabel(
-          cluster,
-          { namespace: 'shop', member: { type: 'node', set: 'fluent-bit', node } },
-          seesAll,
-        ),
+    for (const labels of [labelsOf({ sets, nodes }), labelsOf({ sets, nodesOfPods: nodes })])
+      assert.deepEqual(
+        nodes.map((node) => labels.ofMember('shop', { type: 'node', set: 'fluent-bit', node }, 20)),
+        Object.values(list),
       );
-    assert.deepEqual(labels({ sets, nodes }, true), Object.values(list));
-    const inSight = labels({ sets, nodesOfPods: nodes }, false).map((label) => label.slice(0, 25));
-    assert.equal(new Set(inSight).size, nodes.length, inSight.join());
   }
 });
 
 test('a forward to a pod without a set keeps what tells it from the other pods', () => {
   const labels = {
-    'orders-postgresql-primary-7d9f8b6c5d-abcde': 'shop/…primary…abcde',
-    'orders-postgresql-primary-7d9f8b6c5d-fghij': 'shop/…primary…fghij',
-    'orders-eu-postgresql-debug': 'shop/…eu…debug',
-    'orders-us-postgresql-debug': 'shop/…us…debug',
-    debug: 'shop/debug',
+    'orders-postgresql-primary-7d9f8b6c5d-abcde': '…primary…abcde',
+    'orders-eu-postgresql-debug': '…eu-postgresql-debug',
+    'orders-us-postgresql-debug': '…us-postgresql-debug',
+    debug: 'debug',
   };
   const podNames = Object.keys(labels);
   for (const [name, label] of Object.entries(labels))
-    assert.equal(
-      targetLabel({ podNames }, { namespace: 'shop', member: { type: 'pod', name } }, true),
-      label,
-    );
+    assert.equal(labelsOf({ podNames }).ofMember('shop', { type: 'pod', name }, 20), label);
 });

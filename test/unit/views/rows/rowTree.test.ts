@@ -5,6 +5,7 @@ import { everyMemberRow } from '../../../../src/views/rows/memberRows.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import { childRows, rootRows, type TreeName } from '../../../../src/views/rows/rowTree.ts';
 import type { RowSources } from '../../../../src/views/rows/rowSources.ts';
+import { present } from '../../../../src/views/text/present.ts';
 import { claim, daemonSet, node, pod, rowSources, statefulSet, warning } from '../../state/support.ts';
 
 const words = (rows: readonly Row[]): string[] =>
@@ -29,6 +30,9 @@ const words = (rows: readonly Row[]): string[] =>
       case 'statefulset':
       case 'daemonset':
         return `${row.set.name} ${row.ready}`;
+      case 'forwardGroup':
+        return row.namespace;
+      case 'unlistedNode':
       case 'node':
       case 'namespace':
         return row.name;
@@ -197,7 +201,12 @@ describe('rows', () => {
     assert.equal(shown.filter((text) => text === 'persistentvolumeclaims: forbidden').length, 5);
     assert.equal(shown[0], 'persistentvolumeclaims: forbidden');
     assert.ok(!shown.some((text) => text.includes('Missing')), "unknown claims aren't missing");
-    assert.deepEqual(words(rootRows('nodes', denied, undefined)), ['nodes: forbidden']);
+    assert.deepEqual(words(rootRows('nodes', denied, undefined)), ['n2', 'n10', 'nodes: forbidden']);
+    for (const tree of ['sets', 'nodes'] as const)
+      assert.ok(
+        walk(tree, denied).some((row) => present(row).label === "Can't list other nodes"),
+        tree,
+      );
   });
 
   test('shows only the selected namespaces', () => {

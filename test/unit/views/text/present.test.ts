@@ -6,7 +6,7 @@ import { rowSeverity } from '../../../../src/views/rows/rowCause.ts';
 import { setRow } from '../../../../src/views/rows/setRows.ts';
 import { childRows, rootRows } from '../../../../src/views/rows/rowTree.ts';
 import { present } from '../../../../src/views/text/present.ts';
-import { shortContextLabel } from '../../../../src/views/text/shortNames.ts';
+
 import type { Presentation } from '../../../../src/views/text/rowText.ts';
 import {
   ago,
@@ -273,8 +273,8 @@ describe('port forwards of a set', () => {
     forward(localPort, { state: { type: 'waiting', why: "pod web-1 isn't ready" }, connections: 0 });
   const text = (...forwards: object[]): string => {
     const row = { type: 'forwardSet', member: 'web', remotePort: 80, localPort: 8080, forwards };
-    const { label, description } = present(row as never);
-    return `${label} ${description}`;
+    const { shortLabel, description } = present(row as never);
+    return `${shortLabel} ${description}`;
   };
 
   for (const [expected, ...forwards] of [
@@ -298,48 +298,29 @@ describe('port forwards of a set', () => {
   ] as const)
     test(expected, () => assert.equal(text(...forwards), expected));
 
-  test('names the namespace and context if they distinguish a forward', () => {
-    const row = { ...forward(8080), member: 'web-0', remotePort: 80, namespace: 'shop', context: 'prod' };
-    const label = (...differsBy: string[]): string => present({ ...row, differsBy } as never).label;
-    assert.deepEqual(
-      [label(), label('namespace'), label('context')],
-      ['8080 → web-0', '8080 → shop/web-0', '8080 (prod) → web-0'],
-    );
-  });
-
-  test('a long context leaves room for the target, and keeps its stage and what tells it apart', () => {
-    const contexts = {
-      'shop-staging': 'shop-staging',
-      'prod/aks-payments-westeurope': 'prod…',
-      'staging/aks-payments-westeurope': 'staging…',
-      'eks-orders-westeurope-non-prod': 'eks-orders…non-prod',
-      'acme-shop-prod/main': 'acme…prod…',
-      'acme-shop-staging/main': 'acme…staging…',
-      'shop/111111111111': 'shop/1111…',
-      'shop/222222222222': 'shop/2222…',
-      'eks-search-westeurope': 'eks-search…',
-    };
-    for (const [label, shortContext] of Object.entries(contexts))
-      assert.equal(shortContextLabel(label, Object.keys(contexts)), shortContext);
-    const context = {
-      context: 'prod/aks-payments-westeurope',
-      shortContext: 'prod…',
-      differsBy: ['context'],
-    };
-    const { label, shortLabel } = present({ ...forward(8080), ...context, member: 'db-0' } as never);
-    assert.deepEqual(
-      [label, shortLabel],
-      ['8080 (prod/aks-payments-westeurope) → db-0', '8080 (prod…) → db-0'],
-    );
+  test('leaves the namespace and context to the group, except for pickers and screen readers', () => {
+    const place = { namespace: 'shop', context: 'prod', hasOtherContext: true };
+    assert.partialDeepStrictEqual(present({ ...forward(8080), ...place, member: 'web-0' } as never), {
+      label: '8080 (prod) → shop/web-0',
+      shortLabel: '8080 → web-0',
+    });
+    const group = { type: 'forwardGroup', key: '', expandable: true, ...place } as const;
+    assert.equal(present(group).accessibilityLabel, 'Namespace shop, prod');
+    assert.equal(present({ ...group, hasOtherContext: false }).accessibilityLabel, 'Namespace shop');
   });
 
   test('has the short name of the context in the label, and the full name in the tooltip', () => {
-    const context = { context: 'gke_acme_us_prod', contextLabel: 'prod', differsBy: ['context'] };
+    const context = {
+      context: 'gke_acme_us_prod',
+      contextLabel: 'prod',
+      hasOtherContext: true,
+      namespace: 'shop',
+    };
     const row = { ...forward(8080), ...context, member: 'web-0', remotePort: 80, namespaces: ['shop'] };
     const texts = [row, { ...row, type: 'names' }].map((one) => present(one as never));
     assert.deepEqual(
       texts.map(({ label }) => label),
-      ['8080 (prod) → web-0', '8080 (prod) → names in shop'],
+      ['8080 (prod) → shop/web-0', '8080 (prod) → names in shop'],
     );
     assert.match(texts[0]?.tooltip[0] ?? '', /8080 → web-0:80$/);
     for (const { tooltip } of texts) assert.match(tooltip.join(), /Context gke_acme_us_prod/);

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { createWriteStream, existsSync } from 'node:fs';
@@ -138,11 +141,11 @@ export async function startServer(options: {
     ...(options.env?.['PATH'] === undefined ? [] : ['--force-disable-user-env']),
     ...options.args,
   ];
+  const redirects = await redirectToPorts();
   // Keep the sockets and downloaded charts in the temporary folder. `{}` disables the extension gallery and
   // its requests.
   const own = {
-    // This server has no proxy for ports, and runs on the browser's machine.
-    VSCODE_PROXY_URI: 'http://localhost:{{port}}/',
+    VSCODE_PROXY_URI: `http://127.0.0.1:${(redirects.address() as AddressInfo).port}/{{port}}/`,
     EXTENSIONS_GALLERY: '{}',
     TMPDIR: options.temp,
     XDG_RUNTIME_DIR: options.temp,
@@ -154,6 +157,7 @@ export async function startServer(options: {
     env: { ...process.env, ...own, ...options.env },
   });
   const exited = new Promise((resolve) => child.once('exit', resolve));
+  child.once('exit', () => redirects.close());
   const stop = async (): Promise<void> => {
     signalGroup(child, 'SIGTERM');
     await Promise.race([exited, new Promise((resolve) => setTimeout(resolve, 2000))]);
@@ -219,4 +223,15 @@ export async function profile(userDataDir: string, settings: Record<string, unkn
     JSON.stringify({ ...quiet, ...settings }, undefined, 2),
   );
   return userDataDir;
+}
+
+/** VS Code in a browser opens local ports through a proxy. This one redirects `/8080/` to that port. */
+async function redirectToPorts(): Promise<Server> {
+  const server = createServer(({ url = '' }, response) => {
+    const [, port, path] = /^\/(\d+)(\/.*)?$/.exec(url) ?? [];
+    if (port === undefined) response.writeHead(404).end();
+    else response.writeHead(307, { location: `http://localhost:${port}${path ?? ''}` }).end();
+  });
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening');
+  return server;
 }

@@ -51,7 +51,6 @@ journey(
       const { detail } = await window.dialog('Apply');
       assert.match(detail, /^This creates .*StatefulSet mongodb.*$/);
       for (const pod of ['mongodb-0', 'mongodb-1', 'mongodb-2']) await window.until(pod, /^Ready/, 60_000);
-      await window.unfold('Nodes');
       await showsNodesOfPods();
       await window.expand(await nodeOf('mongodb-0'));
       await window.menu('mongodb-0', 'Port Forward', 'Nodes');

@@ -195,12 +195,16 @@ async function tellForwardsApart({ window, cluster, kubeconfig }: Journey): Prom
   await selectContext(window, 'kube-sets');
 
   // A new forward opens its group.
+  await window.idle();
   await window.row('checkout', view).locator('.monaco-tl-twistie').click();
+  await assertInSight(window, view, /^checkout \nmonitoring/);
   await collapseAll(window, 'Sets');
   await window.expand('checkout');
   await window.menu('checkout-postgresql-read', 'Port Forward All');
   const selected = window.view(view).locator('.monaco-list-row.selected');
-  await selected.filter({ hasText: 'read' }).locator('.monaco-tl-twistie').click();
+  const all = await selected.filter({ hasText: 'read' }).locator('.label-name').innerText();
+  await window.idle();
+  await window.expand(all);
   await window.fold('Sets');
   await forwardTo(window, 'mongodb-0');
   await selected.filter({ hasText: 'mongodb-0' }).waitFor();

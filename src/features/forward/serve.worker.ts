@@ -10,7 +10,6 @@ import { forwardGroupKey } from '../../views/rows/keys.ts';
 import type { Labels } from '../../views/rows/labels.ts';
 import type { ForwardGroupRow, ForwardRow, ForwardSetRow, Row } from '../../views/rows/rows.ts';
 import type { ViewServices } from '../../views/services.ts';
-import { shortNames } from '../../views/text/shortNames.ts';
 import type { WindowRows } from '../../views/windowRows.worker.ts';
 import { type NameProxies, serveNames } from './byName/nameProxies.worker.ts';
 import { connectionString } from './connectionStrings.worker.ts';
@@ -71,8 +70,6 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
 
 /** The room for a forward's pod, after its port. */
 const TARGET_WIDTH = 20;
-/** The room for a group's namespace, before its context. */
-const NAMESPACE_WIDTH = 25;
 
 interface Sources {
   readonly sessions: Sessions;
@@ -161,21 +158,10 @@ class ForwardRows extends DisposableStore {
     const forwards = rows
       .filter((row) => row.type !== 'names')
       .sort((a, b) => compareNames(a.namespace, b.namespace) || compareNames(a.context, b.context));
-    const width = this.#sources.sessions.settings.shortenNames === false ? Infinity : NAMESPACE_WIDTH;
-    const namespaces = forwards.map(({ namespace }) => namespace);
-    const shortForms = shortNames(namespaces, width);
     const forwardByGroup = new Map(forwards.map((row) => [forwardGroupKey(row), row]));
-    return [...forwardByGroup].map(([key, { context, namespace }]) => {
-      const shortName = shortForms.get(namespace);
-      return this.#withContext({
-        type: 'forwardGroup',
-        key,
-        expandable: true,
-        context,
-        namespace,
-        shortName,
-      });
-    });
+    return [...forwardByGroup].map(([key, { context, namespace }]) =>
+      this.#withContext({ type: 'forwardGroup', key, expandable: true, context, namespace }),
+    );
   }
 
   #withContext<R extends TopRow | ForwardGroupRow>(row: R): R {

@@ -7,7 +7,6 @@ import { readSet } from '../../plans/steps/helpers/requests.worker.ts';
 import type { SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { PodIdentity } from '../../systems/container.ts';
-import type { SystemDefinition } from '../../systems/definition.ts';
 import { kafkaListeners } from '../../systems/known/kafka.ts';
 import { isRedisCluster } from '../../systems/known/redis.ts';
 import { systems } from '../../systems/known/systems.ts';
@@ -96,18 +95,22 @@ export function browserScheme(
     containers
       .flatMap(({ ports = [] }) => ports)
       .find(({ containerPort, name }) => containerPort === remotePort || name === remotePort) ?? {};
-  if (hasOtherProtocol(containers, port)) return undefined;
+  if (hasOtherProtocol(containers, port, name)) return undefined;
   return port === 443 || port === 8443 || /https|\b(?:tls|ssl)\b/.test(name) ? 'https' : 'http';
 }
 
-function hasOtherProtocol(containers: readonly V1Container[], port: number): boolean {
+/** The image decides, then the port's name, such as ClickHouse's `tcp-mysql`, and then its number. */
+function hasOtherProtocol(containers: readonly V1Container[], port: number, name: string): boolean {
+  const systemsInPod = containers.flatMap((container) => detectServer(container)?.facts ?? []);
+  const system = systemsInPod.find(({ ports }) => ports.includes(port));
+  if (system) return !system.httpPorts?.includes(port);
+  if (/http|web|metrics|exporter|prometheus/.test(name)) return false;
+  if (/[sc]ql|postgres|redis|mongo/.test(name)) return true;
   // A client port keeps its protocol if it is moved to another number.
   const usualPort = serverAt(containers, port)?.server.facts.ports[0] ?? port;
-  const systemsInPod = containers.flatMap((container) => detectServer(container)?.facts ?? []);
-  const system: SystemDefinition | undefined =
-    systemsInPod.find(({ ports }) => ports.includes(usualPort)) ??
-    Object.values(systems).find(({ ports }) => ports[0] === usualPort);
-  return system !== undefined && !system.httpPorts?.includes(usualPort);
+  return Object.values(systems).some(
+    ({ ports, httpPorts }) => ports[0] === usualPort && !httpPorts?.includes(usualPort),
+  );
 }
 
 /** Clients would move to the advertised port, which can be a forward to another cluster. */

@@ -280,11 +280,7 @@ describe('Port Forward All', { concurrency: false }, () => {
     }
     const rows = await own.client.request(forwardRequests.forwards);
     assert.deepEqual(
-      rows.map((row) =>
-        present(row)
-          .label.replace(/^[^(→]+/, '')
-          .replace(`${space.name}/`, ''),
-      ),
+      rows.map((row) => present(row).label.replace(/^[^(→]+/, '')),
       [`→ ${space.name}/agent`, `(shop-staging) → ${space.name}/agent`],
     );
     assert.equal((await own.client.request(stateRequests.where)).contextLabel, 'shop-prod');

@@ -68,6 +68,8 @@ test('a browser gets a scheme, unless the port is known to have another protocol
     ['opensearchproject/opensearch', { http: 9200, transport: 9300 }, ['http', undefined]],
     ['clickhouse/clickhouse-server', { http: 8123, tcp: 9000 }, ['http', undefined]],
     ['minio/minio', { api: 9000, console: 9001 }, ['http', 'http']],
+    ['acme/app', { 'http-metrics': 9092, 'redis-sentinel': 26379 }, ['http', undefined]],
+    ['mongo', { web: 27017 }, [undefined]],
     ['mongo', { moved: 27018 }, [undefined]],
     ['acme/own-database', { sql: 5432, api: 8008 }, [undefined, 'http']],
   ] as const;

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { createServer, type Server as HttpServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -226,7 +226,7 @@ export async function profile(userDataDir: string, settings: Record<string, unkn
 }
 
 /** VS Code in a browser opens local ports through a proxy. This one redirects `/8080/` to that port. */
-async function redirectToPorts(): Promise<Server> {
+async function redirectToPorts(): Promise<HttpServer> {
   const server = createServer(({ url = '' }, response) => {
     const [, port, path] = /^\/(\d+)(\/.*)?$/.exec(url) ?? [];
     if (port === undefined) response.writeHead(404).end();

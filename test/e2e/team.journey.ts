@@ -99,7 +99,7 @@ async function useKeyboard({ window }: Journey): Promise<void> {
     .waitFor();
   await window.milestone('search');
   await window.accept();
-  await assertInSight(window, 'Forwards', /^\d+ → alertmanager…1 (?:List|\d+)/m);
+  await assertInSight(window, 'Forwards', /^\d+ → alertmanager…1 /m);
   await window.milestoneInThemes('forward');
   await window.palette('Copy Connection String');
   await window.choose(`${alertmanager}-1`);

@@ -68,8 +68,8 @@ export function serveForwards(services: ViewServices): { forwards: Forwards; for
   return { forwards, forwardRows };
 }
 
-/** The room for a forward's pod, after its port. */
-const TARGET_WIDTH = 20;
+/** The room for a forward's pod, between its port and its button. */
+const TARGET_WIDTH = 18;
 
 interface Sources {
   readonly sessions: Sessions;

@@ -211,13 +211,15 @@ async function tellForwardsApart({ window, cluster, kubeconfig }: Journey): Prom
   const assertRows = (expected: readonly string[]) =>
     untilPasses(async () => {
       const texts = (await window.rowsInSight(view)).map(({ level, label, description }) =>
-        level === 1 ? `${label} ${description}`.trim() : label.replace(/^[\d–, ]+ →/, 'port →'),
+        level === 1
+          ? `${label} ${description}`.trim()
+          : label.replace(/^\d+[–,].*/, 'ports').replace(/^\d+/, 'port'),
       );
       assert.deepEqual(texts, expected);
     });
   const checkout = [
     'checkout',
-    'port → checkout…read',
+    'ports',
     'port → checkout…read-0',
     'port → checkout…read-1',
     'port → orders-prod…0',

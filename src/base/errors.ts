@@ -6,6 +6,8 @@
 export interface ErrorData {
   readonly code: ErrorCode;
   readonly message: string;
+  /** Replaces `message` for the log and agents. A kubeconfig's path or command can be a pasted secret. */
+  readonly redactedMessage?: string;
   readonly remedy?: string;
   readonly reason?: string;
 }
@@ -45,6 +47,7 @@ const CONNECTION_CODES: readonly ErrorCode[] = [
 /** An expected error that is shown to the user. All other errors are bugs. */
 export class UserError extends Error {
   readonly code: ErrorCode;
+  readonly redactedMessage: string | undefined;
   readonly remedy: string | undefined;
   readonly reason: string | undefined;
 
@@ -52,14 +55,14 @@ export class UserError extends Error {
     super(data.message, options);
     this.name = 'UserError';
     this.code = data.code;
+    this.redactedMessage = data.redactedMessage;
     this.remedy = data.remedy;
     this.reason = data.reason;
   }
 
   /** See {@link logText}. */
   toLogText(): string {
-    // The other lines are the output of a credential plugin.
-    const [firstLine] = this.message.split('\n');
+    const [firstLine] = (this.redactedMessage ?? this.message).split('\n');
     return CONNECTION_CODES.includes(this.code) ? `${codesText(this)}: ${firstLine}` : codesText(this);
   }
 
@@ -67,6 +70,7 @@ export class UserError extends Error {
     return {
       code: this.code,
       message: this.message,
+      ...(this.redactedMessage === undefined ? {} : { redactedMessage: this.redactedMessage }),
       ...(this.remedy === undefined ? {} : { remedy: this.remedy }),
       ...(this.reason === undefined ? {} : { reason: this.reason }),
     };

@@ -16,7 +16,7 @@ export async function connect(options: Options): Promise<{ target: ClusterIdenti
     process.env,
     homedir(),
   );
-  const target = await loadKubeconfig(paths, { readFile })
+  const target = await loadKubeconfig(paths, { readFile, env: process.env })
     .then((kubeconfig) => kubeconfig.target(options.context))
     .catch((error: unknown) => {
       // The usual remedies name settings and commands of VS Code.

@@ -44,7 +44,7 @@ export async function invoke(
   } catch (error) {
     if (token.isCancellationRequested) throw new vscode.CancellationError();
     if (!(error instanceof UserError)) throw error;
-    const { code, message, remedy } = error;
+    const { code, redactedMessage: message = error.message, remedy } = error;
     const failure = { overview: { error: code }, items: [{ message, remedy }] };
     throw new Error(answerText(failure, limits[tool]));
   }

@@ -169,6 +169,7 @@ export class Credentials {
         {
           code: 'credentials',
           message: l10n.t("Can't read {0} ({1} in the kubeconfig): {2}.", path, what, code),
+          redactedMessage: l10n.t("Can't read the file that {0} names in the kubeconfig: {1}.", what, code),
           remedy:
             blockedHostRemedy(code) ?? l10n.t('Correct the kubeconfig, or sign in to the cluster again.'),
           reason: code,

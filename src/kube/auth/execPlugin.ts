@@ -286,6 +286,7 @@ function failed(entry: ExecEntry, why: string, stderr?: string, remedy?: string)
   return new UserError({
     code: 'credentials',
     message: output === '' ? message : `${message}\n${output}`,
+    redactedMessage: l10n.t('The credential plugin (exec.command in the kubeconfig) failed: {0}.', why),
     remedy: remedy ?? l10n.t('Run `kubectl auth whoami` in a terminal. It uses the same plugin.'),
     ...(stderr === undefined ? {} : { reason: SIGN_IN }),
   });

@@ -10,6 +10,7 @@ import type { ClusterEntry, ClusterIdentity, ContextInfo, Env, HiddenEntry, User
 export interface KubeconfigDeps {
   /** Reads a file. Only bytes can be UTF-16. Rejects with code `ENOENT` if the file doesn't exist. */
   readFile(path: string): Promise<string | Uint8Array>;
+  readonly env?: Env;
 }
 
 /**
@@ -50,7 +51,7 @@ export async function loadKubeconfig(paths: readonly string[], deps: KubeconfigD
     if (parsed) read.push(parsed);
     else empty.push(path);
   }
-  if (read.length === 0) throw notFound(paths, empty);
+  if (read.length === 0) throw notFound(paths, empty, deps.env);
   return new Kubeconfig(read, [...read.map((f) => f.file), ...empty]);
 }
 
@@ -223,11 +224,12 @@ async function readIfExists(path: string, deps: KubeconfigDeps): Promise<string 
     return await deps.readFile(path);
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
-    if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
+    if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'ENAMETOOLONG') return undefined;
     throw new UserError(
       {
         code: 'bad-kubeconfig',
         message: l10n.t("Can't read kubeconfig {0}: {1}.", path, code ?? 'unknown error'),
+        redactedMessage: l10n.t("Can't read a kubeconfig file."),
         remedy: blockedHostRemedy(code) ?? l10n.t('Check the file and its permissions.'),
         reason: code,
       },
@@ -243,13 +245,16 @@ export function blockedHostRemedy(code: string | undefined): string | undefined 
     : undefined;
 }
 
-function notFound(paths: readonly string[], empty: readonly string[]): UserError {
-  return new UserError({
-    code: 'no-kubeconfig',
-    message:
-      empty.length > 0
-        ? l10n.t('Empty kubeconfig: {0}.', empty.join(', '))
-        : l10n.t('No kubeconfig found at {0}.', paths.join(', ')),
-    remedy: l10n.t('Create ~/.kube/config, or set KUBECONFIG or the setting kubesets.kubeconfig.'),
-  });
+function notFound(paths: readonly string[], empty: readonly string[], env: Env = {}): UserError {
+  const code = 'no-kubeconfig';
+  const remedy = l10n.t('Create ~/.kube/config, or set KUBECONFIG or the setting kubesets.kubeconfig.');
+  if (empty.length > 0)
+    return new UserError({ code, message: l10n.t('Empty kubeconfig: {0}.', empty.join(', ')), remedy });
+  // The variable may have a kubeconfig's content, with its credentials.
+  if (paths.some((path) => env.KUBECONFIG?.split(delimiter).includes(path))) {
+    const message = l10n.t('KUBECONFIG names no file.');
+    return new UserError({ code, message, remedy: l10n.t('Set it to the path of a kubeconfig file.') });
+  }
+  const message = l10n.t('No kubeconfig found at {0}.', paths.join(', '));
+  return new UserError({ code, message, redactedMessage: l10n.t('No kubeconfig found.'), remedy });
 }

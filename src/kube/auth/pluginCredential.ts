@@ -171,7 +171,7 @@ export class PluginCredential {
   async #run(ca: string | undefined, signal: AbortSignal): Promise<ExecCredential> {
     const { clock, env, log } = this.#deps;
     const { command } = this.#entry;
-    log('debug', `Running the credential plugin ${command}`);
+    log('debug', 'Running the credential plugin');
     this.#deps.onPlugin?.(command);
     try {
       const check = (path: string): Promise<void> => assertPluginAllowed(path, this.#deps);
@@ -299,6 +299,7 @@ function denied(path: string, file: string): UserError {
   return new UserError({
     code: 'credentials',
     message: l10n.t("Credential plugin {0} isn't allowed by {1}.", path, file),
+    redactedMessage: l10n.t("The credential plugin (exec.command) isn't allowed by {0}.", file),
     remedy: l10n.t('If you trust it, add it to credentialPluginAllowlist in that file, then refresh.'),
   });
 }

@@ -8,6 +8,7 @@ import type { ClusterIdentity, Env } from '../../kube/auth/types.ts';
 
 export class KubeconfigFiles {
   readonly #paths: () => Promise<readonly string[]>;
+  readonly #env: Env;
   #used: Promise<Kubeconfig> | undefined;
   #newer: Promise<Kubeconfig | undefined> | undefined;
   #newest: Kubeconfig | undefined;
@@ -16,6 +17,7 @@ export class KubeconfigFiles {
 
   /** `setting` returns the kubeconfig files from the user's settings. */
   constructor(setting: () => readonly string[], env: Env) {
+    this.#env = env;
     this.#paths = () => kubeconfigPaths(setting(), env, homedir());
   }
 
@@ -66,7 +68,7 @@ export class KubeconfigFiles {
   }
 
   async #read(): Promise<Kubeconfig> {
-    return loadKubeconfig(await this.#paths(), { readFile });
+    return loadKubeconfig(await this.#paths(), { readFile, env: this.#env });
   }
 
   /** Returns whether a file was created, changed, replaced or removed since the last check or `load`. */

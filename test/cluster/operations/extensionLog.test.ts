@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { dump } from 'js-yaml';
+import { CancellationToken } from 'vscode-jsonrpc';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { startWebhook } from '../../support/admission.ts';
@@ -9,6 +14,7 @@ import { commandDeps } from './commandSupport.ts';
 import type { Manifest } from './deleteSupport.ts';
 import { file, noClaims, Scenario } from './scenarioSupport.ts';
 
+const { invoke } = await import('../../../src/features/tools/tools.ui.ts');
 const { showError } = await import('../../../src/host/errors.ts');
 const { applyManifest } = await import('../../../src/operations/apply/applyManifest.ui.ts');
 const { diffManifest } = await import('../../../src/operations/apply/diffManifest.ui.ts');
@@ -132,4 +138,51 @@ test("the log names a webhook or policy, but doesn't repeat its text", async (t)
     });
     assert.match((await reject(checked)).log, new RegExp(`ValidatingAdmissionPolicy '${namespace}'`));
   });
+});
+
+test('the log and the tools quote no secret that takes the place of a path or command', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'kube-sets-log-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const kubeconfigOf = (user: object): string =>
+    dump({
+      'current-context': 'shop',
+      clusters: [{ name: 'shop', cluster: { server: 'https://127.0.0.1:1' } }],
+      contexts: [{ name: 'shop', context: { cluster: 'shop', user: 'ada' } }],
+      users: [{ name: 'ada', user }],
+    });
+  const assertHidden = async (KUBECONFIG: string, reason: RegExp): Promise<void> => {
+    const own = new TestWorker({ kubeconfig: [] }, { KUBECONFIG });
+    t.after(() => own.dispose());
+    await own.client.show('sets', true);
+    await eventually('an error in the log', () =>
+      own.log.some((line) => /credentials|kubeconfig/.test(line)),
+    );
+    const toolDeps = { worker: own.client } as never;
+    const answer = await invoke(toolDeps, 'list_problems', {}, CancellationToken.None).then(
+      () => assert.fail('The tool has connected.'),
+      String,
+    );
+    for (const text of [own.log.join('\n'), answer]) {
+      assert.ok(!text.includes(VALUE), text);
+      assert.match(text, reason);
+    }
+  };
+
+  const exec = { apiVersion: 'client.authentication.k8s.io/v1beta1', command: `login ${VALUE}` };
+  const users = {
+    'client-key': { 'client-certificate-data': base64('made up'), 'client-key': VALUE },
+    tokenFile: { tokenFile: VALUE },
+    'exec.command': { exec },
+  };
+  for (const [field, user] of Object.entries(users)) {
+    const path = join(folder, 'config');
+    await writeFile(path, kubeconfigOf(user));
+    await t.test(field, () => assertHidden(path, new RegExp(field)));
+  }
+  // A real token is longer than a file's name can be.
+  for (const token of [VALUE, VALUE.repeat(100)]) {
+    await t.test(`a token of ${token.length} characters in KUBECONFIG`, () =>
+      assertHidden(kubeconfigOf({ token }), /KUBECONFIG names no file/),
+    );
+  }
 });

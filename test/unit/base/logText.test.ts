@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { logText, UserError } from '../../../src/base/errors.ts';
+import { loggedReasons } from '../../../src/kube/http/loggedReasons.ts';
 
 test('logs an unexpected error without the text that it quotes', () => {
   const mistakes = [
@@ -25,4 +26,10 @@ test('logs the message of an expected error only if it is about the connection',
     logged({ code: 'credentials', reason: 'SignIn', message: 'The plugin failed.\n+ login hunter2' }),
     'credentials (SignIn): The plugin failed.',
   );
+});
+
+test("a webhook's explanation isn't logged, even if it starts like a rule", () => {
+  const message = 'admission webhook "check.example.test" denied the request';
+  const causes = [{ field: 'spec.password', message: 'Forbidden: must be longer than plum42' }];
+  assert.doesNotMatch(loggedReasons({ message, details: { causes } }).join(), /plum42/);
 });

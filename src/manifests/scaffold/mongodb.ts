@@ -235,10 +235,12 @@ function initiateContainer({ name, namespace, domain }: Destination, secretName:
                 const isEmpty = users <= 1 && collections + views === 0 && internalCollections <= expected;
                 if (!isEmpty) withData.push(pod);
               }
-              if (withData.length > 0)
+              if (withData.length > 0 && !require("fs").existsSync("/tmp/erase-other-pods"))
                 refuse("that would erase the collections, users or roles of", withData.join(" and ") + ".",
-                  "To read them again, roll back the StatefulSet. For a replica set, then move",
-                  "all data to the first pod, and give the other pods empty volumes.");
+                  "If they were independent databases, roll back the StatefulSet to read them again.",
+                  "If they have nothing that you need, as after an init script, this command erases",
+                  "all their data, and copies that of ${name}-0:",
+                  "kubectl exec -n ${namespace} ${name}-2 -c initiate -- touch /tmp/erase-other-pods");
               db = admin(hosts[0]);
               try {
                 db.auth(process.env.USERNAME, process.env.PASSWORD);

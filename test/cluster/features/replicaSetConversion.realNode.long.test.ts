@@ -1,12 +1,17 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, afterEach, before, describe, test } from 'node:test';
-import type { V1StatefulSet } from '@kubernetes/client-node';
+import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';
+import { dump, loadAll } from 'js-yaml';
 import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { addDisk } from '../../../dev/cluster/realNode/disks.ts';
-import { eventually } from '../../../dev/lib/waiting.ts';
+import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
 import { mongodb } from '../../../src/manifests/scaffold/mongodb.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
+import { TestWorker } from '../../support/worker.ts';
+import { applying } from '../operations/clientSupport.ts';
+import { perform } from '../operations/commandSupport.ts';
+import { written } from '../operations/deleteSupport.ts';
 import { realNodeCluster, skip, untilInitiated } from '../realNodeSupport.ts';
 
 const ordinals = [0, 1, 2];
@@ -90,6 +95,49 @@ describe('the scaffold of a MongoDB replica set, applied over existing databases
     await kubectl('rollout', 'undo', 'statefulset/db');
     await untilRolledOut();
     for (const ordinal of ordinals) assert.equal(await read(ordinal), `from ${ordinal}`);
+  });
+
+  test("starts with an init script after the log's step, and Apply replaces a crashing member", async (t) => {
+    namespace = 'init-script';
+    for (const ordinal of ordinals) await addDisk(cluster, namespace, `data-db-${ordinal}`);
+    const { text } = scaffold(mongodb(), { name: 'db', namespace, replicas: 'replicaSet' }, randomBytes);
+    const objects = loadAll(text.replace(/(?<= password: ")\w+/, password)).filter(
+      Boolean,
+    ) as V1StatefulSet[];
+    const set = objects.find(({ kind }) => kind === 'StatefulSet') ?? assert.fail();
+    const {
+      volumes,
+      containers: [server],
+    } = set.spec?.template.spec ?? assert.fail();
+    volumes?.push({ name: 'init', configMap: { name: 'init' } });
+    server?.volumeMounts?.push({ name: 'init', mountPath: '/docker-entrypoint-initdb.d' });
+    const data = { 'user.js': 'db.createUser({ user: "app", pwd: "example", roles: ["readWrite"] });' };
+    const script = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'init', namespace }, data };
+    const input = [...objects, script].map((object) => dump(object)).join('---\n');
+    await cluster.must(['apply', '-f', '-'], { input });
+    await untilRolledOut();
+    await assertRefused(/this command erases all their data, and copies that of db-0: kubectl /);
+
+    await cluster.must(/: kubectl (.*)/.exec(await logOf(2))?.[1]?.split(' ') ?? assert.fail());
+    await untilInitiated(kubectl, 'db');
+    for (const ordinal of ordinals) {
+      const users = () => evaluate(ordinal, 'db.getSiblingDB("admin").system.users.distinct("user").join()');
+      await untilPasses(async () => assert.equal(await users(), 'app,root'), 180_000);
+    }
+
+    const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
+    t.after(() => worker.dispose());
+    const applySet = () => perform(worker, applying(namespace, written(set as never)));
+    server?.args?.push('--oops');
+    await applySet();
+    const keepsCrashing = async () => {
+      const pod = await cluster.get<V1Pod>('pod', 'db-2', namespace);
+      return pod?.status?.containerStatuses?.some(({ restartCount }) => restartCount >= 2);
+    };
+    await eventually('db-2 keeps crashing', keepsCrashing, 300_000);
+    server?.args?.pop();
+    assert.deepEqual((await applySet()).extras, [{ type: 'replacePods', names: ['db-2'] }]);
+    await untilRolledOut();
   });
 
   test('counts a user, and a collection in the database admin, as data', async () => {

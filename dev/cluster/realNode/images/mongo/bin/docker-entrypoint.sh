@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts mongod with the arguments. Like the entrypoint of the official image, first creates the root user if there is no data yet. Other
+# Starts mongod with the arguments. Like the entrypoint of the official image, first creates the root user and runs the init scripts if there is no data yet. Other
 # members of a replica set and clients can't connect until then.
 set -eu
 server=mongod account=mongodb folders='/data/db /data/configdb'
@@ -35,6 +35,9 @@ if [ -n "$USERNAME$PASSWORD" ]; then
     done
     mongosh --quiet admin --eval '
       db.createUser({ user: process.env.USERNAME, pwd: process.env.PASSWORD, roles: ["root"] })'
+    for script in /docker-entrypoint-initdb.d/*.js; do
+      if [ -e "$script" ]; then mongosh --quiet "${MONGO_INITDB_DATABASE:-test}" "$script"; fi
+    done
     kill $!
     wait $!
   fi

@@ -9,10 +9,11 @@ import { fileName } from './mounts.ts';
 
 /**
  * - `server`: it runs a server, or we can't rule that out.
- * - `script`: its command can be read, and only runs clients and the shell's tools.
+ * - `script`: it has a known image, and its command only runs clients and the shell's tools.
+ * - `helper`: like a script, but with an unknown image, such as BusyBox. People may work in it.
  * - `sidecar`: it exports the metrics of another container, proxies its traffic, or is a native sidecar.
  */
-export type ContainerRole = 'server' | 'script' | 'sidecar';
+export type ContainerRole = 'server' | 'script' | 'helper' | 'sidecar';
 
 export interface ClassifiedContainer {
   readonly container: Fields;
@@ -37,11 +38,11 @@ export function classifyContainers(
   const main = all.some(isKnown) ? undefined : all[0];
   const roleOf = (container: Fields, index: number): ContainerRole => {
     if (container === main) return 'server';
-    if (startsNoServer(container, isKnown(container), filesOf(container))) return 'script';
-    if (isKnown(container)) return 'server';
-    if (index === 0) return 'server';
+    const isScript = startsNoServer(container, isKnown(container), filesOf(container));
+    if (isKnown(container)) return isScript ? 'script' : 'server';
     const isNative = index >= itemsOf(containers).length;
-    return isNative || isSidecarImage(imageOf(container)) ? 'sidecar' : 'server';
+    if (index > 0 && (isNative || isSidecarImage(imageOf(container)))) return 'sidecar';
+    return isScript ? 'helper' : 'server';
   };
   return all.map((container, index) => ({ container, role: roleOf(container, index) }));
 }

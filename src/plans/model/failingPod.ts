@@ -38,13 +38,14 @@ export function isFailing({ metadata = {}, spec, status = {} }: Json<V1Pod>, now
   return hasNeverRun && now - time(metadata.creationTimestamp) > START_MS;
 }
 
-/** Returns whether a container is a server, or can write to a claim. */
+/** Returns whether a container is a server, has an unknown purpose, or can write to a claim. */
 function mayServe(spec: Json<V1PodSpec> = {}, name?: string): boolean {
   const { containers = [], volumes = [] } = spec;
   const container = containers.find((other) => other.name === name);
   const claims = volumes.filter((volume) => volume.persistentVolumeClaim).map((volume) => volume.name);
   if (container?.volumeMounts?.some((mount) => !mount.readOnly && claims.includes(mount.name))) return true;
-  return classifyContainers(spec).some((one) => one.container['name'] === name && one.role === 'server');
+  const role = classifyContainers(spec).find((one) => one.container['name'] === name)?.role;
+  return role === 'server' || role === 'helper';
 }
 
 /** A crash loop begins with the second crash, and passes through all three states. */

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, suite, test } from 'node:test';
 import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
 import type { RawObject } from '../../../src/kube/api/types.ts';
 import { merged } from '../../../src/plans/model/mergePatch.ts';
+import { recommended } from '../../../src/systems/images.ts';
 import { applying } from './clientSupport.ts';
 import { perform, planOf } from './commandSupport.ts';
 import { written } from './deleteSupport.ts';
@@ -45,6 +47,37 @@ test('a corrected manifest has one plan throughout a crash loop, and ends it', {
   assert.deepEqual([...decisions], [terms.join()]);
   assert.deepEqual(extras, [{ type: 'replacePods', names: ['db-0'] }]);
   await here.ready('db');
+});
+
+test('an idle container keeps its pod and its files beside a crashing database', { skip }, async (t) => {
+  const cluster = await realNodeCluster();
+  await using here = await Scenario.start(cluster, 'idle');
+  const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: ['default'] });
+  t.after(() => worker.dispose());
+  const applyWith = (flag: string) => {
+    const containers = [
+      { name: 'work', image: busybox.name, command: ['sleep', '9999'] },
+      { name: 'mongodb', image: `mongo:${recommended('mongodb').tag}`, args: [flag], readinessProbe },
+    ];
+    const nodeSelector = { 'kubernetes.io/hostname': 'real-1' };
+    const podSpec = { containers, nodeSelector, terminationGracePeriodSeconds: 1 };
+    const set = workload('StatefulSet', 'db', { namespace: here.namespace, podSpec });
+    return perform(worker, applying(here.namespace, written(set)));
+  };
+  const inWork = (...command: string[]) =>
+    cluster.must(['-n', here.namespace, 'exec', 'db-0', '--container=work', '--', ...command]);
+  await applyWith('--oops');
+  await eventually(
+    'MongoDB keeps crashing',
+    async () => {
+      const pod = await here.get<Pod>('pod', 'db-0');
+      return pod?.status?.containerStatuses?.some(({ restartCount = 0 }) => restartCount >= 2);
+    },
+    120_000,
+  );
+  await inWork('touch', '/dev/shm/work');
+  assert.deepEqual((await applyWith('--quiet')).extras, []);
+  await inWork('ls', '/dev/shm/work');
 });
 
 /** Like RabbitMQ, a member that has run before gets ready only once its last peer runs. */

@@ -43,6 +43,8 @@ const cases: Record<ContainerRole, Record<string, object>> = {
     'a substitution': script('while true; do mongodump --out "/backup/$(date +%F)"; done'),
     'a here-document': script('mongosh <<EOF\nrs.status()\nEOF\ntail -f /dev/null'),
     'a function': script('dump() {\n  timeout 60 mongodump \\\n    --quiet\n}\ndump'),
+  },
+  helper: {
     'an unknown image': { image: 'busybox', args: ['/bin/sh', '-ec', 'tail -F /var/log/mongod.log'] },
   },
   sidecar: {
@@ -57,7 +59,7 @@ for (const [role, containers] of Object.entries(cases)) {
   for (const [name, container] of Object.entries(containers)) {
     test(`${name}: ${role}`, () => {
       assert.deepEqual(rolesOf({ containers: [mongo({}), container] }), ['server', role]);
-      const asFirst = role === 'script' ? 'script' : 'server';
+      const asFirst = role === 'sidecar' ? 'server' : role;
       assert.deepEqual(rolesOf({ containers: [container, mongo({})] }), [asFirst, 'server']);
     });
   }
@@ -65,7 +67,7 @@ for (const [role, containers] of Object.entries(cases)) {
 
 test('without a known system, the first container is a server', () => {
   const containers = [{ image: 'prom/node-exporter' }, { image: 'busybox', command: ['sleep', '1d'] }];
-  assert.deepEqual(rolesOf({ containers }), ['server', 'script']);
+  assert.deepEqual(rolesOf({ containers }), ['server', 'helper']);
 });
 
 test('a native sidecar is a server only if it runs a known system', () => {

@@ -78,5 +78,7 @@ test('a pod stays while a container that may be a server works', () => {
   };
   assert.equal(isFailingBeside({ args: ['--appendonly', 'yes'] }), false);
   assert.equal(isFailingBeside({ image: 'example.org/cache:1' }), false);
+  assert.equal(isFailingBeside({ image: 'busybox', command: ['sleep', '9999'] }), false);
+  assert.equal(isFailingBeside({ image: 'oliver006/redis_exporter' }), true);
   assert.equal(isFailingBeside({ command: ['sh', '-c', 'redis-cli ping; sleep infinity'] }), true);
 });

@@ -2,7 +2,7 @@ import { hasCode } from '../base/errors.ts';
 import { namedOperation } from '../operations/namedOperation.ts';
 import type { Operation } from '../operations/operation.ts';
 import { makePlan } from '../operations/planners.worker.ts';
-import { findRefusal, losesData, losesLocalData, planText } from '../plans/dialog/planText.ts';
+import { findRefusal, mayLoseData, planText } from '../plans/dialog/planText.ts';
 import { types } from '../plans/model/item.ts';
 import type { Plan } from '../plans/plan.ts';
 import { connect } from './connect.ts';
@@ -17,7 +17,7 @@ const kinds = [
 ] as const;
 
 /**
- * Prints the plan of an operation without running it. Returns whether it loses data or is refused.
+ * Prints the plan of an operation without running it. Returns whether it may lose data or is refused.
  * @throws UsageError for invalid arguments, or UserError if the cluster or the object can't be read
  */
 export async function printPlan(options: Options): Promise<boolean> {
@@ -36,7 +36,7 @@ export async function printPlan(options: Options): Promise<boolean> {
     process.stdout.write(
       options.format === 'json' ? `${JSON.stringify(toJson(plan))}\n` : planText(plan) || 'No changes.\n',
     );
-    return losesData(plan) || losesLocalData(plan) || findRefusal(plan) !== undefined;
+    return mayLoseData(plan) || findRefusal(plan) !== undefined;
   } finally {
     client.dispose();
   }
@@ -57,6 +57,7 @@ function parseOperation({ paths, replicas, format }: Options): (namespace: strin
 
 function toJson({ effects, risks }: Plan): object {
   return {
+    losesData: mayLoseData({ risks }),
     effects: effects.map(
       ({ action, kind, namespace = '', name, losesData, revision, node, isDelayed, obstacle }) => ({
         action,

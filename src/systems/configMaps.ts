@@ -6,11 +6,8 @@ import { cleanPath, contains, fileName } from './mounts.ts';
 /** Returns the `data` of a ConfigMap in the pod's namespace, or undefined if it can't be read. */
 export type ReadConfigMap = (name: string) => Fields | undefined;
 
-/** Stands for a key's unknown earlier value. It isn't a path, and as a script it may start a server. */
-export const EARLIER_VALUE = '(earlier)';
-
 /**
- * Returns the `data` that a ConfigMap had at `time` (ms since 1970), with {@link EARLIER_VALUE} for each key
+ * Returns the `data` that a ConfigMap had at `time` (ms since 1970), with an undefined value for each key
  * that may have changed since. `managedFields` has the time of each manager's last write, and a manager loses
  * a key that another changes. The server records no writes at all for a ConfigMap that was created empty.
  */
@@ -21,7 +18,7 @@ export function dataAt({ metadata, data }: Fields, time: number): Fields {
   const isUnchanged = (key: string): boolean =>
     earlierWrites.some(({ fieldsV1 }) => `f:${key}` in fieldsOf(fieldsOf(fieldsV1)['f:data']));
   return Object.fromEntries(
-    Object.entries(fieldsOf(data)).map(([key, value]) => [key, isUnchanged(key) ? value : EARLIER_VALUE]),
+    Object.entries(fieldsOf(data)).map(([key, value]) => [key, isUnchanged(key) ? value : undefined]),
   );
 }
 
@@ -47,8 +44,12 @@ export function importVariables(container: unknown, read: ReadConfigMap): Fields
     const { configMapRef, prefix } = fieldsOf(source);
     const data = configMapRef && imported.length < MAX_ENTRIES ? dataOf(configMapRef) : undefined;
     if (!data) unreadable.push(source);
-    for (const [key, value] of Object.entries(data ?? {}))
-      imported.push(variable((textOf(prefix) ?? '') + key, value));
+    for (const [key, value] of Object.entries(data ?? {})) {
+      const name = (textOf(prefix) ?? '') + key;
+      imported.push(
+        value === undefined ? { name, valueFrom: { configMapKeyRef: { key } } } : variable(name, value),
+      );
+    }
   }
   const own = itemsOf(fields['env']).map((item) => {
     const { name, valueFrom } = fieldsOf(item);

@@ -153,6 +153,9 @@ export interface HeapSetting {
 
 // Data
 
+/** An empty list means that the server keeps no files, and undefined that nothing names a directory. */
+export type Directories = readonly string[] | 'unreadable' | undefined;
+
 export interface DataDefinition {
   /** True if people also run the system without keeping its data. */
   readonly mayBeCache?: true;
@@ -161,10 +164,9 @@ export interface DataDefinition {
   /**
    * Reads a syntax that `dataSettings` can't describe, and takes precedence. `files` are those that the
    * server uses. Variables in them and in the command line are expanded. A relative path starts at
-   * `workingDir` or the root. Returns an empty list if the server keeps no files, and undefined if nothing
-   * names a directory.
+   * `workingDir` or the root.
    */
-  readonly findDirectories?: (container: Container, files: Files) => readonly string[] | undefined;
+  readonly findDirectories?: (container: Container, files: Files) => Directories;
   /** Where charts and operators mount the data. These count only if the setting for it can't be read. */
   readonly usualMounts?: readonly string[];
   /** Returns the folder in the data directory that has all the data, so that a volume there is enough. */

@@ -1,11 +1,13 @@
+import { isSameJson } from '../base/json.ts';
 import { memo } from '../base/memo.ts';
 import { anyOf, inSequence } from '../base/patterns.ts';
 import { fieldsOf, itemsOf, textOf } from './container.ts';
-import { type ContainerStorage, dataSettings } from './dataLocation.ts';
 import { parseImageReference } from './imageReference.ts';
 import { imageFacts } from './images.ts';
 import { contains, isPersistent, type Mount, mountAt, persistentLocation } from './mounts.ts';
+import type { ContainerStorage } from './podStorage.ts';
 import { detectServer } from './server.ts';
+import { dataSettings } from './serverSettings.ts';
 
 /** A mount whose files still exist, but no longer where the container looks for them. */
 export interface UnmountedData {
@@ -36,7 +38,7 @@ export function unmountedData(before: Containers, after: Containers): readonly U
         if (successors.length === 0 && !isMissed) return [];
         const isKnown =
           hasDataDirectory &&
-          [old, ...successors].every(({ data, unexpanded }) => data?.isCertain && !unexpanded);
+          [old, ...successors].every(({ data, unexpanded }) => data?.certainty === 'certain' && !unexpanded);
         return { mount, isCertain: isGone || isKnown };
       }),
   );
@@ -73,13 +75,13 @@ function reaches({ mounts }: ContainerStorage, mount: Mount): boolean {
 function mayLookElsewhere(old: ContainerStorage, next: ContainerStorage, mount: Mount): boolean {
   if (old.unexpanded !== next.unexpanded) return true;
   const { data } = old;
-  if (data?.mayBeMoved && !isPersistent(data) && next.data?.isCertain === false)
+  if (data?.certainty === 'doubtful' && next.data && next.data.certainty !== 'certain')
     return !hasSameFiles(old, mount.path, next, mount.path);
   if (data?.mount !== mount) return false;
-  if (!next.data) return data.isCertain && !hasSameImage(old, next);
-  if (data.unresolved !== next.data.unresolved) return true;
+  if (!next.data) return data.certainty === 'certain' && !hasSameImage(old, next);
+  if (data.basis.type !== 'unreadable') return next.data.basis.type === 'unreadable';
   // The same unknown setting can't lead to two directories.
-  return data.unresolved !== undefined && data.path !== next.data.path;
+  return !isSameJson(data.basis, next.data.basis) || data.path !== next.data.path;
 }
 
 /** Returns whether the next container finds the data that the old one has in a mount. */
@@ -95,7 +97,7 @@ function keeps(old: ContainerStorage, next: ContainerStorage, mount: Mount): boo
   if (contains(from, mount.path))
     return hasSameFiles(old, mount.path, next, to + mount.path.slice(from.length));
   // The volume was at the wrong path, so it has none of the data.
-  if (!isPersistent(old.data) && !old.data.mayBeMoved && staysMounted) return true;
+  if (!isPersistent(old.data) && old.data.certainty !== 'doubtful' && staysMounted) return true;
   return (old.data.mount !== mount || staysMounted) && keepsPaths(old, next, mount);
 }
 

@@ -4,7 +4,7 @@ import { UserError } from '../../base/errors.ts';
 import { namedOperation } from '../../operations/namedOperation.ts';
 import { makePlan } from '../../operations/planners.worker.ts';
 import { summarizePlan } from '../../plans/dialog/dialogText.ts';
-import { findRefusal, losesData, losesLocalData } from '../../plans/dialog/planText.ts';
+import { findRefusal, mayLoseData } from '../../plans/dialog/planText.ts';
 import { setResources } from '../../state/objects/refs.ts';
 import { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
@@ -82,7 +82,7 @@ export function serveTools(services: ViewServices): void {
         context,
         namespace,
         effects: plan.effects.length,
-        losesData: losesData(plan) || losesLocalData(plan),
+        losesData: mayLoseData(plan),
         refused,
       },
       items: lines.map((text) => ({ text })),

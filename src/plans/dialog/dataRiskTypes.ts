@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { Basis } from '../../systems/dataLocation.ts';
 import { namesText, objectsText } from '../model/changeText.ts';
 import { defineRisk, type Names, type Objects, sentences } from './riskType.ts';
 
@@ -144,17 +145,18 @@ export const dataRiskTypes = {
           );
     },
   }),
-  'container-files': defineRisk<DataDirectory & { name: string; isCertain: boolean }>({
+  'container-files': defineRisk<UnkeptDirectory & { name: string }>({
     meaning: "The data directory of a known system is, or may be, outside the pod's volumes",
     level: 'data',
-    headline: ({ isCertain }) =>
-      isCertain
-        ? l10n.t('Files outside volumes will be lost.')
-        : l10n.t('Files outside volumes may be lost.'),
-    message: ({ name, isCertain, ...directory }) =>
-      isCertain
-        ? l10n.t('{0} The data that {1} has now is lost with the pod.', directoryText(directory), name)
-        : l10n.t('{0} The data that {1} has now may be lost with the pod.', directoryText(directory), name),
+    headline: ({ isCertain }) => (isCertain ? l10n.t('Data will be lost.') : l10n.t('Data may be lost.')),
+    message: ({ name, ...directory }) =>
+      sentences(
+        directoryText(directory),
+        directory.hidingVolume !== undefined && l10n.t("The image's VOLUME hides the volume above it."),
+        directory.isCertain
+          ? l10n.t('The data that {0} has now is lost with the pod.', name)
+          : l10n.t('The data that {0} has now may be lost with the pod.', name),
+      ),
   }),
   'host-path': defineRisk<Objects & { paths: Names; nodes: Names; isClosed: boolean }>({
     meaning: "A StatefulSet's pod may leave its data behind in a `hostPath`",
@@ -260,39 +262,33 @@ function lostObjectsText({ type, objects }: Loss): string {
 }
 
 /** The data directory of a known system, outside the pod's volumes. */
-interface DataDirectory {
+export interface UnkeptDirectory {
   readonly title: string;
   readonly path: string;
-  readonly isDefault: boolean;
-  /** True if a setting names the directory, but can't be read. */
-  readonly isUnreadable: boolean;
-  readonly hidingVolume: string | undefined;
-  /** The ConfigMaps that may have changed since the pod started. Today's values put the data on a volume. */
-  readonly changedConfigMaps: Names | undefined;
+  /** With `changedVariable`, today's values put the data on a volume, but may be newer than the pod. */
+  readonly basis: Pick<Basis, 'type'> | { readonly type: 'changedVariable'; readonly configMaps: Names };
+  readonly hidingVolume?: string | undefined;
+  readonly isCertain: boolean;
 }
 
-function directoryText(directory: DataDirectory): string {
-  const { title, path, isDefault, isUnreadable, hidingVolume, changedConfigMaps } = directory;
-  if (changedConfigMaps)
-    return l10n.t(
-      "If {0} started before ConfigMap {1} got its data directory, it may still write to {2}, which isn't on a persistent volume.",
-      title,
-      namesText(changedConfigMaps),
-      path,
-    );
-  if (hidingVolume !== undefined)
-    return l10n.t(
-      "{0} writes to {1}, where its image's VOLUME hides the volume above it.",
-      title,
-      hidingVolume,
-    );
-  if (isUnreadable)
-    return l10n.t(
-      "Kube Sets can't read where {0} keeps its data, and the usual directory, {1}, isn't on a volume.",
-      title,
-      path,
-    );
-  return isDefault
-    ? l10n.t("{0} writes to {1} by default, which isn't on a volume.", title, path)
-    : l10n.t("{0} writes to {1}, which isn't on a volume.", title, path);
+function directoryText({ title, path, basis }: UnkeptDirectory): string {
+  switch (basis.type) {
+    case 'setting':
+      return l10n.t("{0} writes to {1}, which isn't on a volume.", title, path);
+    case 'default':
+      return l10n.t("{0} writes to {1} by default, which isn't on a volume.", title, path);
+    case 'unreadable':
+      return l10n.t(
+        "Kube Sets can't read where {0} keeps its data, and the usual directory, {1}, isn't on a volume.",
+        title,
+        path,
+      );
+    case 'changedVariable':
+      return l10n.t(
+        "If {0} started before ConfigMap {1} got its data directory, it may still write to {2}, which isn't on a persistent volume.",
+        title,
+        namesText(basis.configMaps),
+        path,
+      );
+  }
 }

@@ -25,11 +25,9 @@ export function losesData(plan: Pick<Plan, 'risks'>): boolean {
   return hasRisk(plan, 'data-loss');
 }
 
-/** Returns whether a plan certainly loses data in an emptyDir, or in a container outside all volumes. */
-export function losesLocalData({ risks }: Pick<Plan, 'risks'>): boolean {
-  return risks.some(
-    (risk) => risk.code === 'empty-dir' || (risk.code === 'container-files' && risk.isCertain),
-  );
+/** Returns whether data will or may be lost, also outside claims. Scripts and agents get this verdict. */
+export function mayLoseData(plan: Pick<Plan, 'risks'>): boolean {
+  return hasRisk(plan, 'data-loss', 'empty-dir', 'container-files', 'data-unmounted', 'host-path');
 }
 
 export function findRefusal({ risks }: Pick<Plan, 'risks'>): DescribedRisk | undefined {

@@ -6,16 +6,12 @@ import type { Json } from '../../kube/api/types.ts';
 import { findExclusions } from '../../state/needs/placement.ts';
 import { findConfigMaps } from '../../state/needs/references.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
-import { dataAt, EARLIER_VALUE } from '../../systems/configMaps.ts';
+import { dataAt } from '../../systems/configMaps.ts';
 import { type Fields, fieldsOf, type PodIdentity } from '../../systems/container.ts';
-import {
-  analyzeStorage,
-  type ContainerStorage,
-  type DataLocation,
-  dataMounts,
-} from '../../systems/dataLocation.ts';
 import { systemFacts } from '../../systems/images.ts';
 import { isPersistent, type Mount, type Storage } from '../../systems/mounts.ts';
+import { analyzeStorage, type ContainerStorage, dataMounts } from '../../systems/podStorage.ts';
+import type { UnkeptDirectory } from '../dialog/dataRiskTypes.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import type { FieldChange } from '../model/changeText.ts';
 import { isFailing } from '../model/failingPod.ts';
@@ -172,23 +168,9 @@ export function* containerFiles(outcome: Outcome): Iterable<Risk> {
       // A container that crashes or can't start has no files left to lose.
       .filter(({ pod }) => !pod.unsettled || !isFailing(pod.unsettled, model.state.date))
       .flatMap((leaving) => findUnkeptDirectory(model, leaving) ?? []);
-    const data = found.find(({ changedConfigMaps }) => !changedConfigMaps) ?? found[0];
-    if (!data) continue;
-    const { facts, path, isDefault, unresolved, hidingVolume, isCertain, changedConfigMaps } = data;
-    const directory = {
-      path,
-      isDefault,
-      isUnreadable: unresolved !== undefined,
-      hidingVolume,
-      changedConfigMaps,
-    };
-    yield { code: 'container-files', name, title: facts.title, ...directory, isCertain };
+    const directory = found.find(({ basis }) => basis.type !== 'changedVariable') ?? found[0];
+    if (directory) yield { code: 'container-files', name, ...directory };
   }
-}
-
-interface UnkeptDirectory extends DataLocation {
-  /** Set if the directory only applies without the later changes to these ConfigMaps. */
-  readonly changedConfigMaps?: readonly string[];
 }
 
 function findUnkeptDirectory(
@@ -199,34 +181,36 @@ function findUnkeptDirectory(
   const outside = containers
     .flatMap(({ directories }) => directories)
     .find(({ storage }) => storage === 'container');
+  if (outside) {
+    const { facts, path, basis, hidingVolume, certainty } = outside;
+    return {
+      title: facts.title,
+      path,
+      basis: { type: basis.type },
+      hidingVolume,
+      isCertain: certainty === 'certain',
+    };
+  }
   const kept = containers.filter(({ data, directories }) => data && directories.every(isPersistent));
   const { startedAt } = pod;
-  if (outside || kept.length === 0 || startedAt === undefined) return outside;
+  if (kept.length === 0 || startedAt === undefined) return undefined;
 
-  // A server reads its directory when it starts, so a later setting says nothing about its present data.
-  const configMaps = new Map(
-    findConfigMaps(spec).map((name) => {
-      const configMap = originalConfigMap(model, pod, name);
-      return [name, configMap && dataOf(configMap) && dataAt(configMap.raw, startedAt)];
-    }),
-  );
-  const changedConfigMaps = [...configMaps.keys()].filter((name) =>
-    Object.values(configMaps.get(name) ?? {}).includes(EARLIER_VALUE),
-  );
-  if (changedConfigMaps.length === 0) return undefined;
-  const earlier = analyzeStorage(spec, claimTemplatesOfPod(pod), identityOf(pod), (name) =>
-    configMaps.get(name),
-  )
+  // A container gets its variables when it starts, so a later one says nothing about its present data.
+  // Files are taken as they are now: most of their edits are about other settings.
+  const changedConfigMaps = new Set<string>();
+  const readFiles = (name: string) => dataOf(originalConfigMap(model, pod, name));
+  const readVariables = (name: string) => {
+    const configMap = originalConfigMap(model, pod, name);
+    const data = configMap && dataOf(configMap) && dataAt(configMap.raw, startedAt);
+    if (Object.values(data ?? {}).includes(undefined)) changedConfigMaps.add(name);
+    return data;
+  };
+  const earlier = analyzeStorage(spec, claimTemplatesOfPod(pod), identityOf(pod), readFiles, readVariables)
     .filter(({ name }) => kept.some((container) => container.name === name))
     .flatMap(({ directories }) => directories)
     .find((directory) => !isPersistent(directory));
-  if (!earlier) return undefined;
-  return {
-    ...earlier,
-    path: earlier.path.replaceAll(EARLIER_VALUE, '…'),
-    isCertain: false,
-    changedConfigMaps,
-  };
+  const basis = { type: 'changedVariable', configMaps: [...changedConfigMaps] } as const;
+  return earlier && { title: earlier.facts.title, path: earlier.path, basis, isCertain: false };
 }
 
 function hasFailure({ failures }: PodItem, container: string): boolean {

@@ -115,7 +115,7 @@ function hasData(model: Model, set: SetItem, oldSet: SetItem | undefined, { cont
   const pod = { name: `${set.name}-0`, namespace: set.namespace };
   const containers = nextStorage(model, pod, set.raw.spec?.template?.spec, claimTemplatesOf(set));
   const data = containers.find(({ name }) => name === container)?.data;
-  if (!data || !(isPersistent(data) || data.mayBeMoved)) return false;
+  if (!data || !(isPersistent(data) || data.certainty === 'doubtful')) return false;
   if (
     (isPersistent(data) && data.storage !== 'claim') ||
     isUnchecked(model.state, types.Claim, set.namespace)

@@ -1,6 +1,6 @@
 import { claimName } from '../../domain/names.ts';
 import { findConfigMaps } from '../../state/needs/references.ts';
-import type { ContainerStorage } from '../../systems/dataLocation.ts';
+import type { ContainerStorage } from '../../systems/podStorage.ts';
 import { dataDirectoryKeys, directorySettings, unmountedData } from '../../systems/unmountedData.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { isPod, isSet, type PodItem, type SetItem, types } from '../model/item.ts';

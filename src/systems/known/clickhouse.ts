@@ -1,7 +1,6 @@
 import type { Files } from '../configMaps.ts';
 import { type Container, isBitnami } from '../container.ts';
-import type { SystemDefinition } from '../definition.ts';
-import { UNKNOWN_DIRECTORY } from './common.ts';
+import type { Directories, SystemDefinition } from '../definition.ts';
 
 export const clickhouse: SystemDefinition = {
   title: 'ClickHouse',
@@ -23,7 +22,7 @@ export const clickhouse: SystemDefinition = {
 };
 
 /** `--path` overrides the files in `config.d`, and these override the main file, in alphabetical order. */
-function findDirectories(container: Container, files: Files): readonly string[] | undefined {
+function findDirectories(container: Container, files: Files): Directories {
   const { commandLine, env } = container;
   const names = [...files.keys()].sort();
   const ordered = [
@@ -35,10 +34,11 @@ function findDirectories(container: Container, files: Files): readonly string[] 
     if (/\.ya?ml$/.test(name)) return /^path: *["']?([^\s"']+)/m.exec(text)?.[1];
     return /\.(?:xml|conf)$/.test(name) ? findPathInXml(text, env) : undefined;
   });
-  const path = /(?<!\S)--path[\s="']{1,40}([^\s"';]+)/.exec(commandLine)?.[1] ?? paths.findLast(Boolean);
+  const flag = /(?<!\S)--path[\s="']{1,40}([^\s"';]+)/.exec(commandLine)?.[1];
+  const path = flag ?? paths.findLast((value) => value !== undefined);
   if (path === undefined) return undefined;
   // The image's start script changes the working directory.
-  return [path.startsWith('/') ? path : UNKNOWN_DIRECTORY];
+  return path.startsWith('/') ? [path] : 'unreadable';
 }
 
 /** Returns whether a file is in a `config.d` beside the main file, or in one that the command may copy. */
@@ -58,7 +58,7 @@ function findPathInXml(xml: string, env: Container['env']): string | undefined {
   for (const [, tag = '', content = ''] of tags) {
     if (depth === 1 && /^path(?![\w-])/.test(tag)) {
       const variable = /from_env=["'](\w+)/.exec(tag)?.[1];
-      return (variable && env.get(variable)) || content.trim() || UNKNOWN_DIRECTORY;
+      return (variable && env.get(variable)) || content.trim();
     }
     if (tag.startsWith('/')) depth--;
     else if (!tag.endsWith('/')) depth++;

@@ -15,9 +15,6 @@ export function parseMebibytes(size: string, unit = ''): number {
   return Number(size) * 1024 ** (['', 'k', 'm', 'g'].indexOf(unit.toLowerCase()) - 2);
 }
 
-/** Stands for a data directory whose setting can't be read. */
-export const UNKNOWN_DIRECTORY = '(unknown)';
-
 /** Joins configuration files, without the comments that HCL and the format of NATS allow. */
 export function joinWithoutComments(texts: Iterable<string>): string {
   return [...texts]

@@ -1,8 +1,8 @@
 import type { Files } from '../configMaps.ts';
 import { type Container, expand } from '../container.ts';
-import type { DataPaths, Start, SystemDefinition } from '../definition.ts';
+import type { DataPaths, Directories, Start, SystemDefinition } from '../definition.ts';
 import { isAtLeast, parseImageVersion } from '../imageReference.ts';
-import { joinWithoutComments, UNKNOWN_DIRECTORY } from './common.ts';
+import { joinWithoutComments } from './common.ts';
 
 export const etcd: SystemDefinition = {
   title: 'etcd',
@@ -43,10 +43,11 @@ function findDataPaths({ image, commandLine, env }: Container, _: unknown, worki
 }
 
 /** With a configuration file, etcd ignores all other flags and variables. */
-function findDirectories({ commandLine, env }: Container, files: Files): readonly string[] | undefined {
+function findDirectories({ commandLine, env }: Container, files: Files): Directories {
   if (!env.has('ETCD_CONFIG_FILE') && !/(?<!\S)--?config-file\b/.test(commandLine)) return undefined;
   const text = joinWithoutComments([commandLine, ...files.values()]);
-  return [/(?<![\w-])data-dir"?:[ "']{0,40}(\/[^\s"',]*)/.exec(text)?.[1] ?? UNKNOWN_DIRECTORY];
+  const directory = /(?<![\w-])data-dir"?:[ "']{0,40}(\/[^\s"',]*)/.exec(text)?.[1];
+  return directory === undefined ? 'unreadable' : [directory];
 }
 
 function findMissingOption({ hasCommand, env }: Start, lastCommand: string): string | undefined {

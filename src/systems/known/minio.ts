@@ -1,8 +1,8 @@
 import type { Files } from '../configMaps.ts';
 import { type Container, firstValue, isBitnami } from '../container.ts';
-import type { SystemDefinition } from '../definition.ts';
+import type { Directories, SystemDefinition } from '../definition.ts';
 import { isAtLeast, parseImageVersion } from '../imageReference.ts';
-import { joinWithoutComments, UNKNOWN_DIRECTORY } from './common.ts';
+import { joinWithoutComments } from './common.ts';
 
 export const minio: SystemDefinition = {
   title: 'MinIO',
@@ -29,17 +29,16 @@ const BITNAMI_VARIABLES = ['MINIO_DISTRIBUTED_NODES', 'MINIO_DATA_DIR'];
 const SWITCHES = /^--?(?:quiet|json|anonymous|compat|no-compat|[celux]+)$/;
 
 /** MinIO has no default. Its drives are paths or URLs. */
-function findDirectories(container: Container, files: Files): readonly string[] | undefined {
+function findDirectories(container: Container, files: Files): Directories {
   const { commandLine, env } = container;
   if (/(?:^|\bminio )gateway\b/.test(commandLine)) return [];
   const script = joinWithoutComments([commandLine, ...files.values()]);
   const variables = new Map([...env, ...findAssignments(script)]);
   const drives = firstValue(variables, DRIVE_VARIABLES)?.trim().split(/\s+/) ?? findDriveArguments(script);
-  if (drives.length === 0)
-    return isBitnami(container) ? findBitnamiDirectories(container) : [UNKNOWN_DIRECTORY];
+  if (drives.length === 0) return isBitnami(container) ? findBitnamiDirectories(container) : 'unreadable';
   // An unknown variable beside the drives holds options.
   const known = drives.filter((drive) => !drive.startsWith('$')).slice(0, MAX_DRIVES);
-  if (known.length === 0) return [UNKNOWN_DIRECTORY];
+  if (known.length === 0) return 'unreadable';
   return known.flatMap((drive) => expandRanges(drive.replace(/^https?:\/\/[^/]*/, '')));
 }
 

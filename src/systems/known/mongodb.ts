@@ -97,7 +97,9 @@ function isStateless(container: Container, names: string): boolean {
 /** See --configsvr in `mongod --help`. */
 function findDataPaths({ commandLine }: Container): DataPaths {
   const isConfigServer = /--configsvr\b/.test(commandLine);
-  const dataDirectory = isConfigServer ? '/data/configdb' : '/data/db';
+  // The agent of MongoDB's operators writes this file into the data directory.
+  const agentDirectory = /\s(\/\S+)\/automation-mongod\.conf/.exec(commandLine)?.[1];
+  const dataDirectory = agentDirectory ?? (isConfigServer ? '/data/configdb' : '/data/db');
   return { dataPaths: ['/data/db'], dataDirectory, volumes: ['/data/db', '/data/configdb'] };
 }
 

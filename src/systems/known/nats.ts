@@ -1,9 +1,9 @@
-import { EARLIER_VALUE, type Files } from '../configMaps.ts';
+import type { Files } from '../configMaps.ts';
 import type { Container } from '../container.ts';
-import type { SystemDefinition } from '../definition.ts';
+import type { Directories, SystemDefinition } from '../definition.ts';
 import { joinSettings } from '../flags.ts';
 import { fileName } from '../mounts.ts';
-import { joinWithoutComments, UNKNOWN_DIRECTORY } from './common.ts';
+import { joinWithoutComments } from './common.ts';
 
 export const nats: SystemDefinition = {
   title: 'NATS',
@@ -29,21 +29,18 @@ const JETSTREAM_FLAG = /(?<!\S)--?(?:js|jetstream)(?![\w-]|=false|=0)/;
 const JETSTREAM_KEY = /(?<![\w-])jetstream(?![\w.-])/i;
 const JETSTREAM_OFF = /jetstream["\s:={]{1,40}(?:enabled?["\s:=]{1,40})?(?:disabled?|false|off|no)\b/gi;
 const STORE_FLAG = /(?<!\S)--?(?:sd|store_dir)[\s="']{1,40}([^\s"';]+)/g;
-const STORE_KEY = /(?<![\w-])store(?:_?dir)?["\s:=]{1,40}([^\s"',;}]+)/gi;
+/** A user or an account can be called `store`, so that key counts only before an absolute path. */
+const STORE_KEY = /(?<![\w/-])store(?:_?dir|(?=["\s:=]{1,40}\/))["\s:=]{1,40}([^\s"',;}]+)/gi;
 
 /** Only JetStream keeps files. */
-function findDirectories({ commandLine }: Container, files: Files): readonly string[] | undefined {
+function findDirectories({ commandLine }: Container, files: Files): Directories {
   const text = joinWithoutComments([commandLine, ...files.values()]);
-  // An earlier file may have turned it on without a directory.
-  const isOn =
-    JETSTREAM_FLAG.test(text) ||
-    JETSTREAM_KEY.test(text.replace(JETSTREAM_OFF, '')) ||
-    text.includes(EARLIER_VALUE);
+  const isOn = JETSTREAM_FLAG.test(text) || JETSTREAM_KEY.test(text.replace(JETSTREAM_OFF, ''));
   if (!isOn && !lacksFile(text, files)) return [];
   const lastValue = (setting: RegExp) => [...text.matchAll(setting)].at(-1)?.[1];
   const directory = lastValue(STORE_FLAG) ?? lastValue(STORE_KEY);
   if (directory !== undefined) return [directory];
-  return isOn ? undefined : [UNKNOWN_DIRECTORY];
+  return isOn ? undefined : 'unreadable';
 }
 
 /** Returns whether `-c` or `include` names a file that can't be read. The `-c` of a shell names none. */

@@ -104,6 +104,9 @@ export function postgresMajor(image: string): number | undefined {
 }
 
 function findDataPaths({ image }: Container, mountPaths: readonly string[]): DataPaths {
+  // The Dockerfile of timescale/timescaledb-docker-ha has its own PGDATA, and no VOLUME.
+  if (imageName(image) === 'timescaledb-ha')
+    return { dataPaths: ['/home/postgres/pgdata'], dataDirectory: '/home/postgres/pgdata/data', volumes: [] };
   const { old, root } = postgresVolumes;
   // If the version is unknown, the mount shows the layout.
   const major = postgresMajor(image) ?? (mountPaths.includes(old) ? 17 : LATEST_MAJOR);

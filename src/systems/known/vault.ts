@@ -1,8 +1,8 @@
 import type { Files } from '../configMaps.ts';
 import type { Container } from '../container.ts';
-import type { SystemDefinition } from '../definition.ts';
+import type { Directories, SystemDefinition } from '../definition.ts';
 import { joinSettings } from '../flags.ts';
-import { joinWithoutComments, UNKNOWN_DIRECTORY } from './common.ts';
+import { joinWithoutComments } from './common.ts';
 
 export const vault: SystemDefinition = {
   title: 'Vault',
@@ -31,7 +31,7 @@ const STORAGE = /\b(?:ha_)?(?:storage|backend)["\s:=[{]+(\w+)["\s:=[]*\{/g;
 const MAX_STORAGE_BLOCKS = 8;
 
 /** Vault has no default. Only the storage types `file` and `raft` keep files. */
-function findDirectories({ commandLine, env }: Container, files: Files): readonly string[] {
+function findDirectories({ commandLine, env }: Container, files: Files): Directories {
   const text = joinWithoutComments([commandLine, env.get('VAULT_LOCAL_CONFIG') ?? '', ...files.values()]);
   const commands = text.replace(/\becho\b[^;&|\n]*/g, '');
   const isServer = /(?:^|\bvault |entrypoint\.sh )server\b/.test(commands);
@@ -40,10 +40,11 @@ function findDirectories({ commandLine, env }: Container, files: Files): readonl
   const blocks = [...text.matchAll(STORAGE)].slice(0, MAX_STORAGE_BLOCKS);
   const hasStorage = blocks.some(([block]) => !block.startsWith('ha_'));
   // Without arguments, the image runs `server -dev`, which has its data in memory.
-  if (!hasStorage) return commandLine === '' || /(?<!\S)-dev\b/.test(text) ? [] : [UNKNOWN_DIRECTORY];
-  return blocks.flatMap(({ 1: type, index }) => {
-    const path = /\bpath["\s:=]+([^"\s]+)/.exec(text.slice(index))?.[1] ?? UNKNOWN_DIRECTORY;
+  if (!hasStorage) return commandLine === '' || /(?<!\S)-dev\b/.test(text) ? [] : 'unreadable';
+  const paths = blocks.flatMap(({ 1: type, index }) => {
+    const path = /\bpath["\s:=]+([^"\s]+)/.exec(text.slice(index))?.[1];
     if (type === 'raft') return env.get('VAULT_RAFT_PATH') || path;
     return type === 'file' ? path : [];
   });
+  return paths.every((path) => path !== undefined) ? paths : 'unreadable';
 }

@@ -45,6 +45,7 @@ async function cli(line: string) {
 }
 
 interface Output {
+  readonly losesData: boolean;
   readonly effects: readonly Readonly<
     Record<'action' | 'kind' | 'namespace' | 'name' | 'losesData', unknown>
   >[];
@@ -58,7 +59,8 @@ interface Output {
 async function plan(line: string) {
   const { code, stdout, stderr } = await cli(line);
   assert.match(stdout, /^[^\n]+\n$/, stderr);
-  const { effects, risks } = JSON.parse(stdout) as Output;
+  const { losesData, effects, risks } = JSON.parse(stdout) as Output;
+  if (!risks.some((risk) => 'refused' in risk)) assert.equal(losesData, code === 1);
   for (const one of effects)
     assert.deepEqual(
       [one.kind, one.namespace, one.name, one.losesData].map((value) => typeof value),
@@ -110,7 +112,9 @@ suite('cli plan', { concurrency: 2 }, () => {
       container: { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
     });
     await here.create('unmounted', { spec: noClaims, image: 'mongo:8.0' });
+    await here.create('rebuilt', { spec: noClaims, image: 'example.org/mongo:8.0' });
     for (const [name, risk] of [
+      ['rebuilt', 'container-files'],
       ['scratch', 'empty-dir'],
       ['unmounted', 'container-files'],
     ]) {

@@ -9,7 +9,7 @@ import { substituted } from '../../../src/render/gitops/substitution.ts';
 import { chartsIn } from '../../../src/render/helm/dependencies.ts';
 import { findPodReferences } from '../../../src/state/needs/references.ts';
 import { readContainer } from '../../../src/systems/container.ts';
-import { analyzeStorage } from '../../../src/systems/dataLocation.ts';
+import { analyzeStorage } from '../../../src/systems/podStorage.ts';
 import { mountAt } from '../../../src/systems/mounts.ts';
 import { unmountedData } from '../../../src/systems/unmountedData.ts';
 import { fileOf, find } from '../manifests/lint/support.ts';

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { dump } from 'js-yaml';
 import { dialogText } from '../../../src/plans/dialog/dialogText.ts';
+import { mayLoseData } from '../../../src/plans/dialog/planText.ts';
 import { isPod } from '../../../src/plans/model/item.ts';
 import { find, fixesOf } from '../manifests/lint/support.ts';
 import { item, patch, pod, predicted, restart, statefulSet } from '../plans/support.ts';
@@ -119,6 +120,7 @@ describe('the linter and the plan of a restart agree', () => {
       'Kafka without its variable': container('apache/kafka:4.0.0', 'data:/var/lib/kafka/data'),
     },
     'container-files?': {
+      "Timescale with PostgreSQL's directory": container('timescale/timescaledb-ha:pg17', `data:${PG}/data`),
       'MinIO in a script': container(
         'minio/minio',
         'data:/data',
@@ -138,6 +140,12 @@ describe('the linter and the plan of a restart agree', () => {
     },
     '': {
       'the usual path': mongo,
+      "MongoDB's operator": container(
+        'mongodb/mongodb-community-server:6.0.5-ubi8',
+        'data:/data',
+        script('exec mongod -f /data/automation-mongod.conf'),
+      ),
+      "Timescale's own directory": container('timescale/timescaledb-ha:pg17', 'data:/home/postgres/pgdata'),
       'PostgreSQL 18': container('postgres:18', `data:${PG}`),
       'an unknown version': container('postgres@sha256:0', `data:${PG}/data`),
       "a claim at Cassandra's tables": container('cassandra:5', 'data:/var/lib/cassandra/data/'),
@@ -536,6 +544,11 @@ describe('the linter and the plan read ConfigMaps', () => {
       },
       true,
     ],
+    'a user of NATS who is called store': [
+      container('nats:2', 'data:/db files:/conf', args('-c', '/conf/n.conf')),
+      { 'n.conf': 'jetstream { store_dir: /db }\nurl: "nats://store:secret@hub"\nuser: store\npassword: a' },
+      true,
+    ],
     'a script that starts no server': [
       [mongo, container('mongo:8', 'files:/scripts', { name: 'side', command: ['sh', '/scripts/dump.sh'] })],
       { 'dump.sh': 'while sleep 60; do mongodump; done' },
@@ -653,28 +666,30 @@ describe('a pod started at noon', () => {
 
   const later = { managedFields: [write('13:00', 'f')] };
 
-  test('JetStream may still use its default, which is not the usual mount', () => {
-    const server = container('nats:2', 'data:/data files:/conf', args('-c', '/conf/f'));
-    const data = { f: 'jetstream { store_dir: /data }' };
-    assert.match(warningOf(later, { server, data }) ?? '', /may still write to \/tmp\/nats/);
-  });
-
-  test('Vault has no default that it could still use', () => {
-    const server = container('hashicorp/vault', 'data:/vault/data files:/vault/config', args('server'));
+  test('a file counts as it is now', () => {
+    const nats = container('nats:2', 'data:/data files:/conf', args('-c', '/conf/f'));
     assert.equal(
-      warningOf(later, { server, data: { f: 'storage "raft" { path = "/vault/data" }' } }),
+      warningOf(later, { server: nats, data: { f: 'jetstream { store_dir: /data }' } }),
       undefined,
     );
+    const redis = container('bitnami/redis:8', 'data:/db files:/conf', { command: ['/conf/f'] });
+    assert.equal(warningOf(later, { server: redis, data: { f: 'exec redis-server --dir /db' } }), undefined);
   });
 
-  test('the unknown part of a path is left out', () => {
+  test('a variable from a single key may not be in use', () => {
+    const valueFrom = { configMapKeyRef: { name: 'files', key: 'f' } };
+    const server = container('postgres:17', 'data:/db', { env: [{ name: 'PGDATA', valueFrom }] });
+    assert.match(warningOf(later, { server, data: { f: '/db/pg' } }) ?? '', /before ConfigMap files/);
+  });
+
+  test("a sidecar's restart doesn't change when the pod started", () => {
+    const status = { containerStatuses: [running('12:00'), { ...running('14:00'), name: 'metrics' }] };
+    assert.ok(warningOf({ managedFields: [write('13:00')] }, { status }));
+  });
+
+  test('the unknown part of a path stays a variable', () => {
     const server = { ...postgres('data:/db'), ...env('PGDATA', '/$(f)/pg') };
-    assert.match(warningOf(later, { server, data: { f: 'db' } }) ?? '', /may still write to \/…\/pg,/);
-  });
-
-  test('a changed script may have started the server', () => {
-    const server = container('redis:8', 'data:/db files:/conf', { command: ['/conf/f'] });
-    assert.ok(warningOf(later, { server, data: { f: 'exec redis-server --dir /db' } }));
+    assert.match(warningOf(later, { server, data: { f: 'db' } }) ?? '', /may still write to \/\$\(f\)\/pg,/);
   });
 });
 
@@ -694,8 +709,24 @@ test('the dialog says why the data may be lost', () => {
   );
   assert.match(
     messageOf(container('mongo:8', 'data:/data')) ?? '',
-    /\/data\/db, where its image's VOLUME hides/,
+    /\/data\/db by default, which isn't on a volume\. The image's VOLUME hides/,
   );
+});
+
+test('a possible loss is a loss for the headline, for scripts and for agents', () => {
+  const verdictOf = (server: object, change = restart) => {
+    const plan = predicted(world(server), change);
+    return [plan.risks.find(({ level }) => level === 'data')?.headline, mayLoseData(plan)];
+  };
+  assert.deepEqual(verdictOf(mongo), [undefined, false]);
+  assert.deepEqual(verdictOf(container('mongo:8')), ['Data will be lost.', true]);
+  assert.deepEqual(verdictOf(container('example.org/mongo:8')), ['Data may be lost.', true]);
+  assert.deepEqual(verdictOf(container('mongo:8', 'srv:/data/db')), [
+    'Its hostPath data may stay behind.',
+    true,
+  ]);
+  const remount = patch({ template: templateOf(container('mongo:8', 'a:/data/db')) });
+  assert.deepEqual(verdictOf(mongo, remount), ['Pods will no longer see their data.', true]);
 });
 
 /** Lints a set that has no volumes but its claim template. */

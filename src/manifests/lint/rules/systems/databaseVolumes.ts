@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { analyzeStorage, type DataLocation } from '../../../../systems/dataLocation.ts';
+import type { DataLocation } from '../../../../systems/dataLocation.ts';
 import { parseImageVersion } from '../../../../systems/imageReference.ts';
 import { type ImageFacts, imageFacts, imageUser, systemFacts } from '../../../../systems/images.ts';
 import { postgresMajor } from '../../../../systems/known/postgres.ts';
 import { cleanPath, contains, isPersistent } from '../../../../systems/mounts.ts';
+import { analyzeStorage } from '../../../../systems/podStorage.ts';
 import { detectServer, failsOnLostAndFound } from '../../../../systems/server.ts';
 import { appending, appendTo, inSteps, putIn } from '../../../yaml/edits.ts';
 import { at, type JsonValue, mapAt, mapsAt, scalarAt, stringAt, toJs } from '../../../yaml/nodes.ts';
@@ -84,10 +85,10 @@ export const dataAtVolumeRoot: Rule = {
   *check(context) {
     const { set } = context;
     if (!set || set.containers.some((container) => /lost\W{1,3}found/.test(commandLine(container)))) return;
-    for (const [container, [{ path, facts, unresolved, isCertain }]] of locateData(context, set)) {
-      if (!isCertain && hasUnknownLayout(container)) continue;
+    for (const [container, [{ path, facts, basis, certainty }]] of locateData(context, set)) {
+      if (basis.type === 'unreadable' || (certainty !== 'certain' && hasUnknownLayout(container))) continue;
       const mount = claimMounts(set, container).find((candidate) => candidate.path === path);
-      const server = mount && !mount.subPath && !unresolved && detectServer(toJs(container.node));
+      const server = mount && !mount.subPath && detectServer(toJs(container.node));
       if (!server || !failsOnLostAndFound(server) || mayConfigureDirectory(context, container)) continue;
       if (!findFileSystem(context.scope, set, mount.name)?.startsWith('ext')) continue;
       const message = l10n.t(
@@ -247,7 +248,8 @@ export const dataNotKept: Rule = {
     for (const { container, directories, data } of findUnkeptData(context, set)) {
       // `postgres-data-path` has the better fix.
       if (imageFacts(container.image) && wrongPostgresMount(set, container)) continue;
-      const { facts, path, isCertain } = data;
+      const { facts, path } = data;
+      const isCertain = data.certainty === 'certain';
       const folder = imageFacts(container.image)?.dataPaths.find((usual) => contains(usual, path)) ?? path;
       const message = isCertain
         ? l10n.t("{0} data is lost with the pod: {1} isn't on a persistent volume.", facts.title, folder)
@@ -269,7 +271,7 @@ function findUnkeptData(context: RuleContext, set: SetView) {
   const keepsSomeData = servers.some(([, directories]) => directories.every(isPersistent));
   return servers.flatMap(([container, directories]) => {
     const data = directories.find((directory) => !isPersistent(directory));
-    if (!data || data.mayBeMoved || (keepsSomeData && !data.isCertain)) return [];
+    if (!data || data.certainty === 'doubtful' || (keepsSomeData && data.certainty === 'likely')) return [];
     return { container, directories, data };
   });
 }
@@ -282,7 +284,7 @@ function isFreeDataFolder(
   folder: string,
 ): boolean {
   // If a volume is already mounted there, users have to decide what to keep.
-  if (data.mount || data.unresolved || contains('/tmp', data.path)) return false;
+  if (data.mount || data.basis.type === 'unreadable' || contains('/tmp', data.path)) return false;
   // Each pod has another folder.
   if (folder.includes('$') || folder.includes(`${set.object.name}-0`)) return false;
   if (imageFacts(container.image) && hasUnknownLayout(container)) return false;
@@ -350,7 +352,7 @@ function claimFixes(
   const astray = scalarAt(claim?.node, 'mountPath');
   // If the directory isn't certain, the claim may be where the data is.
   if (astray)
-    return other || !data.isCertain
+    return other || data.certainty !== 'certain'
       ? []
       : [changeTo(astray, folder, l10n.t('Mount the claim at {0}', folder))];
   const name = freeVolumeName('data', set);

@@ -1,17 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import { addTo } from '../../base/multiMap.ts';
+import { withoutAddedLabels } from '../../domain/podLabels.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import { Scope } from '../workspace/scope.ts';
 import { labelsIn, workloadOf } from '../workspace/workloads.ts';
 import { nodeAt } from '../yaml/locate.ts';
-import { mapAt, stringAt } from '../yaml/nodes.ts';
+import { stringAt } from '../yaml/nodes.ts';
 import { type KubeObject, parse } from '../yaml/parse.ts';
 import { lint } from './lint.ts';
 import { selectorOf } from './objects/services.ts';
 import type { Finding } from './rule.ts';
 import { rules } from './rules.ts';
 
-// Runs the rules for Services and budgets on live objects. Their messages are about files, so the texts here
+// Runs the rules for Services on live objects. Their messages are about files, so the texts here
 // say what a finding means for one set.
 
 /** A fault of a Service or a budget. It may be intended, so it is never a problem of the set. */
@@ -27,30 +28,20 @@ const CODES = [
   'service-selector-mismatch',
   'service-selects-nothing',
   'target-port-unknown',
-  'budget-blocks-evictions',
 ];
 
 const severities = Object.fromEntries(
   rules.filter(({ code }) => !CODES.includes(code)).map(({ code }) => [code, 'off'] as const),
 );
 
-/** The objects of one namespace, as JSON with `apiVersion` and `kind`. */
-export interface LiveObjects {
-  readonly sets: readonly object[];
-  /** Undefined if they couldn't be listed. */
-  readonly services: readonly object[] | undefined;
-  readonly budgets: readonly object[];
-}
-
-/** Returns the findings of each set, by `Kind/name`. */
-export function lintLiveObjects({
-  sets,
-  services,
-  budgets,
-}: LiveObjects): ReadonlyMap<string, LiveFinding[]> {
+/** Returns the findings of each set, by `Kind/name`. Takes the objects of one namespace, as manifests. */
+export function lintLiveObjects(
+  sets: readonly object[],
+  services: readonly object[],
+): ReadonlyMap<string, LiveFinding[]> {
   // Across two files, the rules take only an obvious typo for a mistake.
   const setsFile = fileOf('sets', sets);
-  const othersFile = fileOf('others', [...(services ?? []), ...budgets]);
+  const servicesFile = fileOf('services', services);
   const scope = new Scope(setsFile, []);
   const findings = new Map<string, LiveFinding[]>();
   const check = (file: ManifestFile, other: ManifestFile): void => {
@@ -63,8 +54,8 @@ export function lintLiveObjects({
       }
     }
   };
-  if (services) check(setsFile, othersFile);
-  check(othersFile, setsFile);
+  check(setsFile, servicesFile);
+  check(servicesFile, setsFile);
   return findings;
 }
 
@@ -87,12 +78,6 @@ function affectedSets(
       return [(meant && nodeAt(setsFile.manifest, meant.range.start)?.object) ?? []].flat();
     case 'target-port-unknown':
       return scope.labelled(selectorOf(object)).map((workload) => workload.object);
-    case 'budget-blocks-evictions':
-      // A drain doesn't evict the pods of DaemonSets.
-      return scope
-        .selected(mapAt(object.node, 'spec', 'selector'))
-        .map((workload) => workload.object)
-        .filter(({ kind }) => kind === 'StatefulSet');
     default:
       return [object];
   }
@@ -111,13 +96,9 @@ function describe(code: string, object: KubeObject, set: KubeObject, value: stri
       };
     case 'service-selector-mismatch':
       return describeMismatch(object, set);
-    case 'service-selects-nothing': {
-      // The Service postgrest selects the pods of PostgREST, which aren't watched.
-      const texts = name.includes(value) ? undefined : describeMismatch(object, set);
-      return (
-        texts && { ...texts, remedy: l10n.t('If the Service is meant for these pods, correct its selector.') }
-      );
-    }
+    case 'service-selects-nothing':
+      // A Service that is named like its selector has no typo: postgrest selects PostgREST, not postgres.
+      return name.includes(value) ? undefined : describeMismatch(object, set);
     case 'target-port-unknown':
       return {
         message: l10n.t(
@@ -126,14 +107,6 @@ function describe(code: string, object: KubeObject, set: KubeObject, value: stri
           value,
         ),
         remedy: l10n.t("Set the Service's targetPort to the name or number of a container's port."),
-      };
-    case 'budget-blocks-evictions':
-      return {
-        message: l10n.t(
-          "PodDisruptionBudget {0} allows no eviction, so the pods' nodes can't be drained.",
-          name,
-        ),
-        remedy: l10n.t("If that isn't intended and one pod may be down, use maxUnavailable: 1."),
       };
     default:
       return undefined;
@@ -144,8 +117,8 @@ function describe(code: string, object: KubeObject, set: KubeObject, value: stri
 function describeMismatch(service: KubeObject, set: KubeObject): Texts | undefined {
   const { name = '' } = service;
   const labels = labelsIn(workloadOf(set)?.labelsNode);
-  const wanted = [...selectorOf(service)];
-  const remedy = l10n.t("Make the Service's selector match the labels of the pod template.");
+  const wanted = [...withoutAddedLabels(selectorOf(service))];
+  const remedy = l10n.t('If the Service is meant for these pods, correct its selector.');
   if (wanted.length === 0) {
     const message = l10n.t('Service {0} has no selector, so Kubernetes gives the pods no DNS names.', name);
     return { message, remedy };

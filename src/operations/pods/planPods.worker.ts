@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { compareNames } from '../../domain/names.ts';
+import { detectRole } from '../../domain/podLabels.ts';
 import { type Draft, refused } from '../../plans/draft.worker.ts';
 import { type PodItem, type SetItem, stepObject, types } from '../../plans/model/item.ts';
 import { isUnchecked } from '../../plans/model/model.ts';
@@ -9,7 +10,6 @@ import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { ReplacePodStep } from '../../plans/steps/replacePod.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import { isOutage, placementOn } from '../../state/needs/placement.ts';
-import { detectRole } from '../../state/objects/managers.ts';
 import { placementSpec } from '../../state/objects/trim.ts';
 import type { OperationOf } from '../operation.ts';
 

@@ -1,8 +1,5 @@
-import type { V1LabelSelector } from '@kubernetes/client-node';
 import { claimBase, parseOrdinal } from '../../domain/names.ts';
-import type { Json } from '../../kube/api/types.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
-import { matchesLabels } from '../../state/needs/placement.ts';
 import {
   type AnySet,
   controllerOf,
@@ -30,18 +27,6 @@ export function offsetIn({ name, raw }: SetItem, pod: Pick<SimulatedObject, 'nam
 
 export function revisionOf({ labels }: SimulatedObject): string {
   return labels['controller-revision-hash'] ?? '';
-}
-
-/** A missing selector selects nothing, and an empty one everything. */
-export function selects(selector: Json<V1LabelSelector> | undefined, { labels }: SimulatedObject): boolean {
-  if (!selector) return false;
-  const { matchLabels = {}, matchExpressions = [] } = selector;
-  return (
-    Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
-    matchExpressions.every(({ key = '', operator = '', values }) =>
-      matchesLabels({ key, operator, values }, labels),
-    )
-  );
 }
 
 /** Converts a number or a percentage of `total` to a number, like `GetScaledValueFromIntOrPercent`. */

@@ -2,13 +2,14 @@ import type { V1CronJob, V1PodSpec, V1Service } from '@kubernetes/client-node';
 import { isSameJson } from '../../base/json.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { workloadUsesClaim } from '../../state/needs/claims.ts';
+import { selects } from '../../state/needs/placement.ts';
 import { findPodReferences } from '../../state/needs/references.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import type { Effect } from '../model/consequences.ts';
 import type { AnySet, PodItem, SimulatedObject, Type } from '../model/item.ts';
 import { groupOf, hasType, isClaim, isPod, isSet, types } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
-import { isTemplateClaim, selects } from '../model/sets.ts';
+import { isTemplateClaim } from '../model/sets.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { Prediction, SimulatedChange } from './prediction.ts';
 

@@ -1,8 +1,9 @@
 import type { V1ControllerRevision, V1PodTemplateSpec } from '@kubernetes/client-node';
 import type { Json } from '../../kube/api/types.ts';
+import { selects } from '../../state/needs/placement.ts';
 import { type Change, diff } from '../model/diff.ts';
 import { controllerOf, hasType, type SetItem, type SimulatedObject, types } from '../model/item.ts';
-import { revisionOf, selects } from '../model/sets.ts';
+import { revisionOf } from '../model/sets.ts';
 
 export type Template = Json<V1PodTemplateSpec>;
 

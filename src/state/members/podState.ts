@@ -1,6 +1,6 @@
+import { detectRole, type Role } from '../../domain/podLabels.ts';
 import { LIMITS } from '../causes/limits.ts';
 import type { ContainerReason, Reason } from '../causes/reason.ts';
-import { detectRole, type Role } from '../objects/managers.ts';
 import type { ContainerFacts, Node, Pod, PortFacts } from '../objects/objects.ts';
 import { isTrue, type PodStatus, podStatus, terminationReason } from '../objects/podStatus.ts';
 import { type ClusterRef, type PodRef, podRef } from '../objects/refs.ts';

@@ -1,9 +1,11 @@
+import type { V1LabelSelector } from '@kubernetes/client-node';
 import {
   DEFAULT_TOLERATIONS,
   HOST_NETWORK_TOLERATION,
   type Taint,
   tolerates,
 } from '../../domain/tolerations.ts';
+import type { Json } from '../../kube/api/types.ts';
 import type { Reason } from '../causes/reason.ts';
 import { isLeavingTaint } from '../objects/departure.ts';
 import { NETWORK_TAINTS } from '../objects/network.ts';
@@ -65,6 +67,21 @@ function termMismatch(term: NodeSelectorTerm, node: Node): Reason | undefined {
     expressions.find((requirement) => !matchesLabels(requirement, node.meta.labels)) ??
     fields.find((requirement) => !matchesField(requirement, node));
   return unmet && { type: 'nodeAffinity', expression: describeRequirement(unmet), invalid: Boolean(invalid) };
+}
+
+/** A missing selector selects nothing, and an empty one everything. */
+export function selects(
+  selector: Json<V1LabelSelector> | undefined,
+  { labels }: { readonly labels: Readonly<Record<string, string | undefined>> },
+): boolean {
+  if (!selector) return false;
+  const { matchLabels = {}, matchExpressions = [] } = selector;
+  return (
+    Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
+    matchExpressions.every(({ key = '', operator = '', values }) =>
+      matchesLabels({ key, operator, values }, labels),
+    )
+  );
 }
 
 export function matchesLabels(

@@ -16,13 +16,14 @@ import type {
   V1StatefulSet,
 } from '@kubernetes/client-node';
 import { maskCredentials } from '../../base/mask.ts';
+import { ROLE_LABELS } from '../../domain/podLabels.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { votingSystem } from '../../systems/members.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../needs/claims.ts';
 import { findConfigMaps } from '../needs/references.ts';
 import { literalCredentials } from './credentials.ts';
 import { intern, internValue } from './intern.ts';
-import { detectManager, ROLE_LABELS } from './managers.ts';
+import { detectManager } from './managers.ts';
 import { isNetworkPlugin } from './network.ts';
 import type {
   Claim,

@@ -1,10 +1,11 @@
 import type { V1PodDisruptionBudget, V1Service } from '@kubernetes/client-node';
+import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { listAll } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
 import type { LiveFinding } from '../../manifests/lint/liveFindings.ts';
-import { detectRole } from '../objects/managers.ts';
+import { selects } from '../needs/placement.ts';
 import type { SetObject } from '../objects/objects.ts';
 import type { StoreView } from '../store/storeView.ts';
 import type { Session } from './session.ts';
@@ -56,17 +57,17 @@ export async function readSurroundings(
     import('../../manifests/lint/liveFindings.ts'),
   ]);
   const servicesIn = services instanceof UserError ? undefined : byNamespace(services);
-  const budgetsIn = byNamespace(budgets instanceof UserError ? [] : budgets.filter(mayBlock));
+  const budgetsIn = byNamespace(budgets instanceof UserError ? [] : budgets.filter(isBlocking));
   const allSets = store.sets(namespace === undefined ? undefined : [namespace]);
   const findings = new Map<string, readonly LiveFinding[]>();
   for (const [name, sets] of Map.groupBy(allSets, ({ meta }) => meta.namespace)) {
-    const found = lintLiveObjects({
-      sets: sets.map((set) => manifestOf(set, store)),
-      services: servicesIn && (servicesIn.get(name) ?? []).map(withoutAddedLabels),
-      budgets: budgetsIn.get(name) ?? [],
-    });
-    for (const set of sets.filter(hasPods))
-      findings.set(set.meta.uid, found.get(`${set.kind}/${set.meta.name}`) ?? []);
+    const manifests = sets.map((set) => manifestOf(set, store));
+    const serviceFindings = servicesIn && lintLiveObjects(manifests, servicesIn.get(name) ?? []);
+    for (const set of sets.filter(hasPods)) {
+      const ofServices = serviceFindings?.get(`${set.kind}/${set.meta.name}`) ?? [];
+      const blocking = (budgetsIn.get(name) ?? []).filter((budget) => protects(budget, set, store));
+      findings.set(set.meta.uid, [...ofServices, ...blocking.map(budgetFinding)]);
+    }
   }
   return { services, findings };
 }
@@ -92,27 +93,26 @@ function hasPods(set: SetObject): boolean {
 }
 
 /** A budget can also select pods that aren't watched. Its status counts them all. */
-function mayBlock({ status: { desiredHealthy = 0, expectedPods = 0 } = {} }: Budget): boolean {
+function isBlocking({ status: { desiredHealthy = 0, expectedPods = 0 } = {} }: Budget): boolean {
   return expectedPods > 0 && desiredHealthy >= expectedPods;
 }
 
-const CONTROLLER_LABELS = [
-  'statefulset.kubernetes.io/pod-name',
-  'apps.kubernetes.io/pod-index',
-  'controller-revision-hash',
-];
+function protects({ spec }: Budget, set: SetObject, store: StoreView): boolean {
+  // A drain doesn't evict the pods of DaemonSets.
+  if (set.kind === 'DaemonSet') return false;
+  return store.podsOf(set.meta.uid).some(({ meta }) => {
+    // The store keeps only a few labels of a pod, such as its role.
+    const labels = { ...set.templateLabels, ...meta.labels, 'statefulset.kubernetes.io/pod-name': meta.name };
+    return selects(spec?.selector, { labels });
+  });
+}
 
-/** Leaves out the labels that pods get from their controller, or from an operator as their current role. */
-function withoutAddedLabels(service: Service): Service {
-  const labels = Object.entries(service.spec?.selector ?? {});
-  const others = labels.filter(
-    ([key, value]) => !CONTROLLER_LABELS.includes(key) && !detectRole({ [key]: value }),
-  );
-  if (others.length === labels.length) return service;
-  // The rules skip the type ExternalName, whereas no selector would be a finding.
-  const spec =
-    others.length > 0 ? { ...service.spec, selector: Object.fromEntries(others) } : { type: 'ExternalName' };
-  return { ...service, spec };
+function budgetFinding({ metadata: { name = '' } = {} }: Budget): LiveFinding {
+  return {
+    code: 'budget-blocks-evictions',
+    message: l10n.t("PodDisruptionBudget {0} allows no eviction, so its pods' nodes can't be drained.", name),
+    remedy: l10n.t('An operator or chart may intend this. Check its settings before you change the budget.'),
+  };
 }
 
 /** Returns the fields of a set that the rules read. A pod can have further ports in injected containers. */

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { formatDuration } from '../../base/duration.ts';
+import type { Role } from '../../domain/podLabels.ts';
 import { causeText } from '../../state/causes/cause.ts';
 import { isProblem } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
 import type { StateFacts } from '../../state/members/podState.ts';
-import type { Role } from '../../state/objects/managers.ts';
 import { remedyText, rowCause } from '../rows/rowCause.ts';
 import type { PodRow } from '../rows/rows.ts';
 import { join, restartsText, type RowText, stateIcon, warningIcon, withClaimWarning } from './rowText.ts';

@@ -161,3 +161,31 @@ test("claims nothing about a list that can't be read", async (t) => {
     ['budget-blocks-evictions'],
   );
 });
+
+test("an operator's budget for the primary is a finding, without advice to weaken it", async (t) => {
+  const selector = { matchLabels: { ...labels, 'spilo-role': 'master' } };
+  // A drain doesn't evict the pods of a DaemonSet.
+  const agent = workload('DaemonSet', 'journal', {
+    podLabels: selector.matchLabels,
+    podSpec: { containers },
+  });
+  const other = workload('StatefulSet', 'other', { podSpec: { containers } });
+  const namespace = await createSet(
+    t,
+    service('journal'),
+    agent,
+    other,
+    budget({ minAvailable: 100, selector }),
+  );
+  await cluster.must(['-n', namespace, 'label', 'pod', 'journal-0', 'spilo-role=master']);
+  await untilPasses(async () => {
+    const affected = (await statuses(cluster.kubeconfig, '-n', namespace)).filter(({ findings }) => findings);
+    assert.deepEqual(
+      affected.map(({ kind, name }) => `${kind} ${name}`),
+      ['StatefulSet journal'],
+    );
+  });
+  const { stdout } = await cliStatus(cluster.kubeconfig, '-n', namespace);
+  assert.match(stdout, /allows no eviction.*An operator or chart may intend this/);
+  assert.doesNotMatch(stdout, /maxUnavailable/);
+});

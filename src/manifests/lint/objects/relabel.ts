@@ -1,11 +1,15 @@
 import type { TextEdit } from '../../../base/text.ts';
+import { withoutAddedLabels } from '../../../domain/podLabels.ts';
 import { labelValueFault } from '../../schema/formats/labels.ts';
 import { labelsIn } from '../../workspace/workloads.ts';
 import { editing, inSteps, putIn, removing } from '../../yaml/edits.ts';
 import { mapAt, type MapNode, toJs } from '../../yaml/nodes.ts';
 import type { KubeObject } from '../../yaml/parse.ts';
 
-/** Corrects or removes the entries of `map[key]` that differ from `labels`. Copies `own` if none remain. */
+/**
+ * Makes the selector `map[key]` match a template's `labels`. `own` is the workload's selector. An operator
+ * can add or change any other label of some pods, so there are no edits if the selector may rely on that.
+ */
 export function matching(
   text: string,
   object: KubeObject,
@@ -16,17 +20,19 @@ export function matching(
 ): TextEdit[] {
   const wanted = mapAt(map, key);
   if (!wanted || wanted.entries.length === 0) return putIn(text, map, [key], toJs(own));
-  const keys = [...wanted.byKey.keys()];
-  const kept = keys.filter((label) => labels.has(label));
-  const target = new Map(kept.map((label) => [label, labels.get(label) ?? '']));
-  if (kept.length === 0) for (const [label, value] of labelsIn(own)) target.set(label, value);
-  const corrections = [...target].map(([label, value]) =>
-    editing(map, (now, holder) =>
-      labelsIn(mapAt(holder, key)).get(label) === value ? [] : putIn(now, holder, [key, label], value),
-    ),
+  const ownLabels = labelsIn(own);
+  const entries = [...withoutAddedLabels(labelsIn(wanted))];
+  const wrongKeys = entries.filter(([label, value]) => labels.get(label) !== value).map(([label]) => label);
+  const otherKeys = wrongKeys.filter((label) => !ownLabels.has(label));
+  // For example, `name: web` instead of `app: web`.
+  const isMisnamed = entries.every(
+    ([label, value]) => !labels.has(label) && [...ownLabels.values()].includes(value),
   );
-  const unknown = keys.filter((label) => !labels.has(label));
-  const removals = unknown.map((label) => editing(map, removing([key], label)));
+  if (otherKeys.length > 0 && !isMisnamed) return [];
+  const corrections = [...ownLabels]
+    .filter(([label]) => wrongKeys.includes(label) || (otherKeys.length > 0 && !wanted.byKey.has(label)))
+    .map(([label, value]) => editing(map, (now, holder) => putIn(now, holder, [key, label], value)));
+  const removals = otherKeys.map((label) => editing(map, removing([key], label)));
   return inSteps(text, object, [...corrections, ...removals]);
 }
 

@@ -218,11 +218,14 @@ function* spreadProblems(
     fixes: () => {
       const labels = mapAt(workload.selector, 'matchLabels') ?? workload.labelsNode;
       if (!labels || labels.entries.length === 0) return [];
-      const edits =
-        selector && !selector.byKey.has('matchExpressions')
-          ? matching(text, object, selector, 'matchLabels', workload.labels, labels)
-          : putIn(text, node, ['labelSelector'], { matchLabels: toJs(labels) });
-      return [{ title: l10n.t('Select these pods'), edits }];
+      const title = l10n.t('Select these pods');
+      if (selector && !selector.byKey.has('matchExpressions'))
+        return fixIfPossible(title, matching(text, object, selector, 'matchLabels', workload.labels, labels));
+      const expressions = mapsAt(selector, 'matchExpressions').map(({ map }) => map);
+      const keys = [...labelsIn(mapAt(selector, 'matchLabels')).keys(), ...textsUnder(expressions, 'key')];
+      // An operator may add a further key to some pods.
+      if (keys.some((key) => !labels.byKey.has(key))) return [];
+      return [{ title, edits: putIn(text, node, ['labelSelector'], { matchLabels: toJs(labels) }) }];
     },
   });
 }

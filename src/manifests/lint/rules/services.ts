@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { memo } from '../../../base/memo.ts';
-import { anyOf } from '../../../base/patterns.ts';
+import { withoutAddedLabels } from '../../../domain/podLabels.ts';
 import { filledAt, textIn } from '../../schema/given.ts';
 import { type LocatedSet, type LocatedWorkload, mayShareNamespace } from '../../workspace/scope.ts';
 import { hasAll, labelsIn, selects, workloadOf } from '../../workspace/workloads.ts';
@@ -16,7 +16,7 @@ import {
   stringAt,
 } from '../../yaml/nodes.ts';
 import { containersOf, type SetView } from '../../yaml/objects.ts';
-import { changeTo, nearest } from '../fixes.ts';
+import { changeTo, fixIfPossible, nearest } from '../fixes.ts';
 import { mayMean, neighbors } from '../objects/neighbors.ts';
 import { matching } from '../objects/relabel.ts';
 import {
@@ -124,9 +124,10 @@ export const serviceSelectorMismatch: Rule = {
     const spec = mapAt(object.node, 'spec');
     if (!spec || stringAt(spec, 'type') === 'ExternalName') return;
     const selector = mapAt(spec, 'selector');
-    const wanted = labelsIn(selector);
+    const isEmpty = labelsIn(selector).size === 0;
+    const wanted = withoutAddedLabels(labelsIn(selector));
     const governed = comparable(governedBy(context));
-    const missed = governed.byLabels.find(({ labels }) => wanted.size === 0 || !hasAll(labels, wanted));
+    const missed = governed.byLabels.find(({ labels }) => isEmpty || !hasAll(labels, wanted));
     if (!missed) return;
     const { labels, set } = missed;
     const wrong = [...wanted].find(([key, value]) => labels.get(key) !== value)?.[0];
@@ -143,14 +144,14 @@ export const serviceSelectorMismatch: Rule = {
     yield problemAt(node, message, {
       path: pathOf(spec, 'selector'),
       // Without a selector, the endpoints could be managed by something else.
-      ...(wanted.size === 0 && !isHeadless(object) ? { severity: 'info' } : {}),
+      ...(isEmpty && !isHeadless(object) ? { severity: 'info' } : {}),
       related: [relatedAt(missed.file, set.templateLabels ?? set.object.node, l10n.t('Labels of the pods'))],
       fixes: () => {
         if (governed.count > 1) return [];
         const own = mapAt(set.selector, 'matchLabels') ?? set.templateLabels;
         if (!own || own.entries.length === 0) return [];
         const edits = matching(text, object, spec, 'selector', labels, own);
-        return [{ title: l10n.t('Select the pods of {0} "{1}"', 'StatefulSet', name), edits }];
+        return fixIfPossible(l10n.t('Select the pods of {0} "{1}"', 'StatefulSet', name), edits);
       },
     });
   },
@@ -181,13 +182,6 @@ function comparable(governed: readonly LocatedSet[]): Comparable {
   });
 }
 
-// Labels that controllers add to pods.
-const generatedLabels = anyOf(
-  /^(?:statefulset\.kubernetes\.io\/pod-name|apps\.kubernetes\.io\/pod-index)$/,
-  /^(?:controller-revision-hash|pod-template-(?:hash|generation))$/,
-  /^(?:batch\.kubernetes\.io\/)?(?:job-name|controller-uid|job-completion-index)$/,
-);
-
 export const serviceSelectsNothing: Rule = {
   code: 'service-selects-nothing',
   severity: 'warning',
@@ -197,7 +191,7 @@ export const serviceSelectsNothing: Rule = {
     const { object } = context;
     const selector = mapAt(object.node, 'spec', 'selector');
     if (!selector || stringAt(object.node, 'spec', 'type') === 'ExternalName') return;
-    const wanted = new Map([...labelsIn(selector)].filter(([key]) => !generatedLabels.test(key)));
+    const wanted = withoutAddedLabels(labelsIn(selector));
     if (wanted.size === 0 || governedBy(context).length > 0) return;
     if (selectsPods(context, wanted)) return;
     const meant = meantBy(context, wanted);

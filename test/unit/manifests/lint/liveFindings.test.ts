@@ -11,11 +11,7 @@ import { allAnswers } from '../../../support/answers.ts';
 function findingsIn(objects: readonly object[]): readonly string[] {
   const ofKind = (pattern: RegExp) =>
     objects.filter((object) => 'kind' in object && pattern.test(String(object.kind)));
-  const findings = lintLiveObjects({
-    sets: ofKind(/^(?:Stateful|Daemon)Set$/),
-    services: ofKind(/^Service$/),
-    budgets: ofKind(/^PodDisruptionBudget$/),
-  });
+  const findings = lintLiveObjects(ofKind(/^(?:Stateful|Daemon)Set$/), ofKind(/^Service$/));
   return [...findings].flatMap(([set, all]) => all.map(({ code }) => `${set} ${code}`));
 }
 
@@ -59,10 +55,9 @@ test('a Service without a selector is a finding only if it is headless', () => {
   ]);
 });
 
-test("a budget doesn't keep the node of a DaemonSet's pod from being drained", () => {
-  const spec = { maxUnavailable: 0, selector: {} };
-  const budget = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name: 'all' }, spec };
-  assert.deepEqual(findingsIn([set('db'), workload('DaemonSet', 'agent', { podSpec }), budget]), [
-    'StatefulSet/db budget-blocks-evictions',
-  ]);
+test('the advice for a selector has a condition, because an operator may have promoted the set', () => {
+  const replicas = service('db', { clusterIP: 'None', selector: { role: 'replica', app: 'replica' } });
+  const [finding] = lintLiveObjects([set('promoted', 'db')], [replicas]).get('StatefulSet/promoted') ?? [];
+  assert.match(finding?.message ?? '', /label app=replica/);
+  assert.match(finding?.remedy ?? '', /^If the Service is meant for these pods/);
 });

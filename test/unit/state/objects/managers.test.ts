@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { detectManager, managerText, detectRole } from '../../../../src/state/objects/managers.ts';
+import { detectRole } from '../../../../src/domain/podLabels.ts';
+import { detectManager, managerText } from '../../../../src/state/objects/managers.ts';
 
 type Metadata = NonNullable<Parameters<typeof detectManager>[1]>;
 

@@ -39,9 +39,11 @@ const CONTROLLER_LABELS = anyOf(
   /^(?:batch\.kubernetes\.io\/)?(?:job-name|controller-uid|job-completion-index)$/,
 );
 
-/** Leaves out the labels that pods get from their controller, or from an operator as their current role. */
+/** Returns whether pods get a label from their controller, or from an operator as their current role. */
+export function isAddedLabel([key, value]: readonly [string, string]): boolean {
+  return CONTROLLER_LABELS.test(key) || detectRole({ [key]: value }) !== undefined;
+}
+
 export function withoutAddedLabels(labels: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
-  return new Map(
-    [...labels].filter(([key, value]) => !CONTROLLER_LABELS.test(key) && !detectRole({ [key]: value })),
-  );
+  return new Map([...labels].filter((label) => !isAddedLabel(label)));
 }

@@ -1,4 +1,4 @@
-import type { V1LabelSelector } from '@kubernetes/client-node';
+import type { V1LabelSelector, V1ObjectMeta } from '@kubernetes/client-node';
 import {
   DEFAULT_TOLERATIONS,
   HOST_NETWORK_TOLERATION,
@@ -72,7 +72,7 @@ function termMismatch(term: NodeSelectorTerm, node: Node): Reason | undefined {
 /** A missing selector selects nothing, and an empty one everything. */
 export function selects(
   selector: Json<V1LabelSelector> | undefined,
-  { labels }: { readonly labels: Readonly<Record<string, string | undefined>> },
+  { labels = {} }: Pick<Json<V1ObjectMeta>, 'labels'>,
 ): boolean {
   if (!selector) return false;
   const { matchLabels = {}, matchExpressions = [] } = selector;

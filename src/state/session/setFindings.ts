@@ -1,7 +1,7 @@
-import type { V1PodDisruptionBudget, V1Service } from '@kubernetes/client-node';
+import type { V1Pod, V1PodDisruptionBudget, V1Service } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
-import { listAll } from '../../kube/api/list.ts';
+import { listAll, METADATA_LIST } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
 import type { LiveFinding } from '../../manifests/lint/liveFindings.ts';
@@ -13,10 +13,17 @@ import type { Session } from './session.ts';
 export type { LiveFinding };
 
 type Service = Json<V1Service>;
+type Pod = Json<V1Pod>;
 type Budget = Json<V1PodDisruptionBudget>;
 
 /** Findings only complete an answer, so it doesn't wait long for them (ms). */
 const TIMEOUT_MS = 10_000;
+
+/** The metadata of the pods of StatefulSets. A drain doesn't evict those of DaemonSets. */
+const EVICTABLE_PODS = {
+  accept: METADATA_LIST,
+  query: { labelSelector: 'statefulset.kubernetes.io/pod-name' },
+};
 
 /** The Services and budgets around sets. */
 export interface Surroundings {
@@ -32,20 +39,20 @@ export async function readSurroundings(
   namespace: string | undefined,
   signal?: AbortSignal,
 ): Promise<Surroundings> {
-  const list = async <T extends Service | Budget>(apiVersion: string, kind: string, resource: string) => {
+  const list = async <T extends Service | Budget | Pod>(
+    apiVersion: string,
+    kind: string,
+    resource: string,
+    options = {},
+  ) => {
     const trim = (raw: unknown): T => {
       const { metadata, spec, status } = raw as T;
-      return {
-        apiVersion,
-        kind,
-        metadata: { namespace: metadata?.namespace, name: metadata?.name },
-        spec,
-        status,
-      } as T;
+      const { namespace, name, uid, labels } = metadata ?? {};
+      return { apiVersion, kind, metadata: { namespace, name, uid, labels }, spec, status } as T;
     };
     const path = apiPath(apiVersion, resource, { namespace });
     try {
-      return (await listAll({ client, path, trim, signal, timeout: TIMEOUT_MS })).objects;
+      return (await listAll({ ...options, client, path, trim, signal, timeout: TIMEOUT_MS })).objects;
     } catch (error) {
       if (error instanceof UserError) return error;
       throw error;
@@ -58,6 +65,9 @@ export async function readSurroundings(
   ]);
   const servicesIn = services instanceof UserError ? undefined : byNamespace(services);
   const budgetsIn = byNamespace(budgets instanceof UserError ? [] : budgets.filter(isBlocking));
+  // An operator can add any label to a pod, and the store keeps only a few.
+  const pods = budgetsIn.size === 0 ? [] : await list<Pod>('v1', 'Pod', 'pods', EVICTABLE_PODS);
+  const podsIn = byNamespace(pods instanceof UserError ? [] : pods);
   const allSets = store.sets(namespace === undefined ? undefined : [namespace]);
   const findings = new Map<string, readonly LiveFinding[]>();
   for (const [name, sets] of Map.groupBy(allSets, ({ meta }) => meta.namespace)) {
@@ -65,14 +75,19 @@ export async function readSurroundings(
     const serviceFindings = servicesIn && lintLiveObjects(manifests, servicesIn.get(name) ?? []);
     for (const set of sets.filter(hasPods)) {
       const ofServices = serviceFindings?.get(`${set.kind}/${set.meta.name}`) ?? [];
-      const blocking = (budgetsIn.get(name) ?? []).filter((budget) => protects(budget, set, store));
+      const ownPods = (podsIn.get(name) ?? []).filter(
+        ({ metadata }) => store.pod(metadata?.uid ?? '')?.meta.owner?.uid === set.meta.uid,
+      );
+      const blocking = (budgetsIn.get(name) ?? []).filter(({ spec }) =>
+        ownPods.some(({ metadata = {} }) => selects(spec?.selector, metadata)),
+      );
       findings.set(set.meta.uid, [...ofServices, ...blocking.map(budgetFinding)]);
     }
   }
   return { services, findings };
 }
 
-/** Returns the findings in these namespaces, with two lists, or two for each selected namespace. */
+/** Returns the findings in these namespaces. Lists the whole cluster at once if all are selected. */
 export async function readFindings(
   session: Session,
   namespaces: readonly string[],
@@ -84,7 +99,7 @@ export async function readFindings(
   return new Map(all.flatMap(({ findings }) => [...findings]));
 }
 
-function byNamespace<T extends Service | Budget>(objects: readonly T[]) {
+function byNamespace<T extends Service | Budget | Pod>(objects: readonly T[]) {
   return Map.groupBy(objects, ({ metadata }) => metadata?.namespace);
 }
 
@@ -95,16 +110,6 @@ function hasPods(set: SetObject): boolean {
 /** A budget can also select pods that aren't watched. Its status counts them all. */
 function isBlocking({ status: { desiredHealthy = 0, expectedPods = 0 } = {} }: Budget): boolean {
   return expectedPods > 0 && desiredHealthy >= expectedPods;
-}
-
-function protects({ spec }: Budget, set: SetObject, store: StoreView): boolean {
-  // A drain doesn't evict the pods of DaemonSets.
-  if (set.kind === 'DaemonSet') return false;
-  return store.podsOf(set.meta.uid).some(({ meta }) => {
-    // The store keeps only a few labels of a pod, such as its role.
-    const labels = { ...set.templateLabels, ...meta.labels, 'statefulset.kubernetes.io/pod-name': meta.name };
-    return selects(spec?.selector, { labels });
-  });
 }
 
 function budgetFinding({ metadata: { name = '' } = {} }: Budget): LiveFinding {

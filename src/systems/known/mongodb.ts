@@ -98,7 +98,7 @@ function isStateless(container: Container, names: string): boolean {
 function findDataPaths({ commandLine }: Container): DataPaths {
   const isConfigServer = /--configsvr\b/.test(commandLine);
   // The agent of MongoDB's operators writes this file into the data directory.
-  const agentDirectory = /\s(\/\S+)\/automation-mongod\.conf/.exec(commandLine)?.[1];
+  const agentDirectory = /[\s="'](\/[^\s="']+)\/automation-mongod\.conf/.exec(commandLine)?.[1];
   const dataDirectory = agentDirectory ?? (isConfigServer ? '/data/configdb' : '/data/db');
   return { dataPaths: ['/data/db'], dataDirectory, volumes: ['/data/db', '/data/configdb'] };
 }

@@ -89,7 +89,8 @@ class OptionalReads {
   constructor(session: Session) {
     this.#session = session;
     const { watch } = session.state;
-    if (watch.type === 'retrying') this.problems.push({ line: l10n.t('Outdated: {0}', watch.why.message) });
+    if (watch.type === 'retrying')
+      this.problems.push({ line: l10n.t('Outdated: {0}', watch.why.redactedMessage ?? watch.why.message) });
   }
 
   object<T>(path: string): Promise<T | undefined> {
@@ -106,7 +107,7 @@ class OptionalReads {
       return await read();
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      this.problems.push({ line: l10n.t('Incomplete: {0}', error.message) });
+      this.problems.push({ line: l10n.t('Incomplete: {0}', error.redactedMessage ?? error.message) });
       return undefined;
     }
   }

@@ -163,7 +163,7 @@ test("claims nothing about a list that can't be read", async (t) => {
 });
 
 test("an operator's budget for the primary is a finding, without advice to weaken it", async (t) => {
-  const selector = { matchLabels: { ...labels, 'spilo-role': 'master' } };
+  const selector = { matchLabels: { ...labels, duty: 'primary' } };
   // A drain doesn't evict the pods of a DaemonSet.
   const agent = workload('DaemonSet', 'journal', {
     podLabels: selector.matchLabels,
@@ -177,7 +177,7 @@ test("an operator's budget for the primary is a finding, without advice to weake
     other,
     budget({ minAvailable: 100, selector }),
   );
-  await cluster.must(['-n', namespace, 'label', 'pod', 'journal-0', 'spilo-role=master']);
+  await cluster.must(['-n', namespace, 'label', 'pod', 'journal-0', 'duty=primary']);
   await untilPasses(async () => {
     const affected = (await statuses(cluster.kubeconfig, '-n', namespace)).filter(({ findings }) => findings);
     assert.deepEqual(

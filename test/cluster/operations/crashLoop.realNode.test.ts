@@ -76,7 +76,9 @@ test('an idle container keeps its pod and its files beside a crashing database',
     120_000,
   );
   await inWork('touch', '/dev/shm/work');
-  assert.deepEqual((await applyWith('--quiet')).extras, []);
+  const { extras, risks } = await applyWith('--quiet');
+  assert.deepEqual(extras, []);
+  assert.match(risks.map(({ message }) => message).join(), /Unblock Rollout/);
   await inWork('ls', '/dev/shm/work');
 });
 

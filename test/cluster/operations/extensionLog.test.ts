@@ -177,7 +177,8 @@ test('the log and the tools quote no secret that takes the place of a path or co
   for (const [field, user] of Object.entries(users)) {
     const path = join(folder, 'config');
     await writeFile(path, kubeconfigOf(user));
-    await t.test(field, () => assertHidden(path, new RegExp(field)));
+    // Tools run no plugin.
+    await t.test(field, () => assertHidden(path, new RegExp(`${field}|Sign-in required`)));
   }
   // A real token is longer than a file's name can be.
   for (const token of [VALUE, VALUE.repeat(100)]) {

@@ -1,3 +1,4 @@
+import { isAddedLabel, withoutAddedLabels } from '../../../domain/podLabels.ts';
 import { isVoter } from '../../../systems/members.ts';
 import type { Portion } from '../../schema/formats/percent.ts';
 import { type KeysOf, type LocatedSet, mayShareNamespace } from '../../workspace/scope.ts';
@@ -12,15 +13,20 @@ export function hasBudget({ scope }: RuleContext, set: SetView): boolean {
   const labels = labelsIn(set.templateLabels);
   const pairs = [...labels].map(([key, value]) => `${key}=${value}`);
   const budgets = scope.by('PodDisruptionBudget', selectedPair, '', ...pairs);
-  return budgets.some(
-    ({ object }) => mayShareNamespace(object.namespace, set.namespace) && selects(selectorOf(object), labels),
-  );
+  return budgets.some(({ object }) => {
+    // A budget for the primary counts, too: a pod with two budgets can't be evicted.
+    const added = [...labelsIn(mapAt(selectorOf(object), 'matchLabels'))].filter(isAddedLabel);
+    return (
+      mayShareNamespace(object.namespace, set.namespace) &&
+      selects(selectorOf(object), new Map([...added, ...labels]))
+    );
+  });
 }
 
 const selectorOf = ({ node }: KubeObject): MapNode | undefined => mapAt(node, 'spec', 'selector');
 
 const selectedPair: KeysOf = (budget) => {
-  const [first] = labelsIn(mapAt(selectorOf(budget), 'matchLabels'));
+  const [first] = withoutAddedLabels(labelsIn(mapAt(selectorOf(budget), 'matchLabels')));
   return [first ? first.join('=') : ''];
 };
 

@@ -2,9 +2,8 @@ import type { TextEdit } from '../../../base/text.ts';
 import { withoutAddedLabels } from '../../../domain/podLabels.ts';
 import { labelValueFault } from '../../schema/formats/labels.ts';
 import { labelsIn } from '../../workspace/workloads.ts';
-import { editing, inSteps, putIn, removing } from '../../yaml/edits.ts';
+import { putIn } from '../../yaml/edits.ts';
 import { mapAt, type MapNode, toJs } from '../../yaml/nodes.ts';
-import type { KubeObject } from '../../yaml/parse.ts';
 
 /**
  * Makes the selector `map[key]` match a template's `labels`. `own` is the workload's selector. An operator
@@ -12,7 +11,6 @@ import type { KubeObject } from '../../yaml/parse.ts';
  */
 export function matching(
   text: string,
-  object: KubeObject,
   map: MapNode,
   key: string,
   labels: ReadonlyMap<string, string>,
@@ -20,20 +18,11 @@ export function matching(
 ): TextEdit[] {
   const wanted = mapAt(map, key);
   if (!wanted || wanted.entries.length === 0) return putIn(text, map, [key], toJs(own));
-  const ownLabels = labelsIn(own);
-  const entries = [...withoutAddedLabels(labelsIn(wanted))];
-  const wrongKeys = entries.filter(([label, value]) => labels.get(label) !== value).map(([label]) => label);
-  const otherKeys = wrongKeys.filter((label) => !ownLabels.has(label));
-  // For example, `name: web` instead of `app: web`.
-  const isMisnamed = entries.every(
-    ([label, value]) => !labels.has(label) && [...ownLabels.values()].includes(value),
+  const wrong = [...withoutAddedLabels(labelsIn(wanted))].filter(
+    ([label, value]) => labels.get(label) !== value,
   );
-  if (otherKeys.length > 0 && !isMisnamed) return [];
-  const corrections = [...ownLabels]
-    .filter(([label]) => wrongKeys.includes(label) || (otherKeys.length > 0 && !wanted.byKey.has(label)))
-    .map(([label, value]) => editing(map, (now, holder) => putIn(now, holder, [key, label], value)));
-  const removals = otherKeys.map((label) => editing(map, removing([key], label)));
-  return inSteps(text, object, [...corrections, ...removals]);
+  if (wrong.some(([label]) => !own.byKey.has(label))) return [];
+  return wrong.flatMap(([label]) => putIn(text, wanted, [label], labels.get(label) ?? ''));
 }
 
 /**

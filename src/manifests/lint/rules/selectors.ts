@@ -199,7 +199,7 @@ export const spreadSelectorMismatch: Rule = {
 };
 
 function* spreadProblems(
-  { file, text, scope, object }: RuleContext,
+  { file, text, scope }: RuleContext,
   workload: Workload,
   { node }: Typed,
   affinity: boolean,
@@ -220,7 +220,7 @@ function* spreadProblems(
       if (!labels || labels.entries.length === 0) return [];
       const title = l10n.t('Select these pods');
       if (selector && !selector.byKey.has('matchExpressions'))
-        return fixIfPossible(title, matching(text, object, selector, 'matchLabels', workload.labels, labels));
+        return fixIfPossible(title, matching(text, selector, 'matchLabels', workload.labels, labels));
       const expressions = mapsAt(selector, 'matchExpressions').map(({ map }) => map);
       const keys = [...labelsIn(mapAt(selector, 'matchLabels')).keys(), ...textsUnder(expressions, 'key')];
       // An operator may add a further key to some pods.

@@ -4,17 +4,8 @@ import { withoutAddedLabels } from '../../../domain/podLabels.ts';
 import { filledAt, textIn } from '../../schema/given.ts';
 import { type LocatedSet, type LocatedWorkload, mayShareNamespace } from '../../workspace/scope.ts';
 import { hasAll, labelsIn, selects, workloadOf } from '../../workspace/workloads.ts';
-import { insertDocumentBefore, insertKey, inSteps, putIn, removing, setScalar } from '../../yaml/edits.ts';
-import {
-  at,
-  mapAt,
-  type MapNode,
-  mapsAt,
-  pathOf,
-  scalarAt,
-  type ScalarNode,
-  stringAt,
-} from '../../yaml/nodes.ts';
+import { insertDocumentBefore, insertKey, inSteps, putIn, removing } from '../../yaml/edits.ts';
+import { at, mapAt, mapsAt, pathOf, scalarAt, type ScalarNode, stringAt } from '../../yaml/nodes.ts';
 import { containersOf, type SetView } from '../../yaml/objects.ts';
 import { changeTo, fixIfPossible, nearest } from '../fixes.ts';
 import { mayMean, neighbors } from '../objects/neighbors.ts';
@@ -141,16 +132,17 @@ export const serviceSelectorMismatch: Rule = {
             name,
             `${wrong}=${wanted.get(wrong) ?? ''}`,
           );
+    // Without a selector, something else may manage the endpoints, as Patroni does for its primary.
+    const mayBeManaged = isEmpty && !isHeadless(object);
     yield problemAt(node, message, {
       path: pathOf(spec, 'selector'),
-      // Without a selector, the endpoints could be managed by something else.
-      ...(isEmpty && !isHeadless(object) ? { severity: 'info' } : {}),
+      ...(mayBeManaged ? { severity: 'info' } : {}),
       related: [relatedAt(missed.file, set.templateLabels ?? set.object.node, l10n.t('Labels of the pods'))],
       fixes: () => {
-        if (governed.count > 1) return [];
+        if (governed.count > 1 || mayBeManaged) return [];
         const own = mapAt(set.selector, 'matchLabels') ?? set.templateLabels;
         if (!own || own.entries.length === 0) return [];
-        const edits = matching(text, object, spec, 'selector', labels, own);
+        const edits = matching(text, spec, 'selector', labels, own);
         return fixIfPossible(l10n.t('Select the pods of {0} "{1}"', 'StatefulSet', name), edits);
       },
     });
@@ -207,7 +199,7 @@ export const serviceSelectsNothing: Rule = {
       related: [
         relatedAt(meant.file, meant.workload.labelsNode ?? meant.object.node, l10n.t('Labels of the pods')),
       ],
-      fixes: () => labelFixes(selector, wanted, meant),
+      fixes: () => labelFixes(context, meant),
     });
   },
 };
@@ -236,17 +228,11 @@ function meantBy(context: RuleContext, wanted: ReadonlyMap<string, string>): Loc
   return undefined;
 }
 
-function labelFixes(
-  selector: MapNode,
-  wanted: ReadonlyMap<string, string>,
-  { object, workload }: LocatedWorkload,
-): Fix[] {
-  const edits = [...wanted].flatMap(([key, value]) => {
-    const node = scalarAt(selector, key);
-    const label = workload.labels.get(key);
-    return node && label !== undefined && label !== value ? setScalar(node, label) : [];
-  });
-  return [{ title: l10n.t('Select the pods of {0} "{1}"', object.kind, object.name ?? ''), edits }];
+function labelFixes(context: RuleContext, { object, workload }: LocatedWorkload): readonly Fix[] {
+  const spec = mapAt(context.object.node, 'spec');
+  const own = mapAt(workload.selector, 'matchLabels') ?? workload.labelsNode;
+  const edits = spec && own ? matching(context.text, spec, 'selector', workload.labels, own) : [];
+  return fixIfPossible(l10n.t('Select the pods of {0} "{1}"', object.kind, object.name ?? ''), edits);
 }
 
 export const targetPortUnknown: Rule = {

@@ -9,7 +9,7 @@ import { find, fixesOf } from './support.ts';
 
 function statefulSet(podSpec: object = {}): string {
   const containers = [{ name: 'main', image: 'app:1' }];
-  const parts = { spec: { serviceName: 'db' }, podLabels: { state: 'passive' } };
+  const parts = { spec: { serviceName: 'db', replicas: 2 }, podLabels: { state: 'inactive' } };
   return dump(workload('StatefulSet', 'db', { ...parts, podSpec: { containers, ...podSpec } }));
 }
 
@@ -28,7 +28,7 @@ const cases: readonly (readonly [selector: object, fixed: readonly object[] | un
   [{ duty: 'primary' }, []],
   [{ app: 'db', state: 'active' }, []],
   [{ app: 'bd', role: 'master' }, [{ app: 'db', role: 'master' }]],
-  [{ name: 'db' }, [{ app: 'db' }]],
+  [{ 'leader-of': 'db' }, []],
 ];
 
 function withService(selector: object): string {
@@ -56,4 +56,26 @@ test('no fix removes a further key from the selector that spreads pods', () => {
     const text = statefulSet({ topologySpreadConstraints: [constraint] });
     assert.deepEqual(fixedTexts(text, 'spread-selector-mismatch'), []);
   }
+});
+
+test("no fix takes another Service's state for a typo", () => {
+  const text = withService({ app: 'db', state: 'active' }).replace('name: db', 'name: clients');
+  assert.deepEqual(fixedTexts(text, 'service-selects-nothing'), []);
+});
+
+test('no fix gives a selector to a Service whose endpoints Patroni may manage', () => {
+  const text = withService({}).replace('clusterIP: None', 'type: ClusterIP');
+  assert.deepEqual(fixedTexts(text, 'service-selector-mismatch'), []);
+});
+
+test('a budget for the primary needs no second one', () => {
+  const spec = { minAvailable: 1, selector: { matchLabels: { 'spilo-role': 'master', app: 'db' } } };
+  const budget = dump({
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: { name: 'db' },
+    spec,
+  });
+  assert.ok(fixedTexts(statefulSet(), 'budget-missing'));
+  assert.equal(fixedTexts(`${budget}---\n${statefulSet()}`, 'budget-missing'), undefined);
 });

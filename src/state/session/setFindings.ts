@@ -47,8 +47,8 @@ export async function readSurroundings(
   ) => {
     const trim = (raw: unknown): T => {
       const { metadata, spec, status } = raw as T;
-      const { namespace, name, uid, labels } = metadata ?? {};
-      return { apiVersion, kind, metadata: { namespace, name, uid, labels }, spec, status } as T;
+      const { namespace, name, labels, ownerReferences } = metadata ?? {};
+      return { apiVersion, kind, metadata: { namespace, name, labels, ownerReferences }, spec, status } as T;
     };
     const path = apiPath(apiVersion, resource, { namespace });
     try {
@@ -75,8 +75,8 @@ export async function readSurroundings(
     const serviceFindings = servicesIn && lintLiveObjects(manifests, servicesIn.get(name) ?? []);
     for (const set of sets.filter(hasPods)) {
       const ofServices = serviceFindings?.get(`${set.kind}/${set.meta.name}`) ?? [];
-      const ownPods = (podsIn.get(name) ?? []).filter(
-        ({ metadata }) => store.pod(metadata?.uid ?? '')?.meta.owner?.uid === set.meta.uid,
+      const ownPods = (podsIn.get(name) ?? []).filter(({ metadata }) =>
+        metadata?.ownerReferences?.some(({ uid }) => uid === set.meta.uid),
       );
       const blocking = (budgetsIn.get(name) ?? []).filter(({ spec }) =>
         ownPods.some(({ metadata = {} }) => selects(spec?.selector, metadata)),

@@ -138,6 +138,8 @@ async function forwardTo(window: JourneyWindow, pod: string): Promise<void> {
   await window.page.getByPlaceholder(search).fill(pod);
   await window.choices.first().filter({ hasText: pod }).waitFor();
   await window.accept();
+  await window.view('Forwards').locator(`.monaco-list-row.selected[aria-label*="${pod}"]`).waitFor();
+  await window.idle();
 }
 
 async function tellProdFromStaging({ window }: Journey): Promise<void> {
@@ -191,7 +193,6 @@ async function tellForwardsApart({ window, cluster, kubeconfig }: Journey): Prom
   await window.until('mongodb', /1\/1 ready/);
   await selectContext(window, 'shop-eu');
   await forwardTo(window, 'mongodb-0');
-  await assertInSight(window, view, /^\d+ → mongodb-0 /m);
   await selectContext(window, 'kube-sets');
 
   // A new forward opens its group.
@@ -207,7 +208,6 @@ async function tellForwardsApart({ window, cluster, kubeconfig }: Journey): Prom
   await window.expand(all);
   await window.fold('Sets');
   await forwardTo(window, 'mongodb-0');
-  await selected.filter({ hasText: 'mongodb-0' }).waitFor();
   const assertRows = (expected: readonly string[]) =>
     untilPasses(async () => {
       const texts = (await window.rowsInSight(view)).map(({ level, label, description }) =>

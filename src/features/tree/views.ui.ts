@@ -177,7 +177,9 @@ export class Views extends DisposableStore {
   async reveal(name: ViewName, path: readonly string[]): Promise<void> {
     const { tree, view } = this.#trees[name];
     const node = await poll(() => view.visible && tree.load(path), ROW_POLLING);
-    if (node) await tree.unlessStuck(() => view.reveal(node, { select: true, focus: false }));
+    await tree.unlessStuck(async () => {
+      if (node && view.visible) await view.reveal(node, { select: true, focus: false });
+    });
   }
 
   /** Selects, focuses and expands a set. Returns false if it doesn't appear within a few seconds. */

@@ -40,11 +40,11 @@ journey(
     });
     assert.deepEqual(await window.labels(), rows, 'stale rows remain');
     assert.deepEqual((await window.labels('Forwards')).slice(1), [forward], 'the port forward remains');
-    // The message counts down the seconds.
+    // The message counts down to the next retry of any watch, which is rarely more than two seconds away.
     const counts = new Set<string>();
     await untilPasses(async () => {
-      counts.add(/in (\d+) s/.exec(await window.message())?.[1] ?? '');
-      assert.ok(counts.size >= 3, [...counts].join(' '));
+      counts.add(/in (\d+) s/.exec(await window.message())?.[1] ?? assert.fail('No countdown'));
+      assert.ok(counts.size >= 2, [...counts].join(' '));
     });
     await window.milestone('not-live');
     await window.page.waitForTimeout(Math.max(0, 20_000 - (performance.now() - down)));

@@ -2,9 +2,26 @@ import * as l10n from '@vscode/l10n';
 import type { TextEdit, TextRange } from '../../base/text.ts';
 import { textsIn } from '../schema/given.ts';
 import { type Position, putIn, removeItem, removeKey, setKey, setScalar } from '../yaml/edits.ts';
-import type { JsonValue, MapEntry, MapNode, ScalarNode, YamlNode } from '../yaml/nodes.ts';
+import {
+  type JsonValue,
+  type MapEntry,
+  type MapNode,
+  pathOf,
+  type ScalarNode,
+  type YamlNode,
+} from '../yaml/nodes.ts';
 import type { Scalar } from '../yaml/scalars.ts';
 import type { Fix } from './rule.ts';
+
+/** Marks a fix that can break a running set, or that takes effect only in an empty volume. */
+export function forNewWorkloads(fix: Fix): Fix {
+  return { ...fix, title: l10n.t('{0} (new workloads only)', fix.title) };
+}
+
+/** A pod works with a liveness probe or preStop hook that can't run. Once repaired, either can break it. */
+export function forNewWorkloadsIfIgnored(node: YamlNode, fixes: readonly Fix[]): readonly Fix[] {
+  return /\.(?:livenessProbe|preStop)\./.test(pathOf(node)) ? fixes.map(forNewWorkloads) : fixes;
+}
 
 export function changeTo(node: ScalarNode, value: Scalar, title?: string): Fix {
   return { title: title ?? l10n.t('Change to "{0}"', String(value)), edits: setScalar(node, value) };

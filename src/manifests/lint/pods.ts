@@ -108,9 +108,3 @@ export function probesOf(container: MapNode): readonly { readonly name: string; 
     return node?.type === 'map' ? [{ name, node }] : [];
   });
 }
-
-/** Returns the name or number of the first TCP port, for use in a probe. */
-export function firstTcpPort({ ports }: ContainerView): string | number | undefined {
-  const tcp = ports.filter(({ protocol = 'TCP' }) => protocol === 'TCP');
-  return tcp.flatMap(({ name, port }) => name ?? port ?? [])[0];
-}

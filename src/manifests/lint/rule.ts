@@ -27,7 +27,13 @@ export type SeveritySetting = Severity | 'off';
  */
 export type Basis = 'api' | 'runtime' | 'policy';
 
-/** Edits to a finding's file that resolve it without causing new findings. */
+/**
+ * Edits to a finding's file that resolve it without causing new findings.
+ *
+ * If a set with the finding can be running and have data, it must work at least as well after the fix.
+ * Otherwise, the title (see `forNewWorkloads`) or the dialog of _Apply Manifest_ must name the price.
+ * If a fix would guess a fact that the manifests don't have, offer none, and give the advice in the message.
+ */
 export interface Fix {
   readonly title: string;
   readonly edits: readonly TextEdit[];

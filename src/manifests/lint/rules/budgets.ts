@@ -145,11 +145,6 @@ export const quorumEven: Rule = {
       const members = findMembership(member.set);
       // member-list-mismatch reports this, with other advice.
       if (members?.type === 'listed' && members.count !== replicas) return;
-      // A list of the members would have to change, too. Scaling down can lose the quorum.
-      const fixes = () =>
-        members?.type === 'listed'
-          ? []
-          : [changeTo(node, replicas + 1, l10n.t('Change to {0} replicas', replicas + 1))];
       const message =
         replicas === 2
           ? l10n.t('With 2 members, the quorum is lost if either one fails. Use 3.')
@@ -159,7 +154,7 @@ export const quorumEven: Rule = {
               member.facts.title,
               replicas - 1,
             );
-      yield problemAt(node, message, { fixes });
+      yield problemAt(node, message);
       return;
     }
   },

@@ -5,14 +5,14 @@ import { readQuantity } from '../../schema/formats/quantity.ts';
 import { isTrue } from '../../schema/given.ts';
 import { isClaimOfSet, type LocatedSet, mayShareNamespace } from '../../workspace/scope.ts';
 import { removeDocument, removeItem } from '../../yaml/edits.ts';
-import { type MapNode, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
+import { type MapNode, pathOf, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
 import { setOf } from '../../yaml/objects.ts';
-import { changeIfKnown, changeTo, withoutItem } from '../fixes.ts';
+import { changeIfKnown, changeTo, forNewWorkloads, withoutItem } from '../fixes.ts';
 import { accessModesOf, writableMounts } from '../objects/claims.ts';
 import { neighbors } from '../objects/neighbors.ts';
 import { replicasOf } from '../objects/sets.ts';
 import { systemContainers } from '../programs/startScript.ts';
-import { problemAt, relatedAt, relatedObject, type Rule, type RuleContext } from '../rule.ts';
+import { type Fix, problemAt, relatedAt, relatedObject, type Rule, type RuleContext } from '../rule.ts';
 
 export const claimSharedByReplicas: Rule = {
   code: 'claim-shared-by-replicas',
@@ -91,7 +91,9 @@ export const claimUnused: Rule = {
       related: [relatedObject({ ...meant, object: meant.set.object }, naming)],
       fixes: () => [
         { title: l10n.t('Remove the claim'), edits: removeObject(context) },
-        changeTo(name, example, l10n.t('Rename to "{0}" so that the first pod uses it', example)),
+        forNewWorkloads(
+          changeTo(name, example, l10n.t('Rename to "{0}" so that the first pod uses it', example)),
+        ),
       ],
     });
   },
@@ -156,7 +158,7 @@ function* bytes(node: ScalarNode | undefined) {
   const likelyUnit = unit === 'm' || Number(number) >= 64 ? 'Mi' : 'Gi';
   const meant = number === '' ? undefined : `${number}${likelyUnit}`;
   yield problemAt(node, describeSmallAmount(node.text, amount, unit), {
-    fixes: () => changeIfKnown(node, meant),
+    fixes: () => unitFixes(node, meant),
   });
 }
 
@@ -173,6 +175,12 @@ function* cores(node: ScalarNode | undefined) {
   const amount = readQuantity(node);
   if (amount === undefined || amount < 100n * nano) return;
   yield problemAt(node, l10n.t('{0} means {0} CPU cores. Did you mean {0}m?', node.text), {
-    fixes: () => [changeTo(node, `${node.text.trim()}m`)],
+    fixes: () => unitFixes(node, `${node.text.trim()}m`),
   });
+}
+
+/** A pod runs with a tiny request or a huge limit. Afterward, it may not fit on its node, or be throttled. */
+function unitFixes(node: ScalarNode, meant: string | undefined): readonly Fix[] {
+  const mayRun = /requests.(?:memory|ephemeral-storage)|limits.cpu/.test(pathOf(node));
+  return changeIfKnown(node, meant).map((fix) => (mayRun ? forNewWorkloads(fix) : fix));
 }

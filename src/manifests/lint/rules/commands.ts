@@ -4,6 +4,7 @@ import { putIn } from '../../yaml/edits.ts';
 import { at, type MapNode, type ScalarNode } from '../../yaml/nodes.ts';
 import { isShell, scriptWords, wordsOf } from '../programs/shell.ts';
 import { type Fix, problemAt, type Rule } from '../rule.ts';
+import { forNewWorkloads, forNewWorkloadsIfIgnored } from '../fixes.ts';
 
 export const commandOneWord: Rule = {
   code: 'command-one-word',
@@ -17,7 +18,7 @@ export const commandOneWord: Rule = {
         if (!line || lengthIn(node, 'command') !== 1 || !/^[\w.-]*(?:\/[\w.-]+)*[ \t]+\S/.test(line.value))
           continue;
         yield problemAt(line, l10n.t('No program named "{0}". Split the command into items.', line.value), {
-          fixes: () => commandFixes(context.text, node, line.value.trim()),
+          fixes: () => forNewWorkloadsIfIgnored(line, commandFixes(context.text, node, line.value.trim())),
         });
       }
     }
@@ -30,7 +31,7 @@ function commandFixes(text: string, node: MapNode, line: string): readonly Fix[]
     edits: putIn(text, node, ['command'], line.split(/\s+/)),
   };
   const shell: Fix = {
-    title: l10n.t('Run in a shell (sh -c)'),
+    title: l10n.t('Run in a shell with sh -c'),
     edits: putIn(text, node, ['command'], ['sh', '-c', line]),
   };
   const plain = /^[\w./:=,@%+\- \t]+$/.test(line);
@@ -78,5 +79,5 @@ function joinFixes(text: string, node: MapNode, script: ScalarNode): readonly Fi
   const isPlain = items.slice(start).every((item) => /^[\w./:=,@%+-]+$/.test(item));
   if (start < 0 || !isPlain || lengthIn(node, key) !== words.length) return [];
   const joined = [...items.slice(0, start), items.slice(start).join(' ')];
-  return [{ title: l10n.t('Join into one item'), edits: putIn(text, node, [key], joined) }];
+  return [forNewWorkloads({ title: l10n.t('Join into one item'), edits: putIn(text, node, [key], joined) })];
 }

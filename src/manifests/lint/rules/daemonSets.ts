@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import { given } from '../../schema/given.ts';
 import { putIn } from '../../yaml/edits.ts';
 import { type MapNode, mapsAt, scalarAt, type ScalarNode, scalarsIn, stringAt } from '../../yaml/nodes.ts';
-import { setField } from '../fixes.ts';
 import {
   isPatch,
   type LintProblem,
@@ -41,12 +40,16 @@ function dnsProblem(
   service: ScalarNode | undefined,
 ): LintProblem {
   const policy = 'ClusterFirstWithHostNet';
-  const message = l10n.t("Service names don't resolve with hostNetwork. Set dnsPolicy to {0}.", policy);
-  const fixes = () => [setField(text, podSpec, 'dnsPolicy', policy, { after: 'hostNetwork' })];
-  if (!service) return problemAt(host, message, { severity: 'hint', fixes });
+  const message = l10n.t(
+    "Service names don't resolve with hostNetwork. If the pod needs them, set dnsPolicy to {0}.",
+    policy,
+  );
+  // The cluster's DNS may wait for this pod, as it does for a cloud controller.
+  if (!service) return problemAt(host, message, { severity: 'hint' });
+  const title = l10n.t("Set dnsPolicy to {0} (the pod then depends on the cluster's DNS)", policy);
   return problemAt(host, message, {
     related: [{ uri: file.uri, range: service.range, message: l10n.t('The Service name is used here.') }],
-    fixes,
+    fixes: () => [{ title, edits: putIn(text, podSpec, ['dnsPolicy'], policy, { after: 'hostNetwork' }) }],
   });
 }
 
@@ -86,18 +89,14 @@ export const resourcesMissing: Rule = {
   basis: 'policy',
   kinds: ['DaemonSet'],
   *check(context) {
-    const { set, text } = context;
+    const { set } = context;
     if (!set || isPatch(context) || hasResources(set.podSpec)) return;
     const container = set.containers.find(({ init }) => !init);
     if (!container || set.containers.some(({ init, node }) => !init && hasResources(node))) return;
-    const message = l10n.t('No resources: this pod can take memory from other pods on every node.');
-    const resources = { requests: { cpu: '100m', memory: '200Mi' }, limits: { memory: '200Mi' } };
-    const title = l10n.t('Add requests, and limit the memory to {0}', resources.limits.memory);
-    yield problemWithout(container.node, 'resources', message, {
-      fixes: () => [
-        { title, edits: putIn(text, container.node, ['resources'], resources, { after: 'image' }) },
-      ],
-    });
+    const message = l10n.t(
+      'No resources: this pod can take memory from other pods on every node. Measure its usage, and set a limit above that.',
+    );
+    yield problemWithout(container.node, 'resources', message);
   },
 };
 

@@ -20,6 +20,7 @@ import {
   changeIfKnown,
   changeTo,
   fixIfPossible,
+  forNewWorkloads,
   nearest,
   replaceWith,
   without,
@@ -50,7 +51,8 @@ export const envDuplicate: Rule = {
         yield problemAt(before.name, message, {
           tags: ['unnecessary'],
           related: [relatedAt(context.file, name, l10n.t('This value is used.'))],
-          fixes: () => withoutItem(context.text, before.map),
+          // kubectl apply removes both entries from an existing object.
+          fixes: () => withoutItem(context.text, before.map).map(forNewWorkloads),
         });
       }
     }
@@ -136,7 +138,8 @@ function* undefinedIn(
     const message = below
       ? l10n.t("Variable {0} is defined below, so $({0}) isn't expanded.", name)
       : l10n.t("Undefined variable {0}: $({0}) isn't expanded.", name);
-    const fixes = (): Fix[] => (inside && !below ? [...referenceFixes(text, range, name, environment)] : []);
+    const fixes = (): Fix[] =>
+      inside && !below ? [...referenceFixes(text, range, name, environment)].map(forNewWorkloads) : [];
     yield { range, path: pathOf(node), message, fixes };
   }
 }
@@ -216,7 +219,7 @@ function* unexpanded(container: MapNode, exec: MapNode, isHook: boolean): Genera
     const script = word.text.replace(/(?<!\$)\$\(([A-Z_][A-Z0-9_]*)\)/g, '"$$$1"');
     const title = l10n.t('Change to "{0}"', `$${name}`);
     yield problemAt(word, message, {
-      fixes: () => (canFix ? [changeTo(word, script, title)] : []),
+      fixes: () => (canFix ? [forNewWorkloads(changeTo(word, script, title))] : []),
     });
   }
 }
@@ -238,7 +241,7 @@ function* withoutShell(context: RuleContext, container: MapNode, holder: MapNode
         ? l10n.t("${0} isn't expanded without a shell. Use $({0}).", name)
         : l10n.t("${0} isn't expanded without a shell. Run the command with sh -c.", name);
     const meant = holder === container ? `${word.text.split('$')[0]}$(${name})` : undefined;
-    yield problemAt(word, message, { fixes: () => changeIfKnown(word, meant) });
+    yield problemAt(word, message, { fixes: () => changeIfKnown(word, meant).map(forNewWorkloads) });
   }
 }
 
@@ -288,6 +291,9 @@ function moveToSecret(context: RuleContext, item: MapNode, variable: string, val
   const name = `${object.name ?? ''}-credentials`;
   const key = toSecretKey(variable);
   if (object.name === undefined || subdomainFault(name) !== undefined || key === '') return [];
+  // Kubernetes expands neither the value of a Secret, nor a probe's reference to it.
+  const commands = context.typed('ExecAction').flatMap(({ node }) => wordsOf(node));
+  if (/\$[($]/.test(value) || commands.flatMap(namesIn).includes(variable)) return [];
   const add = addToSecret(context, name, key, value);
   const from = { secretKeyRef: { name, key } };
   const refer = inSteps(text, object, [
@@ -315,7 +321,8 @@ function addToSecret(
   const secrets = scope.named('Secret', object.namespace, name);
   const existing = secrets.find((secret) => secret.file.uri === file.uri)?.object;
   if (!existing) {
-    if (secrets.length > 0) return undefined;
+    // A new Secret would replace one that is created elsewhere.
+    if (secrets.length > 0 || text.includes(name)) return undefined;
     const metadata = { name, ...(object.namespace === undefined ? {} : { namespace: object.namespace }) };
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata, stringData: { [key]: value } };
     return insertDocumentBefore(text, document, secret);

@@ -17,7 +17,7 @@ import {
   stepsOf,
   walk,
 } from '../../yaml/nodes.ts';
-import { changeKey, isTypo, without } from '../fixes.ts';
+import { changeKey, forNewWorkloads, isTypo, without } from '../fixes.ts';
 import {
   apiRule,
   type Fix,
@@ -44,7 +44,7 @@ export const fieldIgnored: Rule = {
   severity: 'warning',
   basis: 'runtime',
   kinds: 'any',
-  *check({ unavailableFields, version, text }) {
+  *check({ unavailableFields, version }) {
     for (const { owner, field, versionLimit } of unavailableFields) {
       const value = given(owner.node, field);
       if (!value || !('gate' in versionLimit)) continue;
@@ -55,7 +55,6 @@ export const fieldIgnored: Rule = {
         versionText(version),
       );
       yield problemAt(value, message, {
-        fixes: () => [without(text, owner.node, field)],
         tags: ['unnecessary'],
         // This field is the volume's source. Without it, the volume would be empty.
         ...(owner.type === 'Volume' ? { severity: 'error' } : {}),
@@ -267,7 +266,8 @@ export const duplicateKey: Rule = {
             safe ??=
               same.length > map.duplicates.length &&
               new Set(same.map((other) => textOf(text, other))).size === 1;
-            return [{ title: l10n.t('Remove this "{0}"', key), edits: removeKey(text, map, key), safe }];
+            const fix = { title: l10n.t('Remove this "{0}"', key), edits: removeKey(text, map, key), safe };
+            return [safe ? fix : forNewWorkloads(fix)];
           },
         };
       }

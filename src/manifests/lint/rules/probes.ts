@@ -3,18 +3,9 @@ import { imageFacts } from '../../../systems/images.ts';
 import { defaults } from '../../schema/defaults.ts';
 import { filledAt, given, integerIn, isTrue } from '../../schema/given.ts';
 import { putIn } from '../../yaml/edits.ts';
-import {
-  type JsonValue,
-  mapAt,
-  type MapNode,
-  mapsAt,
-  scalarAt,
-  scalarsAt,
-  stringAt,
-} from '../../yaml/nodes.ts';
-import type { ContainerView } from '../../yaml/objects.ts';
-import { changeIfKnown, nearest, setField, without } from '../fixes.ts';
-import { findHostPorts, firstTcpPort, mainContainers, podsOf, probesOf } from '../pods.ts';
+import { mapAt, type MapNode, mapsAt, scalarAt, scalarsAt, stringAt } from '../../yaml/nodes.ts';
+import { changeIfKnown, forNewWorkloadsIfIgnored, nearest, setField, without } from '../fixes.ts';
+import { findHostPorts, mainContainers, podsOf, probesOf } from '../pods.ts';
 import { isPatch, problemAt, problemWithout, type Rule } from '../rule.ts';
 
 export const readinessProbeMissing: Rule = {
@@ -30,8 +21,10 @@ export const readinessProbeMissing: Rule = {
       const message = l10n.t('Missing readiness probe. The pod counts as ready as soon as its process runs.');
       yield problemWithout(node, 'readinessProbe', message, {
         fixes: () => {
-          const probe = probeFor(container);
-          if (!probe) return [];
+          // A guessed port may be closed, or open only after the pod has found its peers, as with Kafka.
+          const isPostgres = imageFacts(container.image)?.system === 'postgres';
+          if (!isPostgres || !container.ports.some(({ port }) => port === 5432)) return [];
+          const probe = { exec: { command: ['pg_isready', '-h', '127.0.0.1'] }, timeoutSeconds: 5 };
           const edits = putIn(text, node, ['readinessProbe'], probe, { after: 'ports' });
           return [{ title: l10n.t('Add a readiness probe'), edits }];
         },
@@ -39,15 +32,6 @@ export const readinessProbeMissing: Rule = {
     }
   },
 };
-
-function probeFor(container: ContainerView): JsonValue | undefined {
-  const facts = imageFacts(container.image);
-  if (facts?.system === 'postgres') {
-    return { exec: { command: ['pg_isready', '-h', '127.0.0.1'] }, timeoutSeconds: 5 };
-  }
-  const port = firstTcpPort(container) ?? facts?.ports[0];
-  return port === undefined ? undefined : { tcpSocket: { port } };
-}
 
 /** Resolves ports like the kubelet (`probe.ResolveContainerPort`). */
 export const probePortUnknown: Rule = {
@@ -70,7 +54,7 @@ export const probePortUnknown: Rule = {
           const meant =
             nearest(port.value, candidates) ?? (candidates.length === 1 ? candidates[0] : undefined);
           yield problemAt(port, l10n.t('Unknown port "{0}". The probe can\'t run.', port.value), {
-            fixes: () => changeIfKnown(port, meant),
+            fixes: () => forNewWorkloadsIfIgnored(port, changeIfKnown(port, meant)),
           });
         }
       }

@@ -10,7 +10,7 @@ import { isCreated, isDefined, keysIn, type NamedObject, namedObjects } from '..
 import { type Located, mayShareNamespace, type Scope } from '../../workspace/scope.ts';
 import { insertDocumentBefore, putIn } from '../../yaml/edits.ts';
 import { type JsonValue, mapAt, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
-import { changeTo, isTypo, nearest } from '../fixes.ts';
+import { changeTo, forNewWorkloads, isTypo, nearest } from '../fixes.ts';
 import { mayMean, neighbors } from '../objects/neighbors.ts';
 import { namesInCluster, requiredObjects } from '../objects/references.ts';
 import { headlessService, ownService, usesOfHost } from '../objects/services.ts';
@@ -164,7 +164,11 @@ function* missing(
         ),
       ),
     ),
-    fixes: () => [...referenceFixes(context, named, meant, live?.items ?? [])],
+    fixes: () => {
+      const fixes = [...referenceFixes(context, named, meant, live?.items ?? [])];
+      // If the cluster has the object after all, a fix would replace it.
+      return live?.complete ? fixes : fixes.map(forNewWorkloads);
+    },
   });
 }
 

@@ -21,7 +21,7 @@ import {
   tokenOf,
   type YamlNode,
 } from '../../yaml/nodes.ts';
-import { changeTo, fixIfPossible, replaceWith, without } from '../fixes.ts';
+import { changeTo, fixIfPossible, forNewWorkloads, replaceWith, without } from '../fixes.ts';
 import { apiRule, type Fix, isPatch, problemAt, type Rule, type RuleContext } from '../rule.ts';
 
 const keys: Readonly<Record<string, string>> = {
@@ -164,7 +164,7 @@ export const secretEndsWithNewline: Rule = {
       ...(mayWork ? { severity: 'info' } : {}),
       fixes: () => {
         const edits = found.flatMap(({ node, fixed }) => setScalar(node, fixed));
-        return [{ title: l10n.t('Remove the line break'), edits }];
+        return [forNewWorkloads({ title: l10n.t('Remove the line break'), edits })];
       },
     });
   },
@@ -200,10 +200,7 @@ export const secretKeyTwice: Rule = {
         path: formatPath(['data', key]),
         message: l10n.t('Ignored: stringData also has {0}.', key),
         related: [{ uri: file.uri, range: other.keyRange, message: l10n.t('This value is used.') }],
-        fixes: () => [
-          { ...without(text, data, key), title: l10n.t('Remove from {0}', 'data') },
-          { ...without(text, plain, key), title: l10n.t('Remove from {0}', 'stringData') },
-        ],
+        fixes: () => [{ ...without(text, data, key), title: l10n.t('Remove from {0}', 'data') }],
       };
     }
   },

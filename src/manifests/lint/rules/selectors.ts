@@ -15,7 +15,7 @@ import {
   type YamlNode,
 } from '../../yaml/nodes.ts';
 import { hasPlaceholder } from '../../yaml/placeholders.ts';
-import { fixIfPossible, nearest, textsUnder, withoutItem } from '../fixes.ts';
+import { fixIfPossible, forNewWorkloads, nearest, textsUnder, withoutItem } from '../fixes.ts';
 import { matching, selectByTemplate } from '../objects/relabel.ts';
 import { servicesFor } from '../objects/services.ts';
 import {
@@ -83,7 +83,7 @@ function* fixes(
   }
   const edits = selectByTemplate(text, spec);
   if (edits.length > 0)
-    yield { title: l10n.t('Change the selector to match the template (new workloads only)'), edits };
+    yield forNewWorkloads({ title: l10n.t('Change the selector to match the template'), edits });
 }
 
 export const selectorMissing = apiRule('selector-missing', controllers, function* (context) {
@@ -201,7 +201,7 @@ export const spreadSelectorMismatch: Rule = {
 function* spreadProblems(
   { file, text, scope }: RuleContext,
   workload: Workload,
-  { node }: Typed,
+  { node, owner }: Typed,
   affinity: boolean,
 ) {
   const selector = mapAt(node, 'labelSelector');
@@ -218,7 +218,11 @@ function* spreadProblems(
     fixes: () => {
       const labels = mapAt(workload.selector, 'matchLabels') ?? workload.labelsNode;
       if (!labels || labels.entries.length === 0) return [];
-      const title = l10n.t('Select these pods');
+      // A strict rule can keep a pod from the node that has its volume.
+      const isStrict = affinity
+        ? owner?.type === 'PodAntiAffinity'
+        : scalarAt(node, 'whenUnsatisfiable')?.value !== 'ScheduleAnyway';
+      const title = isStrict ? l10n.t('Select these pods (new workloads only)') : l10n.t('Select these pods');
       if (selector && !selector.byKey.has('matchExpressions'))
         return fixIfPossible(title, matching(text, selector, 'matchLabels', workload.labels, labels));
       const expressions = mapsAt(selector, 'matchExpressions').map(({ map }) => map);

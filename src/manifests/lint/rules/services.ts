@@ -7,7 +7,8 @@ import { hasAll, labelsIn, selects, workloadOf } from '../../workspace/workloads
 import { insertDocumentBefore, insertKey, inSteps, putIn, removing } from '../../yaml/edits.ts';
 import { at, mapAt, mapsAt, pathOf, scalarAt, type ScalarNode, stringAt } from '../../yaml/nodes.ts';
 import { containersOf, type SetView } from '../../yaml/objects.ts';
-import { changeTo, fixIfPossible, nearest } from '../fixes.ts';
+import type { KubeObject } from '../../yaml/parse.ts';
+import { changeTo, fixIfPossible, forNewWorkloads, nearest } from '../fixes.ts';
 import { mayMean, neighbors } from '../objects/neighbors.ts';
 import { matching } from '../objects/relabel.ts';
 import {
@@ -49,10 +50,11 @@ export const serviceNameMissing: Rule = {
         if (written || name === undefined || !isLabel(name)) return [];
         const add = insertKey(text, spec, 'serviceName', name, { after: 'replicas' });
         if (context.scope.named('Service', set.namespace, name).length > 0) {
-          return [{ title: l10n.t('Use Service "{0}"', name), edits: add }];
+          return [forNewWorkloads({ title: l10n.t('Use Service "{0}"', name), edits: add })];
         }
         const create = insertDocumentBefore(text, document, headlessService(set, name));
-        return [{ title: l10n.t('Create headless Service "{0}"', name), edits: [...create, ...add] }];
+        const title = l10n.t('Create headless Service "{0}"', name);
+        return [forNewWorkloads({ title, edits: [...create, ...add] })];
       },
     });
   },
@@ -93,7 +95,7 @@ export const serviceNotHeadless: Rule = {
             putIn(text, root, ['spec', 'clusterIP'], 'None', { after: spec.entries[0]?.key ?? '' }),
           removing(['spec'], 'clusterIPs'),
         ]);
-        return [{ title: l10n.t('Make it headless (clusterIP: None)'), edits }];
+        return [forNewWorkloads({ title: l10n.t('Make it headless'), edits })];
       },
     });
   },
@@ -111,7 +113,7 @@ export const serviceSelectorMismatch: Rule = {
   basis: 'runtime',
   kinds: ['Service'],
   *check(context) {
-    const { object, text } = context;
+    const { object } = context;
     const spec = mapAt(object.node, 'spec');
     if (!spec || stringAt(spec, 'type') === 'ExternalName') return;
     const selector = mapAt(spec, 'selector');
@@ -138,13 +140,7 @@ export const serviceSelectorMismatch: Rule = {
       path: pathOf(spec, 'selector'),
       ...(mayBeManaged ? { severity: 'info' } : {}),
       related: [relatedAt(missed.file, set.templateLabels ?? set.object.node, l10n.t('Labels of the pods'))],
-      fixes: () => {
-        if (governed.count > 1 || mayBeManaged) return [];
-        const own = mapAt(set.selector, 'matchLabels') ?? set.templateLabels;
-        if (!own || own.entries.length === 0) return [];
-        const edits = matching(text, spec, 'selector', labels, own);
-        return fixIfPossible(l10n.t('Select the pods of {0} "{1}"', 'StatefulSet', name), edits);
-      },
+      fixes: () => (governed.count > 1 || mayBeManaged ? [] : labelFixes(context, set.object)),
     });
   },
 };
@@ -199,7 +195,7 @@ export const serviceSelectsNothing: Rule = {
       related: [
         relatedAt(meant.file, meant.workload.labelsNode ?? meant.object.node, l10n.t('Labels of the pods')),
       ],
-      fixes: () => labelFixes(context, meant),
+      fixes: () => labelFixes(context, meant.object),
     });
   },
 };
@@ -228,11 +224,14 @@ function meantBy(context: RuleContext, wanted: ReadonlyMap<string, string>): Loc
   return undefined;
 }
 
-function labelFixes(context: RuleContext, { object, workload }: LocatedWorkload): readonly Fix[] {
-  const spec = mapAt(context.object.node, 'spec');
-  const own = mapAt(workload.selector, 'matchLabels') ?? workload.labelsNode;
-  const edits = spec && own ? matching(context.text, spec, 'selector', workload.labels, own) : [];
-  return fixIfPossible(l10n.t('Select the pods of {0} "{1}"', object.kind, object.name ?? ''), edits);
+function labelFixes({ object, text }: RuleContext, target: KubeObject): readonly Fix[] {
+  const spec = mapAt(object.node, 'spec');
+  const workload = workloadOf(target);
+  const own = mapAt(workload?.selector, 'matchLabels') ?? workload?.labelsNode;
+  if (!spec || !workload || !own?.entries.length) return [];
+  const { kind, name = '' } = target;
+  const title = l10n.t('Select the pods of {0} "{1}" (replaces any current endpoints)', kind, name);
+  return fixIfPossible(title, matching(text, spec, 'selector', workload.labels, own));
 }
 
 export const targetPortUnknown: Rule = {

@@ -3,7 +3,7 @@ import { imageFacts } from '../../../systems/images.ts';
 import { defaults } from '../../schema/defaults.ts';
 import { integerIn } from '../../schema/given.ts';
 import { labelsIn, selects } from '../../workspace/workloads.ts';
-import { putIn, removeItem } from '../../yaml/edits.ts';
+import { removeItem } from '../../yaml/edits.ts';
 import {
   at,
   mapAt,
@@ -15,7 +15,7 @@ import {
   scalarsIn,
   seqAt,
 } from '../../yaml/nodes.ts';
-import { changeTo, without } from '../fixes.ts';
+import { changeTo, forNewWorkloads, setField, without } from '../fixes.ts';
 import { findAutoscaler, findMembership, replicasOf } from '../objects/sets.ts';
 import { readinessScript, type SystemContainer, systemContainers } from '../programs/startScript.ts';
 import { problemAt, type Rule } from '../rule.ts';
@@ -87,12 +87,7 @@ export const startOrder: Rule = {
         ...(!parallel && waitsForMembers(member) ? { severity: 'warning' as const } : {}),
         path: `${pathOf(spec)}.podManagementPolicy`,
         fixes: () => [
-          {
-            title: l10n.t('Set podManagementPolicy to {0} (new workloads only)', value),
-            edits: putIn(context.text, spec, ['podManagementPolicy'], value, {
-              after: 'replicas',
-            }),
-          },
+          forNewWorkloads(setField(context.text, spec, 'podManagementPolicy', value, { after: 'replicas' })),
         ],
       });
       return;

@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import { cleanPath } from '../../../systems/mounts.ts';
 import { readQuantity } from '../../schema/formats/quantity.ts';
 import { filledAt, given } from '../../schema/given.ts';
-import { putIn } from '../../yaml/edits.ts';
 import { scalarAt } from '../../yaml/nodes.ts';
 import { changeTo, replaceWith, without, withoutItem } from '../fixes.ts';
 import { writableMounts } from '../objects/claims.ts';
@@ -64,22 +63,15 @@ export const hostpathWritable: Rule = {
   severity: 'hint',
   basis: 'policy',
   kinds: ['DaemonSet'],
-  *check({ set, text }) {
+  *check({ set }) {
     for (const container of set?.containers ?? []) {
       // A read-only mount doesn't restrict a privileged container.
       if (container.init || scalarAt(container.node, 'securityContext', 'privileged')?.value) continue;
       for (const { name, node } of writableMounts(container)) {
         const path = set?.volumes.find((volume) => volume.name === name)?.hostPath;
         if (!path || !systemPaths.test(cleanPath(path))) continue;
-        const message = l10n.t('The pod can write to {0} on its node.', path);
-        yield problemAt(scalarAt(node, 'mountPath') ?? node, message, {
-          fixes: () => [
-            {
-              title: l10n.t('Mount read-only'),
-              edits: putIn(text, node, ['readOnly'], true, { after: 'mountPath' }),
-            },
-          ],
-        });
+        const message = l10n.t('The pod can write to {0} on its node. If it only reads, set readOnly.', path);
+        yield problemAt(scalarAt(node, 'mountPath') ?? node, message);
       }
     }
   },

@@ -295,8 +295,10 @@ test('env-not-of-image: ignores variables that scripts, probes or arguments use'
 test('command-skips-start-script: changes command to args', () => {
   const text = mongo({ container: 'command: [mongod, --bind_ip_all]' });
   assert.deepEqual(marks(text), ['command-skips-start-script@mongod']);
-  assert.match(fixed(text), / args: \[mongod, --bind_ip_all\]/);
-  const two = fixed(mongo({ container: 'command: ["mongod"]\nargs: ["--bind_ip_all"]' }));
+  const postgres = (container: string): string =>
+    databaseExample({ image: 'postgres:18', env: '- name: POSTGRES_DB\n  value: shop', container });
+  assert.match(fixed(postgres('command: [postgres, -i]'), /args/), / args: \[postgres, -i\]/);
+  const two = fixed(postgres('command: ["postgres"]\nargs: ["-i"]'), /Remove command/);
   assert.doesNotMatch(two, /command:/);
   for (const valid of [
     'command: [docker-entrypoint.sh, mongod]',
@@ -474,7 +476,7 @@ test('heap-exceeds-limit: reports the explicit heap of any image of a system, an
   assert.throws(() => fixed(kafka('example.com/kafka:4.0.0', '-Xmx1g -Dname=1'), /KAFKA_HEAP_OPTS/));
 });
 
-test('zookeeper-ready-without-quorum: accepts srvr beside ruok, and offers no fix for another port', () => {
+test('zookeeper-ready-without-quorum: accepts srvr beside ruok', () => {
   const zookeeper = (port: number, probe: string): string =>
     databaseExample({
       name: 'zk',
@@ -488,9 +490,7 @@ test('zookeeper-ready-without-quorum: accepts srvr beside ruok, and offers no fi
   const isReported = (text: string) => marks(text).some((mark) => mark.startsWith('zookeeper-ready'));
   assert.ok(!isReported(zookeeper(2181, "{exec: {command: [sh, -c, 'ask ruok && ask srvr']}}")));
   const ruok = "{exec: {command: [sh, -c, 'ask ruok']}}";
-  assert.match(fixed(zookeeper(2181, ruok), /serves clients/), /echo srvr \| nc 127\.0\.0\.1 2181/);
   assert.ok(isReported(zookeeper(32181, ruok)));
-  assert.throws(() => fixed(zookeeper(32181, ruok), /serves clients/));
 });
 
 test('reports a repeated warning once per object, but each error', () => {

@@ -147,7 +147,6 @@ for (const [path, severity] of [
   test(`hostpath-writable: ${path} is ${severity ?? 'accepted'}`, () => {
     assert.equal(find(daemonSet(path))[0]?.severity, severity);
     assert.deepEqual(find(daemonSet(path, ', readOnly: true')), []);
-    if (severity) assert.match(fixed(daemonSet(path)), /mountPath: \/v, readOnly: true}/);
   });
 }
 

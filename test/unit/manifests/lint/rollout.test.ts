@@ -79,8 +79,8 @@ test('readiness-probe-missing: only checks the main container, if it has ports',
   const two = agent('ports:\n- containerPort: 80\nreadinessProbe:\n  tcpSocket:\n    port: 80\n');
   const sidecar = `${two}      - name: log\n        image: registry.example/log:1\n        ports:\n        - containerPort: 81\n`;
   assert.equal(severity(code, sidecar), undefined);
-  const text = fixed(code, agent('ports:\n- name: http\n  containerPort: 80\n'));
-  assert.match(text, /readinessProbe:\n {10}tcpSocket:\n {12}port: http\n/);
+  const text = fixed(code, database({ image: 'postgres:18', container: 'ports:\n- containerPort: 5432' }));
+  assert.match(text, /readinessProbe:\n {10}exec:\n[^]*pg_isready/);
   assert.equal(severity(code, text), undefined);
 });
 
@@ -132,8 +132,6 @@ test('quorum-even: reports even numbers of voting members', () => {
   assert.deepEqual(marks(members(4)), ['quorum-even@4']);
   for (const valid of [1, 3, 5, 0]) assert.deepEqual(marks(members(valid)), [], String(valid));
   assert.deepEqual(marks(members(4, 'args: []')), []);
-  assert.match(fixed('quorum-even', members(4)), /replicas: 5\n/);
-  assert.throws(() => fixed('quorum-even', members(4), /3 replicas/));
   for (const image of [
     'minio/minio:1',
     'cassandra:5.0.9',

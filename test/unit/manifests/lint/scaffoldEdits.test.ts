@@ -42,14 +42,6 @@ test("quorum-even doesn't contradict member-list-mismatch", () => {
   assert.ok(find(two).some(({ code }) => code === 'quorum-even'));
 });
 
-test('the fix adds --maxmemory and its value as two arguments', () => {
-  const withArgs = (args: string): string => fixed(edited(redis(), / {10}args: .*\n/, args), /maxmemory/);
-  const pad = ' '.repeat(10);
-  assert.match(withArgs(`${pad}args: ["--appendonly", "yes"]\n`), /"yes", "?--maxmemory"?, "?128mb"?\]/);
-  for (const args of [`${pad}args:\n${pad}  - --appendonly\n${pad}  - "yes"\n`, `${pad}args: []\n`, ''])
-    assert.match(withArgs(args), /- "?--maxmemory"?\n +- "?128mb"?\n/);
-});
-
 test('findings about memory name the limit and the setting', () => {
   assert.match(
     messages(edited(redis(), '"128mb"', '"1gb"')).join(),

@@ -90,7 +90,7 @@ test('names the version that a field requires', () => {
 test('reports nothing inside a field that the target version lacks', () => {
   const text = pod('  schedulingGroup:\n    podGroupName: 5\n');
   assert.equal(find(text, [], { version: 35 }).filter(({ severity }) => severity === 'error').length, 1);
-  assert.doesNotMatch(fixed(text), /schedulingGroup/);
+  assert.doesNotMatch(fixed(text, undefined, [], { version: 35 }), /schedulingGroup/);
 });
 
 test('checks an unchanged file again when the target version changes', () => {

@@ -146,7 +146,7 @@ it('node-logs-not-mounted: mounts the targets of links for any image', () => {
       container: 'volumeMounts:\n- {name: a, mountPath: /var/log/containers}',
     });
     assert.equal(levels('node-logs-not-mounted', text), 'warning');
-    const after = fixed(text, /Mount \/var\/log\/pods/);
+    const after = fixed(text, /Mount the node's \/var\/log\/pods/);
     assert.equal(levels('node-logs-not-mounted', after), '');
     assert.equal(after.match(/hostPath/g)?.length, 2);
   }

@@ -81,7 +81,7 @@ test('command-one-word: splits the command or runs it in a shell', () => {
   assert.ok(finding);
   assert.deepEqual(
     fixesOf(finding).map(({ title }) => title),
-    ['Run in a shell (sh -c)'],
+    ['Run in a shell with sh -c (new workloads only)'],
   );
   assert.match(fixed(piped, /shell/), /command: \[sh, -c, redis-cli ping \| grep PONG\]/);
   const beside = setExample('DaemonSet', { container: "command: ['sh -c']\nargs: [exit]" });

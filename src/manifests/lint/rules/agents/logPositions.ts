@@ -109,7 +109,7 @@ function stateFixes(
   if (container.mounts.some((mount) => isWithin(mountPath(mount), state))) return [];
   const name = freeVolumeName('state', set);
   const volume = { name, hostPath: { path: `/var/lib/${agent.name}`, type: 'DirectoryOrCreate' } };
-  return fix(l10n.t('Store log positions in /var/lib/{0} on the node', agent.name), [
+  return fix(l10n.t('Store log positions in /var/lib/{0} on the node (requires root)', agent.name), [
     appending(set.podSpec, 'volumes', volume),
     appending(container.node, 'volumeMounts', { name, mountPath: state }),
     ...variables,

@@ -3,7 +3,7 @@ import { parseImageVersion } from '../../../../systems/imageReference.ts';
 import { imageFacts } from '../../../../systems/images.ts';
 import { given } from '../../../schema/given.ts';
 import { type Located, mayShareNamespace, type Scope } from '../../../workspace/scope.ts';
-import { appending, appendTo, inSteps, putIn } from '../../../yaml/edits.ts';
+import { appending, appendTo, inSteps } from '../../../yaml/edits.ts';
 import {
   type JsonValue,
   mapAt,
@@ -15,7 +15,7 @@ import {
   type YamlNode,
 } from '../../../yaml/nodes.ts';
 import { containersOf, type ContainerView, type SetView } from '../../../yaml/objects.ts';
-import { without } from '../../fixes.ts';
+import { forNewWorkloads, without } from '../../fixes.ts';
 import { selectorOf } from '../../objects/services.ts';
 import { hasLongFingerprint, printsAllLogs, readAgentConfig, tlsHosts } from '../../programs/agentConfig.ts';
 import {
@@ -80,7 +80,9 @@ function mountLogs({ text, object }: RuleContext, set: SetView, container: Conta
     ...(existing ? [] : [appending(set.podSpec, 'volumes', { name, hostPath: { path } })]),
     appending(container.node, 'volumeMounts', { name: existing ?? name, mountPath: path, readOnly: true }),
   ]);
-  return { title: l10n.t('Mount {0} of the node (read-only)', path), edits };
+  const fix = { title: l10n.t("Mount the node's {0} read-only", path), edits };
+  // An agent may write its positions or buffers to its own /var/log.
+  return path === '/var/log' ? forNewWorkloads(fix) : fix;
 }
 
 function imageNode({ node }: ContainerView): YamlNode {
@@ -191,16 +193,8 @@ export const toleratesEviction: Rule = {
     for (const { node } of context.typed('PodSpec')) {
       const toleration = mapsAt(node, 'tolerations').find(({ map }) => toleratesAll(map))?.map;
       const operator = scalarAt(toleration, 'operator');
-      if (!toleration || !operator) continue;
-      const { text } = context;
-      yield problemAt(operator, l10n.t('Tolerates all taints: pods stay on unreachable nodes.'), {
-        fixes: () => [
-          {
-            title: l10n.t('Only tolerate NoSchedule taints'),
-            edits: putIn(text, toleration, ['effect'], 'NoSchedule', { after: 'operator' }),
-          },
-        ],
-      });
+      const message = l10n.t('Tolerates all taints: pods stay on unreachable nodes. List only those needed.');
+      if (operator) yield problemAt(operator, message);
     }
   },
 };

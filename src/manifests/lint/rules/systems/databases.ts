@@ -4,7 +4,7 @@ import { contains } from '../../../../systems/mounts.ts';
 import { appendTo, editing, inSteps, setScalar } from '../../../yaml/edits.ts';
 import { scalarAt } from '../../../yaml/nodes.ts';
 import type { ContainerView, SetView } from '../../../yaml/objects.ts';
-import { changeTo, withoutItem } from '../../fixes.ts';
+import { changeTo, forNewWorkloads, withoutItem } from '../../fixes.ts';
 import { resolveEnvironment } from '../../programs/environment.ts';
 import {
   claimMounts,
@@ -61,7 +61,7 @@ export const mysqlUserIncomplete: Rule = {
         // MYSQL_USER=root has its own rule, and an imported password may be meant for a client.
         if (value() === '' || (part === 'USER' ? value() === 'root' : isImported)) continue;
         yield problemAt(node, l10n.t('{0} has no effect without {1}.', name, `${prefix}_${other}`), {
-          fixes: () => secretFixes(context, container, `${prefix}_${other}`),
+          fixes: () => secretFixes(context, container, `${prefix}_${other}`).map(forNewWorkloads),
         });
       }
     }
@@ -83,7 +83,7 @@ export const mysqlUserRoot: Rule = {
       const message = l10n.t("MYSQL_USER can't be root: that user always exists.");
       yield problemAt(item?.value ?? user.node, message, {
         severity: item?.value ? 'error' : 'warning',
-        fixes: () => (item ? withoutItem(context.text, item.node) : []),
+        fixes: () => (item ? withoutItem(context.text, item.node).map(forNewWorkloads) : []),
       });
     }
   },
@@ -164,7 +164,10 @@ export const postgresTrustsAll: Rule = {
       const method = container.env.find(({ name }) => name === 'POSTGRES_HOST_AUTH_METHOD');
       if (method?.value?.value !== 'trust') continue;
       yield problemAt(method.value, l10n.t('No password required: anyone can connect as superuser.'), {
-        fixes: () => (variable(container, 'POSTGRES_PASSWORD') ? withoutItem(context.text, method.node) : []),
+        fixes: () =>
+          variable(container, 'POSTGRES_PASSWORD')
+            ? withoutItem(context.text, method.node).map(forNewWorkloads)
+            : [],
       });
     }
   },

@@ -1,12 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { imageTraits } from '../../../../systems/images.ts';
 import { at, type MapNode, pathOf, scalarAt, seqAt, stringAt } from '../../../yaml/nodes.ts';
-import { changeTo, replaceWith, setField, without, withoutItem } from '../../fixes.ts';
+import { changeTo, forNewWorkloads, replaceWith, setField, without, withoutItem } from '../../fixes.ts';
 import { isHeadless } from '../../objects/services.ts';
 import { beforeContainers } from '../../programs/agents.ts';
 import { resolveEnvironment } from '../../programs/environment.ts';
 import {
   ignoredVariables,
+  runAsUser,
   runsConfluentScript,
   startScriptRuns,
   systemContainers,
@@ -51,19 +52,31 @@ export const envNotOfImage: Rule = {
       const ignored = ignoredVariables(context, container);
       // More than a few come from one mistake: the manifest was written for another image.
       for (const { node, name, meant } of ignored.length > 3 ? ignored.slice(0, 1) : ignored) {
-        const message =
-          meant === ''
-            ? l10n.t('This image ignores {0}.', name)
-            : l10n.t('This image ignores {0}. Use {1}.', name, meant);
-        yield problemAt(node, message, {
+        yield problemAt(node, ignoredText(name, meant), {
           // A directory that takes effect would move the server away from its data.
           fixes: () =>
-            meant && !/_DIRS?$/.test(meant) && node.type === 'scalar' ? [changeTo(node, meant)] : [],
+            meant && !/_DIRS?$/.test(meant) && node.type === 'scalar'
+              ? [forNewWorkloads(changeTo(node, meant))]
+              : [],
         });
       }
     }
   },
 };
+
+/** MongoDB's entrypoints require a login at every start that has these variables. */
+const mongoLogin = /^MONGO\w+_ROOT_/;
+
+function ignoredText(name: string, meant: string): string {
+  if (meant === '') return l10n.t('This image ignores {0}.', name);
+  return mongoLogin.test(meant)
+    ? l10n.t(
+        'This image ignores {0}. {1} turns on authentication, but existing data gets no user.',
+        name,
+        meant,
+      )
+    : l10n.t('This image ignores {0}. Use {1}.', name, meant);
+}
 
 export const commandSkipsStartScript: Rule = {
   code: 'command-skips-start-script',
@@ -71,7 +84,7 @@ export const commandSkipsStartScript: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet'],
   *check(context) {
-    for (const { container, facts } of systemContainers(context)) {
+    for (const { set, container, facts } of systemContainers(context)) {
       const command = seqAt(container.node, 'command');
       const first = command?.items[0]?.value;
       if (!command || first?.type !== 'scalar' || !facts.image.hasSetupEntrypoint) continue;
@@ -79,14 +92,17 @@ export const commandSkipsStartScript: Rule = {
       const { variables } = resolveEnvironment(context, container);
       const ignored = facts.initEnv.find((name) => variables.has(name) || variables.has(`${name}_FILE`));
       if (!ignored) continue;
-      const message = l10n.t(
-        "command replaces the image's entrypoint, so {0} has no effect. Use args.",
-        ignored,
-      );
-      yield problemAt(first, message, {
-        path: pathOf(command),
-        fixes: () => argsFixes(context.text, container.node, command.items.length),
-      });
+      const problem = l10n.t("command replaces the image's entrypoint, so {0} has no effect.", ignored);
+      const advice = mongoLogin.test(ignored)
+        ? l10n.t('Using args instead turns on authentication, but existing data gets no user.')
+        : l10n.t('Use args.');
+      const fixes = (): readonly Fix[] => {
+        if (facts.system === 'mongodb') return [];
+        const found = argsFixes(context.text, container.node, command.items.length);
+        const exitsAsRoot = facts.system === 'postgres' && !runAsUser(set, container)?.value;
+        return exitsAsRoot ? found : found.map(forNewWorkloads);
+      };
+      yield problemAt(first, `${problem} ${advice}`, { path: pathOf(command), fixes });
     }
   },
 };

@@ -1,15 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { zookeeperReadiness } from '../../../../systems/known/zookeeper.ts';
 import { listMismatchText } from '../../../../systems/members.ts';
-import { editing, inSteps, putIn, removeKey } from '../../../yaml/edits.ts';
 import { at, mapAt, scalarAt, type ScalarNode, scalarsIn, stringAt } from '../../../yaml/nodes.ts';
-import { changeTo } from '../../fixes.ts';
+import { changeTo, forNewWorkloads } from '../../fixes.ts';
 import { findMembership, replicasOf, staysAlone } from '../../objects/sets.ts';
 import {
   addVariable,
   knowsVariables,
   lacks,
-  literal,
   problemOfEnv,
   readinessScript,
   type SystemContainer,
@@ -33,7 +30,7 @@ export const elasticsearchMmap: Rule = {
         member.facts.title,
       );
       yield problemAt(image, message, {
-        fixes: () => [addVariable(context.text, member.container, item, title)],
+        fixes: () => [forNewWorkloads(addVariable(context.text, member.container, item, title))],
       });
     }
   },
@@ -68,7 +65,7 @@ export const elasticsearchSingleNode: Rule = {
 };
 
 function setReplicas(replicas: ScalarNode, count: number): Fix {
-  return changeTo(replicas, count, l10n.t('Set {0} to {1}', 'replicas', count));
+  return forNewWorkloads(changeTo(replicas, count, l10n.t('Set {0} to {1}', 'replicas', count)));
 }
 
 export const zookeeperSameId: Rule = {
@@ -137,8 +134,6 @@ export const memberListMismatch: Rule = {
   },
 };
 
-const servesClients = { command: ['sh', '-c', zookeeperReadiness] };
-
 export const zookeeperReadyWithoutQuorum: Rule = {
   code: 'zookeeper-ready-without-quorum',
   severity: 'info',
@@ -150,22 +145,13 @@ export const zookeeperReadyWithoutQuorum: Rule = {
       if (!probe || (replicasOf(set) ?? 1) < 2 || findMembership(set)?.type !== 'listed') continue;
       const script = readinessScript(container);
       const asksRuok = /\bruok\b/.test(script) && !/\b(?:srvr|stat|mntr|isro)\b/.test(script);
-      const handler = ['httpGet', 'tcpSocket'].find((key) => at(probe, key)) ?? (asksRuok && 'exec');
+      const ignoresQuorum = asksRuok || ['httpGet', 'tcpSocket'].some((key) => at(probe, key));
       // With OrderedReady, the first member must become ready without the others.
-      if (!handler || stringAt(set.spec, 'podManagementPolicy') !== 'Parallel') continue;
-      const fixes = (): readonly Fix[] => {
-        // Other images and ports need another command.
-        if (!/;(?:[\d.]+:)?2181\b/.test(literal(container, 'ZOO_SERVERS') ?? '')) return [];
-        const edits = inSteps(context.text, set.object, [
-          editing(probe, (now, map) => putIn(now, map, ['exec'], servesClients)),
-          editing(probe, (now, map) => (handler === 'exec' ? [] : removeKey(now, map, handler))),
-        ]);
-        return [{ title: l10n.t('Check that the member serves clients'), edits }];
-      };
+      if (!ignoresQuorum || stringAt(set.spec, 'podManagementPolicy') !== 'Parallel') continue;
       const message = l10n.t(
-        "Ready even without a quorum: a rolling update doesn't wait for members to rejoin.",
+        "Ready even without a quorum: a rolling update doesn't wait for members to rejoin. A probe that checks the quorum needs publishNotReadyAddresses in the headless Service.",
       );
-      yield problemAt(probe, message, { fixes });
+      yield problemAt(probe, message);
     }
   },
 };

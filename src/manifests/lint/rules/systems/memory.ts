@@ -3,7 +3,6 @@ import { imageFacts } from '../../../../systems/images.ts';
 import { findMaxmemory } from '../../../../systems/known/redis.ts';
 import { findMaxHeap } from '../../../../systems/memory.ts';
 import { detectServer } from '../../../../systems/server.ts';
-import { insertItem, insertKey } from '../../../yaml/edits.ts';
 import { at, mapAt, seqAt, toJs } from '../../../yaml/nodes.ts';
 import type { ContainerView } from '../../../yaml/objects.ts';
 import { changeTo } from '../../fixes.ts';
@@ -49,7 +48,7 @@ export const heapExceedsLimit: Rule = {
       if (variable === undefined && !hasDefaults(container)) continue;
       const fixes = (): readonly Fix[] => {
         const value = setting.format(Math.floor(limit.mebibytes / 2));
-        const title = l10n.t('Set {0} to {1}', setting.variable, value);
+        const title = l10n.t('Set {0} to {1} (may be too small for existing data)', setting.variable, value);
         if (variable === undefined)
           return [addVariable(context.text, container, { name: setting.variable, value }, title)];
         const node = container.env.findLast(({ name }) => name === variable)?.value;
@@ -76,10 +75,8 @@ export const redisMaxmemoryMissing: Rule = {
   *check(context) {
     for (const member of systemContainers(context, 'redis', 'valkey')) {
       const { container, facts } = member;
-      const { node } = container;
       const limit = memoryLimit(container);
-      const list = ['args', 'command'].map((key) => seqAt(node, key)).find(Boolean);
-      const first = seqAt(node, 'command')?.items[0]?.value;
+      const first = seqAt(container.node, 'command')?.items[0]?.value;
       const server = /^(?:redis|valkey)-server$/;
       const runsServer =
         startScriptRuns(container, server) || (first?.type === 'scalar' && server.test(first.text));
@@ -95,19 +92,11 @@ export const redisMaxmemoryMissing: Rule = {
         yield problemAt(limit.node, message, { severity: 'warning' });
         continue;
       }
-      const fixes = (): readonly Fix[] => {
-        const { text } = context;
-        const option = ['--maxmemory', `${Math.floor(limit.mebibytes / 2)}mb`];
-        const edits = list
-          ? insertItem(text, list, ...option)
-          : insertKey(text, node, 'args', option, { after: 'image' });
-        return [{ title: l10n.t('Add {0}', option.join(' ')), edits }];
-      };
       const message = l10n.t(
-        'No maxmemory: at this limit, {0} is OOMKilled instead of rejecting writes.',
+        'No maxmemory: at this limit, {0} is OOMKilled instead of rejecting writes. Set --maxmemory to about half of the limit, if the data fits.',
         facts.title,
       );
-      yield problemAt(limit.node, message, { fixes });
+      yield problemAt(limit.node, message);
     }
   },
 };

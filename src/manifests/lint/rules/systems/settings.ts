@@ -19,7 +19,7 @@ import {
   toJs,
 } from '../../../yaml/nodes.ts';
 import type { ContainerView } from '../../../yaml/objects.ts';
-import { changeTo, fixIfPossible, withoutItem } from '../../fixes.ts';
+import { changeTo, fixIfPossible, forNewWorkloadsIfIgnored, withoutItem } from '../../fixes.ts';
 import { probesOf } from '../../pods.ts';
 import { mountedFiles, resolveEnvironment } from '../../programs/environment.ts';
 import {
@@ -71,7 +71,9 @@ function* commandProblems(text: string, image: string, words: readonly ScalarNod
       const hasSeparateValue = words[words.indexOf(word) + 1]?.text.startsWith('-') === false;
       return hasSeparateValue ? [] : withoutItem(text, word);
     };
-    yield problemAt(word, unsupportedText(name, image, meant), { fixes });
+    yield problemAt(word, unsupportedText(name, image, meant), {
+      fixes: () => forNewWorkloadsIfIgnored(word, fixes()),
+    });
   }
 }
 
@@ -124,11 +126,8 @@ export const listensOnLocalhost: Rule = {
     const env = new Map(
       [...variables].map(([name, { value }]) => [name, secrets.has(name) ? undefined : value()]),
     );
-    const facts = imageFacts(server.image);
     const hasCommand = scalarsIn(at(container.node, 'command')).length > 0;
-    // command-skips-start-script reports this, and its fix also restores the address.
-    const isReported = server.words[0] === 'mongod' && facts?.initEnv.some((name) => env.has(name));
-    const hasDefaults = facts !== undefined && isComplete && !isReported;
+    const hasDefaults = imageFacts(server.image) !== undefined && isComplete;
     const commandLine = expand(server.commandLine, env);
     const name = localhostSetting({
       ...server,

@@ -1,0 +1,177 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { dump } from 'js-yaml';
+import { workload } from '../../../../dev/cluster/workload.ts';
+import { readRuleDocs, type RuleDocs } from '../../../../scripts/lib/ruleDocs.ts';
+import type { LintOptions } from '../../../../src/manifests/lint/lint.ts';
+import type { Finding } from '../../../../src/manifests/lint/rule.ts';
+import { parse } from '../../../../src/manifests/yaml/parse.ts';
+import { emptyCluster, find, fixesOf } from './support.ts';
+
+// A set with these findings can be running, and have data. See the rule at the type `Fix`.
+
+const NEW_ONLY = 'new workloads only';
+const documented = readRuleDocs();
+
+function findingOf(code: string, text: string, options?: LintOptions): Finding {
+  const finding = find(text, [], options).find((candidate) => candidate.code === code);
+  assert.ok(finding, `${code} in\n${text}`);
+  return finding;
+}
+
+/** Returns the note at the end of each fix's title, or an empty text. */
+function prices(code: string, text: string, options?: LintOptions): readonly string[] {
+  return fixesOf(findingOf(code, text, options)).map(({ title }) => / \(([^()]+)\)$/.exec(title)?.[1] ?? '');
+}
+
+function setWith(container: object, podSpec: object = {}): string {
+  const containers = [{ name: 'main', image: 'app:1', ...container }];
+  return dump(workload('StatefulSet', 'db', { podSpec: { ...podSpec, containers } }), { noRefs: true });
+}
+
+const variables = (...names: readonly string[]) => names.map((name) => ({ name, value: 'Xk29fq' }));
+
+const pricesInExamples: Readonly<Record<string, readonly string[]>> = {
+  'agent-rights-missing': [NEW_ONLY],
+  'claim-unused': ['', NEW_ONLY],
+  'config-file-missing': [NEW_ONLY],
+  'database-version-changed': ['only if the new version has never run'],
+  'elasticsearch-mmap': [NEW_ONLY],
+  'elasticsearch-single-node': [NEW_ONLY],
+  'env-duplicate': [NEW_ONLY],
+  'env-not-expanded': [NEW_ONLY],
+  'env-not-of-image': [NEW_ONLY],
+  'field-ignored': [],
+  'fs-group-missing': [NEW_ONLY],
+  'heap-exceeds-limit': ['may be too small for existing data'],
+  'host-network-dns': ["the pod then depends on the cluster's DNS"],
+  'hostpath-writable': [],
+  'log-positions-lost': ['requires root'],
+  'member-list-mismatch': [NEW_ONLY],
+  'members-not-joined': [NEW_ONLY],
+  'mysql-user-root': [NEW_ONLY],
+  'node-logs-not-mounted': [NEW_ONLY],
+  'peer-host-unknown': [NEW_ONLY],
+  'port-repeated': [NEW_ONLY],
+  'quorum-even': [],
+  'redis-maxmemory-missing': [],
+  'resources-missing': [],
+  'secret-ends-with-newline': [NEW_ONLY],
+  'secret-key-twice': [''],
+  'service-name-missing': [NEW_ONLY],
+  'service-not-headless': [NEW_ONLY],
+  'service-selector-mismatch': ['replaces any current endpoints'],
+  'service-selects-nothing': ['replaces any current endpoints'],
+  'shell-items-ignored': [NEW_ONLY],
+  'tolerates-eviction': [],
+  'zookeeper-ready-without-quorum': [],
+};
+
+for (const [code, expected] of Object.entries(pricesInExamples)) {
+  test(`${code}: ${expected.length === 0 ? 'has no fix' : 'a fix that can do harm names its price'}`, () => {
+    const { incorrect, before } = documented.get(code) as RuleDocs;
+    assert.deepEqual(prices(code, incorrect, before ? { before: parse(before) } : {}), expected);
+  });
+}
+
+test('offers a readiness probe only for PostgreSQL on its usual port', () => {
+  const probes = (image: string, containerPort: number) =>
+    prices('readiness-probe-missing', setWith({ image, ports: [{ containerPort }] }));
+  assert.deepEqual(probes('postgres:18', 5432), ['']);
+  assert.deepEqual(probes('postgres:18', 5433), []);
+  assert.deepEqual(probes('apache/kafka:4.3.1', 9092), []);
+  assert.deepEqual(probes('proxy:1', 5432), []);
+});
+
+test("doesn't turn on the authentication of a MongoDB that skips its entrypoint", () => {
+  const env = variables('MONGO_INITDB_ROOT_USERNAME', 'MONGO_INITDB_ROOT_PASSWORD');
+  const text = setWith({ image: 'mongo:8.0', command: ['mongod'], env });
+  assert.deepEqual(prices('command-skips-start-script', text), []);
+  assert.match(findingOf('command-skips-start-script', text).message, /args.*turns on authentication/);
+  assert.equal(fixesOf(findingOf('listens-on-localhost', text))[0]?.title, 'Add --bind_ip_all');
+});
+
+test('limits a restored entrypoint to new workloads, unless the server never starts without it', () => {
+  const postgres = { image: 'postgres:18', command: ['postgres'], env: variables('POSTGRES_PASSWORD') };
+  const asUser = { securityContext: { runAsUser: 999 } };
+  assert.deepEqual(prices('command-skips-start-script', setWith(postgres)), ['']);
+  assert.deepEqual(prices('command-skips-start-script', setWith(postgres, asUser)), [NEW_ONLY]);
+});
+
+test('says that the right name of a variable turns on authentication, if it does', () => {
+  const messageOf = (image: string, name: string) =>
+    findingOf('env-not-of-image', setWith({ image, env: variables(name) })).message;
+  assert.match(messageOf('mongo:8.0', 'MONGODB_INITDB_ROOT_PASSWORD'), /turns on authentication/);
+  assert.match(messageOf('bitnami/mongodb:8.0', 'MONGO_INITDB_ROOT_PASSWORD'), /turns on authentication/);
+  assert.doesNotMatch(messageOf('mongo:8.0', 'MONGO_INITDB_DATABSE'), /authentication/);
+  assert.doesNotMatch(messageOf('mysql:8.4', 'MARIADB_ROOT_PASSWORD'), /authentication/);
+});
+
+test('limits the variables that count only in an empty volume to new workloads', () => {
+  const env = [...variables('POSTGRES_PASSWORD'), { name: 'POSTGRES_HOST_AUTH_METHOD', value: 'trust' }];
+  assert.deepEqual(prices('postgres-trusts-all', setWith({ image: 'postgres:18', env })), [NEW_ONLY]);
+  const secret = '{apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {password: Xk29fq}}';
+  const mysql = setWith({ image: 'mysql:8.4', env: variables('MYSQL_USER') });
+  assert.deepEqual(prices('mysql-user-incomplete', `${mysql}---\n${secret}`), [NEW_ONLY]);
+});
+
+test("leaves the node's DNS to a pod that names no Service", () => {
+  const text = setWith({}, { hostNetwork: true });
+  assert.deepEqual(prices('host-network-dns', text), []);
+  assert.match(findingOf('host-network-dns', text).message, /If the pod needs them/);
+});
+
+for (const [code, probe] of Object.entries({
+  'probe-port-unknown': { httpGet: { port: 'http' } },
+  'command-one-word': { exec: { command: ['mongosh --eval 1'] } },
+  'setting-not-of-version': { exec: { command: ['mongo', '--eval', '1'] } },
+})) {
+  test(`${code}: a pod works without its liveness probe, but not without its readiness probe`, () => {
+    const container = { image: 'mongo:8.0', ports: [{ name: 'mongo', containerPort: 27017 }] };
+    assert.equal(prices(code, setWith({ ...container, livenessProbe: probe }))[0], NEW_ONLY);
+    assert.equal(prices(code, setWith({ ...container, readinessProbe: probe }))[0], '');
+  });
+}
+
+test('an object that is missing in the files may exist in the cluster', () => {
+  const podSpec = { containers: [{ name: 'main', image: 'app:1' }] };
+  const text = dump(workload('StatefulSet', 'db', { spec: { serviceName: 'db' }, podSpec }));
+  assert.deepEqual(prices('reference-missing', text), [NEW_ONLY]);
+  assert.deepEqual(prices('reference-missing', text, emptyCluster), ['']);
+});
+
+test('a pod runs with a tiny request or a huge limit, but not the other way around', () => {
+  const pricesOf = (resources: object) => prices('quantity-implausible', setWith({ resources }));
+  assert.deepEqual(pricesOf({ requests: { memory: 32 } }), [NEW_ONLY]);
+  assert.deepEqual(pricesOf({ requests: { cpu: '100m' }, limits: { cpu: 200 } }), [NEW_ONLY]);
+  assert.deepEqual(pricesOf({ limits: { memory: 32 } }), ['']);
+  assert.deepEqual(pricesOf({ requests: { cpu: 200 } }), ['']);
+});
+
+test('only a strict rule for spreading can keep a pod from the node of its volume', () => {
+  const spread = (whenUnsatisfiable: string) =>
+    setWith({}, { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable }] });
+  assert.deepEqual(prices('spread-selector-mismatch', spread('DoNotSchedule')), [NEW_ONLY]);
+  assert.deepEqual(prices('spread-selector-mismatch', spread('ScheduleAnyway')), ['']);
+});
+
+test('moves a password to a Secret only if the pod gets the same values afterward', () => {
+  const count = (container: object) => prices('password-in-env', setWith(container)).length;
+  const env = variables('PASSWORD');
+  assert.equal(count({ env, args: ['--requirepass', '$(PASSWORD)'] }), 1);
+  assert.equal(count({ env, livenessProbe: { exec: { command: ['ping', '$(PASSWORD)'] } } }), 0);
+  assert.equal(count({ env: [{ name: 'PASSWORD', value: 'pa$$word' }] }), 0);
+  assert.equal(count({ env: [{ name: 'URL', value: 'postgres://app:Xk29fq@$(HOST)/app' }] }), 0);
+  assert.equal(count({ env, envFrom: [{ secretRef: { name: 'db-credentials' } }] }), 0);
+});
+
+test('a server may have its data in a folder with an unexpanded name', () => {
+  const text = setWith({ args: ['--data-dir=/data/$(POD_NAME)'] });
+  assert.deepEqual(prices('env-reference-undefined', text), [NEW_ONLY]);
+});
+
+test('a running set has the last value of a duplicate key', () => {
+  const twice = (image: string) => setWith({}).replace(/^( +)image: .*/m, `$1image: app\n$1image: ${image}`);
+  assert.deepEqual(prices('duplicate-key', twice('other')), [NEW_ONLY]);
+  assert.deepEqual(prices('duplicate-key', twice('app')), ['']);
+});

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
-import { zookeeperReadiness } from '../../systems/known/zookeeper.ts';
 import { destinationQuestions } from './common.ts';
 import type { Destination, ScaffoldDefinition } from './definition.ts';
 import * as parts from './parts.ts';
@@ -109,7 +108,7 @@ function statefulSet(destination: Destination, members: number): Fragment {
               # Succeeds only while this member is part of a quorum.
               readinessProbe:
                 exec:
-                  command: ["sh", "-c", "${zookeeperReadiness}"]
+                  command: ["sh", "-c", "echo srvr | nc 127.0.0.1 2181 | grep -q Mode:"]
                 periodSeconds: 5
                 timeoutSeconds: 5
               ${parts.resources('100m', '512Mi')}

@@ -1,12 +1,6 @@
 import type { HeapSetting, SystemDefinition } from '../definition.ts';
 import { heapOptions } from './common.ts';
 
-/**
- * A shell command that succeeds only while a member serves clients. In contrast, `ruok` and the admin
- * server's commands also succeed without a quorum.
- */
-export const zookeeperReadiness = 'echo srvr | nc 127.0.0.1 2181 | grep -q Mode:';
-
 // zkEnv.sh
 const heap: HeapSetting = {
   variable: 'ZK_SERVER_HEAP',

@@ -34,7 +34,7 @@ test('suggests the headless Service of the pods, but not that of another example
   assert.deepEqual(of('peer-host-unknown', { a: set('args: [web-0.peers]'), b: service('peers') }), []);
   const unnamed = set().replace('  serviceName: web\n', '');
   assert.deepEqual(of('service-name-missing', { a: unnamed, b: service('peers') }), [
-    'hint, Use Service "peers"',
+    'hint, Use Service "peers" (new workloads only)',
   ]);
 });
 

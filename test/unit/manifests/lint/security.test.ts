@@ -75,22 +75,13 @@ metadata:
     );
   });
 
-  it('adds the settings that the restricted profile requires, or relaxes the namespace', () => {
+  it("relaxes the namespace, but doesn't guess whether the image works without root", () => {
     const text = namespace('restricted') + inIt({});
     assert.equal(
-      after(code, /missing settings/, text),
-      namespace('restricted') +
-        inIt({
-          container: `securityContext:
-  allowPrivilegeEscalation: false
-  capabilities:
-    drop:
-    - ALL
-  seccompProfile:
-    type: RuntimeDefault
-  runAsNonRoot: true
-`,
-        }),
+      find(text)
+        .filter((finding) => finding.code === code)
+        .flatMap(fixesOf).length,
+      1,
     );
     assert.equal(after(code, /"baseline"/, text), namespace('baseline') + inIt({}));
     const agent = namespace('restricted') + inIt({ pod: 'hostPID: true\n' });

@@ -22,6 +22,8 @@ const SCRATCH_PATHS = [
   // Some images keep data below /tmp.
   /\/(?:tmp|temp|\.?cache|logs?|etc|conf|config|certs|tls)$/,
   /^\/(?:run|dev|proc|sys|etc|lib|var\/(?:run|cache|log))(?:\/|$)/,
+  // Other home folders can have data, such as those of notebooks.
+  /^\/home\/(?:argocd|vault)$/,
 ];
 
 const READ_ONLY_SOURCES = ['configMap', 'secret', 'projected', 'downwardAPI', 'image'];

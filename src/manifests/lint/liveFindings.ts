@@ -8,7 +8,7 @@ import { nodeAt } from '../yaml/locate.ts';
 import { stringAt } from '../yaml/nodes.ts';
 import { type KubeObject, parse } from '../yaml/parse.ts';
 import { lint } from './lint.ts';
-import { selectorOf } from './objects/services.ts';
+import { selectorOf, workloadsBehind } from './objects/services.ts';
 import type { Finding } from './rule.ts';
 import { rules } from './rules.ts';
 
@@ -77,7 +77,7 @@ function affectedSets(
     case 'service-selects-nothing':
       return [(meant && nodeAt(setsFile.manifest, meant.range.start)?.object) ?? []].flat();
     case 'target-port-unknown':
-      return scope.labelled(selectorOf(object)).map((workload) => workload.object);
+      return workloadsBehind(scope, object).map((workload) => workload.object);
     default:
       return [object];
   }

@@ -1,5 +1,6 @@
 import { claimName } from '../../domain/names.ts';
 import { findConfigMaps } from '../../state/needs/references.ts';
+import { isPersistent } from '../../systems/mounts.ts';
 import type { ContainerStorage } from '../../systems/podStorage.ts';
 import { dataDirectoryKeys, directorySettings, unmountedData } from '../../systems/unmountedData.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
@@ -117,24 +118,32 @@ export function* reconfiguredDirectories({ model }: Outcome): Iterable<Risk> {
     for (const set of sets) {
       const { spec = {} } = set.raw.spec?.template ?? {};
       const keys = spec.containers?.flatMap((container) => dataDirectoryKeys(container, kind, name));
-      const isChanged =
+      const isUser = findConfigMaps(spec).includes(name);
+      const { before = [], after = [] } = isUser ? storageOfFirstPod(model, set) : {};
+      const leavesClaims =
         changes.some(({ path }) => keys?.includes(path[1])) ||
-        (findConfigMaps(spec).includes(name) && (isInFile || movesKnownDirectory(model, set)));
-      const volumes = claimsUsedBy(model.state, set).map((claim) => claim.name);
-      if (volumes.length > 0 && isChanged)
-        yield { code: 'data-unmounted', pods: [set.name], volumes, isCertain: false };
+        (isUser && (isInFile || unmountedData(before, after).length > 0));
+      const claims = leavesClaims ? claimsUsedBy(model.state, set).map((claim) => claim.name) : [];
+      // Later plans see only the new file, so they can't warn of these directories.
+      const abandoned = unkeptPaths(before).filter((path) => !unkeptPaths(after).includes(path));
+      const volumes = [...abandoned, ...claims];
+      if (volumes.length > 0) yield { code: 'data-unmounted', pods: [set.name], volumes, isCertain: false };
     }
   }
 }
 
-/** Returns whether the first pod of a set would look for its data in another place after the change. */
-function movesKnownDirectory(model: Model, set: SetItem): boolean {
+function storageOfFirstPod(model: Model, set: SetItem): Partial<Replacement> {
   const next = model.find(set);
-  if (!next || !isSet(next)) return false;
+  if (!next || !isSet(next)) return {};
   const pod = { name: `${set.name}-0`, namespace: set.namespace };
   const before = currentStorage(model, pod, set.raw.spec?.template?.spec, claimTemplatesOf(set));
   const after = nextStorage(model, pod, next.raw.spec?.template?.spec, claimTemplatesOf(next));
-  return unmountedData(before, after).length > 0;
+  return { before, after };
+}
+
+function unkeptPaths(containers: readonly ContainerStorage[]): readonly string[] {
+  const all = containers.flatMap(({ directories }) => directories);
+  return all.filter((directory) => !isPersistent(directory)).map(({ path }) => path);
 }
 
 /** A StatefulSet without replicas still has the data of its first pod. */

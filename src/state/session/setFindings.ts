@@ -64,7 +64,9 @@ export async function readSurroundings(
     import('../../manifests/lint/liveFindings.ts'),
   ]);
   const servicesIn = services instanceof UserError ? undefined : byNamespace(services);
-  const budgetsIn = byNamespace(budgets instanceof UserError ? [] : budgets.filter(isBlocking));
+  const budgetsIn = byNamespace(
+    budgets instanceof UserError ? [] : budgets.filter((budget) => isBlocking(budget, store)),
+  );
   // An operator can add any label to a pod, and the store keeps only a few.
   const pods = budgetsIn.size === 0 ? [] : await list<Pod>('v1', 'Pod', 'pods', EVICTABLE_PODS);
   const podsIn = byNamespace(pods instanceof UserError ? [] : pods);
@@ -107,9 +109,19 @@ function hasPods(set: SetObject): boolean {
   return set.meta.deleting === undefined && (set.kind === 'DaemonSet' || set.replicas > 0);
 }
 
-/** A budget can also select pods that aren't watched. Its status counts them all. */
-function isBlocking({ status: { desiredHealthy = 0, expectedPods = 0 } = {} }: Budget): boolean {
-  return expectedPods > 0 && desiredHealthy >= expectedPods;
+/**
+ * A budget can also select pods that aren't watched, and its status counts them. But with a number as
+ * `minAvailable`, it counts only existing pods (`getExpectedPodCount` in the disruption controller).
+ */
+function isBlocking({ metadata, spec, status }: Budget, store: StoreView): boolean {
+  const { desiredHealthy = 0, expectedPods = 0 } = status ?? {};
+  const sets = typeof spec?.minAvailable === 'number' ? store.sets([metadata?.namespace ?? '']) : [];
+  let missingPods = 0;
+  for (const set of sets) {
+    if (set.kind === 'StatefulSet' && selects(spec?.selector, { labels: set.templateLabels }))
+      missingPods += Math.max(0, set.replicas - set.status.replicas);
+  }
+  return expectedPods > 0 && desiredHealthy >= expectedPods + missingPods;
 }
 
 function budgetFinding({ metadata: { name = '' } = {} }: Budget): LiveFinding {

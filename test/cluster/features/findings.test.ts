@@ -44,10 +44,10 @@ async function createSet(t: TestContext, ...others: readonly object[]): Promise<
 }
 
 /** Waits until the status of each budget has the set's pods. */
-async function untilBudgetsCount(namespace: string): Promise<void> {
+async function untilBudgetsCount(namespace: string, count = 2): Promise<void> {
   const list = () => cluster.list<V1PodDisruptionBudget>('poddisruptionbudgets', namespace);
   await eventually('the status of the budgets', async () =>
-    (await list()).every(({ status }) => status?.expectedPods === 2),
+    (await list()).every(({ status }) => status?.expectedPods === count),
   );
 }
 
@@ -140,6 +140,29 @@ test('Services and budgets that work have no finding', async (t) => {
     assert.deepEqual([status?.name, status?.findings], ['journal', undefined]);
   });
 });
+
+for (const [spec, isBlocking] of [
+  [{ minAvailable: 2 }, false],
+  [{ minAvailable: 3 }, true],
+  [{ minAvailable: '100%' }, true],
+  [{ maxUnavailable: 0 }, true],
+] as const) {
+  test(`judges the budget ${JSON.stringify(spec)} by all three pods while only one exists`, async (t) => {
+    const { name: namespace } = await testNamespace(cluster, 'findings');
+    t.after(() => cluster.removeNamespace(namespace));
+    const pending = workload('StatefulSet', 'journal', {
+      spec: { replicas: 3, serviceName: 'journal', podManagementPolicy: 'OrderedReady' },
+      podSpec: { containers, nodeSelector: { pool: 'missing' } },
+    });
+    await cluster.create(namespace, pending, service('journal'), budget(spec));
+    await untilBudgetsCount(namespace, typeof spec.minAvailable === 'number' ? 1 : 3);
+    const [status] = await statuses(cluster.kubeconfig, '-n', namespace);
+    assert.deepEqual(
+      status?.findings?.map(({ code }) => code),
+      isBlocking ? ['budget-blocks-evictions'] : undefined,
+    );
+  });
+}
 
 test("claims nothing about a list that can't be read", async (t) => {
   const namespace = await createSet(t, budget({ maxUnavailable: 0 }));

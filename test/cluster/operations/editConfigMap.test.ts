@@ -112,6 +112,27 @@ test('warns if a mounted file moves the data, but not for other settings', async
   );
 });
 
+test('warns if a file moves a data directory that is outside the volumes, but not for a comment', async (t) => {
+  const { namespace, worker, patch, open } = await configWorld(t, {
+    ...mounted,
+    spec: { replicas: 1, ...claimTemplate() },
+    container: {
+      image: 'nats:2.11',
+      args: ['-c', '/etc/db/db.conf'],
+      volumeMounts: [...mounted.container.volumeMounts, { name: 'data', mountPath: '/data' }],
+    },
+  });
+  await patch({ data: { 'db.conf': 'jetstream {\n  # defaults\n}\n' } });
+  await untilReady(cluster, namespace, 'db');
+  const edit = await open(undefined, 'conf');
+  const warning = async (line: string) => {
+    const { risks } = await planOf(worker, edit.replacing(['# defaults', line]));
+    return risks.find(({ level }) => level === 'data')?.message ?? '';
+  };
+  assert.match(await warning('store_dir: /data'), /may no longer see the data in \/tmp\/nats/);
+  assert.equal(await warning('# store_dir: /data'), '');
+});
+
 function problem(fix: 'key' | 'configuration', values: Record<string, string>): FixRequest {
   const cause = lookUpCause(found('node-gone', {}));
   return { cause: { ...cause, fix, values, remedy: 'Remedy.', object: { kind: 'Container', name: 'main' } } };

@@ -693,6 +693,20 @@ describe('a pod started at noon', () => {
   });
 });
 
+test('an emptyDir as a home folder has data, except for Argo CD and Vault', () => {
+  const risksOf = (server: object) => dataRisks(world(server), restart);
+  const vault = (storage: string) =>
+    container('hashicorp/vault', 'empty:/home/vault', {
+      ...args('server'),
+      ...env('VAULT_LOCAL_CONFIG', storage),
+    });
+  assert.equal(risksOf(container('argoproj/argocd:v3.1.0', 'empty:/home/argocd')), '');
+  assert.equal(risksOf(vault('storage "consul" {}')), '');
+  assert.equal(risksOf(vault('storage "file" { path = "/home/vault" }')), 'empty-dir');
+  for (const home of ['/home/jovyan', '/home/jenkins', '/var/jenkins_home'])
+    assert.equal(risksOf(app(`empty:${home}`)), 'empty-dir', home);
+});
+
 test('the dialog says why the data may be lost', () => {
   const messageOf = (server: object) => dialogText(predicted(world(server), restart))[0];
   assert.equal(

@@ -1,4 +1,6 @@
 import { memo } from '../../../base/memo.ts';
+import { parsePodName } from '../../../domain/names.ts';
+import { withoutAddedLabels } from '../../../domain/podLabels.ts';
 import { Collector } from '../../workspace/mentions/collector.ts';
 import { collectHosts } from '../../workspace/mentions/hosts.ts';
 import type { Mention } from '../../workspace/occurrence.ts';
@@ -6,6 +8,7 @@ import {
   type KeysOf,
   type Located,
   type LocatedSet,
+  type LocatedWorkload,
   mayShareNamespace,
   type Scope,
 } from '../../workspace/scope.ts';
@@ -74,6 +77,19 @@ export function servicesFor(scope: Scope, { labels, object: { namespace } }: Wor
     .filter(
       ({ object }) => mayShareNamespace(object.namespace, namespace) && hasAll(labels, selectorOf(object)),
     );
+}
+
+/** Returns the workloads of which a Service can select pods, also by the labels that pods get later. */
+export function workloadsBehind(scope: Scope, service: KubeObject): readonly LocatedWorkload[] {
+  const selector = selectorOf(service);
+  const wanted = withoutAddedLabels(selector);
+  const set = parsePodName(selector.get('statefulset.kubernetes.io/pod-name') ?? '')?.parent;
+  const candidates = set
+    ? [...scope.workloads()].filter(({ object }) => object.kind === 'StatefulSet' && object.name === set)
+    : scope.labelled(wanted.size > 0 ? wanted : selector);
+  return candidates.filter(({ workload: { labels } }) =>
+    [...selector].every(([key, value]) => (labels.has(key) ? labels.get(key) === value : !wanted.has(key))),
+  );
 }
 
 /** Finds a headless Service that selects only the pods of this StatefulSet. */

@@ -17,9 +17,9 @@ import {
   isHeadless,
   isLabel,
   ownService,
-  selectorOf,
   servicesFor,
   usesOfHost,
+  workloadsBehind,
 } from '../objects/services.ts';
 import { replicasOf } from '../objects/sets.ts';
 import {
@@ -262,14 +262,12 @@ export const targetPortUnknown: Rule = {
 };
 
 function selectedBy({ object, scope }: RuleContext): readonly LocatedWorkload[] {
-  const selected = scope
-    .labelled(selectorOf(object))
-    .filter(
-      ({ workload }) =>
-        stringAt(workload.podSpec, 'containers', 0, 'image') !== undefined &&
-        !at(workload.object.node, 'metadata', 'annotations', 'helm.sh/hook') &&
-        mayShareNamespace(workload.object.namespace, object.namespace),
-    );
+  const selected = workloadsBehind(scope, object).filter(
+    ({ workload }) =>
+      stringAt(workload.podSpec, 'containers', 0, 'image') !== undefined &&
+      !at(workload.object.node, 'metadata', 'annotations', 'helm.sh/hook') &&
+      mayShareNamespace(workload.object.namespace, object.namespace),
+  );
   const together = selected.filter((pods) => scope.isTogether(pods));
   return together.length > 0 ? together : scope.closest(selected);
 }

@@ -61,3 +61,31 @@ test('the advice for a selector has a condition, because an operator may have pr
   assert.match(finding?.message ?? '', /label app=replica/);
   assert.match(finding?.remedy ?? '', /^If the Service is meant for these pods/);
 });
+
+test('checks the targetPort of a Service that selects only some pods of a set', () => {
+  const POD_NAME = 'statefulset.kubernetes.io/pod-name';
+  const findings = (selector: object, targetPort: string, podLabels = {}) => {
+    const containers = [{ name: 'main', image: 'app:1', ports: [{ name: 'sql', containerPort: 5432 }] }];
+    return findingsIn([
+      workload('StatefulSet', 'db', {
+        spec: { serviceName: undefined },
+        podLabels: { app: 'db', ...podLabels },
+        podSpec: { containers },
+      }),
+      service('first', { selector, ports: [{ port: 5432, targetPort }] }),
+    ]);
+  };
+  for (const selector of [
+    { app: 'db', [POD_NAME]: 'db-0' },
+    { [POD_NAME]: 'db-0' },
+    { app: 'db', role: 'master' },
+  ]) {
+    assert.deepEqual(findings(selector, 'pg'), ['StatefulSet/db target-port-unknown']);
+    assert.deepEqual(findings(selector, 'sql'), []);
+  }
+  assert.equal(findings({ role: 'master' }, 'pg', { role: 'master' }).length, 1);
+  // These select the pods of another workload.
+  assert.deepEqual(findings({ app: 'db', [POD_NAME]: 'proxy-0' }, 'pg'), []);
+  assert.deepEqual(findings({ app: 'db', role: 'master' }, 'pg', { role: 'sentinel' }), []);
+  assert.deepEqual(findings({ role: 'master' }, 'pg'), []);
+});

@@ -324,8 +324,15 @@ export const commands = {
     icon: 'debug-stop',
     load: async () => (await import('./features/forward/stopForward.ui.ts')).stopForward,
     rows: isStoppable,
-    palette: 'kubesets.hasForwards',
     rowMenu: { group: '2_forward', button: 'true' },
+  },
+  // In the palette, the title above would select Stop All Port Forwards, which sorts before it.
+  stopSingleForward: {
+    title: () => l10n.t('Stop a Single Port Forward'),
+    load: async () => (await import('./features/forward/stopForward.ui.ts')).stopForward,
+    // No row offers it, but its picker starts with the highlighted one.
+    rows: () => false,
+    palette: 'kubesets.hasForwards',
   },
   changeForwardPorts: {
     title: () => l10n.t('Change Ports'),

@@ -1,4 +1,5 @@
 import { UserError } from '../base/errors.ts';
+import { shortListText } from '../base/listText.ts';
 import { commandRow, type Row } from '../views/rows/rows.ts';
 
 /** The argument of a command from the palette, while a row is highlighted. Pickers list that row first. */
@@ -33,7 +34,7 @@ export function rowsOf(clicked: unknown, selected: unknown): readonly Row[] {
 
 /**
  * Runs an operation for each target in sequence. Continues after errors, but not after a cancellation.
- * @throws UserError with the names and errors of all failed targets
+ * @throws UserError with each distinct error, and with its targets unless all have it
  */
 export async function forEachSelected<T>(
   targets: readonly T[],
@@ -52,11 +53,15 @@ export async function forEachSelected<T>(
   }
   const [first] = failures;
   if (!first) return;
-  if (targets.length === 1) throw first.error;
+  const byMessage = [...Map.groupBy(failures, ({ error }) => error.message)];
+  if (byMessage.length === 1 && failures.length === targets.length) throw first.error;
+  const lines = byMessage.map(
+    ([message, same]) => `${shortListText(same.map(({ name }) => name))}: ${message}`,
+  );
   const remedies = new Set(failures.map(({ error }) => error.remedy));
   throw new UserError({
     code: first.error.code,
-    message: failures.map(({ name, error }) => `${name}: ${error.message}`).join('; '),
+    message: lines.join('; '),
     // Show a remedy only if it applies to all targets.
     ...(remedies.size === 1 && first.error.remedy !== undefined ? { remedy: first.error.remedy } : {}),
   });

@@ -64,7 +64,7 @@ journey(
     const defaultButton = window.page.locator('.monaco-dialog-box .monaco-button:focus');
     assert.notEqual(await defaultButton.innerText(), 'Apply');
     const changed = await window.dialog('Apply');
-    assert.match(changed.message, /MongoDB keeps its first password\.$/);
+    assert.match(changed.message, /Logins to MongoDB may fail\.$/);
     assert.doesNotMatch(changed.detail, /restart/i);
     await window.row('mongodb-1').waitFor();
     await window.noToasts();

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createContext, runInContext } from 'node:vm';
 import manifest from '../../package.json' with { type: 'json' };
+import texts from '../../package.nls.json' with { type: 'json' };
 
 const { commands, menus } = manifest.contributes;
 
@@ -82,7 +83,7 @@ test('offers other commands once they have something to work on', () => {
     ['fixInEditor', palette({ health: 'problems' })],
     ['repairPod', palette({ health: 'problems' })],
     ['selectRelease', palette({ isChart: true })],
-    ['stopForward', palette({ hasForwards: true })],
+    ['stopSingleForward', palette({ hasForwards: true })],
     ['copyForwardConnection', palette({ hasForwards: true })],
     ['stopAllForwards', palette({ hasForwards: true })],
     ['showAll', palette({ onlyProblems: true })],
@@ -93,4 +94,18 @@ test('offers other commands once they have something to work on', () => {
 
 test('offers Apply Manifest while another tab is active', () => {
   assert.ok(palette({}, { editorLangId: 'markdown' }).includes('applyManifest'));
+});
+
+/** Returns the title that Enter runs in a new profile: VS Code matches the starts of words, and sorts. */
+function firstMatch(typed: string, titles: readonly string[]): string | undefined {
+  const words = new RegExp(String.raw`\b${typed.replaceAll(' ', '.* ')}`, 'i');
+  return titles.toSorted((a, b) => a.localeCompare(b)).find((title) => words.test(title));
+}
+
+test("typing a command's title runs that command", () => {
+  const titles = menus.commandPalette
+    .filter(({ when }) => when !== 'false')
+    .map(({ command }) => texts[command.replace('kubesets', 'command') as keyof typeof texts]);
+  for (const title of titles) assert.equal(firstMatch(title, titles), title);
+  assert.equal(firstMatch('Stop Port Forward', titles), 'Stop a Single Port Forward');
 });

@@ -55,7 +55,7 @@ export async function connectionString(
   const from = { sessions, client: session.client, namespace, spec: pod.spec ?? {}, signal };
   const copied =
     served && (await withCredentials(from, served, (server) => formatConnectionString(server, address)));
-  if (!copied) throw unknownProtocol(containers.map(({ image = '' }) => image).join(', '));
+  if (!copied) throw unknownProtocol();
   // In a remote window, this port can differ from that of the forward.
   const clientPort = Number(address.slice(address.lastIndexOf(':') + 1));
   const redirect = redirectText(session, identity, served, clientPort) ?? singleMemberText(served.server);
@@ -215,10 +215,10 @@ function unavailable(message: string): UserError {
   return new UserError({ code: 'not-found', message, remedy: l10n.t('Try again when the pod is running.') });
 }
 
-function unknownProtocol(images: string): UserError {
+function unknownProtocol(): UserError {
   return new UserError({
     code: 'invalid',
-    message: l10n.t('No connection string is available for this port of {0}.', images),
+    message: l10n.t('No connection string is available for this kind of port.'),
     remedy: l10n.t('Use Copy Address instead.'),
   });
 }

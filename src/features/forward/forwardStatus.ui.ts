@@ -55,8 +55,11 @@ export function showForwardStatus({ worker, forwards, log }: Omit<RestoreDeps, '
 /** Names the same contexts as the rows, because the item is next to that of the selected context. */
 function openText(rows: readonly (ForwardRow | NamesRow)[]): string {
   const count = countText(rows.length);
-  const contexts = new Set(rows.filter(({ hasOtherContext }) => hasOtherContext).map(shortName));
-  return contexts.size === 0 ? count : `${count} (${withoutIcons([...contexts].join(', '))})`;
+  const others = rows.filter(({ hasOtherContext }) => hasOtherContext);
+  if (others.length === 0) return count;
+  const contexts = withoutIcons([...new Set(others.map(shortName))].join(', '));
+  if (others.length === rows.length) return `${count} (${contexts})`;
+  return vscode.l10n.t('{0} ({1} in {2})', count, others.length, contexts);
 }
 
 function countText(count: number): string {

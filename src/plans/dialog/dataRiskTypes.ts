@@ -178,8 +178,7 @@ export const dataRiskTypes = {
     level: 'availability',
     // Unlike an outage during a rollout, this lasts.
     rank: () => 1,
-    headline: ({ title, isChanged }) =>
-      isChanged ? l10n.t('{0} keeps its first password.', title) : undefined,
+    headline: ({ title, isChanged }) => (isChanged ? l10n.t('Logins to {0} may fail.', title) : undefined),
     message: ({ title, kind, name, isChanged }) =>
       isChanged
         ? l10n.t(

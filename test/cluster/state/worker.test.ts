@@ -287,7 +287,7 @@ describe('the worker on a real control plane', { concurrency: 5 }, () => {
       assert.equal(await ask(port, 'before'), 'before');
       await assert.rejects(
         worker.client.request(forwardRequests.connectionString, { id, address: `localhost:${port}` }),
-        { message: /No connection string is available for this port of web:1/, remedy: /Copy Address/ },
+        { message: /No connection string is available for this kind of port/, remedy: /Copy Address/ },
       );
 
       proxy.disconnect();

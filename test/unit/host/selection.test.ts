@@ -5,6 +5,8 @@ import type { Row } from '../../../src/views/rows/rows.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { fakePlanner } from '../operations/support.ts';
+import { UserError } from '../../../src/base/errors.ts';
+import { forEachSelected } from '../../../src/host/selection.ts';
 
 const { copyForwardAddress } = await import('../../../src/features/forward/copyForwardAddress.ui.ts');
 const { deletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
@@ -144,4 +146,12 @@ test('a selected group stands for its forwards, unless some of them are selected
   };
   assert.deepEqual(await stopped([group]), ['a', 'b']);
   assert.deepEqual(await stopped([group, { row: rows[0] }]), ['a']);
+});
+
+test('states a shared error once, and names the targets unless all have it', async () => {
+  const error = new UserError({ code: 'invalid', message: 'Not a database.' });
+  const runOn = (...names: readonly string[]) =>
+    forEachSelected(names, String, (name) => (name === 'db' ? Promise.resolve() : Promise.reject(error)));
+  await assert.rejects(runOn('web', 'api'), { message: 'Not a database.' });
+  await assert.rejects(runOn('web', 'db', 'api'), { message: 'web, api: Not a database.' });
 });

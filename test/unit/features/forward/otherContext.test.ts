@@ -64,4 +64,8 @@ test('rows and the status bar name the context of a forward while another one is
     const expected = targets.map((name) => `${mark} → ${name}`).join();
     await until(expected, async () => (await labels()).join() === expected);
   }
+
+  const member = { type: 'pod', name: 'web' } as const;
+  await forwards.start({ identity: { ...target, context: 'staging', member, remotePort: 80 }, localPort: 0 });
+  await until('the status of both', () => item.text === '$(arrow-swap) 4 port forwards (1 in staging)');
 });

@@ -5,7 +5,7 @@ import { DeadlineTimer, Throttle } from '../../base/timers.ts';
 import { compareNames } from '../../domain/names.ts';
 import { nano, parseQuantity } from '../../domain/quantity.ts';
 import { apiPath } from '../../kube/api/paths.ts';
-import { isNodeReady } from '../../state/members/podState.ts';
+import { failedAt, isNodeReady } from '../../state/members/podState.ts';
 import type { Claim, Pod } from '../../state/objects/objects.ts';
 import { FULL_PERCENT, type Fullness, fullPercent, isFull, type Space } from '../../state/objects/usage.ts';
 import type { StoreView } from '../../state/store/storeView.ts';
@@ -132,8 +132,13 @@ export class VolumeUsage extends DisposableStore implements RowPoll {
 
   #withFreedSpace<R extends Row>(row: R): R {
     if (!lacksSpace(row)) return row;
-    const volumes = this.#podsOf(row).flatMap(({ meta, claims }) =>
-      claims.map((claim) => this.fullest(meta.namespace, [claim])),
+    const volumes = this.#podsOf(row).flatMap((pod) =>
+      pod.claims.map((claim) => {
+        const { namespace } = pod.meta;
+        // An earlier measurement may be from before the volume filled up.
+        const measuredAt = this.#recorded.get(namespace)?.get(claim)?.measurement.at ?? 0;
+        return measuredAt > failedAt(pod) ? this.fullest(namespace, [claim]) : undefined;
+      }),
     );
     const percents = volumes.map((volume) => (volume ? fullPercent(volume) : 100));
     const freedPercent = Math.max(...percents);

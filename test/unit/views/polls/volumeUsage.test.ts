@@ -13,6 +13,7 @@ import { FakeClock } from '../../fakeClock.ts';
 import { claim, pod, statefulSet } from '../../state/support.ts';
 import { commands } from '../../../../src/commands.ts';
 import { computeContextValue } from '../../../../src/host/command.ts';
+import { failedAt } from '../../../../src/state/members/podState.ts';
 
 const MI = 2 ** 20;
 
@@ -211,7 +212,10 @@ test('advises to delete no files once a full disk was freed', async () => {
     return rowCause(set())?.remedy ?? '';
   };
   assert.match(await remedy(), /^Grow the volume/);
-  kubelets.stats = { capacityBytes: 1000 * MI, usedBytes: 380 * MI, availableBytes: 620 * MI };
+  const space = { capacityBytes: 1000 * MI, usedBytes: 380 * MI, availableBytes: 620 * MI };
+  kubelets.stats = { ...space, time: new Date(failedAt(crashed) - 1_000).toISOString() };
+  assert.match(await remedy(), /^Grow the volume/, 'measured before the crash');
+  kubelets.stats = { ...space, time: new Date(failedAt(crashed) + 1_000).toISOString() };
   assert.match(await remedy(), /38%.*delete the pod or wait/);
   assert.deepEqual(buttonsOf(set()), ['deletePod']);
 });

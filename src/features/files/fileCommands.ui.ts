@@ -9,29 +9,51 @@ import { type FilesDeps, makeReachable, withFileProgress } from './browseFiles.u
 import type { FileNode } from './filesView.ui.ts';
 import { changeOf, type OpenVolume, uriOf } from './fileSystem.ui.ts';
 import { sizeText, volumeLabel } from './fileText.ts';
-import { fileRequests, type Volume } from './protocol.ts';
+import { type Entry, fileRequests, type Volume } from './protocol.ts';
 
 // The commands of the Files view.
 
-/** VS Code passes no row if it is reloading the row's parent. */
-function nodeOf(arg: unknown): FileNode {
+/**
+ * Returns the clicked row. VS Code passes none while it reloads the view, so the user then chooses among the
+ * rows of these types, as in the other views.
+ * @throws UserError (`cancelled`)
+ */
+async function nodeOf(
+  { files }: FilesDeps,
+  arg: unknown,
+  ...types: readonly (Entry['type'] | 'volume')[]
+): Promise<FileNode> {
   if (typeof arg === 'object' && arg !== null && 'open' in arg) return arg as FileNode;
-  throw new UserError({ code: 'invalid', message: vscode.l10n.t('The Files view has changed. Try again.') });
+  const nodes = (await files()).nodes.filter(({ entry }) => types.includes(entry?.type ?? 'volume'));
+  const choices = nodes.map((node) => {
+    const { volume } = node.open;
+    const description = [volumeLabel(volume) + node.path, volume.namespace, volume.context].join(' · ');
+    return { label: node.entry?.name ?? volumeLabel(volume), description, node };
+  });
+  const { node } = await pick(choices, {
+    title: vscode.l10n.t('The View Was Updating'),
+    placeHolder: vscode.l10n.t('Select the row that you clicked'),
+  });
+  return node;
 }
 
 export async function refreshFiles({ files }: FilesDeps): Promise<void> {
   await (await files()).refresh();
 }
 
-export async function closeVolume({ files }: FilesDeps, arg?: unknown): Promise<void> {
-  await (await files()).close(nodeOf(arg).open);
+export async function closeVolume(deps: FilesDeps, arg?: unknown): Promise<void> {
+  const { open } = await nodeOf(deps, arg, 'volume');
+  await (await deps.files()).close(open);
 }
 
 /** *Allow Changes* lets editors save the files of a volume, until it is closed. */
-export async function allowFileChanges(deps: FilesDeps, arg?: unknown): Promise<void> {
-  const target = arg ?? vscode.window.activeTextEditor?.document.uri;
+export async function allowFileChanges(deps: FilesDeps, ...args: readonly unknown[]): Promise<void> {
+  // Only the palette passes no arguments. A lost row may belong to another volume than the editor.
+  const target = args.length > 0 ? args[0] : vscode.window.activeTextEditor?.document.uri;
   const open =
-    target instanceof vscode.Uri ? await (await deps.files()).volumeOf(target) : nodeOf(target).open;
+    target instanceof vscode.Uri
+      ? await (await deps.files()).volumeOf(target)
+      : (await nodeOf(deps, target, 'volume')).open;
   await deps.worker.request(fileRequests.assertWritable, open.volume);
   const hasAutoSave = vscode.workspace.getConfiguration('files').get('autoSave') !== 'off';
   const { consent } = await confirmChange(deps, open.volume, {
@@ -87,7 +109,8 @@ function folderDownload(deps: FilesDeps, open: OpenVolume, path: string): Change
 }
 
 export async function deleteFile(deps: FilesDeps, arg?: unknown): Promise<void> {
-  const { open, path, entry } = nodeOf(arg);
+  const node = await nodeOf(deps, arg, 'folder', 'file', 'link', 'special');
+  const { open, path, entry } = node;
   await deps.worker.request(fileRequests.assertWritable, open.volume);
   const confirmed = await confirmChange(deps, open.volume, {
     message: (place) => vscode.l10n.t('Permanently delete {0} from {1}?', path, place),
@@ -98,7 +121,7 @@ export async function deleteFile(deps: FilesDeps, arg?: unknown): Promise<void> 
     action: vscode.l10n.t('Delete'),
     instead:
       entry?.type === 'file' || entry?.type === 'folder'
-        ? { title: vscode.l10n.t('Download Instead'), run: () => downloadFiles(deps, arg) }
+        ? { title: vscode.l10n.t('Download Instead'), run: () => downloadFiles(deps, node) }
         : folderDownload(deps, open, path.slice(0, path.lastIndexOf('/'))),
   });
   try {
@@ -112,7 +135,7 @@ export async function deleteFile(deps: FilesDeps, arg?: unknown): Promise<void> 
 
 export async function uploadFiles(deps: FilesDeps, arg?: unknown): Promise<void> {
   const { worker } = deps;
-  const { open, path } = nodeOf(arg);
+  const { open, path } = await nodeOf(deps, arg, 'volume', 'folder');
   await worker.request(fileRequests.assertWritable, open.volume);
   const uris = await chooseLocal({ canSelectMany: true, openLabel: vscode.l10n.t('Upload') });
   const nameOf = (uri: vscode.Uri): string => uri.path.slice(uri.path.lastIndexOf('/') + 1);
@@ -143,8 +166,9 @@ export async function uploadFiles(deps: FilesDeps, arg?: unknown): Promise<void>
   }
 }
 
-export async function downloadFiles({ worker }: FilesDeps, arg?: unknown): Promise<void> {
-  const { open, path, entry } = nodeOf(arg);
+export async function downloadFiles(deps: FilesDeps, arg?: unknown): Promise<void> {
+  const { worker } = deps;
+  const { open, path, entry } = await nodeOf(deps, arg, 'volume', 'folder', 'file');
   const { volume } = open;
   const [folder] = await chooseLocal({
     canSelectFiles: false,
@@ -194,7 +218,7 @@ async function chooseLocal(
 
 /** *Compare with…* opens the same file of another ordinal or node in the diff editor. */
 export async function compareFile(deps: FilesDeps, arg?: unknown): Promise<void> {
-  const { open, path, entry } = nodeOf(arg);
+  const { open, path, entry } = await nodeOf(deps, arg, 'file');
   const { volume } = open;
   const siblings = await deps.worker.request(fileRequests.siblings, volume);
   if (siblings.length === 0)

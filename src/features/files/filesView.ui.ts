@@ -110,6 +110,16 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     this.#fileSystem.reloadEditors();
   }
 
+  /** Returns the volumes, and the entries of the folders that have been shown. */
+  get nodes(): readonly FileNode[] {
+    const withDescendants = (node: Node): readonly FileNode[] => {
+      if ('note' in node) return [];
+      const { rows = [] } = this.#folders.get(node.open)?.get(node.path) ?? {};
+      return [node, ...rows.flatMap(withDescendants)];
+    };
+    return [...this.#volumes.values()].flatMap((open) => withDescendants({ open, path: '' }));
+  }
+
   getParent(node: Node): Node | undefined {
     return 'note' in node ? undefined : node.parent;
   }

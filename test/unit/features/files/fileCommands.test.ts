@@ -41,3 +41,13 @@ test('only Cancel declines a change, and Enter loses no file', async (t) => {
   assert.deepEqual(await buttonsOf(deleteFile), ['Download Folder', 'Delete']);
   assert.deepEqual(await buttonsOf(allowFileChanges), ['Allow Changes']);
 });
+
+test('asks for the row that VS Code has lost while it reloaded the view', async () => {
+  const open = { volume: { name: 'data' } };
+  const entries = ['a', 'b'].map((name) => ({ open, path: `/${name}`, entry: { name, type: 'folder' } }));
+  const files = () => Promise.resolve({ nodes: [{ open, path: '' }, ...entries] });
+  const deps = { files, worker: { request: () => Promise.resolve({}) } };
+  fake.reset('b');
+  await assert.rejects(deleteFile(deps as never, undefined), { code: 'cancelled' });
+  assert.match(JSON.stringify(fake.shown), /Select the row that you clicked.*Permanently delete \/b /);
+});

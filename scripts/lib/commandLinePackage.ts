@@ -14,7 +14,7 @@ const description =
 
 /** Packs the command line in `dist` as an npm package without dependencies. */
 export async function packCommandLine(): Promise<void> {
-  const { name, version, license, repository } = manifest as typeof manifest & { repository?: object };
+  const { name, version, license, repository } = manifest as typeof manifest & { repository?: unknown };
   const folder = await mkdtemp(join(tmpdir(), 'kube-sets-package-'));
   try {
     for await (const file of glob(files, { cwd: root })) await cp(join(root, file), join(folder, file));

@@ -20,7 +20,8 @@ interface RuleInfo {
 
 interface Tool {
   readonly version: string;
-  readonly repository?: { readonly url: string };
+  /** npm accepts both forms, and `npm pkg fix` turns the first into `git+https://….git` in the second. */
+  readonly repository?: string | { readonly url: string };
 }
 
 export function readRuleDocs(folder: URL): ReadonlyMap<string, RuleDocs> {
@@ -45,7 +46,8 @@ export function sarifLog(
   docs: ReadonlyMap<string, RuleDocs>,
   { version, repository }: Tool,
 ): object {
-  const homepage = repository?.url.replace(/\.git$/, '');
+  const url = typeof repository === 'string' ? repository : repository?.url;
+  const homepage = url?.replace(/^git\+|\.git$/g, '');
   const used = new Set(results.flatMap(({ findings }) => findings.map(({ code }) => code)));
   const described = rules.filter(({ code }) => used.has(code));
   const indexes = new Map(described.map(({ code }, index) => [code, index]));

@@ -3,6 +3,7 @@ import type { FrameLocator, Locator, Page } from 'playwright-core';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { whenIdleCommand } from '../../src/host/contributions.ts';
 import type { Bridge } from './bridge.ts';
+import { extensionId } from '../support/extensionId.ts';
 
 const escaped = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 const whole = (text: string): RegExp => new RegExp(`^\\s*${escaped(text)}\\s*$`);
@@ -49,14 +50,17 @@ export class Driver {
   async idle(): Promise<void> {
     // VS Code asks for the children of an expanded row in a timer.
     await this.#afterTimers(0);
-    await this.bridge.run(async ({ commands, extensions }, command) => {
-      if (!extensions.getExtension('kube-sets.kube-sets')?.isActive) return;
-      // The bridge bypasses the window, whose messages keep their order. So after a round trip, its earlier
-      // requests have arrived, and it has received the earlier answers.
-      await commands.getCommands();
-      await commands.executeCommand(command);
-      await commands.getCommands();
-    }, whenIdleCommand);
+    await this.bridge.run(
+      async ({ commands, extensions }, { id, command }) => {
+        if (!extensions.getExtension(id)?.isActive) return;
+        // The bridge bypasses the window, whose messages keep their order. So after a round trip, its earlier
+        // requests have arrived, and it has received the earlier answers.
+        await commands.getCommands();
+        await commands.executeCommand(command);
+        await commands.getCommands();
+      },
+      { id: extensionId, command: whenIdleCommand },
+    );
   }
 
   /**

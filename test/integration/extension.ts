@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { eventually } from '../../dev/lib/waiting.ts';
 import { whenIdleCommand } from '../../src/host/contributions.ts';
+import { extensionId } from '../support/extensionId.ts';
 
 // Helpers for tests that run in the extension host.
 
 export function extension(): vscode.Extension<unknown> {
-  return vscode.extensions.getExtension('kube-sets.kube-sets') ?? assert.fail("Kube Sets isn't installed.");
+  return vscode.extensions.getExtension(extensionId) ?? assert.fail("Kube Sets isn't installed.");
 }
 
 /** Waits until Kube Sets has finished the work that earlier events have caused. */

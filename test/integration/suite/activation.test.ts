@@ -7,6 +7,7 @@ import * as vscode from 'vscode';
 import { root } from '../../../dev/lib/paths.ts';
 import { openText } from '../../support/openText.ts';
 import { extension, idle, until } from '../extension.ts';
+import { extensionId } from '../../support/extensionId.ts';
 
 /** Returns whether the extension host has loaded the file with the linter's code. */
 function isLinterLoaded(): boolean {
@@ -49,7 +50,10 @@ describe('activation', () => {
   });
 
   it('runs from the installed package, and exports nothing', async () => {
-    assert.match(extension().extensionUri.path, /\/extensions\/kube-sets\.kube-sets-[\d.]+$/);
+    assert.match(
+      extension().extensionUri.path,
+      new RegExp(String.raw`/extensions/${extensionId}-[\d.]+$`, 'i'),
+    );
     assert.equal(await extension().activate(), undefined);
   });
 

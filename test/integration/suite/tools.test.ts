@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'mocha';
 import * as vscode from 'vscode';
+import { extension } from '../extension.ts';
 
 const files = {
   'tool-web.yaml': `apiVersion: apps/v1
@@ -32,7 +33,7 @@ describe('the tool that lints a manifest', () => {
   }
 
   before(async () => {
-    await vscode.extensions.getExtension('kube-sets.kube-sets')?.activate();
+    await extension().activate();
     for (const [name, text] of Object.entries(files))
       await vscode.workspace.fs.writeFile(
         vscode.Uri.joinPath(folder(), name),

@@ -3,12 +3,13 @@ import { untilPasses } from '../../dev/lib/waiting.ts';
 import { finishScaffold } from './scaffold.ts';
 import { journey } from './journey.ts';
 import type { JourneyWindow } from './window.ts';
+import { extensionId } from '../support/extensionId.ts';
 
 const namespace = 'walkthrough';
 
 /** Opens the walkthrough, and waits until exactly these steps are completed. */
 async function completes(window: JourneyWindow, ...wanted: readonly string[]): Promise<void> {
-  await window.command('workbench.action.openWalkthrough', 'kube-sets.kube-sets#start');
+  await window.command('workbench.action.openWalkthrough', `${extensionId}#start`);
   await window.page.locator('[data-step-id$="#write"]').waitFor();
   const steps = window.page.locator('[data-done-step-id*="#start#"].complete');
   await untilPasses(async () => {
@@ -19,6 +20,13 @@ async function completes(window: JourneyWindow, ...wanted: readonly string[]): P
     );
     assert.deepEqual(completed, wanted);
   });
+}
+
+/** Expands a step, and clicks its button. The sidebar can have a button with the same name. */
+async function clickInStep({ page }: JourneyWindow, id: string, name: string): Promise<void> {
+  const step = page.locator(`[data-step-id$="#${id}"]`);
+  await step.click();
+  await step.getByRole('button', { name }).click();
 }
 
 journey(
@@ -40,27 +48,23 @@ journey(
     await window.command('workbench.action.toggleSidebarVisibility');
 
     // Canceling a scaffold doesn't complete a step.
-    await page.locator('[data-step-id$="#write"]').click();
-    await page.getByRole('button', { name: 'Scaffold StatefulSet' }).click();
+    await clickInStep(window, 'write', 'Scaffold StatefulSet');
     await window.choices.first().waitFor();
     await page.keyboard.press('Escape');
     await completes(window);
 
     // Neither does an install guide, which isn't a manifest.
-    await page.locator('[data-step-id$="#write"]').click();
-    await page.getByRole('button', { name: 'Scaffold DaemonSet' }).click();
+    await clickInStep(window, 'write', 'Scaffold DaemonSet');
     await window.choose('Cilium');
     await page.getByRole('tab', { name: 'Install Cilium' }).waitFor();
     await completes(window);
 
-    await page.locator('[data-step-id$="#write"]').click();
-    await page.getByRole('button', { name: 'Scaffold StatefulSet' }).click();
+    await clickInStep(window, 'write', 'Scaffold StatefulSet');
     await window.choose('Redis');
     await finishScaffold(window);
     await completes(window, 'write');
 
-    await page.locator('[data-step-id$="#apply"]').click();
-    await page.getByRole('button', { name: 'Apply Manifest' }).click();
+    await clickInStep(window, 'apply', 'Apply Manifest');
     await window.dialog('Apply');
     await window.until('redis-0', /Ready/);
     await window.menu('redis-0', 'Port Forward');
@@ -79,25 +83,21 @@ journey(
   'completes the walkthrough after the same steps from the README',
   { newWindow: 'trusted' },
   async ({ window }) => {
-    const { page } = window;
     await window.openView('Kube Sets');
     await window.palette('Scaffold StatefulSet');
     await window.choose('MongoDB');
     await finishScaffold(window);
 
-    await window.command('workbench.action.openWalkthrough', 'kube-sets.kube-sets#start');
-    await page.locator('[data-step-id$="#write"]').click();
-    await page.getByRole('button', { name: 'Scaffold StatefulSet' }).click();
+    await window.command('workbench.action.openWalkthrough', `${extensionId}#start`);
+    await clickInStep(window, 'write', 'Scaffold StatefulSet');
     await window.choose('MongoDB');
     await finishScaffold(window);
     await completes(window, 'write');
 
-    await page.locator('[data-step-id$="#see"]').click();
-    await page.getByRole('button', { name: 'Open Sets View' }).click();
+    await clickInStep(window, 'see', 'Open Sets View');
     await completes(window, 'write', 'see');
 
-    await page.locator('[data-step-id$="#apply"]').click();
-    await page.getByRole('button', { name: 'Apply Manifest' }).click();
+    await clickInStep(window, 'apply', 'Apply Manifest');
     const { message, detail } = await window.dialog('Cancel');
     assert.match(message, /^Apply mongodb2\.yaml/);
     assert.match(detail, /creates namespace mongodb2/);

@@ -75,7 +75,7 @@ export class WorkspaceManifests extends DisposableStore {
     if (inFolder.length > 0) void pendingWork.track(this.#readAll());
   }
 
-  /** Starts reading, and includes the files that this one most likely refers to. */
+  /** Starts reading, and includes this file and those that it most likely refers to. */
   include(file: vscode.Uri): void {
     this.start();
     if (this.#included.has(file.toString())) return;
@@ -83,6 +83,9 @@ export class WorkspaceManifests extends DisposableStore {
     const before = this.#reading;
     const read = async (): Promise<void> => {
       await before;
+      // VS Code's watcher takes a while to start, so it can miss a new file, such as the first scaffold.
+      if (vscode.workspace.getWorkspaceFolder(file) && /\.ya?ml$/.test(file.path))
+        await this.#readNew([file]);
       if (this.#isComplete) return;
       const near = await (await this.#searching()).around(file, [...this.files]);
       await this.#readNew(near.slice(0, mostFiles));

@@ -778,6 +778,12 @@ describe('a quick fix moves a claim only if it has none of the data, and the dir
   }
 });
 
+test('the linter warns of a copy of an image with an emptyDir at its usual directory', () => {
+  const [set] = world(container('example.org/mongo:8', 'empty:/data/db'));
+  const finding = find(dump(set.raw)).find(({ code }) => code === 'data-not-kept');
+  assert.match(finding?.message ?? '', /^MongoDB data may be lost/);
+});
+
 test("no quick fix makes an ignored variable move Kafka's data", () => {
   const hasFix = (name: string): boolean => {
     const server = container('confluentinc/cp-kafka:7.9.0', 'data:/var/lib/kafka/data', env(name, '/other'));

@@ -296,7 +296,12 @@ test('command-skips-start-script: changes command to args', () => {
   const text = mongo({ container: 'command: [mongod, --bind_ip_all]' });
   assert.deepEqual(marks(text), ['command-skips-start-script@mongod']);
   const postgres = (container: string): string =>
-    databaseExample({ image: 'postgres:18', env: '- name: POSTGRES_DB\n  value: shop', container });
+    databaseExample({
+      name: 'db',
+      image: 'postgres:18',
+      env: '- name: POSTGRES_DB\n  value: shop',
+      container,
+    });
   assert.match(fixed(postgres('command: [postgres, -i]'), /args/), / args: \[postgres, -i\]/);
   const two = fixed(postgres('command: ["postgres"]\nargs: ["-i"]'), /Remove command/);
   assert.doesNotMatch(two, /command:/);

@@ -93,7 +93,6 @@ const onHost = {
   container: { image: 'app:1' },
   podSpec: { hostNetwork: true, dnsPolicy: 'ClusterFirst' },
   log: 'fatal: dial tcp: lookup db.shop.svc.cluster.local on 10.0.0.2:53: no such host',
-  fixed: /ClusterFirstWithHostNet/,
 };
 const unsplit = {
   container: { image: 'app:1', command: ['sleep 60'] },

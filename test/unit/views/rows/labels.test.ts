@@ -177,3 +177,16 @@ test('a forward to a pod without a set keeps what tells it from the other pods',
   for (const [name, label] of Object.entries(labels))
     assert.equal(labelsOf({ podNames }).ofMember('shop', { type: 'pod', name }, 20), label);
 });
+
+test('each namespace has its own labels for forwards, whichever was labeled first', () => {
+  const other = 'billing-production-postgresql-primary';
+  const cluster = { sets: [...shop.sets, `billing/${other}`] };
+  const labels = labelsOf(cluster);
+  for (const target of cluster.sets) {
+    const [namespace = '', set = ''] = target.split('/');
+    assert.equal(
+      labels.ofMember(namespace, { type: 'ordinal', set, ordinal: 0 }, 20),
+      forwardLabel(cluster, target),
+    );
+  }
+});

@@ -209,6 +209,21 @@ describe('rows', () => {
       );
   });
 
+  test("counts a running pod that isn't ready on a node that can't be listed", () => {
+    const pods = [
+      pod('mongodb-0', mongo, { node: 'n2' }),
+      pod('mongodb-1', mongo, { node: 'n2', ready: false }),
+    ];
+    assert.ok(pods.every(({ phase }) => phase === 'Running'));
+    const denied = rowSources(
+      { statefulsets: [mongo], pods },
+      { problem: (what) => (what === 'nodes' ? { code: 'forbidden', message: what } : undefined) },
+    );
+    const [row] = rootRows('nodes', denied, undefined);
+    assert.ok(row?.type === 'unlistedNode');
+    assert.deepEqual([row.pods, row.unreadyPods], [2, 1]);
+  });
+
   test('shows only the selected namespaces', () => {
     assert.deepEqual(rootRows('sets', from, ['elsewhere']), []);
     assert.equal(rootRows('sets', from, ['shop']).length, 1);

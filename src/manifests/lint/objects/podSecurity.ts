@@ -1,15 +1,20 @@
+import type { TextEdit } from '../../../base/text.ts';
 import { BASELINE_CAPABILITIES } from '../../../domain/capabilities.ts';
 import { given, isFalse, isTrue } from '../../schema/given.ts';
 import type { Version } from '../../schema/versions.ts';
+import { editing, insertItem, inSteps, putIn } from '../../yaml/edits.ts';
 import {
+  type JsonValue,
   mapAt,
   type MapNode,
   mapsAt,
   scalarAt,
   scalarsAt,
+  seqAt,
   stringAt,
   type YamlNode,
 } from '../../yaml/nodes.ts';
+import type { RuleContext } from '../rule.ts';
 
 /** The Pod Security Standards that restrict pods. */
 export type Profile = 'baseline' | 'restricted';
@@ -179,4 +184,27 @@ function* mayBeRoot(podSpec: MapNode): Generator<Violation> {
     if (given(container, 'securityContext', 'runAsNonRoot')) continue;
     yield { node: container, missing: ['securityContext', 'runAsNonRoot'], text: 'runAsNonRoot: true' };
   }
+}
+
+const values: Readonly<Record<string, JsonValue>> = {
+  allowPrivilegeEscalation: false,
+  drop: ['ALL'],
+  type: 'RuntimeDefault',
+  runAsNonRoot: true,
+};
+
+/** Returns edits that set the missing fields in `found` to secure values. */
+export function hardened({ text, object }: RuleContext, found: readonly Violation[]): readonly TextEdit[] {
+  const steps = found.flatMap(({ node, missing = [] }) => {
+    const value = values[missing.at(-1) ?? ''];
+    return value === undefined ? [] : editing(mapAt(node), (now, map) => write(now, map, missing, value));
+  });
+  return inSteps(text, object, steps);
+}
+
+function write(text: string, holder: MapNode, path: readonly string[], value: JsonValue): TextEdit[] {
+  const list = seqAt(holder, ...path);
+  if (list && list.items.length > 0 && Array.isArray(value))
+    return insertItem(text, list, value[0] as JsonValue);
+  return putIn(text, holder, path, value, { after: 'image' });
 }

@@ -219,11 +219,12 @@ export const peersUnpublished: Rule = {
       );
       if (!member) continue;
       const field = 'publishNotReadyAddresses';
+      const title = l10n.t("Set {0} to true (clients also reach pods that aren't ready)", field);
       const message = l10n.t("{0} pods can't find each other until they are ready.", member.facts.title);
       yield problemAt(scalarAt(spec, field) ?? spec, message, {
         severity: isDeadlocked(member) ? 'warning' : 'info',
         path: pathOf(spec, field),
-        fixes: () => [setField(text, spec, field, true, { after: 'clusterIP' })],
+        fixes: () => [{ ...setField(text, spec, field, true, { after: 'clusterIP' }), title }],
       });
       return;
     }

@@ -6,6 +6,7 @@ import { putIn } from '../../yaml/edits.ts';
 import { mapAt, type MapNode, mapsAt, scalarAt, scalarsAt, stringAt } from '../../yaml/nodes.ts';
 import { changeIfKnown, forNewWorkloadsIfIgnored, nearest, setField, without } from '../fixes.ts';
 import { findHostPorts, mainContainers, podsOf, probesOf } from '../pods.ts';
+import { commandLine, startScriptRuns } from '../programs/startScript.ts';
 import { isPatch, problemAt, problemWithout, type Rule } from '../rule.ts';
 
 export const readinessProbeMissing: Rule = {
@@ -18,12 +19,16 @@ export const readinessProbeMissing: Rule = {
     for (const container of mainContainers(set)) {
       const { node } = container;
       if (given(node, 'readinessProbe') || container.ports.length === 0) continue;
-      const message = l10n.t('Missing readiness probe. The pod counts as ready as soon as its process runs.');
+      const message = l10n.t(
+        "Missing readiness probe. The pod counts as ready as soon as its process runs. Add a check that doesn't depend on other pods.",
+      );
       yield problemWithout(node, 'readinessProbe', message, {
         fixes: () => {
           // A guessed port may be closed, or open only after the pod has found its peers, as with Kafka.
           const isPostgres = imageFacts(container.image)?.system === 'postgres';
           if (!isPostgres || !container.ports.some(({ port }) => port === 5432)) return [];
+          if (!startScriptRuns(container, /^postgres$/) || /(?<!\S)-p|\bport=/.test(commandLine(container)))
+            return [];
           const probe = { exec: { command: ['pg_isready', '-h', '127.0.0.1'] }, timeoutSeconds: 5 };
           const edits = putIn(text, node, ['readinessProbe'], probe, { after: 'ports' });
           return [{ title: l10n.t('Add a readiness probe'), edits }];
@@ -106,7 +111,9 @@ export const probeHostLocalhost: Rule = {
         const host = filledAt(request, 'host');
         if (!host || !loopback.test(host.value)) continue;
         const message = l10n.t('"{0}" is the node, not the pod. Remove host.', host.value);
-        yield problemAt(host, message, { fixes: () => [without(context.text, request, 'host')] });
+        yield problemAt(host, message, {
+          fixes: () => forNewWorkloadsIfIgnored(host, [without(context.text, request, 'host')]),
+        });
       }
     }
   },

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { within } from '../../schema/typed.ts';
 import { putIn } from '../../yaml/edits.ts';
 import { mapAt, pathOf, scalarAt, type ScalarNode, seqAt, stringAt, toJs } from '../../yaml/nodes.ts';
-import { changeTo, replaceWith } from '../fixes.ts';
+import { changeTo, forNewWorkloads, replaceWith } from '../fixes.ts';
 import { type LintProblem, problemAt, problemAtKey, type Rule } from '../rule.ts';
 
 export const membersNotSpread: Rule = {
@@ -112,7 +112,8 @@ export const masterLabelGone: Rule = {
       if (!key || updated.has(within(part, 'NodeAffinity'))) continue;
       yield problemAt(key, l10n.t('Kubernetes 1.24 removed this label. Use {0}.', now), {
         severity: within(part, 'PreferredSchedulingTerm') ? 'hint' : 'warning',
-        fixes: () => [changeTo(key, now)],
+        // A pod that avoids the old label may be running on a node with the new one.
+        fixes: () => [forNewWorkloads(changeTo(key, now))],
       });
     }
   },

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { given } from '../../schema/given.ts';
 import { mapAt, type MapNode, pathOf, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
-import { changeTo, replaceWith, without } from '../fixes.ts';
-import { type Profile, type Violation, violations } from '../objects/podSecurity.ts';
+import { changeTo, forNewWorkloads, replaceWith, without } from '../fixes.ts';
+import { hardened, type Profile, type Violation, violations } from '../objects/podSecurity.ts';
 import {
   type Fix,
   type LintProblem,
@@ -66,8 +66,16 @@ function reportViolations(
   const message = l10n.t('Violates Pod Security Standard "{0}": {1}.', profile, texts.join(', '));
   const fixes = (): readonly Fix[] => {
     const allowed = violations(podSpec, 'baseline', context.version).length > 0 ? 'privileged' : 'baseline';
-    const title = l10n.t('Change the namespace to "{0}"', allowed);
-    return uri === file.uri ? [changeTo(enforced, allowed, title)] : [];
+    const all: Fix[] = [];
+    if (found.every(({ missing }) => missing)) {
+      all.push(
+        forNewWorkloads({ title: l10n.t('Add the missing settings'), edits: hardened(context, found) }),
+      );
+    }
+    if (uri === file.uri) {
+      all.push(changeTo(enforced, allowed, l10n.t('Change the namespace to "{0}"', allowed)));
+    }
+    return all;
   };
   const related = [
     { uri, range: enforced.range, message: l10n.t('The Pod Security profile of the namespace') },

@@ -39,7 +39,9 @@ export const partitionHoldsBack: Rule = {
     const message = all
       ? l10n.t('Excludes all pods from updates. Use a value below {0}.', replicas)
       : l10n.t('Excludes {0} of {1} pods from updates.', partition, replicas);
-    yield problemAt(node, message, { fixes: () => [changeTo(node, 0)] });
+    yield problemAt(node, message, {
+      fixes: () => [changeTo(node, 0, l10n.t('Change to 0 (updates all pods)'))],
+    });
   },
 };
 
@@ -57,7 +59,11 @@ export const rollingUpdateIgnored: Rule = {
       tags: ['unnecessary'],
       fixes: () => [
         without(text, strategy, 'rollingUpdate'),
-        changeTo(type, 'RollingUpdate', l10n.t('Change the type to "{0}"', 'RollingUpdate')),
+        changeTo(
+          type,
+          'RollingUpdate',
+          l10n.t('Change the type to "{0}" (updates all pods)', 'RollingUpdate'),
+        ),
       ],
     });
   },

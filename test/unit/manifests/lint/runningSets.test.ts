@@ -33,10 +33,11 @@ const variables = (...names: readonly string[]) => names.map((name) => ({ name, 
 
 const pricesInExamples: Readonly<Record<string, readonly string[]>> = {
   'agent-rights-missing': [NEW_ONLY],
+  'budget-blocks-evictions': ['a drain can then stop one pod'],
   'claim-unused': ['', NEW_ONLY],
   'config-file-missing': [NEW_ONLY],
   'database-version-changed': ['only if the new version has never run'],
-  'elasticsearch-mmap': [NEW_ONLY],
+  'elasticsearch-mmap': ['slows down searches'],
   'elasticsearch-single-node': [NEW_ONLY],
   'env-duplicate': [NEW_ONLY],
   'env-not-expanded': [NEW_ONLY],
@@ -46,16 +47,19 @@ const pricesInExamples: Readonly<Record<string, readonly string[]>> = {
   'heap-exceeds-limit': ['may be too small for existing data'],
   'host-network-dns': ["the pod then depends on the cluster's DNS"],
   'hostpath-writable': [],
-  'log-positions-lost': ['requires root'],
+  'log-positions-lost': ['the container must run as root'],
   'member-list-mismatch': [NEW_ONLY],
   'members-not-joined': [NEW_ONLY],
   'mysql-user-root': [NEW_ONLY],
   'node-logs-not-mounted': [NEW_ONLY],
+  'partition-holds-back': ['updates all pods'],
   'peer-host-unknown': [NEW_ONLY],
+  'peers-unpublished': ["clients also reach pods that aren't ready"],
   'port-repeated': [NEW_ONLY],
   'quorum-even': [],
   'redis-maxmemory-missing': [],
   'resources-missing': [],
+  'rolling-update-ignored': ['', 'updates all pods'],
   'secret-ends-with-newline': [NEW_ONLY],
   'secret-key-twice': [''],
   'service-name-missing': [NEW_ONLY],
@@ -75,11 +79,13 @@ for (const [code, expected] of Object.entries(pricesInExamples)) {
 }
 
 test('offers a readiness probe only for PostgreSQL on its usual port', () => {
-  const probes = (image: string, containerPort: number) =>
-    prices('readiness-probe-missing', setWith({ image, ports: [{ containerPort }] }));
+  const probes = (image: string, containerPort: number, more = {}) =>
+    prices('readiness-probe-missing', setWith({ image, ports: [{ containerPort }], ...more }));
   assert.deepEqual(probes('postgres:18', 5432), ['']);
   assert.deepEqual(probes('postgres:18', 5433), []);
   assert.deepEqual(probes('apache/kafka:4.3.1', 9092), []);
+  for (const more of [{ args: ['-p', '5433'] }, { args: ['-c', 'port=5433'] }, { command: ['sleep', '9'] }])
+    assert.deepEqual(probes('postgres:18', 5432, more), []);
   assert.deepEqual(probes('proxy:1', 5432), []);
 });
 
@@ -88,7 +94,7 @@ test("doesn't turn on the authentication of a MongoDB that skips its entrypoint"
   const text = setWith({ image: 'mongo:8.0', command: ['mongod'], env });
   assert.deepEqual(prices('command-skips-start-script', text), []);
   assert.match(findingOf('command-skips-start-script', text).message, /args.*turns on authentication/);
-  assert.equal(fixesOf(findingOf('listens-on-localhost', text))[0]?.title, 'Add --bind_ip_all');
+  assert.match(prices('listens-on-localhost', text).join(), /^without --auth, any pod/);
 });
 
 test('limits a restored entrypoint to new workloads, unless the server never starts without it', () => {
@@ -174,4 +180,16 @@ test('a running set has the last value of a duplicate key', () => {
   const twice = (image: string) => setWith({}).replace(/^( +)image: .*/m, `$1image: app\n$1image: ${image}`);
   assert.deepEqual(prices('duplicate-key', twice('other')), [NEW_ONLY]);
   assert.deepEqual(prices('duplicate-key', twice('app')), ['']);
+});
+
+test("offers no setting that an old Elasticsearch doesn't have", () => {
+  assert.deepEqual(prices('elasticsearch-mmap', setWith({ image: 'elasticsearch:6.4.3' })), []);
+});
+
+test('a pod that avoids the old label of the control plane may be running there', () => {
+  const matchExpressions = [{ key: 'node-role.kubernetes.io/master', operator: 'DoesNotExist' }];
+  const nodeAffinity = {
+    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
+  };
+  assert.deepEqual(prices('master-label-gone', setWith({}, { affinity: { nodeAffinity } })), [NEW_ONLY]);
 });

@@ -75,13 +75,22 @@ metadata:
     );
   });
 
-  it("relaxes the namespace, but doesn't guess whether the image works without root", () => {
+  it('adds the settings that the restricted profile requires, or relaxes the namespace', () => {
     const text = namespace('restricted') + inIt({});
     assert.equal(
-      find(text)
-        .filter((finding) => finding.code === code)
-        .flatMap(fixesOf).length,
-      1,
+      after(code, /missing settings \(new workloads only\)/, text),
+      namespace('restricted') +
+        inIt({
+          container: `securityContext:
+  allowPrivilegeEscalation: false
+  capabilities:
+    drop:
+    - ALL
+  seccompProfile:
+    type: RuntimeDefault
+  runAsNonRoot: true
+`,
+        }),
     );
     assert.equal(after(code, /"baseline"/, text), namespace('baseline') + inIt({}));
     const agent = namespace('restricted') + inIt({ pod: 'hostPID: true\n' });

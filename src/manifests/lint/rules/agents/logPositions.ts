@@ -109,11 +109,14 @@ function stateFixes(
   if (container.mounts.some((mount) => isWithin(mountPath(mount), state))) return [];
   const name = freeVolumeName('state', set);
   const volume = { name, hostPath: { path: `/var/lib/${agent.name}`, type: 'DirectoryOrCreate' } };
-  return fix(l10n.t('Store log positions in /var/lib/{0} on the node (requires root)', agent.name), [
-    appending(set.podSpec, 'volumes', volume),
-    appending(container.node, 'volumeMounts', { name, mountPath: state }),
-    ...variables,
-  ]);
+  return fix(
+    l10n.t('Store log positions in /var/lib/{0} on the node (the container must run as root)', agent.name),
+    [
+      appending(set.podSpec, 'volumes', volume),
+      appending(container.node, 'volumeMounts', { name, mountPath: state }),
+      ...variables,
+    ],
+  );
 }
 
 function setVariable(name: string, value: string): EditStep {

@@ -71,7 +71,7 @@ function ignoredText(name: string, meant: string): string {
   if (meant === '') return l10n.t('This image ignores {0}.', name);
   return mongoLogin.test(meant)
     ? l10n.t(
-        'This image ignores {0}. {1} turns on authentication, but existing data gets no user.',
+        'This image ignores {0}. Use {1}, which turns on authentication. With existing data, create the user first.',
         name,
         meant,
       )
@@ -94,7 +94,9 @@ export const commandSkipsStartScript: Rule = {
       if (!ignored) continue;
       const problem = l10n.t("command replaces the image's entrypoint, so {0} has no effect.", ignored);
       const advice = mongoLogin.test(ignored)
-        ? l10n.t('Using args instead turns on authentication, but existing data gets no user.')
+        ? l10n.t(
+            'Using args instead turns on authentication. Before that, existing data needs the user, and a replica set needs --keyFile.',
+          )
         : l10n.t('Use args.');
       const fixes = (): readonly Fix[] => {
         if (facts.system === 'mongodb') return [];

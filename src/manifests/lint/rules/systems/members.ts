@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isAtLeast } from '../../../../systems/imageReference.ts';
 import { listMismatchText } from '../../../../systems/members.ts';
 import { at, mapAt, scalarAt, type ScalarNode, scalarsIn, stringAt } from '../../../yaml/nodes.ts';
 import { changeTo, forNewWorkloads } from '../../fixes.ts';
@@ -24,13 +25,15 @@ export const elasticsearchMmap: Rule = {
       const image = scalarAt(member.container.node, 'image');
       if (!image || isConfigured(member)) continue;
       const item = { name: 'node.store.allow_mmap', value: 'false' };
-      const title = l10n.t('Set {0} to {1}', item.name, item.value);
+      const title = l10n.t('Set {0} to {1} (slows down searches)', item.name, item.value);
+      // Older versions exit with an unknown setting.
+      const hasSetting = member.facts.system === 'opensearch' || isAtLeast(image.text, [6, 7]);
       const message = l10n.t(
         '{0} requires nodes with vm.max_map_count of at least 262144.',
         member.facts.title,
       );
       yield problemAt(image, message, {
-        fixes: () => [forNewWorkloads(addVariable(context.text, member.container, item, title))],
+        fixes: () => (hasSetting ? [addVariable(context.text, member.container, item, title)] : []),
       });
     }
   },

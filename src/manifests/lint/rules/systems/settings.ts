@@ -156,7 +156,7 @@ function localhostProblem(context: RuleContext, container: ContainerView, name: 
   const node = variables.get(name)?.node ?? words.find(({ text }) => text.includes(name)) ?? words[0];
   const list = words.at(-1)?.parent?.node;
   const canAdd = name === '--bind_ip_all' && list?.type === 'seq' && !words[0]?.text.endsWith('sh');
-  const title = l10n.t('Add {0}', name);
+  const title = l10n.t('Add {0} (without --auth, any pod can then read the data)', name);
   return problemAt(
     node ?? container.node,
     name === '--bind_ip_all'

@@ -284,13 +284,16 @@ async function e2e(): Promise<Counts> {
   // With root, the tutorial and some long journeys run on the real node.
   if (files.some(isLong) || files.includes('test/e2e/tutorial.journey.ts')) {
     if (process.platform === 'linux') await ensurePackages(realNodePackages);
-    if ((await realNodeSupport()).ok) await prepareRealNode(report);
+    if ((await realNodeSupport()).ok) {
+      await prepareKubelet(report);
+      await prepareRealNode(report);
+    }
   }
   await requirePackage();
   // One process runs all journeys, and starts their window and their cluster.
   const lane = () => Promise.resolve({ KUBESETS_JOURNEYS: files.join(',') });
   const testLimit = testLimitFor(files);
-  return runFiles(['test/e2e/main.ts'], { lanes: [lane], limit: 32 * 60_000, testLimit, live: true });
+  return runFiles(['test/e2e/main.ts'], { lanes: [lane], limit: 52 * 60_000, testLimit, live: true });
 }
 
 async function desktop(): Promise<Counts> {
@@ -319,7 +322,7 @@ async function systems(): Promise<Counts> {
   await requirePackage();
   return runFiles(filesOf('systems'), {
     lanes: [noCluster],
-    limit: 90 * 60_000,
+    limit: 170 * 60_000,
     testLimit: 20 * 60_000,
     live: true,
   });

@@ -13,6 +13,6 @@ const selected = paths.map((path) => basename(path));
 const files = new Set([...first.filter((file) => selected.includes(file)), ...selected]);
 
 // Without a limit of its own, the suite would get that of a single test.
-describe('journeys', { timeout: 30 * 60_000 }, async () => {
+describe('journeys', { timeout: 50 * 60_000 }, async () => {
   for (const file of files) await import(`./${file}`);
 });

@@ -19,8 +19,14 @@ env:
 
 jobs:
   test:
+    name: ${{ matrix.layers }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    # About twice the time on two cores. As one job, that would exceed GitHub's limit of six hours.
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        layers: [programs cluster, expressions unit windows real-node e2e, systems]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -44,16 +50,16 @@ jobs:
       - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: .cache/cluster
-          key: cluster-long-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('dev/cluster/**/go.sum', 'dev/cluster/**/go.mod', 'dev/cluster/**/*.go', 'src/manifests/schema/releases.json') }}
+          key: cluster-long-${{ strategy.job-index }}-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('dev/cluster/**/go.sum', 'dev/cluster/**/go.mod', 'dev/cluster/**/*.go', 'src/manifests/schema/releases.json') }}
       # The runner's Docker brings a containerd that conflicts with Ubuntu's packages for the real node.
       - run: sudo apt-get remove --yes containerd.io
       # Runs as root to create the real node's namespaces and mounts, and to install packages.
       - name: npm run test:long
-        run: sudo --preserve-env=CI,KUBESETS_SEED env "PATH=$PATH" npm run test:long
+        run: sudo --preserve-env=CI,KUBESETS_SEED env "PATH=$PATH" npm run test:long -- ${{ matrix.layers }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: failure()
         with:
-          name: artifacts
+          name: artifacts-${{ strategy.job-index }}
           path: test/artifacts
           if-no-files-found: ignore
 

@@ -16,6 +16,7 @@ jobs:
   package:
     needs: test
     runs-on: ubuntu-24.04
+    timeout-minutes: 5
     permissions:
       contents: read
       id-token: write
@@ -50,6 +51,7 @@ jobs:
     name: ${{ matrix.registry }}
     needs: package
     runs-on: ubuntu-24.04
+    timeout-minutes: 5
     environment: release
     permissions:
       contents: read
@@ -90,6 +92,7 @@ jobs:
     name: GitHub release
     needs: publish
     runs-on: ubuntu-24.04
+    timeout-minutes: 5
     permissions:
       contents: write
     steps:

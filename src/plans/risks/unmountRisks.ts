@@ -118,27 +118,29 @@ export function* reconfiguredDirectories({ model }: Outcome): Iterable<Risk> {
     for (const set of sets) {
       const { spec = {} } = set.raw.spec?.template ?? {};
       const keys = spec.containers?.flatMap((container) => dataDirectoryKeys(container, kind, name));
-      const isUser = findConfigMaps(spec).includes(name);
-      const { before = [], after = [] } = isUser ? storageOfFirstPod(model, set) : {};
-      const leavesClaims =
-        changes.some(({ path }) => keys?.includes(path[1])) ||
-        (isUser && (isInFile || unmountedData(before, after).length > 0));
+      const moved = findConfigMaps(spec).includes(name)
+        ? findMovedDirectories(model, set, isInFile)
+        : NOTHING_MOVED;
+      const leavesClaims = moved.isInVolume || changes.some(({ path }) => keys?.includes(path[1]));
       const claims = leavesClaims ? claimsUsedBy(model.state, set).map((claim) => claim.name) : [];
-      // Later plans see only the new file, so they can't warn of these directories.
-      const abandoned = unkeptPaths(before).filter((path) => !unkeptPaths(after).includes(path));
-      const volumes = [...abandoned, ...claims];
+      const volumes = [...moved.outsideVolumes, ...claims];
       if (volumes.length > 0) yield { code: 'data-unmounted', pods: [set.name], volumes, isCertain: false };
     }
   }
 }
 
-function storageOfFirstPod(model: Model, set: SetItem): Partial<Replacement> {
+const NOTHING_MOVED = { isInVolume: false, outsideVolumes: [] };
+
+/** Finds the data directories that the first pod of a set would no longer use after the change. */
+function findMovedDirectories(model: Model, set: SetItem, hasChangedSetting: boolean) {
   const next = model.find(set);
-  if (!next || !isSet(next)) return {};
+  if (!next || !isSet(next)) return { ...NOTHING_MOVED, isInVolume: hasChangedSetting };
   const pod = { name: `${set.name}-0`, namespace: set.namespace };
   const before = currentStorage(model, pod, set.raw.spec?.template?.spec, claimTemplatesOf(set));
   const after = nextStorage(model, pod, next.raw.spec?.template?.spec, claimTemplatesOf(next));
-  return { before, after };
+  // Later plans see only the new file, so they can't warn of these.
+  const outsideVolumes = unkeptPaths(before).filter((path) => !unkeptPaths(after).includes(path));
+  return { isInVolume: hasChangedSetting || unmountedData(before, after).length > 0, outsideVolumes };
 }
 
 function unkeptPaths(containers: readonly ContainerStorage[]): readonly string[] {

@@ -84,9 +84,10 @@ export function workloadsBehind(scope: Scope, service: KubeObject): readonly Loc
   const selector = selectorOf(service);
   const wanted = withoutAddedLabels(selector);
   const set = parsePodName(selector.get('statefulset.kubernetes.io/pod-name') ?? '')?.parent;
+  const knownLabels = wanted.size > 0 ? wanted : selector;
   const candidates = set
     ? [...scope.workloads()].filter(({ object }) => object.kind === 'StatefulSet' && object.name === set)
-    : scope.labelled(wanted.size > 0 ? wanted : selector);
+    : scope.labelled(knownLabels);
   return candidates.filter(({ workload: { labels } }) =>
     [...selector].every(([key, value]) => (labels.has(key) ? labels.get(key) === value : !wanted.has(key))),
   );

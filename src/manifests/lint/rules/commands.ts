@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { lengthIn, textsIn } from '../../schema/given.ts';
 import { putIn } from '../../yaml/edits.ts';
 import { at, type MapNode, type ScalarNode } from '../../yaml/nodes.ts';
+import { forNewWorkloads, forNewWorkloadsIfIgnored } from '../fixes.ts';
 import { isShell, scriptWords, wordsOf } from '../programs/shell.ts';
 import { type Fix, problemAt, type Rule } from '../rule.ts';
-import { forNewWorkloads, forNewWorkloadsIfIgnored } from '../fixes.ts';
 
 export const commandOneWord: Rule = {
   code: 'command-one-word',

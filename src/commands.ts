@@ -330,8 +330,7 @@ export const commands = {
   stopSingleForward: {
     title: () => l10n.t('Stop a Single Port Forward'),
     load: async () => (await import('./features/forward/stopForward.ui.ts')).stopForward,
-    // No row offers it, but its picker starts with the highlighted one.
-    rows: () => false,
+    picksRow: true,
     palette: 'kubesets.hasForwards',
   },
   changeForwardPorts: {

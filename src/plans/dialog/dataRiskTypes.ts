@@ -182,7 +182,7 @@ export const dataRiskTypes = {
     message: ({ title, kind, name, isChanged }) =>
       isChanged
         ? l10n.t(
-            '{0} keeps its first password. The new one in {1} {2} applies only to empty volumes. Keep the old one until you have changed it in {0}, too.',
+            'The new password in {1} {2} applies only to empty volumes. Keep the old one until you have changed it in {0}, too.',
             title,
             kind,
             name,

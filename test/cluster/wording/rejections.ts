@@ -38,7 +38,7 @@ function situations(here: Scenario): Readonly<Record<string, readonly Manifest[]
       service('db', { clusterIP: '10.0.0.99' }),
     ],
     'An immutable Secret': [secret('first'), secret(PASSWORD)],
-    'A name with capitals': [service('Orders_DB', {})],
+    'A name with capitals': [set({ name: 'Orders_DB' })],
     'A request above its limit': [set({ resources })],
     'A mount without a volume': [set({ volumeMounts: [{ name: 'dta', mountPath: '/data' }] })],
     'An unknown value': [set({ imagePullPolicy: 'Sometimes' })],
@@ -59,9 +59,13 @@ export async function commonRejections(here: Scenario): Promise<ReadonlyMap<stri
   for (const [situation, versions] of Object.entries(situations(here))) {
     for (const existing of versions.slice(0, -1)) await cluster.create(namespace, existing);
     const plan = await planOf(worker, applying(namespace, ...versions.slice(-1).map(written)));
-    texts.set(situation, findRefusal(plan)?.message ?? assert.fail(`Accepted: ${situation}`));
+    const message = findRefusal(plan)?.message ?? assert.fail(`Accepted: ${situation}`);
+    // Newer servers report a Job's template one level deeper.
+    texts.set(situation, message.replace('spec.template.spec: field', 'spec.template: field'));
   }
-  await untilPasses(async () => assert.match(worker.log.join('\n'), /spec.template: .*field is immutable/));
+  await untilPasses(async () =>
+    assert.match(worker.log.join('\n'), /spec.template(?:.spec)?: .*field is immutable/),
+  );
   assert.ok(!worker.log.join().includes(PASSWORD));
   return texts;
 }

@@ -1,7 +1,8 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { mkdtemp, open, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import spawn from 'cross-spawn';
 import type { Output } from './output.ts';
 
 const running = new Set<ChildProcess>();
@@ -21,14 +22,12 @@ export interface ChildOptions {
    */
   readonly output?: Output | undefined;
   readonly stdout?: 'inherit' | 'stderr';
-  /** Required for `.cmd` files on Windows. Don't use it with untrusted arguments. */
-  readonly shell?: boolean;
 }
 
 /** The time between SIGTERM and SIGKILL, in ms. */
 const grace = 5000;
 
-/** Runs a program. Returns its exit code, or undefined if a signal stopped it. */
+/** Runs a program, or a batch file on Windows. Returns its exit code, or undefined if a signal stopped it. */
 export async function runChild(
   command: string,
   args: readonly string[],
@@ -60,7 +59,6 @@ async function run(
 ): Promise<number | undefined> {
   const child = spawn(command, args, {
     cwd: options.cwd,
-    shell: options.shell ?? false,
     env: { ...process.env, ...options.env },
     stdio: [...stdio],
   });

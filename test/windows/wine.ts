@@ -103,7 +103,7 @@ export interface Result {
   readonly stderr: string;
 }
 
-async function runNode(script: string, args: readonly string[], options: Options): Promise<Result> {
+export async function runNode(script: string, args: readonly string[], options: Options): Promise<Result> {
   // node.exe can't write to a Unix pipe.
   const output = await folderWith({ stdin: '' });
   await using stdin = await open(join(output, 'stdin'));

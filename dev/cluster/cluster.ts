@@ -337,7 +337,7 @@ async function launch(
   keep: boolean,
 ): Promise<{ state: ClusterState; stop: () => Promise<void> }> {
   const dir = await mkdtemp(join(runsFolder, runPrefix));
-  await writeWhole(optionsFile(dir), JSON.stringify(options));
+  writeWhole(optionsFile(dir), JSON.stringify(options));
   const logFile = join(dir, 'supervisor.log');
   const log = openSync(logFile, 'a');
   // Start the supervisor in a separate session, so that Ctrl-C in the owner's terminal doesn't end it first.

@@ -26,7 +26,7 @@ export class Keeper {
     this.#dir = dir;
   }
 
-  async start(kept: Kept): Promise<void> {
+  start(kept: Kept): void {
     this.#specs.set(kept.name, kept);
     this.#stopped.delete(kept.name);
     if (this.#ending || this.#children.has(kept.name)) return;
@@ -46,16 +46,16 @@ export class Keeper {
       console.error(`${kept.name} ended: ${reason ?? code}`);
       if (!kept.again || this.#stopped.has(kept.name)) return;
       setTimeout(() => {
-        if (!this.#stopped.has(kept.name)) void this.start(kept);
+        if (!this.#stopped.has(kept.name)) this.start(kept);
       }, 500);
     });
-    await this.#remember();
+    this.#remember();
   }
 
-  async restart(name: string): Promise<void> {
+  restart(name: string): void {
     const spec = this.#specs.get(name);
     if (!spec) throw new Error(`${name} was never started`);
-    await this.start(spec);
+    this.start(spec);
   }
 
   /** Kills a process. It isn't restarted automatically. */
@@ -90,8 +90,8 @@ export class Keeper {
     return readFileSync(this.logFile(name), 'utf8').split('\n').slice(-15).join('\n');
   }
 
-  async #remember(): Promise<void> {
+  #remember(): void {
     const pids = [process.pid, ...[...this.#children.values()].map((child) => child.pid)];
-    await writeWhole(pidsFile(this.#dir), JSON.stringify(pids));
+    writeWhole(pidsFile(this.#dir), JSON.stringify(pids));
   }
 }

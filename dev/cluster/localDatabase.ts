@@ -126,7 +126,7 @@ export class LocalDatabases {
     const [port = 0] = await freePorts(1);
     await this.#keeper.kill(processName(key));
     const user = env['MONGO_INITDB_ROOT_USERNAME'];
-    await this.#keeper.start({
+    this.#keeper.start({
       name: processName(key),
       command: this.#binary,
       args: [

@@ -57,7 +57,7 @@ async function up(nodes: number, realNode: boolean, kubernetes: string | undefin
     log,
   });
   await mkdir(dirname(upFile), { recursive: true });
-  await writeWhole(upFile, JSON.stringify({ dir: cluster.dir }));
+  writeWhole(upFile, JSON.stringify({ dir: cluster.dir }));
   await describe(cluster);
 }
 

@@ -1,4 +1,5 @@
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { renameSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Binaries } from './binaries.ts';
 import type { NodeFiles } from './realNode/layout.ts';
@@ -37,11 +38,11 @@ export const pidsFile = (dir: string): string => join(dir, 'pids.json');
 /** The file that lists the paths of the provisioned volumes, one per line. */
 export const volumesFile = (dir: string): string => join(dir, 'volumes.txt');
 
-/** Writes a file atomically. */
-export async function writeWhole(path: string, text: string): Promise<void> {
+/** Writes a file atomically. It is synchronous, so that two writes can't overlap or change their order. */
+export function writeWhole(path: string, text: string): void {
   const partial = `${path}.partial`;
-  await writeFile(partial, text);
-  await rename(partial, path);
+  writeFileSync(partial, text);
+  renameSync(partial, path);
 }
 
 export async function readJson<T>(path: string): Promise<T | undefined> {

@@ -164,20 +164,20 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
     dir: folder,
     ports: { server, etcd, etcdPeer, controllerManager, scheduler, kwok },
   };
-  await keeper.start(components.etcd(made));
+  keeper.start(components.etcd(made));
   await makeCredentials(url);
   await writeFile(
     join(folder, 'kwok.yaml'),
     kwokConfiguration(options.mongo !== undefined, simulatedUsage()),
   );
-  await keeper.start(components.apiServer(made));
+  keeper.start(components.apiServer(made));
   await serverReady(url);
-  await keeper.start({ ...components.controllerManager(made), again: true });
-  await keeper.start({ ...components.scheduler(made), again: true });
+  keeper.start({ ...components.controllerManager(made), again: true });
+  keeper.start({ ...components.scheduler(made), again: true });
   const api = await Api.open(url, pki);
   const cluster = new Objects(api);
   await fill(cluster, folder, options);
-  await keeper.start({ ...components.kwok(made), again: true });
+  keeper.start({ ...components.kwok(made), again: true });
   void followVolumes(api, folder);
   if (options.realNode !== undefined) {
     const { kubelet } = options.binaries;
@@ -216,7 +216,7 @@ async function execute(state: ClusterState, order: string): Promise<string> {
       await keeper.kill(name);
       return 'ok';
     case 'start':
-      await keeper.restart(name);
+      keeper.restart(name);
       if (name === 'kube-apiserver') await serverReady(state.server);
       return 'ok';
     case 'pause':
@@ -271,8 +271,8 @@ try {
   if (!options) throw new Error(`${optionsFile(dir)} is missing`);
   const state = await startAll(options);
   await listen(state);
-  await writeWhole(stateFile(dir), JSON.stringify(state));
+  writeWhole(stateFile(dir), JSON.stringify(state));
 } catch (error) {
-  await writeWhole(failureFile(dir), error instanceof Error ? error.message : String(error));
+  writeWhole(failureFile(dir), error instanceof Error ? error.message : String(error));
   await end(1);
 }

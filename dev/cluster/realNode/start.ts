@@ -72,5 +72,5 @@ export async function startRealNode(keeper: Keeper, options: NodeOptions): Promi
     join(import.meta.dirname, 'inner.ts'),
     dir,
   ];
-  await keeper.start({ name: 'real-node', command: 'unshare', args: [...namespaces, ...first] });
+  keeper.start({ name: 'real-node', command: 'unshare', args: [...namespaces, ...first] });
 }

@@ -103,20 +103,29 @@ export async function createAuthority(folder: string): Promise<void> {
   await writeKey(files.key, keys.privateKey);
 }
 
-/** Returns the CA in `folder` as PEM, with the same name and key, but expired or not valid yet. */
-export async function copyAuthority(folder: string, validity: 'past' | 'future'): Promise<string> {
+/**
+ * Returns the CA in `folder` as PEM, with the same name and key, but expired or not valid yet.
+ * @param issuerFolder the folder of the CA that has signed an intermediate one
+ */
+export async function copyAuthority(
+  folder: string,
+  validity: 'past' | 'future',
+  issuerFolder = folder,
+): Promise<string> {
   const ca = certificateFiles(folder, 'ca');
-  const { subjectName, publicKey, extensions } = new X509Certificate(await readFile(ca.cert, 'utf8'));
+  const { subjectName, issuerName, publicKey, extensions } = new X509Certificate(
+    await readFile(ca.cert, 'utf8'),
+  );
   const start = Date.now() + (validity === 'past' ? -400 : 300) * day;
   const copy = await X509CertificateGenerator.create({
     serialNumber: serial(),
     subject: subjectName,
-    issuer: subjectName,
+    issuer: issuerName,
     notBefore: new Date(start),
     notAfter: new Date(start + 365 * day),
     signingAlgorithm: ecdsa,
     publicKey,
-    signingKey: await readSigningKey(ca.key),
+    signingKey: await readSigningKey(certificateFiles(issuerFolder, 'ca').key),
     extensions,
   });
   return `${copy.toString('pem')}\n`;

@@ -1,6 +1,9 @@
+import { execFile } from 'node:child_process';
 import { createPrivateKey } from 'node:crypto';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { load } from 'js-yaml';
+import { copyAuthority } from '../../../../dev/cluster/pki.ts';
 import { dexRefreshToken } from '../../../support/fakeIssuer.ts';
 import { forwardPort, listSets, printStatus, seeChange, type Task } from './tasks.ts';
 import {
@@ -86,6 +89,14 @@ const withSystemStore =
     cluster: { [CA]: undefined },
     env: { SSL_CERT_FILE: await stage.file('system.crt', certificates.join('\n')) },
   });
+/** Returns a current and an expired copy of a CA. BoringSSL and Web Crypto don't support its curve. */
+async function brainpoolCopies({ folder }: Stage): Promise<string[]> {
+  const openssl = async (command: string): Promise<string> =>
+    (await promisify(execFile)('openssl', command.split(' '), { cwd: folder })).stdout;
+  const key = '-newkey ec -pkeyopt ec_paramgen_curve:brainpoolP256r1 -nodes -keyout card.key';
+  await openssl(`req -x509 ${key} -subj /CN=card-ca -out card.crt`);
+  return [await openssl('x509 -in card.crt'), await openssl('x509 -in card.crt -signkey card.key -days -1')];
+}
 const withClientKey =
   (key: 'Ed25519' | 'P-521') =>
   async (stage: Stage): Promise<Setup> => ({ user: embedded(await stage.certificate({ name: 'ada', key })) });
@@ -163,7 +174,7 @@ export const cases: Readonly<Record<string, Readonly<Record<string, Case>>>> = {
     'an expired CA, beside another one of the same name': fails(
       async (stage) => withBundle(expiredCa, (await stage.companyGateway()).root),
       /expired/,
-      /Expired/,
+      unknownAuthority[1],
     ),
     // https://github.com/lensapp/lens/issues/57
     'an empty DNS name before the address': works(trusting('intermediate', { subject: { dnsNames: [''] } })),
@@ -202,7 +213,22 @@ export const cases: Readonly<Record<string, Readonly<Record<string, Case>>>> = {
         given: withSystemStore(expiredCa),
         task: printStatus,
         kubectl: /expired/,
-        ours: /Expired/,
+        ours: unknownAuthority[1],
+      },
+      'a renewed intermediate CA, whose expired copy the system trusts': {
+        async given(stage) {
+          const { server, root } = await stage.companyGateway({ sendsChain: true });
+          const expired = await copyAuthority(join(stage.folder, 'intermediate'), 'past', stage.folder);
+          const { cluster, env } = await withSystemStore(root, expired)(stage);
+          return { cluster: { ...cluster, server }, env };
+        },
+        task: printStatus,
+        both: 'web',
+      },
+      "a CA that the system trusts, beside a renewed one whose key Electron can't read": {
+        given: async (stage) => withSystemStore(...(await brainpoolCopies(stage)), ca)(stage),
+        task: printStatus,
+        both: 'web',
       },
     }),
     // https://github.com/lensapp/lens/issues/52

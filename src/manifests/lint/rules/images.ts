@@ -2,8 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { anyOf, inSequence } from '../../../base/patterns.ts';
 import { isLatest, parseImageReference } from '../../../systems/imageReference.ts';
 import { type ImageFacts, imageFacts } from '../../../systems/images.ts';
+import { isEmptyDir } from '../../../systems/mounts.ts';
 import { isInPod } from '../../schema/typed.ts';
-import { at, type MapNode, mapsAt, scalarAt, stringAt } from '../../yaml/nodes.ts';
+import { at, type MapNode, mapsAt, scalarAt, stringAt, toJs } from '../../yaml/nodes.ts';
 import { changeIfKnown, changeTo } from '../fixes.ts';
 import { type PodParts, podsOf, volumesOf } from '../pods.ts';
 import { isWithin } from '../programs/agents.ts';
@@ -126,7 +127,7 @@ export const imageUntagged: Rule = {
   },
 };
 
-const temporarySources = ['emptyDir', 'ephemeral', 'configMap', 'secret', 'projected', 'downwardAPI'];
+const temporarySources = ['ephemeral', 'configMap', 'secret', 'projected', 'downwardAPI'];
 
 function keepsData(pod: PodParts, container: MapNode, { dataPaths }: ImageFacts): boolean {
   const volumes = volumesOf(pod);
@@ -134,7 +135,7 @@ function keepsData(pod: PodParts, container: MapNode, { dataPaths }: ImageFacts)
     const name = stringAt(map, 'name') ?? '';
     if (pod.claimTemplates.has(name)) return true;
     const volume = volumes.get(name);
-    if (!volume || temporarySources.some((key) => at(volume, key))) return false;
+    if (!volume || isEmptyDir(toJs(volume)) || temporarySources.some((key) => at(volume, key))) return false;
     // A client, such as a backup job, mounts its volume elsewhere.
     return dataPaths.some((path) => isWithin(stringAt(map, 'mountPath') ?? '', path));
   });

@@ -113,6 +113,36 @@ test('data-not-kept: a new claim avoids lost+found', () => {
   }
 });
 
+test('data-not-kept: PostgreSQL as a user gets a folder of its own in a new claim', () => {
+  const asUser = { securityContext: { runAsUser: 999, fsGroup: 999 } };
+  const text = fixed(workload({ image: 'postgres:16' }, asUser), /Add claim template/);
+  assert.match(text, /name: PGDATA\s+value: \/var\/lib\/postgresql\/data\/pgdata/);
+  assert.doesNotMatch(text, /subPath/);
+  assert.equal(levels('data-at-volume-root', text) + levels('data-not-kept', text), '');
+
+  const withDirectory = workload({ image: 'postgres:16', env: env({ PGDATA: '/pg' }) }, asUser);
+  assert.deepEqual(found('data-not-kept', withDirectory).map(fixesOf), [[]]);
+});
+
+test('data-not-kept: a volume without a source is an emptyDir', () => {
+  const level = (...volumes: readonly object[]): string =>
+    levels('data-not-kept', workload({ image: 'mysql:8.4', ...mounted('/var/lib/mysql') }, { volumes }));
+  assert.equal(level({ name: 'data' }), 'warning');
+  assert.equal(level({ name: 'data', persistentVolumeClaim: null }), 'warning');
+  assert.equal(level({ name: 'data', csi: { driver: 'disk' } }), '');
+  // `mount-without-volume` reports this.
+  assert.equal(level({ name: 'other' }), '');
+});
+
+test('a missing password can come from a Secret that the container imports', () => {
+  const text = workload({ image: 'postgres:16', envFrom });
+  const findings = found('postgres-password-missing', text, secret({ DB_PASSWORD: 'example' }));
+  assert.equal(
+    findings.flatMap(fixesOf)[0]?.title,
+    'Add POSTGRES_PASSWORD from key "DB_PASSWORD" of Secret "settings"',
+  );
+});
+
 test('a distant or generated source may have more variables', () => {
   const file = fileOf(
     workload({ image: 'mysql:8.4', envFrom, args: ['--port=$(PORT)'] }),

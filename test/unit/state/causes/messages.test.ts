@@ -4,6 +4,14 @@ import { errorFirst, errorLine, probeOutput } from '../../../../src/state/causes
 
 /** What the first 40 characters of the summary must have, and a paraphrased log. */
 const LOGS: readonly (readonly [expected: string, ...lines: string[]])[] = [
+  // An error of the shutdown.
+  [
+    'UnknownHostException: kafka-1',
+    'java.net.UnknownHostException: kafka-1.kafka-headless.stream.svc.cluster.local',
+    '[kafka-0-raft-io-thread] WARN org.apache.kafka.raft.KafkaRaftClient - [RaftManager id=0] Graceful shutdown timed out after 5000ms',
+    '[kafka-0-raft-io-thread] ERROR org.apache.kafka.raft.KafkaRaftClientDriver - [RaftManager id=0] Graceful shutdown of RaftClient failed',
+    'java.util.concurrent.TimeoutException: Timeout expired before graceful shutdown completed',
+  ],
   // A last line without a reason.
   [
     'no valid host interfaces',

@@ -2,6 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import { isSetKind } from '../../state/objects/refs.ts';
 import {
+  changeClause,
   changeText,
   type FieldChange,
   namesText,
@@ -80,13 +81,14 @@ export function effectClauses(
   const changes = [...byChange]
     .filter(([fields]) => fields !== '')
     .map(([fields, all]) => {
-      const [first, second] = all[0]?.changes?.filter(isNews) ?? [];
+      const news = all[0]?.changes?.filter(isNews) ?? [];
+      const [first, second] = news;
       if (first?.path === UNSCHEDULABLE && !second)
         return first.to === 'true'
           ? l10n.t('cordons {0}', textOf(all))
           : l10n.t('uncordons {0}', textOf(all));
       return all.every((one) => isAmong([changed], one))
-        ? l10n.t('changes {0}', fields)
+        ? changeClause(news, limits.hasShortFields)
         : l10n.t('changes {0} ({1})', textOf(all), fields);
     });
 
@@ -187,7 +189,10 @@ function shownEffects(plan: Plan): readonly DescribedEffect[] {
     extras.some(({ type, names }) => EXTRA_KINDS[type] === effect.kind && names.includes(effect.name));
   const isCertain = (effect: DescribedEffect): boolean =>
     effect.action !== 'create' || written.has(nameKey(effect)) || isAdmitted(plan);
+  const happensAnyway = ({ kind, cause, uid }: DescribedEffect): boolean =>
+    kind === 'Pod' && cause === 'terminating' && !named.has(uid);
   return effects
+    .filter((effect) => !happensAnyway(effect))
     .filter((effect) => !isDerived(effect) && effect.cause !== 'reclaim' && !isLostClaim(effect))
     .filter(({ uid, namespace = '' }) => named.has(uid) || !emptied.has(namespace))
     .filter((effect) => isCertain(effect) && !isInRisk(effect) && !isInExtra(effect));

@@ -32,8 +32,10 @@ export function describeChanges(changes: readonly Change[], kind: string): reado
     if (change.type === 'order') return { path, isReordered: true };
     if (change.after === undefined) return { path, to: '' };
     const [from, to] = [scalarText(change.before), scalarText(change.after)];
-    if (from === undefined || to === undefined || kind === 'Secret' || FREE_TEXT.test(path)) return { path };
-    return hasCredential(path, from) || hasCredential(path, to) ? { path } : { path, from, to };
+    const withoutValues = change.before === undefined ? { path, from: '' } : { path };
+    if (from === undefined || to === undefined || kind === 'Secret' || FREE_TEXT.test(path))
+      return withoutValues;
+    return hasCredential(path, from) || hasCredential(path, to) ? withoutValues : { path, from, to };
   });
 }
 
@@ -61,19 +63,64 @@ export function changeText(changes: readonly FieldChange[], most = MAX_CHANGES):
 
 /** Like {@link changeText}, but without paths, such as `image db:1 → db:2; variable MODE`. */
 export function shortChangeText(changes: readonly FieldChange[]): string {
-  // A variable is one change, even if `valueFrom` replaces its `value`.
+  return fieldsText(withWholeVariables(changes), MAX_SHORT_CHANGES, fieldName);
+}
+
+/**
+ * Describes changes with verbs, such as `removes command and adds args`.
+ * @param isShort leaves out paths, like {@link shortChangeText}
+ */
+export function changeClause(changes: readonly FieldChange[], isShort = false): string {
+  const [most, nameOf] = isShort ? [MAX_SHORT_CHANGES, fieldName] : [MAX_CHANGES, pathName];
+  const sorted = byRank(isShort ? withWholeVariables(changes) : changes);
+  const fields = sorted.slice(0, most).map((change) => verbAndField(change, nameOf(change.path)));
+  if (sorted.length > most) fields.push({ verb: 'changes', text: moreFieldsText(sorted.length - most) });
+  const clauses: string[] = [];
+  for (const [at, { verb, text }] of fields.entries()) {
+    const hasSameVerb = verb === fields[at - 1]?.verb;
+    clauses.push(hasSameVerb ? `${clauses.pop()}; ${text}` : CLAUSES[verb](text));
+  }
+  const last = clauses.pop() ?? '';
+  return clauses.length > 0 ? l10n.t('{0} and {1}', clauses.join(', '), last) : last;
+}
+
+const CLAUSES = {
+  changes: (fields: string) => l10n.t('changes {0}', fields),
+  adds: (fields: string) => l10n.t('adds {0}', fields),
+  removes: (fields: string) => l10n.t('removes {0}', fields),
+  reorders: (fields: string) => l10n.t('reorders {0}', fields),
+};
+
+function verbAndField(change: FieldChange, name: string): { verb: keyof typeof CLAUSES; text: string } {
+  const { from, to, isReordered } = change;
+  if (isReordered) return { verb: 'reorders', text: name };
+  if (to === '') return { verb: 'removes', text: name };
+  if (from === '') return { verb: 'adds', text: to === undefined ? name : `${name} ${to}` };
+  return { verb: 'changes', text: fieldText(change, name) };
+}
+
+/** A variable is one change, even if `valueFrom` replaces its `value`. */
+function withWholeVariables(changes: readonly FieldChange[]): readonly FieldChange[] {
   const whole = changes.map((change) => {
     const variable = /^.*\.env\[[^\]]+\](?=\.)/.exec(change.path)?.[0];
     return variable ? { path: variable } : change;
   });
-  return fieldsText([...new Map(whole.map((one) => [one.path, one])).values()], MAX_SHORT_CHANGES, fieldName);
+  return [...new Map(whole.map((one) => [one.path, one])).values()];
+}
+
+function byRank(changes: readonly FieldChange[]): readonly FieldChange[] {
+  return changes.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+function moreFieldsText(count: number): string {
+  return count === 1 ? l10n.t('1 more field') : l10n.t('{0} more fields', count);
 }
 
 function fieldsText(changes: readonly FieldChange[], most: number, nameOf: (path: string) => string): string {
-  const sorted = changes.toSorted((a, b) => rankOf(a) - rankOf(b));
-  const hidden = changes.length - most;
-  const parts = sorted.slice(0, most).map((change) => fieldText(change, nameOf(change.path)));
-  if (hidden > 0) parts.push(hidden === 1 ? l10n.t('1 more field') : l10n.t('{0} more fields', hidden));
+  const parts = byRank(changes)
+    .slice(0, most)
+    .map((change) => fieldText(change, nameOf(change.path)));
+  if (changes.length > most) parts.push(moreFieldsText(changes.length - most));
   return parts.join('; ');
 }
 

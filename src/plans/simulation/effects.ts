@@ -66,7 +66,8 @@ function differences({ model, rollouts }: Outcome): readonly Effect[] {
     const next = model.changeOf(successor);
     const changes = revisionChanges(rolloutOf.get(item as PodItem), item, successor, known);
     if (blockedPod) return [{ ...deletion, revision: next.revision, changes }];
-    return [{ ...base, ...delayOf(next), action: 'recreate', revision: next.revision, changes }];
+    const underWay = change.cause === 'terminating' && { cause: change.cause };
+    return [{ ...base, ...delayOf(next), ...underWay, action: 'recreate', revision: next.revision, changes }];
   });
 }
 

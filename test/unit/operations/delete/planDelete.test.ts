@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addClaim, apiWithSet, db, deleting, FakeApi, ownedBy, ref } from '../../plans/fakeApi.ts';
+import {
+  addClaim,
+  apiWithSet,
+  db,
+  deleting,
+  FakeApi,
+  ownedBy,
+  ref,
+  terminating,
+} from '../../plans/fakeApi.ts';
 
 test('Delete Without Pods tells the server to orphan them', async () => {
   const api = apiWithSet();
@@ -28,4 +37,16 @@ test('a deletion that keeps data skips a set that owns another set with claims',
   for (const name of ['data-db-0', 'data-db-1']) api.put('Claim', name, ownedBy('StatefulSet', 'db'));
   const { steps } = await api.plan(deleting('data', ref('StatefulSet', 'parent')));
   assert.deepEqual(steps, []);
+});
+
+test('a set that is stuck in a foreground deletion can be deleted again', async () => {
+  const isUnderWay = async (finalizer: string) => {
+    const api = apiWithSet();
+    api.put('StatefulSet', 'db', terminating, { metadata: { finalizers: [finalizer] } });
+    const { steps } = await api.plan(deleting('data', db));
+    return steps.map((step) => step.isUnderWay);
+  };
+  assert.deepEqual(await isUnderWay('example.com/wait'), [true]);
+  assert.deepEqual(await isUnderWay('foregroundDeletion'), [false]);
+  assert.deepEqual(await isUnderWay('orphan'), [false]);
 });

@@ -9,6 +9,8 @@ import {
 } from '../../../../src/plans/dialog/dialogText.ts';
 import { planWith, podObject, risk } from '../../operations/support.ts';
 import { describeRisks } from '../../../../src/plans/dialog/riskTypes.ts';
+import { describeChanges } from '../../../../src/plans/model/changeText.ts';
+import { diff } from '../../../../src/plans/model/diff.ts';
 import type { DescribedEffect } from '../../../../src/plans/plan.ts';
 
 const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', namespace: 'shop', name: 'db' } as const;
@@ -229,5 +231,25 @@ test('says that nodes are cordoned or uncordoned', () => {
   assert.equal(
     textOf({ path, from: '', to: 'true' }, { path: 'spec.taints' }),
     'This changes nodes a, b (cordoned; taints).',
+  );
+});
+
+test('has a verb for removed, added and reordered fields', () => {
+  const textOf = (before: object, after: object): string => {
+    const pod = (fields: object) => ({
+      spec: { template: { spec: { containers: [{ name: 'db', ...fields }] } } },
+    });
+    const changes = describeChanges(diff(pod(before), pod(after)), set.kind);
+    const effects = [{ ...set, action: 'update', losesData: false, changes }] as const;
+    return dialogText(planWith({ effects }), { known: { changed: set } }).join(' ');
+  };
+  const env = (...names: string[]) => ({ env: names.map((name) => ({ name, value: '1' })) });
+  assert.equal(textOf({ command: ['db'] }, { args: ['db'] }), 'This removes command and adds args.');
+  assert.equal(textOf({}, { workingDir: '/data' }), 'This adds workingDir /data.');
+  assert.equal(textOf(env('A', 'B'), env('B', 'A')), 'This reorders env.');
+  assert.equal(textOf(env('A', 'B', 'C'), env('A')), 'This removes variable B; variable C.');
+  assert.equal(
+    textOf({ image: 'db:1', command: ['db'] }, { image: 'db:2', args: ['db'] }),
+    'This changes image db:1 → db:2, removes command and changes 1 more field.',
   );
 });

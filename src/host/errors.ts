@@ -7,6 +7,12 @@ import { notify } from './notify.ts';
 /** Shows why a command failed, unless it was canceled. Anything but a {@link UserError} is a bug. */
 export async function showError(error: unknown, log: vscode.LogOutputChannel): Promise<void> {
   if (hasCode(error, 'cancelled')) return;
+  if (hasCode(error, 'untrusted')) {
+    const manageTrust = vscode.l10n.t('Manage Workspace Trust');
+    if (await notify('warning', plainErrorText(error), manageTrust))
+      await vscode.commands.executeCommand('workbench.trust.manage');
+    return;
+  }
   const showOutput = vscode.l10n.t('Show Extension Log');
   let text: string;
   if (error instanceof UserError) {

@@ -7,7 +7,7 @@ export function requireTrust(message = vscode.l10n.t("Clusters aren't available 
   throw new UserError({
     code: 'untrusted',
     message,
-    remedy: vscode.l10n.t('Trust the workspace (Workspaces: Manage Workspace Trust), then try again.'),
+    remedy: vscode.l10n.t('Trust the workspace, then try again.'),
   });
 }
 

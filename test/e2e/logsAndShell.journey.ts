@@ -44,6 +44,12 @@ journey(
     await untilPasses(async () => assert.match(await text(), /line 1\n[^]*line 3/));
     await window.page.locator('.tabs-container .tab.active', { hasText: 'web-0.log' }).waitFor();
     await window.milestone('log');
+    await untilPasses(async () => {
+      const wordWrap = await window.bridge.run(({ window, workspace }) =>
+        workspace.getConfiguration('editor', window.activeTextEditor?.document).get('wordWrap'),
+      );
+      assert.equal(wordWrap, 'on');
+    });
 
     const isFollowed = async (): Promise<void> => {
       await log(1);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { startCluster } from '../../dev/cluster/cluster.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { chartFiles, inFolder } from '../support/helm.ts';
 import { errors } from './findings.ts';
@@ -37,8 +38,10 @@ const kustomized = {
 
 journey(
   namespace,
-  'supports writing manifests in Restricted Mode, and connects after the workspace is trusted',
+  'supports writing manifests in Restricted Mode, and applies one after the workspace is trusted',
   {
+    // Other journeys create the namespace mongodb, too.
+    ownCluster: () => startCluster({ hostAccess: true }),
     newWindow: 'restricted',
     files: { 'web.yaml': manifest, ...kustomized, ...inFolder('db', chartFiles) },
     settings: { 'kubesets.clusterDomain': 'corp.example' },
@@ -93,8 +96,12 @@ journey(
     for (const tool of ['list_problems', 'explain_workload', 'preview_operation', 'lint_manifest'])
       await assert.rejects(window.tool(tool, { path: `${window.folder}/web.yaml` }), /Restricted Mode/);
 
-    // After the workspace is trusted, the rows appear automatically.
-    await window.view('Sets').getByRole('button', { name: 'Manage Workspace Trust' }).click();
+    // The second of the first steps leads to trusting the folder. Then the rows appear automatically.
+    await window.openFile('mongodb.yaml');
+    await window.palette('Apply Manifest');
+    await window.toast(/Restricted Mode/);
+    await window.milestone('apply-refused');
+    await window.toast(/Restricted Mode/, 'Manage Workspace Trust');
     const trust = window.page.getByRole('button', { name: 'Trust', exact: true });
     await trust.waitFor();
     await window.milestone('trust');
@@ -104,5 +111,11 @@ journey(
     assert.equal(await window.welcome(), '');
     assert.match(await window.tool('explain_workload', { namespace, name: 'web' }), /web: 1\/1 ready/);
     await window.milestone('trusted');
+
+    await window.command('workbench.action.closeActiveEditor');
+    await window.palette('Apply Manifest');
+    assert.match((await window.dialog('Apply')).detail, /creates namespace mongodb, StatefulSet mongodb/);
+    await window.until('mongodb', /\d\/3 ready/);
+    await window.milestone('applied');
   },
 );

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import type { Choices } from '../../host/choices.ts';
 import { notify, showStatus } from '../../host/notify.ts';
+import { requireTrust } from '../../host/trust.ts';
 import { completeStep } from '../../host/walkthrough.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { hasRisk } from '../../plans/dialog/planText.ts';
@@ -28,6 +29,8 @@ interface Deps extends ApplyDeps {
 
 /** *Apply Manifest* plans with a dry run, and applies the manifest after confirmation. */
 export async function applyManifest(deps: Deps, ...args: readonly unknown[]): Promise<void> {
+  // Don't ask for a file that can't be applied.
+  requireTrust();
   const { worker } = deps;
   const hasManifest = args[0] instanceof vscode.Uri || isManifestActive();
   const chosenFile = hasManifest ? undefined : await chooseManifest(deps.choices.lastScaffold);

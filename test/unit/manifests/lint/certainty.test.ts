@@ -113,15 +113,21 @@ test('data-not-kept: a new claim avoids lost+found', () => {
   }
 });
 
-test('data-not-kept: PostgreSQL as a user gets a folder of its own in a new claim', () => {
+test('data-not-kept: PostgreSQL as a user gets a folder of its own in the claim', () => {
   const asUser = { securityContext: { runAsUser: 999, fsGroup: 999 } };
-  const text = fixed(workload({ image: 'postgres:16' }, asUser), /Add claim template/);
-  assert.match(text, /name: PGDATA\s+value: \/var\/lib\/postgresql\/data\/pgdata/);
-  assert.doesNotMatch(text, /subPath/);
-  assert.equal(levels('data-at-volume-root', text) + levels('data-not-kept', text), '');
-
-  const withDirectory = workload({ image: 'postgres:16', env: env({ PGDATA: '/pg' }) }, asUser);
-  assert.deepEqual(found('data-not-kept', withDirectory).map(fixesOf), [[]]);
+  const image = 'postgres:16';
+  for (const [title, before] of [
+    [/^Add claim template/, workload({ image }, asUser)],
+    [/^Mount claim "data"/, workload({ image }, asUser, claim())],
+    [/^Mount the claim/, workload({ image, ...mounted('/data') }, asUser, claim())],
+  ] as const) {
+    const text = fixed(before, title);
+    assert.match(text, /name: PGDATA\s+value: \/var\/lib\/postgresql\/data\/pgdata/);
+    assert.doesNotMatch(text, /subPath/);
+    assert.equal(levels('data-at-volume-root', text) + levels('data-not-kept', text), '');
+  }
+  for (const directory of [{ env: env({ PGDATA: '/pg' }) }, { args: ['-D', '/var/lib/postgresql/data'] }])
+    assert.deepEqual(found('data-not-kept', workload({ image, ...directory }, asUser)).map(fixesOf), [[]]);
 });
 
 test('data-not-kept: a volume without a source is an emptyDir', () => {

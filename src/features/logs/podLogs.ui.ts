@@ -69,7 +69,7 @@ export class PodLogs {
       await this.#start({ uri, of, document, isOpen: true, range: range ?? {}, view });
     }
     const document = await vscode.workspace.openTextDocument(uri);
-    // Merged logs get their language from their name. That of other `.log` files wouldn't wrap lines.
+    // Merged logs get their language from their name. VS Code's own language for `.log` doesn't wrap lines.
     if (document.languageId !== 'kubesets-log')
       await vscode.languages.setTextDocumentLanguage(document, 'kubesets-container-log');
     await vscode.window.showTextDocument(document, { preview: false });

@@ -46,6 +46,7 @@ function hasCredential(path: string, value: string): boolean {
 /** Formats a short scalar value. Returns undefined for objects, lists and strings of several lines. */
 function scalarText(value: unknown): string | undefined {
   if (value === undefined || value === null) return '';
+  if (value === '') return '""';
   if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean') return undefined;
   const text = String(value);
   return text.length > MAX_VALUE_LENGTH || text.includes('\n') ? undefined : text;
@@ -73,30 +74,36 @@ export function shortChangeText(changes: readonly FieldChange[]): string {
 export function changeClause(changes: readonly FieldChange[], isShort = false): string {
   const [most, nameOf] = isShort ? [MAX_SHORT_CHANGES, fieldName] : [MAX_CHANGES, pathName];
   const sorted = byRank(isShort ? withWholeVariables(changes) : changes);
-  const fields = sorted.slice(0, most).map((change) => verbAndField(change, nameOf(change.path)));
-  if (sorted.length > most) fields.push({ verb: 'changes', text: moreFieldsText(sorted.length - most) });
-  const clauses: string[] = [];
-  for (const [at, { verb, text }] of fields.entries()) {
-    const hasSameVerb = verb === fields[at - 1]?.verb;
-    clauses.push(hasSameVerb ? `${clauses.pop()}; ${text}` : CLAUSES[verb](text));
+  const all = sorted.map((change) => verbAndField(change, nameOf(change.path)));
+  const [fields, hidden] = [all.slice(0, most), all.slice(most)];
+  if (hidden[0]) {
+    const { verb } = hidden[0];
+    const isShared = hidden.every((field) => field.verb === verb);
+    fields.push({ verb: isShared ? verb : 'changes', text: moreFieldsText(hidden.length) });
   }
-  const last = clauses.pop() ?? '';
-  return clauses.length > 0 ? l10n.t('{0} and {1}', clauses.join(', '), last) : last;
+  const parts = fields.map(({ verb, text }, at) =>
+    verb === fields[at - 1]?.verb ? text : VERBS[verb](text),
+  );
+  const last = parts.pop() ?? '';
+  return parts.length > 0 ? l10n.t('{0} and {1}', parts.join(', '), last) : last;
 }
 
-const CLAUSES = {
-  changes: (fields: string) => l10n.t('changes {0}', fields),
-  adds: (fields: string) => l10n.t('adds {0}', fields),
-  removes: (fields: string) => l10n.t('removes {0}', fields),
-  reorders: (fields: string) => l10n.t('reorders {0}', fields),
+const VERBS = {
+  changes: (field: string) => l10n.t('changes {0}', field),
+  sets: (field: string) => l10n.t('sets {0}', field),
+  adds: (field: string) => l10n.t('adds {0}', field),
+  removes: (field: string) => l10n.t('removes {0}', field),
+  reorders: (field: string) => l10n.t('reorders {0}', field),
 };
 
-function verbAndField(change: FieldChange, name: string): { verb: keyof typeof CLAUSES; text: string } {
+function verbAndField(change: FieldChange, name: string): { verb: keyof typeof VERBS; text: string } {
   const { from, to, isReordered } = change;
   if (isReordered) return { verb: 'reorders', text: name };
   if (to === '') return { verb: 'removes', text: name };
-  if (from === '') return { verb: 'adds', text: to === undefined ? name : `${name} ${to}` };
-  return { verb: 'changes', text: fieldText(change, name) };
+  if (from !== '') return { verb: 'changes', text: fieldText(change, name) };
+  return to === undefined
+    ? { verb: 'adds', text: name }
+    : { verb: 'sets', text: l10n.t('{0} to {1}', name, to) };
 }
 
 /** A variable is one change, even if `valueFrom` replaces its `value`. */
@@ -150,6 +157,7 @@ function fieldText({ path, from, to, isReordered }: FieldChange, name: string): 
   if (path === UNSCHEDULABLE) return to === 'true' ? l10n.t('cordoned') : l10n.t('uncordoned');
   if (isReordered) return l10n.t('{0} reordered', name);
   if (to === '') return l10n.t('{0} removed', name);
+  if (from === '' && to === undefined) return l10n.t('{0} added', name);
   if (from === undefined || to === undefined) return name;
   return from === '' ? l10n.t('{0} {1} added', name, to) : l10n.t('{0} {1} → {2}', name, from, to);
 }

@@ -245,11 +245,16 @@ test('has a verb for removed, added and reordered fields', () => {
   };
   const env = (...names: string[]) => ({ env: names.map((name) => ({ name, value: '1' })) });
   assert.equal(textOf({ command: ['db'] }, { args: ['db'] }), 'This removes command and adds args.');
-  assert.equal(textOf({}, { workingDir: '/data' }), 'This adds workingDir /data.');
+  assert.equal(textOf({}, { workingDir: '/data' }), 'This sets workingDir to /data.');
+  assert.equal(textOf({}, { workingDir: '' }), 'This sets workingDir to "".');
+  assert.equal(
+    textOf({}, { command: ['db'], args: ['a'], ...env('A') }),
+    'This adds command, args and 1 more field.',
+  );
   assert.equal(textOf(env('A', 'B'), env('B', 'A')), 'This reorders env.');
-  assert.equal(textOf(env('A', 'B', 'C'), env('A')), 'This removes variable B; variable C.');
+  assert.equal(textOf(env('A', 'B', 'C'), env('A')), 'This removes variable B and variable C.');
   assert.equal(
     textOf({ image: 'db:1', command: ['db'] }, { image: 'db:2', args: ['db'] }),
-    'This changes image db:1 → db:2, removes command and changes 1 more field.',
+    'This changes image db:1 → db:2, removes command and adds 1 more field.',
   );
 });

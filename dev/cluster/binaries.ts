@@ -126,6 +126,14 @@ export async function requireGo(why: string, log: Log = console.error): Promise<
   });
 }
 
+/**
+ * Returns the variables that make Go use a toolchain that can read and build a release such as `1.38.0`. Go
+ * downloads that toolchain itself, so only those who work with the release need it.
+ */
+export function toolchainOf(release: string): NodeJS.ProcessEnv {
+  return Number(release.split('.')[1]) >= 38 ? { GOTOOLCHAIN: 'go1.27.3' } : {};
+}
+
 /** Returns the number of packages that a build may have to compile. Returns 0 if the number is unknown. */
 async function countPackages(
   go: string,
@@ -145,13 +153,16 @@ export async function goBuild(options: {
   readonly args: readonly string[];
   readonly what: string;
   readonly minutes?: string;
+  /** Additional environment variables. */
+  readonly env?: NodeJS.ProcessEnv;
   readonly log: Log;
 }): Promise<void> {
   const go = await requireGo(`Building ${options.what}`, options.log);
   const begin = Date.now();
   const temp = await mkdtemp(join(tmpdir(), 'kubesets-build-'));
   // With fewer garbage collections, the compiler takes about 15 % less time.
-  const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off', GOGC: '400', GOTMPDIR: temp };
+  const settings = { CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off', GOGC: '400', GOTMPDIR: temp };
+  const env = { ...process.env, ...settings, ...options.env };
   let total = 0;
   const modes = options.args.filter((arg) => arg.startsWith('-mod='));
   const packages = options.args.slice(options.args.indexOf('-o') + 2);
@@ -306,6 +317,7 @@ async function otherRelease(
         ...needed.map((name) => packages[name]),
       ],
       what: `Kubernetes ${release}`,
+      env: toolchainOf(release),
       log,
     });
   }
@@ -319,7 +331,8 @@ async function otherRelease(
 export async function moduleOf(release: string): Promise<string> {
   const go = await requireGo(`Kubernetes ${release}`);
   const module = `k8s.io/kubernetes@v${release}`;
-  const { stdout } = await run(go, ['mod', 'download', '-json', module], { cwd: clusterSource });
+  const env = { ...process.env, ...toolchainOf(release) };
+  const { stdout } = await run(go, ['mod', 'download', '-json', module], { cwd: clusterSource, env });
   const source = await readFile((JSON.parse(stdout) as { GoMod: string }).GoMod, 'utf8');
   const published = [...source.matchAll(/^\s*(k8s\.io\/(?!sample-)\S+) => \.\/staging/gm)];
   return [

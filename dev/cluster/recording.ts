@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { UserError } from '../../src/base/errors.ts';
 import { knownKind } from '../../src/manifests/schema/kinds.ts';
-import { moduleOf, releaseOf, requireGo, type Log } from './binaries.ts';
+import { moduleOf, releaseOf, requireGo, toolchainOf, type Log } from './binaries.ts';
 import { clusterSource } from './paths.ts';
 
 interface Manifest {
@@ -55,9 +55,11 @@ async function record(version: string, log: Log): Promise<readonly Manifest[]> {
     const source = join(clusterSource, 'recorder');
     await cp(join(source, 'record'), join(temp, 'record'), { recursive: true });
     await copyFile(join(source, 'instrument.go'), join(temp, 'instrument.go'));
-    await writeFile(join(temp, 'go.mod'), await moduleOf(releaseOf(version)));
+    const release = releaseOf(version);
+    await writeFile(join(temp, 'go.mod'), await moduleOf(release));
     const output = join(temp, 'recording.jsonl');
-    const run = (...args: readonly string[]): Promise<string> => runGo(go, args, temp, output);
+    const variables = { ...toolchainOf(release), RECORDING: output };
+    const run = (...args: readonly string[]): Promise<string> => runGo(go, args, temp, variables);
     const kubernetes = await run('list', '-mod=mod', '-m', '-f', '{{.Dir}}', 'k8s.io/kubernetes');
     await run('run', 'instrument.go', kubernetes.trim(), ...groups);
     await run('test', '-mod=mod', '-vet=off', '-parallel=1', ...groups.map((group) => `./${group}`));
@@ -67,8 +69,13 @@ async function record(version: string, log: Log): Promise<readonly Manifest[]> {
   }
 }
 
-async function runGo(go: string, args: readonly string[], cwd: string, output: string): Promise<string> {
-  const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off', RECORDING: output };
+async function runGo(
+  go: string,
+  args: readonly string[],
+  cwd: string,
+  variables: NodeJS.ProcessEnv,
+): Promise<string> {
+  const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off', ...variables };
   const child = spawn(go, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
   let [printed, errors] = ['', ''];
   child.stdout.setEncoding('utf8').on('data', (text: string) => (printed += text));

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
+import type { Cluster } from '../../dev/cluster/cluster.ts';
 import { Client } from '../../src/kube/client.ts';
 import { loadKubeconfig } from '../../src/kube/auth/kubeconfig.ts';
 import type { ClusterEntry, ClusterIdentity, UserEntry } from '../../src/kube/auth/types.ts';
@@ -87,4 +88,9 @@ export class TestProxy implements AsyncDisposable {
     this.cut();
     await new Promise((resolve) => this.#server.close(resolve));
   }
+}
+
+/** Returns the API server's minor version, such as 34. */
+export async function minorVersionOf({ api }: Cluster): Promise<number> {
+  return parseInt((await api.get<{ minor: string }>('/version')).minor);
 }

@@ -4,7 +4,7 @@ import { explainPod } from '../causes/podReasons.ts';
 import type { Reason } from '../causes/reason.ts';
 import { withSituations } from '../causes/situation.ts';
 import { deadlockReason } from '../causes/waitReasons.ts';
-import type { Claim, StatefulSet } from '../objects/objects.ts';
+import type { Claim, Pod, StatefulSet } from '../objects/objects.ts';
 import { podsByOrdinal } from './member.ts';
 import { type MemberSources, type MemberStatus, missingPod } from './memberStatus.ts';
 import { isAvailable, type StateFacts } from './podState.ts';
@@ -34,19 +34,23 @@ interface OrdinalSources extends MemberSources {
 /**
  * Returns the state of each ordinal. Like the controller
  * (pkg/controller/statefulset/stateful_set_control.go), it expects pods to be created in ascending order.
- * With OrderedReady, a pod is created only after all lower ones are available.
+ * With OrderedReady, a pod is created only after all lower ones are available. With Recreate, it is created
+ * only after all outdated pods are gone.
  */
 export function ordinalMembers(set: StatefulSet, sources: OrdinalSources, now: number): OrdinalMembers {
   const byOrdinal = podsByOrdinal(set, sources.pods);
   const inRange: OrdinalMember[] = [];
   const terminating = terminatingClaims(set, sources.claims);
+  const outdated = lastOutdatedPod(set, byOrdinal, sources, now);
+  const isOrdered = set.podManagementPolicy !== 'Parallel';
   let blocker: OrdinalMember | undefined;
   for (const ordinal of listedOrdinals(set, byOrdinal.keys())) {
     const name = podName(set.meta.name, ordinal);
     const pod = byOrdinal.get(ordinal);
+    const awaited = outdated ?? (isOrdered ? blocker : undefined);
     const facts = pod
       ? explainPod(pod, set.minReadySeconds, sources, now)
-      : vacant(set, ordinal, blocker, sources, terminating.get(ordinal));
+      : vacant(set, ordinal, awaited, sources, terminating.get(ordinal));
     const member: OrdinalMember = { ordinal, name, ...facts, ...(pod ? { pod } : {}) };
     if (!isAvailable(member)) blocker ??= member;
     inRange.push(member);
@@ -62,6 +66,22 @@ export function ordinalMembers(set: StatefulSet, sources: OrdinalSources, now: n
       ...explainPod(pod, set.minReadySeconds, sources, now),
     }));
   return { ordinals: withSituations(inRange, sources), leftovers, retained: retained(set, sources) };
+}
+
+/** The pod for which the controller waits before it creates another one. */
+type AwaitedPod = Pick<OrdinalMember, 'name' | 'state'>;
+
+/** Returns the highest pod that the strategy Recreate has yet to remove (`recreateDeleteAndWait`). */
+function lastOutdatedPod(
+  set: StatefulSet,
+  byOrdinal: ReadonlyMap<number, Pod>,
+  sources: OrdinalSources,
+  now: number,
+): AwaitedPod | undefined {
+  if (set.updateStrategy !== 'Recreate') return undefined;
+  const outdated = [...byOrdinal].filter(([, pod]) => pod.revision !== set.status.updateRevision);
+  const [, pod] = outdated.sort(([a], [b]) => a - b).at(-1) ?? [];
+  return pod && { name: pod.meta.name, state: explainPod(pod, set.minReadySeconds, sources, now).state };
 }
 
 function withDeadlock(
@@ -90,16 +110,16 @@ export function isInRange(set: StatefulSet, ordinal: number): boolean {
 function vacant(
   set: StatefulSet,
   ordinal: number,
-  blocker: OrdinalMember | undefined,
+  awaited: AwaitedPod | undefined,
   sources: OrdinalSources,
   reasons: readonly Reason[] = [],
 ): StateFacts {
   if (sources.unlisted) return { state: sources.unlisted, reasons: [] };
   if (set.meta.deleting !== undefined) return { state: 'missing', reasons: [{ type: 'setDeleting' }] };
-  if (blocker && set.podManagementPolicy !== 'Parallel') {
+  if (awaited) {
     return {
       state: 'waiting',
-      reasons: [{ type: 'waitsForOrdinal', pod: blocker.name, state: blocker.state }],
+      reasons: [{ type: 'waitsForOrdinal', pod: awaited.name, state: awaited.state }],
     };
   }
   return missingPod(set, podName(set.meta.name, ordinal), sources, reasons);

@@ -9,6 +9,7 @@ import type { ManifestFile } from '../../../src/manifests/workspace/file.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { TestWorker } from '../../support/worker.ts';
+import { minorVersionOf } from '../support.ts';
 import { commandDeps, perform, planOf } from './commandSupport.ts';
 import {
   answering,
@@ -98,8 +99,7 @@ test('Restart counts a pod of a Parallel set that is already not ready', async (
   const old = await here.pods('parallel');
   const [{ text }] = await answering(['Restart'], () => restartSet(deps, setRow(set)));
   // Kubernetes 1.37 replaces the pod that isn't ready first, so no other pod is missing at the same time.
-  const { minor } = await cluster.api.get<{ minor: string }>('/version');
-  const fewest = parseInt(minor) < 37 ? 1 : 2;
+  const fewest = (await minorVersionOf(cluster)) < 37 ? 1 : 2;
   assert.equal(text.includes('At least 1 pod of parallel stays ready'), fewest === 1);
   assert.ok((await observeReplacement('parallel', old)).fewest >= fewest);
 });

@@ -8,7 +8,7 @@ import type { Operation } from '../../../src/operations/operation.ts';
 import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { REPAIR_LABEL } from '../../../src/state/objects/repair.ts';
 import { expandableClass } from '../../support/fakeResizer.ts';
-import { clientOf } from '../support.ts';
+import { clientOf, minorVersionOf } from '../support.ts';
 import { performWith, planWith } from './clientSupport.ts';
 import { createMarked, riskOf } from './othersSupport.ts';
 import { codesOf, noClaims, onDelete, ordered, Scenario, withImage, type Pod } from './scenarioSupport.ts';
@@ -19,7 +19,7 @@ import { notApplicable } from '../../support/skips.ts';
 
 const NODE = 'repair-1';
 const cluster = await exclusiveCluster();
-const minorVersion = Number(/"v1\.(\d+)\./.exec(await cluster.must(['get', '--raw', '/version']))?.[1]);
+const minorVersion = await minorVersionOf(cluster);
 await cluster.addNode(NODE);
 await cluster.apply(expandableClass);
 const here = await Scenario.start(cluster, 'repair');

@@ -11,6 +11,7 @@ import { stateRequests } from '../../../../src/state/protocol.ts';
 import { expandableClass } from '../../../support/fakeResizer.ts';
 import { rounds, seed } from '../../../support/seed.ts';
 import { TestWorker } from '../../../support/worker.ts';
+import { minorVersionOf } from '../../support.ts';
 import { Comparison, hasLastingObstacle } from './comparison.ts';
 import { isReady, Observer, type Live } from './observer.ts';
 import { PATIENCE } from './obstacles.ts';
@@ -305,7 +306,7 @@ function tally(names: readonly string[]): string {
 }
 
 test('plans predict what the controllers do', { concurrency: 8 }, async (t) => {
-  const scenarios = sampleScenarios(seed, WORLDS);
+  const scenarios = sampleScenarios(seed, WORLDS, (await minorVersionOf(cluster)) >= 38);
   const tried: string[] = [];
   await Promise.all(
     scenarios.map((scenario, i) => t.test(`world ${i}`, async () => void tried.push(await check(scenario)))),
@@ -313,6 +314,7 @@ test('plans predict what the controllers do', { concurrency: 8 }, async (t) => {
   const summary = tally(tried);
   t.diagnostic(summary);
   t.diagnostic(tally(verified));
+  t.diagnostic(tally(scenarios.map(({ set }) => set.strategy)));
   // Otherwise, a product that refuses everything would pass.
   const ran = tried.filter((what) => !withoutOperation.some((reason) => reason === what));
   assert.ok(

@@ -9,13 +9,16 @@ const chance = (percent: number) => sometimes(percent, fc.constant(true));
 const index = fc.nat(11);
 const policy = fc.constantFrom('Retain', 'Delete');
 
+/** `Recreate` isn't sampled, so that a seed has the same worlds in each version, apart from this strategy. */
+type Strategy = 'rolling' | 'bare' | 'OnDelete' | 'Recreate';
+
 const setArbitrary = fc.record({
   kind: fc.constantFrom('StatefulSet', 'StatefulSet', 'StatefulSet', 'DaemonSet'),
   replicas: fc.constantFrom(1, 2, 3, 3, 4),
   start: fc.constantFrom(0, 0, 8),
   podManagementPolicy: fc.constantFrom('OrderedReady', 'Parallel'),
   // `bare` is RollingUpdate without the field `rollingUpdate`, as in many charts.
-  strategy: fc.constantFrom('rolling', 'rolling', 'rolling', 'bare', 'OnDelete'),
+  strategy: fc.constantFrom<Strategy>('rolling', 'rolling', 'rolling', 'bare', 'OnDelete'),
   maxUnavailable: fc.constantFrom<number | string>(1, 1, 2, '50%'),
   surges: chance(25),
   whenDeleted: policy,
@@ -183,13 +186,19 @@ export type Scenario = Generated<typeof scenarioArbitrary> & {
  * The obstacles come from their own sample, so that a change of them leaves the rest of each scenario as it
  * is.
  */
-export function sampleScenarios(seed: number, count: number): readonly Scenario[] {
+export function sampleScenarios(seed: number, count: number, hasRecreate: boolean): readonly Scenario[] {
   const options = { numRuns: count, unbiased: true };
   const obstacles = fc.sample(obstaclesArbitrary, { ...options, seed: seed ^ 0x5bd1e995 });
   return fc
     .sample(scenarioArbitrary, { ...options, seed })
     .map((scenario, at) => ({ ...scenario, obstacles: obstacles[at] as Scenario['obstacles'] }))
-    .map((scenario, at) => (at % 2 === 0 ? beyondAutoscaler(scenario) : scenario));
+    .map((scenario, at) => (at % 2 === 0 ? beyondAutoscaler(scenario) : scenario))
+    .map((scenario, at) => (hasRecreate && at % 5 === 0 ? withRecreate(scenario) : scenario));
+}
+
+function withRecreate(scenario: Scenario): Scenario {
+  const { set } = scenario;
+  return set.kind === 'StatefulSet' ? { ...scenario, set: { ...set, strategy: 'Recreate' } } : scenario;
 }
 
 /**

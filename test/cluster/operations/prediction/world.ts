@@ -122,7 +122,7 @@ export class World implements AsyncDisposable {
     const count = this.#isStateful ? set.replicas : 3;
     await this.#until('the set is ready', () => this.pods.filter(isReady).length === count);
     if (history.wasUpdated) await this.#update();
-    if (history.partition && this.#isStateful && set.strategy !== 'OnDelete')
+    if (history.partition && this.#isStateful && ['rolling', 'bare'].includes(set.strategy))
       await this.#patchSet({ updateStrategy: { rollingUpdate: { partition: history.partition } } });
     await this.#addNeighbors();
     await this.#breakPods();
@@ -368,6 +368,7 @@ export class World implements AsyncDisposable {
         ...(this.#isStateful ? stateful : {}),
         updateStrategy: {
           OnDelete: { type: 'OnDelete' },
+          Recreate: { type: 'Recreate' },
           // With Parallel, Kubernetes 1.37 would race to delete each pod that it creates from the old
           // revision.
           bare: { type: 'RollingUpdate', ...(podManagementPolicy === 'Parallel' && { rollingUpdate }) },

@@ -117,6 +117,40 @@ test('an unready pod blocks a Parallel update with maxUnavailable only before 1.
   );
 });
 
+test("since 1.38, pods below the partition don't use up maxUnavailable, or count for a percentage", () => {
+  const fewestReady = (minorVersion: number, rollingUpdate: object, options: object) => {
+    const spec = {
+      podManagementPolicy: 'Parallel',
+      updateStrategy: { type: 'RollingUpdate', rollingUpdate },
+    };
+    return fewest(predicted(statefulSet({ ...options, spec }), restart, { minorVersion }));
+  };
+  const canary = { partition: 2, maxUnavailable: 1 };
+  assert.deepEqual(
+    [37, 38].map((version) => fewestReady(version, canary, { unready: [0] })),
+    [2, 1],
+  );
+  const half = { partition: 2, maxUnavailable: '50%' };
+  assert.deepEqual(
+    [37, 38].map((version) => fewestReady(version, half, { pods: 6 })),
+    [3, 4],
+  );
+});
+
+test("since 1.38, a Parallel set deletes surplus pods even if it can't create a missing one", () => {
+  const items = statefulSet({ spec: { podManagementPolicy: 'Parallel' } })
+    .filter(({ name }) => name !== 'db-0')
+    .map((one) => (one.name === 'data-db-0' ? { ...one, isTerminating: true } : one));
+  // The claim stays, because this pod uses it.
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data-db-0' } }];
+  const backup = item('Pod', 'backup', {}, { spec: { nodeName: 'n1', volumes } });
+  const deleted = (minorVersion: number) =>
+    predicted([...items, backup] as never, scale(2), { minorVersion }).effects.some(
+      ({ name, isDelayed }) => name === 'db-2' && !isDelayed,
+    );
+  assert.deepEqual([37, 38].map(deleted), [false, true]);
+});
+
 for (const { kind, resource } of [types.Claim, types.Pod, types.Volume]) {
   test(`still predicts data loss if ${resource} can't be read`, () => {
     const [set, ...others] = statefulSet({

@@ -56,6 +56,23 @@ function running(
   });
 }
 
+test('with Recreate, missing pods wait for the last outdated one', () => {
+  for (const podManagementPolicy of ['OrderedReady', 'Parallel']) {
+    const spec = { replicas: 3, podManagementPolicy, updateStrategy: { type: 'Recreate' } };
+    const set = statefulSet({ spec, status: updating });
+    const reasonsWith = (name: string, hash: string) => {
+      const pods = [pod(name, set, { ...revision(hash), deleting: true })];
+      const sources = { pods, claims: [], claim: () => undefined, warningsOf: () => [] };
+      return ordinalMembers(set, sources, NOW).ordinals.map(({ reasons }) => reasons[0]);
+    };
+    for (const name of ['web-2', 'web-7']) {
+      const waiting = { type: 'waitsForOrdinal', pod: name, state: 'terminating' };
+      assert.deepEqual(reasonsWith(name, 'r1').slice(0, 2), [waiting, waiting]);
+    }
+    assert.notEqual(reasonsWith('web-2', 'r2')[0]?.type, 'waitsForOrdinal');
+  }
+});
+
 describe('blockedRollout', () => {
   const set = (spec: object = {}, status: object = updating): StatefulSet =>
     statefulSet({ spec: { replicas: 2, ...spec }, status });
@@ -110,6 +127,28 @@ describe('blockedRollout', () => {
     assert.equal(blocked(set({ updateStrategy: { type: 'OnDelete' } }), ready, stuck), undefined);
     const unseen = statefulSet({ spec: { replicas: 2 }, status: updating, generation: 2 });
     assert.equal(blocked(unseen, ready, stuck), undefined);
+  });
+
+  test('reports a Parallel set with a partition only if it waits, in every version', () => {
+    const parallel = (replicas: number, partition: number, maxUnavailable: number | string) =>
+      set({
+        replicas,
+        podManagementPolicy: 'Parallel',
+        updateStrategy: { rollingUpdate: { partition, maxUnavailable } },
+      });
+    const readyAt = (hash: string, ...ordinals: number[]) =>
+      ordinals.map((ordinal) => pod(`web-${ordinal}`, set(), revision(hash)));
+    const failing = (ordinal: number, hash = 'r2') => running(`web-${ordinal}`, hash, 60);
+    // Since 1.38, 50% are two of the four pods to update. Before, they were three of all six.
+    const halfway = [...readyAt('r1', 0, 1, 2, 3), failing(4), failing(5)];
+    assert.equal(blocked(parallel(6, 2, '50%'), ...halfway), 'template web-5');
+    // Before 1.38, web-0 counts.
+    assert.equal(
+      blocked(parallel(3, 1, 2), failing(0, 'r1'), ...readyAt('r1', 1), failing(2)),
+      'template web-2',
+    );
+    // Since 1.38, it doesn't, and so web-1 is updated.
+    assert.equal(blocked(parallel(3, 1, 2), failing(0, 'r1'), ...readyAt('r2', 1), failing(2)), undefined);
   });
 
   test('expects the current revision for pods below the partition', () => {

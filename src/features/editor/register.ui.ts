@@ -71,7 +71,7 @@ export function registerEditor(deps: EditorDeps): Editor {
   store.add(registerCompletion({ documents, linter, loader, cluster: clusterNames(cluster) }));
   store.add(registerPartSnippets(documents));
   store.add(registerManifestMenu(documents));
-  store.add(registerHover({ documents, loader, settings }));
+  store.add(registerHover({ documents, linter, loader, settings }));
   store.add(registerNames({ linter, loader }));
   store.add(registerCodeLenses({ commands, documents, worker, cluster, renderings }));
   store.add(registerSetActions({ commands, documents, cluster }));

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import kubernetes from '../../../snippets/kubernetes.json' with { type: 'json' };
 import type { TextEdit } from '../../base/text.ts';
-import { enums } from '../schema/enums.ts';
+import { enums, valuesIn } from '../schema/enums.ts';
 import { type Field, fieldsOf } from '../schema/fields.ts';
 import { kinds } from '../schema/kinds.ts';
 import { isRequired, objectType, placeAt, type SchemaPlace, typeText } from '../schema/places.ts';
@@ -80,7 +80,7 @@ function ownFields(cursor: Cursor, request: CompletionRequest, eol: string): rea
   const begins = listBegins(cursor, place);
   if (place.holds !== 'one' && !begins) return [];
   if (!fieldsOf(place.type)) {
-    const words = wordsOf(cursor, place, begins ? '- ' : '');
+    const words = wordsOf(cursor, place, begins ? '- ' : '', request.version);
     return begins && words.length === 0 ? [newItem(cursor)] : words;
   }
   if (cursor.expects === 'value' || (begins && cursor.item)) return [];
@@ -108,9 +108,14 @@ function listBegins(cursor: Cursor, place: SchemaPlace): boolean {
   return cursor.expects === 'key' && place.holds === 'list' && !cursor.colon && !cursor.flow;
 }
 
-function wordsOf(cursor: Cursor, place: SchemaPlace, dash: string): readonly Completion[] {
+function wordsOf(
+  cursor: Cursor,
+  place: SchemaPlace,
+  dash: string,
+  version = newestVersion,
+): readonly Completion[] {
   if (cursor.expects === 'key' && dash === '') return [];
-  const words = place.type === 'boolean' ? ['true', 'false'] : (allowed(place, cursor) ?? []);
+  const words = place.type === 'boolean' ? ['true', 'false'] : (allowed(place, cursor, version) ?? []);
   return words.map((word, i) => ({
     ...replacing(cursor, word, dash, place.type === 'boolean'),
     kind: 'enum' as const,
@@ -119,8 +124,13 @@ function wordsOf(cursor: Cursor, place: SchemaPlace, dash: string): readonly Com
 }
 
 /** Returns the valid enum values. For a template's `restartPolicy`, they depend on the workload's kind. */
-function allowed({ owner, field }: SchemaPlace, { kind, path }: Cursor): readonly string[] | undefined {
-  const words = enums[owner]?.[field.name]?.values;
+function allowed(
+  { owner, field }: SchemaPlace,
+  { kind, path }: Cursor,
+  version: Version,
+): readonly string[] | undefined {
+  const choice = enums[owner]?.[field.name];
+  const words = choice && valuesIn(choice, version);
   if (owner !== 'PodSpec' || field.name !== 'restartPolicy' || kind === 'Pod') return words;
   const job = kind === 'Job' || kind === 'CronJob';
   return path.includes('template') ? words?.filter((word) => (word === 'Always') !== job) : words;

@@ -8,7 +8,7 @@ import { defaultOf } from '../schema/defaults.ts';
 import { base64Stop, decodedSize } from '../schema/formats/base64.ts';
 import { given, integerIn } from '../schema/given.ts';
 import { isRequired, objectType, placeAt, type SchemaPlace, typeText } from '../schema/places.ts';
-import { versionText } from '../schema/versions.ts';
+import { newestVersion, type Version, versionText } from '../schema/versions.ts';
 import { nodeAt, type NodeAtOffset, stepsWithin } from '../yaml/locate.ts';
 import { at, entryOf, mapAt, type Path, scalarAt, stringAt, type YamlNode } from '../yaml/nodes.ts';
 import { setOf, type SetView } from '../yaml/objects.ts';
@@ -27,6 +27,12 @@ interface Numbers {
   readonly last: string;
 }
 
+/** The cluster that the manifest is for. */
+interface Target {
+  readonly domain: string;
+  readonly version: Version;
+}
+
 const most = 5;
 
 function readNumbers({ name, spec }: SetView): Numbers | undefined {
@@ -42,7 +48,7 @@ function readNumbers({ name, spec }: SetView): Numbers | undefined {
 
 // The effect of each field below `spec`, according to pkg/controller/statefulset/stateful_set_control.go.
 const explanations: Readonly<
-  Record<string, (numbers: Numbers, set: SetView, domain: string) => string | undefined>
+  Record<string, (numbers: Numbers, set: SetView, target: Target) => string | undefined>
 > = {
   replicas: order,
   podManagementPolicy: order,
@@ -60,12 +66,12 @@ const explanations: Readonly<
   serviceName: dnsNames,
 };
 
-function explainStatefulSet(set: SetView, field: string, domain: string): string | undefined {
+function explainStatefulSet(set: SetView, field: string, target: Target): string | undefined {
   const explain = Object.hasOwn(explanations, field) ? explanations[field] : undefined;
   const numbers = explain && readNumbers(set);
   if (!explain || !numbers) return undefined;
   if (numbers.replicas <= 0) return l10n.t('No pods run, because replicas is 0.');
-  return explain(numbers, set, domain);
+  return explain(numbers, set, target);
 }
 
 function order({ replicas, parallel, minReady: seconds, first, last }: Numbers): string {
@@ -108,14 +114,14 @@ function names({ replicas, first, last }: Numbers): string {
     : l10n.t('{0} pods: {1} to {2}.', replicas, first, last);
 }
 
-function update({ name, replicas, start, first, last }: Numbers, { spec }: SetView): string | undefined {
+function update(
+  { name, replicas, start, first, last }: Numbers,
+  { spec }: SetView,
+  { version }: Target,
+): string | undefined {
   const type = stringAt(spec, 'updateStrategy', 'type') || 'RollingUpdate';
   if (type === 'OnDelete') return l10n.t('Pods get a new revision only after you delete them.');
-  if (type === 'Recreate') {
-    return l10n.t(
-      'An update deletes all pods, and then creates new ones. This requires feature gate StatefulSetRecreateStrategy.',
-    );
-  }
+  if (type === 'Recreate') return recreate(version);
   if (type !== 'RollingUpdate') return undefined;
   const rollingUpdate = mapAt(spec, 'updateStrategy', 'rollingUpdate');
   const partition = integerIn(rollingUpdate, 'partition', 0);
@@ -153,6 +159,16 @@ function update({ name, replicas, start, first, last }: Numbers, { spec }: SetVi
       );
 }
 
+function recreate(version: Version): string {
+  const effect = l10n.t(
+    'An update deletes all pods at once, and creates new ones after the last has ended. No pod is available in between.',
+  );
+  const requirement = l10n.t(
+    'This requires Kubernetes 1.38, or 1.37 with feature gate StatefulSetRecreateStrategy.',
+  );
+  return version < 38 ? `${effect} ${requirement}` : effect;
+}
+
 function claims({ name, start, replicas }: Numbers, { claimTemplates }: SetView): string | undefined {
   const templates = claimTemplates.flatMap((template) => template.name ?? []);
   if (templates.length === 0) return undefined;
@@ -186,7 +202,7 @@ function whenScaled(numbers: Numbers, set: SetView): string | undefined {
 function dnsNames(
   { name, start, replicas }: Numbers,
   { serviceName, namespace }: SetView,
-  domain: string,
+  { domain }: Target,
 ): string | undefined {
   const service = serviceName?.value;
   if (typeof service !== 'string' || service === '') return undefined;
@@ -212,6 +228,7 @@ export function hoverAt(
   offset: number,
   docs: FieldDocs,
   domain?: string,
+  version = newestVersion,
 ): Hover | undefined {
   const place = nodeAt(manifest, offset);
   const object = place?.object;
@@ -225,7 +242,7 @@ export function hoverAt(
   const field = schema?.field.name === path.findLast((step) => typeof step === 'string') ? schema : undefined;
   const parts = [
     field ? fieldText(field, docs) : undefined,
-    describeEffect(object, path, place.node, clusterDomain(domain)),
+    describeEffect(object, path, place.node, { domain: clusterDomain(domain), version }),
   ];
   const markdown = parts.filter((part) => part !== undefined);
   return markdown.length > 0 ? { range, markdown } : undefined;
@@ -255,7 +272,7 @@ export function docText(name: string, docs: FieldDocs): string | undefined {
   return text === undefined ? undefined : prose(text);
 }
 
-function describeEffect(object: KubeObject, path: Path, node: YamlNode, domain: string): string | undefined {
+function describeEffect(object: KubeObject, path: Path, node: YamlNode, target: Target): string | undefined {
   if (object.kind === 'Secret') return secretText(path, node);
   const tolerations = path.indexOf('tolerations');
   if (tolerations >= 0 && path.length > tolerations + 1) {
@@ -269,7 +286,7 @@ function describeEffect(object: KubeObject, path: Path, node: YamlNode, domain: 
   const set = path[0] === 'spec' ? setOf(object) : undefined;
   if (!set) return undefined;
   const field = path.slice(1).join('.');
-  return set.kind === 'StatefulSet' ? explainStatefulSet(set, field, domain) : explainDaemonSet(set, field);
+  return set.kind === 'StatefulSet' ? explainStatefulSet(set, field, target) : explainDaemonSet(set, field);
 }
 
 /** Returns the size of a Secret's value, never the value itself. */

@@ -7,8 +7,13 @@ export interface EnumValues {
   readonly notEmpty: boolean;
   /** For each value that was added later, the version that introduced it. */
   readonly later?: Readonly<Record<string, Version>>;
-  /** A further value that needs a feature gate, which exists since a version and is off by default. */
+  /** A value in `later` that an earlier version has behind a feature gate. */
   readonly gated?: { readonly value: string; readonly gate: string; readonly since: Version };
+}
+
+/** Returns the values that a version accepts by default. */
+export function valuesIn({ values, later }: EnumValues, version: Version): readonly string[] {
+  return values.filter((value) => (later?.[value] ?? 0) <= version);
 }
 
 const word = (...values: readonly string[]): EnumValues => ({ values, notEmpty: false });
@@ -21,7 +26,6 @@ const messagePolicy = word('File', 'FallbackToLogsOnError');
 const nodePolicy = pointer('Honor', 'Ignore');
 const accessModes = pointer('ReadWriteOnce', 'ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOncePod');
 const volumeMode = pointer('Filesystem', 'Block');
-const updateStrategy = word('RollingUpdate', 'OnDelete');
 const retention = word('Retain', 'Delete');
 const preemption = pointer('PreemptLowerPriority', 'Never');
 
@@ -52,7 +56,8 @@ export const enums: ByField<EnumValues> = {
   SecurityContext: { procMount: pointer('Default', 'Unmasked') },
   SeccompProfile: { type: profile },
   AppArmorProfile: { type: profile },
-  HTTPGetAction: { scheme: word('HTTP', 'HTTPS') },
+  HTTPGetAction: { scheme: word('HTTP', 'HTTPS'), protocol: pointer('HTTP1', 'HTTP2') },
+  GRPCAction: { mode: pointer('Plaintext', 'TLS') },
   ContainerResizePolicy: {
     resourceName: word('cpu', 'memory'),
     restartPolicy: word('NotRequired', 'RestartContainer'),
@@ -107,9 +112,13 @@ export const enums: ByField<EnumValues> = {
   },
   StatefulSetSpec: { podManagementPolicy: word('OrderedReady', 'Parallel') },
   StatefulSetUpdateStrategy: {
-    type: { ...updateStrategy, gated: { value: 'Recreate', gate: 'StatefulSetRecreateStrategy', since: 37 } },
+    type: {
+      ...word('RollingUpdate', 'OnDelete', 'Recreate'),
+      later: { Recreate: 38 },
+      gated: { value: 'Recreate', gate: 'StatefulSetRecreateStrategy', since: 37 },
+    },
   },
-  DaemonSetUpdateStrategy: { type: updateStrategy },
+  DaemonSetUpdateStrategy: { type: word('RollingUpdate', 'OnDelete') },
   StatefulSetPersistentVolumeClaimRetentionPolicy: { whenDeleted: retention, whenScaled: retention },
   DeploymentStrategy: { type: word('RollingUpdate', 'Recreate') },
   ServiceSpec: {

@@ -3,11 +3,17 @@ import { fieldsOf, typeNames } from './fields.ts';
 import gates from './gates.json' with { type: 'json' };
 import { textIn } from './given.ts';
 import { groupByType, type Typed, type TypedObject } from './typed.ts';
-import type { Version } from './versions.ts';
+import { newestVersion, type Version } from './versions.ts';
 
-/** The reason why a version lacks a field: added later, removed, or behind a disabled feature gate. */
+/**
+ * The reason why a version lacks a field: added later, removed, or behind a disabled feature gate. The API
+ * server ignores a field with a `gate`, and rejects one with a `requiredGate`.
+ */
 export type VersionLimit =
-  { readonly since: Version } | { readonly removed: Version } | { readonly gate: string };
+  | { readonly since: Version }
+  | { readonly removed: Version }
+  | { readonly gate: string }
+  | { readonly requiredGate: string };
 
 /** A field that is set in an object, but doesn't exist in the target version. */
 export interface UnavailableField {
@@ -34,7 +40,8 @@ function computeLimits(version: Version): VersionLimits {
   for (const type of typeNames) {
     const own = new Map<string, VersionLimit>();
     for (const { name, since = 0, until = Infinity } of fieldsOf(type)?.values() ?? []) {
-      const { gate, on = Infinity } = gated[`${type}.${name}`] ?? {};
+      // An unknown version may have turned on any gate.
+      const { gate, on = newestVersion + 1 } = gated[`${type}.${name}`] ?? {};
       if (since > version) own.set(name, { since });
       else if (until < version) own.set(name, { removed: until + 1 });
       else if (gate !== undefined && on > version) own.set(name, { gate });
@@ -52,6 +59,12 @@ function losesRestartPolicy({ field, node }: Typed): boolean {
   return field !== 'initContainers' || textIn(node, 'restartPolicy') !== 'Always';
 }
 
+/** Without its gate, `podNetwork` is ignored only if it is `Default`, so that no pod loses its isolation. */
+function limitFor({ node }: Typed, field: string, limit: VersionLimit): VersionLimit {
+  const isRejected = field === 'podNetwork' && !['', 'Default'].includes(textIn(node, field) ?? '');
+  return isRejected && 'gate' in limit ? { requiredGate: limit.gate } : limit;
+}
+
 export function unavailableFields({ byType }: TypedObject, version: Version): readonly UnavailableField[] {
   const missing: UnavailableField[] = [];
   if (version === 34) {
@@ -63,7 +76,8 @@ export function unavailableFields({ byType }: TypedObject, version: Version): re
   for (const [type, limits] of cachedLimits(version)) {
     for (const owner of byType.get(type) ?? []) {
       for (const [field, versionLimit] of limits)
-        if (owner.node.byKey.has(field)) missing.push({ owner, field, versionLimit });
+        if (owner.node.byKey.has(field))
+          missing.push({ owner, field, versionLimit: limitFor(owner, field, versionLimit) });
     }
   }
   return missing;

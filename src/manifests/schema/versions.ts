@@ -17,12 +17,13 @@ export function appliesTo({ since = 0, until = Infinity }: Versioned, version: V
 export const versions: readonly Version[] = releases.map((release) => Number(release.split('.')[1]));
 export const newestVersion: Version = Math.max(...versions);
 
-/** Parses `1.34`, `v1.34.4` or `1.34+`. Returns the nearest known version, or undefined for other texts. */
+/**
+ * Parses `1.34`, `v1.34.4` or `1.34+`. Returns undefined for other texts. A version before the oldest known
+ * one counts as that one. The result can be newer than {@link newestVersion}.
+ */
 export function parseVersion(text: string): Version | undefined {
   const minor = /^v?1\.(\d+)(?:[.+-].*)?$/.exec(text.trim())?.[1];
-  return minor === undefined
-    ? undefined
-    : Math.min(Math.max(Number(minor), ...versions.slice(0, 1)), newestVersion);
+  return minor === undefined ? undefined : Math.max(Number(minor), ...versions.slice(0, 1));
 }
 
 export function versionText(version: Version): string {

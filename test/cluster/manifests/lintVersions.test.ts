@@ -24,6 +24,16 @@ spec:
   ${spec}
 `;
 const projected = (source: string): string => pod('', '', `projected: {sources: [${source}]}`);
+const statefulSet = (strategy: string): string => `apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: web}
+spec:
+  selector: {matchLabels: {a: b}}
+  updateStrategy: {${strategy}}
+  template:
+    metadata: {labels: {a: b}}
+    spec: {containers: [{name: web, image: a}]}
+`;
 const certificate = 'signerName: example.com/a, keyType: ED25519, credentialBundlePath: a';
 
 /** Pods with a field that depends on a feature gate. The keys are the paths of the fields. */
@@ -44,6 +54,8 @@ const gated: Readonly<Record<string, string>> = {
   ),
   'spec.schedulingGroup': pod('', 'schedulingGroup: {podGroupName: a}'),
   'spec.evictionResponders': pod('', 'evictionResponders: [{name: example.com/a, priority: 1}]'),
+  'spec.containers.0.hostCgroupNamespace': pod('hostCgroupNamespace: true'),
+  'spec.podNetwork': pod('', 'podNetwork: Default'),
   'spec.hostnameOverride': pod('', 'hostnameOverride: a'),
   'spec.resources': pod('', 'resources: {requests: {cpu: 1}}'),
   'spec.volumes.0.projected.sources.0.clusterTrustBundle': projected(
@@ -57,6 +69,25 @@ const cases = [
   pod('', 'workloadRef: {name: a, podGroup: b}'),
   pod('env: [{name: A, valueFrom: {fileKeyRef: {volumeName: data, path: a, key: A}}}]'),
   pod('', '', 'image: {reference: registry.example/data:1}'),
+  pod('', 'podNetwork: Isolated'),
+  pod('lifecycle: {stopSignal: SIGINT}'),
+  ...['SIGINT', 'SIGRTMIN+15', 'SIGRTMAX-14', 'SIGRTMAX-15', 'INT', '""'].map((signal) =>
+    pod(`lifecycle: {stopSignal: ${signal}}`, 'os: {name: linux}'),
+  ),
+  ...['SIGINT', 'SIGKILL'].map((signal) => pod(`lifecycle: {stopSignal: ${signal}}`, 'os: {name: windows}')),
+  pod('', 'os: {name: linux}\n  initContainers: [{name: a, image: a, lifecycle: {stopSignal: SIGINT}}]'),
+  ...['HTTP2', 'h2c', 'HTTP2, scheme: HTTPS', 'HTTP2, host: a'].map((protocol) =>
+    pod(`livenessProbe: {httpGet: {port: 80, protocol: ${protocol}}}`),
+  ),
+  pod('livenessProbe: {grpc: {port: 80, mode: tls}}'),
+  ...['01777', '02000'].map((mode) => pod('', '', `emptyDir: {mode: ${mode}}`)),
+  pod('', '', 'secret: {secretName: a, defaultUser: -1}'),
+  pod('', '', 'configMap: {name: a, items: [{key: a, path: a, user: -1}]}'),
+  pod(
+    '',
+    'resources: {limits: {cpu: 1}}\n  initContainers: [{name: a, image: a, resources: {requests: {cpu: 1}, limits: {cpu: 2}}}]',
+  ),
+  projected('{podCertificate: {signerName: example.com/a, keyType: MLDSA65, keyPath: a}}'),
   pod('restartPolicy: OnFailure'),
   pod('restartPolicy: Bogus'),
   pod('', 'hostnameOverride: A'),
@@ -82,17 +113,11 @@ const cases = [
     (cidr) =>
       `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: web}\nspec: {podSelector: {}, ingress: [{from: [{ipBlock: {cidr: ${cidr}}}]}]}\n`,
   ),
-  ...['0', '0%', '1', '150%'].map(
-    (maxUnavailable) => `apiVersion: apps/v1
-kind: StatefulSet
-metadata: {name: web}
-spec:
-  selector: {matchLabels: {a: b}}
-  updateStrategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: ${maxUnavailable}}}
-  template:
-    metadata: {labels: {a: b}}
-    spec: {containers: [{name: web, image: a}]}
-`,
+  ...['0', '0%', '1', '150%'].map((most) =>
+    statefulSet(`type: RollingUpdate, rollingUpdate: {maxUnavailable: ${most}}`),
+  ),
+  ...['Recreate', 'Recreate, rollingUpdate: null', 'Recreate, rollingUpdate: {partition: 0}'].map((type) =>
+    statefulSet(`type: ${type}`),
   ),
   ...[0, -1].map(
     (minReplicas) => `apiVersion: autoscaling/v2

@@ -4,6 +4,7 @@ import { type Field, fieldsOf } from '../../schema/fields.ts';
 import { given } from '../../schema/given.ts';
 import { mayBeImmutable } from '../../schema/immutable.ts';
 import { requiredFields } from '../../schema/required.ts';
+import type { VersionLimit } from '../../schema/versionLimits.ts';
 import { versionText } from '../../schema/versions.ts';
 import { templatePaths } from '../../workspace/workloads.ts';
 import { detectEol, insertAt, lineStart, removeKey } from '../../yaml/edits.ts';
@@ -143,16 +144,38 @@ export const fieldUnsupported = apiRule(
     for (const { owner, field, versionLimit } of unavailableFields) {
       const entry = owner.node.byKey.get(field);
       if (!entry || 'gate' in versionLimit) continue;
-      const target = versionText(version);
-      const limit = versionText('since' in versionLimit ? versionLimit.since : versionLimit.removed);
-      const message =
-        'since' in versionLimit
-          ? l10n.t('{0} requires Kubernetes {1}. The target version is {2}.', field, limit, target)
-          : l10n.t('{0} was removed in Kubernetes {1}. The target version is {2}.', field, limit, target);
+      const message = unsupportedText(field, versionLimit, versionText(version));
       yield problemAtKey(owner.node, entry, message, { fixes: () => [without(text, owner.node, field)] });
     }
   },
 );
+
+function unsupportedText(
+  field: string,
+  limit: Exclude<VersionLimit, { gate: string }>,
+  target: string,
+): string {
+  if ('requiredGate' in limit)
+    return l10n.t(
+      '{0} requires feature gate {1}, which is off by default in Kubernetes {2}.',
+      field,
+      limit.requiredGate,
+      target,
+    );
+  return 'since' in limit
+    ? l10n.t(
+        '{0} requires Kubernetes {1}. The target version is {2}.',
+        field,
+        versionText(limit.since),
+        target,
+      )
+    : l10n.t(
+        '{0} was removed in Kubernetes {1}. The target version is {2}.',
+        field,
+        versionText(limit.removed),
+        target,
+      );
+}
 
 export const misplacedField = apiRule('misplaced-field', 'any', function* (context) {
   for (const unknown of findDecodingErrors(context.object).unknown) {

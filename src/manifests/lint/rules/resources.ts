@@ -3,6 +3,7 @@ import { nano, type Nanos, parseQuantity } from '../../../domain/quantity.ts';
 import { labelKeyFault } from '../../schema/formats/labels.ts';
 import { given } from '../../schema/given.ts';
 import { isInPod, type Typed } from '../../schema/typed.ts';
+import type { Versioned } from '../../schema/versions.ts';
 import { putIn } from '../../yaml/edits.ts';
 import { mapAt, type MapEntry, type MapNode, pathOf, type ScalarNode } from '../../yaml/nodes.ts';
 import { changeTo, nearest, replaceWith, without } from '../fixes.ts';
@@ -40,14 +41,15 @@ export const podResources = apiRule('pod-resources', 'any', function* (context) 
 });
 
 function* overLimits(pod: PodParts, limits: ReturnType<typeof readAmounts>): Generator<LintProblem> {
-  for (const container of pod.containers) {
+  for (const container of [...pod.containers, ...pod.initContainers]) {
     const resources = mapAt(container.node, 'resources');
+    const versions = pod.initContainers.includes(container) && { since: 38 };
     for (const { name, node, amount } of readAmounts(resources, 'limits').values()) {
       const most = limits.get(name);
       if (!most || amount <= most.amount) continue;
       const message = l10n.t('{1} limit {0} exceeds the pod limit {2}.', node.text, name, most.node.text);
       const fixes = () => [changeTo(node, most.node.value, l10n.t('Lower to the pod limit'))];
-      yield problemAt(node, message, { fixes });
+      yield problemAt(node, message, { fixes, ...versions });
     }
   }
 }
@@ -109,7 +111,9 @@ export const resourceFraction = apiRule('resource-fraction', 'any', function* (c
       for (const { name, node: value, amount } of readAmounts(node, field).values()) {
         names.add(name);
         const fault = checkAmount(name, amount);
+        const versions = overflowVersions(name, amount);
         if (fault !== undefined) yield problemAt(value, fault);
+        else if (versions) yield problemAt(value, l10n.t('{0} is too large.', name), versions);
       }
     }
     const huge = [...names].find(isHugePages);
@@ -119,12 +123,17 @@ export const resourceFraction = apiRule('resource-fraction', 'any', function* (c
   }
 });
 
+/** Returns the versions that reject an amount because it doesn't fit into a 64-bit integer, if any. */
+function overflowVersions(name: string, amount: Nanos): Versioned | undefined {
+  if (isHugePages(name)) return amount / nano >= 2n ** 63n ? { since: 38 } : undefined;
+  // The API server converted the amount to thousandths. Amounts above about 9.2P overflow, and most of them
+  // are rejected.
+  const isRejected = isExtended(name) && BigInt.asIntN(64, (amount * 1000n) / nano) % 1000n !== 0n;
+  return isRejected ? { until: 37 } : undefined;
+}
+
 function checkAmount(name: string, amount: Nanos): string | undefined {
   if (isExtended(name) && amount % nano !== 0n) return l10n.t('{0} must be a whole number.', name);
-  // The API server converts the amount to thousandths, stored as a 64-bit integer. Amounts above about 9.2P
-  // overflow, and most of them are rejected.
-  if (isExtended(name) && BigInt.asIntN(64, (amount * 1000n) / nano) % 1000n !== 0n)
-    return l10n.t('{0} is too large.', name);
   if (!isHugePages(name)) return undefined;
   const size = parseQuantity(name.slice('hugepages-'.length));
   if (size === undefined || size <= 0n || amount % size !== 0n)

@@ -40,6 +40,21 @@ const isKnownResource = ({ node }: Typed): boolean =>
   resourceFieldFault(textIn(node, 'resource') ?? '') === undefined;
 const isCpu = ({ node }: Typed): boolean => textIn(node, 'resource')?.endsWith('.cpu') ?? false;
 
+/** The signals of Linux, apart from the real-time ones, without `SIG`. */
+const SIGNALS = `ABRT ALRM BUS CHLD CLD CONT FPE HUP ILL INT IO IOT KILL PIPE POLL PROF PWR QUIT SEGV STKFLT
+  STOP SYS TERM TRAP TSTP TTIN TTOU URG USR1 USR2 VTALRM WINCH XCPU XFSZ`.split(/\s+/);
+/** From SIGRTMIN to SIGRTMIN+15, and from SIGRTMAX-14 to SIGRTMAX. */
+const REAL_TIME_SIGNAL = /^SIGRT(?:MIN(?:\+(?:[1-9]|1[0-5]))?|MAX(?:-(?:[1-9]|1[0-4]))?)$/;
+
+function signalFault(signal: string, lifecycle: Typed): string | undefined {
+  if (textIn(given(within(lifecycle, 'PodSpec')?.node, 'os'), 'name') === 'windows')
+    return ['SIGTERM', 'SIGKILL'].includes(signal)
+      ? undefined
+      : l10n.t('Windows has only SIGTERM and SIGKILL');
+  const isKnown = SIGNALS.some((name) => signal === `SIG${name}`) || REAL_TIME_SIGNAL.test(signal);
+  return isKnown ? undefined : l10n.t('it must be the name of a signal, such as SIGINT');
+}
+
 /** Returns whether `lifecycle` has only a stop signal, which API servers without that feature drop. */
 const isStopSignal = ({ node }: Typed): boolean => {
   const lifecycle = given(node, 'lifecycle');
@@ -180,6 +195,15 @@ export const containerConstraints: readonly Constraint[] = [
     inputs: ['initContainers.restartPolicy'],
     when: (container) => isInitContainer(container) && !(field === 'lifecycle' && isStopSignal(container)),
   })),
+  {
+    type: 'Container',
+    field: 'lifecycle',
+    requires: { restartPolicy: ['Always'] },
+    reports: 'field',
+    inputs: ['initContainers.restartPolicy'],
+    when: (container) => isInitContainer(container) && isStopSignal(container),
+    since: 38,
+  },
   { type: 'Probe', oneOf: ['exec', 'httpGet', 'tcpSocket', 'grpc'], reports: 'second', when: runs },
   {
     type: 'LifecycleHandler',
@@ -194,6 +218,16 @@ export const containerConstraints: readonly Constraint[] = [
     nearest: asPort,
     empty: true,
   })),
+  { type: 'HTTPGetAction', field: 'protocol', is: ['HTTP2'], forbids: { scheme: ['HTTPS'] } },
+  { type: 'HTTPGetAction', field: 'host', forbids: { protocol: ['HTTP2'] } },
+  { type: 'Lifecycle', field: 'stopSignal', requires: { 'PodSpec.os.name': true }, reports: 'field' },
+  {
+    type: 'Lifecycle',
+    fields: ['stopSignal'],
+    format: signalFault,
+    empty: true,
+    inputs: ['PodSpec.os.name'],
+  },
   { type: 'HTTPHeader', fields: ['name'], format: headerNameFault },
   {
     type: 'Probe',

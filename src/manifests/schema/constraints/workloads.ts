@@ -22,7 +22,21 @@ const isRolling = ({ owner }: Typed): boolean => {
   return type === '' || type === 'RollingUpdate';
 };
 
+const DELEGATION_KEYS = ['scheduling.k8s.io/workload-name', 'scheduling.k8s.io/group-template-name'];
+
 export const workloadConstraints: readonly Constraint[] = [
+  {
+    type: 'ObjectMeta',
+    fields: DELEGATION_KEYS.map((key) => `annotations.${key}`),
+    format: (_, { node }) =>
+      DELEGATION_KEYS.every((key) => textIn(given(node, 'annotations'), key))
+        ? undefined
+        : l10n.t('both {0} and {1} need a value', ...DELEGATION_KEYS),
+    empty: true,
+    whole: true,
+    when: ({ owner }) => ['Deployment', 'ReplicaSet', 'Job', 'JobTemplateSpec'].includes(owner?.type ?? ''),
+    since: 38,
+  },
   {
     type: 'ObjectMeta',
     fields: ['annotations.deprecated.deployment.rollback.to'],
@@ -44,7 +58,7 @@ export const workloadConstraints: readonly Constraint[] = [
       runsForever(part) && /^(?:OnFailure|Never)$/.test(textIn(part.node, 'restartPolicy') ?? ''),
   },
   { type: 'PodSpec', notAllowed: ['activeDeadlineSeconds'], when: runsForever },
-  { type: 'StatefulSetUpdateStrategy', field: 'rollingUpdate', forbids: { type: ['OnDelete'] } },
+  { type: 'StatefulSetUpdateStrategy', field: 'rollingUpdate', forbids: { type: ['OnDelete', 'Recreate'] } },
   {
     type: 'PersistentVolumeClaim',
     requires: { 'metadata.name': true },

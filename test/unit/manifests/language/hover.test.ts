@@ -25,7 +25,7 @@ describe('the hover of a field', () => {
       /^\*\*podManagementPolicy\*\* · `string` · default `OrderedReady`\n\npodManagementPolicy controls how pods/,
     );
     const [name = ''] = hovered('apiVersion: v1\nkind: Pod\nspec: {containers: [{na¦me: a}]}\n');
-    assert.match(name, /^\*\*name\*\* · `string` · required\n\nName of the container/);
+    assert.match(name, /^\*\*name\*\* · `string` · required\n\nname of the container/);
   });
 
   test('shows the version of Kubernetes that introduced the field', () => {
@@ -69,10 +69,19 @@ describe('the hover in a StatefulSet', () => {
     assert.equal(update(2), 'Only `mongodb-2` gets a new revision. The other pods keep the old one.');
     assert.match(update(3), /^No pod gets a new revision, because .* The last pod is `mongodb-2`/);
     assert.match(here(set('updateStr¦ategy: {type: OnDelete}')), /only after you delete them/);
-    assert.match(here(set('updateStr¦ategy: {type: Recreate}')), /gate StatefulSetRecreateStrategy/);
     for (const most of ['2', '"50%"']) {
       const text = here(set(`updateStr¦ategy: {rollingUpdate: {maxUnavailable: ${most}}}`));
       assert.match(text, /^Updates go from `mongodb-2` down to `mongodb-0`\. If the cluster supports/);
+    }
+  });
+
+  test('describes Recreate, and names its feature gate only where that is off', () => {
+    const recreate = (version?: number): string =>
+      hovered(set('updateStr¦ategy: {type: Recreate}'), undefined, version).at(-1) ?? '';
+    assert.match(recreate(37), /^An update deletes all pods.* gate StatefulSetRecreateStrategy/);
+    for (const version of [38, 99, undefined]) {
+      assert.match(recreate(version), /^An update deletes all pods/);
+      assert.doesNotMatch(recreate(version), /gate/);
     }
   });
 

@@ -5,6 +5,7 @@ import { hoverAt } from '../../../../src/manifests/language/hover.ts';
 import { parse, type Manifest } from '../../../../src/manifests/yaml/parse.ts';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
+import { newestVersion } from '../../../../src/manifests/schema/versions.ts';
 import { Scope } from '../../../../src/manifests/workspace/scope.ts';
 import { expandSnippet } from '../../../support/expandSnippet.ts';
 
@@ -18,6 +19,7 @@ export function marked(text: string): { readonly text: string; readonly offset: 
 export interface Around {
   readonly others?: readonly string[];
   readonly fields?: boolean;
+  readonly version?: number;
   readonly cluster?: ClusterNameLookup;
 }
 
@@ -32,11 +34,11 @@ export function parsed(text: string): Manifest {
 export async function completeAt(
   text: string,
   offset: number,
-  { others = [], fields = true, cluster }: Around = {},
+  { others = [], fields = true, cluster, version = newestVersion }: Around = {},
 ): Promise<readonly Completion[]> {
   const file = { uri: 'file:///work/here.yaml', manifest: parsed(text) };
   const beside = others.map((other, i) => ({ uri: `file:///work/other${i}.yaml`, manifest: parse(other) }));
-  return complete({ file, scope: new Scope(file, beside), offset, fields, cluster });
+  return complete({ file, scope: new Scope(file, beside), offset, fields, cluster, version });
 }
 
 /** Returns the completions at the mark, in the order in which the editor shows them. */
@@ -67,9 +69,9 @@ export async function accepting(textWithMark: string, label: string, around: Aro
 }
 
 /** Returns the parts of the hover at the mark. */
-export function hovered(textWithMark: string, domain?: string): readonly string[] {
+export function hovered(textWithMark: string, domain?: string, version?: number): readonly string[] {
   const { text, offset } = marked(textWithMark);
-  return hoverAt(parse(text), offset, docs, domain)?.markdown ?? [];
+  return hoverAt(parse(text), offset, docs, domain, version)?.markdown ?? [];
 }
 
 export function scaffolds(): readonly { readonly id: string; readonly text: string }[] {

@@ -97,11 +97,6 @@ const cases: Readonly<Record<string, readonly (readonly [spec: string, field: st
       'volumes[0].projected.sources[0].podCertificate.signerName',
     ],
     [`{${pod.replace('registry.example/a:1', '" a:1"')}}`, 'containers[0].image'],
-    [`{${pod.replace('}', ', resources: {limits: {example.com/a: 8Pi}}}')}}`, undefined],
-    [
-      `{${pod.replace('}', ', resources: {limits: {example.com/a: 1Ei}}}')}}`,
-      'containers[0].resources.limits[example.com/a]',
-    ],
   ],
   'v1 Service': [
     ['{type: NodePort, ports: [{port: 80, nodePort: 30080}]}', undefined],

@@ -5,6 +5,7 @@ import { LintCache } from '../../../../src/manifests/lint/cache.ts';
 import { fieldsOf } from '../../../../src/manifests/schema/fields.ts';
 import { newestVersion, parseVersion } from '../../../../src/manifests/schema/versions.ts';
 import { setExample } from '../../../support/examples.ts';
+import { labels } from '../language/support.ts';
 import { find, fixed } from './support.ts';
 
 test('there is documentation for every field that users can set', () => {
@@ -33,12 +34,12 @@ test('reads types and versions from the field tables', () => {
   assert.equal(fieldsOf('string'), undefined);
 });
 
-test('parses versions, and returns the nearest known one', () => {
+test('parses versions, and treats very old ones as the oldest known one', () => {
   assert.equal(parseVersion('1.34'), 34);
   assert.equal(parseVersion('v1.35.4+k3s1'), 35);
   assert.equal(parseVersion('1.34+'), 34);
   assert.equal(parseVersion('v1.29.1'), 33);
-  assert.equal(parseVersion('1.99'), newestVersion);
+  assert.equal(parseVersion('1.99'), 99);
   assert.equal(parseVersion('latest'), undefined);
 });
 
@@ -199,4 +200,57 @@ test('checks maxUnavailable of StatefulSets since Kubernetes 1.37', () => {
     assert.equal(errors(set(value), 37).length, 1, value);
   }
   assert.deepEqual(errors(set('2'), 37), []);
+});
+
+const withStrategy = (strategy: string): string => `apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: web}
+spec:
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec: {containers: [{name: web, image: 'web:1'}]}
+  updateStrategy:
+    ${strategy}
+`;
+
+test('accepts, suggests and completes the strategy Recreate since Kubernetes 1.38', async () => {
+  const messages = (type: string, version: number): string =>
+    errors(withStrategy(`type: ${type}`), version).join();
+  assert.match(
+    messages('Recreate', 37),
+    /requires Kubernetes 1\.38, or 1\.37 with feature gate StatefulSetRecreateStrategy\./,
+  );
+  assert.equal(messages('Recreate', 38) + messages('Recreate', 99), '');
+  assert.match(messages('recreate', 37), /Valid values: RollingUpdate, OnDelete\.$/);
+  assert.match(messages('recreate', 38), /Did you mean "Recreate"/);
+  assert.deepEqual(errors(withStrategy('{type: Recreate, rollingUpdate: null}'), 38), []);
+  assert.match(
+    errors(withStrategy('{type: Recreate, rollingUpdate: {partition: 1}}'), 38).join(),
+    /type: Recreate/,
+  );
+
+  const offered = (version: number) => labels(withStrategy('type: ¦'), { version });
+  assert.deepEqual(await offered(37), ['RollingUpdate', 'OnDelete']);
+  assert.deepEqual(await offered(38), ['RollingUpdate', 'OnDelete', 'Recreate']);
+});
+
+test("doesn't claim that a feature gate is off in a version that it doesn't know", () => {
+  const codes = (spec: string, version: number | undefined): readonly string[] =>
+    find(pod(spec), [], { version }).map(({ code }) => code);
+  const future = parseVersion(`v1.${newestVersion + 1}.0`);
+  for (const [field, code] of [
+    ['    hostCgroupNamespace: true\n', 'field-ignored'],
+    ['  podNetwork: Isolated\n', 'field-unsupported'],
+  ] as const) {
+    assert.ok(codes(field, 38).includes(code));
+    assert.deepEqual(codes(field, future), codes('', future));
+  }
+  assert.ok(codes('  futureField: a\n', future).includes('unknown-field'));
+});
+
+test('allows huge amounts of an extended resource since Kubernetes 1.38', () => {
+  const count = (amount: string, version: number): number =>
+    errors(pod(`    resources: {limits: {example.com/a: ${amount}}}\n`), version).length;
+  assert.deepEqual([count('8Pi', 37), count('1Ei', 37), count('1Ei', 38)], [0, 1, 0]);
 });

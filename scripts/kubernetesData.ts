@@ -46,8 +46,7 @@ const releases = known
 
 /** Downloads a Go module if necessary, and returns its source folder. */
 function moduleFolder(module: string): string {
-  // A release may need a newer version of Go. With `auto`, Go downloads that version itself.
-  const env = { ...process.env, GOTOOLCHAIN: 'auto', ...toolchainOf(releases.at(-1) ?? '') };
+  const env = { ...process.env, ...toolchainOf(releases.at(-1) ?? '') };
   const go = spawnSync('go', ['mod', 'download', '-json', module], { cwd: '/', env, encoding: 'utf8' });
   if (go.error) throw go.error;
   const answer = JSON.parse(go.stdout || '{}') as { readonly Dir?: string; readonly Error?: string };

@@ -165,7 +165,7 @@ export class TreeItem {}
 export class ThemeIcon {}
 export class ThemeColor {}
 export const ViewColumn = { Active: -1 };
-export const languages = {};
+export const languages = { setTextDocumentLanguage: () => Promise.resolve() };
 export const StatusBarAlignment = { Left: 1, Right: 2 };
 export const TreeItemCollapsibleState = { None: 0, Collapsed: 1, Expanded: 2 };
 export { Emitter as EventEmitter };

@@ -5,6 +5,8 @@ import type { ManifestObject } from '../../kube/api/types.ts';
 import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 import { objectLabel } from '../../plans/model/changeText.ts';
 
+type Failure = Extract<ApplyOutcome, { type: 'failed' }>;
+
 /** How the server starts a rejection. Our label has the namespace, too. */
 const NAME_OF_OBJECT = /^\S+ "[^"]*" is (?:invalid|forbidden): /;
 
@@ -15,7 +17,7 @@ export function firstFailure(
 ): ErrorData | undefined {
   const [first, ...rest] = objects.flatMap((object, i) => {
     const outcome = outcomes[i];
-    return outcome?.type === 'failed' ? [{ object, error: outcome.error }] : [];
+    return outcome?.type === 'failed' ? [{ ...outcome, object }] : [];
   });
   if (!first) return undefined;
   const more = rest.length > 0 ? l10n.t(' ({0} more in the Problems view.)', rest.length) : '';
@@ -23,10 +25,28 @@ export function firstFailure(
   const problem = sentence(first.error.message.replace(NAME_OF_OBJECT, ''));
   const remedy = /namespaces "[^"]+" not found/.test(problem)
     ? l10n.t('Create the namespace first, or add it to the manifest.')
-    : first.error.remedy;
+    : (remedyFor(first) ?? first.error.remedy);
   return {
     ...first.error,
     ...(remedy && { remedy }),
     message: `${problem.startsWith(label) ? '' : `${label}: `}${problem}${more}`,
   };
+}
+
+/** Explains the rejections that depend on the live object, so that the manifest doesn't show their cause. */
+function remedyFor({ causes }: Failure): string | undefined {
+  const hasCause = (path: string, text: string): boolean =>
+    causes.some(({ field, message }) => field.startsWith(path) && message.includes(text));
+  // spec.clusterIPs[0]: Invalid value: ["None"]: may not change once set
+  if (hasCause('spec.clusterIP', 'may not change'))
+    return l10n.t(
+      'Restore clusterIP in the manifest, or delete the Service first, which interrupts its clients.',
+    );
+  // The server has added the field as a default, and keeps it (kubernetes/kubernetes#100151).
+  // spec.updateStrategy.rollingUpdate: Invalid value: {…}: only allowed for updateStrategy 'RollingUpdate'
+  if (hasCause('spec.updateStrategy.rollingUpdate', 'only allowed for updateStrategy'))
+    return l10n.t(
+      'The live StatefulSet still has this field. To remove it, add "rollingUpdate: null" to updateStrategy.',
+    );
+  return undefined;
 }

@@ -57,9 +57,7 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   if (failure) {
     // kubectl would apply the other objects.
     const message = sentences(failure.message, objects.length > 1 && l10n.t('Nothing was applied.'));
-    const firstFailed = applicable.find(({ outcome }) => outcome.type === 'failed');
-    const remedy = (firstFailed && remedyFor(firstFailed)) ?? failure.remedy;
-    return rejected({ ...failure, message, remedy }, outcomes);
+    return rejected({ ...failure, message }, outcomes);
   }
   if (all.every(isUnchanged)) return { steps: [], outcomes };
   const steps: Step[] = [];
@@ -83,25 +81,6 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
     ...all.flatMap(({ recreation, before }) => (recreation ? recreationRisks(recreation, before) : [])),
   ];
   return withUnblocking(snapshot, { steps, outcomes, risks, command: applyCommand(operation, steps) });
-}
-
-/** Explains the rejections that depend on the live object, so that the manifest doesn't show their cause. */
-function remedyFor({ outcome }: Trial): string | undefined {
-  const causes = outcome.type === 'failed' ? outcome.causes : [];
-  const hasCause = (path: string, text: string): boolean =>
-    causes.some(({ field, message }) => field.startsWith(path) && message.includes(text));
-  // spec.clusterIPs[0]: Invalid value: ["None"]: may not change once set
-  if (hasCause('spec.clusterIP', 'may not change'))
-    return l10n.t(
-      'Restore clusterIP in the manifest, or delete the Service first, which interrupts its clients.',
-    );
-  // The server has added the field as a default, and keeps it (kubernetes/kubernetes#100151).
-  // spec.updateStrategy.rollingUpdate: Invalid value: {…}: only allowed for updateStrategy 'RollingUpdate'
-  if (hasCause('spec.updateStrategy.rollingUpdate', 'only allowed for updateStrategy'))
-    return l10n.t(
-      'To remove this field from the StatefulSet, write "rollingUpdate: null" in updateStrategy.',
-    );
-  return undefined;
 }
 
 function isUnchanged({ outcome, recreation }: Planned): boolean {

@@ -44,7 +44,7 @@ const sentences = {
   detachClaims: (names: string) => l10n.t('The claims are detached from {0} first.', names),
   addPartition: (names: string) =>
     l10n.t(
-      '{0} gets rollingUpdate.partition: 0, or pods would return outdated. Remove rollingUpdate before you switch to OnDelete.',
+      '{0} gets rollingUpdate.partition: 0, or pods would return outdated. Remove rollingUpdate before you change the strategy.',
       names,
     ),
   restorePolicy: () => l10n.t('Its retention policy is restored.'),

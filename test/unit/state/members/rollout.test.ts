@@ -147,7 +147,8 @@ describe('blockedRollout', () => {
       blocked(parallel(3, 1, 2), failing(0, 'r1'), ...readyAt('r1', 1), failing(2)),
       'template web-2',
     );
-    // Since 1.38, it doesn't, and so web-1 is updated.
+    assert.equal(blocked(parallel(3, 3, 1), ...readyAt('r1', 0, 1), failing(2)), 'outdated web-2');
+    // Since 1.38, web-0 doesn't count, and so web-1 is updated.
     assert.equal(blocked(parallel(3, 1, 2), failing(0, 'r1'), ...readyAt('r2', 1), failing(2)), undefined);
   });
 

@@ -181,7 +181,10 @@ describe('a blocked rollout', { concurrency: 4 }, () => {
     await scenario.change('db', withImage('db:3'));
     const unblocking = await perform(worker, { type: 'unblock', set });
     assert.deepEqual(unblocking.extras, [{ type: 'addPartition', names: ['db'] }]);
-    assert.match(dialogText(unblocking)[0] ?? '', /^db gets rollingUpdate\.partition: 0.*OnDelete/);
+    assert.match(
+      dialogText(unblocking)[0] ?? '',
+      /^db gets rollingUpdate\.partition: 0.*change the strategy/,
+    );
     await eventually('db-0 is updated', async () => {
       const pod = await scenario.get<Pod>('pod', 'db-0');
       return pod?.spec?.containers?.[0]?.image === 'db:3';

@@ -245,7 +245,8 @@ test('the timeline shows only the labels that fit', { skip }, async () => {
     since: now - secondsAgo * 1_000,
     revision: 'r',
   });
-  const phases = [phase('starting', 200), phase('notReady', 188), phase('failing', 166)];
+  // No bar is nearly as wide as its label, because that width depends on the installed fonts.
+  const phases = [phase('starting', 200), phase('notReady', 194), phase('failing', 175)];
   const history = { timelines: [{ name: 'a', phases }], revision: 'r', versions: { r: '8.0.29' }, now };
   await browser.send({ page: { ...daemonSetPage(['a']), history } });
   await browser.page.locator('.phase.failing').waitFor();

@@ -152,6 +152,31 @@ describe('the worker', () => {
     await assertRows(t, { ...withPlugins, KUBECONFIG: configIn(folder) });
   });
 
+  test("doesn't run a neighboring file whose name is the start of the plugin's path", async (t) => {
+    for (const name of ['My Tools', 'My,Tools', 'My;Tools', 'My=Tools']) {
+      const folder = await folderWith({
+        'My.cmd': '@exit 4\r\n',
+        [`${name}/login.cmd`]: '@type "%~dp0credential.json"\r\n',
+        [`${name}/credential.json`]: credential,
+      });
+      const config = pluginKubeconfig({ command: windowsPath(join(folder, name, 'login.cmd')) });
+      await assertRows(t, { KUBECONFIG: configIn(await folderWith({ config })) });
+    }
+  });
+
+  test('passes special characters to the program that a .cmd plugin starts', async (t) => {
+    // Wine's cmd.exe expands percent signs twice, so only a unit test covers them.
+    const args = ['two words', 'a&exit 4', 'a|b>c', '^!PATH!', 'C:\\folder\\', ''];
+    const folder = await folderWith({
+      'login.cmd': `@"${windowsPath(nodeExe)}" "%~dp0login.cjs" %*\r\n@type "%~dp0credential.json"\r\n`,
+      'login.cjs': "require('fs').writeFileSync(`${__dirname}/args`, JSON.stringify(process.argv.slice(2)));",
+      'credential.json': credential,
+      config: pluginKubeconfig({ command: './login.cmd', args }),
+    });
+    await assertRows(t, { KUBECONFIG: configIn(folder) });
+    assert.deepEqual(JSON.parse(await readFile(join(folder, 'args'), 'utf8')), args);
+  });
+
   test('reads a variable that is spelled kubeconfig', (t) => assertRows(t, { kubeconfig: KUBECONFIG }));
 
   test("uses a plugin's own Path", async (t) => {

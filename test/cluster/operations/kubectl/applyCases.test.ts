@@ -237,6 +237,24 @@ data: {date: 2026-01-31, time: 12:30, float: 1e3, octal: 0o17, short: y}
     assert.equal(await read('ours'), (await read('theirs')).replace('theirs', 'ours'));
   });
 
+  test('keeps the blank lines after an escaped line break, like kubectl', async () => {
+    const text = (name: string) => `apiVersion: v1
+kind: ConfigMap
+metadata: {name: ${name}}
+data:
+  run.sh: "set -e\\
+
+    echo one\\
+
+    echo two"
+`;
+    const object = { apiVersion: 'v1', kind: 'ConfigMap', name: 'ours', namespace };
+    await performWith(client, applying(namespace, { ...object, text: text('ours') }));
+    await cluster.must(['-n', namespace, 'apply', '-f', '-'], { input: text('theirs') });
+    const read = (name: string) => kubectl(`get configmap/${name} -o jsonpath={.data}`);
+    assert.equal(await read('ours'), await read('theirs'));
+  });
+
   test('merges finalizers, and ports that share a number, like kubectl', async () => {
     const dns = (protocol: string, name = protocol.toLowerCase()) => ({ name, port: 53, protocol });
     const metrics = { name: 'metrics', port: 9153 };

@@ -181,6 +181,14 @@ test("rejects plugin output that isn't a credential, without showing it", posix,
   assert.match((await failure(await plugin('yes | head -c 3000000'))).message, /too large/);
 });
 
+test('on a fake macOS, reports why a plugin failed that has just ended', posix, async (t) => {
+  const kill = t.mock.method(process, 'kill', () => {
+    throw Object.assign(new Error('kill EPERM'), { code: 'EPERM' });
+  });
+  assert.match((await failure(await plugin('exit 3'))).message, /exit code 3/);
+  assert.equal(kill.mock.callCount(), 1);
+});
+
 test('kills a plugin that hangs, and its child processes', posix, async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const pids = join(folder, 'pids');

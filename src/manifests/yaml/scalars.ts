@@ -1,4 +1,6 @@
-import { defineScalarTag, dump, DUMP_SCHEMA, type DumpOptions, NOT_RESOLVED } from 'js-yaml';
+import * as l10n from '@vscode/l10n';
+import { defineScalarTag, dump, DUMP_SCHEMA, type DumpOptions, NOT_RESOLVED, YAMLException } from 'js-yaml';
+import { UserError } from '../../base/errors.ts';
 
 export type Scalar = string | number | boolean | null;
 
@@ -66,9 +68,20 @@ const schema = DUMP_SCHEMA.withTags(
   }),
 );
 
-/** Formats a value so that Kubernetes reads the same value back. Doesn't fold lines or use anchors. */
+/**
+ * Formats a value so that Kubernetes reads the same value back. Doesn't fold lines or use anchors.
+ * @throws UserError (`invalid`) if the value exceeds js-yaml's limits: 100 levels, or 20 million characters
+ */
 export function toYaml(value: unknown, options: DumpOptions = {}): string {
-  return dump(value, { schema, lineWidth: -1, noRefs: true, ...options });
+  try {
+    return dump(value, { schema, lineWidth: -1, noRefs: true, ...options });
+  } catch (error) {
+    if (!(error instanceof YAMLException) || !/maxDepth|maxOutputLength/.test(error.reason)) throw error;
+    const message = error.reason.includes('maxDepth')
+      ? l10n.t("The object can't be shown as YAML: it is nested more than 100 levels deep.")
+      : l10n.t("The object can't be shown as YAML: it is too large.");
+    throw new UserError({ code: 'invalid', message, remedy: l10n.t('Use kubectl for this object.') });
+  }
 }
 
 /** Resolves a scalar with a tag such as `!!int`. Returns undefined if the text doesn't match the tag. */

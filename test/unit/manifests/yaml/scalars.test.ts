@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { at } from '../../../../src/manifests/yaml/nodes.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
+import { toYaml } from '../../../../src/manifests/yaml/scalars.ts';
 
 // Each row has a token and its value. The values are those that kubectl and the API server (1.36) parse from
 // `value: <token>`.
@@ -47,3 +48,11 @@ for (const [token, expected] of [
     assert.equal(node?.type === 'scalar' ? node.value : node?.type, expected);
   });
 }
+
+test('explains why an object is too deep or too large to print', () => {
+  const nested = (depth: number): unknown => (depth === 0 ? 'leaf' : { a: nested(depth - 1) });
+  assert.match(toYaml(nested(100)), /a: leaf\n$/);
+  const error = { name: 'UserError', code: 'invalid', remedy: /kubectl/ };
+  assert.throws(() => toYaml(nested(101)), { ...error, message: /more than 100 levels/ });
+  assert.throws(() => toYaml('x'.repeat(30e6)), { ...error, message: /too large/ });
+});

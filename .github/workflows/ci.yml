@@ -28,7 +28,8 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
-      - run: npm audit --omit=dev
+      # Lower severities fail only the nightly audit, so that one without a fix can't block a release.
+      - run: npm audit --omit=dev --audit-level=high
 
   linux:
     name: All layers

@@ -1,4 +1,4 @@
-# Runs the tests that need time or luck. See docs/contributing.md.
+# Runs the tests that need time or luck, and the audit for all severities. See docs/contributing.md.
 name: Long tests
 
 on:
@@ -18,6 +18,19 @@ env:
   KUBESETS_SEED: ${{ inputs.seed }}
 
 jobs:
+  audit:
+    name: Audit shipped libraries
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - run: npm audit --omit=dev --audit-level=info
+
   test:
     name: ${{ matrix.layers }}
     runs-on: ubuntu-24.04

@@ -182,6 +182,14 @@ test('workflows pin every action to a commit', () => {
   for (const action of used) assert.match(action ?? '', /^[\w/-]+@[0-9a-f]{40} # v[\d.]+$/);
 });
 
+test('any advisory fails the nightly audit, but only a high or critical one fails CI and the release', () => {
+  const level = (workflow: string) =>
+    /run: npm audit --omit=dev --audit-level=(\w+)$/m.exec(source(`.github/workflows/${workflow}`))?.[1];
+  assert.equal(level('long.yml'), 'info');
+  assert.equal(level('ci.yml'), 'high');
+  assert.match(source('.github/workflows/release.yml'), /uses: \.\/\.github\/workflows\/ci\.yml/);
+});
+
 describe('the documentation', () => {
   const readme = source('README.md');
   const docs = readme + source('docs/*.md');

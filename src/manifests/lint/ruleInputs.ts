@@ -90,6 +90,7 @@ export const ruleInputs: Readonly<Record<string, Inputs>> = {
   'setting-not-of-version': [image, ...variables],
   'shell-items-ignored': ['command', 'args'],
   'spread-selector-mismatch': [podLabels, 'labelSelector'],
+  'surge-blocked': ['updateStrategy.type'],
   'target-port-unknown': ofWorkloads(['containers.ports.name', 'containers.ports.containerPort']),
   'toleration-master-only': ['tolerations.key'],
   'volume-unused': ['containers.volumeMounts.name', 'initContainers.volumeMounts.name', 'volumeDevices.name'],

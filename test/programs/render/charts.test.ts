@@ -10,6 +10,7 @@ import { suite, test } from 'node:test';
 import { promisify } from 'node:util';
 import { readRuleDocs } from '../../../scripts/lib/ruleDocs.ts';
 import { renderChart } from '../../../src/render/helm/helm.worker.ts';
+import { setExample } from '../../support/examples.ts';
 import { chartFiles, helmFolder, inFolder } from '../../support/helm.ts';
 import {
   assertFindings,
@@ -134,6 +135,19 @@ const mistakes: Readonly<Record<string, Files>> = {
   'a value of a dependency with an alias, in another folder': {
     'Chart.yaml': `${dependency('db')}    alias: store\n`,
     ...inFolder('charts/db-1', values('size: 1Mi', 'size: 1GB ← quantity-invalid')),
+  },
+  'maxSurge with a host port': {
+    'Chart.yaml': 'apiVersion: v2\nname: ingress\nversion: 1.0.0\n',
+    'values.yaml': `hostPort: 80
+updateStrategy:
+  rollingUpdate:
+    maxUnavailable: 0
+    maxSurge: 1 ← surge-blocked
+`,
+    'templates/daemonset.yaml': setExample('DaemonSet', {
+      spec: 'updateStrategy: {{- toYaml .Values.updateStrategy | nindent 4 }}',
+      container: 'ports:\n- containerPort: 8000\n  hostPort: {{ .Values.hostPort }}',
+    }),
   },
   'an ignored value': values('size: 1Mi', 'size: 1GB # kubesets-ignore: quantity-invalid'),
   'Windows line ends': Object.fromEntries(

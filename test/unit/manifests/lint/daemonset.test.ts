@@ -70,6 +70,32 @@ ${term}`;
     assert.deepEqual(of(code, set({ spec: spec('1'), pod: pod('') })), []);
     assert.deepEqual(of(code, set({ pod: pod(own) })), []);
   });
+
+  const port = 'ports: [{containerPort: 8000, hostPort: 80}]';
+
+  it('warns if the old pod keeps a host port', () => {
+    const surging = (parts: Parameters<typeof set>[0]) => of(code, set({ spec: spec('1'), ...parts }));
+    const init = (more: string) => `initContainers: [{name: first, image: 'a:1', ${port}${more}}]`;
+    const podPort = 'ports: [{containerPort: 8000}]';
+    assert.equal(
+      find(set({ spec: spec('25%'), container: port })).find((finding) => finding.code === code)?.message,
+      'Blocks updates: the old pod keeps host port 80. Set maxSurge to 0 and maxUnavailable to 1.',
+    );
+    assert.deepEqual(surging({ container: port, pod: pod(own) }), ['warning 1']);
+    assert.deepEqual(surging({ container: podPort, pod: 'hostNetwork: true' }), ['warning 1']);
+    assert.deepEqual(surging({ pod: init(', restartPolicy: Always') }), ['warning 1']);
+    assert.deepEqual(surging({ pod: init('') }), []);
+    assert.deepEqual(surging({ container: podPort }), []);
+    assert.deepEqual(of(code, set({ spec: spec('0'), container: port })), []);
+  });
+
+  it("doesn't apply to OnDelete, or to an unknown strategy", () => {
+    for (const type of ['OnDelete', '${STRATEGY}']) {
+      const strategy = `${spec('1')}  type: ${type}\n`;
+      assert.deepEqual(of(code, set({ spec: strategy, container: port })), []);
+      assert.deepEqual(of(code, set({ spec: strategy, pod: pod(own) })), []);
+    }
+  });
 });
 
 describe('host-network-dns', () => {

@@ -16,6 +16,8 @@ export function appliesTo({ since = 0, until = Infinity }: Versioned, version: V
 /** The known versions, the oldest first. */
 export const versions: readonly Version[] = releases.map((release) => Number(release.split('.')[1]));
 export const newestVersion: Version = Math.max(...versions);
+/** The versions that a cluster is assumed to have if its own is unknown. Kubernetes maintains three. */
+export const recentVersions: readonly Version[] = versions.slice(-3);
 
 /**
  * Parses `1.34`, `v1.34.4` or `1.34+`. Returns undefined for other texts. A version before the oldest known

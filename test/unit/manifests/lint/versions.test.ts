@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { describe, test } from 'node:test';
 import docs from '../../../../src/manifests/language/fieldDocs.json' with { type: 'json' };
 import { LintCache } from '../../../../src/manifests/lint/cache.ts';
 import { fieldsOf } from '../../../../src/manifests/schema/fields.ts';
@@ -141,8 +141,7 @@ test("doesn't check the values of ignored fields", () => {
   }
 });
 
-test('allows an autoscaler to scale to zero since Kubernetes 1.37', () => {
-  const autoscaler = (minReplicas: number): string => `apiVersion: autoscaling/v2
+const autoscaler = (minReplicas: number): string => `apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:
   name: web
@@ -162,6 +161,8 @@ spec:
         type: Value
         value: 1
 `;
+
+test('allows an autoscaler to scale to zero since Kubernetes 1.37', () => {
   assert.match(
     errors(autoscaler(0), 36)[0] ?? '',
     /^spec\.minReplicas: .* Kubernetes 1\.37 and newer versions allow this\.$/,
@@ -253,4 +254,41 @@ test('allows huge amounts of an extended resource since Kubernetes 1.38', () => 
   const count = (amount: string, version: number): number =>
     errors(pod(`    resources: {limits: {example.com/a: ${amount}}}\n`), version).length;
   assert.deepEqual([count('8Pi', 37), count('1Ei', 37), count('1Ei', 38)], [0, 1, 0]);
+});
+
+// These values move with each release: see "Support a Kubernetes version" in docs/contributing.md.
+describe('without a target version', () => {
+  const rejections = (text: string): readonly string[] =>
+    find(text)
+      .filter(({ basis }) => basis === 'api')
+      .map(({ severity, message }) => `${severity}: ${message}`);
+
+  test('warns of a value that only the newer ones of the last three versions reject', () => {
+    assert.deepEqual(rejections(withStrategy('rollingUpdate: {maxUnavailable: 0}')), [
+      'warning: Must be at least 1. Kubernetes 1.37 rejects this.',
+    ]);
+    assert.match(
+      rejections(pod('    resources: {limits: {cpu: 1, hugepages-2Mi: 8Ei}}\n')).join(),
+      /^warning: .* Kubernetes 1\.38 rejects this\.$/,
+    );
+  });
+
+  test('warns of a value that only the older ones of the last three versions reject', () => {
+    assert.deepEqual(rejections(withStrategy('type: Recreate')), [
+      'warning: Unsupported value "Recreate". Valid values: RollingUpdate, OnDelete. Kubernetes 1.38 and newer versions allow this.',
+    ]);
+    for (const text of [autoscaler(0), pod('  securityContext: {seLinuxChangePolicy: MountOption}\n')])
+      assert.match(rejections(text).join(), /^warning: .* Kubernetes 1\.37 and newer versions allow this\.$/);
+  });
+
+  test('reports an error if all three versions reject a value, even for different reasons', () => {
+    assert.match(rejections(pod('  hostAliases: [{ip: 010.0.0.1}]\n')).join(), /^error: /);
+    const [only, ...others] = rejections(autoscaler(0).replace(/ {2}metrics:[^]*/, ''));
+    assert.match(only ?? '', /^error: .* requires a metric of type Object or External\.$/);
+    assert.deepEqual(others, []);
+  });
+
+  test('accepts a value that only earlier versions reject', () => {
+    assert.deepEqual(rejections(pod('    restartPolicy: Never\n')), []);
+  });
 });

@@ -312,3 +312,15 @@ test('a pod that avoids the old label of the control plane may be running there'
   };
   assert.deepEqual(prices('master-label-gone', setWith({}, { affinity: { nodeAffinity } })), [DISTURBS]);
 });
+
+test('a claim may have a database outside the PGDATA that a mount fix sets', () => {
+  const postgres = { image: 'postgres:16' };
+  const asUser = { securityContext: { runAsUser: 999, fsGroup: 999 } };
+  const claim = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'pg' } }] };
+  const astray = { ...postgres, volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+  const price = 'sets PGDATA to a new folder, so existing data stays unused';
+  assert.deepEqual(prices('data-not-kept', setWith(postgres, { ...asUser, ...claim })), [price]);
+  assert.deepEqual(prices('data-not-kept', setWith(astray, { ...asUser, ...claim })), [price]);
+  assert.deepEqual(prices('data-not-kept', setWith(postgres, asUser)), ['']);
+  assert.deepEqual(prices('data-not-kept', setWith(postgres, claim)), ['']);
+});

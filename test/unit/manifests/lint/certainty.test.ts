@@ -149,6 +149,24 @@ test('a missing password can come from a Secret that the container imports', () 
   );
 });
 
+test("a missing password doesn't come from the key of another service or user", () => {
+  const keyFor = (image: string, keys: readonly string[], container: object = { envFrom }) => {
+    const data = secret(Object.fromEntries(keys.map((key) => [key, 'example'])));
+    const findings = find(workload({ image, ...container }), [data]);
+    const titles = findings.flatMap(fixesOf).map(({ title }) => title);
+    return /from key "(.*?)"/.exec(titles.join())?.[1];
+  };
+  assert.equal(keyFor('postgres:16', ['SMTP_PASSWORD', 'DB_PASSWORD']), 'DB_PASSWORD');
+  assert.equal(keyFor('postgres:16', ['MONGO_PASSWORD', 'postgresql-password']), 'postgresql-password');
+  assert.equal(keyFor('postgres:16', ['SMTP_PASSWORD']), undefined);
+  assert.equal(keyFor('mysql:8.4', ['DB_PASSWORD', 'DB_ROOT_PASSWORD']), 'DB_ROOT_PASSWORD');
+  assert.equal(keyFor('mysql:8.4', ['MYSQL_USER', 'MYSQL_PASSWORD']), undefined);
+
+  const user = { name: 'POSTGRES_USER', valueFrom: { secretKeyRef: { name: 'settings', key: 'user' } } };
+  assert.equal(keyFor('postgres:16', ['user', 'app-password'], { env: [user] }), 'app-password');
+  assert.equal(keyFor('postgres:16', ['user', 'mail-password', 'app-password'], { env: [user] }), undefined);
+});
+
 test('a distant or generated source may have more variables', () => {
   const file = fileOf(
     workload({ image: 'mysql:8.4', envFrom, args: ['--port=$(PORT)'] }),

@@ -2,6 +2,8 @@ import * as l10n from '@vscode/l10n';
 import type { ErrorData } from '../../base/errors.ts';
 import { sentence } from '../../base/text.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
+import { at } from '../../manifests/yaml/nodes.ts';
+import { parse } from '../../manifests/yaml/parse.ts';
 import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 import { objectLabel } from '../../plans/model/changeText.ts';
 
@@ -25,7 +27,7 @@ export function firstFailure(
   const problem = sentence(first.error.message.replace(NAME_OF_OBJECT, ''));
   const remedy = /namespaces "[^"]+" not found/.test(problem)
     ? l10n.t('Create the namespace first, or add it to the manifest.')
-    : (remedyFor(first) ?? first.error.remedy);
+    : (remedyFor(first, first.object) ?? first.error.remedy);
   return {
     ...first.error,
     ...(remedy && { remedy }),
@@ -34,7 +36,7 @@ export function firstFailure(
 }
 
 /** Explains the rejections that depend on the live object, so that the manifest doesn't show their cause. */
-function remedyFor({ causes }: Failure): string | undefined {
+function remedyFor({ causes }: Failure, object: ManifestObject): string | undefined {
   const hasCause = (path: string, text: string): boolean =>
     causes.some(({ field, message }) => field.startsWith(path) && message.includes(text));
   // spec.clusterIPs[0]: Invalid value: ["None"]: may not change once set
@@ -44,9 +46,16 @@ function remedyFor({ causes }: Failure): string | undefined {
     );
   // The server has added the field as a default, and keeps it (kubernetes/kubernetes#100151).
   // spec.updateStrategy.rollingUpdate: Invalid value: {…}: only allowed for updateStrategy 'RollingUpdate'
-  if (hasCause('spec.updateStrategy.rollingUpdate', 'only allowed for updateStrategy'))
+  if (
+    hasCause('spec.updateStrategy.rollingUpdate', 'only allowed for updateStrategy') &&
+    !hasRollingUpdate(object)
+  )
     return l10n.t(
       'The live StatefulSet still has this field. To remove it, add "rollingUpdate: null" to updateStrategy.',
     );
   return undefined;
+}
+
+function hasRollingUpdate({ text }: ManifestObject): boolean {
+  return at(parse(text).documents[0]?.root, 'spec', 'updateStrategy', 'rollingUpdate') !== undefined;
 }

@@ -87,6 +87,16 @@ for (const type of ['OnDelete', 'Recreate']) {
   });
 }
 
+test("doesn't blame a live StatefulSet for the rollingUpdate of a manifest", async () => {
+  const updateStrategy = { type: 'OnDelete', rollingUpdate: {} };
+  const manifest = file(here.manifest('both', { spec: { ...noClaims, updateStrategy } }));
+  await assert.rejects(applyManifest(deps, manifest), ({ message }: Error) => {
+    assert.match(message, /only allowed for updateStrategy/);
+    assert.doesNotMatch(message, /live StatefulSet/);
+    return true;
+  });
+});
+
 for (const podManagementPolicy of ['OrderedReady', 'Parallel']) {
   const skip = minorVersion < 38 && notApplicable('needs Kubernetes 1.38');
   test(

@@ -14,7 +14,7 @@ import {
 } from '../../../support/fakeVscode.ts';
 import { fakePlanner, planWith } from '../support.ts';
 
-const { applyEdit } = await import('../../../../src/operations/edit/applyEdit.ui.ts');
+const { applyEdit, newEdit } = await import('../../../../src/operations/edit/applyEdit.ui.ts');
 const { LiveEdits, uriOf } = await import('../../../../src/operations/edit/liveEdits.ui.ts');
 
 const set = { context: 'c', kind: 'StatefulSet', namespace: 'shop', name: 'db', uid: '1' } as const;
@@ -120,4 +120,13 @@ test('applies nothing if the text has changed since it was planned', async () =>
   });
   await editor.apply();
   assert.deepEqual(editor.state(), { isKept: true, errors: ['invalid'], runs: 0 });
+});
+
+test('the first line of a live ConfigMap says to change its file, too', () => {
+  const live = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'db' } };
+  const target = { set: { ...set, kind: 'ConfigMap' }, contextLabel: 'prod', version: '1.34', live } as const;
+  assert.equal(
+    newEdit(target).text.split('\n')[0],
+    '# The live ConfigMap in prod. If it comes from a file, change that file, too. Saving shows the plan.',
+  );
 });

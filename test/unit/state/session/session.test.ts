@@ -26,6 +26,7 @@ class Bench implements AsyncDisposable {
   /** The result of SelfSubjectAccessReviews. */
   allowed = false;
   podWatch: ServerResponse | undefined;
+  setWatch: ServerResponse | undefined;
 
   async start(): Promise<this> {
     await this.server.start();
@@ -34,6 +35,7 @@ class Bench implements AsyncDisposable {
         return response.end(JSON.stringify({ status: { allowed: this.allowed } }));
       }
       if (url.searchParams.has('watch') && url.pathname.endsWith('/pods')) this.podWatch = response;
+      if (url.searchParams.has('watch') && url.pathname.endsWith('/statefulsets')) this.setWatch = response;
       if (url.searchParams.has('watch')) return response.writeHead(200).flushHeaders();
       const resource = url.pathname.split('/').at(-1) ?? '';
       if (this.answer(resource, response, url.pathname.includes('/namespaces/'))) return undefined;
@@ -95,6 +97,17 @@ test('pushes the first sets without a delay', async () => {
   bench.rows.onDidChange(({ changes }) => changed.push(...changes.map(({ key }) => key)));
   await until('the sets are listed', () => bench.session.listed(['statefulsets', 'daemonsets'], 'shop'));
   assert.deepEqual(changed, ['']);
+});
+
+test('reports that the last set is gone, and that there is one again', async () => {
+  await using bench = await new Bench().start();
+  await until('the watches', () => bench.session.state.watch.type === 'live' && bench.setWatch !== undefined);
+  let isEmpty = false;
+  bench.session.onDidChange(() => (isEmpty = bench.session.state.empty));
+  for (const type of ['DELETED', 'ADDED']) {
+    bench.setWatch?.write(`${JSON.stringify({ type, object: set })}\n`);
+    await until('the change of the state', () => isEmpty === (type === 'DELETED'));
+  }
 });
 
 test('checks the pods of ready sets only after all pods have loaded', async (t) => {

@@ -5,6 +5,7 @@ import { causeText } from '../../state/causes/cause.ts';
 import { isProblem } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
+import type { CauseCode } from '../../state/causes/table.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
 import type { StateFacts } from '../../state/members/podState.ts';
 import { remedyText, rowCause } from '../rows/rowCause.ts';
@@ -82,7 +83,19 @@ export function memberText(facts: StateFacts): string {
   return join(causeText(first), impliesState(facts.state, first) ? '' : memberStateText(facts));
 }
 
+/** The causes whose summary names a state. */
+const NAMED_STATES: Partial<Record<CauseCode, MemberState>> = {
+  'first-start': 'starting',
+  'still-starting': 'starting',
+  'not-listening-yet': 'starting',
+  'node-suspected': 'notReady',
+  stopping: 'terminating',
+  'prestop-slow': 'terminating',
+  'termination-slow': 'terminating',
+};
+
 function impliesState(state: MemberState, reason: Reason): boolean {
+  if (reason.type === 'found' && NAMED_STATES[reason.cause] === state) return true;
   if (state === 'excluded' || reason.type === 'waitsForOrdinal' || reason.type === 'settling') return true;
   return reason.type === 'container' && reason.reason === 'NotReady' && !reason.ended;
 }

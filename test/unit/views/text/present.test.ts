@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { found } from '../../../../src/state/causes/cause.ts';
 import type { DaemonSet, Pod, StatefulSet } from '../../../../src/state/objects/objects.ts';
 import type { Row } from '../../../../src/views/rows/rows.ts';
 import { rowSeverity } from '../../../../src/views/rows/rowCause.ts';
 import { setRow } from '../../../../src/views/rows/setRows.ts';
 import { childRows, rootRows } from '../../../../src/views/rows/rowTree.ts';
+import { memberText } from '../../../../src/views/text/podText.ts';
 import { present } from '../../../../src/views/text/present.ts';
 
 import type { Presentation } from '../../../../src/views/text/rowText.ts';
@@ -357,4 +359,20 @@ test("a pod's role follows its state and cause, and precedes everything else", (
   assert.ok(first.tooltip.includes('Running · primary · 2 restarts'));
   assert.match(second?.description ?? '', /^Crash.* · replica$/);
   assert.equal(third?.description, 'Ready');
+});
+
+test("a pod's row names its state once", () => {
+  const terminating = (cause: 'stopping' | 'termination-slow' | 'prestop-slow'): string =>
+    memberText({ state: 'terminating', reasons: [found(cause, { time: '60s' })] });
+  assert.equal(terminating('stopping'), 'Terminating for 60s');
+  assert.equal(terminating('termination-slow'), 'Terminating for 60s');
+  assert.equal(terminating('prestop-slow'), 'preStop hook may still run: terminating for 60s');
+  assert.equal(
+    memberText({ state: 'starting', reasons: [found('not-listening-yet', {})] }),
+    'Starting: no connections accepted yet',
+  );
+  assert.equal(
+    memberText({ state: 'terminating', reasons: [found('finalizer', { name: 'a' })] }),
+    'Blocked by finalizer a · Terminating',
+  );
 });

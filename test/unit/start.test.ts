@@ -39,10 +39,10 @@ function createClone(): string {
 }
 
 /** Runs `npm start` without Go and micromamba, until it has tried to open a window. It ends with the test. */
-async function start(t: TestContext, variables: NodeJS.ProcessEnv = {}) {
+async function start(t: TestContext, variables: NodeJS.ProcessEnv = {}, args: readonly string[] = []) {
   const clone = createClone();
   const env = { PATH: clone, KUBECONFIG: join(clone, 'own-cluster'), ...variables };
-  const child = spawn(process.execPath, ['dev/demo/start.ts'], { cwd: clone, env });
+  const child = spawn(process.execPath, ['dev/demo/start.ts', ...args], { cwd: clone, env });
   const exit = once(child, 'exit');
   t.after(async () => {
     child.kill();
@@ -50,8 +50,10 @@ async function start(t: TestContext, variables: NodeJS.ProcessEnv = {}) {
     rmSync(clone, { recursive: true, force: true });
   });
   let output = '';
-  child.stderr.on('data', (data: Buffer) => (output += data.toString()));
-  await until('the advice', () => output.includes('npm start -- --kubeconfig') || child.exitCode !== null);
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (data: Buffer) => (output += data.toString()));
+  const last = args.length > 0 ? 'press Ctrl-C' : 'npm start -- --kubeconfig';
+  await until('the advice', () => output.includes(last) || child.exitCode !== null);
   return { clone, output, read: (name: string) => readFileSync(join(clone, name), 'utf8') };
 }
 
@@ -66,6 +68,14 @@ test('without Go and micromamba, npm start opens a window that says what is miss
   const [server = ''] = /http:[^"]+/.exec(readFileSync(kubeconfig, 'utf8')) ?? [];
   const response = await fetch(server);
   assert.match(await response.text(), advice);
+});
+
+test("with --kubeconfig, npm start says that the cluster is the user's own", linux, async (t) => {
+  // Any file will do, because only VS Code reads it.
+  const { clone, output, read } = await start(t, {}, ['--kubeconfig', 'package.json']);
+  assert.match(read('.cache/tutorial/README.md'), /uses your own cluster/);
+  assert.doesNotMatch(read('.cache/tutorial/README.md'), /simulated/);
+  assert.ok(output.includes(`export KUBECONFIG='${clone}/package.json'`), output);
 });
 
 test('each npm start has its own instance of VS Code, which trusts the folder', linux, async (t) => {

@@ -162,9 +162,22 @@ test("a missing password doesn't come from the key of another service or user", 
   assert.equal(keyFor('mysql:8.4', ['DB_PASSWORD', 'DB_ROOT_PASSWORD']), 'DB_ROOT_PASSWORD');
   assert.equal(keyFor('mysql:8.4', ['MYSQL_USER', 'MYSQL_PASSWORD']), undefined);
 
-  const user = { name: 'POSTGRES_USER', valueFrom: { secretKeyRef: { name: 'settings', key: 'user' } } };
-  assert.equal(keyFor('postgres:16', ['user', 'app-password'], { env: [user] }), 'app-password');
-  assert.equal(keyFor('postgres:16', ['user', 'mail-password', 'app-password'], { env: [user] }), undefined);
+  assert.equal(keyFor('postgres:16', ['DB_PASSWORD', 'password']), undefined);
+  for (const key of ['PGPASSWORD', 'db.password', 'rootPassword'])
+    assert.equal(keyFor('postgres:16', [key]), key);
+  for (const key of ['PASSWORD_SMTP', 'PASSWORD_SALT', 'PASSPHRASE', 'POSTGRES_EXPORTER_PASSWORD'])
+    assert.equal(keyFor('postgres:16', [key]), undefined, key);
+
+  const using = (name: string) => ({
+    env: [{ name, valueFrom: { secretKeyRef: { name: 'settings', key: 'user' } } }],
+  });
+  assert.equal(keyFor('postgres:16', ['user', 'SMTP_PASSWORD'], using('POSTGRES_USER')), undefined);
+  const mongo = using('MONGO_INITDB_ROOT_USERNAME');
+  for (const key of ['mongo-root-password', 'MONGO_INITDB_ROOT_PASSWORD'])
+    assert.equal(keyFor('mongo:8', ['user', 'MINIO_ROOT_PASSWORD', key], mongo), key);
+  const mysql = { env: [{ name: 'MYSQL_ROOT_PASSWORD', value: 'example' }, ...using('MYSQL_USER').env] };
+  assert.equal(keyFor('mysql:8.4', ['user', 'DB_ROOT_PASSWORD'], mysql), undefined);
+  assert.equal(keyFor('mysql:8.4', ['user', 'DB_ROOT_PASSWORD', 'MYSQL_PASSWORD'], mysql), 'MYSQL_PASSWORD');
 });
 
 test('a distant or generated source may have more variables', () => {

@@ -6,21 +6,28 @@ type PodSpec = Json<V1PodSpec>;
 interface HostPort {
   readonly port: number;
   readonly protocol: string;
+  /** Undefined for all addresses of the node. */
+  readonly address: string | undefined;
 }
 
 /** Returns a host port that keeps two pods from sharing a node. Also accepts the specs of templates. */
 export function sharedHostPort(spec: PodSpec | undefined, other: PodSpec | undefined): number | undefined {
   const taken = listHostPorts(other);
-  const isTaken = ({ port, protocol }: HostPort): boolean =>
-    taken.some((used) => used.port === port && used.protocol === protocol);
-  return listHostPorts(spec).find(isTaken)?.port;
+  return listHostPorts(spec).find((wanted) => taken.some((used) => isConflict(wanted, used)))?.port;
+}
+
+/** See `HostPortInfo.CheckConflict` in the scheduler's framework. */
+function isConflict(a: HostPort, b: HostPort): boolean {
+  const sharesAddress = !a.address || !b.address || a.address === b.address;
+  return a.port === b.port && a.protocol === b.protocol && sharesAddress;
 }
 
 /** hostNetwork sets `hostPort` in pods, but not templates (`defaultHostNetworkPorts` in pkg/apis/core/v1). */
 function listHostPorts(spec: PodSpec | undefined): readonly HostPort[] {
-  const ports = (spec?.containers ?? []).flatMap((container) => container.ports ?? []);
-  return ports.flatMap(({ hostPort, containerPort, protocol = 'TCP' }) => {
+  const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
+  const ports = [...(spec?.containers ?? []), ...sidecars].flatMap((container) => container.ports ?? []);
+  return ports.flatMap(({ hostPort, containerPort, hostIP, protocol = 'TCP' }) => {
     const port = spec?.hostNetwork ? containerPort : hostPort;
-    return port ? { port, protocol } : [];
+    return port ? { port, protocol, address: hostIP === '0.0.0.0' ? undefined : hostIP } : [];
   });
 }

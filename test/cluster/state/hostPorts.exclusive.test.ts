@@ -114,6 +114,9 @@ test("names another workload that has the port on a StatefulSet's last node", as
   const remedy = 'Use another hostPort, or remove other.';
   await assertCause(cluster.kubeconfig, 'broker', 'Port 9094 is used by other', remedy);
   assert.equal((await statusOf('broker', viewer))?.cause?.code, 'host-port');
+  // This user can read all pods, but no nodes.
+  await cluster.must(['create', 'clusterrolebinding', namespace, '--clusterrole=view', '--user=bob']);
+  assert.equal((await statusOf('broker', await cluster.user('bob')))?.cause?.code, 'host-port');
 });
 
 test("doesn't name maxSurge while another workload has a port of the new pod", async (t) => {

@@ -1,7 +1,13 @@
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { Severity } from '../manifests/lint/rule.ts';
-import { newestVersion, parseVersion, type Version, versionText } from '../manifests/schema/versions.ts';
+import {
+  newestVersion,
+  parseVersion,
+  recentVersions,
+  type Version,
+  versionText,
+} from '../manifests/schema/versions.ts';
 import { parseChartAddress } from '../render/helm/remoteChart.ts';
 import type { RemoteChart } from '../render/protocol.ts';
 
@@ -48,7 +54,7 @@ Usage: kube-sets lint <file, folder or chart>… [options]
   --format <text|json|sarif>    output format (default: text)
   --severity <severity>         least severity to report: error, warning, info or hint
                                 (default: info; hint for json)
-  --kubernetes-version <1.x>    version of the cluster (default: ${versionText(newestVersion)})
+  --kubernetes-version <1.x>    version of the cluster (default: ${recentVersions.map(versionText).join(', ')})
   --help                        show this help
   --version                     show the version of Kube Sets
 

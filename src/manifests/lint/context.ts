@@ -17,7 +17,7 @@ export interface Environment {
   readonly facts?: ClusterFacts | undefined;
   /** The previously applied version of the file, such as the last commit. Used to find invalid updates. */
   readonly before?: Manifest;
-  /** The target version of Kubernetes. Defaults to the newest supported version. */
+  /** The target version of Kubernetes. Without one, see `forVersion`. */
   readonly version?: Version;
   /** True for the output of Helm or Kustomize, whose objects are complete. */
   readonly isRendered?: boolean;

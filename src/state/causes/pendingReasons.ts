@@ -35,10 +35,10 @@ export function pendingReasons(pod: Pod, sources: PodSources, now: number): read
   if (claims.length > 0) return [...claims, scheduler];
   // Claims are bound a moment before the scheduler tries again.
   if (waitsForClaim && now < pod.meta.created + LIMITS.scheduler) return [];
+  if (!podEvidence) return [scheduler];
   const explained =
-    podEvidence &&
-    (scaleUp(podEvidence, now) ?? schedulingReason(message, podEvidence, sources.nodes, hasUnreadVolume));
-  return [withPortUser(explained ?? scheduler, pod, podEvidence?.portUser)];
+    scaleUp(podEvidence, now) ?? schedulingReason(message, podEvidence, sources.nodes, hasUnreadVolume);
+  return [withPortUser(explained ?? scheduler, pod, podEvidence.portUser)];
 }
 
 /** Returns what is known about the nodes that a pod's volumes allow. A pending claim has no volume yet. */

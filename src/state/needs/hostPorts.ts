@@ -3,11 +3,12 @@ import type { Json } from '../../kube/api/types.ts';
 
 type PodSpec = Json<V1PodSpec>;
 
+const ALL_ADDRESSES = '0.0.0.0';
+
 interface HostPort {
   readonly port: number;
   readonly protocol: string;
-  /** Undefined for all addresses of the node. */
-  readonly address: string | undefined;
+  readonly hostIP: string;
 }
 
 /** Returns a host port that keeps two pods from sharing a node. Also accepts the specs of templates. */
@@ -18,7 +19,7 @@ export function sharedHostPort(spec: PodSpec | undefined, other: PodSpec | undef
 
 /** See `HostPortInfo.CheckConflict` in the scheduler's framework. */
 function isConflict(a: HostPort, b: HostPort): boolean {
-  const sharesAddress = !a.address || !b.address || a.address === b.address;
+  const sharesAddress = a.hostIP === b.hostIP || a.hostIP === ALL_ADDRESSES || b.hostIP === ALL_ADDRESSES;
   return a.port === b.port && a.protocol === b.protocol && sharesAddress;
 }
 
@@ -28,6 +29,6 @@ function listHostPorts(spec: PodSpec | undefined): readonly HostPort[] {
   const ports = [...(spec?.containers ?? []), ...sidecars].flatMap((container) => container.ports ?? []);
   return ports.flatMap(({ hostPort, containerPort, hostIP, protocol = 'TCP' }) => {
     const port = spec?.hostNetwork ? containerPort : hostPort;
-    return port ? { port, protocol, address: hostIP === '0.0.0.0' ? undefined : hostIP } : [];
+    return port ? { port, protocol, hostIP: hostIP || ALL_ADDRESSES } : [];
   });
 }

@@ -85,3 +85,9 @@ function shortName({ cause, values, text }: Rejection): string {
   };
   return names[cause] ?? text;
 }
+
+/** Returns whether a host port is the scheduler's only reason, apart from the {@link CHECKED} ones. */
+export function lacksOnlyHostPort(message: string): boolean {
+  const rejections = parseRejections(message).filter(({ cause }) => !CHECKED.includes(cause));
+  return rejections.length === 1 && rejections[0]?.cause === 'host-port';
+}

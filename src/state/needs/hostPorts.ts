@@ -17,6 +17,12 @@ export function sharedHostPort(spec: PodSpec | undefined, other: PodSpec | undef
   return listHostPorts(spec).find((wanted) => taken.some((used) => isConflict(wanted, used)))?.port;
 }
 
+/** Returns whether the `other` pod has all host ports of `spec`, so that no third pod on its node has one. */
+export function hasAllHostPorts(other: PodSpec | undefined, spec: PodSpec | undefined): boolean {
+  const taken = listHostPorts(other);
+  return listHostPorts(spec).every((wanted) => taken.some((used) => isConflict(wanted, used)));
+}
+
 /** See `HostPortInfo.CheckConflict` in the scheduler's framework. */
 function isConflict(a: HostPort, b: HostPort): boolean {
   const sharesAddress = a.hostIP === b.hostIP || a.hostIP === ALL_ADDRESSES || b.hostIP === ALL_ADDRESSES;

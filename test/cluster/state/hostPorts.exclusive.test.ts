@@ -9,6 +9,9 @@ import { statuses } from '../../support/causeCases.ts';
 import { TestPage } from '../../support/page.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { isReady, type Pod, untilReady } from '../controllers.ts';
+import { applying } from '../operations/clientSupport.ts';
+import { effectsOn, perform, planOf, riskCodes } from '../operations/commandSupport.ts';
+import { written } from '../operations/deleteSupport.ts';
 
 // Tests who is blamed for a host port, with the real controllers and scheduler.
 
@@ -16,6 +19,7 @@ const cluster = await exclusiveCluster();
 after(() => cluster.stop());
 
 const SURGE = { updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
+const NO_SURGE = { updateStrategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } };
 
 /** Creates a namespace and two nodes for its sets, and a user who may only view that namespace. */
 async function setUp(t: TestContext) {
@@ -50,13 +54,13 @@ async function setUp(t: TestContext) {
       const { cause } = (await statusOf(name, kubeconfig)) ?? {};
       assert.deepEqual([cause?.summary, cause?.remedy], [summary, remedy]);
     });
-    const worker = new TestWorker({ kubeconfig: [kubeconfig], namespaces: [namespace] });
-    t.after(() => worker.dispose());
-    await worker.client.show('pages', true);
+    const ofUser = new TestWorker({ kubeconfig: [kubeconfig], namespaces: [namespace] });
+    t.after(() => ofUser.dispose());
+    await ofUser.client.show('pages', true);
     const set = await eventually('the set', async () =>
-      (await worker.client.request(stateRequests.sets)).find((candidate) => candidate.name === name),
+      (await ofUser.client.request(stateRequests.sets)).find((candidate) => candidate.name === name),
     );
-    const page = new TestPage(worker, set);
+    const page = new TestPage(ofUser, set);
     await page.until(({ problem }) => {
       assert.deepEqual([problem?.summary, problem?.remedy], [summary, remedy]);
       assert.ok(page.row && present(page.row).description.includes(summary));
@@ -64,22 +68,28 @@ async function setUp(t: TestContext) {
     t.diagnostic(`${page.row && present(page.row).description} → ${remedy}`);
   }
 
+  const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
+  t.after(() => worker.dispose());
+  const manifest = (kind: string, name: string, ports: readonly number[], spec: object = {}) =>
+    workload(kind, name, { namespace, spec, podSpec: podSpec(...ports) });
+
   return {
     namespace,
     nodes,
+    worker,
+    manifest,
     viewer,
     addNode,
     podSpec,
     statusOf,
     assertCause,
     kubectl: (command: string) => cluster.must(['-n', namespace, ...command.split(' ')]),
-    apply: (kind: string, name: string, ports: readonly number[], spec: object = {}) =>
-      cluster.apply(workload(kind, name, { namespace, spec, podSpec: podSpec(...ports) })),
+    apply: (...args: Parameters<typeof manifest>) => cluster.apply(manifest(...args)),
   };
 }
 
 test('names maxSurge if the old pod has the port, and the remedy ends the wait', async (t) => {
-  const { namespace, viewer, apply, kubectl, assertCause, statusOf } = await setUp(t);
+  const { namespace, worker, viewer, manifest, apply, kubectl, assertCause, statusOf } = await setUp(t);
   await apply('DaemonSet', 'ingress', [80], SURGE);
   await kubectl('rollout status daemonset/ingress');
   await kubectl('rollout restart daemonset/ingress');
@@ -88,8 +98,11 @@ test('names maxSurge if the old pod has the port, and the remedy ends the wait',
   for (const user of [cluster.kubeconfig, viewer])
     await assertCause(user, 'ingress', 'The old pod keeps port 80 (maxSurge)', remedy);
 
-  const updateStrategy = { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } };
-  await cluster.patch('daemonset', 'ingress', namespace, { spec: { updateStrategy } });
+  const plan = await perform(
+    worker,
+    applying(namespace, written(manifest('DaemonSet', 'ingress', [80], NO_SURGE))),
+  );
+  assert.deepEqual(riskCodes(plan), []);
   await kubectl('rollout status daemonset/ingress');
   await untilPasses(async () => assert.equal((await statusOf('ingress'))?.severity, 'ok'));
 });
@@ -97,12 +110,29 @@ test('names maxSurge if the old pod has the port, and the remedy ends the wait',
 test("says that each pod needs its own node if a StatefulSet's pods have the port, and a node ends the wait", async (t) => {
   const { namespace, viewer, apply, addNode, assertCause } = await setUp(t);
   await apply('StatefulSet', 'broker', [9094], { replicas: 3 });
-  const remedy = 'Other pods of this StatefulSet already use the port. Add a node that fits.';
+  const remedy = 'Other pods of this StatefulSet already use port 9094. Add a node that fits.';
   for (const user of [cluster.kubeconfig, viewer])
     await assertCause(user, 'broker', 'Each pod needs its own node for port 9094', remedy);
 
   await addNode();
   await untilReady(cluster, namespace, 'broker');
+});
+
+test("warns that a StatefulSet's pod won't come back only if a pending peer can take its port", async (t) => {
+  const { namespace, worker, apply, kubectl, statusOf } = await setUp(t);
+  await apply('StatefulSet', 'broker', [9094], { replicas: 2 });
+  await untilReady(cluster, namespace, 'broker');
+  const template = { metadata: { annotations: { revision: 'second' } } };
+  await cluster.patch('statefulset', 'broker', namespace, { spec: { replicas: 3, template } });
+  await untilPasses(async () => assert.equal((await statusOf('broker'))?.cause?.code, 'host-port-shared'));
+  const deletion = await planOf(worker, { type: 'deletePods', pods: [{ namespace, name: 'broker-1' }] });
+  assert.ok(riskCodes(deletion).includes('obstacle'));
+
+  const set = { kind: 'StatefulSet', namespace, name: 'broker' } as const;
+  const plan = await perform(worker, { type: 'scale', set, replicas: 2 });
+  assert.ok(!riskCodes(plan).includes('obstacle'));
+  assert.deepEqual(effectsOn('Pod', plan), ['delete broker-2', 'recreate broker-0', 'recreate broker-1']);
+  await kubectl('rollout status statefulset/broker');
 });
 
 test("names another workload that has the port on a StatefulSet's last node", async (t) => {
@@ -120,7 +150,7 @@ test("names another workload that has the port on a StatefulSet's last node", as
 });
 
 test("doesn't name maxSurge while another workload has a port of the new pod", async (t) => {
-  const { apply, kubectl, statusOf } = await setUp(t);
+  const { namespace, worker, manifest, apply, kubectl, statusOf } = await setUp(t);
   await apply('DaemonSet', 'ingress', [80], SURGE);
   await apply('DaemonSet', 'other', [443]);
   for (const name of ['ingress', 'other']) await kubectl(`rollout status daemonset/${name}`);
@@ -128,6 +158,8 @@ test("doesn't name maxSurge while another workload has a port of the new pod", a
   await untilPasses(async () =>
     assert.equal((await statusOf('ingress'))?.cause?.summary, 'Port 443 is used by other'),
   );
+  const withoutSurge = applying(namespace, written(manifest('DaemonSet', 'ingress', [80, 443], NO_SURGE)));
+  assert.ok(riskCodes(await planOf(worker, withoutSurge)).includes('obstacle'));
 });
 
 test("waits for a terminating pod of a DaemonSet's predecessor", async (t) => {

@@ -15,7 +15,7 @@ import { minorVersionOf } from '../../support.ts';
 import { Comparison, hasLastingObstacle } from './comparison.ts';
 import { isReady, Observer, type Live } from './observer.ts';
 import { PATIENCE } from './obstacles.ts';
-import { isRejectedByServer } from './rejections.ts';
+import { isFromAdmission, isRejectedByServer } from './rejections.ts';
 import { sampleScenarios, type Scenario } from './scenarios.ts';
 import { Webhook } from './webhook.ts';
 import { addPool, poolNodes, World } from './world.ts';
@@ -92,8 +92,13 @@ async function firstPossible(world: World): Promise<{ operation: Operation; plan
     const wanted = change ? world.operationFor(change) : world.debugging();
     if (!wanted) continue;
     const operation = { ...wanted, retainVolumes: retainsVolumes };
-    const plan = await planOf(operation);
-    if (await isPossible(world, operation, plan)) return { operation, plan };
+    const plan = await planOf(operation).catch(async (error: Error) => {
+      // A re-creation can't be planned if the server rejects the new set.
+      if (isFromAdmission(error.message) && (await isRejectedByServer(cluster, world, operation)))
+        return undefined;
+      throw error;
+    });
+    if (plan && (await isPossible(world, operation, plan))) return { operation, plan };
   }
   return undefined;
 }

@@ -16,9 +16,13 @@ export async function isRejectedByServer(
 ): Promise<boolean> {
   if (patchesBeforeOrphaning(world, operation) && (await mutatesTemplate(cluster, world))) return true;
   const rejections = await Promise.all(dryRuns(cluster, world, operation).map(rejectionOf));
+  return rejections.some((rejection) => isFromAdmission(rejection?.message ?? ''));
+}
+
+export function isFromAdmission(message: string): boolean {
   const byAdmission =
     /denied the request|failed calling webhook|exceeded quota|violates PodSecurity|looking up service account/;
-  return rejections.some((rejection) => byAdmission.test(rejection?.message ?? ''));
+  return byAdmission.test(message);
 }
 
 function patchesBeforeOrphaning({ set }: World, operation: Operation): boolean {

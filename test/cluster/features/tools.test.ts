@@ -89,15 +89,16 @@ test('tools for language models give short answers, change nothing and read no S
   await worker.client.configure();
   await worker.client.show('sets', true);
   await eventually('the view is live', () => worker.state?.watch.type === 'live');
-  const podLists = () =>
-    proxy.reads.filter((path) => /\/pods\?(?!.*watch=).*labelSelector/.test(path)).length;
+  // The view also polls the pods' metrics and the users of claims, at any time.
+  const podsOfSets = `/api/v1/namespaces/${namespace}/pods?labelSelector=controller-revision-hash&`;
+  const podLists = () => proxy.reads.filter((url) => url.startsWith(podsOfSets) && !url.includes('watch='));
   await eventually('the view has pods', async () =>
     (await worker.all('sets')).some((row) => row.type === 'ordinal' && row.state === 'ready'),
   );
   const before = podLists();
-  assert.ok(before > 0);
+  assert.notDeepEqual(before, []);
   assert.equal(await call('list_problems', {}), problems);
-  assert.equal(podLists(), before);
+  assert.deepEqual(podLists(), before);
 
   // The preview of a deletion looks for owned objects of other kinds.
   assert.ok(proxy.reads.some((path) => path.includes('/configmaps')));

@@ -197,7 +197,7 @@ export function scheduler({ dir, ports, binaries, isLean }: ComponentOptions): C
       '--secure-port',
       String(ports.scheduler),
       // If the scheduler misses the binding of a claim, it otherwise tries the pod again only after five
-      // minutes.
+      // minutes. It looks for such pods every 30 s, so a pod can still wait for 35 s.
       '--pod-max-in-unschedulable-pods-duration',
       '5s',
       '--kube-api-qps',

@@ -196,7 +196,7 @@ describe('the test cluster', { concurrency: false }, () => {
       'wait',
       `--for=jsonpath=${reason}=ContainerCreating`,
       'pod/web-0',
-      '--timeout=20s',
+      '--timeout=60s',
     ]);
     await cluster.patch('pod', 'web-0', space.name, released);
     await ready(space.name, 1);

@@ -266,7 +266,7 @@ describe('claims that are in use', { concurrency: 4 }, () => {
     const backup = deployment('backup', ns.name, 'data-db-0');
     await cluster.apply(db, backup);
     await exists(ns.name, 'pods', 2);
-    await cluster.must(['-n', ns.name, 'wait', 'pods', '--all', '--for=condition=Ready']);
+    await cluster.must(['-n', ns.name, 'wait', 'pods', '--all', '--for=condition=Ready', '--timeout=60s']);
     assertInUse(await planOf(product.worker, deleting(ns.name, [db])), /^Pod backup-\S+ uses .*data-db-0/);
 
     await perform(product.worker, deleting(ns.name, [db, backup]));

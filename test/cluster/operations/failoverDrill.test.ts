@@ -134,7 +134,12 @@ describe('Failover Drill', { concurrency: 2 }, () => {
     try {
       await cluster.apply(statefulSet('db', { namespace: namespace.name }));
       await hold('example.com/hold');
-      await inNamespace('wait', '--for=jsonpath={.status.readyReplicas}=1', 'statefulset/db');
+      await inNamespace(
+        'wait',
+        '--for=jsonpath={.status.readyReplicas}=1',
+        'statefulset/db',
+        '--timeout=60s',
+      );
       await inNamespace('delete', 'statefulset/db', '--cascade=background', '--wait=false');
       await worker.client.request(viewRequests.show, { view: 'sets', visible: true });
       const { set, pod } = await eventually('the set is being deleted', async () => {

@@ -175,6 +175,8 @@ export function controllerManager(options: ComponentOptions): Component {
       // After a conflict, the controller binds or releases a volume only at its next resync. The default is
       // 15 s.
       ...(isLean ? ['--pvclaimbinder-sync-period=2s'] : []),
+      // A quota can keep counting a deleted pod until the next resync. The default is five minutes.
+      ...(isLean ? ['--resource-quota-sync-period=20s'] : []),
       '--kube-api-qps',
       '500',
       '--kube-api-burst',

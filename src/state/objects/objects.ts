@@ -111,7 +111,7 @@ export interface DaemonSet extends SetBase {
   readonly kind: 'DaemonSet';
   readonly placement: PlacementSpec;
   readonly isNetworkPlugin?: true;
-  /** The value of the `pod-template-generation` label on up-to-date pods, or '' if unknown. */
+  /** The value of the `pod-template-generation` label on new pods, or '' if unknown. */
   readonly templateGeneration: string;
   readonly status: {
     readonly observedGeneration: number;

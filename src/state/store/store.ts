@@ -1,4 +1,5 @@
 import type { Disposable } from '../../base/disposable.ts';
+import { currentHashes } from '../members/currentHashes.ts';
 import { Emitter } from '../../base/emitter.ts';
 import { memo } from '../../base/memo.ts';
 import { MultiMap } from '../../base/multiMap.ts';
@@ -51,6 +52,8 @@ export class Store implements StoreView, Disposable {
   readonly #vacancies = new Map<string, Vacancy>();
   /** By the UID of the set. */
   readonly #histories = new Map<string, TemplateHistory>();
+  /** By the UID of the set. */
+  readonly #currentHashes = new Map<string, readonly string[]>();
   /** By namespace and {@link nameStem}. */
   readonly #evictions = new Map<string, ReadonlyMap<string, readonly Warning[]>>();
   readonly #changed = new Emitter<StoreChange>();
@@ -151,11 +154,17 @@ export class Store implements StoreView, Disposable {
   setHistory(set: SetObject, history: TemplateHistory): void {
     if (!this.set(set.meta.uid)) return;
     this.#histories.set(set.meta.uid, history);
+    this.#currentHashes.delete(set.meta.uid);
     this.#reportOn([set]);
   }
 
   historyOf(setUid: string): TemplateHistory | undefined {
     return this.#histories.get(setUid);
+  }
+
+  currentHashesOf(set: DaemonSet): readonly string[] {
+    const { uid } = set.meta;
+    return memo(this.#currentHashes, uid, () => currentHashes(set, this.podsOf(uid), this.historyOf(uid)));
   }
 
   setEvictions(namespace: string, evictions: readonly Warning[]): void {
@@ -366,6 +375,7 @@ export class Store implements StoreView, Disposable {
       case 'StatefulSet':
       case 'DaemonSet':
         update(this.#sets, uid, object);
+        this.#currentHashes.delete(uid);
         update(this.#setsByName, `${object.kind}/${namespace}/${name}`, object);
         if (object.kind === 'StatefulSet') {
           for (const key of claimBases(object)) this.#setsByClaimBase[action](key, uid);
@@ -374,6 +384,7 @@ export class Store implements StoreView, Disposable {
       case 'Pod':
         update(this.#podsIn(namespace), name, object);
         this.#podsByOwner[action](owner?.uid, object);
+        this.#currentHashes.delete(owner?.uid ?? '');
         this.#podsByNode[action](object.targetNode, object);
         if (object.containers.some(({ ready }) => !ready))
           this.#unreadyByNode[action](object.targetNode, object);

@@ -33,5 +33,7 @@ export interface StoreView extends ClusterRef {
   podEvidenceOf(podUid: string): PodEvidence | undefined;
   vacancyOf(setUid: string): Vacancy | undefined;
   historyOf(setUid: string): TemplateHistory | undefined;
+  /** Returns the result of `currentHashes`. It is cached until the set, its pods or its history change. */
+  currentHashesOf(set: DaemonSet): readonly string[];
   evictionsLike(pod: Pod['meta']): readonly Warning[];
 }

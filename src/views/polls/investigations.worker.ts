@@ -3,7 +3,7 @@ import { memo } from '../../base/memo.ts';
 import { Throttle } from '../../base/timers.ts';
 import { needsEvidence } from '../../state/causes/podReasons.ts';
 import { Investigator } from '../../state/session/investigator.ts';
-import { isSetRow, type Row, type SetRow } from '../rows/rows.ts';
+import { isMember, isSetRow, type PodRow, type Row, type SetRow } from '../rows/rows.ts';
 import { Poller, type Target } from './poller.worker.ts';
 import type { ExpandedRow, PollContext, RowPoll, Screen } from './rowPoll.worker.ts';
 
@@ -18,7 +18,7 @@ const SHORT_INTERVAL = 2_000;
 /** The maximum number of pods to investigate. This is about as many as fit on a screen. */
 const MAX_PODS = 50;
 
-/** A pod that isn't ready, a member without a pod, or a template that may keep changing. */
+/** A pod that isn't ready, a member without a pod, or a set whose revisions are needed. */
 interface Suspect {
   /** The UID of the pod, or else that of the set. */
   readonly uid: string;
@@ -31,12 +31,17 @@ interface Suspect {
 
 export function findSuspects(row: Row): readonly Suspect[] {
   if (isSetRow(row)) return [...findSuspectsInSet(row), ...suspectTemplate(row)];
-  if (!('reasons' in row) || !row.pod || !needsEvidence(row)) return [];
+  return isMember(row) ? [...suspectPod(row), ...suspectTemplate(row)] : [];
+}
+
+function suspectPod(row: PodRow): readonly Suspect[] {
+  if (!row.pod || !needsEvidence(row)) return [];
   return [{ uid: row.pod.ref.uid, delay: row.state === 'failing' ? 0 : STARTING_DELAY_MS }];
 }
 
-function suspectTemplate({ set, needsHistory }: SetRow): readonly Suspect[] {
-  return needsHistory ? [{ uid: set.uid, delay: STARTING_DELAY_MS }] : [];
+function suspectTemplate(row: SetRow | PodRow): readonly Suspect[] {
+  if (row.set && row.needsCurrentHash) return [{ uid: row.set.uid, delay: 0 }];
+  return isSetRow(row) && row.needsHistory ? [{ uid: row.set.uid, delay: STARTING_DELAY_MS }] : [];
 }
 
 function findSuspectsInSet(row: SetRow): readonly Suspect[] {

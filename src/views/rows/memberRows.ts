@@ -105,7 +105,7 @@ export function memberRow(
     set: ref,
     state,
     reasons,
-    ...(pod ? { pod: podFacts(pod, ref, isUpdated(set, pod), set.templateLabels) } : {}),
+    ...(pod ? { pod: podFacts(pod, ref, isUpdated(set, pod, sources.view), set.templateLabels) } : {}),
     ports: (pod ?? set).ports,
     ...terminatingClaim([member], sources.view),
     ...(recreatedIn === undefined ? {} : { recreatedIn }),

@@ -4,7 +4,7 @@ import { explainPod, isProblem, terminatingClaim } from '../../state/causes/podR
 import { taintText } from '../../state/causes/reasonText.ts';
 import { memberOf } from '../../state/members/member.ts';
 import { isNodeReady, podFacts, type StateFacts } from '../../state/members/podState.ts';
-import { isUpdated } from '../../state/members/rollout.ts';
+import { isUpdated, needsCurrentHash } from '../../state/members/rollout.ts';
 import { placementOn } from '../../state/needs/placement.ts';
 import type { Meta, Node, Pod, SetObject } from '../../state/objects/objects.ts';
 import { isTrue } from '../../state/objects/podStatus.ts';
@@ -115,7 +115,8 @@ export function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSou
     member: memberOf(pod),
     ...facts,
     ...terminatingClaim([{ pod }], view),
-    pod: podFacts(pod, view, set ? isUpdated(set, pod) : true, set?.templateLabels),
+    pod: podFacts(pod, view, set ? isUpdated(set, pod, view) : true, set?.templateLabels),
+    ...(set && needsCurrentHash(set, view) && { needsCurrentHash: true }),
   };
 }
 

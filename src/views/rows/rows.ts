@@ -33,6 +33,8 @@ interface WorkloadRow extends MeasuredRow {
   readonly freedPercent?: number;
   /** The storage class of a volume that is out of space, if it doesn't let volumes grow. */
   readonly fixedClass?: string;
+  /** If true, only the set's revisions can tell which pods are old. Rows below a set leave this to its row. */
+  readonly needsCurrentHash?: true;
 }
 
 export interface NamespaceRow extends RowBase {

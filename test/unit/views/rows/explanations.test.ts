@@ -214,10 +214,8 @@ test('gives the same advice in every phase of a crash loop', () => {
 
 test('advises Roll Back for a DaemonSet only if an older pod is ready', () => {
   const commandWith = (older: object) => {
-    const pods = [
-      pod('a', agent, crashing(1)),
-      pod('b', agent, { ...older, node: 'n2', labels: { 'pod-template-generation': '0' } }),
-    ];
+    const labels = { 'controller-revision-hash': 'r0', 'pod-template-generation': '0' };
+    const pods = [pod('a', agent, crashing(1)), pod('b', agent, { ...older, node: 'n2', labels })];
     return explain(agent, pods, { nodes: [node('n1'), node('n2')] }).cause?.command;
   };
   assert.deepEqual([{}, crashing(1)].map(commandWith), ['rollBack', 'showPreviousLog']);

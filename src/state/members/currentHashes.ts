@@ -1,0 +1,43 @@
+import type { DaemonSet, Pod } from '../objects/objects.ts';
+import type { TemplateHistory } from '../objects/podEvidence.ts';
+
+/** Returns the generation of the DaemonSet's template that the pod was created from, or NaN. */
+export function templateGenerationOf({ meta }: Pod): number {
+  return Number(meta.labels['pod-template-generation']);
+}
+
+/**
+ * Returns the `controller-revision-hash` of a DaemonSet's template, which its status lacks. The result is
+ * empty if no pod has that hash. It has several hashes if only the set's `history` can tell which is right.
+ */
+export function currentHashes(
+  set: DaemonSet,
+  pods: readonly Pod[],
+  history: TemplateHistory | undefined,
+): readonly string[] {
+  if (history?.generation === set.generation && history.hash !== undefined) return [history.hash];
+  // The generation of an adopted pod is that of an earlier set.
+  const own = pods.filter(({ meta }) => meta.created >= set.meta.created);
+  const hashOf = (generation: number) =>
+    own.find((pod) => templateGenerationOf(pod) === generation)?.revision;
+  const current = hashOf(Number(set.templateGeneration));
+  if (current !== undefined) return [current];
+  // Only a change of the template starts a generation.
+  const previous = hashOf(Number(set.templateGeneration) - 1);
+  return hashesThatFitStatus(set, pods).filter((hash) => hash !== previous);
+}
+
+/**
+ * After a rollback, the controller counts pods of an earlier generation as updated. Returns the hashes that
+ * can explain its numbers. Pods that are still loading never rule out the right one.
+ */
+function hashesThatFitStatus({ status }: DaemonSet, pods: readonly Pod[]): readonly string[] {
+  if (status.updated === 0) return [];
+  // The status counts only one pod for each node that should run one.
+  const uncounted = Math.max(status.misscheduled, pods.length - status.current);
+  const fits = (count: number): boolean =>
+    count <= status.updated + uncounted && pods.length - count <= status.current - status.updated + uncounted;
+  return [...Map.groupBy(pods, ({ revision }) => revision)]
+    .filter(([, { length }]) => fits(length))
+    .map(([hash]) => hash);
+}

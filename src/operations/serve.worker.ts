@@ -15,6 +15,7 @@ import { clusterRef, type SetKind } from '../state/objects/refs.ts';
 import { findSet, type Session } from '../state/session/session.ts';
 import { everyMemberRow } from '../views/rows/memberRows.ts';
 import type { ViewServices } from '../views/services.ts';
+import { isSecondPod } from '../views/rows/rows.ts';
 import { present } from '../views/text/present.ts';
 import { makePlan } from './planners.worker.ts';
 import { deletionEnded, planProgress, type PlanRequest, planRequests, type RunRequest } from './protocol.ts';
@@ -128,7 +129,7 @@ function sessionActions(
     async findUnready({ kind, name, namespace = '' }) {
       await sessions.untilListed(session, namespace, signal);
       const set = findSet(session, { kind: kind as SetKind, namespace, name }, namespace);
-      const members = everyMemberRow(set, rows.of(session).sources);
+      const members = everyMemberRow(set, rows.of(session).sources).filter((row) => !isSecondPod(row));
       const unreadyMember = members.find(({ state }) => state !== 'ready' && state !== 'misscheduled');
       return unreadyMember && present(unreadyMember).label;
     },

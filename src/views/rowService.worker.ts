@@ -5,10 +5,11 @@ import type { Log } from '../base/log.ts';
 import { memo } from '../base/memo.ts';
 import { pendingWork } from '../base/pendingWork.ts';
 import { type Clock, DeadlineTimer, Throttle } from '../base/timers.ts';
-import { memberOf, positionOf } from '../state/members/member.ts';
+import { memberOf, podsAt, positionOf } from '../state/members/member.ts';
 import { podState } from '../state/members/podState.ts';
 import { Recreations } from '../state/members/recreations.ts';
 import type { Claim, Pod } from '../state/objects/objects.ts';
+import { isTrue } from '../state/objects/podStatus.ts';
 import { setRef, setResources } from '../state/objects/refs.ts';
 import { PodRecorder } from '../state/session/podRecorder.ts';
 import type { Session } from '../state/session/session.ts';
@@ -263,11 +264,16 @@ export class RowService implements Disposable {
     this.#push.request();
   }
 
+  /** Returns the key of the row whose re-creation the pod may be part of. */
   #memberKeyOf(pod: Pod): string | undefined {
     const { store } = this.#session;
     const set = store.set(pod.meta.owner?.uid ?? '');
     const member = memberOf(pod);
     if (!set || member.type === 'pod') return undefined;
+    // With maxSurge, pods come and go while another one keeps serving the node.
+    const isServing = (other: Pod): boolean =>
+      other.meta.uid !== pod.meta.uid && other.meta.deleting === undefined && isTrue(other, 'Ready');
+    if (member.type === 'node' && podsAt(store, pod.meta.namespace, member).some(isServing)) return undefined;
     return memberRowKey(setRef(set, store), positionOf(member));
   }
 

@@ -13,8 +13,8 @@ export class TestPage {
   readonly #query: { readonly id: number; readonly subject: Subject | undefined };
   /** The latest page, or the latest notice. */
   content: Page | string | undefined;
-  /** The row of the page's subject. */
-  row: Row | undefined;
+  /** The row of the page's subject, and then those of its lines. */
+  rows: readonly Row[] = [];
   /** The tiles of the map by name, whether they have arrived all at once or as changes. */
   readonly tiles = new Map<string, Tile>();
 
@@ -26,10 +26,15 @@ export class TestPage {
       if (update.content) this.tiles.clear();
       for (const tile of (update.content ?? update.change)?.tiles ?? []) this.tiles.set(tile.name, tile);
       for (const name of update.change?.removed ?? []) this.tiles.delete(name);
-      this.row = update.rows?.[0]?.[1] ?? this.row;
+      this.rows = update.rows?.map(([, row]) => row) ?? this.rows;
       this.content = update.page ?? update.notice ?? this.content;
     });
     this.choose(choices);
+  }
+
+  /** The row of the page's subject. */
+  get row(): Row | undefined {
+    return this.rows[0];
   }
 
   choose(choices: PageChoices): void {

@@ -50,7 +50,8 @@ export async function portForward(deps: Deps, ...args: readonly unknown[]): Prom
   const targets = await selectedMembers(deps.worker, args, {
     title,
     skipsSingleChoice: true,
-    accepts: (row) => row.state !== 'excluded',
+    // A forward follows a node, so its second pod is no further choice.
+    accepts: (row) => row.state !== 'excluded' && !(row.type === 'nodeMember' && row.second),
     none: (set) => vscode.l10n.t('{0} has no pod to forward to.', set),
   });
   const [arg] = args;

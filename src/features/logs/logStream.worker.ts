@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
+import { Emitter } from '../../base/emitter.ts';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
 import { newestWarnings } from '../../state/causes/sources.ts';
-import { currentPods, type Member, memberOf, positionOf, successor } from '../../state/members/member.ts';
+import { type Member, memberLabel, memberOf, positionOf, successor } from '../../state/members/member.ts';
 import type { Pod, SetObject } from '../../state/objects/objects.ts';
 import { type PodRef, podRef, type SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
@@ -22,44 +23,52 @@ interface PodLog extends LogOptions {
   readonly suffix?: string;
   /** Called if a pod's log can't be read. Unless it rejects, the log continues with the next pod. */
   readonly onError?: (error: UserError, pod: PodRef) => Promise<void>;
+  /** Called when the log of a pod has ended. If it returns false, no successor is followed. */
+  readonly needsSuccessor?: () => boolean;
   readonly onSuccessor?: (pod: PodRef) => void;
 }
 
 /**
  * Follows the log of a pod. When the pod is re-created, continues with the log of the new pod. Resolves only
- * if `range` ends in the past. Rejects when the signal aborts. Also rejects if the log can't be read and
- * there is no `onError`.
+ * if `range` ends in the past, or no successor is needed. Rejects when the signal aborts. Also rejects if the
+ * log can't be read and there is no `onError`.
  */
 export async function followMember(session: Session, log: PodLog, signal: AbortSignal): Promise<void> {
   const { onLines, range } = log;
   let { pod } = log;
-  for (let fromStart = false; ; fromStart = true) {
-    const { member, error } = await followPod(session, { ...log, pod, fromStart }, signal);
+  for (let fromStart = log.fromStart ?? false; ; fromStart = true) {
+    const { member, created, error } = await followPod(session, { ...log, pod, fromStart }, signal);
     if (error) {
       if (!log.onError) throw error;
       await log.onError(error, pod);
     }
     if (range?.previous || range?.until !== undefined) return;
+    if (log.needsSuccessor?.() === false) {
+      if (!error) await onLines([noticeLine(l10n.t('Pod {0} has ended.', pod.name))]);
+      return;
+    }
     if (!error)
       await onLines([noticeLine(l10n.t('Pod {0} has ended. Waiting for its replacement…', pod.name))]);
-    const next = await successor(session.store, pod, member, signal);
+    const next = await successor(session.store, { ...pod, created }, member, signal);
     pod = { ...pod, name: next.meta.name, uid: next.meta.uid };
     log.onSuccessor?.(pod);
     await onLines([noticeLine(l10n.t('Pod {0} was re-created.', pod.name))]);
   }
 }
 
-/** Follows one pod until it finishes or disappears, or until its log can't be read. Returns its member. */
+/** Follows one pod until it finishes or disappears, or until its log can't be read. Returns what its successor needs. */
 async function followPod(
   session: Session,
   log: PodLog,
   signal: AbortSignal,
-): Promise<{ member: Member; error: UserError | undefined }> {
+): Promise<{ member: Member; created: number | undefined; error: UserError | undefined }> {
   const { store } = session;
   const { pod } = log;
   const gone = new AbortController();
   let member: Member | undefined;
+  let created: number | undefined;
   const note = (known: Pod | undefined): void => {
+    created ??= known?.meta.created;
     // An orphaned pod of a DaemonSet no longer names its set.
     if (known && member?.type !== 'node') member = memberOf(known);
   };
@@ -99,7 +108,7 @@ async function followPod(
     clearInterval(check);
   }
   if (signal.aborted) throw cancelled();
-  return { member: member ?? { type: 'pod', name: pod.name }, error };
+  return { member: member ?? { type: 'pod', name: pod.name }, created, error };
 }
 
 /** The maximum number of containers whose logs are merged. Each needs a connection. */
@@ -116,11 +125,14 @@ interface Deps {
   readonly onEnd: (error: UserError | undefined) => void;
 }
 
-/** The log of one container, across all pods of a member. */
+/** The log of one container, across the pods of a member. While a node has two pods, each has a source. */
 interface LogSource {
+  /** Identifies the member and the container. */
   readonly key: string;
   /** The pod that is being followed. */
   pod: PodRef;
+  /** True from the end of that pod's log until it has a successor. */
+  isWaiting?: boolean;
   readonly container: string | undefined;
   /** Set only in the log of a whole set. */
   readonly member: Member | undefined;
@@ -133,9 +145,13 @@ export class LogStream implements Disposable {
   readonly #own = new DisposableStore();
   readonly #viewer: LogViewer;
   readonly #merge: LogMerge;
-  readonly #sources = new Map<string, { readonly source: LogSource; readonly own: AbortController }>();
+  readonly #sources = new Map<LogSource, AbortController>();
+  /** The pods and containers whose logs have been read, so that none is read twice. See {@link logKey}. */
+  readonly #started = new Set<string>();
   /** The logs that are still being followed. The merged log ends when none are left. */
   readonly #running = new Set<LogSource>();
+  /** Fires when a source has left its pod, which can let another source start. */
+  readonly #sourceChanged = this.#own.add(new Emitter<void>());
   #error: UserError | undefined;
   /** The text of the last line if it was a notice. */
   #notice = '';
@@ -186,15 +202,18 @@ export class LogStream implements Disposable {
 
   start(): void {
     const { of } = this.#request;
+    const { session } = this.#deps;
     if ('set' in of) {
-      const { store } = this.#deps.session;
       const follow = (): void => this.#followSet(of.set, of.containers);
-      this.#own.add(store.onDidChange(follow));
-      this.#own.add(this.#deps.session.onDidChange(follow));
+      for (const event of [session.store.onDidChange, session.onDidChange, this.#sourceChanged.event])
+        this.#own.add(event(follow));
       follow();
       return;
     }
-    const sources = of.pods.flatMap(({ pod, containers }) => sourcesOf(pod.uid, pod, containers));
+    const sources = of.pods.flatMap(({ pod, containers }) => {
+      const known = session.store.pod(pod.uid);
+      return sourcesOf(known ? `${pod.namespace}/${memberLabel(memberOf(known))}` : pod.uid, pod, containers);
+    });
     this.#follow(sources);
   }
 
@@ -208,21 +227,30 @@ export class LogStream implements Disposable {
     }
     const set = store.setNamed(wanted.kind, wanted.namespace, wanted.name);
     const pods = set ? store.podsOf(set.meta.uid) : [];
-    const current = currentPods(pods, (pod) => positionOf(memberOf(pod)));
-    const sources = [...current].flatMap(([position, pod]) =>
-      sourcesOf(String(position), podRef(pod, store), containers, memberOf(pod)),
-    );
-    for (const { key } of sources) {
-      // An orphan may run forever, so don't wait for its end if the set has another pod on its node.
-      const followed = store.pod(this.#sources.get(key)?.source.pod.uid ?? '');
-      if (followed && !followed.meta.owner) this.#leave(key);
+    // The number of logs is limited, and those of a node with two pods show why its update is stuck.
+    const sources = [...Map.groupBy(pods, (pod) => positionOf(memberOf(pod)))]
+      .sort(([, a], [, b]) => b.length - a.length)
+      .flatMap(([position, own]) =>
+        own.flatMap((pod) => sourcesOf(String(position), podRef(pod, store), containers, memberOf(pod))),
+      );
+    // An orphan may run forever, so don't wait for its end if the set has another pod on its node.
+    for (const source of this.#sources.keys()) {
+      const followed = store.pod(source.pod.uid);
+      if (followed && !followed.meta.owner && sources.some(({ key }) => key === source.key))
+        this.#leave(source);
     }
     this.#follow(sources);
     if (this.#sources.size === 0) this.#report(whyEmpty(wanted, set, session));
   }
 
   #follow(sources: readonly LogSource[]): void {
-    const added = sources.filter(({ key }) => !this.#sources.has(key));
+    const byKey = Map.groupBy(this.#sources.keys(), ({ key }) => key);
+    // A source whose pod has ended goes on with the next pod by itself.
+    const isBusy = ({ pod, isWaiting }: LogSource): boolean =>
+      !isWaiting && this.#deps.session.store.pod(pod.uid) !== undefined;
+    const added = sources.filter(
+      (source) => (byKey.get(source.key) ?? []).every(isBusy) && !this.#started.has(logKey(source)),
+    );
     const tail = Math.max(TAIL.each, Math.ceil(TAIL.all / Math.max(1, sources.length)));
     if (this.#sources.size + added.length > MAX_CONTAINERS) this.#leaveGone(sources);
     for (const source of added) {
@@ -236,26 +264,44 @@ export class LogStream implements Disposable {
         return;
       }
       const own = new AbortController();
-      this.#sources.set(source.key, { source, own });
-      void this.#run(source, tail, AbortSignal.any([this.#deps.signal, own.signal]));
+      this.#sources.set(source, own);
+      void this.#run(
+        source,
+        { tail, fromStart: byKey.has(source.key) },
+        AbortSignal.any([this.#deps.signal, own.signal]),
+      );
     }
   }
 
   /** Stops waiting for pods on deleted nodes, to make room for other logs. */
   #leaveGone(present: readonly LogSource[]): void {
     const keys = new Set(present.map(({ key }) => key));
-    for (const [key, { source }] of this.#sources) {
-      if (source.member?.type !== 'node' || keys.has(key)) continue;
-      if (!this.#deps.session.store.node(source.member.node)) this.#leave(key);
+    for (const source of this.#sources.keys()) {
+      if (source.member?.type !== 'node' || keys.has(source.key)) continue;
+      if (!this.#deps.session.store.node(source.member.node)) this.#leave(source);
     }
   }
 
-  #leave(key: string): void {
-    this.#sources.get(key)?.own.abort(cancelled());
-    this.#sources.delete(key);
+  #leave(source: LogSource): void {
+    this.#sources.get(source)?.abort(cancelled());
+    this.#sources.delete(source);
   }
 
-  async #run(source: LogSource, tail: number, signal: AbortSignal): Promise<void> {
+  /** Lets a source wait for the next pod of its member, or drops it if the member has another source. */
+  #needsSuccessor(source: LogSource): boolean {
+    source.isWaiting = [...this.#sources.keys()].every(
+      (other) => other === source || other.key !== source.key,
+    );
+    if (!source.isWaiting) this.#sources.delete(source);
+    this.#sourceChanged.fire();
+    return source.isWaiting;
+  }
+
+  async #run(
+    source: LogSource,
+    start: Pick<LogOptions, 'tail' | 'fromStart'>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { pod, container } = source;
     const { session, clock } = this.#deps;
     const { range, of } = this.#request;
@@ -263,6 +309,8 @@ export class LogStream implements Disposable {
     const suffix = container !== undefined && isEachNamed(of) ? `/${container}` : '';
     const begin = (next: PodRef): void => {
       source.pod = next;
+      source.isWaiting = false;
+      this.#started.add(logKey(source));
       this.#running.add(source);
     };
     const end = (): void => {
@@ -273,10 +321,15 @@ export class LogStream implements Disposable {
       else this.#error = error;
       end();
     };
-    const listener = { onLines: input.write, onError, onSuccessor: begin };
+    const onSuccessor = (next: PodRef): void => {
+      begin(next);
+      this.#sourceChanged.fire();
+    };
+    const needsSuccessor = (): boolean => this.#needsSuccessor(source);
+    const listener = { onLines: input.write, onError, needsSuccessor, onSuccessor };
     begin(pod);
     try {
-      await followMember(session, { clock, pod, container, tail, range, suffix, ...listener }, signal);
+      await followMember(session, { clock, pod, container, range, suffix, ...start, ...listener }, signal);
     } catch (error) {
       this.#running.delete(source);
       if (!signal.aborted) throw error;
@@ -318,6 +371,10 @@ function sourcesOf(
 ): readonly LogSource[] {
   if (containers.length === 0) return [{ key, pod, container: undefined, member }];
   return containers.map((container) => ({ key: `${key}/${container}`, pod, container, member }));
+}
+
+function logKey({ pod, container = '' }: LogSource): string {
+  return `${pod.uid}/${container}`;
 }
 
 /** Returns whether each line must be labeled with its container. */

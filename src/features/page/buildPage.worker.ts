@@ -11,7 +11,7 @@ import { managerText } from '../../state/objects/managers.ts';
 import type { Node, SetObject } from '../../state/objects/objects.ts';
 import { type Amount, type Fullness, fullPercent, isFull, type Usage } from '../../state/objects/usage.ts';
 import { explainSet, type Explanation, quotedLogs } from '../../views/rows/explanations.ts';
-import { allMembers, memberRow } from '../../views/rows/memberRows.ts';
+import { allMembers, memberId, memberRow } from '../../views/rows/memberRows.ts';
 import { nodePodRows, nodeRow } from '../../views/rows/nodeRows.ts';
 import { expectedPodCount, rowCause } from '../../views/rows/rowCause.ts';
 import { isSetRow, type PodRow, type Row } from '../../views/rows/rows.ts';
@@ -19,7 +19,7 @@ import type { RowSources } from '../../views/rows/rowSources.ts';
 import { childRows } from '../../views/rows/rowTree.ts';
 import { getOrdinalMembers, setRow } from '../../views/rows/setRows.ts';
 import { urgencyRank } from '../../views/rows/unreadyMember.ts';
-import { memberStateText, roleText } from '../../views/text/podText.ts';
+import { ageText, memberStateText, roleText } from '../../views/text/podText.ts';
 import { present, progressText, readyText } from '../../views/text/present.ts';
 import { join, nodePodsText } from '../../views/text/rowText.ts';
 import { quantity, shareLines, usageLines } from '../../views/text/usageText.ts';
@@ -202,7 +202,7 @@ function listCandidates(object: SetObject | Node, { sources }: PageSources): rea
     });
   }
   return allMembers(object, sources).map((member) => ({
-    id: 'node' in member ? member.node : member.name,
+    id: memberId(member),
     node: 'node' in member ? member.node : member.pod?.nodeName,
     state: member.state,
     reasons: member.reasons,
@@ -251,6 +251,7 @@ function buildLine(
   return {
     id,
     name: present(row).label,
+    ...(row.type === 'nodeMember' && row.second && { suffix: ageText(row.second) }),
     ...iconOf(row),
     state: memberStateText(row),
     cause: cause && visibleLine(cause.summary),

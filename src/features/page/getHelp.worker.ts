@@ -7,7 +7,7 @@ import { systemFacts } from '../../systems/images.ts';
 import { diagnoseNode, diagnoseSet, quotedPods } from '../../views/diagnosis/diagnose.worker.ts';
 import { diagnosisText } from '../../views/diagnosis/diagnosisText.ts';
 import { explainCause, explainSet } from '../../views/rows/explanations.ts';
-import { allMembers, memberRow } from '../../views/rows/memberRows.ts';
+import { allMembers, memberId, memberRow } from '../../views/rows/memberRows.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import { setRow } from '../../views/rows/setRows.ts';
@@ -91,7 +91,7 @@ function find({ sessions, rows }: ViewServices, { subject }: ProblemLocation) {
 function explain(set: SetObject, selected: string | undefined, service: RowService, sources: RowSources) {
   const row = service.withPolledValues(setRow(set, sources));
   const all = explainSet(row, sources);
-  const member = allMembers(set, sources).find((one) => ('node' in one ? one.node : one.name) === selected);
+  const member = allMembers(set, sources).find((one) => memberId(one) === selected);
   const cause = member && rowCause(service.withPolledValues(memberRow(set, member, sources)));
   if (!cause) return { row, explanations: all };
   const podUid = member.pod?.meta.uid;

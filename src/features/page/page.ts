@@ -71,9 +71,11 @@ export interface Meter {
 
 /** A line of the table: an ordinal or a node of a set, or a pod on a node. */
 export interface MemberLine extends Icon {
-  /** Stays the same when the pod is re-created. */
+  /** Stays the same when the pod is re-created, unless it is a node's second pod. */
   readonly id: string;
   readonly name: string;
+  /** The end of `name` after the node, for its second pod. It is never cut off. */
+  readonly suffix?: string;
   readonly state: string;
   readonly cause?: string | undefined;
   readonly role?: string | undefined;

@@ -1,6 +1,6 @@
-import { memberLabel } from '../../state/members/member.ts';
+import { memberLabel, secondPodId } from '../../state/members/member.ts';
 import { clusterRef } from '../../state/objects/refs.ts';
-import { isSetRow, type Row } from '../../views/rows/rows.ts';
+import { isSetRow, type NodeMemberRow, type NodePodRow, type Row } from '../../views/rows/rows.ts';
 import type { PageQuery } from './page.ts';
 
 /** A page and its selected member. Without a subject, it is the map of all nodes. */
@@ -13,10 +13,14 @@ export function toPageLocation(row: Row): PageLocation | undefined {
     case 'ordinal':
       return { subject: row.set, selected: row.name };
     case 'nodeMember':
-      return { subject: row.set, selected: row.node };
+      return { subject: row.set, selected: lineOnNode(row, row.node) };
     case 'nodePod': {
       const { set, member, pod } = row;
-      if (set) return { subject: set, selected: member.type === 'node' ? member.node : memberLabel(member) };
+      if (set)
+        return {
+          subject: set,
+          selected: member.type === 'node' ? lineOnNode(row, member.node) : memberLabel(member),
+        };
       const subject = { kind: 'Node', ...clusterRef(pod.ref), name: pod.node ?? '' } as const;
       return { subject, selected: `${pod.ref.namespace}/${pod.ref.name}` };
     }
@@ -25,4 +29,8 @@ export function toPageLocation(row: Row): PageLocation | undefined {
     default:
       return undefined;
   }
+}
+
+function lineOnNode({ pod, second }: NodeMemberRow | NodePodRow, node: string): string {
+  return pod && second ? secondPodId(node, pod.ref.name) : node;
 }

@@ -5,7 +5,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import { positionOf } from '../../state/members/member.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { formatKey, memberRowKey } from '../../views/rows/keys.ts';
-import type { Row } from '../../views/rows/rows.ts';
+import { isMember, isSecondPod, type Row } from '../../views/rows/rows.ts';
 import type { LiveDocuments } from './liveDocuments.ui.ts';
 import { type RowRef, yamlRequests } from './protocol.ts';
 
@@ -50,6 +50,11 @@ async function objects(
 }
 
 function shownObject(row: Row): ShownObject | undefined {
+  if (isMember(row) && row.pod && isSecondPod(row)) {
+    // The key of its member would lead to the node's other pod.
+    const { ref } = row.pod;
+    return shown(ref.name, formatKey({ type: 'nodePod', context: ref.context, uid: ref.uid }), ref);
+  }
   switch (row.type) {
     case 'statefulset':
     case 'daemonset':

@@ -23,6 +23,7 @@ interface BlockedPods extends Obstacle {
   readonly daemonSet: string | undefined;
   readonly positions: Names;
   readonly isLost: boolean;
+  readonly keepsOldPod?: true;
 }
 
 interface Quorum {
@@ -327,10 +328,17 @@ function obstacleRemedy(pods: BlockedPods): string | undefined {
   return reason.type === 'waitsForOrdinal' || hasNoRemedy ? undefined : remedy;
 }
 
-function obstacleText(pods: BlockedPods): string {
-  const { daemonSet, positions, reason, peer, lacksNode, isLost } = pods;
+function blockedPodsText({ daemonSet, positions, keepsOldPod }: BlockedPods): string {
   const names = namesText(positions, 3);
-  const subject = daemonSet === undefined ? names : l10n.t('{0} on {1}', daemonSet, names);
+  if (daemonSet === undefined) return names;
+  return keepsOldPod
+    ? l10n.t('The new pod of {0} on {1}', daemonSet, names)
+    : l10n.t('{0} on {1}', daemonSet, names);
+}
+
+function obstacleText(pods: BlockedPods): string {
+  const { reason, peer, lacksNode, isLost } = pods;
+  const subject = blockedPodsText(pods);
   if (reason.type === 'waitsForOrdinal') return waitingText(subject, reason.pod);
   const awaited = awaitedObject(pods);
   if (awaited && isLost) return l10n.t("{0} won't come back until {1} exists.", subject, awaited);

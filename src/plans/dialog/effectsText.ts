@@ -44,7 +44,7 @@ interface Limits {
   readonly hasShortFields?: boolean;
 }
 
-type Listed = ObjectRef & Pick<DescribedEffect, 'node'>;
+type Listed = ObjectRef & Pick<DescribedEffect, 'node' | 'age'>;
 
 const CLAIM = 'PersistentVolumeClaim';
 
@@ -240,13 +240,7 @@ function namedText(
   { maxNames, isMixed, emptied }: ListOptions,
 ): string {
   const isOne = all.length === 1;
-  if (all.every(({ node }) => node !== undefined)) {
-    const nodeNames = [...new Set(all.map(({ node = '' }) => node))];
-    const nodes = namesText(nodeNames, 3);
-    if (isOne) return l10n.t('the pod on node {0}', nodes);
-    if (nodeNames.length === 1) return l10n.t('{0} pods on node {1}', all.length, nodes);
-    return l10n.t('{0} pods on nodes {1}', all.length, nodes);
-  }
+  if (all.every(({ node }) => node !== undefined)) return podsOnNodesText(all);
   // A range keeps the commas of this list apart from those between the kinds.
   const names = namesText(
     all.map((one) => (isMixed ? qualifiedName(one) : one.name)),
@@ -265,6 +259,21 @@ function namedText(
     default:
       return `${isOne ? kind : pluralOf(kind)} ${names}`;
   }
+}
+
+/** The names of a DaemonSet's pods are random, so its nodes stand for them. */
+function podsOnNodesText(pods: readonly Listed[]): string {
+  const nodeNames = [...new Set(pods.map(({ node = '' }) => node))];
+  const nodes = namesText(nodeNames, 3);
+  const [areNew, areOld] = ['new', 'old'].map((wanted) => pods.every(({ age }) => age === wanted));
+  if (pods.length === 1) {
+    if (areNew) return l10n.t('the new pod on node {0}', nodes);
+    return areOld ? l10n.t('the old pod on node {0}', nodes) : l10n.t('the pod on node {0}', nodes);
+  }
+  if (nodeNames.length === 1) return l10n.t('{0} pods on node {1}', pods.length, nodes);
+  if (areNew) return l10n.t('the new pods on nodes {0}', nodes);
+  if (areOld) return l10n.t('the old pods on nodes {0}', nodes);
+  return l10n.t('{0} pods on nodes {1}', pods.length, nodes);
 }
 
 function namespacesText(all: readonly Listed[], names: string, isEmptied: boolean): string {

@@ -1,4 +1,5 @@
 import type { Cause } from '../../state/causes/cause.ts';
+import type { PodAge } from '../../state/members/member.ts';
 import type { Change } from './diff.ts';
 import type { ObjectRef } from './refs.ts';
 
@@ -15,6 +16,8 @@ export interface Effect extends ObjectRef {
   readonly revision?: string;
   /** The node of a DaemonSet's pod. */
   readonly node?: string;
+  /** Set if that node has pods of two revisions. */
+  readonly age?: PodAge;
   /** The changed fields. For a pod, those of its template. */
   readonly changes?: readonly Change[];
   /**

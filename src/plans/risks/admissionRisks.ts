@@ -65,7 +65,7 @@ export function* obstacleRisks({ rollouts, steps }: SimulatedChange): Iterable<R
     );
     // A pod that only waits for another one isn't the cause, so it comes last.
     const blocked = [...blockedPods(rollout).values()].sort((a, b) => isWaiting(a) - isWaiting(b));
-    const groups = Map.groupBy(blocked, ({ reason, isLost }) => JSON.stringify([reason, isLost]));
+    const groups = Map.groupBy(blocked, (pod) => JSON.stringify([pod.reason, pod.isLost, pod.keepsOldPod]));
     for (const pods of groups.values()) {
       const positions = pods.map(({ name, node }) => node ?? name);
       yield {

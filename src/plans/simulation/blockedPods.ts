@@ -1,11 +1,14 @@
 import type { Obstacle } from '../model/checks.ts';
 import type { PodItem } from '../model/item.ts';
+import { failingPeer } from './podStart.ts';
 import type { Rollout } from './rollout.ts';
 
 /** An ordinal or node whose new pod won't exist, or won't start. */
 export interface BlockedPod extends Obstacle, Pick<PodItem, 'name' | 'node'> {
   /** Whether the change deletes its current pod. */
   readonly isLost: boolean;
+  /** Set if the deleted pod is the new one of an update with maxSurge, and the old one keeps running. */
+  readonly keepsOldPod?: true;
 }
 
 /** Returns the blocked pods at the end of a simulation, by their member. */
@@ -30,6 +33,16 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
     const obstacle = model.obstacles.get(pod);
     if (obstacle)
       blocked.set(member, { name: pod.name, node: pod.node, ...obstacle, isLost: deleted.has(member) });
+  }
+  // With maxSurge, a node can lose one pod and keep the other.
+  for (const pod of rollout.initialPods) {
+    const member = rollout.memberOf(pod);
+    const [lost, successor] = [deleted.get(member), blocked.get(member)];
+    if (!lost || isDelayed(lost) || model.changeOf(pod).isDeleted) continue;
+    if (successor && model.wasServing(pod)) blocked.set(member, { ...successor, keepsOldPod: true });
+    // The controller creates no successor for the old pod, because the new one is already there.
+    const obstacle = model.wasServing(lost) && pod.failures.length > 0 && failingPeer(rollout, pod);
+    if (obstacle) blocked.set(member, { name: pod.name, node: pod.node, ...obstacle, isLost: true });
   }
   return blocked;
 }

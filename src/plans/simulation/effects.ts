@@ -45,10 +45,11 @@ function differences({ model, rollouts }: Outcome): readonly Effect[] {
   const successorOf = (item: SimulatedObject): SimulatedObject | undefined =>
     model.changeOf(item).successor ?? newPods.get(memberOf(item));
   const successors = new Set(model.deleted().map(successorOf));
+  const ages = new Map(rollouts.flatMap(podAges));
   const known = new Map<string, readonly Change[]>();
   return [...model.changed.keys()].filter(isLasting).flatMap((item): readonly Effect[] => {
     const change = model.changeOf(item);
-    const base = { ...refOf(item), losesData: false, ...nodeOf(item), ...delayOf(change) };
+    const base = { ...refOf(item), losesData: false, ...nodeOf(item), ...ages.get(item), ...delayOf(change) };
     if (change.isCreated) {
       if (successors.has(item)) return [];
       const obstacle = obstacleOf(blocked.get(change.member ?? ''));
@@ -79,6 +80,16 @@ function obstacleOf(pod: BlockedPod | undefined): Pick<Effect, 'obstacle'> {
 
 function nodeOf(item: SimulatedObject): Pick<Effect, 'node'> {
   return isPod(item) && item.owners.some(({ kind }) => kind === 'DaemonSet') ? { node: item.node } : {};
+}
+
+/** Tells apart the old and the new pod of each node in an update with maxSurge. */
+function podAges({ set, initialPods, initial }: Rollout): readonly [SimulatedObject, Pick<Effect, 'age'>][] {
+  if (set.kind !== 'DaemonSet') return [];
+  const isNew = (pod: PodItem): boolean => revisionOf(pod) === initial;
+  return [...Map.groupBy(initialPods, ({ node }) => node).values()]
+    .filter((pods) => pods.some(isNew) && !pods.every(isNew))
+    .flat()
+    .map((pod) => [pod, { age: isNew(pod) ? 'new' : 'old' }]);
 }
 
 function delayOf({ isDelayed, isDeleted, isGone }: ObjectChange): Pick<Effect, 'isDelayed'> {

@@ -162,7 +162,7 @@ export async function replacePod(
     const began = client.clock.now();
     const volumes = volumesOf(session, pod);
     await deletePod(client, { object: ref }, signal);
-    const next = await successor(store, ref, memberOf(pod), signal);
+    const next = await successor(store, { ...ref, created: pod.meta.created }, memberOf(pod), signal);
     const ready = await untilReady(session, next, 0, signal);
     const now = client.clock.now();
     const recovery = {

@@ -15,6 +15,9 @@ export type Member =
   | { readonly type: 'node'; readonly set: string; readonly node: string }
   | { readonly type: 'pod'; readonly name: string };
 
+/** Tells a pod from the other pod of its DaemonSet on the same node, such as in an update with maxSurge. */
+export type PodAge = 'old' | 'new';
+
 interface PodIndex {
   podNamed(namespace: string, name: string): Pod | undefined;
   podsOn(node: string): readonly Pod[];
@@ -69,6 +72,17 @@ export function podsAt(view: PodIndex, namespace: string, member: Member): reado
   return pods.filter(isAtMember).sort(currentFirst);
 }
 
+/** Returns whether a pod is older or newer than the current pod of its node, or undefined if it is that pod. */
+export function ageBeside(pod: Pod, current: Pod = pod): PodAge | undefined {
+  if (pod === current) return undefined;
+  return pod.meta.created < current.meta.created ? 'old' : 'new';
+}
+
+/** Identifies a node's second pod among the members of its set. No node has a name with a slash. */
+export function secondPodId(node: string, podName: string): string {
+  return `${node}/${podName}`;
+}
+
 /** Returns the current pod of each ordinal. Like the controller, skips pods with other names. */
 export function podsByOrdinal(set: StatefulSet, pods: readonly Pod[]): Map<number, Pod> {
   return currentPods(pods, ({ meta }) => parseOrdinal(set.meta.name, meta.name));
@@ -80,7 +94,7 @@ export function podsByNode(pods: readonly Pod[]): Map<string, Pod> {
 }
 
 /** Returns the current pod for each key. The order of the keys is arbitrary. */
-export function currentPods<K>(pods: readonly Pod[], keyOf: (pod: Pod) => K | undefined): Map<K, Pod> {
+function currentPods<K>(pods: readonly Pod[], keyOf: (pod: Pod) => K | undefined): Map<K, Pod> {
   const found = new Map<K, Pod>();
   for (const pod of pods) {
     const key = keyOf(pod);
@@ -101,15 +115,19 @@ function currentFirst(a: Pod, b: Pod): number {
   );
 }
 
-/** Resolves with the pod that replaces `previous` at its member. Rejects when the signal aborts. */
+/**
+ * Resolves with the pod that replaces `previous` at its member. Rejects when the signal aborts.
+ * @param previous the pod, with the time of its creation (ms since 1970) if that is known
+ */
 export function successor(
   store: PodIndex & { readonly onDidChange: Event<unknown> },
-  previous: PodRef,
+  previous: PodRef & { readonly created?: number | undefined },
   member: Member,
   signal: AbortSignal,
 ): Promise<Pod> {
-  // On a node, a terminating pod can also be a predecessor.
-  const isSuccessor = ({ meta }: Pod): boolean =>
-    meta.uid !== previous.uid && (member.type !== 'node' || meta.deleting === undefined);
+  // A node can still have the pod's predecessor, which is older or terminating.
+  const isPredecessor = ({ meta }: Pod): boolean =>
+    member.type === 'node' && (meta.deleting !== undefined || meta.created < (previous.created ?? 0));
+  const isSuccessor = (pod: Pod): boolean => pod.meta.uid !== previous.uid && !isPredecessor(pod);
   return until(store.onDidChange, () => podsAt(store, previous.namespace, member).find(isSuccessor), signal);
 }

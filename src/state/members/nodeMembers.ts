@@ -5,20 +5,22 @@ import { explainPod } from '../causes/podReasons.ts';
 import type { Reason } from '../causes/reason.ts';
 import { isOutage, isTransient, placementOn } from '../needs/placement.ts';
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
-import { podsByNode } from './member.ts';
+import { ageBeside, type PodAge, podsByNode } from './member.ts';
 import type { MemberState } from './memberState.ts';
 import { type MemberSources, type MemberStatus, missingPod } from './memberStatus.ts';
 import type { StateFacts } from './podState.ts';
 
 export interface NodeMember extends MemberStatus {
   readonly node: string;
+  /** Set if this isn't the current pod of its node. */
+  readonly second?: PodAge;
 }
 
 export interface NodeMembers {
   /** Sorted by state ({@link MEMBER_ORDER}), then like the given nodes. Other nodes follow by name. */
   readonly members: readonly NodeMember[];
-  /** The new pods of an update with maxSurge, while their nodes still run an old one. */
-  readonly surging: readonly NodeMember[];
+  /** The further pods of nodes: with maxSurge, first the new pod, and then the old one while it terminates. */
+  readonly secondPods: readonly NodeMember[];
   /** If nodes can't be listed, stands for those that lack a pod. `node` is a count, such as `3 pods`. */
   readonly unnamed: readonly NodeMember[];
   /**
@@ -47,15 +49,7 @@ export const MEMBER_ORDER: readonly MemberState[] = [
 /** Without `sources.nodes`, the result contains only nodes with pods. */
 export function nodeMembers(set: DaemonSet, sources: MemberSources, now: number): NodeMembers {
   const byNode = podsByNode(sources.pods);
-  const isSurging = (pod: Pod): boolean =>
-    pod.meta.deleting === undefined && (byNode.get(pod.targetNode ?? '') ?? pod) !== pod;
-  const surging =
-    sources.pods.length > byNode.size
-      ? sources.pods
-          .filter(isSurging)
-          .sort((a, b) => compareNames(a.meta.name, b.meta.name))
-          .map((pod) => onNode(set, pod, [], sources, now))
-      : [];
+  const secondPods = sources.pods.length > byNode.size ? findSecondPods(set, byNode, sources, now) : [];
   const groups = Object.fromEntries(MEMBER_ORDER.map((state) => [state, []])) as unknown as Groups;
   let eligible = 0;
   for (const node of sources.nodes ?? []) {
@@ -78,7 +72,7 @@ export function nodeMembers(set: DaemonSet, sources: MemberSources, now: number)
   return {
     // `flatMap` is much slower for thousands of nodes.
     members: ([] as NodeMember[]).concat(...MEMBER_ORDER.map((state) => groups[state])),
-    surging,
+    secondPods,
     unnamed: sources.nodes ? [] : unnamedMembers(set, sources),
     eligible: sources.nodes ? eligible : undefined,
     counts: Object.fromEntries(MEMBER_ORDER.map((state) => [state, groups[state].length])) as Counts,
@@ -89,6 +83,21 @@ type Groups = Record<MemberState, NodeMember[]>;
 type Counts = Record<MemberState, number>;
 
 const NODE_GONE: Reason = { type: 'nodeGone' };
+
+function findSecondPods(
+  set: DaemonSet,
+  currentPods: ReadonlyMap<string, Pod>,
+  sources: MemberSources,
+  now: number,
+): readonly NodeMember[] {
+  const found = sources.pods.flatMap((pod) => {
+    const second = ageBeside(pod, currentPods.get(pod.targetNode ?? ''));
+    return second ? { pod, second } : [];
+  });
+  return found
+    .sort((a, b) => compareNames(a.pod.meta.name, b.pod.meta.name))
+    .map(({ pod, second }) => ({ ...onNode(set, pod, [], sources, now), second }));
+}
 
 function unnamedMembers(set: DaemonSet, sources: MemberSources): readonly NodeMember[] {
   const count = set.status.desired - set.status.current;

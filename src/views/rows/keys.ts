@@ -7,6 +7,7 @@ export type RowKey =
   | { readonly type: 'namespace' | 'retained' | 'incident'; readonly context: string; readonly name: string }
   | { readonly type: 'set'; readonly context: string; readonly uid: string }
   | { readonly type: 'ordinal'; readonly context: string; readonly uid: string; readonly ordinal: number }
+  /** For a node's second pod, `node` is its `secondPodId`. */
   | { readonly type: 'nodeMember'; readonly context: string; readonly uid: string; readonly node: string }
   | { readonly type: 'fold'; readonly context: string; readonly uid: string; readonly of: MemberState }
   | { readonly type: 'group'; readonly context: string; readonly uid: string; readonly group: GroupName }

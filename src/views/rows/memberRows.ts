@@ -1,7 +1,8 @@
 import { terminatingClaim } from '../../state/causes/podReasons.ts';
+import { secondPodId } from '../../state/members/member.ts';
 import { type MemberState, WORST_FIRST } from '../../state/members/memberState.ts';
 import type { MemberStatus } from '../../state/members/memberStatus.ts';
-import type { NodeMember } from '../../state/members/nodeMembers.ts';
+import type { NodeMember, NodeMembers } from '../../state/members/nodeMembers.ts';
 import type { OrdinalMember } from '../../state/members/ordinalMembers.ts';
 import { isUnhealthy, podFacts } from '../../state/members/podState.ts';
 import { isUpdated } from '../../state/members/rollout.ts';
@@ -36,20 +37,28 @@ function ordinalChildren(set: StatefulSet, sources: RowSources): readonly Row[] 
 
 function nodeChildren(set: DaemonSet, sources: RowSources): readonly Row[] {
   const ref = setRef(set, sources.view);
-  const { members, counts } = getNodeMembers(set, sources);
-  if (isFolded(members.length - counts.excluded)) return foldRows(ref, counts);
-  const shown = members.filter((member) => member.state !== 'excluded');
+  const found = getNodeMembers(set, sources);
+  const { members, counts, secondPods } = found;
+  if (isFolded(members.length - counts.excluded)) return foldRows(ref, countStates(secondPods, counts));
+  const shown = withSecondPods(found).filter((member) => member.state !== 'excluded');
   return [
     ...shown.map((member) => memberRow(set, member, sources, ref)),
     ...foldRows(ref, { excluded: counts.excluded }),
   ];
 }
 
+/** Returns the nodes of a DaemonSet, each followed by its second pod if it has one. */
+function withSecondPods({ members, secondPods }: NodeMembers): readonly NodeMember[] {
+  if (secondPods.length === 0) return members;
+  const byNode = Map.groupBy(secondPods, ({ node }) => node);
+  return members.flatMap((member) => [member, ...(byNode.get(member.node) ?? [])]);
+}
+
 function isFolded(members: number): boolean {
   return members > MAX_UNFOLDED_MEMBERS;
 }
 
-/** Returns a row for each of a set's ordinals or nodes. By default, omits excluded nodes. */
+/** Returns a row for each of a set's ordinals, nodes and second pods. By default, omits excluded nodes. */
 export function everyMemberRow(
   set: SetObject,
   sources: RowSources,
@@ -59,7 +68,7 @@ export function everyMemberRow(
   const members =
     set.kind === 'StatefulSet'
       ? getOrdinalMembers(set, sources).ordinals
-      : getNodeMembers(set, sources).members;
+      : withSecondPods(getNodeMembers(set, sources));
   return members.filter(wanted).map((member) => memberRow(set, member, sources, ref));
 }
 
@@ -68,9 +77,9 @@ export function leftoverRows(set: StatefulSet, sources: RowSources): readonly Ro
   return getOrdinalMembers(set, sources).leftovers.map((member) => memberRow(set, member, sources, ref));
 }
 
-/** Returns all members of a set, including leftover pods and excluded nodes. */
+/** Returns all members of a set, including leftover pods, second pods and excluded nodes. */
 export function allMembers(set: SetObject, sources: RowSources): readonly (OrdinalMember | NodeMember)[] {
-  if (set.kind === 'DaemonSet') return getNodeMembers(set, sources).members;
+  if (set.kind === 'DaemonSet') return withSecondPods(getNodeMembers(set, sources));
   const { ordinals, leftovers } = getOrdinalMembers(set, sources);
   return [...ordinals, ...leftovers];
 }
@@ -80,11 +89,19 @@ export function findMember(
   sources: RowSources,
 ): OrdinalMember | NodeMember | undefined {
   const set = sources.view.set(key.uid);
-  return set && allMembers(set, sources).find((member) => position(member) === position(key));
+  const wanted = key.type === 'ordinal' ? key.ordinal : key.node;
+  return set && allMembers(set, sources).find((member) => position(member) === wanted);
 }
 
-function position(member: { ordinal: number } | { node: string }): number | string {
-  return 'ordinal' in member ? member.ordinal : member.node;
+/** Returns the name of a StatefulSet's pod, the name of a DaemonSet's node, or the ID of its second pod. */
+export function memberId(member: OrdinalMember | NodeMember): string {
+  if ('ordinal' in member) return member.name;
+  const { node, pod, second } = member;
+  return pod && second ? secondPodId(node, pod.meta.name) : node;
+}
+
+function position(member: OrdinalMember | NodeMember): number | string {
+  return 'ordinal' in member ? member.ordinal : memberId(member);
 }
 
 /** Returns the row of one of a set's ordinals or nodes. The rows of a set can share one `ref`. */
@@ -112,16 +129,18 @@ export function memberRow(
   };
   return 'ordinal' in member
     ? { type: 'ordinal', ...row, ordinal: member.ordinal, name: member.name }
-    : { type: 'nodeMember', ...row, node: member.node };
+    : { type: 'nodeMember', ...row, node: member.node, ...(member.second && { second: member.second }) };
 }
 
-function countStates(found: readonly OrdinalMember[]): Partial<Record<MemberState, number>> {
-  const counts: Partial<Record<MemberState, number>> = {};
+type Counts = Partial<Record<MemberState, number>>;
+
+function countStates(found: readonly MemberStatus[], others: Counts = {}): Counts {
+  const counts = { ...others };
   for (const { state } of found) counts[state] = (counts[state] ?? 0) + 1;
   return counts;
 }
 
-function foldRows(set: SetRef, counts: Partial<Record<MemberState, number>>): readonly FoldRow[] {
+function foldRows(set: SetRef, counts: Counts): readonly FoldRow[] {
   return WORST_FIRST.flatMap((of) => {
     const count = counts[of] ?? 0;
     if (count === 0) return [];

@@ -2,7 +2,7 @@ import { compareNames } from '../../domain/names.ts';
 import { networkReason } from '../../state/causes/networkReasons.ts';
 import { explainPod, isProblem, terminatingClaim } from '../../state/causes/podReasons.ts';
 import { taintText } from '../../state/causes/reasonText.ts';
-import { memberOf } from '../../state/members/member.ts';
+import { ageBeside, memberOf, podsAt } from '../../state/members/member.ts';
 import { isNodeReady, podFacts, type StateFacts } from '../../state/members/podState.ts';
 import { isUpdated, needsCurrentHash } from '../../state/members/rollout.ts';
 import { placementOn } from '../../state/needs/placement.ts';
@@ -107,12 +107,15 @@ export function nodePodRow(pod: Pod, set: SetObject | undefined, sources: RowSou
   const { view } = sources;
   const facts = podStateOnNode(pod, set, sources);
   expectStateChange(facts, sources);
+  const member = memberOf(pod);
+  const second = member.type === 'node' && ageBeside(pod, podsAt(view, pod.meta.namespace, member)[0]);
   return {
     type: 'nodePod',
     key: formatKey({ type: 'nodePod', context: view.context, uid: pod.meta.uid }),
     expandable: false,
     ...(set ? { set: setRef(set, view) } : {}),
-    member: memberOf(pod),
+    member,
+    ...(second && { second }),
     ...facts,
     ...terminatingClaim([{ pod }], view),
     pod: podFacts(pod, view, set ? isUpdated(set, pod, view) : true, set?.templateLabels),

@@ -1,7 +1,7 @@
 import type { ErrorData } from '../../base/errors.ts';
 import type { SharedFailure } from '../../state/causes/failures.ts';
 import type { Reason } from '../../state/causes/reason.ts';
-import type { Member } from '../../state/members/member.ts';
+import type { Member, PodAge } from '../../state/members/member.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
 import type { PodFacts } from '../../state/members/podState.ts';
 import type { RolloutBlocker } from '../../state/members/rollout.ts';
@@ -169,6 +169,8 @@ export interface OrdinalRow extends MemberRow {
 export interface NodeMemberRow extends MemberRow {
   readonly type: 'nodeMember';
   readonly node: string;
+  /** Set if the node's current pod has another row. This row then stands for one pod, and ends with it. */
+  readonly second?: PodAge;
 }
 
 /** Groups the members in one state: the excluded nodes of a DaemonSet, or the pods of a large set. */
@@ -252,6 +254,8 @@ export interface NodePodRow extends WorkloadRow {
   readonly type: 'nodePod';
   readonly set?: SetRef;
   readonly member: Member;
+  /** Set if the DaemonSet has another pod on this node, which is the current one. */
+  readonly second?: PodAge;
   readonly state: MemberState;
   readonly reasons: readonly Reason[];
   readonly pod: PodFacts;
@@ -377,6 +381,10 @@ export function commandRow(row: Row): Row {
 }
 
 export type PodRow = OrdinalRow | NodeMemberRow | NodePodRow;
+
+export function isSecondPod(row: PodRow): boolean {
+  return row.type !== 'ordinal' && row.second !== undefined;
+}
 
 export function isMember(row: Row): row is PodRow {
   return row.type === 'ordinal' || row.type === 'nodeMember' || row.type === 'nodePod';

@@ -6,6 +6,7 @@ import { isProblem } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
 import type { CauseCode } from '../../state/causes/table.ts';
+import type { PodAge } from '../../state/members/member.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
 import type { StateFacts } from '../../state/members/podState.ts';
 import { remedyText, rowCause } from '../rows/rowCause.ts';
@@ -28,7 +29,7 @@ export function podText(row: PodRow): RowText {
   const cause = rowCause(row);
   const text = {
     noun: row.type === 'nodeMember' ? l10n.t('Node') : l10n.t('Pod'),
-    label: podLabel(row),
+    ...labels(row),
     description: join(
       memberText(row),
       role,
@@ -53,6 +54,17 @@ export function podText(row: PodRow): RowText {
 
 export function roleText(role: Role | undefined): string | undefined {
   return role && (role === 'primary' ? l10n.t('primary') : l10n.t('replica'));
+}
+
+/** Returns the suffix that tells a node's second pod from its current one. */
+export function ageText(age: PodAge): string {
+  return age === 'new' ? l10n.t('(new)') : l10n.t('(old)');
+}
+
+function labels(row: PodRow): Pick<RowText, 'label' | 'shortLabel'> {
+  if (row.type !== 'nodeMember' || !row.second) return { label: podLabel(row) };
+  const age = ageText(row.second);
+  return { label: `${row.node} ${age}`, shortLabel: `${row.shortName ?? row.node} ${age}` };
 }
 
 function podLabel(row: PodRow): string {

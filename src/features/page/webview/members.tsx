@@ -171,7 +171,7 @@ interface MemberProps {
 }
 
 function Member({ member, kind, columns, buttons, cause, details }: MemberProps) {
-  const { id, name } = member;
+  const { id, name, suffix, node = id } = member;
   const problem = details?.problem;
   const isSelected = details !== undefined;
   const body = useRef<HTMLTableSectionElement>(null);
@@ -193,7 +193,7 @@ function Member({ member, kind, columns, buttons, cause, details }: MemberProps)
           <button class="expander" aria-expanded={isSelected} onClick={toggle}>
             <Codicon icon={isSelected ? 'chevron-down' : 'chevron-right'} />
             <Codicon {...member} />
-            <Name name={name} />
+            <Name name={suffix ? node : name} /> {suffix}
           </button>
         </th>
         {columns.map((column) => (
@@ -217,7 +217,7 @@ function Member({ member, kind, columns, buttons, cause, details }: MemberProps)
             {problem && <ProblemBox problem={problem} buttons={buttons} member={id} color={member.color} />}
             <Logs logs={details.logs} />
             <Facts facts={details.facts} />
-            {kind === 'DaemonSet' && <NodeLink name={id} text={l10n.t('Show Node {0}', name)} />}
+            {kind === 'DaemonSet' && <NodeLink name={node} text={l10n.t('Show Node {0}', node)} />}
             {kind === 'Node' && (
               <button class="link" onClick={() => send({ type: 'showSet', member: id })}>
                 {l10n.t('Show Workload')}

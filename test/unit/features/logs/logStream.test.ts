@@ -66,6 +66,14 @@ async function openSet(range: LogRange = {}) {
       const pods = names.map((name) => pod(name, again, { uid: name, node }));
       store.apply('pods', 'pods', { type: 'replace', objects: pods });
     },
+    addPod: (name: string, node: string): void =>
+      store.apply('pods', 'pods', { type: 'put', object: pod(name, set, { uid: name, node }) }),
+    async untilShown(...texts: readonly string[]): Promise<void> {
+      await deps.clock.advanceUntil(texts.join(' '), () =>
+        texts.every((text) => received.text.includes(text)),
+      );
+      await log.flush();
+    },
     replacePods: (name: string, node: string): void =>
       store.apply('pods', 'pods', { type: 'replace', objects: [pod(name, set, { uid: name, node })] }),
     async [Symbol.asyncDispose]() {
@@ -122,7 +130,7 @@ test("follows the successor of a pod whose log can't be read", async () => {
   assert.doesNotMatch(opened.received.text, /agent-denied has ended/);
 });
 
-test('follows each node once, even if the set is applied again or has two pods on it', async () => {
+test('follows each pod once, even if the set is applied again with two pods on a node', async () => {
   await using opened = await openSet();
   opened.show(['fine', 'denied']);
   opened.log.start();
@@ -130,14 +138,20 @@ test('follows each node once, even if the set is applied again or has two pods o
     opened.received.text.includes('[agent-denied: '),
   );
   opened.applyAgain(['agent-b', 'agent-a'], 'denied');
-  await opened.clock.advanceUntil('the successor is followed', () =>
-    opened.received.text.includes('I am agent-a.'),
-  );
-  await opened.log.flush();
-  assert.deepEqual(opened.received.text.match(/I am agent-[ab]\.|agent-[ab] was re-created/g), [
-    'agent-a was re-created',
+  await opened.untilShown('I am agent-a.', 'I am agent-b.');
+  assert.deepEqual(opened.received.text.match(/I am agent-[ab]\.|agent-[ab] was re-created/g)?.sort(), [
     'I am agent-a.',
+    'I am agent-b.',
+    'agent-a was re-created',
   ]);
+});
+
+test('shows both pods of a node even if the set has more pods than a log can show', async () => {
+  await using opened = await openSet();
+  opened.show(nodes(0, 150));
+  opened.addPod('agent-new', 'n149');
+  opened.log.start();
+  await opened.untilShown('I am agent-n149.', 'I am agent-new.');
 });
 
 test("follows the new set's pod while an orphan of the old set keeps running on the node", async () => {

@@ -1,0 +1,83 @@
+import type { Cluster } from '../../../../dev/cluster/cluster.ts';
+import { isReady, type Live } from '../../operations/prediction/observer.ts';
+
+// What the server and its controllers say about a set. Nothing here uses the code under test.
+
+export interface PodOnServer {
+  readonly name: string;
+  readonly uid: string;
+  readonly node: string | undefined;
+  readonly isReady: boolean;
+  readonly isPending: boolean;
+  readonly isUpdated: boolean;
+}
+
+export interface SetOnServer {
+  readonly set: Live;
+  readonly pods: readonly PodOnServer[];
+}
+
+type Revision = Live & { readonly revision: number };
+
+const HASH = 'controller-revision-hash';
+
+/** Returns the sets of a namespace with their pods, by name. */
+export async function readSets(
+  cluster: Cluster,
+  namespace: string,
+): Promise<ReadonlyMap<string, SetOnServer>> {
+  const listSets = async (kind: string) =>
+    (await cluster.list<Live>(kind.toLowerCase(), namespace)).map((set) => ({ ...set, kind }));
+  const sets = [...(await listSets('StatefulSet')), ...(await listSets('DaemonSet'))];
+  const pods = await cluster.list<Live>('pods', namespace);
+  const revisions = await cluster.list<Revision>('controllerrevisions', namespace);
+  return new Map(
+    sets.map((set) => {
+      const isOwn = ({ metadata }: Live) => metadata.ownerReferences?.[0]?.uid === set.metadata.uid;
+      const [newest] = revisions.filter(isOwn).sort((a, b) => b.revision - a.revision);
+      const own = pods.filter(isOwn).map((pod) => describePod(pod, isUpdated(set, pod, newest)));
+      return [set.metadata.name, { set, pods: own }];
+    }),
+  );
+}
+
+/** For a DaemonSet, follows `IsPodUpdated` in pkg/controller/daemon/util. */
+function isUpdated(set: Live, { metadata: { labels = {} } }: Live, newest: Revision | undefined): boolean {
+  if (set.kind === 'StatefulSet') return labels[HASH] === set.status?.updateRevision;
+  const generation = set.metadata.annotations?.['deprecated.daemonset.template.generation'];
+  return labels['pod-template-generation'] === generation || labels[HASH] === newest?.metadata.labels?.[HASH];
+}
+
+function describePod(pod: Live, isUpdated: boolean): PodOnServer {
+  const { name, uid, deletionTimestamp } = pod.metadata;
+  const isUnschedulable = pod.status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true;
+  const isPending = isUnschedulable && !deletionTimestamp;
+  return { name, uid, node: pod.spec?.nodeName, isReady: isReady(pod), isPending, isUpdated };
+}
+
+/** Returns whether the controller has finished its work, or waits for a pod that stays pending. */
+export function isSettled({ set, pods }: SetOnServer): boolean {
+  if (set.status?.observedGeneration !== set.metadata.generation) return false;
+  if (!pods.every((pod) => pod.isReady || pod.isPending)) return false;
+  return set.kind === 'DaemonSet' ? isDaemonSetSettled({ set, pods }) : isStatefulSetSettled({ set, pods });
+}
+
+function isDaemonSetSettled({ set: { spec, status = {} }, pods }: SetOnServer): boolean {
+  const { desiredNumberScheduled: desired = 0, currentNumberScheduled, numberMisscheduled } = status;
+  if (currentNumberScheduled !== desired || numberMisscheduled !== 0 || pods.length < desired) return false;
+  const { type, rollingUpdate: { maxSurge = 0, maxUnavailable = 0 } = {} } = spec?.updateStrategy ?? {};
+  const old = pods.filter((pod) => !pod.isUpdated);
+  if (type === 'OnDelete' || old.length === 0) return pods.length === desired;
+  const pending = pods.filter((pod) => pod.isPending);
+  if (pending.some((pod) => !pod.isUpdated) || pending.length === 0) return false;
+  return pods.length === desired + Number(maxSurge) && pending.length >= Number(maxUnavailable);
+}
+
+function isStatefulSetSettled({ set: { spec = {}, metadata }, pods }: SetOnServer): boolean {
+  const hasAllPods = pods.length === spec.replicas;
+  if (pods.some((pod) => pod.isPending)) return hasAllPods || spec.podManagementPolicy === 'OrderedReady';
+  const { type, rollingUpdate: { partition = 0 } = {} } = spec.updateStrategy ?? {};
+  const ordinalOf = ({ name }: PodOnServer) => Number(name.slice(metadata.name.length + 1));
+  const isDone = (pod: PodOnServer) => pod.isUpdated || type === 'OnDelete' || ordinalOf(pod) < partition;
+  return hasAllPods && pods.every(isDone);
+}

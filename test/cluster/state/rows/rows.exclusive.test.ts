@@ -1,0 +1,147 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { exclusiveCluster, testNamespace } from '../../../../dev/cluster/cluster.ts';
+import { untilPasses } from '../../../../dev/lib/waiting.ts';
+import { isMember, isSetRow, type Row, type SetRow } from '../../../../src/views/rows/rows.ts';
+import { TestPage } from '../../../support/page.ts';
+import { seeded } from '../../../support/random.ts';
+import { rounds, seed } from '../../../support/seed.ts';
+import { TestWorker } from '../../../support/worker.ts';
+import { isSettled, type PodOnServer, readSets, type SetOnServer } from './setOnServer.ts';
+import { type Pick, Walk } from './walk.ts';
+
+// Changes sets and nodes at random, waits for the real controllers, and compares the rows of both views and
+// of each set's page with the server's objects. A state is one set after one round.
+
+const SETS = rounds(20, 40);
+const ROUNDS = rounds(8, 25);
+
+const random = seeded(seed);
+const pick: Pick = (choices) => choices[Math.floor(random() * choices.length)] as (typeof choices)[number];
+
+const cluster = await exclusiveCluster();
+const space = await testNamespace(cluster, 'rows');
+const namespace = space.name;
+await cluster.must(['-n', namespace, 'create', 'rolebinding', 'view', '--clusterrole=view', '--user=ann']);
+const workers = {
+  administrator: new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] }),
+  viewer: new TestWorker({ kubeconfig: [await cluster.user('ann')], namespaces: [namespace] }),
+};
+const nodes: string[] = [];
+after(async () => {
+  for (const worker of Object.values(workers)) worker.dispose();
+  await space.remove();
+  for (const node of nodes) await cluster.removeNode(node);
+  await cluster.stop();
+});
+
+async function addNode(side: string): Promise<void> {
+  const name = `${namespace}-${nodes.length + 1}`;
+  nodes.push(name);
+  await cluster.addNode(name, { labels: { pool: namespace, side } });
+}
+
+async function apply(walks: readonly Walk[]): Promise<void> {
+  const items = walks.map((walk) => walk.manifest(namespace));
+  const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+  await cluster.must(['-n', namespace, 'apply', '-f', '-'], { input });
+}
+
+/** Changes each set, and in some rounds the nodes. */
+async function change(walks: readonly Walk[], round: number): Promise<void> {
+  const sets = await readSets(cluster, namespace);
+  for (const walk of walks) {
+    const pod: PodOnServer | undefined = pick(sets.get(walk.name)?.pods ?? []);
+    if (walk.step() === 'delete' && pod) await cluster.delete('pod', pod.name, namespace);
+  }
+  if (round % 4 === 2) await addNode('a');
+  if (round % 4 === 3) await cluster.must([pick(['cordon', 'uncordon']), pick(nodes.slice(1))]);
+  await apply(walks);
+}
+
+function* podDifferences(pods: readonly PodOnServer[], rows: readonly Row[]): Generator<string> {
+  for (const { name, uid, isUpdated, isReady } of pods) {
+    const [row, second] = rows.filter(isMember).filter(({ pod }) => pod?.ref.uid === uid);
+    if (!row) yield `${name} has no row`;
+    if (second) yield `${name} has two rows`;
+    if (row && row.pod?.updated !== isUpdated) yield `${name} is called ${isUpdated ? 'old' : 'current'}`;
+    if (row && (row.state === 'ready') !== isReady) yield `${name} has the state ${row.state}`;
+  }
+}
+
+function* setDifferences({ set: { spec, status }, pods }: SetOnServer, row: SetRow): Generator<string> {
+  const isDaemonSet = row.type === 'daemonset';
+  const ready = (isDaemonSet ? status?.numberReady : status?.readyReplicas) ?? 0;
+  const desired = (isDaemonSet ? status?.desiredNumberScheduled : spec?.replicas) ?? 0;
+  const old = pods.filter((pod) => !pod.isUpdated).length;
+  if (row.ready !== ready) yield `${row.ready} pods are called ready, but ${ready} are`;
+  if (isDaemonSet && (row.eligible ?? row.desired) !== desired) yield `it doesn't count ${desired} nodes`;
+  if (row.updatesOnDelete && (row.outdated ?? 0) !== old) yield `it doesn't count ${old} old pods`;
+  if (row.rolling && old === 0 && pods.length >= desired) yield 'it is updating, but no pod is old';
+}
+
+/** Waits until a set is settled, and `compare` finds no difference. Fails with those that remain. */
+async function assertAgreement(
+  walks: readonly Walk[],
+  where: string,
+  read: () => Promise<readonly Row[]>,
+  compare: (set: SetOnServer, rows: readonly Row[]) => Iterable<string>,
+): Promise<void> {
+  await untilPasses(async () => {
+    const sets = await readSets(cluster, namespace);
+    const rows = await read();
+    const differences = walks.flatMap(({ kind, name, history }) => {
+      const set = sets.get(name);
+      const texts = set && isSettled(set) ? [...compare(set, rows)] : ["it isn't settled"];
+      return texts.map((text) => `${where}, ${kind} ${name}: ${text}. After ${history.join(' → ')}`);
+    });
+    assert.deepEqual(differences, []);
+  });
+}
+
+function rowOfSet(rows: readonly Row[], name: string): SetRow {
+  return rows.filter(isSetRow).find(({ set }) => set.name === name) ?? assert.fail(`${name} has no row.`);
+}
+
+/** Compares the rows of a set and of its pods. */
+function differences(set: SetOnServer, rows: readonly Row[]): readonly string[] {
+  return [...setDifferences(set, rowOfSet(rows, set.set.metadata.name)), ...podDifferences(set.pods, rows)];
+}
+
+/** The Nodes view has no sets, and needn't have pods without a node. */
+function differencesByNode({ pods }: SetOnServer, rows: readonly Row[]): Iterable<string> {
+  const scheduled = pods.filter(({ node }) => node !== undefined);
+  return podDifferences(scheduled, rows);
+}
+
+/** Shows one view or page at a time, so that none relies on what another one has read. */
+async function compareAll(walks: readonly Walk[], user: string, worker: TestWorker): Promise<void> {
+  const { client } = worker;
+  await client.show('nodes', true);
+  await client.show('sets', false);
+  await assertAgreement(walks, `${user}, Nodes`, () => worker.all('nodes'), differencesByNode);
+  await client.show('sets', true);
+  await client.show('nodes', false);
+  await assertAgreement(walks, `${user}, Sets`, () => worker.all('sets'), differences);
+
+  const rows = await worker.all('sets');
+  for (const walk of walks) {
+    const page = new TestPage(worker, rowOfSet(rows, walk.name).set);
+    await page.until(() => undefined);
+    await assertAgreement([walk], `${user}, page`, () => Promise.resolve(page.rows), differences);
+  }
+}
+
+test(`rows agree with the server in ${SETS * ROUNDS} random states`, async (t) => {
+  for (const side of ['a', 'b', 'a', 'b']) await addNode(side);
+  const walks = Array.from(
+    { length: SETS },
+    (_, i) => new Walk(i % 2 ? 'StatefulSet' : 'DaemonSet', `s${i}`, pick),
+  );
+  await apply(walks);
+  t.diagnostic(`Seed ${seed}`);
+  for (let round = 0; round <= ROUNDS; round++) {
+    if (round > 0) await change(walks, round);
+    await Promise.all(Object.entries(workers).map(([user, worker]) => compareAll(walks, user, worker)));
+  }
+});

@@ -162,6 +162,62 @@ test("doesn't name maxSurge while another workload has a port of the new pod", a
   assert.ok(riskCodes(await planOf(worker, withoutSurge)).includes('obstacle'));
 });
 
+test("warns that a DaemonSet's pod won't come back if another workload waits for its port", async (t) => {
+  const { namespace, worker, podSpec, apply, kubectl, statusOf } = await setUp(t);
+  const podsOf = async (set: string) =>
+    (await cluster.list<Pod>('pods', namespace)).filter(({ metadata }) => metadata.labels?.['app'] === set);
+  const untilPending = (set: string, count: number) =>
+    eventually(`${count} pods of ${set} are pending`, async () => {
+      const pods = await podsOf(set);
+      const isPending = ({ status }: Pod) =>
+        status?.conditions?.some(({ reason }) => reason === 'Unschedulable');
+      return pods.filter(isPending).length === count;
+    });
+  await apply('DaemonSet', 'exporter', [9100]);
+  await kubectl('rollout status daemonset/exporter');
+  // The scheduler serves pods of a higher priority first, so the result doesn't depend on its back-off.
+  const metadata = { name: namespace };
+  const priority = { value: 1, preemptionPolicy: 'Never' };
+  await cluster.create('', {
+    apiVersion: 'scheduling.k8s.io/v1',
+    kind: 'PriorityClass',
+    metadata,
+    ...priority,
+  });
+  t.after(() => cluster.delete('priorityclass', namespace));
+  await cluster.apply(
+    workload('DaemonSet', 'second', {
+      namespace,
+      podSpec: { ...podSpec(9100), priorityClassName: namespace },
+    }),
+  );
+  await untilPending('second', 2);
+  await kubectl('rollout restart daemonset/exporter');
+  await untilPending('exporter', 1);
+  await untilPasses(async () =>
+    assert.equal((await statusOf('exporter'))?.cause?.summary, 'Port 9100 is used by second'),
+  );
+
+  const { name } = ((await podsOf('exporter')).find(isReady) ?? assert.fail()).metadata;
+  const plan = await perform(worker, { type: 'deletePods', pods: [{ namespace, name }] });
+  const obstacle = plan.risks.find(({ code }) => code === 'obstacle');
+  assert.match(obstacle?.message ?? '', /^exporter on \S+ probably won't come back/);
+  await kubectl('rollout status daemonset/second');
+  await untilPending('exporter', 2);
+});
+
+test("doesn't take a DaemonSet of the same name in another namespace for the set itself", async (t) => {
+  const { viewer, podSpec, apply, statusOf } = await setUp(t);
+  await using other = await testNamespace(cluster, 'ports');
+  await cluster.create(other.name, workload('DaemonSet', 'ingress', { podSpec: podSpec(80) }));
+  await cluster.must(['-n', other.name, 'rollout', 'status', 'daemonset/ingress']);
+  await apply('DaemonSet', 'ingress', [80], SURGE);
+  await untilPasses(async () =>
+    assert.equal((await statusOf('ingress'))?.cause?.summary, `Port 80 is used by ${other.name}/ingress`),
+  );
+  assert.equal((await statusOf('ingress', viewer))?.cause?.code, 'host-port');
+});
+
 test("waits for a terminating pod of a DaemonSet's predecessor", async (t) => {
   const { namespace, apply, kubectl, statusOf } = await setUp(t);
   await apply('DaemonSet', 'ingress', [80]);

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { Model } from '../../../../src/plans/model/model.ts';
+import { Rollout } from '../../../../src/plans/simulation/rollout.ts';
+import { item, patch, predicted, templateWith } from '../support.ts';
+
+const PENDING_PODS = 5;
+const NO_PORT = "0/9 nodes are available: 1 node(s) didn't have free ports for the requested pod ports.";
+
+/** Predicts the remedy for a DaemonSet whose new pods wait for the host port of the old ones. */
+function turnOffSurge(nodeCount: number) {
+  const template = (image: string) => templateWith({ image, ports: [{ containerPort: 80, hostPort: 80 }] });
+  const updateStrategy = { rollingUpdate: { maxSurge: PENDING_PODS, maxUnavailable: 0 } };
+  const set = item('DaemonSet', 'agent', {}, { spec: { template: template('agent:2'), updateStrategy } });
+  const metadata = (hash: string) => ({
+    labels: { 'controller-revision-hash': hash },
+    ownerReferences: [{ kind: 'DaemonSet', uid: set.uid, controller: true }],
+  });
+  const revisions = [1, 2].map((revision) => {
+    const data = { spec: { template: template(`agent:${revision}`) } };
+    return item('Revision', `agent-r${revision}`, metadata(`r${revision}`), { revision, data });
+  });
+  const nodes = Array.from({ length: nodeCount }, (_, i) => `n${i}`);
+  const oldPods = nodes.map((nodeName) => {
+    const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+    return item('Pod', `old-${nodeName}`, metadata('r1'), { spec: { nodeName }, status });
+  });
+  const newPods = nodes.slice(0, PENDING_PODS).map((node) => {
+    const nodeSelectorTerms = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: [node] }] }];
+    const affinity = {
+      nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+    };
+    const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: NO_PORT }];
+    return item('Pod', `new-${node}`, metadata('r2'), {
+      spec: { affinity },
+      status: { phase: 'Pending', conditions },
+    });
+  });
+  const remedy = patch({ updateStrategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } });
+  return predicted([set, ...revisions, ...oldPods, ...newPods], remedy);
+}
+
+/** Returns how often the simulation looks at a pod's node or readiness. */
+function countLookups(t: TestContext, nodeCount: number): number {
+  const methods = [
+    t.mock.method(Model.prototype, 'wasServing'),
+    t.mock.method(Rollout.prototype, 'memberOf'),
+  ];
+  const { effects, risks } = turnOffSurge(nodeCount);
+  assert.ok(effects.length > nodeCount && !risks.some(({ code }) => code === 'obstacle'));
+  const count = methods.reduce((sum, { mock }) => sum + mock.callCount(), 0);
+  t.mock.restoreAll();
+  return count;
+}
+
+test('the work of a simulation grows linearly with the nodes of a DaemonSet that has pending pods', (t) => {
+  const [small, large] = [countLookups(t, 25), countLookups(t, 100)];
+  assert.ok(large < 5 * small, `${small} lookups for 25 nodes, and ${large} for 100`);
+});

@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { sumRequests } from '../needs/requests.ts';
-import type { Pod } from '../objects/objects.ts';
+import type { Node, Pod } from '../objects/objects.ts';
 import type { OutdatedClaim, Shortage } from '../objects/podEvidence.ts';
 import { found, lookUpCause } from './cause.ts';
 import type { Reason } from './reason.ts';
@@ -106,6 +106,22 @@ export function blockingSetting(
     return node !== undefined && held > requested && node.free + held >= 2 * requested;
   };
   return shortages.length > 0 && shortages.every(wouldFitBoth) ? 'requests' : undefined;
+}
+
+/** Returns whether the anti-affinity of an `old` pod on `node` can keep pods from one of the `others`. */
+export function antiAffinityCovers(old: Json<V1PodSpec>, node: Node, others: readonly Node[]): boolean {
+  const rules = old.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  return rules.some(({ topologyKey = '' }) => sharesLabel(topologyKey, node, others));
+}
+
+/** Returns whether one of the `others` has the same value of a label as `node`. */
+export function sharesLabel(key: string, { meta: { labels } }: Node, others: readonly Node[]): boolean {
+  return labels[key] !== undefined && others.some(({ meta }) => meta.labels[key] === labels[key]);
+}
+
+/** Returns on how many nodes the scheduler blames the anti-affinity of existing pods. */
+export function countBlamedNodes(message: string): number {
+  return parseRejections(message).find(({ values }) => values['existing'])?.nodes ?? 0;
 }
 
 /** Returns whether the deletion of an `old` pod may free what the scheduler lacks for a `current` one. */

@@ -4,8 +4,16 @@ import { Emitter } from '../../base/emitter.ts';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
 import { newestWarnings } from '../../state/causes/sources.ts';
-import { type Member, memberLabel, memberOf, positionOf, successor } from '../../state/members/member.ts';
+import {
+  type Member,
+  memberLabel,
+  memberOf,
+  positionOf,
+  predecessorsOf,
+  successor,
+} from '../../state/members/member.ts';
 import type { Pod, SetObject } from '../../state/objects/objects.ts';
+import { hasEnded } from '../../state/objects/podStatus.ts';
 import { type PodRef, podRef, type SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
 import { followLog, type LogOptions, noticeLine } from './followLog.worker.ts';
@@ -37,7 +45,7 @@ export async function followMember(session: Session, log: PodLog, signal: AbortS
   const { onLines, range } = log;
   let { pod } = log;
   for (let fromStart = log.fromStart ?? false; ; fromStart = true) {
-    const { member, created, error } = await followPod(session, { ...log, pod, fromStart }, signal);
+    const { member, predecessors, error } = await followPod(session, { ...log, pod, fromStart }, signal);
     if (error) {
       if (!log.onError) throw error;
       await log.onError(error, pod);
@@ -49,26 +57,26 @@ export async function followMember(session: Session, log: PodLog, signal: AbortS
     }
     if (!error)
       await onLines([noticeLine(l10n.t('Pod {0} has ended. Waiting for its replacement…', pod.name))]);
-    const next = await successor(session.store, { ...pod, created }, member, signal);
+    const next = await successor(session.store, pod, member, signal, predecessors);
     pod = { ...pod, name: next.meta.name, uid: next.meta.uid };
     log.onSuccessor?.(pod);
     await onLines([noticeLine(l10n.t('Pod {0} was re-created.', pod.name))]);
   }
 }
 
-/** Follows one pod until it finishes or disappears, or until its log can't be read. Returns what its successor needs. */
+/** Follows one pod until it finishes or disappears, or until its log can't be read. Returns its member and its predecessors, which identify its successor. */
 async function followPod(
   session: Session,
   log: PodLog,
   signal: AbortSignal,
-): Promise<{ member: Member; created: number | undefined; error: UserError | undefined }> {
+): Promise<{ member: Member; predecessors: readonly string[] | undefined; error: UserError | undefined }> {
   const { store } = session;
   const { pod } = log;
   const gone = new AbortController();
   let member: Member | undefined;
-  let created: number | undefined;
+  let predecessors: readonly string[] | undefined;
   const note = (known: Pod | undefined): void => {
-    created ??= known?.meta.created;
+    predecessors ??= known && predecessorsOf(store, known);
     // An orphaned pod of a DaemonSet no longer names its set.
     if (known && member?.type !== 'node') member = memberOf(known);
   };
@@ -108,11 +116,13 @@ async function followPod(
     clearInterval(check);
   }
   if (signal.aborted) throw cancelled();
-  return { member: member ?? { type: 'pod', name: pod.name }, created, error };
+  return { member: member ?? { type: 'pod', name: pod.name }, predecessors, error };
 }
 
 /** The maximum number of containers whose logs are merged. Each needs a connection. */
 const MAX_CONTAINERS = 100;
+/** The room beyond that for the new pods of nodes whose old ones are being followed. */
+const MAX_SECOND_CONTAINERS = 20;
 /** The number of recent lines to load at the start: in total, and at least for each container. */
 const TAIL = { all: 5_000, each: 100 };
 
@@ -246,30 +256,29 @@ export class LogStream implements Disposable {
   #follow(sources: readonly LogSource[]): void {
     const byKey = Map.groupBy(this.#sources.keys(), ({ key }) => key);
     // A source whose pod has ended goes on with the next pod by itself.
-    const isBusy = ({ pod, isWaiting }: LogSource): boolean =>
-      !isWaiting && this.#deps.session.store.pod(pod.uid) !== undefined;
+    const isBusy = ({ pod, isWaiting }: LogSource): boolean => {
+      const known = this.#deps.session.store.pod(pod.uid);
+      return !isWaiting && known !== undefined && !hasEnded(known.phase);
+    };
     const added = sources.filter(
       (source) => (byKey.get(source.key) ?? []).every(isBusy) && !this.#started.has(logKey(source)),
     );
     const tail = Math.max(TAIL.each, Math.ceil(TAIL.all / Math.max(1, sources.length)));
     if (this.#sources.size + added.length > MAX_CONTAINERS) this.#leaveGone(sources);
     for (const source of added) {
-      if (this.#sources.size === MAX_CONTAINERS) {
+      const isSecond = byKey.has(source.key);
+      if (this.#sources.size >= MAX_CONTAINERS + (isSecond ? MAX_SECOND_CONTAINERS : 0)) {
         this.#report(
           l10n.t(
             'Only the first {0} logs are shown. To see other logs, select only their pods.',
             MAX_CONTAINERS,
           ),
         );
-        return;
+        continue;
       }
       const own = new AbortController();
       this.#sources.set(source, own);
-      void this.#run(
-        source,
-        { tail, fromStart: byKey.has(source.key) },
-        AbortSignal.any([this.#deps.signal, own.signal]),
-      );
+      void this.#run(source, { tail, fromStart: isSecond }, AbortSignal.any([this.#deps.signal, own.signal]));
     }
   }
 
@@ -284,6 +293,7 @@ export class LogStream implements Disposable {
 
   #leave(source: LogSource): void {
     this.#sources.get(source)?.abort(cancelled());
+    this.#started.delete(logKey(source));
     this.#sources.delete(source);
   }
 

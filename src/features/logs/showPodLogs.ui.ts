@@ -10,7 +10,7 @@ import type { PodFacts } from '../../state/members/podState.ts';
 import { clusterRef, type PodRef, type SetRef } from '../../state/objects/refs.ts';
 import { viewRequests } from '../../views/protocol.ts';
 import { rowCause } from '../../views/rows/rowCause.ts';
-import { type ContainerRow, isMember } from '../../views/rows/rows.ts';
+import { type ContainerRow, isMember, isSecondPod } from '../../views/rows/rows.ts';
 import { present } from '../../views/text/present.ts';
 import type { PodLogs } from './podLogs.ui.ts';
 
@@ -80,7 +80,10 @@ async function requestMembers(worker: WorkerClient, set: SetRef) {
     ...clusterRef(set),
   });
   // Prefer a pod's containers to the template's, because they include injected containers.
-  return { members, containers: members.find(({ pod }) => pod)?.pod?.containers ?? containers };
+  const usual = members.find(({ pod }) => pod)?.pod?.containers ?? containers;
+  // An update can add the container that crashes.
+  const added = members.filter(isSecondPod).flatMap(({ pod }) => pod?.containers ?? []);
+  return { members, containers: [...new Set([...usual, ...added])] };
 }
 
 /** Asks the user to choose pods, unless the command was invoked on tree rows. */

@@ -12,6 +12,7 @@ import type { Reason } from '../../state/causes/reason.ts';
 import { containerFailure } from '../../state/members/podState.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../../state/needs/claims.ts';
 import { type TrackingResource, trackingResources } from '../../state/objects/managers.ts';
+import { hasEnded } from '../../state/objects/podStatus.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { targetNode, trimPod } from '../../state/objects/trim.ts';
@@ -175,8 +176,6 @@ export function createItem(itemType: Type, raw: RawObject): SimulatedObject {
   // The items of a list have no type.
   return { ...item, raw: { ...raw, apiVersion: item.apiVersion, kind: item.kind } };
 }
-
-const hasEnded = (phase: string | undefined): boolean => phase === 'Failed' || phase === 'Succeeded';
 
 function podItem(item: SimulatedObject, { metadata, spec = {}, status = {} }: Json<V1Pod>): PodItem {
   const { nodeName, terminationGracePeriodSeconds: seconds } = spec;

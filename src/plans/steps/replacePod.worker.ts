@@ -9,7 +9,7 @@ import { apiPath } from '../../kube/api/paths.ts';
 import { readPod } from '../../kube/api/typedClients.ts';
 import type { Json, RawObject } from '../../kube/api/types.ts';
 import { changedObjects, ResourceWatch } from '../../kube/api/watch.ts';
-import { memberLabel, memberOf, successor } from '../../state/members/member.ts';
+import { memberLabel, memberOf, predecessorsOf, successor } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
 import type { Pod } from '../../state/objects/objects.ts';
 import { isSetKind, type PodRef, setKinds } from '../../state/objects/refs.ts';
@@ -161,8 +161,9 @@ export async function replacePod(
     if (!(await hasTurn())) return 'lostTurn';
     const began = client.clock.now();
     const volumes = volumesOf(session, pod);
+    const predecessors = predecessorsOf(store, pod);
     await deletePod(client, { object: ref }, signal);
-    const next = await successor(store, { ...ref, created: pod.meta.created }, memberOf(pod), signal);
+    const next = await successor(store, ref, memberOf(pod), signal, predecessors);
     const ready = await untilReady(session, next, 0, signal);
     const now = client.clock.now();
     const recovery = {

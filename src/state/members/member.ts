@@ -115,19 +115,27 @@ function currentFirst(a: Pod, b: Pod): number {
   );
 }
 
+/** Returns the UIDs of the older pods of a pod's member. With maxSurge, they can outlive it. */
+export function predecessorsOf(view: PodIndex, pod: Pod): readonly string[] {
+  return podsAt(view, pod.meta.namespace, memberOf(pod))
+    .filter(({ meta }) => meta.created < pod.meta.created)
+    .map(({ meta }) => meta.uid);
+}
+
 /**
  * Resolves with the pod that replaces `previous` at its member. Rejects when the signal aborts.
- * @param previous the pod, with the time of its creation (ms since 1970) if that is known
+ * @param predecessors the result of {@link predecessorsOf} while `previous` existed
  */
 export function successor(
   store: PodIndex & { readonly onDidChange: Event<unknown> },
-  previous: PodRef & { readonly created?: number | undefined },
+  previous: PodRef,
   member: Member,
   signal: AbortSignal,
+  predecessors: readonly string[] = [],
 ): Promise<Pod> {
-  // A node can still have the pod's predecessor, which is older or terminating.
+  // On a node, a terminating pod can also be a predecessor.
   const isPredecessor = ({ meta }: Pod): boolean =>
-    member.type === 'node' && (meta.deleting !== undefined || meta.created < (previous.created ?? 0));
+    predecessors.includes(meta.uid) || (member.type === 'node' && meta.deleting !== undefined);
   const isSuccessor = (pod: Pod): boolean => pod.meta.uid !== previous.uid && !isPredecessor(pod);
   return until(store.onDidChange, () => podsAt(store, previous.namespace, member).find(isSuccessor), signal);
 }

@@ -85,3 +85,8 @@ export function terminationReason(container: ContainerFacts): string {
   if (container.reason) return container.reason;
   return container.signal ? `Signal:${container.signal}` : `ExitCode:${container.exitCode ?? 0}`;
 }
+
+/** Returns whether a pod in this phase will never run again. */
+export function hasEnded(phase: string | undefined): boolean {
+  return phase === 'Failed' || phase === 'Succeeded';
+}

@@ -162,8 +162,9 @@ export class Store implements StoreView, Disposable {
     return this.#histories.get(setUid);
   }
 
-  currentHashesOf(set: DaemonSet): readonly string[] {
-    const { uid } = set.meta;
+  currentHashesOf(uid: string): readonly string[] {
+    const set = this.set(uid);
+    if (set?.kind !== 'DaemonSet') return [];
     return memo(this.#currentHashes, uid, () => currentHashes(set, this.podsOf(uid), this.historyOf(uid)));
   }
 

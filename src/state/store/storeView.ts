@@ -34,6 +34,6 @@ export interface StoreView extends ClusterRef {
   vacancyOf(setUid: string): Vacancy | undefined;
   historyOf(setUid: string): TemplateHistory | undefined;
   /** Returns the result of `currentHashes`. It is cached until the set, its pods or its history change. */
-  currentHashesOf(set: DaemonSet): readonly string[];
+  currentHashesOf(setUid: string): readonly string[];
   evictionsLike(pod: Pod['meta']): readonly Warning[];
 }

@@ -33,7 +33,7 @@ interface WorkloadRow extends MeasuredRow {
   readonly freedPercent?: number;
   /** The storage class of a volume that is out of space, if it doesn't let volumes grow. */
   readonly fixedClass?: string;
-  /** If true, only the set's revisions can tell which pods are old. Rows below a set leave this to its row. */
+  /** If true, only the set's revisions can tell which pods are old. Set on its row, and in the Nodes view. */
   readonly needsCurrentHash?: true;
 }
 

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { exclusiveCluster, testNamespace } from '../../../../dev/cluster/cluster.ts';
 import { untilPasses } from '../../../../dev/lib/waiting.ts';
+import { pagesShown } from '../../../../src/features/page/protocol.ts';
+import { stateRequests } from '../../../../src/state/protocol.ts';
 import { isMember, isSetRow, type Row, type SetRow } from '../../../../src/views/rows/rows.ts';
 import { TestPage } from '../../../support/page.ts';
 import { seeded } from '../../../support/random.ts';
@@ -114,22 +116,39 @@ function differencesByNode({ pods }: SetOnServer, rows: readonly Row[]): Iterabl
   return podDifferences(scheduled, rows);
 }
 
-/** Shows one view or page at a time, so that none relies on what another one has read. */
-async function compareAll(walks: readonly Walk[], user: string, worker: TestWorker): Promise<void> {
-  const { client } = worker;
-  await client.show('nodes', true);
-  await client.show('sets', false);
-  await assertAgreement(walks, `${user}, Nodes`, () => worker.all('nodes'), differencesByNode);
-  await client.show('sets', true);
-  await client.show('nodes', false);
-  await assertAgreement(walks, `${user}, Sets`, () => worker.all('sets'), differences);
+const PLACES = ['nodes', 'sets', 'pages'] as const;
 
-  const rows = await worker.all('sets');
+/** Shows only one view, or one page at a time, and compares its rows. */
+async function compareIn(
+  place: (typeof PLACES)[number],
+  walks: readonly Walk[],
+  user: string,
+  worker: TestWorker,
+): Promise<void> {
+  const where = `${user}, ${place}`;
+  await worker.client.show(place, true);
+  for (const other of PLACES) if (other !== place) await worker.client.show(other, false);
+  if (place !== 'pages')
+    return assertAgreement(
+      walks,
+      where,
+      () => worker.all(place),
+      place === 'sets' ? differences : differencesByNode,
+    );
+  const sets = await worker.client.request(stateRequests.sets);
   for (const walk of walks) {
-    const page = new TestPage(worker, rowOfSet(rows, walk.name).set);
+    const page = new TestPage(worker, sets.find(({ name }) => name === walk.name) ?? assert.fail());
     await page.until(() => undefined);
-    await assertAgreement([walk], `${user}, page`, () => Promise.resolve(page.rows), differences);
+    await assertAgreement([walk], where, () => Promise.resolve(page.rows), differences);
   }
+  worker.client.publish(pagesShown, { queries: [] });
+}
+
+/** The places take turns at being first, because the later ones profit from what it has read. */
+async function compareAll(walks: readonly Walk[], round: number, user: string, worker: TestWorker) {
+  const first = round % PLACES.length;
+  for (const place of [...PLACES.slice(first), ...PLACES.slice(0, first)])
+    await compareIn(place, walks, user, worker);
 }
 
 test(`rows agree with the server in ${SETS * ROUNDS} random states`, async (t) => {
@@ -142,6 +161,8 @@ test(`rows agree with the server in ${SETS * ROUNDS} random states`, async (t) =
   t.diagnostic(`Seed ${seed}`);
   for (let round = 0; round <= ROUNDS; round++) {
     if (round > 0) await change(walks, round);
-    await Promise.all(Object.entries(workers).map(([user, worker]) => compareAll(walks, user, worker)));
+    await Promise.all(
+      Object.entries(workers).map(([user, worker]) => compareAll(walks, round, user, worker)),
+    );
   }
 });

@@ -6,7 +6,7 @@ import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { openLog } from '../../../support/logs.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../../kube/support.ts';
-import { daemonSet, node, pod } from '../../state/support.ts';
+import { daemonSet, node, orphaned, pod } from '../../state/support.ts';
 import { FakeClock } from '../../fakeClock.ts';
 
 /**
@@ -67,7 +67,7 @@ async function openSet(range: LogRange = {}) {
       store.apply('pods', 'pods', { type: 'replace', objects: pods });
     },
     addPod: (name: string, node: string): void =>
-      store.apply('pods', 'pods', { type: 'put', object: pod(name, set, { uid: name, node }) }),
+      store.apply('pods', 'pods', { type: 'put', object: pod(name, set, { uid: name, node, created: 1 }) }),
     async untilShown(...texts: readonly string[]): Promise<void> {
       await deps.clock.advanceUntil(texts.join(' '), () =>
         texts.every((text) => received.text.includes(text)),
@@ -152,6 +152,29 @@ test('shows both pods of a node even if the set has more pods than a log can sho
   opened.addPod('agent-new', 'n149');
   opened.log.start();
   await opened.untilShown('I am agent-n149.', 'I am agent-new.');
+});
+
+test('follows the new pod of a node even if the log already shows 100 pods', async () => {
+  await using opened = await openSet();
+  opened.show(nodes(0, 100));
+  opened.log.start();
+  await opened.untilShown('I am agent-n99.');
+  opened.addPod('agent-new', 'n50');
+  await opened.untilShown('I am agent-new.');
+});
+
+test('returns to an orphan that its set has adopted again', async () => {
+  await using opened = await openSet();
+  const { store } = opened.session;
+  opened.show(['n1']);
+  opened.log.start();
+  await opened.untilShown('I am agent-n1.');
+  const adopted = store.pod('agent-n1') ?? assert.fail();
+  store.apply('pods', 'pods', { type: 'put', object: orphaned(adopted) });
+  opened.addPod('agent-new', 'n1');
+  await opened.untilShown('I am agent-new.');
+  store.apply('pods', 'pods', { type: 'replace', objects: [adopted] });
+  await opened.untilShown('agent-n1 was re-created');
 });
 
 test("follows the new set's pod while an orphan of the old set keeps running on the node", async () => {

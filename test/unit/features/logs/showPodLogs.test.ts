@@ -66,6 +66,16 @@ test('opens the log of a whole set, and asks only once which containers to show'
   assert.equal(one?.name, 'web-0.agent.log');
 });
 
+test("offers a container that only a node's new pod has for the log of a set", async () => {
+  fake.reset('sidecar');
+  const members = [pod(0), { ...pod(1, ['main', 'sidecar']), type: 'nodeMember', second: 'new' }];
+  const worker = { request: () => Promise.resolve({ set, members, containers: [] }) };
+  const logs: LogPods[] = [];
+  const podLogs = { open: ({ of }: { of: LogPods }) => Promise.resolve(void logs.push(of)) };
+  await showPodLogs({ worker, podLogs } as never, { row: { type: 'daemonset', set } });
+  assert.deepEqual(logs, [{ set, containers: ['sidecar'] }]);
+});
+
 test('opens a separate log for other containers of the same pods', async () => {
   const pods = [pod(0, ['main', 'agent']), pod(1, ['main', 'agent'])];
   await opened(pods, 'agent');

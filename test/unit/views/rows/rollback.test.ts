@@ -43,7 +43,6 @@ const withoutRequest: Readonly<Record<string, readonly [pods: string, status: ob
   'an ordinary update': ['a1 b4 c5', updated(1), 'a1 b4'],
   'an update that has replaced no pod': ['a1 b2', updated(0), 'a1 b2'],
   'a status that still counts the previous template': ['a4 a4', updated(2), 'a4 a4'],
-  'a status that still counts a deleted pod': ['a1 b2', updated(1, { currentNumberScheduled: 3 }), ''],
   'a rollback that has replaced a pod': ['a1 b2 a5', updated(2), 'b2'],
   'a rollback that has replaced no pod': ['a1 a3', updated(2), ''],
   'a rollback to the template of most pods': ['a1 a1 b2', updated(2), 'b2'],
@@ -60,6 +59,10 @@ for (const [title, [pods, status, old]] of Object.entries(withoutRequest)) {
     assert.ok(!set.readsRevisions() && !set.readsRevisionsInNodes());
   });
 }
+
+test('reads no revisions while the status still counts a deleted pod', () => {
+  assert.ok(!rolledBack('a1 b2', updated(1, { currentNumberScheduled: 3 })).readsRevisions());
+});
 
 test("an adopted pod's generation says nothing about the hash of the new set", () => {
   const beforeTheSet = 7200;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { test } from 'node:test';
 import JSZip from 'jszip';
 import { extensionPage } from '../../scripts/lib/extensionPage.ts';
@@ -21,6 +21,16 @@ test("the installed extension's pages have no relative links, pictures or build 
     assert.doesNotMatch(text, /\]\((?!https:)/);
     assert.doesNotMatch(text, buildInstructions);
   }
+});
+
+test('no page in the package links to a file that the package lacks', async () => {
+  const { files } = await JSZip.loadAsync(readFileSync(packagePath));
+  const deadLinks: string[] = [];
+  for (const [path, file] of Object.entries(files).filter(([name]) => name.endsWith('.md'))) {
+    for (const [, target = ''] of (await file.async('string')).matchAll(/\]\((?![a-z]+:)([^)#]+)/g))
+      if (!(posix.join(posix.dirname(path), target) in files)) deadLinks.push(`${path}: ${target}`);
+  }
+  assert.deepEqual(deadLinks, []);
 });
 
 test('with a repository, the page keeps its pictures', () => {

@@ -21,6 +21,7 @@ import { ChartOutput } from './helm/chartOutput.ts';
 import type { ChartUse } from './helm/chartUncertainties.ts';
 import { dependencyFinder } from './helm/findDependency.worker.ts';
 import { renderChart } from './helm/helm.worker.ts';
+import { findPlaceholderErrors, PLACEHOLDER } from './helm/releaseName.ts';
 import type { ChartRequest } from './helm/renderedChart.ts';
 import { whyNotBuilt } from './kustomize/buildFailures.ts';
 import { kustomize } from './kustomize/kustomize.worker.ts';
@@ -56,9 +57,15 @@ export class Renderer {
     const findDependency = dependencyFinder(await repositories.around(request.folder, workspace), cache);
     // A placeholder has the wrong type for a schema.
     const skipsSchema = request.skipsSchema ?? (await readValues(request, request.folder)).hasUnknownValues;
+    const render = (release: Release | undefined) =>
+      renderChart({ ...request, release, workspace, version, skipsSchema }, { env, signal, findDependency });
+    const chart = await render(request.release);
+    if (request.release && !use?.hasUnknownName) return new ChartOutput(chart, use);
+    const namespace = request.release?.namespace ?? 'default';
     return new ChartOutput(
-      await renderChart({ ...request, workspace, version, skipsSchema }, { env, signal, findDependency }),
+      chart,
       use,
+      await findPlaceholderErrors(chart, (name) => render({ name, namespace })),
     );
   }
 
@@ -71,7 +78,7 @@ export class Renderer {
     const last = paths.at(-1) ?? '';
     const range = lineAround((await readTextFile(last)) ?? '', 0);
     return this.#release(
-      { chart, range, name: 'release-name', namespace: undefined, ...release, values: paths },
+      { chart, range, name: '', namespace: undefined, ...release, values: paths },
       pathToFileURL(last).href,
     );
   }
@@ -143,12 +150,13 @@ export class Renderer {
       const folder = isRemote ? await this.#deps.cache.findOrDownload(chart, this.#deps.signal) : chart;
       if (typeof folder !== 'string') return { owner, chart: name, ...folder };
       const { values, hasUnknownValues } = await readValues(declared, folder);
+      const hasUnknownName = !RELEASE_NAME.test(declared.name);
       const release = {
-        name: RELEASE_NAME.test(declared.name) ? declared.name : 'release-name',
+        name: hasUnknownName ? PLACEHOLDER : declared.name,
         namespace: declared.namespace?.match(RELEASE_NAME)?.[0] ?? 'default',
       };
       const skipsSchema = hasUnknownValues || declared.skipsSchema === true;
-      const use = { name, owner, at: { uri, range }, isRemote, hasUnknownValues, isPatched };
+      const use = { name, owner, at: { uri, range }, isRemote, hasUnknownName, hasUnknownValues, isPatched };
       return await this.chart({ folder, values, release, skipsSchema }, use);
     } catch (error) {
       if (!(error instanceof UserError) || hasCode(error, 'cancelled')) throw error;

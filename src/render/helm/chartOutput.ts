@@ -23,6 +23,7 @@ import { ChartUncertainties, type ChartUse } from './chartUncertainties.ts';
 import { helmFailures, whyNotInstallable } from './helmErrors.ts';
 import { MISPLACED } from './indentation.ts';
 import { MisspelledValues } from './misspelledValues.ts';
+import { findingKey, PLACEHOLDER } from './releaseName.ts';
 import type { ForeignDependency, RenderedChart } from './renderedChart.ts';
 import { ChartTracer } from './traceChart.ts';
 import { versionFindings } from './versionLabels.ts';
@@ -38,9 +39,14 @@ export class ChartOutput implements Output {
   readonly tracer: ChartTracer;
   readonly file: ManifestFile;
   readonly #uncertainties: ChartUncertainties;
+  readonly #placeholderErrors: ReadonlySet<string>;
 
-  /** @param use absent if the chart is checked by itself */
-  constructor(chart: RenderedChart, use?: ChartUse) {
+  /**
+   * @param use absent if the chart is checked by itself
+   * @param placeholderErrors the result of `findPlaceholderErrors`
+   */
+  constructor(chart: RenderedChart, use?: ChartUse, placeholderErrors: ReadonlySet<string> = new Set()) {
+    this.#placeholderErrors = placeholderErrors;
     this.chart = chart;
     this.text = chart.text;
     this.error = chart.error;
@@ -155,6 +161,11 @@ export class ChartOutput implements Output {
       via: via && { uri: via.uri, range: via.range },
       rendered: { range: finding.range, object: nodeAt(manifest, finding.range.start)?.object },
     };
+    if (this.#placeholderErrors.has(findingKey(finding)))
+      return withUncertainty(
+        traced,
+        l10n.t('"{0}" is a placeholder, and another release name fits.', PLACEHOLDER),
+      );
     return finding.severity === 'error'
       ? withUncertainty(traced, this.#uncertainties.aboutFinding(traced))
       : traced;

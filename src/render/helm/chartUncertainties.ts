@@ -14,6 +14,8 @@ export interface ChartUse extends Pick<SkippedSource, 'owner'> {
   /** The line that names the chart. */
   readonly at: SourceLocation;
   readonly isRemote: boolean;
+  /** True if a placeholder stands for the name of the release. */
+  readonly hasUnknownName?: boolean;
   /** True if some values are placeholders, or come from objects that the repository doesn't have. */
   readonly hasUnknownValues?: boolean;
   /** True if the values or the output get patches that weren't applied. */

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { assertFindings, reportOf, temporaryFolder, useRealPrograms } from './support.ts';
+
+// Lints names that depend on the name of the release, with the real Helm.
+
+await useRealPrograms();
+
+/** The helper from `helm create`, which doesn't repeat the chart's name. */
+const FULL_NAME =
+  '{{ if contains .Chart.Name .Release.Name }}{{ .Release.Name }}{{ else }}{{ .Release.Name }}-{{ .Chart.Name }}{{ end }}';
+const PREFIXED = '{{ .Release.Name }}-{{ .Chart.Name }}';
+const TRUNCATED = '{{ printf "%s-%s" .Release.Name .Chart.Name | trunc 63 }}';
+
+/** The length of the chart's name, the Service's name before its last 16 characters, and the severity. */
+const cases: Readonly<Record<string, readonly [number, string, string]>> = {
+  'a short release name fits': [45, PREFIXED, 'warning'],
+  "only the chart's name fits": [47, FULL_NAME, 'warning'],
+  "even the chart's name is too long": [48, FULL_NAME, 'error'],
+  'even one letter is too long': [46, PREFIXED, 'error'],
+  'truncation hides how long the name is': [60, TRUNCATED, 'error'],
+  "the release's name plays no part": [48, '{{ .Chart.Name }}', 'error'],
+};
+
+const chart = (nameLength: number, start: string) => ({
+  'chart/Chart.yaml': `apiVersion: v2\nname: ${'c'.repeat(nameLength)}\nversion: 1.0.0\n`,
+  'chart/templates/service.yaml': `apiVersion: v1
+kind: Service
+metadata:
+  name: ${start}-webhook-service ← name-invalid
+spec:
+  ports: [{port: 443}]
+`,
+});
+
+for (const [title, [nameLength, start, severity]] of Object.entries(cases)) {
+  test(`a name that is too long with the placeholder has the severity ${severity} if ${title}`, async (t) => {
+    const files = chart(nameLength, start);
+    const root = await temporaryFolder(t, files);
+    const report = reportOf(await assertFindings(root, files));
+    assert.ok(report.startsWith(`${severity}: Invalid Service name`), report);
+    assert.equal(report.endsWith('another release name fits.'), severity === 'warning');
+  });
+}

@@ -6,6 +6,7 @@ import type { KnownFailure } from './knownFailure.ts';
 import { mongodbFailures } from './mongodb.ts';
 import { mysqlFailures } from './mysql.ts';
 import { postgresFailures } from './postgres.ts';
+import { rabbitmqFailures } from './rabbitmq.ts';
 import { redisFailures } from './redis.ts';
 import { sharedFailures } from './shared.ts';
 import { zookeeperFailures } from './zookeeper.ts';
@@ -24,5 +25,6 @@ export const knownFailures = {
   ...zookeeperFailures,
   ...cassandraFailures,
   ...elasticsearchFailures,
+  ...rabbitmqFailures,
   ...agentFailures,
 } satisfies Record<string, KnownFailure>;

@@ -8,7 +8,9 @@ import { addDisk } from '../../../dev/cluster/realNode/disks.ts';
 import { kafka } from '../../../dev/cluster/realNode/images/kafka/image.ts';
 import { mongo } from '../../../dev/cluster/realNode/images/mongo/image.ts';
 import { mysql } from '../../../dev/cluster/realNode/images/mysql/image.ts';
+import { nginx } from '../../../dev/cluster/realNode/images/nginx/image.ts';
 import { postgres } from '../../../dev/cluster/realNode/images/postgres/image.ts';
+import { rabbitmq } from '../../../dev/cluster/realNode/images/rabbitmq/image.ts';
 import { redis } from '../../../dev/cluster/realNode/images/redis/image.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
@@ -52,6 +54,16 @@ const mysqlClient = 'mysql -h 127.0.0.1 -u root -p$MYSQL_ROOT_PASSWORD shop -e';
 const mongosh = 'HOME=/tmp mongosh --quiet -u root -p $MONGO_INITDB_ROOT_PASSWORD --eval';
 const kafkaConfigs =
   "java -XX:TieredStopAtLevel=1 -cp '/opt/lib/*' kafka.admin.ConfigCommand --bootstrap-server localhost:9092 --entity-type clients";
+
+/** Returns the variable with nginx's configuration. `user` has an effect only if it runs as root. */
+export function nginxListeningOn(address: string) {
+  const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path ${name};`,
+  );
+  const http = `access_log off; ${paths.join(' ')} server { listen ${address}; }`;
+  const main = 'daemon off; master_process off; user root; pid nginx.pid; error_log stderr; events {}';
+  return variables({ CONFIG: `${main} http { ${http} }` });
+}
 
 export const programs = {
   postgres: {
@@ -120,6 +132,36 @@ export const programs = {
     // The image has no producer, so the data is a quota in the metadata log.
     write: `${kafkaConfigs} --alter --entity-name order-1 --add-config producer_byte_rate=1024`,
     read: `${kafkaConfigs} --describe`,
+  },
+  rabbitmq: {
+    container: {
+      image: rabbitmq.name,
+      volumeMounts: [dataAt('/var/lib/rabbitmq')],
+      readinessProbe: listensOn(5672),
+    },
+    pod: { securityContext: { runAsUser: 999, runAsGroup: 999, fsGroup: 999 } },
+    // The data is a virtual host.
+    write: 'rabbitmqctl await_startup && rabbitmqctl add_vhost order-1',
+    read: 'rabbitmqctl await_startup && rabbitmqctl list_vhosts',
+  },
+  nginx: {
+    container: {
+      image: nginx.name,
+      command: ['sh', '-c', 'echo "$CONFIG" > /tmp/nginx.conf && exec nginx -p /tmp -c nginx.conf -e stderr'],
+      env: nginxListeningOn('8080'),
+      volumeMounts: [dataAt('/data')],
+      readinessProbe: passes('test -s /tmp/nginx.pid'),
+    },
+    pod: {
+      securityContext: {
+        runAsUser: 101,
+        fsGroup: 101,
+        // A node's default, which applies with hostNetwork. Newer runtimes lower it for other pods.
+        sysctls: variables({ 'net.ipv4.ip_unprivileged_port_start': '1024' }),
+      },
+    },
+    write: 'echo order-1 > /data/orders',
+    read: 'cat /data/orders',
   },
 } satisfies Record<string, Program>;
 

@@ -3,12 +3,15 @@ import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { kafka } from '../../../dev/cluster/realNode/images/kafka/image.ts';
 import { mongo } from '../../../dev/cluster/realNode/images/mongo/image.ts';
 import { mysql } from '../../../dev/cluster/realNode/images/mysql/image.ts';
+import { nginx } from '../../../dev/cluster/realNode/images/nginx/image.ts';
 import { olderPostgres, postgres } from '../../../dev/cluster/realNode/images/postgres/image.ts';
+import { rabbitmq } from '../../../dev/cluster/realNode/images/rabbitmq/image.ts';
 import { olderRedis, redis } from '../../../dev/cluster/realNode/images/redis/image.ts';
 import { skip } from '../realNodeSupport.ts';
 import {
   CLUSTER_ID,
   dataAt,
+  nginxListeningOn,
   PASSWORD,
   passwordIn,
   programs,
@@ -21,7 +24,7 @@ import {
 
 describe('remedies for real servers', { skip, concurrency: 4 }, () => {
   let cluster: Cluster;
-  const images = [kafka, mongo, mysql, postgres, olderPostgres, redis, olderRedis];
+  const images = [kafka, mongo, mysql, nginx, postgres, olderPostgres, rabbitmq, redis, olderRedis];
   before(async () => void (cluster = await startCluster({ realNode: true, nodes: 0, images })));
   after(() => cluster.stop());
 
@@ -128,6 +131,45 @@ describe('remedies for real servers', { skip, concurrency: 4 }, () => {
     await server.assertCause(/\b16\b/, /back.*image/i);
     await server.edit({ image: olderPostgres.name });
     await server.assertReadyWithData();
+  });
+
+  test('RabbitMQ with a cookie that fsGroup opens', async (t) => {
+    const server = await withData(t, programs.rabbitmq);
+    await server.deletePod();
+    await server.assertCause(
+      /\.erlang\.cookie/,
+      /init container/,
+      /chmod 600 \/var\/lib\/rabbitmq\/\.erlang\.cookie/,
+    );
+    const { image, volumeMounts } = programs.rabbitmq.container;
+    const cookie = '/var/lib/rabbitmq/.erlang.cookie';
+    const command = ['sh', '-c', `if [ -f ${cookie} ]; then chmod 600 ${cookie}; fi`];
+    await server.edit({}, { initContainers: [{ name: 'mode', image, command, volumeMounts }] });
+    await server.assertReadyWithData();
+    await server.deletePod();
+    await server.assertReadyWithData();
+  });
+
+  test('nginx with a low port, which it changes', async (t) => {
+    const server = await withData(t, programs.nginx);
+    await server.edit({ env: nginxListeningOn('80') });
+    await server.assertCause(/^Not allowed to listen on port 80\b/, /port above 1023/);
+    await server.edit({ env: nginxListeningOn('1024') });
+    await server.assertReadyWithData();
+  });
+
+  test('nginx with a low port, which it keeps', async (t) => {
+    const server = await withData(t, programs.nginx);
+    const securityContext = { capabilities: { drop: ['ALL'], add: ['NET_BIND_SERVICE'] } };
+    await server.edit({ env: nginxListeningOn('127.0.0.1:1023'), securityContext });
+    await server.assertCause(/port 1023\b/, /NET_BIND_SERVICE/, /root/);
+    await server.edit({ securityContext: { runAsUser: 0 } });
+    await server.assertReadyWithData();
+  });
+
+  test('nginx with a socket that it may not create', async (t) => {
+    const server = await create(t, programs.nginx, { env: nginxListeningOn('unix:/etc/nginx.sock') });
+    await server.assertCause(/^Permission denied/);
   });
 
   test('Redis with the data of a newer version', async (t) => {

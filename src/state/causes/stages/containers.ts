@@ -107,6 +107,7 @@ function mountRemedy(source: string): string {
 
 const NO_OTHER_RESOURCE = /^(?!.*(?:shared memory|\/dev\/shm|semget|inotify|is not full)).*?/i;
 const LINE_WITH_PATH = /^(?=(?:.*?[\s"'‘(])?\/\w).*?/i;
+const LINE_WITHOUT_PATH = /^(?!(?:.*?[\s"'‘(])?\/\w)/i;
 const FAILED_LOOKUP =
   /UnknownHostException: |translate host name "|ENOTFOUND |bad address '|resolve (?:host|address): /;
 const NO_HEAP_ERROR = /^(?!double free|\w+\(\): ).*/i;
@@ -240,6 +241,23 @@ export const containers = {
       l10n.t("Grow the volume, or delete files that the program doesn't need, such as old backups."),
     command: 'growVolumes',
   },
+  'port-denied': defineCause<{ port: string }>({
+    // bind() to 0.0.0.0:80 failed (13: Permission denied)
+    messages: from(
+      'errorLine',
+      inSequence(
+        LINE_WITHOUT_PATH,
+        /(?=.*\b(?:bind|listen)\b)(?=.*permission denied).*/i,
+        /(?:\d\.\d{1,3}|\[::1?\]|(?:tcp|udp)[46]? ):/i,
+        /(?<port>[1-9]\d{0,2}|10[01]\d|102[0-3])\b/i,
+      ),
+    ),
+    summary: ({ port }) => l10n.t('Not allowed to listen on port {0}', port),
+    remedy: () =>
+      l10n.t(
+        'Use a port above 1023. To keep this one, add the capability NET_BIND_SERVICE, which helps only if the program runs as root, or has that file capability.',
+      ),
+  }),
   'permission-denied': defineCause<{ path: string }>({
     messages: from(
       'errorLine',

@@ -1,0 +1,13 @@
+import { condaForge } from '../../../condaForge.ts';
+import type { Image } from '../build.ts';
+import { installPrograms } from '../programs.ts';
+
+/** Only the program. Its configuration must come from a volume. */
+export const nginx: Image = {
+  name: 'localhost/kube-sets/nginx:1.30',
+  folder: import.meta.dirname,
+  config: { entrypoint: ['nginx'] },
+  async install(root, log) {
+    await installPrograms(root, await condaForge('nginx', '1.30', log), ['sbin/nginx']);
+  },
+};

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { errorMatch } from '../../../../src/state/causes/cause.ts';
+
+// test/cluster/state/remedies.realNode.long.test.ts has the real nginx.
+
+const denied = (address: string) => `bind() to ${address} failed (13: Permission denied)`;
+
+test('names a port below 1024 that a program may not listen on', () => {
+  const lines = [
+    denied('0.0.0.0:80'),
+    denied('[::]:443'),
+    denied('10.0.0.7:1023'),
+    'listen tcp :53: bind: permission denied',
+  ];
+  assert.deepEqual(
+    lines.map((line) => `${errorMatch(line)?.cause} ${errorMatch(line)?.values['port']}`),
+    ['port-denied 80', 'port-denied 443', 'port-denied 1023', 'port-denied 53'],
+  );
+});
+
+test('a denied socket, file or higher port has another cause', () => {
+  const lines = [
+    denied('unix:/var/run/nginx.sock'),
+    denied('0.0.0.0:1024'),
+    denied('0.0.0.0:8080'),
+    'listen unix /run/agent.sock: bind: permission denied',
+    'failed to listen on 0.0.0.0:443: open /etc/tls/tls.key: permission denied',
+  ];
+  for (const line of lines) assert.equal(errorMatch(line)?.cause, 'permission-denied', line);
+});

@@ -64,7 +64,10 @@ export async function followMember(session: Session, log: PodLog, signal: AbortS
   }
 }
 
-/** Follows one pod until it finishes or disappears, or until its log can't be read. Returns its member and its predecessors, which identify its successor. */
+/**
+ * Follows one pod until it finishes or disappears, or until its log can't be read. Returns its member and its
+ * predecessors, which identify its successor.
+ */
 async function followPod(
   session: Session,
   log: PodLog,

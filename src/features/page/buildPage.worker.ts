@@ -19,7 +19,7 @@ import type { RowSources } from '../../views/rows/rowSources.ts';
 import { childRows } from '../../views/rows/rowTree.ts';
 import { getOrdinalMembers, setRow } from '../../views/rows/setRows.ts';
 import { urgencyRank } from '../../views/rows/unreadyMember.ts';
-import { ageText, memberStateText, roleText } from '../../views/text/podText.ts';
+import { memberStateText, roleText, secondPodSuffix } from '../../views/text/podText.ts';
 import { present, progressText, readyText } from '../../views/text/present.ts';
 import { join, nodePodsText } from '../../views/text/rowText.ts';
 import { quantity, shareLines, usageLines } from '../../views/text/usageText.ts';
@@ -251,7 +251,7 @@ function buildLine(
   return {
     id,
     name: present(row).label,
-    ...(row.type === 'nodeMember' && row.second && { suffix: ageText(row.second) }),
+    suffix: secondPodSuffix(row),
     ...iconOf(row),
     state: memberStateText(row),
     cause: cause && visibleLine(cause.summary),

@@ -75,7 +75,7 @@ export interface MemberLine extends Icon {
   readonly id: string;
   readonly name: string;
   /** The end of `name` after the node, for its second pod. It is never cut off. */
-  readonly suffix?: string;
+  readonly suffix?: string | undefined;
   readonly state: string;
   readonly cause?: string | undefined;
   readonly role?: string | undefined;

@@ -290,7 +290,9 @@ function pluralOf(kind: string): string {
   return kind.endsWith('s') ? kind : `${kind}s`;
 }
 
-function countText(kind: string, { length }: readonly Listed[]): string {
+function countText(kind: string, all: readonly Listed[]): string {
+  const { length } = all;
+  if (all.every(({ age }) => age === 'new')) return l10n.t('{0} new pods', length);
   if (kind === 'Pod') return l10n.t('{0} pods', length);
   if (kind === 'Node') return l10n.t('{0} nodes', length);
   return kind === CLAIM ? l10n.t('{0} volume claims', length) : `${length} ${pluralOf(kind)}`;

@@ -34,15 +34,27 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
     if (obstacle)
       blocked.set(member, { name: pod.name, node: pod.node, ...obstacle, isLost: deleted.has(member) });
   }
-  // With maxSurge, a node can lose one pod and keep the other.
   for (const pod of rollout.initialPods) {
     const member = rollout.memberOf(pod);
-    const [lost, successor] = [deleted.get(member), blocked.get(member)];
+    const lost = deleted.get(member);
     if (!lost || isDelayed(lost) || model.changeOf(pod).isDeleted) continue;
-    if (successor && model.wasServing(pod)) blocked.set(member, { ...successor, keepsOldPod: true });
-    // The controller creates no successor for the old pod, because the new one is already there.
-    const obstacle = model.wasServing(lost) && pod.failures.length > 0 && failingPeer(rollout, pod);
-    if (obstacle) blocked.set(member, { name: pod.name, node: pod.node, ...obstacle, isLost: true });
+    const blockedPod = besideKeptPod(rollout, pod, lost, blocked.get(member));
+    if (blockedPod) blocked.set(member, blockedPod);
   }
   return blocked;
+}
+
+/** Returns the blocked pod of a node that loses one of its two pods in an update with maxSurge. */
+function besideKeptPod(
+  rollout: Rollout,
+  kept: PodItem,
+  lost: PodItem,
+  successor: BlockedPod | undefined,
+): BlockedPod | undefined {
+  const { model } = rollout;
+  if (model.wasServing(kept)) return successor && { ...successor, keepsOldPod: true };
+  if (!model.wasServing(lost) || kept.failures.length === 0) return successor;
+  // The controller creates no successor for the old pod, because the new one is already there.
+  const obstacle = failingPeer(rollout, kept);
+  return obstacle && { name: kept.name, node: kept.node, ...obstacle, isLost: true };
 }

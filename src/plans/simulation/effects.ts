@@ -83,10 +83,16 @@ function nodeOf(item: SimulatedObject): Pick<Effect, 'node'> {
 }
 
 /** Tells apart the old and the new pod of each node in an update with maxSurge. */
-function podAges({ set, initialPods, initial }: Rollout): readonly [SimulatedObject, Pick<Effect, 'age'>][] {
+function podAges({
+  model,
+  set,
+  initialPods,
+  initial,
+}: Rollout): readonly [SimulatedObject, Pick<Effect, 'age'>][] {
   if (set.kind !== 'DaemonSet') return [];
   const isNew = (pod: PodItem): boolean => revisionOf(pod) === initial;
-  return [...Map.groupBy(initialPods, ({ node }) => node).values()]
+  const running = initialPods.filter((pod) => !model.original(pod)?.isTerminating);
+  return [...Map.groupBy(running, ({ node }) => node).values()]
     .filter((pods) => pods.some(isNew) && !pods.every(isNew))
     .flat()
     .map((pod) => [pod, { age: isNew(pod) ? 'new' : 'old' }]);

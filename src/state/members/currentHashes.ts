@@ -31,13 +31,17 @@ export function currentHashes(
  * After a rollback, the controller counts pods of an earlier generation as updated. Returns the hashes that
  * can explain its numbers. Pods that are still loading never rule out the right one.
  */
-function hashesThatFitStatus({ status }: DaemonSet, pods: readonly Pod[]): readonly string[] {
+function hashesThatFitStatus(set: DaemonSet, pods: readonly Pod[]): readonly string[] {
+  const { status } = set;
   if (status.updated === 0) return [];
   // The status counts only one pod for each node that should run one.
   const uncounted = Math.max(status.misscheduled, pods.length - status.current);
   const fits = (count: number): boolean =>
     count <= status.updated + uncounted && pods.length - count <= status.current - status.updated + uncounted;
-  return [...Map.groupBy(pods, ({ revision }) => revision)]
-    .filter(([, { length }]) => fits(length))
+  // An adopted pod can have the template's generation by chance, and then counts as updated with any hash.
+  const others = pods.filter((pod) => templateGenerationOf(pod) !== Number(set.templateGeneration));
+  const updatedByChance = pods.length - others.length;
+  return [...Map.groupBy(others, ({ revision }) => revision)]
+    .filter(([, { length }]) => fits(length + updatedByChance))
     .map(([hash]) => hash);
 }

@@ -72,10 +72,10 @@ export function podsAt(view: PodIndex, namespace: string, member: Member): reado
   return pods.filter(isAtMember).sort(currentFirst);
 }
 
-/** Returns whether a pod is older or newer than the current pod of its node, or undefined if it is that pod. */
+/** Returns undefined for the current pod of a node. Another pod is old if it is older, or terminating. */
 export function ageBeside(pod: Pod, current: Pod = pod): PodAge | undefined {
   if (pod === current) return undefined;
-  return pod.meta.created < current.meta.created ? 'old' : 'new';
+  return pod.meta.deleting !== undefined || pod.meta.created < current.meta.created ? 'old' : 'new';
 }
 
 /** Identifies a node's second pod among the members of its set. No node has a name with a slash. */

@@ -19,7 +19,7 @@ export interface NodeMember extends MemberStatus {
 export interface NodeMembers {
   /** Sorted by state ({@link MEMBER_ORDER}), then like the given nodes. Other nodes follow by name. */
   readonly members: readonly NodeMember[];
-  /** The further pods of nodes: with maxSurge, first the new pod, and then the old one while it terminates. */
+  /** The further pods of nodes. With maxSurge, that is the new pod, and later the terminating old one. */
   readonly secondPods: readonly NodeMember[];
   /** If nodes can't be listed, stands for those that lack a pod. `node` is a count, such as `3 pods`. */
   readonly unnamed: readonly NodeMember[];

@@ -1,10 +1,10 @@
 import type { Disposable } from '../../base/disposable.ts';
-import { currentHashes } from '../members/currentHashes.ts';
 import { Emitter } from '../../base/emitter.ts';
 import { memo } from '../../base/memo.ts';
 import { MultiMap } from '../../base/multiMap.ts';
 import { claimBase, compareNames, parsePodName } from '../../domain/names.ts';
 import type { Delta } from '../../kube/api/types.ts';
+import { currentHashes } from '../members/currentHashes.ts';
 import { isNodeReady, isNodeUnreachable, nodeChangedAt } from '../members/podState.ts';
 import { detectDeparture } from '../objects/departure.ts';
 import { networkFault } from '../objects/network.ts';

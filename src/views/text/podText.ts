@@ -6,7 +6,6 @@ import { isProblem } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
 import type { CauseCode } from '../../state/causes/table.ts';
-import type { PodAge } from '../../state/members/member.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
 import type { StateFacts } from '../../state/members/podState.ts';
 import { remedyText, rowCause } from '../rows/rowCause.ts';
@@ -56,15 +55,17 @@ export function roleText(role: Role | undefined): string | undefined {
   return role && (role === 'primary' ? l10n.t('primary') : l10n.t('replica'));
 }
 
-/** Returns the suffix that tells a node's second pod from its current one. */
-export function ageText(age: PodAge): string {
-  return age === 'new' ? l10n.t('(new)') : l10n.t('(old)');
+/** Returns the text after the node's name that tells its second pod from its current one. */
+export function secondPodSuffix(row: PodRow): string | undefined {
+  if (row.type !== 'nodeMember' || !row.second) return undefined;
+  return row.second === 'new' ? l10n.t('(new)') : l10n.t('(old)');
 }
 
 function labels(row: PodRow): Pick<RowText, 'label' | 'shortLabel'> {
-  if (row.type !== 'nodeMember' || !row.second) return { label: podLabel(row) };
-  const age = ageText(row.second);
-  return { label: `${row.node} ${age}`, shortLabel: `${row.shortName ?? row.node} ${age}` };
+  const [label, suffix] = [podLabel(row), secondPodSuffix(row)];
+  return suffix
+    ? { label: `${label} ${suffix}`, shortLabel: `${row.shortName ?? label} ${suffix}` }
+    : { label };
 }
 
 function podLabel(row: PodRow): string {

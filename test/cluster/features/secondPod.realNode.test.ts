@@ -81,7 +81,7 @@ describe('the second pod of a node', { skip }, () => {
       setRow,
       podRows,
       /** Starts an update that fails, and returns the rows of the old pod and of the crashing one. */
-      async breakUpdate() {
+      breakUpdate: async () => {
         await kubectl('set env daemonset/collector EXPORTER=wrong');
         return untilPasses(async () => {
           const [old, crashing, third] = await podRows();
@@ -91,7 +91,7 @@ describe('the second pod of a node', { skip }, () => {
         });
       },
       /** Opens a log, and returns a function that waits until it has a text. */
-      async follow(id: string, of: OpenLog['of']) {
+      follow: async (id: string, of: OpenLog['of']) => {
         texts.set(id, '');
         await worker.client.request(logRequests.openLog, openLog(of, { id }));
         return (text: string) => eventually(text, () => texts.get(id)?.includes(text) && texts.get(id));

@@ -69,7 +69,7 @@ async function setUp(t: TestContext, topologyKey: string, nodes: readonly string
   return {
     causeFor: async (kubeconfig: string) => (await statuses(kubeconfig, '-n', namespace))[0]?.cause,
     /** Deletes a pod, and waits until the pending one is ready. */
-    async assertIsInTheWay(name: string): Promise<void> {
+    assertIsInTheWay: async (name: string): Promise<void> => {
       await cluster.delete('pod', name, namespace);
       await eventually('the last pod is ready', async () => isReady(await lastPod()));
     },

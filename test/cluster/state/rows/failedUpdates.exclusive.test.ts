@@ -64,7 +64,7 @@ async function setUp(t: TestContext, updateStrategy: object, ports: readonly obj
     podRows,
     setRow: () => eventually('the set', async () => (await worker.all('sets')).find(isSetRow)),
     revisionLists: () => proxy.reads.filter((path) => path.includes('/controllerrevisions?')).length,
-    async replacePod(node: string): Promise<void> {
+    replacePod: async (node: string): Promise<void> => {
       const pod = (await settledPods()).find((one) => one.node === node) ?? assert.fail();
       await cluster.must(['-n', namespace, 'delete', 'pod', pod.name]);
       await settledPods();
@@ -160,7 +160,7 @@ test('with maxSurge, Delete Pod says whether the node loses its working pod', as
   await here.update('app:1', '1000');
   const [ofOld = '', ofNew = ''] = await deleteDialogs(t, here);
   assert.match(ofOld, /\? shipper on agents-\d probably won't come back/);
-  assert.doesNotMatch(ofNew, /\? shipper on/);
+  assert.match(ofNew, /\? The new pod of shipper on agents-\d probably won't come back/);
 });
 
 test('with maxSurge, Delete Pod expects the new pod to start if it only waits for the port of the old one', async (t) => {

@@ -54,7 +54,10 @@ async function change(walks: readonly Walk[], round: number): Promise<void> {
   const sets = await readSets(cluster, namespace);
   for (const walk of walks) {
     const pod: PodOnServer | undefined = pick(sets.get(walk.name)?.pods ?? []);
-    if (walk.step() === 'delete' && pod) await cluster.delete('pod', pod.name, namespace);
+    const step = walk.step();
+    if (step === 'delete' && pod) await cluster.delete('pod', pod.name, namespace);
+    if (step === 'orphan')
+      await cluster.must(['-n', namespace, 'delete', walk.kind, walk.name, '--cascade=orphan']);
   }
   if (round % 4 === 2) await addNode('a');
   if (round % 4 === 3) await cluster.must([pick(['cordon', 'uncordon']), pick(nodes.slice(1))]);

@@ -40,7 +40,7 @@ const COMMON_CHANGES = [
   'delete',
 ] as const;
 const CHANGES = {
-  DaemonSet: [...COMMON_CHANGES, 'side'],
+  DaemonSet: [...COMMON_CHANGES, 'side', 'orphan'],
   StatefulSet: [...COMMON_CHANGES, 'scale', 'scale'],
 } as const;
 
@@ -70,7 +70,7 @@ export class Walk {
     this.history = [JSON.stringify(this.#strategy)];
   }
 
-  /** Makes one change, and returns its name. For `delete`, the caller must delete a pod. */
+  /** Makes one change, and returns its name. For `delete` and `orphan`, the caller must do the deletion. */
   step(): string {
     const change = this.#pick(CHANGES[this.kind]);
     const { image } = this.#template;

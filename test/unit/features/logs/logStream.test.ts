@@ -72,7 +72,6 @@ async function openSet(range: LogRange = {}) {
       await deps.clock.advanceUntil(texts.join(' '), () =>
         texts.every((text) => received.text.includes(text)),
       );
-      await log.flush();
     },
     replacePods: (name: string, node: string): void =>
       store.apply('pods', 'pods', { type: 'replace', objects: [pod(name, set, { uid: name, node })] }),
@@ -139,6 +138,7 @@ test('follows each pod once, even if the set is applied again with two pods on a
   );
   opened.applyAgain(['agent-b', 'agent-a'], 'denied');
   await opened.untilShown('I am agent-a.', 'I am agent-b.');
+  await opened.log.flush();
   assert.deepEqual(opened.received.text.match(/I am agent-[ab]\.|agent-[ab] was re-created/g)?.sort(), [
     'I am agent-a.',
     'I am agent-b.',

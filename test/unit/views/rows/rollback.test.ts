@@ -67,6 +67,7 @@ test('reads no revisions while the status still counts a deleted pod', () => {
 test("an adopted pod's generation says nothing about the hash of the new set", () => {
   const beforeTheSet = 7200;
   assert.equal(rolledBack('a5 a3', updated(1), beforeTheSet).oldPods(), 'a3');
+  assert.equal(rolledBack('a5 b1', updated(2), beforeTheSet).oldPods(), '');
   assert.equal(rolledBack('a4 a4', updated(2), beforeTheSet).oldPods(), '');
 });
 
@@ -77,6 +78,11 @@ test('reads the revisions once if several templates fit the status, and blames n
   set.read('b');
   assert.deepEqual([set.oldPods(), set.outdated()], ['a1', 1]);
   assert.ok(!set.readsRevisions() && !set.readsRevisionsInNodes());
+});
+
+test('reads the revisions if the status leaves out a misscheduled pod', () => {
+  const status = updated(1, { currentNumberScheduled: 1, numberMisscheduled: 1 });
+  assert.ok(rolledBack('a1 b2', status).readsRevisions());
 });
 
 test("counts the old pods from the status if revisions can't be listed", () => {

@@ -150,9 +150,10 @@ export class Renderer {
       const folder = isRemote ? await this.#deps.cache.findOrDownload(chart, this.#deps.signal) : chart;
       if (typeof folder !== 'string') return { owner, chart: name, ...folder };
       const { values, hasUnknownValues } = await readValues(declared, folder);
-      const hasUnknownName = !RELEASE_NAME.test(declared.name);
+      // A name that is only too long is known, and Flux keeps more of it than the placeholder has.
+      const hasUnknownName = !/^[a-z\d.-]+$/.test(declared.name);
       const release = {
-        name: hasUnknownName ? PLACEHOLDER : declared.name,
+        name: RELEASE_NAME.test(declared.name) ? declared.name : PLACEHOLDER,
         namespace: declared.namespace?.match(RELEASE_NAME)?.[0] ?? 'default',
       };
       const skipsSchema = hasUnknownValues || declared.skipsSchema === true;

@@ -23,7 +23,7 @@ import { ChartUncertainties, type ChartUse } from './chartUncertainties.ts';
 import { helmFailures, whyNotInstallable } from './helmErrors.ts';
 import { MISPLACED } from './indentation.ts';
 import { MisspelledValues } from './misspelledValues.ts';
-import { findingKey, PLACEHOLDER } from './releaseName.ts';
+import { fieldKey, PLACEHOLDER } from './releaseName.ts';
 import type { ForeignDependency, RenderedChart } from './renderedChart.ts';
 import { ChartTracer } from './traceChart.ts';
 import { versionFindings } from './versionLabels.ts';
@@ -161,7 +161,7 @@ export class ChartOutput implements Output {
       via: via && { uri: via.uri, range: via.range },
       rendered: { range: finding.range, object: nodeAt(manifest, finding.range.start)?.object },
     };
-    if (this.#placeholderErrors.has(findingKey(finding)))
+    if (this.#placeholderErrors.has(fieldKey(finding)))
       return withUncertainty(
         traced,
         l10n.t('"{0}" is a placeholder, and another release name fits.', PLACEHOLDER),

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
+import { dump } from 'js-yaml';
+import { workload } from '../../../dev/cluster/workload.ts';
+import { builtCliParts } from '../../support/built.ts';
 import { assertFindings, reportOf, temporaryFolder, useRealPrograms } from './support.ts';
 
 // Lints names that depend on the name of the release, with the real Helm.
@@ -31,6 +34,38 @@ metadata:
 spec:
   ports: [{port: 443}]
 `,
+});
+
+async function severitiesOf(t: TestContext, name: string, portName: string): Promise<readonly string[]> {
+  const podSpec = {
+    containers: [{ name: 'main', image: 'app:1', ports: [{ name: portName, containerPort: 80 }] }],
+  };
+  const root = await temporaryFolder(t, {
+    'Chart.yaml': 'apiVersion: v2\nname: app\nversion: 1.0.0\n',
+    'templates/set.yaml': dump(workload('StatefulSet', name, { podSpec })),
+  });
+  const { lintPaths, parseOptions } = await builtCliParts();
+  const { results } = await lintPaths(parseOptions([root]));
+  const findings = results.flatMap((result) => result.findings);
+  return findings
+    .filter(({ message }) => message.startsWith('Invalid StatefulSet name') || message.includes('-http'))
+    .map(({ severity }) => severity);
+}
+
+test("a StatefulSet's name stays an error if it is always too long for its pods", async (t) => {
+  assert.deepEqual(await severitiesOf(t, `{{ .Release.Name }}-${'s'.repeat(55)}`, 'web'), ['error']);
+});
+
+test('an error stays if another release name only moves its object', async (t) => {
+  const optional = `{{ if gt (len .Release.Name) 8 }}
+{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}
+{{ end }}`;
+  const files = { ...chart(60, PREFIXED), 'chart/templates/optional.yaml': optional };
+  assert.match(reportOf(await assertFindings(await temporaryFolder(t, files), files)), /^error: /);
+});
+
+test("a port's name that is too long only with the placeholder is a warning", async (t) => {
+  assert.deepEqual(await severitiesOf(t, 'db', '{{ .Release.Name }}-http'), ['warning']);
 });
 
 for (const [title, [nameLength, start, severity]] of Object.entries(cases)) {

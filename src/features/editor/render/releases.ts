@@ -1,9 +1,7 @@
 import { addTo } from '../../../base/multiMap.ts';
+import { PLACEHOLDER } from '../../../render/helm/releaseName.ts';
 import type { SetObject } from '../../../state/objects/objects.ts';
 import type { ChartSet, LiveRelease } from './protocol.ts';
-
-/** The name that `helm template` uses by default. */
-const PLACEHOLDER = 'release-name';
 
 /** Returns the releases that have a set of a chart, sorted by namespace and name. */
 export function findReleases(

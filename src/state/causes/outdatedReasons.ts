@@ -110,8 +110,7 @@ export function blockingSetting(
 
 /** Returns whether the anti-affinity of an `old` pod on `node` can keep pods from one of the `others`. */
 export function antiAffinityCovers(old: Json<V1PodSpec>, node: Node, others: readonly Node[]): boolean {
-  const rules = old.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return rules.some(({ topologyKey = '' }) => sharesLabel(topologyKey, node, others));
+  return topologyKeys(old).some((key) => sharesLabel(key, node, others));
 }
 
 /** Returns whether one of the `others` has the same value of a label as `node`. */
@@ -119,9 +118,16 @@ export function sharesLabel(key: string, { meta: { labels } }: Node, others: rea
   return labels[key] !== undefined && others.some(({ meta }) => meta.labels[key] === labels[key]);
 }
 
-/** Returns on how many nodes the scheduler blames the anti-affinity of existing pods. */
-export function countBlamedNodes(message: string): number {
-  return parseRejections(message).find(({ values }) => values['existing'])?.nodes ?? 0;
+/** Returns whether the scheduler's message blames the anti-affinity of each of `count` pods like `old`. */
+export function areAllInTheWay(old: Json<V1PodSpec>, count: number, message: string): boolean {
+  const blamedNodes = parseRejections(message).find(({ values }) => values['existing'])?.nodes ?? 0;
+  const hasOneNodeEach = topologyKeys(old).every((key) => key === 'kubernetes.io/hostname');
+  return count === 1 || (hasOneNodeEach && blamedNodes >= count);
+}
+
+function topologyKeys({ affinity }: Json<V1PodSpec>): readonly string[] {
+  const rules = affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  return rules.map(({ topologyKey = '' }) => topologyKey);
 }
 
 /** Returns whether the deletion of an `old` pod may free what the scheduler lacks for a `current` one. */

@@ -15,8 +15,8 @@ after(() => cluster.stop());
 const HOSTNAME = 'kubernetes.io/hostname';
 
 /**
- * Starts a StatefulSet whose pods have local volumes on these nodes. A node's zone is the first letter of its
- * name. The last pod stays pending, also after the anti-affinity is removed.
+ * Starts a StatefulSet whose pods have their volumes on these nodes, or in their zones. A node's zone is the
+ * first letter of its name. The last pod stays pending, also after the anti-affinity is removed.
  */
 async function setUp(t: TestContext, topologyKey: string, nodes: readonly string[]) {
   const space = await testNamespace(cluster, 'peer');
@@ -30,7 +30,8 @@ async function setUp(t: TestContext, topologyKey: string, nodes: readonly string
     await cluster.addNode(`${node}-${namespace}`, { labels: { [ZONE]: node.charAt(0) } });
   const storage = { accessModes: ['ReadWriteOnce'], storageClassName: 'pinned' };
   for (const [ordinal, node] of nodes.entries()) {
-    const matchExpressions = [{ key: HOSTNAME, operator: 'In', values: [`${node}-${namespace}`] }];
+    const place = topologyKey === ZONE ? node.charAt(0) : `${node}-${namespace}`;
+    const matchExpressions = [{ key: topologyKey, operator: 'In', values: [place] }];
     await cluster.create('', {
       apiVersion: 'v1',
       kind: 'PersistentVolume',
@@ -79,6 +80,7 @@ async function setUp(t: TestContext, topologyKey: string, nodes: readonly string
 const cases = [
   ['on its node', HOSTNAME, ['a1', 'a2', 'a1']],
   ['in its zone', ZONE, ['a1', 'b1', 'c1', 'd1', 'a2']],
+  ['in a zone with as many nodes as there are old pods', ZONE, ['a1', 'b1', 'a2']],
 ] as const;
 
 for (const [where, topologyKey, nodes] of cases) {

@@ -247,15 +247,15 @@ export const containers = {
       'errorLine',
       inSequence(
         LINE_WITHOUT_PATH,
-        /(?=.*\b(?:bind|listen)\b)(?=.*permission denied).*/i,
-        /(?:\d\.\d{1,3}|\[::1?\]|(?:tcp|udp)[46]? ):/i,
+        /(?!.*\bdial )(?=.*\b(?:bind|listen)\b)(?=.*permission denied).*/i,
+        /(?:\d\.\d{1,3}(?::|', |" port )|\]:|:::|(?:tcp|udp)[46]? :)/i,
         /(?<port>[1-9]\d{0,2}|10[01]\d|102[0-3])\b/i,
       ),
     ),
     summary: ({ port }) => l10n.t('Not allowed to listen on port {0}', port),
     remedy: () =>
       l10n.t(
-        'Use a port above 1023. To keep this one, add the capability NET_BIND_SERVICE, which helps only if the program runs as root, or has that file capability.',
+        "Use a port above 1023, also in probes and as the Service's targetPort. To keep this one, add the capability NET_BIND_SERVICE, which helps only if the program runs as root, or has that file capability.",
       ),
   }),
   'permission-denied': defineCause<{ path: string }>({

@@ -12,11 +12,24 @@ test('names a port below 1024 that a program may not listen on', () => {
     denied('[::]:443'),
     denied('10.0.0.7:1023'),
     'listen tcp :53: bind: permission denied',
+    "[Errno 13] error while attempting to bind on address ('0.0.0.0', 80): permission denied",
+    'Permission denied - bind(2) for "0.0.0.0" port 514',
   ];
   assert.deepEqual(
     lines.map((line) => `${errorMatch(line)?.cause} ${errorMatch(line)?.values['port']}`),
-    ['port-denied 80', 'port-denied 443', 'port-denied 1023', 'port-denied 53'],
+    [
+      'port-denied 80',
+      'port-denied 443',
+      'port-denied 1023',
+      'port-denied 53',
+      'port-denied 80',
+      'port-denied 514',
+    ],
   );
+});
+
+test('a denied connection is no denied port', () => {
+  assert.equal(errorMatch('ldap bind failed: dial tcp 10.0.0.5:636: connect: permission denied'), undefined);
 });
 
 test('a denied socket, file or higher port has another cause', () => {
@@ -24,6 +37,7 @@ test('a denied socket, file or higher port has another cause', () => {
     denied('unix:/var/run/nginx.sock'),
     denied('0.0.0.0:1024'),
     denied('0.0.0.0:8080'),
+    denied('[::1]:8080'),
     'listen unix /run/agent.sock: bind: permission denied',
     'failed to listen on 0.0.0.0:443: open /etc/tls/tls.key: permission denied',
   ];

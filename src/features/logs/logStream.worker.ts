@@ -296,7 +296,6 @@ export class LogStream implements Disposable {
 
   #leave(source: LogSource): void {
     this.#sources.get(source)?.abort(cancelled());
-    this.#started.delete(logKey(source));
     this.#sources.delete(source);
   }
 

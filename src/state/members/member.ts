@@ -72,10 +72,10 @@ export function podsAt(view: PodIndex, namespace: string, member: Member): reado
   return pods.filter(isAtMember).sort(currentFirst);
 }
 
-/** Returns undefined for the current pod of a node. Another pod is old if it is older, or terminating. */
+/** Returns undefined for the current pod of a node. Another pod is compared with it by age. */
 export function ageBeside(pod: Pod, current: Pod = pod): PodAge | undefined {
   if (pod === current) return undefined;
-  return pod.meta.deleting !== undefined || pod.meta.created < current.meta.created ? 'old' : 'new';
+  return pod.meta.created < current.meta.created ? 'old' : 'new';
 }
 
 /** Identifies a node's second pod among the members of its set. No node has a name with a slash. */

@@ -175,7 +175,7 @@ test("warns that a DaemonSet's pod won't come back if another workload waits for
     });
   await apply('DaemonSet', 'exporter', [9100]);
   await kubectl('rollout status daemonset/exporter');
-  // The scheduler serves pods of a higher priority first, so the result doesn't depend on its back-off.
+  // If the pods of both sets are in the scheduler's queue, the one with the higher priority gets the port.
   const metadata = { name: namespace };
   const priority = { value: 1, preemptionPolicy: 'Never' };
   await cluster.create('', {

@@ -43,6 +43,12 @@ test('the old pod has a row while it terminates, which is no problem', () => {
   assert.equal(rowSeverity(setRow(set, sources)), 'ok');
 });
 
+test('a new pod that was deleted is still called new', () => {
+  const sources = withPods(1, pod('agent-new', set, { deleting: true, created: 10 }));
+  const labels = memberRows(set, sources).map((row) => present(row).label);
+  assert.deepEqual(labels, ['n1', 'n1 (new)']);
+});
+
 test('in a large set, the second pod is in the group of its state', () => {
   const sources = withPods(201, pod('agent-new', set, { ...CRASHING, created: 10 }));
   const groups = memberRows(set, sources).filter((row) => row.type === 'fold');

@@ -1,5 +1,6 @@
 import type { DaemonSet, Pod } from '../objects/objects.ts';
 import type { TemplateHistory } from '../objects/podEvidence.ts';
+import { ageBeside, podsByNode } from './member.ts';
 
 /** Returns the generation of the DaemonSet's template that the pod was created from, or NaN. */
 export function templateGenerationOf({ meta }: Pod): number {
@@ -24,7 +25,16 @@ export function currentHashes(
   if (current !== undefined) return [current];
   // Only a change of the template starts a generation.
   const previous = hashOf(Number(set.templateGeneration) - 1);
-  return hashesThatFitStatus(set, pods).filter((hash) => hash !== previous);
+  const fitting = hashesThatFitStatus(set, pods);
+  return (fitting.length > 0 ? fitting : hashOfSurge(pods)).filter((hash) => hash !== previous);
+}
+
+/** The status doesn't count a node's second pod, but the controller keeps one only if it is updated. */
+function hashOfSurge(pods: readonly Pod[]): readonly string[] {
+  const running = pods.filter(({ meta }) => meta.deleting === undefined);
+  const byNode = podsByNode(running);
+  const newPods = running.filter((pod) => ageBeside(pod, byNode.get(pod.targetNode ?? '')) === 'new');
+  return [...new Set(newPods.map(({ revision }) => revision))];
 }
 
 /**

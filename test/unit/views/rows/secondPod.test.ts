@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod } from '../../../../src/state/objects/objects.ts';
-import { memberRows } from '../../../../src/views/rows/memberRows.ts';
+import { everyMemberRow, memberRows } from '../../../../src/views/rows/memberRows.ts';
 import { rowSeverity } from '../../../../src/views/rows/rowCause.ts';
 import { childRows } from '../../../../src/views/rows/rowTree.ts';
 import { setRow } from '../../../../src/views/rows/setRows.ts';
@@ -47,6 +47,19 @@ test('a new pod that was deleted is still called new', () => {
   const sources = withPods(1, pod('agent-new', set, { deleting: true, created: 10 }));
   const labels = memberRows(set, sources).map((row) => present(row).label);
   assert.deepEqual(labels, ['n1', 'n1 (new)']);
+});
+
+test('an adopted second pod is current, although the status and its generation say nothing', () => {
+  const labels = (hash: string) => ({ 'controller-revision-hash': hash, 'pod-template-generation': '7' });
+  const pods = [
+    pod('agent-old', set, { labels: labels('a'), created: 9000 }),
+    pod('agent-new', set, { ...CRASHING, labels: labels('b'), created: 8000 }),
+  ];
+  const rows = everyMemberRow(set, rowSources({ daemonsets: [set], pods }));
+  assert.deepEqual(
+    rows.map((row) => row.pod?.updated),
+    [false, true],
+  );
 });
 
 test('in a large set, the second pod is in the group of its state', () => {

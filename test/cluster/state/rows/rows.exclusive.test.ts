@@ -9,7 +9,7 @@ import { TestPage } from '../../../support/page.ts';
 import { seeded } from '../../../support/random.ts';
 import { rounds, seed } from '../../../support/seed.ts';
 import { TestWorker } from '../../../support/worker.ts';
-import { isSettled, type PodOnServer, readSets, type SetOnServer } from './setOnServer.ts';
+import { isSettled, ordinalOf, type PodOnServer, readSets, type SetOnServer } from './setOnServer.ts';
 import { type Pick, Walk } from './walk.ts';
 
 // Changes sets and nodes at random, waits for the real controllers, and compares the rows of both views and
@@ -76,8 +76,10 @@ function* podDifferences(pods: readonly PodOnServer[], rows: readonly Row[]): Ge
 
 function* setDifferences({ set: { spec, status }, pods }: SetOnServer, row: SetRow): Generator<string> {
   const isDaemonSet = row.type === 'daemonset';
-  const ready = (isDaemonSet ? status?.numberReady : status?.readyReplicas) ?? 0;
   const desired = (isDaemonSet ? status?.desiredNumberScheduled : spec?.replicas) ?? 0;
+  // A pending pod can hold up a scale-down. Unlike the status, the row doesn't count the leftover pods.
+  const leftovers = isDaemonSet ? [] : pods.filter((pod) => pod.isReady && ordinalOf(pod) >= desired);
+  const ready = ((isDaemonSet ? status?.numberReady : status?.readyReplicas) ?? 0) - leftovers.length;
   const old = pods.filter((pod) => !pod.isUpdated).length;
   if (row.ready !== ready) yield `${row.ready} pods are called ready, but ${ready} are`;
   if (isDaemonSet && (row.eligible ?? row.desired) !== desired) yield `it doesn't count ${desired} nodes`;

@@ -73,11 +73,14 @@ function isDaemonSetSettled({ set: { spec, status = {} }, pods }: SetOnServer): 
   return pods.length === desired + Number(maxSurge) && pending.length >= Number(maxUnavailable);
 }
 
-function isStatefulSetSettled({ set: { spec = {}, metadata }, pods }: SetOnServer): boolean {
+export function ordinalOf({ name }: PodOnServer): number {
+  return Number(name.slice(name.lastIndexOf('-') + 1));
+}
+
+function isStatefulSetSettled({ set: { spec = {} }, pods }: SetOnServer): boolean {
   const hasAllPods = pods.length === spec.replicas;
   if (pods.some((pod) => pod.isPending)) return hasAllPods || spec.podManagementPolicy === 'OrderedReady';
   const { type, rollingUpdate: { partition = 0 } = {} } = spec.updateStrategy ?? {};
-  const ordinalOf = ({ name }: PodOnServer) => Number(name.slice(metadata.name.length + 1));
   const isDone = (pod: PodOnServer) => pod.isUpdated || type === 'OnDelete' || ordinalOf(pod) < partition;
   return hasAllPods && pods.every(isDone);
 }

@@ -32,6 +32,9 @@ const SCRIPT = `
   i=\${BURST:-0}; seq 1 $i | sed 's/^/line /'
   while true; do i=$((i + 1)); echo "line $i"; sleep 0.2; done`;
 
+/** The kubelet's answer if the log is resumed between the removal of a container and that of its pod. */
+const CONTAINER_REMOVED = 'unable to retrieve container logs';
+
 describe('the second pod of a node', { skip }, () => {
   let cluster: Cluster;
   before(async () => (cluster = await realNodeCluster()));
@@ -203,7 +206,9 @@ describe('the second pod of a node', { skip }, () => {
     }
     const log = await untilLogged(`${names.at(-1)} line 20\n`);
     for (const name of names) {
-      const lines = log.split('\n').filter((line) => line.startsWith(`${name} `));
+      const lines = log
+        .split('\n')
+        .filter((line) => line.startsWith(`${name} `) && !line.includes(CONTAINER_REMOVED));
       const numbered = lines.filter((line) => line !== `${name} bye`);
       assert.deepEqual(
         numbered,

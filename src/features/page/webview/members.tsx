@@ -193,7 +193,8 @@ function Member({ member, kind, columns, buttons, cause, details }: MemberProps)
           <button class="expander" aria-expanded={isSelected} onClick={toggle}>
             <Codicon icon={isSelected ? 'chevron-down' : 'chevron-right'} />
             <Codicon {...member} />
-            <Name name={suffix ? node : name} /> {suffix}
+            <Name name={suffix ? node : name} />
+            {suffix && ` ${suffix}`}
           </button>
         </th>
         {columns.map((column) => (

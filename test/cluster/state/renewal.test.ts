@@ -15,7 +15,10 @@ type Space = Awaited<ReturnType<typeof workspace>>;
 
 /** Opens a log, a shell and a forwarded connection. */
 async function work(space: Space, window: Window) {
+  // Unlike a kubelet, kwok sends no response until the log has a line, so the log wouldn't be open.
+  await space.write('before');
   await window.openLog();
+  await window.shows('before');
   await window.openShell();
   const pod = await window.pod();
   const port = await window.forward();

@@ -11,6 +11,7 @@ import { podPath } from '../../kube/api/paths.ts';
 import { MAX_DENIALS } from '../../kube/api/watch.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError, isCut } from '../../kube/http/serverErrors.ts';
+import { isLogReadError } from '../../state/causes/containerReasons.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { readSamePod } from '../../state/session/stream.ts';
@@ -78,6 +79,7 @@ class LogFollower {
   #openedAt: number | undefined;
   /** Whether the stream was cut. Only a failure of the next read is reported. */
   #wasCut = false;
+  #isTerminating = false;
   #notice = '';
   #denials = 0;
   #wasAllowed: boolean;
@@ -125,6 +127,7 @@ class LogFollower {
   /** Reads all available lines. Returns true if there will be no more. */
   async #next(): Promise<boolean> {
     const pod = await readSamePod(this.#client, this.#options.pod, this.#signal);
+    this.#isTerminating = pod.metadata?.deletionTimestamp !== undefined;
     const { previous, until } = this.#options.range ?? {};
     const run = containerRun(pod, this.#options.container);
     if (previous) {
@@ -238,6 +241,8 @@ class LogFollower {
     for await (const lines of splitLines(chunks, splitter)) {
       const [first] = lines;
       if (isFirst && first !== undefined && gap !== 'ignore' && this.#hasGapBefore(first)) {
+        // The kubelet removes the containers of a terminating pod before the pod itself.
+        if (this.#isTerminating && isLogReadError(first)) break;
         if (gap === 'stop') return false;
         await this.#reportGap();
       }

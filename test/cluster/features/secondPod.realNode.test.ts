@@ -32,9 +32,6 @@ const SCRIPT = `
   i=\${BURST:-0}; seq 1 $i | sed 's/^/line /'
   while true; do i=$((i + 1)); echo "line $i"; sleep 0.2; done`;
 
-/** The kubelet's answer if the log is resumed between the removal of a container and that of its pod. */
-const CONTAINER_REMOVED = 'unable to retrieve container logs';
-
 describe('the second pod of a node', { skip }, () => {
   let cluster: Cluster;
   before(async () => (cluster = await realNodeCluster()));
@@ -206,9 +203,7 @@ describe('the second pod of a node', { skip }, () => {
     }
     const log = await untilLogged(`${names.at(-1)} line 20\n`);
     for (const name of names) {
-      const lines = log
-        .split('\n')
-        .filter((line) => line.startsWith(`${name} `) && !line.includes(CONTAINER_REMOVED));
+      const lines = log.split('\n').filter((line) => line.startsWith(`${name} `));
       const numbered = lines.filter((line) => line !== `${name} bye`);
       assert.deepEqual(
         numbered,
@@ -216,7 +211,7 @@ describe('the second pod of a node', { skip }, () => {
       );
       assert.equal(lines.length - numbered.length, name === names.at(-1) ? 0 : 1);
     }
-    assert.doesNotMatch(log, /re-created|replacement/);
+    assert.doesNotMatch(log, /re-created|replacement|missing/);
     const pushed = worker.changes.flatMap(({ changes }) => changes.flatMap(({ row }) => row ?? []));
     const severities = new Set(pushed.filter(isSetRow).map(rowSeverity));
     assert.deepEqual([...severities].sort(), ['ok', 'progressing']);

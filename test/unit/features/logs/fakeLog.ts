@@ -13,6 +13,7 @@ interface Line {
  */
 export class FakeLog {
   readonly #uid: string;
+  deletionTimestamp: string | undefined;
   phase = 'Running';
   state: object | undefined = { running: {} };
   lastState: object | undefined;
@@ -79,7 +80,7 @@ export class FakeLog {
     const containerStatuses = this.state ? [container] : [];
     const { phase, conditions, initContainerStatuses } = this;
     const status = { phase, conditions, containerStatuses, initContainerStatuses };
-    return { metadata: { uid: this.#uid }, status };
+    return { metadata: { uid: this.#uid, deletionTimestamp: this.deletionTimestamp }, status };
   }
 }
 

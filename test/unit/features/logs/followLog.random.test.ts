@@ -202,6 +202,28 @@ test('ends when the pod has finished', async () => {
   assert.deepEqual([followed.received.text, followed.received.ends], ['done\n', [undefined]]);
 });
 
+test("omits the kubelet's error for a removed container, but only if the pod is terminating", async () => {
+  const error = 'unable to retrieve container logs for containerd://5f1c';
+  for (const [deletionTimestamp, expected] of [
+    ['2026-05-01T10:00:00Z', 'bye\n'],
+    [undefined, `bye\n[Some lines of web-0 may be missing here.]\n${error}\n`],
+  ]) {
+    const log = new FakeLog();
+    log.write('bye', 1);
+    await using followed = await follow(log);
+    await until('the line is shown', () => followed.lines().length === 1);
+    log.deletionTimestamp = deletionTimestamp;
+    followed.server.handle = (request, response, url) => {
+      if (!url.pathname.endsWith('/log')) return log.handle(request, response, url);
+      log.phase = 'Succeeded';
+      response.end(error);
+    };
+    log.disconnect();
+    await until('the log has ended', () => followed.received.ends.length > 0);
+    assert.equal(followed.received.text, expected);
+  }
+});
+
 test('reads the log of a crashed container only once during its back-off', async () => {
   const log = new FakeLog();
   log.write('first crash', 1);

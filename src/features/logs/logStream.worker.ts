@@ -4,14 +4,7 @@ import { Emitter } from '../../base/emitter.ts';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
 import { newestWarnings } from '../../state/causes/sources.ts';
-import {
-  type Member,
-  memberLabel,
-  memberOf,
-  positionOf,
-  predecessorsOf,
-  successor,
-} from '../../state/members/member.ts';
+import { type Member, memberOf, positionOf, predecessorsOf, successor } from '../../state/members/member.ts';
 import type { Pod, SetObject } from '../../state/objects/objects.ts';
 import { hasEnded } from '../../state/objects/podStatus.ts';
 import { type PodRef, podRef, type SetRef } from '../../state/objects/refs.ts';
@@ -225,7 +218,8 @@ export class LogStream implements Disposable {
     }
     const sources = of.pods.flatMap(({ pod, containers }) => {
       const known = session.store.pod(pod.uid);
-      return sourcesOf(known ? `${pod.namespace}/${memberLabel(memberOf(known))}` : pod.uid, pod, containers);
+      const key = known ? JSON.stringify([pod.namespace, memberOf(known)]) : pod.uid;
+      return sourcesOf(key, pod, containers);
     });
     this.#follow(sources);
   }

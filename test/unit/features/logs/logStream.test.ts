@@ -163,6 +163,20 @@ test('follows the new pod of a node even if the log already shows 100 pods', asy
   await opened.untilShown('I am agent-new.');
 });
 
+test('calls the next pod re-created if the pod before it on the node has failed', async () => {
+  await using opened = await openSet();
+  const { store } = opened.session;
+  opened.show(['n1']);
+  opened.log.start();
+  await opened.untilShown('I am agent-n1.');
+  const first = store.pod('agent-n1') ?? assert.fail();
+  const meta = { ...first.meta, resourceVersion: '2' };
+  store.apply('pods', 'pods', { type: 'put', object: { ...first, meta, phase: 'Failed' } });
+  opened.addPod('agent-new', 'n1');
+  opened.replacePods('agent-new', 'n1');
+  await opened.untilShown('[Pod agent-new was re-created.]', 'I am agent-new.');
+});
+
 test('returns to an orphan that its set has adopted again', async () => {
   await using opened = await openSet();
   const { store } = opened.session;

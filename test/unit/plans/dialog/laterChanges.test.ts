@@ -30,3 +30,14 @@ test('uses the plural for several objects of a kind', () => {
     ['2 StatefulSets', '2 NetworkPolicies', '2 Ingresses', '2 Endpoints'],
   );
 });
+
+test('calls pods new only if all of them are, also if their nodes are too long to name', () => {
+  const textOf = (ages: readonly ('old' | 'new')[], maxLength?: number) =>
+    kindsText(
+      ages.map((age, i) => ({ apiVersion: 'v1', kind: 'Pod', name: `agent-${i}`, node: `node-${i}`, age })),
+      { maxLength },
+    );
+  assert.equal(textOf(['new', 'new']), 'the new pods on nodes node-0, node-1');
+  assert.equal(textOf(['new', 'new'], 20), '2 new pods');
+  assert.equal(textOf(['new', 'old'], 20), '2 pods');
+});

@@ -64,6 +64,15 @@ async function localPort(window: JourneyWindow, member: string): Promise<number>
   return parseInt(label);
 }
 
+/**
+ * Waits for the last update of a rollout, that of the namespace's row. It reloads the pods' rows, so a menu
+ * that is open at that moment needs one more click.
+ */
+async function untilNamespacesReady(window: JourneyWindow): Promise<void> {
+  await untilPasses(async () => assert.doesNotMatch(await window.view('Sets').innerText(), /not ready/));
+  await window.idle();
+}
+
 /** Checks that the linter finds nothing in the active editor. */
 async function assertNoFindings(window: JourneyWindow): Promise<void> {
   const status = window.page.locator('[id="status.languageStatus"]');
@@ -109,6 +118,7 @@ journey(
       const pods = (await window.labels()).filter((label) => /^mongodb-\d$/.test(label));
       assert.deepEqual(pods, ordinals);
       for (const member of ordinals) await window.until(member, /^Ready/, 60_000);
+      await untilNamespacesReady(window);
       await window.milestone('ready');
 
       await window.menu('mongodb-0', 'Port Forward');
@@ -295,6 +305,7 @@ journey(
       assert.match(detail, /^This creates .*$/);
       await window.until('fluentd', /^([1-9])\/\1 ready/);
       await window.until('mongodb', /^2\/2 ready/);
+      await untilNamespacesReady(window);
 
       await window.menu('mongodb-0', 'Port Forward');
       await assertDataSurvives(context, () => window.menu('mongodb-0', 'Delete Pod'));

@@ -240,13 +240,13 @@ class LogFollower {
     let isFirst = true;
     for await (const lines of splitLines(chunks, splitter)) {
       const [first] = lines;
-      if (isFirst && first !== undefined && gap !== 'ignore' && this.#hasGapBefore(first)) {
-        // The kubelet removes the containers of a terminating pod before the pod itself.
-        if (this.#isTerminating && isLogReadError(first)) break;
+      if (first === undefined) continue;
+      if (isFirst && gap !== 'ignore' && this.#hasGapBefore(first)) {
+        if (this.#isContainerRemoved(first)) break;
         if (gap === 'stop') return false;
         await this.#reportGap();
       }
-      isFirst &&= first === undefined;
+      isFirst = false;
       const added = this.#lines.take(lines);
       if (added.length === 0) continue;
       this.#notice = '';
@@ -261,6 +261,11 @@ class LogFollower {
   #hasGapBefore(line: string): boolean {
     if (this.#lines.latest !== undefined) return !this.#lines.isRepeated(line);
     return Date.parse(parseLine(line).time) >= (this.#openedAt ?? 0);
+  }
+
+  /** The kubelet removes the containers of a terminating pod first, and then sends an error as their log. */
+  #isContainerRemoved(firstLine: string): boolean {
+    return this.#isTerminating && isLogReadError(firstLine);
   }
 
   #reportGap(): Promise<void> {

@@ -22,6 +22,7 @@ export const modules = {
   views: ['kube', 'state', 'rpc'],
   rpc: [],
   host: ['kube', 'state', 'views', 'rpc'],
+  targets: ['state', 'rpc', 'host', 'render', ...manifests('yaml', 'workspace')],
   plans: ['systems', 'kube', 'state', 'views', ...manifests('yaml')],
   operations: [
     'systems',
@@ -30,6 +31,7 @@ export const modules = {
     'views',
     'rpc',
     'host',
+    'targets',
     'plans',
     'render',
     ...manifests('yaml', 'schema', 'lint'),
@@ -41,6 +43,7 @@ export const modules = {
     'views',
     'rpc',
     'host',
+    'targets',
     'plans',
     'operations',
     'render',

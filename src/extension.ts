@@ -157,6 +157,8 @@ async function loadCommandDeps(
     pages: register(new Pages({ worker, commands, log, extension: context.extension })),
     runtimeErrors: (file: ManifestFile) => editor.runtimeErrors(file),
     renderings: editor.renderings,
+    overlays: editor.overlays,
+    setTargets: editor.setTargets,
     manifests: () => editor.manifests(),
     showServerFindings: (...findings: Parameters<ServerDiagnostics['show']>) =>
       editor.server.show(...findings),

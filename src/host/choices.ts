@@ -35,6 +35,19 @@ export class Choices {
     await this.#memento.update('namespaces', undefined);
   }
 
+  /** The folders of the overlays that the user has chosen in the selected context, the latest first. */
+  get overlays(): readonly vscode.Uri[] {
+    return this.#memento.get<string[]>(this.#overlaysKey, []).map((uri) => vscode.Uri.parse(uri));
+  }
+
+  async preferOverlay(folder: vscode.Uri): Promise<void> {
+    await this.#memento.update(this.#overlaysKey, [...new Set([folder, ...this.overlays].map(String))]);
+  }
+
+  get #overlaysKey(): string {
+    return `overlays.${this.context ?? ''}`;
+  }
+
   /** Returns the last answers for a system. */
   scaffold(system: string): Readonly<Record<string, string>> {
     return this.#memento.get<Record<string, string>>(`scaffold.${system}`) ?? {};

@@ -1,3 +1,4 @@
+import type * as vscode from 'vscode';
 import type texts from '../../package.nls.json';
 import type { SetKind } from '../state/objects/refs.ts';
 
@@ -12,6 +13,9 @@ export type CommandId = `kubesets.${CommandName}`;
 
 /** An internal command for tests. It waits until no work is pending, and returns and starts nothing. */
 export const whenIdleCommand = '_kubesets.whenIdle';
+
+/** The start of all our URI schemes. No document with one of them is a manifest. */
+export const schemePrefix = 'kubesets-';
 
 /** The URI scheme for documents in a diff view. These documents are read-only and aren't linted. */
 export const diffScheme = 'kubesets-diff';
@@ -33,6 +37,10 @@ export const logScheme = 'kubesets-log';
 /** The URI scheme for volumes. It avoids "file", which remote windows replace in `when` clauses. */
 export const filesScheme = 'kubesets-volume';
 
+export const ruleScheme = 'kubesets-rule';
+
+export const installScheme = 'kubesets-install';
+
 /** The view of Browse Files. Unlike the others, it has no rows from the worker. */
 export const filesViewId = 'kubesets.files';
 
@@ -53,9 +61,10 @@ export interface ManifestSelection {
     readonly kind: SetKind;
     readonly namespace: string | undefined;
     readonly name: string;
-    readonly ordinal?: number;
     readonly port?: number | string;
   };
+  /** If set, `manifest` is as written in this file. Commands get what an overlay makes of it instead. */
+  readonly file?: vscode.Uri;
   /** A claim template that is larger than in the cluster, with its size. */
   readonly growth?: { readonly template: string; readonly size: string };
   /** True if *Delete Workload* should leave the pods for the set's successor. */

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../base/disposable.ts';
 import type { Row } from '../views/rows/rows.ts';
 import { type Command, commandEntries, type Commands } from './command.ts';
-import type { CommandName } from './contributions.ts';
+import { type CommandName, isManifestSelection, type ManifestSelection } from './contributions.ts';
 import { showError } from './errors.ts';
 import type { Suggestion } from './selection.ts';
 
@@ -26,6 +26,12 @@ interface PageSource {
   focusedRow(command: CommandName): Row;
 }
 
+interface Sources {
+  readonly pages: PageSource;
+  /** Replaces a set in a file by the one that it becomes in the cluster. */
+  readonly setTargets: { resolve(selection: ManifestSelection): Promise<ManifestSelection> };
+}
+
 interface Options<Deps> {
   /** Returns the dependencies. The compiler checks that they include what each command declares. */
   deps(): Promise<Deps>;
@@ -39,7 +45,7 @@ interface Options<Deps> {
  * A command gets `deps`, followed by VS Code's arguments. In a view, these are the clicked row and the
  * selected rows. A command that fails returns undefined to its caller.
  */
-export function registerCommands<Deps extends { readonly pages: PageSource }>(
+export function registerCommands<Deps extends Sources>(
   commands: Commands<NoInfer<Deps>>,
   options: Options<Deps>,
 ): Disposable {
@@ -50,6 +56,7 @@ export function registerCommands<Deps extends { readonly pages: PageSource }>(
         const [run, deps] = await Promise.all([command.load(), options.deps()]);
         const row = rowOnPage(name, args[0], deps.pages);
         if (row) return await run(deps, { row });
+        if (isManifestSelection(args[0])) return await run(deps, await deps.setTargets.resolve(args[0]));
         const rows = await missingRows(name, command, args, options.views);
         if (rows) return await run(deps, rows[0], rows);
         const highlighted = args.length === 0 && takesRows(command) && (await options.views.highlightedRow());

@@ -7,6 +7,7 @@ import { type SetItem, stepObject } from './model/item.ts';
 import type { ObjectRef } from './model/refs.ts';
 import type { Plan } from './plan.ts';
 import type { Snapshot } from './preflight/snapshot.worker.ts';
+import type { Trial } from './steps/helpers/clientSideApply.worker.ts';
 import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import type { PatchStep } from './steps/patch.worker.ts';
 import type { Step } from './steps/table.worker.ts';
@@ -14,6 +15,8 @@ import type { Step } from './steps/table.worker.ts';
 /** The part of a plan that is specific to an operation. Everything else follows from the steps. */
 export interface Draft extends Pick<Plan, 'outcomes' | 'debugContainer' | 'greeting'> {
   readonly steps: readonly Step[];
+  /** For manifests, each object before and after the plan. They have Secret values, so they stay in the worker. */
+  readonly trials?: readonly Trial[] | undefined;
   readonly risks?: readonly Risk[];
   readonly kept?: readonly ObjectRef[];
   /** The one command that does what all `apply` or `evictPod` steps do. */

@@ -23,7 +23,7 @@ import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import { handlerOf, type Step } from './steps/table.worker.ts';
 
 /** A plan with the complete steps, which stay in the worker. */
-export interface RunnablePlan extends Plan, Confirmation {
+export interface RunnablePlan extends Plan, Confirmation, Pick<Draft, 'trials'> {
   readonly steps: readonly (Step & PlannedStep)[];
 }
 
@@ -59,6 +59,7 @@ export async function completePlan(
     risks: describeRisks(risks),
     availability: prediction.availability,
     outcomes: draft.outcomes,
+    trials: draft.trials,
     debugContainer: draft.debugContainer,
     greeting: draft.greeting,
     kept,
@@ -105,7 +106,7 @@ export function plannedStep(step: Step): Step & PlannedStep {
 }
 
 /** Returns the plan as it may leave the worker: its steps lack their patches and manifests. */
-export function withoutContents({ findNews: _, ...plan }: RunnablePlan): Plan {
+export function withoutContents({ findNews: _findNews, trials: _trials, ...plan }: RunnablePlan): Plan {
   const steps = plan.steps.map(({ type, object, text, isSlow, isUnderWay }) => ({
     type,
     object,

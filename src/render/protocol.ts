@@ -32,11 +32,14 @@ export interface SkippedSource {
   readonly download?: RemoteChart | undefined;
 }
 
-export interface KustomizationRequest {
+export interface OverlayRequest {
   /** An absolute path. */
   readonly folder: string;
   /** The folders that symbolic links must not leave. */
   readonly workspace: readonly string[];
+}
+
+export interface KustomizationRequest extends OverlayRequest {
   /** The URLs and Git repositories that may be downloaded. */
   readonly approved: readonly string[];
 }
@@ -57,11 +60,26 @@ export interface Rendered {
 export interface RenderedKustomization extends Rendered {
   /** The URLs and Git repositories that the user must approve first. If there are any, nothing was built. */
   readonly remote: readonly string[];
+  /** The URIs of all local files that the build reads, including those of generators. */
+  readonly files: readonly string[];
   /** Why nothing was built although it may be valid, as when its downloads can't be determined. */
   readonly uncertainty?: string;
+}
+
+/** A StatefulSet or DaemonSet with its final name and namespace. */
+export interface OverlaySet {
+  readonly kind: string;
+  readonly namespace: string | undefined;
+  readonly name: string;
+  /** The resource and the patches that it is made from, with the name and namespace that they have. */
+  readonly origins: readonly (Pick<OverlaySet, 'namespace' | 'name'> & { readonly uri: string })[];
+  /** True if a patch may change it. */
+  readonly isPatched: boolean;
 }
 
 export const renderRequests = {
   /** Builds the kustomization in a folder with the user's `kustomize` or `kubectl`. */
   kustomization: request<KustomizationRequest, RenderedKustomization>('render/kustomization'),
+  /** Returns the sets of the kustomization in a folder. Never downloads anything. */
+  overlaySets: request<OverlayRequest, readonly OverlaySet[]>('render/overlaySets'),
 };

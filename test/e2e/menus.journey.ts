@@ -96,8 +96,8 @@ journey(
     await window.cursorAt('apps/v1beta2');
     const actions = await window.lightbulb('apps/v1');
     assert.match(actions[0] ?? '', /apps\/v1/);
-    assert.deepEqual(actions.slice(actions.indexOf('Port Forward to db-0…')), [
-      'Port Forward to db-0…',
+    assert.deepEqual(actions.slice(actions.indexOf('Port Forward to a Pod of db…')), [
+      'Port Forward to a Pod of db…',
       'Delete Pod…',
       'Show Pod Logs…',
     ]);

@@ -73,7 +73,7 @@ journey(
 
     // A command that requires a cluster explains why it isn't available.
     await window.cursorAt('kind: StatefulSet');
-    await window.quickFix(/Port Forward to web-0/);
+    await window.quickFix(/Port Forward to a Pod of web/);
     assert.match(
       await window.toast(/Restricted Mode/),
       /aren't available in Restricted Mode.*Trust the workspace/,

@@ -203,7 +203,9 @@ journey(
     // Forward the port again and delete another pod, this time with the lightbulb menu in the manifest.
     await window.openFile('mongodb.yaml');
     await window.cursorAt('kind: StatefulSet');
-    await window.quickFix(/Port Forward to mongodb-0/);
+    await window.quickFix(/Port Forward to a Pod of mongodb/);
+    await window.choices.filter({ hasText: 'mongodb-2' }).waitFor();
+    await window.accept();
     await window.cursorAt('kind: StatefulSet');
     await window.quickFix(/Delete Pod…/);
     await window.choose('mongodb-1');

@@ -79,7 +79,8 @@ const token = {
 
 export const window = {
   activeTextEditor: undefined,
-  tabGroups: { all: [] as readonly object[], onDidChangeTabs: () => ({ dispose: () => undefined }) },
+  visibleTextEditors: [] as readonly object[],
+  tabGroups: { all: [] as readonly object[], activeTabGroup: {}, onDidChangeTabs: () => ({ dispose: () => undefined }) },
   showInformationMessage: message('information'),
   showWarningMessage: message('warning'),
   showErrorMessage: message('error'),
@@ -170,6 +171,7 @@ export const StatusBarAlignment = { Left: 1, Right: 2 };
 export const TreeItemCollapsibleState = { None: 0, Collapsed: 1, Expanded: 2 };
 export { Emitter as EventEmitter };
 
+export class FileSystemError extends Error {}
 export const FileType = { File: 1, Directory: 2 };
 
 export { CancellationTokenSource } from 'vscode-jsonrpc';
@@ -204,8 +206,15 @@ export class Uri {
 
 export const workspace = {
   isTrusted: true,
+  textDocuments: [] as readonly object[],
+  getWorkspaceFolder: () => undefined,
   asRelativePath: ({ path }: Uri) => path.slice(1),
   fs: {
+    isWritableFileSystem: () => true,
+    readFile: ({ path }: Uri) =>
+      path in fake.files
+        ? Promise.resolve(Buffer.from(fake.files[path] ?? ''))
+        : Promise.reject(new FileSystemError()),
     stat: ({ path }: Uri) =>
       Promise.resolve({ type: path in fake.files ? FileType.File : FileType.Directory }),
     readDirectory: ({ path }: Uri) =>

@@ -1,8 +1,8 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
-import { editScheme } from '../../host/contributions.ts';
 import { isKustomization } from '../../manifests/yaml/kustomization.ts';
 import { isApplicable } from '../../manifests/yaml/looksLikeManifest.ts';
+import { isUserFile } from '../../targets/tabs.ui.ts';
 import type { Documents } from './documents.ui.ts';
 
 /**
@@ -11,9 +11,7 @@ import type { Documents } from './documents.ui.ts';
  */
 export function registerManifestMenu(documents: Documents): Disposable {
   const hasMenu = (document: vscode.TextDocument): boolean => {
-    // A live edit has its own Apply button.
-    if (document.uri.scheme === editScheme) return false;
-    const manifest = documents.get(document);
+    const manifest = isUserFile(document.uri) ? documents.get(document) : undefined;
     return manifest !== undefined && (isApplicable(manifest) || isKustomization(document.uri.path));
   };
   let published = '';

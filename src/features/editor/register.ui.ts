@@ -8,6 +8,8 @@ import type { LiveCluster } from '../../host/liveCluster.ts';
 import type { Settings } from '../../host/settings.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
+import { Overlays } from '../../targets/overlays.ui.ts';
+import { SetTargets } from '../../targets/setTargets.ui.ts';
 import { clusterNames } from './clusterNames.ui.ts';
 import { CodeLoader } from './codeLoader.ts';
 import { CommittedManifests } from './diagnostics/committedManifests.ui.ts';
@@ -47,11 +49,13 @@ export interface Editor extends Disposable {
   readonly runtimeErrors: Linter['runtimeErrors'];
   readonly lintText: Linter['lintText'];
   readonly renderings: RenderingsLoader;
+  readonly overlays: Overlays;
+  readonly setTargets: SetTargets;
 }
 
 /** Registers the features for manifests. Nothing is read or parsed until a manifest is opened. */
 export function registerEditor(deps: EditorDeps): Editor {
-  const { commands, extensionUri, worker, log, cluster, settings } = deps;
+  const { commands, extensionUri, worker, log, cluster, settings, choices } = deps;
   const store = new DisposableStore();
   const documents = new Documents();
   const info = (message: string): void => log.info(message);
@@ -63,6 +67,8 @@ export function registerEditor(deps: EditorDeps): Editor {
   const renderings = store.add(
     registerRenderings({ ...deps, documents, workspace, linter, facts, clock: systemClock }),
   );
+  const overlays = store.add(new Overlays({ choices, manifests: () => linter.allFiles() }));
+  const setTargets = store.add(new SetTargets({ worker, overlays, onDidChangeFiles: workspace.onDidChange, log }));
   const status = store.add(new LintStatus(linter, renderings));
   store.add(registerRuleDocs(vscode.Uri.joinPath(extensionUri, 'docs/rules')));
   const clock = pendingWork.trackTimers(systemClock);
@@ -73,8 +79,8 @@ export function registerEditor(deps: EditorDeps): Editor {
   store.add(registerManifestMenu(documents));
   store.add(registerHover({ documents, linter, loader, settings }));
   store.add(registerNames({ linter, loader }));
-  store.add(registerCodeLenses({ commands, documents, worker, cluster, renderings }));
-  store.add(registerSetActions({ commands, documents, cluster }));
+  store.add(registerCodeLenses({ commands, documents, worker, cluster, renderings, overlays, setTargets, workspace }));
+  store.add(registerSetActions({ commands, documents, cluster, overlays, setTargets }));
   return {
     manifests() {
       workspace.start();
@@ -83,6 +89,8 @@ export function registerEditor(deps: EditorDeps): Editor {
     runtimeErrors: (file) => linter.runtimeErrors(file),
     lintText: (uri, text) => linter.lintText(uri, text),
     renderings,
+    overlays,
+    setTargets,
     server: store.add(new ServerDiagnostics()),
     dispose: () => store.dispose(),
   };

@@ -4,7 +4,7 @@ import { decodeText } from '../../base/text.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { GitIgnore } from '../../manifests/workspace/gitIgnore.ts';
 import { kustomizationsIn } from '../../manifests/workspace/scope.ts';
-import { ifFound } from './render/chartFiles.ui.ts';
+import { ifFound } from '../../host/files.ts';
 
 /** Selects the files of the workspace that are worth indexing. */
 export class WorkspaceSearch {

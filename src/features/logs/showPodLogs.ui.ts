@@ -1,6 +1,5 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import { isManifestSelection } from '../../host/contributions.ts';
 import { containersPicker } from '../../host/pickContainer.ts';
 import { findPodWithCause, selectedPods, selectedSetOrPod, setOf } from '../../host/pickers.ts';
 import { pickSome } from '../../host/quickInput.ts';
@@ -89,8 +88,7 @@ async function requestMembers(worker: WorkerClient, set: SetRef) {
 /** Asks the user to choose pods, unless the command was invoked on tree rows. */
 async function choose(worker: WorkerClient, args: readonly unknown[], title: string): Promise<Choice> {
   const [arg] = args;
-  const isOnePod = isManifestSelection(arg) && arg.manifest.ordinal !== undefined;
-  if (isOnePod || rowsOf(arg, args[1]).length > 0)
+  if (rowsOf(arg, args[1]).length > 0)
     return { pods: (await selectedPods(worker, args, title)).map(({ pod }) => pod) };
   const { set, pod: podRow } = await selectedSetOrPod(worker, arg, title, (row) => row.pod !== undefined);
   if (podRow?.pod) return { pods: [podRow.pod] };

@@ -35,7 +35,7 @@ export class Kustomizations {
   readonly #levels = new Map<string, readonly (readonly Kustomization[])[]>();
 
   constructor(found: readonly WrittenKustomization[]) {
-    const byUri = new Map(found.map((written) => [written.uri, written]));
+    const byUri = new Map(found.map((written) => [keyOf(written.uri), written]));
     const built = new Map<string, Kustomization>();
     const build = ({ uri, node }: WrittenKustomization): Kustomization => {
       const known = built.get(uri);
@@ -47,7 +47,7 @@ export class Kustomizations {
       built.set(uri, kustomization); // Prevents infinite recursion if bases form a cycle.
       for (const path of resources) {
         const candidates = [path, ...kustomizationNames.map((name) => `${path.replace(/\/$/, '')}/${name}`)];
-        const written = candidates.map((candidate) => byUri.get(candidate)).find(Boolean);
+        const written = candidates.map((candidate) => byUri.get(keyOf(candidate))).find(Boolean);
         const base = written && build(written);
         if (base) bases.push(base);
         for (const file of base?.applied ?? [path]) applied.add(file);
@@ -55,8 +55,8 @@ export class Kustomizations {
       return kustomization;
     };
     for (const layer of [...byUri.values()].map(build)) {
-      for (const uri of new Set([...layer.resources, ...layer.patches])) addTo(this.#listedBy, uri, layer);
-      for (const uri of findNamedFiles(layer).inputs) addTo(this.#readBy, uri, layer);
+      for (const uri of new Set([...layer.resources, ...layer.patches])) addTo(this.#listedBy, keyOf(uri), layer);
+      for (const uri of findNamedFiles(layer).inputs) addTo(this.#readBy, keyOf(uri), layer);
       for (const key of ['configMapGenerator', 'secretGenerator'])
         for (const { map } of mapsAt(layer.node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
       for (const base of new Set(layer.bases)) addTo(this.#includedBy, base, layer);
@@ -93,7 +93,7 @@ export class Kustomizations {
   }
 
   listsAsPatch(uri: string): boolean {
-    return this.#listedBy.get(uri)?.some(({ patches }) => patches.has(uri)) ?? false;
+    return this.#listedBy.get(keyOf(uri))?.some((layer) => isPatchOf(layer, uri)) ?? false;
   }
 
   /** A file next to a kustomization also counts as a patch, unless it is listed as a resource. */
@@ -109,16 +109,36 @@ export class Kustomizations {
 
   /** Returns the URIs of the top-level kustomizations that use a file, except components. */
   outermost(uri: string): readonly string[] {
+    return this.#withIncluders(this.#usersOf(uri))
+      .filter((layer) => !this.#includedBy.has(layer) && isBuildable(layer))
+      .map((layer) => layer.uri);
+  }
+
+  /**
+   * Returns the URIs of the kustomizations through which a file is meant to reach a cluster: the overlays
+   * above it, and the kustomization that lists it, unless that is merely their base.
+   */
+  overlaysOf(uri: string): readonly string[] {
+    const users = this.#usersOf(uri);
+    const standsAlone = (layer: Kustomization): boolean =>
+      layer.uri === uri || isPatchOf(layer, uri) || !this.#withIncluders([layer]).some(isOverlay);
+    return this.#withIncluders(users)
+      .filter((layer) => isOverlay(layer) || (isBuildable(layer) && users.includes(layer) && standsAlone(layer)))
+      .map((layer) => layer.uri);
+  }
+
+  /** Returns the kustomization that a file is, and those that name the file. */
+  #usersOf(uri: string): readonly Kustomization[] {
     const itself = this.#inFolder.get(folderOf(uri))?.filter((layer) => layer.uri === uri);
-    const found = new Set(
-      [itself, this.#listedBy.get(uri), this.#readBy.get(uri)].flatMap((users) => users ?? []),
-    );
+    return [itself, this.#listedBy.get(keyOf(uri)), this.#readBy.get(keyOf(uri))].flatMap((users) => users ?? []);
+  }
+
+  /** Returns these kustomizations, and all that include them, directly or not. */
+  #withIncluders(layers: readonly Kustomization[]): readonly Kustomization[] {
+    const found = new Set(layers);
     // The loop also visits the layers that it adds, so it reaches the top level.
     for (const layer of found) for (const above of this.#includedBy.get(layer) ?? []) found.add(above);
-    return [...found]
-      .filter((layer) => !this.#includedBy.has(layer) && stringAt(layer.node, 'kind') !== 'Component')
-      .map((layer) => layer.uri)
-      .filter(isKustomization);
+    return [...found];
   }
 
   #levelsAround(uri: string): readonly (readonly Kustomization[])[] {
@@ -126,7 +146,7 @@ export class Kustomizations {
     if (known) return known;
     const levels: Kustomization[][] = [];
     const seen = new Set<Kustomization>();
-    let level = this.#listedBy.get(uri) ?? [];
+    let level = this.#listedBy.get(keyOf(uri)) ?? [];
     while (level.length > 0) {
       levels.push(level);
       for (const layer of level) seen.add(layer);
@@ -136,6 +156,31 @@ export class Kustomizations {
     this.#levels.set(uri, levels);
     return levels;
   }
+}
+
+/** VS Code escapes more characters of a path than `URL` does, such as `+` and `@`. */
+function keyOf(uri: string): string {
+  return uri.replace(/%[2-7][\dA-F]/gi, decodeURIComponent);
+}
+
+function isPatchOf({ patches }: Kustomization, uri: string): boolean {
+  return patches.has(uri) || [...patches].some((patch) => keyOf(patch) === keyOf(uri));
+}
+
+function isBuildable({ uri, node }: Kustomization): boolean {
+  return isKustomization(uri) && stringAt(node, 'kind') !== 'Component';
+}
+
+const COLLECTING_FIELDS = new Set(['apiVersion', 'kind', 'metadata', 'resources', 'bases']);
+
+/**
+ * An overlay builds on another kustomization. One that only collects several others isn't one: it changes
+ * nothing, and would take all of them to the cluster. An example is Kustomize's `examples/multibases/multi-namespace`.
+ */
+function isOverlay(layer: Kustomization): boolean {
+  const { node, bases } = layer;
+  const changesNothing = node.type === 'map' && node.entries.every(({ key }) => COLLECTING_FIELDS.has(key));
+  return isBuildable(layer) && (changesNothing ? bases.length === 1 : bases.length > 0);
 }
 
 let last: { readonly nodes: ReadonlyMap<string, YamlNode>; readonly relations: Kustomizations } | undefined;
@@ -155,7 +200,7 @@ function folderOf(uri: string): string {
 
 /** The URIs that a kustomization names. */
 interface NamedFiles extends Pick<Kustomization, 'resources' | 'patches'> {
-  /** The files of generators, and the values files of charts. */
+  /** The files of generators, the values files of charts, and the configurations of plugins. */
   readonly inputs: readonly string[];
 }
 
@@ -166,7 +211,10 @@ function findNamedFiles(written: WrittenKustomization): NamedFiles {
   return memo(namedFiles, written.node, () => ({
     resources: new Set(filesIn(written, ['resources', 'bases', 'components', 'crds'])),
     patches: new Set(filesIn(written, ['patches', 'patchesStrategicMerge', 'patchesJson6902'])),
-    inputs: findInputs(written),
+    inputs: [
+      ...findInputs(written),
+      ...filesIn(written, ['generators', 'transformers', 'replacements', 'configurations']),
+    ],
   }));
 }
 

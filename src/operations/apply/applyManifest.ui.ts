@@ -1,7 +1,5 @@
 import * as vscode from 'vscode';
-import type { Choices } from '../../host/choices.ts';
 import { notify, showStatus } from '../../host/notify.ts';
-import { requireTrust } from '../../host/trust.ts';
 import { completeStep } from '../../host/walkthrough.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { hasRisk } from '../../plans/dialog/planText.ts';
@@ -9,12 +7,13 @@ import { conflictError } from '../../plans/model/errors.ts';
 import { type NamedSet, stepObjects } from '../../plans/model/refs.ts';
 import type { Plan } from '../../plans/plan.ts';
 import { isSetKind, type SetRef, shortName } from '../../state/objects/refs.ts';
-import { stateRequests, type Where } from '../../state/protocol.ts';
+import type { Where } from '../../state/protocol.ts';
+import { findTarget, sourcesText, type TargetDeps } from '../../targets/findTarget.ui.ts';
+import type { Target } from '../../targets/target.ts';
 import type { Question } from '../confirm.ui.ts';
 import { restart } from '../rollout/restart.ui.ts';
 import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';
-import { chooseManifest, isManifestActive } from './chooseManifest.ui.ts';
-import { type DiffDeps, showDiff, showFindings } from './diffManifest.ui.ts';
+import { type DiffDeps, showDiff, showFindings, unchangedText } from './diffManifest.ui.ts';
 import { type OpenManifest, openManifests } from './manifestDocument.ui.ts';
 
 export interface ApplyDeps extends DiffDeps, RecreateDeps {
@@ -22,34 +21,24 @@ export interface ApplyDeps extends DiffDeps, RecreateDeps {
   runtimeErrors(file: { uri: string; manifest: Manifest }): Promise<readonly string[]>;
 }
 
-interface Deps extends ApplyDeps {
-  readonly choices: Pick<Choices, 'lastScaffold'>;
+interface Deps extends ApplyDeps, Omit<TargetDeps, keyof ApplyDeps> {
   readonly views: { openSets(sets: readonly Omit<SetRef, 'uid'>[]): Promise<void> };
 }
 
 /** *Apply Manifest* plans with a dry run, and applies the manifest after confirmation. */
 export async function applyManifest(deps: Deps, ...args: readonly unknown[]): Promise<void> {
-  // Don't ask for a file that can't be applied.
-  requireTrust();
-  const { worker } = deps;
-  const hasManifest = args[0] instanceof vscode.Uri || isManifestActive();
-  const chosenFile = hasManifest ? undefined : await chooseManifest(deps.choices.lastScaffold);
-  const manifests = await openManifests(chosenFile ? [chosenFile] : args, worker);
-  const where = await worker.request(stateRequests.where);
-  const errors = manifests.map(({ document, folder, manifest }) =>
-    deps.runtimeErrors({ uri: String(document?.uri ?? folder), manifest }),
-  );
+  const target = await findTarget(deps, args, { title: vscode.l10n.t('Apply Manifest'), changes: true });
+  const { where } = target;
+  const manifests = await openManifests(target, deps.worker);
+  const errors = manifests.map(({ source, manifest }) => deps.runtimeErrors({ uri: String(source.uri), manifest }));
   const problems = (await Promise.all(errors))
     .flat()
     .map((error) => vscode.l10n.t('Pods may not start: {0}', error));
-  const plan = await confirmRecreation(
-    deps,
-    question(deps, where, manifests, [...new Set(problems)], chosenFile),
-  );
+  const plan = await confirmRecreation(deps, question(deps, target, manifests, [...new Set(problems)]));
   completeStep('apply');
   const applied = stepObjects(plan.steps, 'apply');
   if (applied.length === 0) {
-    void notify('information', unchangedText(where, chosenFile));
+    void notify('information', unchangedText(target));
     return;
   }
   showStatus(
@@ -67,26 +56,19 @@ export async function applyManifest(deps: Deps, ...args: readonly unknown[]): Pr
   await offerRestart(deps, where, plan);
 }
 
-function unchangedText(where: Where, chosenFile: vscode.Uri | undefined): string {
-  if (!chosenFile) return vscode.l10n.t('Applying would change nothing in {0}.', shortName(where));
-  const fileName = vscode.workspace.asRelativePath(chosenFile);
-  return vscode.l10n.t('Applying {0} would change nothing in {1}.', fileName, shortName(where));
-}
-
-/** @param chosenFile a file that the user may not see, so that the question must name it */
 function question(
   deps: Deps,
-  where: Where,
+  target: Target,
   manifests: readonly OpenManifest[],
   problems: readonly string[],
-  chosenFile: vscode.Uri | undefined,
 ): Question {
+  const { where } = target;
   const objects = manifests.flatMap((manifest) => manifest.objects);
-  const only = objects.length === 1 && !chosenFile ? objects[0] : undefined;
-  const fileName = chosenFile ? vscode.workspace.asRelativePath(chosenFile) : fileNameOf(manifests);
+  const sources = sourcesText(target);
+  const only = objects.length === 1 && sources === undefined ? objects[0] : undefined;
   const what = only
     ? `${only.kind} ${only.name}`
-    : (fileName ?? vscode.l10n.t('{0} objects', objects.length));
+    : (sources ?? fileNameOf(manifests) ?? vscode.l10n.t('{0} objects', objects.length));
   return {
     target: where,
     operation: {
@@ -100,7 +82,7 @@ function question(
     known: () => ({ changed: only }),
     action: vscode.l10n.t('Apply'),
     canRetry: true,
-    showDiff: () => showDiff(deps, where, objects),
+    showDiff: () => showDiff(deps, target, objects),
     beforeRun: () => assertUnedited(manifests),
     onPlan: (plan) => void showFindings(deps, manifests, plan.outcomes ?? []),
   };
@@ -113,7 +95,7 @@ function fileNameOf(manifests: readonly OpenManifest[]): string | undefined {
 
 /** Throws if a document was edited after its plan was shown. */
 function assertUnedited(manifests: readonly OpenManifest[]): void {
-  if (manifests.every(({ document, manifest }) => !document || document.getText() === manifest.text)) return;
+  if (!manifests.some((manifest) => manifest.isEdited())) return;
   throw conflictError(
     vscode.l10n.t('The manifest was edited in the meantime. Nothing was applied.'),
     vscode.l10n.t('Run Apply Manifest again.'),
@@ -123,8 +105,8 @@ function assertUnedited(manifests: readonly OpenManifest[]): void {
 /** Returns kubectl's arguments for the manifests, or undefined unless all are saved files. */
 function fileArguments(manifests: readonly OpenManifest[]): readonly string[] | undefined {
   // kubectl can't apply a kustomization together with other manifests.
-  const folder = manifests.length === 1 ? manifests[0]?.folder : undefined;
-  if (folder) return ['-k', folder.fsPath];
+  const only = manifests.length === 1 ? manifests[0]?.source : undefined;
+  if (only?.type === 'overlay') return ['-k', only.uri.fsPath];
   const files = manifests.flatMap(({ document }) =>
     document?.uri.scheme === 'file' && !document.isDirty ? ['-f', document.uri.fsPath] : [],
   );

@@ -3,20 +3,31 @@ import * as l10n from '@vscode/l10n';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
+import { findRefusal } from '../../plans/dialog/planText.ts';
+import type { DescribedRisk } from '../../plans/dialog/riskTypes.ts';
 import { LAST_APPLIED } from '../../plans/model/lastApplied.ts';
 import { merged, SERVER_METADATA } from '../../plans/model/mergePatch.ts';
-import { type ApplyOptions, tryAll } from '../../plans/steps/helpers/clientSideApply.worker.ts';
 import { parseDocument } from '../../plans/steps/helpers/parseDocument.ts';
-import type { Comparison } from './protocol.ts';
+import { makePlan } from '../planners.worker.ts';
+import { firstFailure } from './applyOutcomes.ts';
+import type { ManifestDiff } from './protocol.ts';
 
-/** Compares each live object with the result of a server-side dry run. @throws like `tryAll` */
+interface DiffOptions {
+  readonly defaultNamespace: string;
+  readonly signal?: AbortSignal;
+  readonly readSecrets?: boolean | undefined;
+}
+
+/** Compares each live object with what the plan of an apply makes of it. @throws like `makePlan` */
 export async function diffAll(
   client: Client,
   objects: readonly ManifestObject[],
-  options: Pick<ApplyOptions, 'defaultNamespace' | 'signal'>,
-): Promise<readonly Comparison[]> {
+  { defaultNamespace, signal, readSecrets }: DiffOptions,
+): Promise<ManifestDiff> {
+  const operation = { type: 'apply', objects, namespace: defaultNamespace } as const;
+  const plan = await makePlan(client, operation, signal, readSecrets, { isPreview: true });
   const mask = secretMask();
-  return (await tryAll(client, objects, options)).map(({ object, outcome, before, after }) => {
+  const comparisons = (plan.trials ?? []).map(({ object, outcome, before, after }) => {
     // The server can't validate an object until its namespace and kind exist, so it is shown as written.
     const result = outcome.type === 'deferred' ? parseDocument(object) : after;
     return {
@@ -25,6 +36,18 @@ export async function diffAll(
       ...(result && { after: diffText(result, mask) }),
     };
   });
+  const refusal = findRefusal(plan);
+  return {
+    comparisons,
+    refusal: refusal && (firstFailure(objects, plan.outcomes ?? []) ?? { code: 'invalid', message: refusal.message }),
+    remarks: plan.risks.filter(qualifiesDiff).map(({ message }) => message),
+  };
+}
+
+/** Returns whether a risk says that the apply does more or less than the diff shows. */
+function qualifiesDiff(risk: DescribedRisk): boolean {
+  if (risk.code === 'unchecked') return risk.type === 'admission';
+  return ['only-recorded', 'not-applied', 'immutable'].includes(risk.code);
 }
 
 /**

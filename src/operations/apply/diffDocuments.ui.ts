@@ -1,9 +1,11 @@
 import * as vscode from 'vscode';
-import type { Disposable } from '../../base/disposable.ts';
+import { DisposableStore } from '../../base/disposable.ts';
 import { withoutLinks } from '../../base/visible.ts';
 import { diffScheme, planLanguage } from '../../host/contributions.ts';
 import { documentUri } from '../../host/documentUri.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
+import { urisInFront } from '../../targets/tabs.ui.ts';
+import type { Target } from '../../targets/target.ts';
 import type { Comparison } from './protocol.ts';
 
 const MAX_COMPARISONS = 10;
@@ -13,21 +15,38 @@ export interface Difference {
   readonly comparison: Pick<Comparison, 'live' | 'after'>;
 }
 
-export class DiffDocuments implements Disposable {
+export class DiffDocuments extends DisposableStore {
   readonly #runs: ReadonlyMap<string, string>[] = [];
-  readonly #registration: vscode.Disposable;
-  #count = 0;
+  /** The targets of the diffs of manifests, by the number of the diff. A tab can outlast its texts. */
+  readonly #targets = new Map<number, Target>();
+  /** Starts at the time, because VS Code restores the tabs of earlier windows. */
+  #count = Date.now();
 
   constructor() {
-    this.#registration = vscode.workspace.registerTextDocumentContentProvider(diffScheme, {
+    super();
+    this.add(vscode.workspace.registerTextDocumentContentProvider(diffScheme, {
       provideTextDocumentContent: (uri) =>
         this.#runs.map((run) => run.get(uri.toString())).find((text) => text !== undefined),
-    });
+    }));
+    const updateMenus = (): void => {
+      const isManifestDiff = urisInFront().some((uri) => this.targetOf(uri));
+      void vscode.commands.executeCommand('setContext', 'kubesets.isManifestDiff', isManifestDiff);
+    };
+    this.add(vscode.window.tabGroups.onDidChangeTabs(updateMenus));
+    this.add(vscode.window.tabGroups.onDidChangeTabGroups(updateMenus));
+    this.add(vscode.window.onDidChangeActiveTextEditor(updateMenus));
   }
 
-  async show(title: string, differences: readonly Difference[]): Promise<void> {
+  /** Returns the target from which a side of a diff was made, if it is the diff of a manifest. */
+  targetOf({ scheme, query }: vscode.Uri): Target | undefined {
+    return scheme === diffScheme ? this.#targets.get(Number.parseInt(query)) : undefined;
+  }
+
+  /** @param target the manifests for which the tab stands */
+  async show(title: string, differences: readonly Difference[], target?: Target): Promise<void> {
     const run = new Map<string, string>();
     const id = ++this.#count;
+    if (target) this.#targets.set(id, target);
     const pairs = differences.map(({ object, comparison: { live, after } }, i) => {
       return [live ?? '', after ?? ''].map((text, side) => {
         const uri = uriOf(object, [id, i, side]);
@@ -58,10 +77,6 @@ export class DiffDocuments implements Disposable {
   #keep(run: ReadonlyMap<string, string>): void {
     this.#runs.push(run);
     if (this.#runs.length > MAX_COMPARISONS) this.#runs.shift();
-  }
-
-  dispose(): void {
-    this.#registration.dispose();
   }
 }
 

@@ -5,11 +5,11 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 import { shortName } from '../../state/objects/refs.ts';
-import { stateRequests, type Where } from '../../state/protocol.ts';
-import { firstFailure } from './applyOutcomes.ts';
-import type { DiffDocuments } from './diffDocuments.ui.ts';
+import { findTarget, sourcesText, type TargetDeps } from '../../targets/findTarget.ui.ts';
+import type { Target } from '../../targets/target.ts';
+import type { DiffDocuments, Difference } from './diffDocuments.ui.ts';
 import { type OpenManifest, openManifests } from './manifestDocument.ui.ts';
-import { applyRequests } from './protocol.ts';
+import { applyRequests, type Comparison, type ManifestDiff } from './protocol.ts';
 
 export interface DiffDeps {
   readonly worker: WorkerClient;
@@ -35,41 +35,52 @@ export function showFindings(
   }
 }
 
-/** *Diff Manifest with Cluster* shows what *Apply Manifest* would change, based on a server-side dry run. */
-export async function diffManifest(deps: DiffDeps, ...args: readonly unknown[]): Promise<void> {
-  const { worker } = deps;
-  const manifests = await openManifests(args, worker);
+/** *Diff Manifest with Cluster* shows the objects before and after the plan of *Apply Manifest*. */
+export async function diffManifest(deps: DiffDeps & TargetDeps, ...args: readonly unknown[]): Promise<void> {
+  const title = vscode.l10n.t('Diff Manifest with Cluster');
+  const target = await findTarget(deps, args, { title, changes: false });
+  const manifests = await openManifests(target, deps.worker);
   const objects = manifests.flatMap((manifest) => manifest.objects);
-  const where = await worker.request(stateRequests.where);
-  const { outcomes, differs } = await showDiff(deps, where, objects);
-  showFindings(deps, manifests, outcomes);
+  const { comparisons, refusal, remarks } = await showDiff(deps, target, objects);
+  showFindings(deps, manifests, comparisons.map(({ outcome }) => outcome));
   // Report failures after the other objects are shown.
-  const failure = firstFailure(objects, outcomes);
-  if (failure) throw new UserError(failure);
-  if (!differs)
-    void notify('information', vscode.l10n.t('Applying would change nothing in {0}.', shortName(where)));
+  if (refusal) throw new UserError(refusal);
+  if (remarks.length > 0) void notify('information', remarks.join(' '));
+  else if (!comparisons.some(differs)) void notify('information', unchangedText(target));
 }
 
+export function unchangedText(target: Target): string {
+  const [sources, context] = [sourcesText(target), shortName(target.where)];
+  return sources === undefined
+    ? vscode.l10n.t('Applying would change nothing in {0}.', context)
+    : vscode.l10n.t('Applying {0} would change nothing in {1}.', sources, context);
+}
+
+/** Opens the objects that would change, if there are any. */
 export async function showDiff(
   { worker, differences }: DiffDeps,
-  where: Where,
+  target: Target,
   objects: readonly ManifestObject[],
-): Promise<{ readonly outcomes: readonly ApplyOutcome[]; readonly differs: boolean }> {
-  const comparisons = await withStatus(vscode.l10n.t('Comparing with {0}…', shortName(where)), () =>
+): Promise<ManifestDiff> {
+  const { where } = target;
+  const diff = await withStatus(vscode.l10n.t('Comparing with {0}…', shortName(where)), () =>
     worker.request(applyRequests.diff, { objects, where }),
   );
   const changed = objects.flatMap((object, i) => {
-    const comparison = comparisons[i];
-    const differs = comparison?.after !== undefined && comparison.after !== comparison.live;
-    return differs ? [{ object, comparison }] : [];
+    const comparison = diff.comparisons[i];
+    return comparison && differs(comparison) ? [{ object, comparison }] : [];
   });
-  const [only, ...others] = changed;
-  if (only) {
-    const title =
-      others.length === 0
-        ? vscode.l10n.t('{0} (live) ↔ {0} (after apply)', only.object.name)
-        : vscode.l10n.t('{0} (live) ↔ {1} objects (after apply)', shortName(where), changed.length);
-    await differences.show(title, changed);
-  }
-  return { outcomes: comparisons.map(({ outcome }) => outcome), differs: changed.length > 0 };
+  if (changed.length > 0) await differences.show(diffTitle(target, changed), changed, target);
+  return diff;
+}
+
+function differs({ live, after }: Comparison): boolean {
+  return after !== undefined && after !== live;
+}
+
+/** The tab can outlast the selection of its context, so it names the context. */
+function diffTitle(target: Target, changed: readonly Difference[]): string {
+  const only = changed.length === 1 ? changed[0]?.object.name : undefined;
+  const what = sourcesText(target) ?? only ?? vscode.l10n.t('{0} objects', changed.length);
+  return vscode.l10n.t('{0} (live) ↔ {1} (after apply)', shortName(target.where), what);
 }

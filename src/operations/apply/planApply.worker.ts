@@ -38,7 +38,7 @@ interface Planned extends Trial {
 
 /** Plans to apply manifests like `kubectl apply`. It has no steps if nothing would change. */
 export async function planApply(snapshot: Snapshot, operation: OperationOf<'apply'>): Promise<Draft> {
-  const { objects, namespace, problems = [] } = operation;
+  const { objects, namespace } = operation;
   const { client, signal } = snapshot;
   const tried = await tryAll(client, objects, {
     defaultNamespace: namespace,
@@ -47,6 +47,15 @@ export async function planApply(snapshot: Snapshot, operation: OperationOf<'appl
   });
   const all: Planned[] = [];
   for (const trial of tried) all.push((await withRecreation(snapshot, trial, namespace)) ?? trial);
+  return { ...(await planTrials(snapshot, operation, all)), trials: all };
+}
+
+async function planTrials(
+  snapshot: Snapshot,
+  operation: OperationOf<'apply'>,
+  all: readonly Planned[],
+): Promise<Draft> {
+  const { objects, namespace, problems = [] } = operation;
   const outcomes = all.map(({ outcome }) => outcome);
   const skipped = findSkipped(all);
   const applicable = all.filter((trial) => !skipped.includes(trial));

@@ -1,3 +1,4 @@
+import type { ErrorData } from '../../base/errors.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 import { request } from '../../rpc/messages.ts';
@@ -12,7 +13,16 @@ export interface Comparison {
   readonly after?: string;
 }
 
+export interface ManifestDiff {
+  /** One for each object, in order. */
+  readonly comparisons: readonly Comparison[];
+  /** Why *Apply Manifest* would refuse the objects. */
+  readonly refusal?: ErrorData | undefined;
+  /** Sentences about what the comparisons don't show. */
+  readonly remarks: readonly string[];
+}
+
 export const applyRequests = {
   /** Returns what an apply would change, without applying anything. */
-  diff: request<{ objects: readonly ManifestObject[]; where: Where }, readonly Comparison[]>('diff'),
+  diff: request<{ objects: readonly ManifestObject[]; where: Where }, ManifestDiff>('diff'),
 };

@@ -5,8 +5,7 @@ import { applyRequests } from './protocol.ts';
 export function serveApply({ router, sessions }: Services): void {
   router.on(applyRequests.diff, async ({ objects, where: { namespace, ...meant } }, signal) => {
     const session = await sessions.openForCluster(meant);
-    return sessions.keepAliveDuring(session, () =>
-      diffAll(session.client, objects, { defaultNamespace: namespace, signal }),
-    );
+    const options = { defaultNamespace: namespace, signal, readSecrets: sessions.settings.readSecrets };
+    return sessions.keepAliveDuring(session, () => diffAll(session.client, objects, options));
   });
 }

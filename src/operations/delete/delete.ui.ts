@@ -9,16 +9,18 @@ import { hasRisk, losesData } from '../../plans/dialog/planText.ts';
 import { type ObjectRef, stepObjects } from '../../plans/model/refs.ts';
 import type { Plan } from '../../plans/plan.ts';
 import { type ClusterRef, shortName } from '../../state/objects/refs.ts';
-import { stateRequests } from '../../state/protocol.ts';
+import { findTarget, sourcesText, type TargetDeps } from '../../targets/findTarget.ui.ts';
 import { openManifests } from '../apply/manifestDocument.ui.ts';
 import { commonTarget, type ConfirmDeps, confirmPlan, type Decision, type Question } from '../confirm.ui.ts';
 import type { OperationOf } from '../operation.ts';
 
 /** *Delete Manifest Objects* sends all its requests, and then waits until all are gone. */
-export async function deleteManifest(deps: ConfirmDeps, ...args: readonly unknown[]): Promise<void> {
-  const objects = (await openManifests(args, deps.worker, 'names')).flatMap((manifest) => manifest.objects);
-  const where = await deps.worker.request(stateRequests.where);
-  await deleteObjects(deps, where, { objects, namespace: where.namespace });
+export async function deleteManifest(deps: ConfirmDeps & TargetDeps, ...args: readonly unknown[]): Promise<void> {
+  const title = vscode.l10n.t('Delete Manifest Objects');
+  const target = await findTarget(deps, args, { title, changes: true });
+  const objects = (await openManifests(target, deps.worker, 'names')).flatMap((manifest) => manifest.objects);
+  const { where } = target;
+  await deleteObjects(deps, where, { objects, namespace: where.namespace }, { sources: sourcesText(target) });
 }
 
 /** Deletes the selected sets and retained claims. The user can keep a set's claims or pods. */
@@ -48,17 +50,23 @@ export async function deleteRows(deps: ConfirmDeps, ...args: readonly unknown[])
   }));
   let pods: PodChoice = claims.length === 0 ? 'ask' : 'delete';
   if (isManifestSelection(args[0]) && args[0].keepsPods) pods = 'keep';
-  await deleteObjects(deps, commonTarget(all), { objects, namespace: all[0].namespace }, pods, all);
+  const name = more.length === 0 ? all[0].name : undefined;
+  await deleteObjects(deps, commonTarget(all), { objects, namespace: all[0].namespace }, { pods, selection: all, name });
 }
 
 type PodChoice = 'delete' | 'keep' | 'ask';
+
+interface DeletionOptions extends Pick<Question, 'selection' | 'name'> {
+  readonly pods?: PodChoice;
+  /** The files or kustomizations that the question must name. */
+  readonly sources?: string | undefined;
+}
 
 async function deleteObjects(
   deps: ConfirmDeps,
   target: ClusterRef,
   wanted: Pick<OperationOf<'delete'>, 'objects' | 'namespace'>,
-  pods: PodChoice = 'delete',
-  selection: Question['selection'] = [],
+  { pods = 'delete', selection = [], name, sources }: DeletionOptions,
 ): Promise<void> {
   const deletion = { type: 'delete', ...wanted } as const;
   const isSelected = (object: ObjectRef): boolean => isAmong(wanted.objects, object);
@@ -71,7 +79,11 @@ async function deleteObjects(
   const common = {
     target,
     selection,
-    message: (place, plan) => vscode.l10n.t('Delete {0} in {1}?', what(plan), place),
+    name,
+    message: (place, plan) =>
+      sources === undefined
+        ? vscode.l10n.t('Delete {0} in {1}?', what(plan), place)
+        : vscode.l10n.t('Delete {0} of {1} in {2}?', what(plan), sources, place),
     known: (plan) => ({ deleted: [mainObject(selected(plan)) ?? []].flat() }),
   } satisfies Partial<Question>;
   const all: Question = {

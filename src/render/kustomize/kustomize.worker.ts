@@ -22,8 +22,8 @@ export async function kustomize(
   env: Env,
   signal?: AbortSignal,
 ): Promise<RenderedKustomization> {
-  const { remote, sources, uncertainty, refusal } = await kustomizeReferences(folder, workspace);
-  const result = { uri: pathToFileURL(join(folder, '/')).href, sources };
+  const { remote, sources, files, uncertainty, refusal } = await kustomizeReferences(folder, workspace);
+  const result = { uri: pathToFileURL(join(folder, '/')).href, sources, files };
   for (const reference of remote) assertHarmless(reference);
   if (refusal) return { ...result, text: '', remote: [], error: withRemedy(refusal) };
   if (uncertainty !== undefined)

@@ -39,6 +39,8 @@ export interface References {
   readonly remote: readonly string[];
   /** The YAML files. A kustomization comes before the files that it refers to. */
   readonly sources: readonly SourceFile[];
+  /** The URIs of all local files. */
+  readonly files: readonly string[];
   /** Why `remote` may be incomplete. */
   readonly uncertainty?: string | undefined;
   /** Why the kustomization must not be built. */
@@ -51,11 +53,13 @@ export async function kustomizeReferences(folder: string, workspace: readonly st
   try {
     walk = new Walk(await Boundary.around(folder, workspace));
     await walk.visit(folder, false);
-    return { remote: [...walk.remote], sources: [...walk.sources.values()], uncertainty: walk.uncertainty };
+    const { remote, sources, files, uncertainty } = walk;
+    return { remote: [...remote], sources: [...sources.values()], files: [...files], uncertainty };
   } catch (refusal) {
     if (!(refusal instanceof UserError)) throw refusal;
     const unread = { uri: pathToFileURL(join(folder, 'kustomization.yaml')).href, text: '' };
-    return { remote: [], sources: walk?.sources.size ? [...walk.sources.values()] : [unread], refusal };
+    const sources = walk?.sources.size ? [...walk.sources.values()] : [unread];
+    return { remote: [], sources, files: [...(walk?.files ?? [])], refusal };
   }
 }
 
@@ -67,6 +71,7 @@ interface Reference {
 class Walk {
   readonly remote = new Set<string>();
   readonly sources = new Map<string, SourceFile>();
+  readonly files = new Set<string>();
   uncertainty: string | undefined;
   readonly #boundary: Boundary;
   readonly #visited = new Set<string>();
@@ -124,6 +129,7 @@ class Walk {
     if (real === undefined || !(await ifReadable(stat(real)))?.isFile()) return undefined;
     const bytes = await ifReadable(readFile(real));
     const uri = pathToFileURL(file).href;
+    this.files.add(uri);
     if (bytes && (isKustomization(uri) || /\.(?:ya?ml|json)$/i.test(uri)))
       this.sources.set(uri, { uri, text: decodeText(bytes) });
     // Kustomize's parsers may differ in how they read UTF-16, so the search for downloads must see it, and

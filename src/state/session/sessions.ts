@@ -60,6 +60,8 @@ export class Sessions implements Disposable {
   readonly #sessionsByContext = new Map<string, Session>();
   /** Has only the contexts that are kept alive. An entry without a namespace needs no watches. */
   readonly #keepAlivesByContext = new Map<string, Set<{ readonly namespace: string | undefined }>>();
+  /** The namespaces that {@link alsoWatch} has added, and the session for which it has added them. */
+  #further: { readonly session?: Session; readonly namespaces: readonly string[] } = { namespaces: [] };
   readonly #changed = new Emitter<void>();
   readonly #replaced = new Emitter<void>();
   readonly #files: KubeconfigFiles;
@@ -239,6 +241,18 @@ export class Sessions implements Disposable {
       if (session) this.#updateNamespaces(session);
       if (!this.#isVisible || session !== this.current) this.#stopUnused();
     });
+  }
+
+  /** Lets the window's session watch further namespaces while it runs. Replaces those of the last call. */
+  alsoWatch(namespaces: readonly string[]): void {
+    const session = this.current;
+    const before = this.#furtherNamespaces(session);
+    this.#further = { ...(session && { session }), namespaces };
+    if (session && before.join() !== namespaces.join()) this.#updateNamespaces(session);
+  }
+
+  #furtherNamespaces(session: Session | undefined): readonly string[] {
+    return session === this.current && session === this.#further.session ? this.#further.namespaces : [];
   }
 
   /** Keeps a session until `work` is done, even if the window switches to another context. */
@@ -487,7 +501,7 @@ export class Sessions implements Disposable {
     const namespaces = this.#keptAliveNamespaces(session.store.context);
     const keptAlive = namespaces.filter((namespace) => namespace !== CLUSTER_SCOPE);
     const selected = session === this.current ? this.settings.namespaces : keptAlive;
-    session.setNamespaces(selected, keptAlive);
+    session.setNamespaces(selected, [...keptAlive, ...this.#furtherNamespaces(session)]);
   }
 
   /** Stops sessions that no view, port forward or stream needs. */

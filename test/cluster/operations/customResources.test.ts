@@ -56,7 +56,7 @@ test('applies a CustomResourceDefinition and one of its resources from one manif
   const run = async (dryRun: boolean, these = objects) =>
     verdicts(await (dryRun ? planWith : performWith)(client, applying(ns.name, ...these)));
   assert.deepEqual(await run(true), ['deferred', 'created']);
-  const compared = await diffAll(client, objects, { defaultNamespace: ns.name });
+  const { comparisons: compared } = await diffAll(client, objects, { defaultNamespace: ns.name });
   assert.deepEqual(verdicts({ outcomes: compared.map(({ outcome }) => outcome) }), ['deferred', 'created']);
   assert.match(compared[0]?.after ?? '', /at: midnight/);
   await run(false);

@@ -413,7 +413,7 @@ test("neither a diff nor a plan shows the values that a tool has copied into a S
   const client = await clientOf(cluster.kubeconfig);
   t.after(() => client.dispose());
   const objects = [written(secret('hunter3'))];
-  const comparisons = await diffAll(client, objects, { defaultNamespace: namespace });
+  const { comparisons } = await diffAll(client, objects, { defaultNamespace: namespace });
   assert.match(comparisons[0]?.live ?? '', /kapp.k14s.io\/original/);
   await answering(['Show Plan', 'Back to Dialog'], () => applyManifest(deps, file(secret('hunter3'))));
   assert.doesNotMatch(JSON.stringify([comparisons, fake.shown, shownPlan()]), /hunter|aHVudGVy/);

@@ -219,7 +219,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
 
   test('compares objects with the result of applying them, and changes nothing', async () => {
     await using ns = await testNamespace(cluster, 'diff');
-    const diff = (...objects: ManifestObject[]) => diffAll(client, objects, { defaultNamespace: ns.name });
+    const diff = async (...objects: ManifestObject[]) => (await diffAll(client, objects, { defaultNamespace: ns.name })).comparisons;
     const yaml = statefulSet('db', 1);
     const [fresh] = await diff(set(yaml));
     assert.equal(fresh?.outcome.type, 'created');
@@ -251,6 +251,27 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
     assert.equal(other?.outcome.type, 'unchanged');
   });
 
+  test('compares what an apply would do, and refuses only what it would refuse', async () => {
+    await using ns = await testNamespace(cluster, 'diff-plan');
+    const diff = (...texts: string[]) => diffAll(client, texts.map(set), { defaultNamespace: ns.name });
+    const yaml = statefulSet('db', 1);
+    await apply(set(yaml), { dryRun: false, defaultNamespace: ns.name });
+    await untilReady(cluster, ns.name, 'db');
+
+    const recreation = await diff(yaml.replace('replicas: 1', 'replicas: 2\n  podManagementPolicy: Parallel'));
+    assert.equal(recreation.refusal, undefined);
+    assert.match(recreation.comparisons[0]?.live ?? '', /podManagementPolicy: OrderedReady\n {2}replicas: 1/);
+    assert.match(recreation.comparisons[0]?.after ?? '', /podManagementPolicy: Parallel\n {2}replicas: 2/);
+    assert.match(recreation.remarks.join(), /re-created/);
+
+    const twice = await diff(yaml.replace('replicas: 1', 'replicas: 2'), yaml);
+    assert.match(twice.refusal?.message ?? '', /is defined twice/);
+
+    const recorded = await diff(yaml.replace('replicas: 1', 'replicas: 1\n  revisionHistoryLimit: 10'));
+    assert.equal(recorded.comparisons[0]?.after, recorded.comparisons[0]?.live);
+    assert.match(recorded.remarks.join(), /nothing but kubectl's record/);
+  });
+
   test('hides the values of a Secret in a comparison, but shows which ones differ', async () => {
     await using ns = await testNamespace(cluster, 'diff-secret');
     const secret = (value: string): ManifestObject => {
@@ -258,7 +279,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
       return document('Secret', 's', text);
     };
     await cluster.must(['apply', '-n', ns.name, '-f', '-'], { input: secret('first-one').text });
-    const [taken] = await diffAll(client, [secret('other-one')], { defaultNamespace: ns.name });
+    const { comparisons: [taken] } = await diffAll(client, [secret('other-one')], { defaultNamespace: ns.name });
     assert.equal(taken?.outcome.type, 'configured');
     const lines = (text: string | undefined, key: string) =>
       new RegExp(`^ {2}${key}: .*$`, 'm').exec(text ?? '')?.[0];
@@ -280,7 +301,7 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
       `apiVersion: v1\nkind: Namespace\nmetadata: {name: ${name}}\n`,
     );
     const text = `apiVersion: v1\nkind: Secret\nmetadata: {name: s, namespace: ${name}}\nstringData: {p: hidden}\n`;
-    const both = await diffAll(client, [document('Secret', 's', text, name), namespace], {
+    const { comparisons: both } = await diffAll(client, [document('Secret', 's', text, name), namespace], {
       defaultNamespace: 'default',
     });
     assert.deepEqual(

@@ -23,7 +23,7 @@ function received(command: Partial<Command>, ...args: readonly unknown[]): unkno
   });
   const load = () => Promise.resolve((_: unknown, ...all: readonly unknown[]) => all);
   registerCommands({ restartSet: { ...command, load } } as never, {
-    deps: () => Promise.resolve({ pages }),
+    deps: () => Promise.resolve({ pages, setTargets: { resolve: () => assert.fail() } }),
     views: {
       highlightedRow: () => Promise.resolve(undefined),
       chosenRows: () => assert.fail(),

@@ -195,6 +195,12 @@ export class Linter extends DisposableStore {
     return this.#scope('').find((file) => file.uri === uri)?.manifest;
   }
 
+  /** Returns all known manifests, once the workspace has been read. */
+  async allFiles(): Promise<readonly ManifestFile[]> {
+    await this.#deps.workspace.ready();
+    return this.#scope('');
+  }
+
   /** Returns the document and all other known manifests; undefined if the document isn't a manifest. */
   async files(document: vscode.TextDocument): Promise<readonly ManifestFile[] | undefined> {
     const manifest = this.#deps.documents.get(document);

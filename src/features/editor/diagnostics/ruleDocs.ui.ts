@@ -1,17 +1,16 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../base/disposable.ts';
+import { ruleScheme } from '../../../host/contributions.ts';
 import { documentUri } from '../../../host/documentUri.ts';
 
-const scheme = 'kubesets-rule';
-
 export function ruleUri(code: string): vscode.Uri {
-  return documentUri(scheme, `/${code}.md`);
+  return documentUri(ruleScheme, `/${code}.md`);
 }
 
 /** Serves each rule's section of the pages in `folder` as a read-only document. */
 export function registerRuleDocs(folder: vscode.Uri): Disposable {
   const { fs } = vscode.workspace;
-  return vscode.workspace.registerTextDocumentContentProvider(scheme, {
+  return vscode.workspace.registerTextDocumentContentProvider(ruleScheme, {
     async provideTextDocumentContent({ path }) {
       const code = path.slice(1).replace(/\.md$/, '');
       for (const [name] of await fs.readDirectory(folder)) {

@@ -1,7 +1,8 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../base/disposable.ts';
-import { editScheme } from '../../../host/contributions.ts';
+import { isKustomization } from '../../../manifests/yaml/kustomization.ts';
 import { isApplicable } from '../../../manifests/yaml/looksLikeManifest.ts';
+import { isUserFile } from '../../../targets/tabs.ui.ts';
 import { manifestLanguages } from '../documents.ui.ts';
 import { findChartFolder, hasChartValues } from '../render/chartFiles.ui.ts';
 import type { SetLenses, SetLensesDeps } from './lensCode.ui.ts';
@@ -10,9 +11,7 @@ import { setIn } from './setCommands.ui.ts';
 const setting = 'kubesets.codeLens';
 
 function isEnabled({ uri }: vscode.TextDocument): boolean {
-  // A live edit belongs to its own cluster, but these commands use the current context.
-  if (uri.scheme === editScheme) return false;
-  return vscode.workspace.getConfiguration(setting, uri).get<boolean>('enabled', true);
+  return isUserFile(uri) && vscode.workspace.getConfiguration(setting, uri).get<boolean>('enabled', true);
 }
 
 /** Shows CodeLenses in charts and manifests. Loads their code with the first such file. */
@@ -35,12 +34,13 @@ export function registerCodeLenses(deps: Omit<SetLensesDeps, 'isEnabled' | 'chan
     vscode.languages.registerCodeLensProvider(manifestLanguages, {
       onDidChangeCodeLenses: changed.event,
       async provideCodeLenses(document, token) {
+        deps.overlays.withLens.delete(document);
         if (!isEnabled(document)) return [];
         const mayRender = vscode.workspace.isTrusted && document.uri.scheme === 'file';
         const isInChart = mayRender && (await findChartFolder(document.uri)) !== undefined;
         const manifest = deps.documents.get(document);
         const hasSets = manifest?.documents.some(({ objects }) => objects.some(setIn));
-        const isManifest = !isInChart && manifest !== undefined && hasSets && isApplicable(manifest);
+        const isManifest = !isInChart && manifest && (isApplicable(manifest) || isKustomization(document.uri.path));
         const isForChart = isInChart || (mayRender && !hasSets && hasChartValues(document.uri, manifest));
         if (!isManifest && !isForChart) return [];
         const lenses = await (loading ??= load());

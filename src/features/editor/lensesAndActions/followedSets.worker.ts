@@ -1,11 +1,11 @@
 import { type Disposable, DisposableStore } from '../../../base/disposable.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
 import { DeadlineTimer, Throttle } from '../../../base/timers.ts';
-import type { SetInManifest } from '../../../state/protocol.ts';
 import type { Session } from '../../../state/session/session.ts';
 import { setRow } from '../../../views/rows/setRows.ts';
 import type { ViewServices } from '../../../views/services.ts';
-import { type FollowedSet, followedSetsChanged, followSets } from './protocol.ts';
+import { OverlayNamespaces } from './overlayNamespaces.worker.ts';
+import { type FollowedSet, followedSetsChanged, followSets, type WantedSet } from './protocol.ts';
 
 /** The interval (ms) between messages. */
 const INTERVAL = 100;
@@ -23,7 +23,8 @@ class FollowedSets extends DisposableStore {
   readonly #deps: ViewServices;
   readonly #update: Throttle;
   readonly #deadline: DeadlineTimer;
-  #sets: readonly SetInManifest[] = [];
+  readonly #overlayNamespaces: OverlayNamespaces;
+  #sets: readonly WantedSet[] = [];
   #sent = '[]';
   #watched: { readonly session: Session; readonly subscription: Disposable } | undefined;
 
@@ -32,6 +33,8 @@ class FollowedSets extends DisposableStore {
     this.#deps = deps;
     this.#update = this.add(new Throttle(pendingWork.trackTimers(deps.clock), INTERVAL, () => this.#send()));
     this.#deadline = this.add(new DeadlineTimer(deps.clock, () => this.#update.request()));
+    const expectChange = (at: number): void => this.#deadline.request(at);
+    this.#overlayNamespaces = new OverlayNamespaces({ clock: deps.clock, expectChange });
     const ask = (): void => {
       if (this.#sets.length > 0) this.#update.request();
     };
@@ -40,7 +43,7 @@ class FollowedSets extends DisposableStore {
     this.add({ dispose: () => this.#watched?.subscription.dispose() });
   }
 
-  follow(sets: readonly SetInManifest[]): void {
+  follow(sets: readonly WantedSet[]): void {
     this.#sets = sets;
     this.#sent = '';
     this.#update.request();
@@ -49,18 +52,28 @@ class FollowedSets extends DisposableStore {
   #send(): void {
     const session = this.#sets.length > 0 ? this.#deps.sessions.current : undefined;
     this.#watch(session);
-    const found = this.#sets.map((set) => this.#find(set, session));
+    const further = session ? this.#furtherNamespaces(session) : [];
+    this.#deps.sessions.alsoWatch(further);
+    const found = this.#sets.map((set) => this.#find(set, session, further));
     const text = JSON.stringify(found);
     if (text === this.#sent) return;
     this.#sent = text;
     this.#deps.router.notify(followedSetsChanged, found);
   }
 
-  #find(wanted: SetInManifest, session: Session | undefined): FollowedSet {
+  /** Returns the namespaces of overlays that the user hasn't selected, but can read. */
+  #furtherNamespaces(session: Session): readonly string[] {
+    return this.#sets.flatMap(({ isOfOverlay, namespace, kind }) => {
+      if (!isOfOverlay || namespace === undefined || isShown(session, namespace)) return [];
+      return this.#overlayNamespaces.isReadable(session, namespace, kind) ? namespace : [];
+    });
+  }
+
+  #find(wanted: WantedSet, session: Session | undefined, further: readonly string[]): FollowedSet {
     // Don't show outdated rows.
     if (session?.state.watch.type !== 'live') return { set: wanted };
     const namespace = wanted.namespace ?? this.#deps.sessions.defaultNamespace(session);
-    if (session.namespaces && !session.namespaces.includes(namespace)) return { set: wanted };
+    if (!isShown(session, namespace) && !further.includes(namespace)) return { set: wanted };
     const set = session.store.setNamed(wanted.kind, namespace, wanted.name);
     if (!set) return { set: wanted };
     const expectChange = (at: number): void => this.#deadline.request(at);
@@ -73,4 +86,8 @@ class FollowedSets extends DisposableStore {
     const subscription = session?.store.onDidChange(() => this.#update.request());
     this.#watched = session && subscription ? { session, subscription } : undefined;
   }
+}
+
+function isShown({ namespaces }: Session, namespace: string): boolean {
+  return namespaces?.includes(namespace) ?? true;
 }

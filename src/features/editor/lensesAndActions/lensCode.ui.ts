@@ -3,18 +3,28 @@ import { DisposableStore } from '../../../base/disposable.ts';
 import type { Commands } from '../../../host/command.ts';
 import type { LiveCluster } from '../../../host/liveCluster.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
-import type { KubeObject } from '../../../manifests/yaml/parse.ts';
 import type { PlacementPreview } from '../../../state/objects/lookups.ts';
 import type { SetInManifest } from '../../../state/protocol.ts';
+import { type FileUse, overlayName, type Overlays } from '../../../targets/overlays.ui.ts';
+import type { SetTargets } from '../../../targets/setTargets.ui.ts';
 import type { Documents } from '../documents.ui.ts';
 import type { RenderingsLoader } from '../render/register.ui.ts';
+import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
 import { chartLenses, templateSets } from './chartLenses.ui.ts';
 import { podSpecOf, type SetLens } from './placementLens.ts';
-import { type FollowedSet, followedSetsChanged, followSets } from './protocol.ts';
-import { createSetLenses, fileLenses, setsIn } from './setLenses.ui.ts';
+import { type FollowedSet, followedSetsChanged, followSets, type WantedSet } from './protocol.ts';
+import { createSetLenses, fileLenses, overlayLens, type SetWithLenses, setsIn } from './setLenses.ui.ts';
 
 /** How long (ms) CodeLenses wait to find out which nodes a DaemonSet would run on. */
 const TIMEOUT = 300;
+
+/** The number of sets whose state is shown if an overlay makes several from one. */
+const MAX_TARGETS = 5;
+
+interface TargetInText extends SetWithLenses {
+  readonly offset: number;
+  readonly isPatched: boolean | undefined;
+}
 
 export interface SetLensesDeps {
   readonly commands: Commands;
@@ -22,6 +32,9 @@ export interface SetLensesDeps {
   readonly worker: Pick<WorkerClient, 'publish' | 'on' | 'onDidDie'>;
   readonly cluster: Pick<LiveCluster, 'live' | 'placementPreview' | 'onDidChange'>;
   readonly renderings: Pick<RenderingsLoader, 'loaded' | 'onDidChange'>;
+  readonly overlays: Pick<Overlays, 'useOf' | 'withLens' | 'onDidChoose'>;
+  readonly setTargets: Pick<SetTargets, 'known' | 'onDidChange'>;
+  readonly workspace: Pick<WorkspaceManifests, 'onDidChange'>;
   isEnabled(document: vscode.TextDocument): boolean;
   changed(): void;
 }
@@ -29,6 +42,8 @@ export interface SetLensesDeps {
 /** Provides CodeLenses. Never starts the worker, so a set's state appears only if it is already running. */
 export class SetLenses extends DisposableStore {
   readonly #deps: SetLensesDeps;
+  /** As of each document's last request for CodeLenses. */
+  readonly #uses = new WeakMap<vscode.TextDocument, FileUse>();
   #following = '[]';
   #rows = new Map<string, FollowedSet['row']>();
 
@@ -37,8 +52,9 @@ export class SetLenses extends DisposableStore {
     this.#deps = deps;
     this.add(vscode.window.onDidChangeVisibleTextEditors(() => this.follow()));
     this.add(deps.worker.on(followedSetsChanged, (sets) => this.#update(sets)));
-    this.add(deps.cluster.onDidChange(() => deps.changed()));
-    this.add(deps.renderings.onDidChange(() => deps.changed()));
+    for (const { onDidChange } of [deps.cluster, deps.renderings, deps.setTargets, deps.workspace])
+      this.add(onDidChange(() => deps.changed()));
+    this.add(deps.overlays.onDidChoose(() => deps.changed()));
     this.add(deps.worker.onDidDie(() => this.#update([])));
   }
 
@@ -46,14 +62,22 @@ export class SetLenses extends DisposableStore {
     document: vscode.TextDocument,
     token: vscode.CancellationToken,
   ): Promise<readonly vscode.CodeLens[]> {
+    const { commands, cluster, documents, overlays } = this.#deps;
+    const use = await overlays.useOf(document.uri);
+    this.#uses.set(document, use);
     this.follow();
-    const manifest = this.#deps.documents.get(document);
-    const sets = manifest ? setsIn(manifest) : [];
-    const previews = await Promise.all(sets.map(({ object }) => this.#placement(object)));
-    if (token.isCancellationRequested) return [];
-    const { commands, cluster } = this.#deps;
+    const sets = this.#targetsIn(document);
+    const previews = await Promise.all(sets.map((set) => this.#placement(set)));
+    const manifest = documents.get(document);
+    if (token.isCancellationRequested || !manifest) return [];
     const { live } = cluster;
-    const ofFile = fileLenses(commands, document.uri, live);
+    const hasSets = setsIn(manifest).length > 0;
+    const showsOverlay = use.type === 'overlays' && (hasSets || use.all.length > 1);
+    if (showsOverlay) overlays.withLens.add(document);
+    const ofFile = [
+      ...(hasSets ? fileLenses(commands, document.uri, live) : []),
+      ...(showsOverlay ? [overlayLens(document.uri, use.chosen && overlayName(use.chosen))] : []),
+    ];
     return [
       ...ofFile.map((lens) => toCodeLens(lens, new vscode.Position(0, 0))),
       ...sets.flatMap((set, i) => {
@@ -62,6 +86,20 @@ export class SetLenses extends DisposableStore {
         return createSetLenses(commands, set, facts).map((lens) => toCodeLens(lens, at));
       }),
     ];
+  }
+
+  /** Returns the sets of a manifest as they reach the cluster, as far as that is known. */
+  #targetsIn(document: vscode.TextDocument): readonly TargetInText[] {
+    const manifest = this.#deps.documents.get(document);
+    const use = this.#uses.get(document);
+    if (!manifest || !use) return [];
+    return setsIn(manifest).flatMap((written) => {
+      const targets = this.#deps.setTargets.known(document.uri, use, written.target) ?? [];
+      const overlay = use.type === 'plain' ? undefined : { hasSiblings: targets.length > 1 };
+      return targets
+        .slice(0, MAX_TARGETS)
+        .map(({ isPatched, ...target }) => ({ ...written, target, isPatched, overlay }));
+    });
   }
 
   /** Returns the CodeLenses of a chart's file or a values file. A template shows only sets that exist. */
@@ -80,24 +118,21 @@ export class SetLenses extends DisposableStore {
   }
 
   /** Returns the nodes on which a DaemonSet would run; undefined if that takes too long. */
-  async #placement(object: KubeObject): Promise<PlacementPreview | undefined> {
-    const spec = this.#deps.cluster.live ? podSpecOf(object) : undefined;
+  async #placement({ object, isPatched }: TargetInText): Promise<PlacementPreview | undefined> {
+    const spec = this.#deps.cluster.live && !isPatched ? podSpecOf(object) : undefined;
     return spec === undefined ? undefined : this.#deps.cluster.placementPreview(spec, TIMEOUT);
   }
 
   follow(): void {
-    const named = new Map<string, SetInManifest>();
+    const named = new Map<string, WantedSet>();
     for (const { document } of vscode.window.visibleTextEditors) {
       if (!this.#deps.isEnabled(document)) continue;
-      const manifest = this.#deps.documents.get(document);
       const [rendering] = this.#deps.renderings.loaded?.of(document.uri) ?? [];
-      for (const { target } of [
-        ...(manifest ? setsIn(manifest) : []),
-        ...templateSets(document.uri, rendering),
-      ])
-        named.set(keyOf(target), target);
+      for (const { target } of templateSets(document.uri, rendering)) named.set(keyOf(target), target);
+      for (const { target, overlay } of this.#targetsIn(document))
+        named.set(keyOf(target), overlay ? { ...target, isOfOverlay: true } : target);
     }
-    const following = JSON.stringify([...named.keys()]);
+    const following = JSON.stringify([...named.values()]);
     if (following === this.#following) return;
     this.#following = following;
     this.#deps.worker.publish(followSets, [...named.values()]);

@@ -21,7 +21,6 @@ type SetSelection = ManifestSelection['manifest'];
 interface SetCommand {
   readonly command: CommandId;
   readonly title: string;
-  readonly arguments: [ManifestSelection];
 }
 
 export interface SetInText {
@@ -35,37 +34,34 @@ export interface SetCommandState {
   readonly live?: LiveContext | undefined;
 }
 
-/** Returns the lightbulb's commands on a set's `apiVersion`, `kind` or name, or on a container port. */
-export function setCommandsAt(
-  commands: Commands,
-  manifest: Manifest,
-  offset: number,
-  live?: LiveContext,
-): readonly SetCommand[] {
-  if (manifest.templated) return [];
+/** Returns the set whose `apiVersion`, `kind`, name or container port is at the offset. */
+export function setAt(manifest: Manifest, offset: number): SetSelection | undefined {
+  if (manifest.templated) return undefined;
   const line = lineAt(manifest.text, offset);
   for (const object of documentAt(manifest, offset)?.objects ?? []) {
-    const target = setIn(object);
-    if (!target) continue;
+    const set = setIn(object);
+    if (!set) continue;
     const port = portAt(manifest, object, offset) ?? portAt(manifest, object, line.start);
-    if (port === undefined && !head.some((path) => isOnLine(object.node, path, line))) continue;
-    const set = { object, target: port === undefined ? target : { ...target, port } };
-    return allowedCommands(commands, set, { live })
-      .filter(({ command }) => port === undefined || command === 'kubesets.portForward')
-      .sort((a, b) => (a.lightbulb?.position ?? 0) - (b.lightbulb?.position ?? 0))
-      .flatMap(({ command, lightbulb, selection }) =>
-        lightbulb ? { command, title: lightbulb.title(selection.manifest), arguments: [selection] } : [],
-      );
+    if (port !== undefined) return { ...set, port };
+    if (head.some((path) => isOnLine(object.node, path, line))) return set;
   }
-  return [];
+  return undefined;
 }
 
-/** Returns the commands that the user may run on a set, each with its ID and argument. */
-export function allowedCommands(
+/** Returns the lightbulb's commands for a set, or for one of its ports. */
+export function lightbulbCommands(
   commands: Commands,
-  { object, target }: SetInText,
-  { row, live }: SetCommandState,
-) {
+  set: SetSelection,
+  live?: LiveContext,
+): readonly SetCommand[] {
+  return allowedCommands(commands, set, { live })
+    .filter(({ command }) => set.port === undefined || command === 'kubesets.portForward')
+    .sort((a, b) => (a.lightbulb?.position ?? 0) - (b.lightbulb?.position ?? 0))
+    .flatMap(({ command, lightbulb }) => (lightbulb ? { command, title: lightbulb.title(set) } : []));
+}
+
+/** Returns the commands that the user may run on a set, each with its ID. */
+export function allowedCommands(commands: Commands, target: SetSelection, { row, live }: SetCommandState) {
   const subject = {
     type: target.kind === 'StatefulSet' ? 'statefulset' : 'daemonset',
     namespace: target.namespace ?? live?.namespace,
@@ -74,21 +70,12 @@ export function allowedCommands(
   } as const;
   return commandEntries(commands)
     .filter(([, entry]) => isAllowed(entry, live, subject))
-    .map(([name, entry]) => {
-      const manifest = name === 'portForward' ? firstMember(object, target) : target;
-      return { ...entry, command: `kubesets.${name}` as const, selection: { manifest } };
-    });
+    .map(([name, entry]) => ({ ...entry, command: `kubesets.${name}` as const }));
 }
 
 export function setIn({ apiVersion, kind, namespace, name }: KubeObject): SetSelection | undefined {
   if (!apiVersion.startsWith('apps/') || name === undefined) return undefined;
   return isSetKind(kind) ? { kind, namespace, name } : undefined;
-}
-
-function firstMember(object: KubeObject, set: SetSelection): SetSelection {
-  const start = scalarAt(object.node, 'spec', 'ordinals', 'start')?.value;
-  if (set.kind !== 'StatefulSet') return set;
-  return { ...set, ordinal: typeof start === 'number' ? start : 0 };
 }
 
 const head: readonly Path[] = [['apiVersion'], ['kind'], ['metadata', 'name']];

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { visible } from '../../../base/visible.ts';
+import { visible, withoutIcons } from '../../../base/visible.ts';
 import { commandEntries, type Commands, isAllowed } from '../../../host/command.ts';
 import type { LiveContext } from '../../../host/liveCluster.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
@@ -9,6 +9,11 @@ import type { SetRow } from '../../../views/rows/rows.ts';
 import { present, readyText } from '../../../views/text/present.ts';
 import { placementLens, type SetLens } from './placementLens.ts';
 import { allowedCommands, type SetCommandState, setIn, type SetInText } from './setCommands.ui.ts';
+
+export interface SetWithLenses extends SetInText {
+  /** Set if `target` is what an overlay makes of the set. With siblings, it makes several sets of it. */
+  readonly overlay?: { readonly hasSiblings: boolean } | undefined;
+}
 
 export interface SetFacts extends SetCommandState {
   /** The nodes on which the DaemonSet in the editor would run. */
@@ -44,14 +49,27 @@ export function fileLenses(
   );
 }
 
+/** @param overlay the name of the chosen overlay, if any */
+export function overlayLens(file: unknown, overlay: string | undefined): SetLens {
+  return {
+    title: overlay === undefined ? l10n.t('Select Overlay…') : l10n.t('Overlay: {0}', withoutIcons(overlay)),
+    tooltip: l10n.t("Select the overlay that this file's commands act on"),
+    command: 'kubesets.selectOverlay',
+    arguments: [file],
+  };
+}
+
 /** Returns a set's most useful commands, its state, and its nodes if the manifest would change them. */
-export function createSetLenses(commands: Commands, set: SetInText, facts: SetFacts): readonly SetLens[] {
+export function createSetLenses(commands: Commands, set: SetWithLenses, facts: SetFacts): readonly SetLens[] {
   const { row, placementPreview } = facts;
-  const lenses = allowedCommands(commands, set, facts)
+  const state = row ? [stateLens(row, { hasName: set.overlay !== undefined })] : [];
+  // Commands wouldn't show which of the sets they are for.
+  if (set.overlay?.hasSiblings) return state;
+  const lenses = allowedCommands(commands, set.target, facts)
     .filter(({ lens }) => row && lens?.when(row))
     .sort((a, b) => Number(!a.lens?.first) - Number(!b.lens?.first))
-    .map(({ command, title, selection }) => {
-      return { command, title: title(), tooltip: targetText(selection.manifest), arguments: [selection] };
+    .map(({ command, title }) => {
+      return { command, title: title(), tooltip: targetText(set.target), arguments: [{ manifest: set.target }] };
     });
   const nodes = row?.type === 'daemonset' ? row.eligible : undefined;
   // A failed node is eligible only if it still has a pod.
@@ -62,7 +80,8 @@ export function createSetLenses(commands: Commands, set: SetInText, facts: SetFa
       nodes > placementPreview.reaches + (placementPreview.notReady ?? 0));
   return [
     ...lenses,
-    ...(row ? [moreLens(row), stateLens(row)] : []),
+    ...(row ? [moreLens(row)] : []),
+    ...state,
     ...(isChanged ? [placementLens(set.target.name, placementPreview)] : []),
   ];
 }
@@ -76,18 +95,20 @@ function moreLens(row: SetRow): SetLens {
   };
 }
 
-function stateLens(row: SetRow): SetLens {
+/** @param hasName true if the file doesn't show the set's name and namespace */
+function stateLens(row: SetRow, { hasName }: { readonly hasName: boolean }): SetLens {
   const { icon, tooltip } = present(row);
   const needsAttention = rowCause(row) !== undefined;
+  const { name, namespace } = row.set;
+  const text = hasName ? l10n.t('{0} in {1}: {2}', name, namespace, readyText(row)) : readyText(row);
   return {
-    title: needsAttention ? `$(${icon})\u00a0${readyText(row)}` : readyText(row),
+    title: needsAttention ? `$(${icon})\u00a0${text}` : text,
     tooltip: [...tooltip, l10n.t('Context {0}', visible(row.set.context))].join('\n'),
     command: 'kubesets.revealSet',
     arguments: [row.set],
   };
 }
 
-function targetText({ kind, name, ordinal }: SetInText['target']): string {
-  if (ordinal === undefined) return `${kind} ${name}`;
-  return l10n.t('Forward a local port to {0}', `${name}-${ordinal}`);
+function targetText({ kind, namespace, name }: SetInText['target']): string {
+  return namespace === undefined ? `${kind} ${name}` : `${kind} ${namespace}/${name}`;
 }

@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { exists } from '../../../host/files.ts';
 import type { Manifest } from '../../../manifests/yaml/parse.ts';
 import { declaresRelease } from '../../../render/gitops/releaseKinds.ts';
 
@@ -18,19 +19,6 @@ export function hasChartValues(uri: vscode.Uri, manifest: Manifest | undefined):
   const objects = manifest.documents.flatMap((document) => document.objects);
   if (objects.length === 0) return isValuesFile(uri) && !uri.path.includes('/ci/');
   return objects.some(declaresRelease) && /\b(?:chart|chartRef|helm|values):/.test(manifest.text);
-}
-
-export async function exists(uri: vscode.Uri): Promise<boolean> {
-  return (await ifFound(vscode.workspace.fs.stat(uri))) !== undefined;
-}
-
-export async function ifFound<T>(read: Thenable<T>): Promise<T | undefined> {
-  try {
-    return await read;
-  } catch (error) {
-    if (error instanceof vscode.FileSystemError) return undefined;
-    throw error;
-  }
 }
 
 /** Returns the folder of the outermost chart that has this template, values file or `Chart.yaml`. */

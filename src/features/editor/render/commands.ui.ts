@@ -4,8 +4,9 @@ import type { Choices } from '../../../host/choices.ts';
 import { notify, withProgress, withStatus } from '../../../host/notify.ts';
 import { pick, pickSome } from '../../../host/quickInput.ts';
 import { requireTrust } from '../../../host/trust.ts';
-import { exists, isValuesFile } from './chartFiles.ui.ts';
-import { outputUri } from './outputUri.ui.ts';
+import { exists } from '../../../host/files.ts';
+import { isValuesFile } from './chartFiles.ui.ts';
+import { outputUri } from '../../../targets/outputUri.ui.ts';
 import type { RenderingsLoader } from './register.ui.ts';
 import { isSameRelease, type Rendering } from './rendering.ui.ts';
 

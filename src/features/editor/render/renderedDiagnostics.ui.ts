@@ -5,7 +5,7 @@ import type { CommandId, ManifestSelection } from '../../../host/contributions.t
 import { mergedOverlays } from '../../../manifests/lint/sources.ts';
 import { isSetKind } from '../../../state/objects/refs.ts';
 import { toDiagnostic } from '../diagnostics/diagnostics.ui.ts';
-import { outputUri } from './outputUri.ui.ts';
+import { outputUri } from '../../../targets/outputUri.ui.ts';
 import type { PositionRange, ReportedFinding } from './protocol.ts';
 import type { Rendering } from './rendering.ui.ts';
 

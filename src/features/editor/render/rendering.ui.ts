@@ -7,6 +7,7 @@ import { workspacePaths } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import { newestVersion, versionText } from '../../../manifests/schema/versions.ts';
 import type { Release, RemoteChart } from '../../../render/protocol.ts';
+import type { OutputSource } from '../../../targets/outputUri.ui.ts';
 import type { Linter } from '../diagnostics/linter.ui.ts';
 import type { LiveFacts } from '../diagnostics/liveFacts.ui.ts';
 import { answersTo, type FactAnswers } from './facts.ts';
@@ -18,7 +19,6 @@ import {
   outputRequests,
   type OutputSummary,
   releaseRequests,
-  type RenderRequest,
   type ReportedFinding,
   type UpgradeCheck,
 } from './protocol.ts';
@@ -26,16 +26,10 @@ import {
 /** The interval (ms) between comparisons for an upgrade that fails. */
 const RETRY_INTERVAL = 60_000;
 
-/** A chart with its values, a kustomization, or a single file. */
-export interface RenderInput {
-  readonly type: RenderRequest['type'];
-  /** The folder or file. */
-  readonly uri: vscode.Uri;
+/** The source of an output, with the user's choices. */
+export interface RenderInput extends OutputSource {
   /** The chart whose values the file has. */
   readonly chart?: RemoteChart | undefined;
-  readonly values: readonly vscode.Uri[];
-  /** True if the values are a file that the user has opened, but hasn't chosen for the chart. */
-  readonly isExtra?: true;
   /** The release to compare with, or `none`. Defaults to the only one that fits. */
   readonly release?: Release | 'none' | undefined;
 }

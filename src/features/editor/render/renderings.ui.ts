@@ -21,7 +21,7 @@ import type { Status } from '../diagnostics/statusText.ts';
 import type { Documents } from '../documents.ui.ts';
 import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
 import { findChartFolder, isValuesFile } from './chartFiles.ui.ts';
-import { outputUri, parseOutputUri } from './outputUri.ui.ts';
+import { outputUri, parseOutputUri } from '../../../targets/outputUri.ui.ts';
 import { outputRequests } from './protocol.ts';
 import { RenderedDiagnostics } from './renderedDiagnostics.ui.ts';
 import { renderedStatus } from './renderedStatus.ui.ts';

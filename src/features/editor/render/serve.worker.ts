@@ -24,6 +24,10 @@ export function serveRendering({ router, sessions, log }: Services, env: Env): v
     return (outputs ??= new code.Outputs(env));
   };
   router.on(renderRequests.kustomization, (request, signal) => kustomize(request, env, signal));
+  router.on(renderRequests.overlaySets, async (request, signal) => {
+    const { readOverlaySets } = await import('../../../render/kustomize/overlaySets.worker.ts');
+    return readOverlaySets(request, env, signal);
+  });
   router.on(outputRequests.render, async (request, signal) => (await load()).render(request, signal));
   router.on(outputRequests.usersOf, async ({ path, workspace }) => (await load()).usersOf(path, workspace));
   router.on(outputRequests.download, async ({ charts }, signal) => (await load()).download(charts, signal));

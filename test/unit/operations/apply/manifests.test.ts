@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import type { Operation } from '../../../../src/operations/operation.ts';
 import type { Step } from '../../../../src/plans/steps/table.worker.ts';
-import { fake, TabInputText, Uri, window } from '../../../support/fakeVscode.ts';
+import { fake, TabInputText, Uri, window, workspace } from '../../../support/fakeVscode.ts';
 import { applyRequests } from '../../../../src/operations/apply/protocol.ts';
+import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { renderRequests } from '../../../../src/render/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { fakePlanner, planWith } from '../support.ts';
@@ -11,6 +12,8 @@ import type { Plan } from '../../../../src/plans/plan.ts';
 
 const { applyManifest } = await import('../../../../src/operations/apply/applyManifest.ui.ts');
 const { openManifests } = await import('../../../../src/operations/apply/manifestDocument.ui.ts');
+const { deleteManifest } = await import('../../../../src/operations/delete/delete.ui.ts');
+const { Overlays } = await import('../../../../src/targets/overlays.ui.ts');
 
 beforeEach(() => fake.reset());
 
@@ -41,16 +44,27 @@ function deps(more: Partial<Omit<Plan, 'steps'>> & { steps?: readonly Step[] } =
     other(method, params: { folder: string; approved: readonly string[] }) {
       if (method === stateRequests.where.method)
         return { context: 'test', server: 'https://test', namespace: 'shop' };
-      if (method !== renderRequests.kustomization.method) return [];
+      if (method !== renderRequests.kustomization.method) return { comparisons: [] };
+      const files = Object.keys(fake.files).map((path) => `file://${path}`);
       const isBlocked = params.folder === '/remote' && params.approved.length === 0;
       return isBlocked
-        ? { remote: ['github.com/a/b'] }
-        : { text: configMap(`built-${params.folder.slice(1)}`), remote: [] };
+        ? { remote: ['github.com/a/b'], files }
+        : { text: configMap(`built-${params.folder.slice(1)}`), remote: [], files };
     },
   });
+  const choices = {
+    lastScaffold: new Uri('/new.yaml'),
+    overlays: [] as readonly Uri[],
+    preferOverlay: (uri: Uri) => Promise.resolve(void (choices.overlays = [uri])),
+  };
+  const manifests = () =>
+    Promise.resolve(
+      Object.entries(fake.files).map(([path, text]) => ({ uri: `file://${path}`, manifest: parse(text) })),
+    );
   const all = {
     ...planner.services,
-    choices: { lastScaffold: new Uri('/new.yaml') },
+    choices,
+    overlays: new Overlays({ choices: choices as never, manifests }),
     savedSets: { unfinished: [] },
     runtimeErrors: () => Promise.resolve([]),
     views: { openSets: (sets: readonly unknown[]) => Promise.resolve(void revealed.push(...sets)) },
@@ -160,6 +174,83 @@ test('applies the files in a folder, or the Kustomize output if the folder has a
   await assert.rejects(names('/part/kustomization.yaml'), { remedy: /"components" in a kustomization.yaml/ });
 });
 
+const overlays = {
+  '/base/kustomization.yaml': 'resources: [a.yaml]',
+  '/base/a.yaml': configMap('a'),
+  '/base/unlisted.yaml': configMap('unlisted'),
+  '/prod/kustomization.yaml': 'resources: [../base]\npatches: [{path: patches/cpu+memory.yaml}]',
+  '/prod/patches/cpu+memory.yaml': configMap('a'),
+  '/prod/kustomization-canary.yaml':
+    'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\npatches: [{path: canary.yaml}]',
+  '/prod/canary.yaml': configMap('a'),
+  '/prod/without-kind.yaml': 'resources: [../base]',
+  '/test/kustomization.yaml': 'resources: [../base]',
+};
+
+test('applies the overlay of a patch or base, names it, and asks if there are several', async () => {
+  fake.files = overlays;
+  const questions = async (paths: readonly string[], ...answers: readonly string[]) => {
+    fake.reset(...answers);
+    const uris = paths.map((path) => new Uri(path));
+    await assert.rejects(applyManifest(deps().deps, uris[0], uris), { code: 'cancelled' });
+    return [...fake.texts('pick'), ...fake.texts('dialog')];
+  };
+  const [prod, test] = ['prod', 'test'].map((name) => `Apply kustomization ${name} to test (namespace shop)?`);
+  assert.deepEqual(await questions(['/prod/patches/cpu+memory.yaml']), [prod]);
+  assert.deepEqual(await questions(['/prod/patches']), [prod]);
+  assert.deepEqual(await questions(['/base/a.yaml', '/prod/patches']), [prod]);
+  assert.deepEqual(await questions(['/base/a.yaml'], 'test'), ['Select the overlay for base/a.yaml\nprod\ntest', test]);
+  assert.deepEqual(await questions(['/base'], 'prod'), ['Select the overlay for base/kustomization.yaml\nbase\nprod\ntest', prod]);
+  assert.deepEqual(await questions(['/base/unlisted.yaml']), ['Apply ConfigMap unlisted to test (namespace shop)?']);
+});
+
+test('asks again for an overlay if no CodeLens shows the choice, and lists the choice first', async () => {
+  fake.files = overlays;
+  const { deps: all } = deps();
+  for (const expected of ['prod\ntest', 'test\nprod']) {
+    fake.reset('test');
+    await assert.rejects(applyManifest(all, new Uri('/base/a.yaml')), { code: 'cancelled' });
+    assert.deepEqual(fake.texts('pick'), [`Select the overlay for base/a.yaml\n${expected}`]);
+  }
+});
+
+test("refuses a kustomization that Kustomize wouldn't read, and its patches", async () => {
+  fake.files = overlays;
+  for (const command of [applyManifest, deleteManifest]) {
+    for (const [path, message] of [
+      ['/prod/kustomization-canary.yaml', /^Kustomize reads only files with one of these names/],
+      ['/prod/without-kind.yaml', /^Kustomize reads only files with one of these names/],
+      ['/prod/canary.yaml', /is a patch that no overlay uses/],
+    ] as const)
+      await assert.rejects(command(deps().deps, new Uri(path)), { message });
+  }
+});
+
+test('saves the edited files of an overlay only after asking, and notices later edits', async (t) => {
+  fake.files = overlays;
+  t.after(() => (workspace.textDocuments = []));
+  const edited = (path: string) => {
+    const save = () => Promise.resolve(!(document.isDirty = false));
+    const document = { uri: new Uri(path), isDirty: true, getText: () => '', save };
+    return document;
+  };
+  const [base, unrelated] = [edited('/base/a.yaml'), edited('/notes.yaml')];
+  workspace.textDocuments = [base, unrelated];
+  const { runs, planned, services, deps: all } = deps();
+  await assert.rejects(applyManifest(all, new Uri('/prod')), { code: 'cancelled' });
+  assert.deepEqual(fake.texts('dialog'), ['Save your changes to build prod?\nKustomize reads only saved files.\n\nbase/a.yaml']);
+  assert.deepEqual([base.isDirty, planned], [true, []]);
+
+  fake.reset('Save', 'Apply');
+  await applyManifest(all, new Uri('/prod'));
+  assert.deepEqual([base.isDirty, unrelated.isDirty, runs.length], [false, true, 1]);
+
+  services.differences.showText = () => Promise.resolve(void (base.isDirty = true));
+  fake.reset('Show Plan', 'Back to Dialog', 'Apply');
+  await assert.rejects(applyManifest(all, new Uri('/prod')), { code: 'conflict' });
+  assert.equal(runs.length, 1);
+});
+
 test('asks before a kustomization downloads remote resources', async () => {
   fake.files = { '/remote/kustomization.yaml': 'resources: [github.com/a/b]\n' };
   const { planned, deps: all } = deps();
@@ -209,6 +300,7 @@ test('passes on the arguments with which kubectl reads the same files', async ()
   );
 });
 
+const target = (type: string, path: string) => ({ sources: [{ type, uri: new Uri(path) }] }) as never;
 const secret = 'apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData:\n  a: ';
 const pod = 'apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec:\n  containers:\n  - ';
 
@@ -223,13 +315,13 @@ test('refuses placeholders that the server would accept, but can delete their ob
     [`${pod}image: \${IMAGE}`, /placeholder in spec\.containers\[0\]\.image/],
   ] as const) {
     fake.files = { '/a.yaml': text, '/app/kustomization.yaml': 'resources: []' };
-    const worker = { request: () => Promise.resolve({ text, remote: [] }) } as never;
+    const worker = { request: () => Promise.resolve({ text, remote: [], files: [] }) } as never;
     await assert.rejects(applyManifest(deps().deps, new Uri('/a.yaml')), { message, remedy: /first/ });
-    await assert.rejects(openManifests([new Uri('/app/kustomization.yaml')], worker), { message });
-    await openManifests([new Uri('/a.yaml')], worker, 'names');
+    await assert.rejects(openManifests(target('overlay', '/app'), worker), { remedy: /first/ });
+    await openManifests(target('file', '/a.yaml'), worker, 'names');
   }
   fake.files = { '/a.yaml': configMap('$NAME') };
-  await assert.rejects(openManifests([new Uri('/a.yaml')], {} as never, 'names'), /metadata\.name/);
+  await assert.rejects(openManifests(target('file', '/a.yaml'), {} as never, 'names'), /metadata\.name/);
 });
 
 test('applies scripts with variables and alerts with templates', async () => {
@@ -266,6 +358,6 @@ test('while another tab is active, Apply Manifest names the open manifest, or as
   assert.deepEqual(fake.texts('dialog'), ['Apply app/a.yaml to test (namespace shop)?']);
 
   await applyWithTabs({ '/a.yaml': configMap('a'), '/new.yaml': configMap('b') }, 'a.yaml');
-  assert.deepEqual(fake.texts('pick'), ['Select the file to apply\nnew.yaml\na.yaml']);
+  assert.deepEqual(fake.texts('pick'), ['Select a manifest\nnew.yaml\na.yaml']);
   assert.deepEqual(fake.texts('dialog'), ['Apply a.yaml to test (namespace shop)?']);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { commands } from '../../../../../src/commands.ts';
-import { setCommandsAt } from '../../../../../src/features/editor/lensesAndActions/setCommands.ui.ts';
+import { lightbulbCommands, setAt } from '../../../../../src/features/editor/lensesAndActions/setCommands.ui.ts';
 import { parse } from '../../../../../src/manifests/yaml/parse.ts';
 
 const manifest = `apiVersion: v1
@@ -15,8 +15,6 @@ metadata:
   name: mongodb
   namespace: db
 spec:
-  ordinals:
-    start: 2
   template:
     spec:
       containers:
@@ -43,25 +41,23 @@ spec:
 function commandsAt(text: string, marker: string, add = 0): readonly string[] {
   const offset = text.indexOf(marker) + add;
   assert.ok(offset >= 0, marker);
-  return setCommandsAt(commands, parse(text), offset).map(({ command, arguments: [{ manifest: set }] }) =>
+  const set = setAt(parse(text), offset);
+  if (!set) return [];
+  return lightbulbCommands(commands, set).map(({ command }) =>
     [
       command.replace('kubesets.', ''),
       set.kind,
       set.namespace ?? '-',
       set.name,
-      set.ordinal ?? '-',
       set.port ?? '-',
     ].join(' '),
   );
 }
 
-const ofMongodb = [
-  'portForward StatefulSet db mongodb 2 -',
-  ...['deletePod', 'showLogs'].map((id) => `${id} StatefulSet db mongodb - -`),
-];
-const ofFluentd = ['portForward', 'deletePod', 'showLogs'].map((id) => `${id} DaemonSet - fluentd - -`);
+const ofMongodb = ['portForward', 'deletePod', 'showLogs'].map((id) => `${id} StatefulSet db mongodb -`);
+const ofFluentd = ['portForward', 'deletePod', 'showLogs'].map((id) => `${id} DaemonSet - fluentd -`);
 
-describe('setCommandsAt', () => {
+describe('the lightbulb', () => {
   it('returns commands on the lines with apiVersion, kind and name', () => {
     assert.deepEqual(commandsAt(manifest, 'kind: StatefulSet'), ofMongodb);
     assert.deepEqual(commandsAt(manifest, 'kind: StatefulSet', 5), ofMongodb);
@@ -87,21 +83,21 @@ describe('setCommandsAt', () => {
   it('offers to delete a pod only to users who may do that', () => {
     for (const access of [{ readOnly: true }, { denied: { db: ['delete pods'] } }] as const) {
       const live = { context: 'test', server: 's', namespace: 'default', ...access };
-      const found = setCommandsAt(commands, parse(manifest), manifest.indexOf('kind: StatefulSet'), live);
+      const found = lightbulbCommands(commands, { kind: 'StatefulSet', namespace: 'db', name: 'mongodb' }, live);
       assert.deepEqual(
         found.map(({ title }) => title),
-        ['Port Forward to mongodb-2…', 'Show Pod Logs…'],
+        ['Port Forward to a Pod of mongodb…', 'Show Pod Logs…'],
       );
     }
   });
 
   it('offers to forward the port at the cursor', () => {
-    const port = ['portForward StatefulSet db mongodb 2 27017'];
+    const port = ['portForward StatefulSet db mongodb 27017'];
     assert.deepEqual(commandsAt(manifest, 'containerPort: 27017', 2), port);
     assert.deepEqual(commandsAt(manifest, '27017', 1), port);
     assert.deepEqual(commandsAt(manifest, '            - containerPort: 27017'), port);
     assert.deepEqual(commandsAt(manifest, 'name: mongodb\n            - container', 7), port);
-    assert.deepEqual(commandsAt(manifest, '24231', 5), ['portForward DaemonSet - fluentd - 24231']);
+    assert.deepEqual(commandsAt(manifest, '24231', 5), ['portForward DaemonSet - fluentd 24231']);
   });
 
   it('offers no port forward for a UDP port', () => {
@@ -115,6 +111,6 @@ describe('setCommandsAt', () => {
     assert.deepEqual(commandsAt('apiVersion: apps/v1\nkind: StatefulSet\n', 'kind'), []);
     assert.deepEqual(commandsAt(manifest.replace('name: mongodb', 'name: {{ .Values.name }}'), 'image'), []);
     assert.deepEqual(commandsAt('not: [a\nmanifest', 'not'), []);
-    assert.deepEqual(setCommandsAt(commands, parse(''), 0), []);
+    assert.equal(setAt(parse(''), 0), undefined);
   });
 });

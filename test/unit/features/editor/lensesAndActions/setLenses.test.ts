@@ -103,7 +103,7 @@ describe('lensesOf', () => {
 
   it('offers a port forward only if the set exists', () => {
     assert.deepEqual([lenses(0), lenses(1)], [[], []]);
-    const manifest = { kind: 'StatefulSet', namespace: 'db', name: 'mongodb', ordinal: 2 };
+    const manifest = { kind: 'StatefulSet', namespace: 'db', name: 'mongodb' };
     assert.deepEqual(lenses(0, { row })[0], ['Port Forward', 'kubesets.portForward', { manifest }]);
   });
 

@@ -1,0 +1,41 @@
+import * as vscode from 'vscode';
+import { cancelled } from '../base/errors.ts';
+import { pick } from '../host/quickInput.ts';
+import { isKustomization } from '../manifests/yaml/kustomization.ts';
+import { isApplicable } from '../manifests/yaml/looksLikeManifest.ts';
+import { parse } from '../manifests/yaml/parse.ts';
+import { userFilesInTabs } from './tabs.ui.ts';
+import { MANIFEST_FILE } from './target.ts';
+
+/**
+ * Returns the only manifest that has a tab, or asks for one.
+ * @param title the command's title
+ * @throws UserError (`cancelled`)
+ */
+export async function chooseManifest(title: string, preferred: vscode.Uri | undefined): Promise<vscode.Uri> {
+  const uris = await manifestsInTabs();
+  if (uris.length > 1) {
+    const rank = (uri: vscode.Uri): number => (String(uri) === String(preferred) ? 0 : 1);
+    const choices = uris
+      .toSorted((a, b) => rank(a) - rank(b))
+      .map((uri) => ({ label: vscode.workspace.asRelativePath(uri), uri }));
+    const choice = await pick(choices, { title, placeHolder: vscode.l10n.t('Select a manifest') });
+    return choice.uri;
+  }
+  if (uris[0]) return uris[0];
+  const files = await vscode.window.showOpenDialog({ title, filters: { YAML: ['yaml', 'yml'] } });
+  if (!files?.[0]) throw cancelled();
+  return files[0];
+}
+
+async function manifestsInTabs(): Promise<readonly vscode.Uri[]> {
+  const uris = userFilesInTabs().filter(
+    ({ scheme, path }) => scheme === 'untitled' || MANIFEST_FILE.test(path),
+  );
+  // A tab can outlive its file.
+  const results = await Promise.allSettled(uris.map(async (uri) => vscode.workspace.openTextDocument(uri)));
+  const documents = new Set(results.flatMap((result) => (result.status === 'fulfilled' ? result.value : [])));
+  return [...documents]
+    .filter((document) => isKustomization(document.uri.path) || isApplicable(parse(document.getText())))
+    .map(({ uri }) => uri);
+}

@@ -1,0 +1,49 @@
+import * as vscode from 'vscode';
+import { schemePrefix } from '../host/contributions.ts';
+
+/**
+ * Returns whether a URI is one of the user's own files: it is untitled, in the workspace, or can be saved.
+ * Nothing else is a manifest, whatever its text is. That includes Git's versions, and everything that Kube
+ * Sets shows.
+ */
+export function isUserFile(uri: vscode.Uri): boolean {
+  if (uri.scheme.startsWith(schemePrefix)) return false;
+  return (
+    uri.scheme === 'untitled' ||
+    vscode.workspace.fs.isWritableFileSystem(uri.scheme) === true ||
+    vscode.workspace.getWorkspaceFolder(uri) !== undefined
+  );
+}
+
+/**
+ * Returns the documents that the user is looking at: the one with the cursor, followed by the right side if
+ * the active tab is a diff.
+ */
+export function urisInFront(): readonly vscode.Uri[] {
+  const focused = vscode.window.activeTextEditor?.document.uri;
+  const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
+  // The cursor can be in a panel, such as Output.
+  if (input instanceof vscode.TabInputText) return [input.uri];
+  const diffs = diffsIn(input);
+  const withCursor = diffs.find(({ original, modified }) =>
+    [original, modified].map(String).includes(String(focused)),
+  );
+  // Without a cursor, a list of changes stands for no single file.
+  const isOwn = ({ modified }: vscode.TabInputTextDiff): boolean => modified.scheme.startsWith(schemePrefix);
+  const diff = diffs.length === 1 ? diffs[0] : (withCursor ?? diffs.find(isOwn));
+  return [focused, diff?.modified].filter((uri) => uri !== undefined);
+}
+
+function diffsIn(input: unknown): readonly vscode.TabInputTextDiff[] {
+  if (input instanceof vscode.TabInputTextDiff) return [input];
+  // The tab of several changes has no declared type yet.
+  return (input as { textDiffs?: vscode.TabInputTextDiff[] } | undefined)?.textDiffs ?? [];
+}
+
+/** Reads the tabs, because VS Code loads the document of a restored tab only when it is shown. */
+export function userFilesInTabs(): readonly vscode.Uri[] {
+  return vscode.window.tabGroups.all
+    .flatMap(({ tabs }) => tabs)
+    .flatMap(({ input }) => (input instanceof vscode.TabInputText ? [input.uri] : []))
+    .filter(isUserFile);
+}

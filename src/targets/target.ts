@@ -1,0 +1,32 @@
+import type * as vscode from 'vscode';
+import type { Where } from '../state/protocol.ts';
+
+/** The files that `kubectl apply -f` reads from a folder. */
+export const MANIFEST_FILE = /\.(?:ya?ml|json)$/i;
+
+/** A manifest that is applied as it is written. */
+export interface FileSource {
+  readonly type: 'file';
+  readonly uri: vscode.Uri;
+  /** True for the files of a selected folder. As with kubectl, these may be empty. */
+  readonly isInFolder?: boolean;
+  /** The document of an untitled file. Once it is closed, VS Code gives its URI to the next one. */
+  readonly untitled?: vscode.TextDocument;
+}
+
+/** A kustomization that is built. */
+export interface OverlaySource {
+  readonly type: 'overlay';
+  /** The folder. */
+  readonly uri: vscode.Uri;
+}
+
+export type Source = FileSource | OverlaySource;
+
+/** What a command acts on. It has no contents: a command reads the sources when it runs. */
+export interface Target {
+  readonly sources: readonly Source[];
+  readonly where: Where;
+  /** True if the user has neither selected the sources nor has them in front. */
+  readonly isIndirect: boolean;
+}

@@ -53,10 +53,9 @@ export async function pickMany<T extends Choice>(
   choices: readonly T[],
   options: { readonly title: string; readonly placeHolder: string },
 ): Promise<readonly T[]> {
-  const items = choices.map(toItem);
-  const chosen = await vscode.window.showQuickPick(items, { ...options, canPickMany: true });
-  if (!chosen || chosen.length === 0) throw cancelled();
-  return choices.filter((_, i) => chosen.includes(items[i] as T));
+  const chosen = await pickSome(choices, undefined, options);
+  if (chosen.length === 0) throw cancelled();
+  return chosen;
 }
 
 /**
@@ -87,39 +86,66 @@ export async function askText({
 
 /**
  * Asks the user to select either individual choices or `all`. Returns an empty list for `all`.
+ * VS Code would ignore what the user has typed or highlighted without checking it. Here, Enter selects that:
+ * in addition to the checked choices if the user has changed those, and otherwise in their place.
  * @throws `cancelled`
  */
 export function pickSome<T extends Choice>(
   choices: readonly T[],
-  all: Choice,
+  all: Choice | undefined,
   { title, placeHolder }: { readonly title: string; readonly placeHolder: string },
 ): Promise<readonly T[]> {
   const picker = vscode.window.createQuickPick<Choice>();
-  const first = toItem(all);
+  const { promise, resolve, reject } = Promise.withResolvers<readonly T[]>();
+  const allItems = all ? [toItem(all)] : [];
   const items = choices.map(toItem);
   const separator = { label: '', kind: vscode.QuickPickItemKind.Separator };
   const picked = items.filter((item) => item.picked);
   Object.assign(picker, { title, placeholder: placeHolder, canSelectMany: true, matchOnDescription: true });
-  picker.items = [first, separator, ...items];
-  let selected: readonly Choice[] = picked.length > 0 ? picked : [first];
-  picker.selectedItems = selected;
+  picker.items = all ? [...allItems, separator, ...items] : items;
+  let checked: readonly Choice[] = picked.length > 0 ? picked : allItems;
+  /** The typed text at the time when the user last changed a checkbox. */
+  let textAtLastCheck: string | undefined;
+  let highlighted: readonly Choice[] = [];
+  picker.selectedItems = checked;
   picker.onDidChangeSelection((now) => {
-    const others = now.filter((item) => item !== first);
-    const wantsAll = others.length === 0 || (now.includes(first) && !selected.includes(first));
-    selected = wantsAll ? [first] : others;
-    if (selected.length !== now.length) picker.selectedItems = selected;
+    const added = now.filter((item) => !checked.includes(item));
+    if (added.length === 0 && now.length === checked.length) return;
+    textAtLastCheck = picker.value;
+    const others = now.filter((item) => !allItems.includes(item));
+    checked = others.length === 0 || added.some((item) => allItems.includes(item)) ? allItems : others;
+    if (checked.length !== now.length) picker.selectedItems = checked;
   });
-  return new Promise((resolve, reject) => {
-    picker.onDidAccept(() => {
-      resolve(choices.filter((_, i) => selected.includes(items[i]!)));
-      picker.dispose();
-    });
-    picker.onDidHide(() => {
-      reject(cancelled());
-      picker.dispose();
-    });
-    picker.show();
+  picker.onDidChangeActive((now) => (highlighted = now));
+  picker.onDidChangeValue(() => (highlighted = []));
+
+  /** Returns undefined if nothing matches the typed text. */
+  const acceptedItems = (): readonly Choice[] | undefined => {
+    const text = picker.value.trim();
+    const hasChecked = textAtLastCheck !== undefined;
+    if (textAtLastCheck === picker.value) return checked;
+    if (text === '' && (hasChecked || highlighted.length === 0)) return checked;
+    const wanted = highlighted.length > 0 ? highlighted : matchesOf(text, [...allItems, ...items]);
+    if (wanted.length === 0) return undefined;
+    return hasChecked && wanted.some((item) => !allItems.includes(item)) ? [...checked, ...wanted] : wanted;
+  };
+  picker.onDidAccept(() => {
+    const accepted = acceptedItems();
+    if (accepted) resolve(choices.filter((_, i) => accepted.includes(items[i]!)));
   });
+  picker.onDidHide(() => reject(cancelled()));
+  picker.show();
+  return promise.finally(() => picker.dispose());
+}
+
+/** Returns the items whose label is the text, or else those whose label or description contains it. */
+function matchesOf(text: string, items: readonly Choice[]): readonly Choice[] {
+  const wanted = text.toLowerCase();
+  const exact = items.filter(({ label }) => label.toLowerCase() === wanted);
+  if (exact.length > 0) return exact;
+  return items.filter(({ label, description = '' }) =>
+    [label, description].some((shown) => shown.toLowerCase().includes(wanted)),
+  );
 }
 
 interface SearchOptions {

@@ -114,16 +114,23 @@ export const window = {
   },
 };
 
-/** With checkboxes, each answer is a label to click, or `Enter`. Otherwise, the next answer is chosen. */
+/**
+ * With checkboxes, each answer is a label to click, `Type <text>`, `Highlight <label>` or `Enter`. Otherwise,
+ * the next answer is chosen.
+ */
 class FakePicker {
   readonly #accepted = new Emitter<void>();
   readonly #selected = new Emitter<readonly Item[]>();
   readonly #hidden = new Emitter<void>();
+  readonly #typed = new Emitter<string>();
+  readonly #highlighted = new Emitter<readonly Item[]>();
+  readonly onDidChangeActive = this.#highlighted.event;
   readonly onDidAccept = this.#accepted.event;
   readonly onDidChangeSelection = this.#selected.event;
   readonly onDidHide = this.#hidden.event;
-  readonly onDidChangeValue = new Emitter<string>().event;
+  readonly onDidChangeValue = this.#typed.event;
   canSelectMany = false;
+  busy = false;
   value = '';
   items: readonly Item[] = [];
   selectedItems: readonly Item[] = [];
@@ -135,21 +142,33 @@ class FakePicker {
   }
 
   #choose(): void {
+    if (this.busy) return void setImmediate(() => this.#choose());
     const answer = fake.answers.shift();
     this.selectedItems = this.items.filter(({ label }) => label === answer);
     (this.selectedItems.length > 0 ? this.#accepted : this.#hidden).fire();
   }
 
   #check(): void {
-    for (const label of fake.answers) {
-      if (label === 'Enter') return this.#accepted.fire();
-      const checked = this.selectedItems.filter((item) => item.label !== label);
-      const added = this.items.filter((item) => item.label === label);
-      this.selectedItems = checked.length < this.selectedItems.length ? checked : [...checked, ...added];
-      this.#selected.fire(this.selectedItems);
-      show('checked', this.selectedItems.map((item) => item.label).join(', '));
+    // VS Code also reports the initial selection.
+    this.#selected.fire(this.selectedItems);
+    for (const answer of fake.answers) {
+      const [, action, text = ''] = /^(Type|Highlight) (.*)/.exec(answer) ?? [];
+      if (answer === 'Enter') this.#accepted.fire();
+      else if (action === 'Type') this.#typed.fire((this.value = text));
+      else if (action === 'Highlight')
+        this.#highlighted.fire(this.items.filter(({ label }) => label === text));
+      else this.#click(answer);
     }
     this.#hidden.fire();
+  }
+
+  #click(label: string): void {
+    const checked = this.selectedItems.filter((item) => item.label !== label);
+    const clicked = this.items.filter((item) => item.label === label);
+    this.selectedItems = checked.length < this.selectedItems.length ? checked : [...checked, ...clicked];
+    this.#highlighted.fire(clicked);
+    this.#selected.fire(this.selectedItems);
+    show('checked', this.selectedItems.map((item) => item.label).join(', '));
   }
 
   dispose(): void {

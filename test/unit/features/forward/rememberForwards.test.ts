@@ -9,7 +9,7 @@ import { forwardRequests, type StartForward } from '../../../../src/features/for
 import { forwardId } from '../../../../src/features/forward/registry.worker.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
 import { clusterRef } from '../../../../src/state/objects/refs.ts';
-import { fake, window, workspace } from '../../../support/fakeVscode.ts';
+import { fake, workspace } from '../../../support/fakeVscode.ts';
 import { TestWorker } from '../../../support/worker.ts';
 import { folder, plugin, posix, prints } from '../../kube/auth/plugins.ts';
 import { FakeApiServer } from '../../kube/support.ts';
@@ -85,10 +85,9 @@ function openWindow(t: TestContext, settings = {}) {
   return { worker, forwards, deps, close, waitsForView: waiting.promise, showView: visible.resolve };
 }
 
-async function resumeAll(t: TestContext, deps: never): Promise<void> {
-  const { mock } = t.mock.method(window, 'showQuickPick', (items: unknown) => Promise.resolve(items));
+async function resumeAll(deps: never): Promise<void> {
+  fake.answers = ['Type db-0', 'Enter'];
   await resumeForwards(deps);
-  mock.restore();
 }
 
 const untilRestored = () => until('the forward has a port', () => Boolean(saved[0]?.[1].localPort));
@@ -125,7 +124,7 @@ test('pauses the port forwards of other and protected contexts, and of missing w
     const { worker, deps, close } = openWindow(t, settings);
     await restoreForwards(deps);
     assert.deepEqual([await worker.request(forwardRequests.forwards), saved.length], [[], 1]);
-    await resumeAll(t, deps);
+    await resumeAll(deps);
     assert.equal((await worker.request(forwardRequests.forwards)).length, 1);
     close();
   }
@@ -134,9 +133,7 @@ test('pauses the port forwards of other and protected contexts, and of missing w
 test('Enter resumes the only paused port forward', async (t) => {
   await saveForward({ token: 'a' });
   const { forwards, deps } = openWindow(t, { context: 'other' });
-  t.mock.method(window, 'showQuickPick', (items: { picked: boolean }[]) =>
-    items.filter(({ picked }) => picked),
-  );
+  fake.reset('Enter');
   await resumeForwards(deps);
   assert.equal(forwards.started.size, 1);
 });
@@ -157,7 +154,7 @@ test('restores no port forward on another server or as another user', async (t) 
     await saveForward({ token: 'a' });
     await writeKubeconfig({ token }, server);
     const { worker, deps } = openWindow(t);
-    await resumeAll(t, deps);
+    await resumeAll(deps);
     assert.match(await nextWarning(), /^Can't restore .* another server or user/);
     assert.deepEqual([await worker.request(forwardRequests.forwards), saved.length], [[], 1]);
   }

@@ -104,7 +104,6 @@ export class Forward extends LocalPort {
   }
 
   #onMemberChange(targetPod: TargetPod): void {
-    if (targetPod.type === 'absent' && targetPod.forGood) return this.close(targetPod.why);
     for (const connection of [...this.clients]) connection.onMemberChange();
     this.#carriers.keepOnly(targetPod.type === 'absent' ? undefined : targetPod.sandbox);
     if (this.state.type !== 'starting') this.#followMember();
@@ -114,6 +113,7 @@ export class Forward extends LocalPort {
     if (this.isClosed) return;
     const { servable } = this.#targetSelector;
     const { targetPod } = this.#options.member;
+    if (targetPod.type === 'absent' && targetPod.forGood) return this.close(targetPod.why);
     const gone = targetPod.type === 'absent' && targetPod.isGone ? { isGone: targetPod.isGone } : {};
     if (!servable) return this.setState({ type: 'waiting', why: this.#targetSelector.why, ...gone });
     this.#carriers.warm(servable);

@@ -176,7 +176,10 @@ export function findTargetPod(
 ): TargetPod | undefined {
   const { store } = session;
   if (!session.listed(['pods', ...SET_RESOURCES[identity.member.type]], identity.namespace)) return undefined;
-  const pods = podsAt(store, identity.namespace, identity.member);
+  const { namespace, member, podUid } = identity;
+  const pods = podsAt(store, namespace, member);
+  if (podUid !== undefined && !pods.some(({ meta }) => meta.uid === podUid))
+    return { type: 'absent', why: l10n.t('Pod {0} no longer exists.', memberLabel(member)), forGood: true };
   const currentPod = pods.find((pod) => pod.meta.deleting === undefined);
   const leavingPods = pods.filter((pod) => pod.meta.deleting !== undefined);
   const target = currentPod ? targetPod(currentPod, now) : absence(store, identity, leavingPods[0]);

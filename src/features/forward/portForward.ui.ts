@@ -12,7 +12,7 @@ import type { PortFacts } from '../../state/objects/objects.ts';
 import { clusterRef, type SetRef } from '../../state/objects/refs.ts';
 import { viewRequests } from '../../views/protocol.ts';
 import { forwardGroupKey } from '../../views/rows/keys.ts';
-import type { ForwardRow, ForwardSetRow } from '../../views/rows/rows.ts';
+import { type ForwardRow, type ForwardSetRow, isSecondPod } from '../../views/rows/rows.ts';
 import { conflictText, isGone, withContext } from '../../views/text/forwardText.ts';
 import { present } from '../../views/text/present.ts';
 import type { Views } from '../tree/views.ui.ts';
@@ -50,8 +50,7 @@ export async function portForward(deps: Deps, ...args: readonly unknown[]): Prom
   const targets = await selectedMembers(deps.worker, args, {
     title,
     skipsSingleChoice: true,
-    // A forward follows a node, so its second pod is no further choice.
-    accepts: (row) => row.state !== 'excluded' && !(row.type === 'nodeMember' && row.second),
+    accepts: (row) => row.state !== 'excluded',
     none: (set) => vscode.l10n.t('{0} has no pod to forward to.', set),
   });
   const [arg] = args;
@@ -271,7 +270,11 @@ function portsOf(target: SelectedMember): readonly PortFacts[] {
 
 function identityOf(row: SelectedMember): Omit<Identity, 'remotePort'> {
   const ref = row.type === 'nodePod' ? row.pod.ref : row.set;
-  return { ...clusterRef(ref), namespace: ref.namespace, member: memberToFollow(row) };
+  const location = { ...clusterRef(ref), namespace: ref.namespace };
+  if (!row.pod || !isSecondPod(row)) return { ...location, member: memberToFollow(row) };
+  // A forward to the node would reach the node's other pod.
+  const { name, uid } = row.pod.ref;
+  return { ...location, member: { type: 'pod', name }, podUid: uid };
 }
 
 function memberToFollow(row: SelectedMember): Member {

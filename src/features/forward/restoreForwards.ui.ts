@@ -36,9 +36,12 @@ export async function restoreForwards(deps: RestoreDeps): Promise<void> {
   }
   const own = [...forwards.postponed].filter(([, { identity }]) => identity.context === context);
   const existing = await Promise.all(
-    own.map(async ([id, forward]) =>
-      (await worker.request(forwardRequests.hasWorkload, forward).catch(stayPaused)) ? [id] : [],
-    ),
+    own.map(async ([id, forward]) => {
+      const hasWorkload = await worker.request(forwardRequests.hasWorkload, forward).catch(stayPaused);
+      // A workload can be applied again, but a deleted pod never returns.
+      if (hasWorkload === false && forward.identity.podUid !== undefined) await forwards.stop(id);
+      return hasWorkload ? [id] : [];
+    }),
   );
   // The server or a sign-in can take long.
   if ((await currentContext()) === context) await restore(deps, existing.flat());

@@ -14,6 +14,8 @@ export interface AllMembers {
 export interface ForwardIdentity<P extends Member | AllMembers = Member> extends ClusterRef {
   readonly namespace: string;
   readonly member: P;
+  /** Binds the forward to this pod of the member. It then ends with the pod, and follows no successor. */
+  readonly podUid?: string;
   /** A port number or the name of a container port. A name is looked up in the current pod. */
   readonly remotePort: number | string;
   /** The ID that the forwards to all pods of a set share. Absent for a single forward. */

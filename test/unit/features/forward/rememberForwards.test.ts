@@ -130,6 +130,36 @@ test('pauses the port forwards of other and protected contexts, and of missing w
   }
 });
 
+test('restores a port forward by the ID that earlier versions have saved', async (t) => {
+  await saveForward({ token: 'a' });
+  const { identity, localPort } = saved[0]?.[1] ?? assert.fail();
+  const { clusterId, namespace, remotePort } = identity;
+  const id = `["c","${clusterId}","${namespace}","node","agent","n1",${remotePort},null]@0`;
+  saved = [
+    [id, { identity: { ...identity, member: { type: 'node', set: 'agent', node: 'n1' } }, localPort }],
+  ];
+  openWindow(t);
+  await untilRestored();
+});
+
+test('forgets a port forward that was bound to a deleted pod, but not if the pod is unreadable', async (t) => {
+  for (const [status, remaining] of [
+    [404, 0],
+    [403, 1],
+  ] as const) {
+    podStatus = status;
+    await saveForward({ token: 'a' });
+    saved = saved.map(([id, forward]) => [
+      id,
+      { ...forward, identity: { ...forward.identity, podUid: 'u' } },
+    ]);
+    const { deps, close } = openWindow(t);
+    await restoreForwards(deps);
+    assert.equal(saved.length, remaining);
+    close();
+  }
+});
+
 test('Enter resumes the only paused port forward', async (t) => {
   await saveForward({ token: 'a' });
   const { forwards, deps } = openWindow(t, { context: 'other' });

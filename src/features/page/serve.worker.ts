@@ -74,7 +74,7 @@ class VisiblePages extends DisposableStore {
     this.#watch();
     const before = this.#shown;
     this.#shown = new Map();
-    if (!this.#watched) return;
+    if (!this.#watched) return this.#clear();
     const { session, reads } = this.#watched;
     const service = rows.of(session);
     const sources = { ...service.sources, members: new Map() };
@@ -103,6 +103,17 @@ class VisiblePages extends DisposableStore {
     reads.sweep();
     this.#requestDetails(session);
     this.#tick.request(clock.date() + TICK);
+  }
+
+  /** Removes what the pages show of the previous session. Their status says why there is none. */
+  #clear(): void {
+    const { router, sessions } = this.#services;
+    const { context, contextLabel } = sessions.state;
+    for (const { id, subject } of this.#queries) {
+      const isElsewhere = subject && contextLabel && subject.context !== context;
+      const notice = isElsewhere ? otherClusterText(subject, contextLabel) : '';
+      router.notify(pageChanged, { id, notice, rows: [], content: { tiles: [], labels: [], groupBy: '' } });
+    }
   }
 
   #requestDetails(session: Session): void {
@@ -155,12 +166,7 @@ function noticeText(
 ): string {
   const set = subject?.kind === 'Node' ? undefined : subject;
   const resource = set ? setKinds[set.kind].resource : 'nodes';
-  if (subject && !isIn(subject, sources.view))
-    return l10n.t(
-      '{0} belongs to another cluster or user than the selected context {1}.',
-      subject.name,
-      contextLabel,
-    );
+  if (subject && !isIn(subject, sources.view)) return otherClusterText(subject, contextLabel);
   if (set && namespaces?.includes(set.namespace) === false)
     return l10n.t("Namespace {0} isn't selected. Use Select Namespaces.", set.namespace);
   const unlisted = sources.unlisted?.(resource, set?.namespace);
@@ -170,6 +176,10 @@ function noticeText(
   return unlisted === 'loading'
     ? l10n.t('Loading…')
     : l10n.t('{0} {1} was deleted.', subject.kind, subject.name);
+}
+
+function otherClusterText({ name }: Subject, contextLabel: string): string {
+  return l10n.t('{0} belongs to another cluster or user than the selected context {1}.', name, contextLabel);
 }
 
 function mapUpdate(

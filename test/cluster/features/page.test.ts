@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { startCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { unreadyLabel } from '../../../dev/cluster/kwok.ts';
 import { isSettled, nodeObject, type LiveNode } from '../../../dev/cluster/nodes.ts';
-import { eventually } from '../../../dev/lib/waiting.ts';
+import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
 import type { Page } from '../../../src/features/page/page.ts';
 import { pageRequests } from '../../../src/features/page/protocol.ts';
 import { clusterRef, type SetRef } from '../../../src/state/objects/refs.ts';
-import { stateRequests } from '../../../src/state/protocol.ts';
+import { stateRequests, type WorkerSettings } from '../../../src/state/protocol.ts';
 import { daemonSet, statefulSet } from '../../e2e/sets.ts';
 import { selectedText, TestPage } from '../../support/page.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -214,6 +216,39 @@ test('shows what a restricted user may read, and names what is missing', async (
     const page = new TestPage(worker, subject);
     await eventually(String(notice), () => typeof page.content === 'string' && notice.test(page.content));
   }
+});
+
+test('clears the page and the map while no context can be opened, and fills them again', async (t) => {
+  const { worker, set } = await world(t, statefulSet('db', 1));
+  const orphan = join(cluster.dir, 'orphan.kubeconfig');
+  const contexts = [{ name: 'orphan', context: { cluster: 'removed', user: 'admin' } }];
+  await writeFile(orphan, JSON.stringify({ contexts }));
+  const working = worker.settings;
+  const configure = (settings: Partial<WorkerSettings>): Promise<void> => {
+    worker.settings = { ...working, ...settings };
+    return worker.client.configure();
+  };
+  for (const subject of [set, undefined]) {
+    const page = new TestPage(worker, subject);
+    const untilFilled = () => eventually('the content', () => page.rows.length + page.tiles.size > 0);
+    await untilFilled();
+    for (const [settings, notice] of [
+      [
+        { kubeconfig: [cluster.kubeconfig, orphan], context: 'orphan' },
+        'db belongs to another cluster or user than the selected context orphan.',
+      ],
+      [{ kubeconfig: [join(cluster.dir, 'missing')] }, ''],
+    ] as const) {
+      await assert.rejects(configure(settings));
+      await untilPasses(async () =>
+        assert.deepEqual([page.content, page.rows, page.tiles.size], [subject ? notice : '', [], 0]),
+      );
+      await configure({});
+      await untilFilled();
+    }
+  }
+  // The log has the errors of the kubeconfig.
+  worker.log.length = 0;
 });
 
 test('keeps the warnings of deleted pods, and resolves those of the set when it has recovered', async (t) => {

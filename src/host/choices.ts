@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import type { NamespacesByContext } from '../state/protocol.ts';
 
 /** How a chart is rendered. */
 interface ChartChoice<File = vscode.Uri> {
@@ -26,12 +27,29 @@ export class Choices {
     return this.#memento.get<string>('context');
   }
 
+  /**
+   * The namespaces that an earlier version has saved without their context. They apply to the window's
+   * context until the user selects another context or other namespaces.
+   */
   get namespaces(): readonly string[] | undefined {
     return this.#memento.get<string[]>('namespaces');
   }
 
-  async setContext(context: string): Promise<void> {
+  get namespacesByContext(): NamespacesByContext {
+    return this.#memento.get<NamespacesByContext>('namespacesByContext') ?? [];
+  }
+
+  /** `previous` is the context that the window has used until now, if any. */
+  async setContext(context: string, previous: string | undefined): Promise<void> {
+    if (this.namespaces) await this.setNamespaces(previous ?? context, this.namespaces);
     await this.#memento.update('context', context);
+  }
+
+  /** An empty list selects all namespaces. */
+  async setNamespaces(context: string, namespaces: readonly string[]): Promise<void> {
+    const others = this.namespacesByContext.filter(([name]) => name !== context);
+    const all = namespaces.length > 0 ? [...others, [context, namespaces]] : others;
+    await this.#memento.update('namespacesByContext', all);
     await this.#memento.update('namespaces', undefined);
   }
 
@@ -117,9 +135,5 @@ export class Choices {
 
   async setRemoteChart(file: vscode.Uri, chart: RemoteChartChoice | undefined): Promise<void> {
     await this.#memento.update(`remoteChart.${file.toString()}`, chart);
-  }
-
-  async setNamespaces(namespaces: readonly string[] | undefined): Promise<void> {
-    await this.#memento.update('namespaces', namespaces);
   }
 }

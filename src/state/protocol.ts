@@ -12,14 +12,20 @@ import type {
 } from './objects/lookups.ts';
 import type { ClusterRef, LabeledContext, SetRef } from './objects/refs.ts';
 
+export type NamespacesByContext = readonly (readonly [context: string, namespaces: readonly string[]])[];
+
 /** The settings that the worker needs. Sent at start and after every change. */
 export interface WorkerSettings {
   /** The kubeconfig paths. If the list is empty, KUBECONFIG or ~/.kube/config is used. */
   readonly kubeconfig: readonly string[];
   /** The window's context. If undefined, the kubeconfig's current context is used. */
   readonly context: string | undefined;
-  /** The window's namespaces. Undefined means all, or the context's one without cluster-wide access. */
+  /**
+   * The namespaces of each context that isn't in `namespacesByContext`. Undefined means all, or the context's
+   * one without cluster-wide access.
+   */
   readonly namespaces: readonly string[] | undefined;
+  readonly namespacesByContext?: NamespacesByContext;
   readonly forwardAddress: string;
   /** If false, clients of *Connect by Name* need no password. */
   readonly requirePassword?: boolean;
@@ -36,6 +42,14 @@ export interface WorkerSettings {
   readonly permissions?: readonly string[];
   /** The cluster IDs that renewed credentials keep, by their own ID. Restoring port forwards needs them. */
   readonly clusterIds?: Readonly<Record<string, string>>;
+}
+
+/** Returns the namespaces that the user has selected in a context, if any. */
+export function selectedNamespaces(
+  { namespaces, namespacesByContext }: Pick<WorkerSettings, 'namespaces' | 'namespacesByContext'>,
+  context: string | undefined,
+): readonly string[] | undefined {
+  return namespacesByContext?.find(([name]) => name === context)?.[1] ?? namespaces;
 }
 
 export interface ConnectionState {

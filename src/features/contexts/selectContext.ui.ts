@@ -16,12 +16,14 @@ export interface Deps {
 /** *Select Context* changes the context of this window, not the kubeconfig. */
 export async function selectContext({ worker, choices, views }: Deps): Promise<void> {
   const contexts = await worker.request(stateRequests.contexts);
-  const chosen = choices.context;
-  const items = contexts.map((context) => ({
+  const selected = choices.context ?? contexts.find(({ current }) => current)?.name;
+  // The picker highlights its first item.
+  const sorted = contexts.toSorted((a, b) => Number(b.name === selected) - Number(a.name === selected));
+  const items = sorted.map((context) => ({
     label: context.label,
     description: join(
       context.label === context.name ? '' : context.name,
-      context.name === chosen || (chosen === undefined && context.current) ? vscode.l10n.t('selected') : '',
+      context.name === selected ? vscode.l10n.t('selected') : '',
     ),
     detail: join(context.server, hiddenText(context.hiddenEntries), context.user),
     context,
@@ -30,9 +32,10 @@ export async function selectContext({ worker, choices, views }: Deps): Promise<v
     title: vscode.l10n.t('Select Context'),
     placeHolder: vscode.l10n.t("For this window only. The kubeconfig doesn't change."),
   });
+  if (answer.context.name === selected) return;
   // Store the name even if it is the kubeconfig's current context, so that `kubectl config use-context`
   // doesn't change the selection.
-  await choices.setContext(answer.context.name);
+  await choices.setContext(answer.context.name, selected);
   await worker.configure();
   views.reset();
 }

@@ -1,15 +1,16 @@
 import * as vscode from 'vscode';
 import { ifForbidden } from '../../base/errors.ts';
 import { askText, pickSome } from '../../host/quickInput.ts';
-import { stateRequests } from '../../state/protocol.ts';
+import { selectedNamespaces, stateRequests } from '../../state/protocol.ts';
 import type { Deps } from './selectContext.ui.ts';
 
-/** *Select Namespaces* applies to this window. Users who can't list namespaces type the names. */
+/** *Select Namespaces* applies to this window's context. Users who can't list namespaces type the names. */
 export async function selectNamespaces({ worker, choices, views }: Deps): Promise<void> {
+  const { context } = await worker.request(stateRequests.where);
   const known = await worker.request(stateRequests.namespaces).catch(ifForbidden(undefined));
-  const current = choices.namespaces;
+  const current = selectedNamespaces(choices, context);
   const names = known ? await choose(known, current) : await typed(current);
-  await choices.setNamespaces(names.length > 0 ? names : undefined);
+  await choices.setNamespaces(context, names);
   await worker.configure();
   views.reset();
 }

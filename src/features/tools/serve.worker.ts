@@ -6,6 +6,7 @@ import { makePlan } from '../../operations/planners.worker.ts';
 import { summarizePlan } from '../../plans/dialog/dialogText.ts';
 import { findRefusal, mayLoseData } from '../../plans/dialog/planText.ts';
 import { setResources } from '../../state/objects/refs.ts';
+import { selectedNamespaces } from '../../state/protocol.ts';
 import { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
 import type { LiveFinding } from '../../state/session/setFindings.ts';
@@ -119,7 +120,8 @@ async function inspect<T>(
       store.add(sessions.onDidChange(() => isRunning() || abort()));
     } else {
       session = store.add(new Session({ target: shown.target, client, clock, log }));
-      session.setNamespaces(namespace === undefined ? sessions.settings.namespaces : [namespace], []);
+      const selected = selectedNamespaces(sessions.settings, shown.store.context);
+      session.setNamespaces(namespace === undefined ? selected : [namespace], []);
       session.start();
     }
     const signal = AbortSignal.any([cancellation, stopped.signal]);

@@ -2,7 +2,8 @@ import { logText, UserError } from '../../base/errors.ts';
 import type { Log } from '../../base/log.ts';
 import { impatient } from '../../kube/api/failedReads.ts';
 import { accessReview } from '../../kube/api/typedClients.ts';
-import type { NamespaceAccess } from '../protocol.ts';
+import type { ContextInfo } from '../../kube/auth/types.ts';
+import { type NamespaceAccess, selectedNamespaces } from '../protocol.ts';
 import type { Sessions } from './sessions.ts';
 
 /** Finds out where the user can put new objects. Leaves out what couldn't be read. */
@@ -16,20 +17,21 @@ export async function namespaceAccess(
     log('debug', `Lookup of the user's namespaces failed: ${logText(error)}`);
     return undefined;
   };
-  const [namespace = 'default', mayCreate] = await Promise.all([
-    contextNamespace(sessions).catch(unknown),
+  const [context, mayCreate] = await Promise.all([
+    selectedContext(sessions).catch(unknown),
     mayCreateNamespaces(sessions, signal).catch(unknown),
   ]);
-  const preferred = sessions.settings.namespaces ?? (namespace === 'default' ? [] : [namespace]);
+  const { name = sessions.settings.context, namespace = 'default' } = context ?? {};
+  const preferred =
+    selectedNamespaces(sessions.settings, name) ?? (namespace === 'default' ? [] : [namespace]);
   return { preferred, ...(mayCreate !== undefined && { mayCreate }) };
 }
 
-async function contextNamespace(sessions: Sessions): Promise<string | undefined> {
-  if (sessions.current) return sessions.current.target.context.namespace;
+async function selectedContext(sessions: Sessions): Promise<ContextInfo | undefined> {
+  if (sessions.current) return sessions.current.target.context;
   const selected = sessions.settings.context;
   const contexts = await sessions.contexts();
-  return contexts.find(({ name, current }) => (selected === undefined ? current : name === selected))
-    ?.namespace;
+  return contexts.find(({ name, current }) => (selected === undefined ? current : name === selected));
 }
 
 async function mayCreateNamespaces({ current }: Sessions, signal: AbortSignal): Promise<boolean | undefined> {

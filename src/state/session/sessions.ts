@@ -12,7 +12,12 @@ import { Client } from '../../kube/client.ts';
 import { contextLabels } from '../objects/contextLabels.ts';
 import { matchesContext } from '../objects/contexts.ts';
 import { type ClusterRef, setResources } from '../objects/refs.ts';
-import type { ConnectionState, ListedContext, WorkerSettings } from '../protocol.ts';
+import {
+  type ConnectionState,
+  type ListedContext,
+  selectedNamespaces,
+  type WorkerSettings,
+} from '../protocol.ts';
 import type { ResourceName } from '../store/resources.ts';
 import { identityIn, KubeconfigFiles, leadsTo } from './kubeconfigFiles.ts';
 import { Renewals } from './renewals.ts';
@@ -123,7 +128,7 @@ export class Sessions implements Disposable {
       context: this.settings.context,
       contextLabel: this.settings.context && this.labelOf(this.settings.context),
       server: undefined,
-      namespaces: this.settings.namespaces,
+      namespaces: selectedNamespaces(this.settings, this.settings.context),
       namespace: undefined,
       watch: { type: 'idle' },
       error: this.#selection.type === 'failed' ? this.#selection.error : undefined,
@@ -274,7 +279,7 @@ export class Sessions implements Disposable {
    * and otherwise the context's namespace.
    */
   defaultNamespace({ target }: Session): string {
-    const [only, ...more] = this.settings.namespaces ?? [];
+    const [only, ...more] = selectedNamespaces(this.settings, target.context.name) ?? [];
     return only !== undefined && more.length === 0 ? only : target.context.namespace;
   }
 
@@ -498,9 +503,9 @@ export class Sessions implements Disposable {
 
   /** Every session watches its kept-alive namespaces. The window's also watches the selected ones. */
   #updateNamespaces(session: Session): void {
-    const namespaces = this.#keptAliveNamespaces(session.store.context);
-    const keptAlive = namespaces.filter((namespace) => namespace !== CLUSTER_SCOPE);
-    const selected = session === this.current ? this.settings.namespaces : keptAlive;
+    const { context } = session.store;
+    const keptAlive = this.#keptAliveNamespaces(context).filter((namespace) => namespace !== CLUSTER_SCOPE);
+    const selected = session === this.current ? selectedNamespaces(this.settings, context) : keptAlive;
     session.setNamespaces(selected, [...keptAlive, ...this.#furtherNamespaces(session)]);
   }
 

@@ -8,7 +8,7 @@ import { pickMany } from '../../../host/quickInput.ts';
 import { rowsOf } from '../../../host/selection.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
 import { type ClusterRef, clusterRef, shortName } from '../../../state/objects/refs.ts';
-import { stateRequests } from '../../../state/protocol.ts';
+import { selectedNamespaces, stateRequests } from '../../../state/protocol.ts';
 import { isSetRow, type NamesRow, type Row } from '../../../views/rows/rows.ts';
 import type { Views } from '../../tree/views.ui.ts';
 import type { ForwardClient } from '../forwardClient.ts';
@@ -91,7 +91,7 @@ async function start({ worker, forwards, choices, views }: Deps, rows: readonly 
   const namespaces =
     selected.length > 0
       ? [...new Set(selected.map(({ namespace }) => namespace))]
-      : await chooseNamespaces(worker, choices.namespaces ?? [where.namespace]);
+      : await chooseNamespaces(worker, selectedNamespaces(choices, where.context) ?? [where.namespace]);
   const [only, ...others] = namespaces;
   const row = await forwards.connectByName({
     ...clusterRef(selected[0]?.target ?? where),

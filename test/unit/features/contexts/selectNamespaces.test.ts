@@ -5,7 +5,7 @@ import { fake } from '../../../support/fakeVscode.ts';
 const { selectNamespaces } = await import('../../../../src/features/contexts/selectNamespaces.ui.ts');
 
 /**
- * Opens the picker with `current` selected, and clicks namespaces. Returns the new selection, or undefined
+ * Opens the picker with `current` selected, and clicks namespaces. Returns the new selection, which is empty
  * for all namespaces.
  */
 async function choose(
@@ -15,7 +15,7 @@ async function choose(
   let chosen: unknown = 'none';
   const choices = {
     namespaces: current,
-    setNamespaces: (names: unknown) => Promise.resolve((chosen = names)),
+    setNamespaces: (_context: unknown, names: unknown) => Promise.resolve((chosen = names)),
   };
   const worker = { request: () => Promise.resolve(['a', 'b', 'c']), configure: () => Promise.resolve() };
   fake.reset(...clicks, 'Enter');
@@ -24,7 +24,7 @@ async function choose(
 }
 
 test('choosing All namespaces unchecks the others', async () => {
-  assert.equal(await choose(['a', 'b'], 'All namespaces'), undefined);
+  assert.deepEqual(await choose(['a', 'b'], 'All namespaces'), []);
   assert.deepEqual(fake.texts('checked'), ['All namespaces']);
 });
 
@@ -34,6 +34,6 @@ test('choosing a namespace unchecks All namespaces', async () => {
 });
 
 test('unchecking the last namespace checks All namespaces', async () => {
-  assert.equal(await choose(['a'], 'a'), undefined);
+  assert.deepEqual(await choose(['a'], 'a'), []);
   assert.deepEqual(fake.texts('checked'), ['All namespaces']);
 });

@@ -78,6 +78,7 @@ function createServices(context: vscode.ExtensionContext, register: Register) {
         ...settings.cluster,
         context: choices.context,
         namespaces: choices.namespaces,
+        namespacesByContext: choices.namespacesByContext,
         permissions: collectPermissions(commands),
         clusterIds: clusterIds.all,
       }),

@@ -103,6 +103,33 @@ journey(
     await window.row('other').waitFor({ state: 'detached' });
     await window.until('web', /1\/1 ready/);
     await window.milestone('one-namespace');
+
+    // Enter alone changes neither the context nor the namespaces.
+    for (const [command, first] of [
+      ['Select Context', 'production'],
+      ['Select Namespaces', 'All namespaces'],
+    ] as const) {
+      await window.palette(command);
+      await window.choices.first().filter({ hasText: first }).waitFor();
+      await window.accept();
+      await window.input.waitFor({ state: 'hidden' });
+      await window.idle();
+      await item.filter({ hasText: `production · ${namespace}` }).waitFor();
+    }
+
+    // Enter selects what is typed or highlighted, although it isn't checked.
+    await window.palette('Select Namespaces');
+    await window.choices.filter({ hasText: 'All namespaces' }).waitFor();
+    await window.type('default');
+    await window.row('other').waitFor();
+    await window.row('web').waitFor({ state: 'detached' });
+    await window.palette('Select Namespaces');
+    await window.choices.filter({ hasText: 'All namespaces' }).waitFor();
+    await window.input.fill('kube-');
+    await window.input.press('ArrowDown');
+    const highlighted = await window.choices.and(window.page.locator('.focused')).innerText();
+    await window.page.keyboard.press('Enter');
+    await item.filter({ hasText: `production · ${highlighted.trim()}` }).waitFor();
     await selectNamespace('All namespaces');
     await window.row('other').waitFor();
     await window.noToasts();

@@ -166,13 +166,14 @@ function named(cursor: Cursor, { value, from }: SuggestedValue, i: number, type:
   };
 }
 
-function writingAt({ document, object: steps }: Cursor, { file: { manifest } }: Sources): EditedObject {
-  const found = manifest.documents.find(
+function writingAt({ document, object: steps }: Cursor, { file, scope }: Sources): EditedObject {
+  const found = file.manifest.documents.find(
     ({ range }) => range.start < document.end && document.start < range.end,
   );
   const node = mapAt(found?.root, ...steps);
   const object = found?.objects.find((candidate) => candidate.node === node);
-  return { object, node, namespace: stringAt(node, 'metadata', 'namespace') };
+  const namespace = scope.kustomizations.namespaceOf(file.uri) ?? stringAt(node, 'metadata', 'namespace');
+  return { object, node, namespace };
 }
 
 /** Completes a new label, or the value of an existing one. */

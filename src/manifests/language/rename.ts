@@ -43,7 +43,8 @@ export function renameable(names: Names, uri: string, offset: number): Occurrenc
     throw renameError(l10n.t('"{0}" isn\'t defined anywhere.', target.name));
   }
   const spaces = new Set(definitions.map(({ namespace }) => namespace));
-  if (!/^label|^port$/.test(target.kind) && spaces.size > 1) {
+  const lacksNamespace = same.some((occurrence) => names.namespacesOf(occurrence).includes(undefined));
+  if (!/^label|^port$/.test(target.kind) && spaces.size > 1 && lacksNamespace) {
     const message = l10n.t('Ambiguous name "{0}": it may exist in several namespaces.', target.name);
     throw renameError(message, l10n.t("Add metadata.namespace to the objects that don't have it."));
   }

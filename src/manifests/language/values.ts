@@ -5,7 +5,6 @@ import { builtIn, kindOf, type Reference, references } from '../schema/reference
 import { mentionsIn } from '../workspace/fileNames.ts';
 import { isClusterWide } from '../workspace/occurrence.ts';
 import { keysIn } from '../workspace/references.ts';
-import { mayShareNamespace } from '../workspace/scope.ts';
 import { labelsIn, workloadOf } from '../workspace/workloads.ts';
 import {
   at,
@@ -63,13 +62,13 @@ export function labelPairs(
   if (place === 'selects') {
     if (own) add(own.labelsNode, fileName(sources.file.uri));
     for (const { object: other, file, workload } of sources.scope.workloads()) {
-      if (mayShareNamespace(other.namespace, namespace))
+      if (sources.scope.isReachable({ object: other, file }, namespace))
         add(workload.labelsNode, describeOrigin(other, file.uri));
     }
   } else {
     if (own) add(mapAt(own.selector, 'matchLabels'), fileName(sources.file.uri));
     for (const { object: service, file } of sources.scope.all('Service')) {
-      if (!mayShareNamespace(service.namespace, namespace)) continue;
+      if (!sources.scope.isReachable({ object: service, file }, namespace)) continue;
       add(mapAt(service.node, 'spec', 'selector'), describeOrigin(service, file.uri));
     }
   }
@@ -167,7 +166,7 @@ async function objects(
   if (kind === undefined) return [];
   const found: SuggestedValue[] = [];
   for (const { object, file } of sources.scope.all(kind)) {
-    if (isClusterWide(kind) || mayShareNamespace(object.namespace, writing.namespace))
+    if (isClusterWide(kind) || sources.scope.isReachable({ object, file }, writing.namespace))
       found.push({ value: object.name ?? '', from: fileName(file.uri) });
   }
   for (const value of (await sources.cluster?.names(kind, writing.namespace)) ?? [])
@@ -231,7 +230,8 @@ async function keysNamed(
 ): Promise<readonly SuggestedValue[]> {
   if (name === '') return [];
   const values: SuggestedValue[] = [];
-  for (const source of scope.closest(scope.named(kind, namespace, name))) {
+  const reachable = scope.anywhere(kind, name).filter((source) => scope.isReachable(source, namespace));
+  for (const source of scope.closest(reachable)) {
     for (const value of keysIn(source.object) ?? []) values.push({ value, from: `${kind} ${name}` });
   }
   for (const value of (await cluster?.keys(kind, namespace, name)) ?? [])
@@ -259,7 +259,8 @@ function portsIn(container: YamlNode | undefined, from?: string): readonly Sugge
 
 function targetPorts({ sources: { scope }, writing }: Context): readonly SuggestedValue[] {
   const selector = labelsIn(mapAt(writing.node, 'spec', 'selector'));
-  const selected = scope.closest(scope.labelled(selector));
+  const reachable = scope.labelled(selector).filter((pods) => scope.isReachable(pods, writing.namespace));
+  const selected = scope.closest(reachable);
   return distinct(
     selected.flatMap(({ workload, object }) =>
       containersOf(workload.podSpec).flatMap(({ node }) =>

@@ -31,7 +31,7 @@ export class Kustomizations {
   readonly #inFolder = new Map<string, Kustomization[]>();
   /** For each kustomization, the kustomizations that include it. */
   readonly #includedBy = new Map<Kustomization, Kustomization[]>();
-  readonly #namespaces = new Map<string, string | undefined>();
+  readonly #namespaces = new Map<string, readonly (string | undefined)[]>();
   readonly #levels = new Map<string, readonly (readonly Kustomization[])[]>();
 
   constructor(found: readonly WrittenKustomization[]) {
@@ -74,7 +74,19 @@ export class Kustomizations {
 
   /** Returns the namespace that kustomizations set for a file, if they set exactly one. */
   namespaceOf(uri: string): string | undefined {
-    if (this.#namespaces.has(uri)) return this.#namespaces.get(uri);
+    const namespaces = this.namespacesOf(uri, undefined);
+    return namespaces.length === 1 ? namespaces[0] : undefined;
+  }
+
+  /**
+   * Returns the namespaces of an object in a file, which can be one for each overlay. It keeps the namespace
+   * `written` where no kustomization sets one. An undefined item can be any namespace.
+   */
+  namespacesOf(uri: string, written: string | undefined): readonly (string | undefined)[] {
+    return memo(this.#namespaces, uri, () => this.#findNamespaces(uri)).map((given) => given ?? written);
+  }
+
+  #findNamespaces(uri: string): readonly (string | undefined)[] {
     const namespaces = new Set<string | undefined>();
     const seen = new Set<string>();
     const visitOutward = (layer: Kustomization, inner: string | undefined): void => {
@@ -86,10 +98,10 @@ export class Kustomizations {
       if (above.length === 0) namespaces.add(namespace);
       for (const next of above) visitOutward(next, namespace);
     };
-    for (const layer of this.#levelsAround(uri)[0] ?? []) visitOutward(layer, undefined);
-    const namespace = namespaces.size === 1 ? [...namespaces][0] : undefined;
-    this.#namespaces.set(uri, namespace);
-    return namespace;
+    // A kustomization's own file has the objects of its generators.
+    const itself = this.#inFolder.get(folderOf(uri))?.filter((layer) => layer.uri === uri);
+    for (const layer of this.#listedBy.get(uri) ?? itself ?? []) visitOutward(layer, undefined);
+    return namespaces.size === 0 ? [undefined] : [...namespaces];
   }
 
   listsAsPatch(uri: string): boolean {

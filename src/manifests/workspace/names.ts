@@ -15,11 +15,11 @@ import {
   placeOf,
   type PodSelection,
 } from './occurrence.ts';
-import { closest, folderOf, kustomizationsIn, mayShareNamespace } from './scope.ts';
+import { closest, folderOf, kustomizationsIn, mayShareAnyNamespace, type Namespaces } from './scope.ts';
 import { workloadOf } from './workloads.ts';
 
 /** The place from which a name is resolved. */
-export interface NameContext extends Partial<Pick<Occurrence, 'namespace' | 'of' | 'pod'>> {
+export interface NameContext extends Partial<Pick<Occurrence, 'namespace' | 'qualifiedBy' | 'of' | 'pod'>> {
   readonly file: ManifestFile;
 }
 
@@ -61,14 +61,15 @@ export class Names {
   }
 
   /** Returns all definitions of this kind that are visible from the given context. */
-  defined(kind: NameKind, { file, namespace, of, pod }: NameContext): readonly Occurrence[] {
+  defined(kind: NameKind, context: NameContext): readonly Occurrence[] {
+    const { file, of, pod } = context;
     const byName = new Map<string, Occurrence[]>();
     for (const { all } of this.#files) {
       for (const occurrence of all) {
         if (occurrence.kind !== kind || occurrence.role !== 'definition') continue;
         if (pod && occurrence.pod !== pod) continue;
         if (of !== undefined && occurrence.of !== of) continue;
-        if (!isClusterWide(kind) && !mayShareNamespace(occurrence.namespace, namespace)) continue;
+        if (!isClusterWide(kind) && !this.#reaches(context, occurrence)) continue;
         addTo(byName, occurrence.name, occurrence);
       }
     }
@@ -90,7 +91,7 @@ export class Names {
     const all = this.#ofKey(keyOf(occurrence)).filter((other) => this.#isName(other));
     const definitions = new Set(this.definitions(occurrence));
     if (definitions.size === 0) {
-      return all.filter((other) => this.definitions(other).length === 0 && isNearby(occurrence, other));
+      return all.filter((other) => this.definitions(other).length === 0 && this.#isNearby(occurrence, other));
     }
     // Most occurrences share the same list of definitions, so compare each list only once.
     const groups = Map.groupBy(all, (other) => this.definitions(other));
@@ -105,6 +106,33 @@ export class Names {
       }
     }
     return all.filter((other) => found.has(other));
+  }
+
+  /** Returns the namespaces in which a name is defined or looked up, after kustomizations have set theirs. */
+  namespacesOf({ file, namespace, qualifiedBy }: NameContext): Namespaces {
+    return qualifiedBy ? [namespace] : this.kustomizations.namespacesOf(file.uri, namespace);
+  }
+
+  /** Returns whether a definition can be in the namespace in which a name is looked up. */
+  #reaches(from: NameContext, definition: Occurrence): boolean {
+    const namespaces = this.namespacesOf(definition);
+    if (mayShareAnyNamespace(this.namespacesOf(from), namespaces)) return true;
+    // Kustomize updates a field, such as a subject's namespace, if it moves the object that is named there.
+    return (
+      from.qualifiedBy === 'field' &&
+      from.namespace === (definition.namespace ?? 'default') &&
+      this.namespacesOf({ file: from.file }).some((given) => namespaces.includes(given))
+    );
+  }
+
+  #isNearby(occurrence: Occurrence, other: Occurrence): boolean {
+    if (occurrence.pod ?? other.pod) return occurrence.pod === other.pod;
+    // A label or port that has no definition matches only within the same object.
+    if (occurrence.selecting ?? other.selecting) return occurrence.object === other.object;
+    if (isClusterWide(occurrence.kind)) return true;
+    const [ours, theirs] = [this.namespacesOf(occurrence), this.namespacesOf(other)];
+    if (shareKnownNamespace(ours, theirs)) return true;
+    return mayShareAnyNamespace(ours, theirs) && folderOf(occurrence.file.uri) === folderOf(other.file.uri);
   }
 
   #ofKey(key: string): readonly Occurrence[] {
@@ -140,40 +168,47 @@ export class Names {
     return byPod.get(of) ?? [];
   }
 
-  #amongSelected(
-    { selecting = [], file }: Occurrence,
-    candidates: readonly Occurrence[],
-  ): readonly Occurrence[] {
+  #amongSelected(occurrence: Occurrence, candidates: readonly Occurrence[]): readonly Occurrence[] {
     return candidates.filter(({ object }) =>
-      selecting.some((selector) => this.#selectedBy(selector, file).has(object)),
+      occurrence.selecting?.some((selector) => this.#selectedBy(selector, occurrence).has(object)),
     );
   }
 
   #keys(occurrence: Occurrence, candidates: readonly Occurrence[]): readonly Occurrence[] {
     const kind = occurrence.kind === 'SecretKey' ? 'Secret' : 'ConfigMap';
-    const holders = this.#nearest(occurrence, { kind, name: occurrence.of ?? '' });
+    const holder = { kind, name: occurrence.of ?? '' };
+    const holders = this.#nearest(occurrence, holder);
+    const isIn = (key: Occurrence, { object, namespace }: Occurrence): boolean =>
+      object === key.object && namespace === key.namespace;
     return candidates.filter((key) =>
-      holders.some(({ object, namespace }) => object === key.object && namespace === key.namespace),
+      this.#isPatch(key)
+        ? this.#nearest(key, holder).some((patched) => holders.includes(patched))
+        : holders.some((other) => isIn(key, other)),
     );
   }
 
-  #selectedBy(selecting: PodSelection, file: ManifestFile): ReadonlySet<KubeObject> {
-    return memo(this.#selected, selecting, () => new Set(this.#select(selecting, file)));
+  #isPatch({ file }: Occurrence): boolean {
+    return this.kustomizations.listsAsPatch(file.uri);
   }
 
-  #select({ own, pairs, namespaces, matches }: PodSelection, file: ManifestFile): readonly KubeObject[] {
+  #selectedBy(selecting: PodSelection, from: Occurrence): ReadonlySet<KubeObject> {
+    return memo(this.#selected, selecting, () => new Set(this.#select(selecting, from)));
+  }
+
+  #select({ own, pairs, namespaces, matches }: PodSelection, from: Occurrence): readonly KubeObject[] {
     if (own) return [own];
-    const found = this.#labelled(pairs).filter(({ object }) => {
-      const workload = workloadOf(object);
+    const { file } = from;
+    const wanted = namespaces === 'own' ? this.namespacesOf(from) : namespaces;
+    const found = this.#labelled(pairs).filter((label) => {
+      const workload = workloadOf(label.object);
       if (!workload || !matches(workload.labels)) return false;
-      return !namespaces || namespaces.some((namespace) => mayShareNamespace(namespace, object.namespace));
+      return wanted === 'all' || mayShareAnyNamespace(wanted, this.namespacesOf(label));
     });
-    const folder = folderOf(file.uri);
     const sure = found.filter(
-      ({ object, file: other }) =>
-        object.namespace !== undefined &&
-        namespaces?.includes(object.namespace) &&
-        folderOf(other.uri) === folder,
+      (label) =>
+        wanted !== 'all' &&
+        shareKnownNamespace(wanted, this.namespacesOf(label)) &&
+        folderOf(label.file.uri) === folderOf(file.uri),
     );
     return [...closest(found, file.uri, this.kustomizations), ...sure].map(({ object }) => object);
   }
@@ -200,7 +235,13 @@ export class Names {
   #isName(occurrence: Occurrence): boolean {
     const { host } = occurrence;
     if (!host) return true;
-    const cacheKey = JSON.stringify([occurrence.name, occurrence.namespace, occurrence.file.uri, host]);
+    const cacheKey = JSON.stringify([
+      occurrence.name,
+      occurrence.namespace,
+      occurrence.qualifiedBy,
+      occurrence.file.uri,
+      host,
+    ]);
     return memo(this.#hosts, cacheKey, () => this.#isHost(occurrence, host));
   }
 
@@ -216,31 +257,38 @@ export class Names {
     );
   }
 
-  /** Returns the nearest definitions of a name. Prefers those in its namespace to those without one. */
-  #nearest(
-    { namespace, file }: Pick<Occurrence, 'namespace' | 'file'>,
-    named: Pick<Occurrence, 'kind' | 'name' | 'of'>,
-  ): readonly Occurrence[] {
+  /**
+   * Returns the nearest definitions of a name. Prefers objects to their patches, and those in its namespace
+   * to those without one.
+   */
+  #nearest(from: NameContext, named: Pick<Occurrence, 'kind' | 'name' | 'of'>): readonly Occurrence[] {
+    const { file, namespace, qualifiedBy } = from;
     const key = keyOf(named);
-    return memo(this.#near, JSON.stringify([key, namespace, file.uri]), () => {
+    const choose = (candidates: readonly Occurrence[]): readonly Occurrence[] => {
+      const patchesAnother = (definition: Occurrence): boolean =>
+        this.#isPatch(definition) &&
+        this.kustomizations
+          .beside(definition.file.uri)
+          .some((applies) => candidates.some((other) => applies(other.file.uri)));
+      return closest(
+        candidates.filter((definition) => !patchesAnother(definition)),
+        file.uri,
+        this.kustomizations,
+      );
+    };
+    return memo(this.#near, JSON.stringify([key, namespace, qualifiedBy, file.uri]), () => {
       const candidates = this.#definitionsOf(key);
-      if (isClusterWide(named.kind)) return closest(candidates, file.uri, this.kustomizations);
-      const possible = candidates.filter((definition) => mayShareNamespace(definition.namespace, namespace));
-      const found = closest(possible, file.uri, this.kustomizations);
-      const equal = found.filter((definition) => definition.namespace === namespace);
+      if (isClusterWide(named.kind)) return choose(candidates);
+      const found = choose(candidates.filter((definition) => this.#reaches(from, definition)));
+      const wanted = this.namespacesOf(from);
+      const equal = found.filter((definition) =>
+        this.namespacesOf(definition).some((one) => wanted.includes(one)),
+      );
       return equal.length > 0 ? equal : found;
     });
   }
 }
 
-function isNearby(occurrence: Occurrence, other: Occurrence): boolean {
-  if (occurrence.pod ?? other.pod) return occurrence.pod === other.pod;
-  // A label or port that has no definition matches only within the same object.
-  if (occurrence.selecting ?? other.selecting) return occurrence.object === other.object;
-  if (isClusterWide(occurrence.kind)) return true;
-  if (occurrence.namespace !== undefined && occurrence.namespace === other.namespace) return true;
-  return (
-    mayShareNamespace(occurrence.namespace, other.namespace) &&
-    folderOf(occurrence.file.uri) === folderOf(other.file.uri)
-  );
+function shareKnownNamespace(a: Namespaces, b: Namespaces): boolean {
+  return a.some((namespace) => namespace !== undefined && b.includes(namespace));
 }

@@ -12,11 +12,8 @@ export interface PodSelection {
   /** The labels that every selected pod has. */
   readonly pairs: ReadonlyMap<string, string>;
   readonly matches: (labels: ReadonlyMap<string, string>) => boolean;
-  /**
-   * The namespaces that the selector applies to, or undefined for all namespaces. An undefined item matches
-   * objects without a namespace.
-   */
-  readonly namespaces: readonly (string | undefined)[] | undefined;
+  /** The namespaces that the selector applies to. `own` is the namespace of the selector's object. */
+  readonly namespaces: readonly string[] | 'own' | 'all';
   /** If present, the selector applies only to the pods of this object. */
   readonly own?: KubeObject;
 }
@@ -38,8 +35,10 @@ export interface Mention {
   readonly written: ScalarNode | MapEntry;
   /** True if the name is only part of the scalar. */
   readonly part?: true;
-  /** The namespace of the named object. For a key or label, the namespace of its object. */
+  /** The written namespace of the named object. For a key or label, that of its object. */
   readonly namespace: string | undefined;
+  /** Where the reference names `namespace` itself. Otherwise, a kustomization can replace that. */
+  readonly qualifiedBy?: 'field' | 'host' | undefined;
   /** The pod spec that contains the volume, container or port. */
   readonly pod?: MapNode;
   /** For a key, the name of its Secret or ConfigMap. For the value of a label, the label's key. */

@@ -224,6 +224,14 @@ export class Scope {
     return this.#namespaceIn(file.uri, object.namespace);
   }
 
+  /** Returns whether an overlay can put an object in the namespace of one in the current file. */
+  isReachable({ object, file }: Located, from: string | undefined): boolean {
+    return mayShareAnyNamespace(
+      this.kustomizations.namespacesOf(file.uri, object.namespace),
+      this.kustomizations.namespacesOf(this.#uri, from),
+    );
+  }
+
   #namespaceIn(uri: string, written: string | undefined): string | undefined {
     return this.kustomizations.namespaceOf(uri) ?? written;
   }
@@ -294,6 +302,12 @@ export class Scope {
 
 export function mayShareNamespace(a: string | undefined, b: string | undefined): boolean {
   return a === undefined || b === undefined || a === b;
+}
+
+export type Namespaces = readonly (string | undefined)[];
+
+export function mayShareAnyNamespace(a: Namespaces, b: Namespaces): boolean {
+  return a.some((one) => b.some((other) => mayShareNamespace(one, other)));
 }
 
 /** See {@link Scope.closest}. */

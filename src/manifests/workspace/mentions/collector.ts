@@ -7,7 +7,7 @@ import type { Mention } from '../occurrence.ts';
 
 /** The meaning of a name, without its position. */
 export type Meaning = Pick<Mention, 'kind' | 'role'> &
-  Partial<Pick<Mention, 'namespace' | 'pod' | 'of' | 'selecting' | 'host'>>;
+  Partial<Pick<Mention, 'namespace' | 'qualifiedBy' | 'pod' | 'of' | 'selecting' | 'host'>>;
 
 export const namespaceReference: Meaning = { kind: 'Namespace', role: 'reference', namespace: undefined };
 

@@ -101,10 +101,10 @@ function dotted(into: Collector, item: SeqItem, labels: readonly Label[]): void 
   const set = setName(pod);
   if (host.short && set === undefined && !isOwnPod(into, pod, named.text)) return;
   const condition = set === undefined ? undefined : { set, service: named.text };
-  const namespace = space?.text ?? into.object.namespace;
-  into.part(item, named.start, named.text, { ...service, namespace, host: condition });
+  const place = space?.text === undefined ? {} : ({ namespace: space.text, qualifiedBy: 'host' } as const);
+  into.part(item, named.start, named.text, { ...service, ...place, host: condition });
   if (pod && condition) {
-    const meaning = { kind: 'StatefulSet', role: 'reference', namespace, host: condition } as const;
+    const meaning = { kind: 'StatefulSet', role: 'reference', ...place, host: condition } as const;
     into.part(item, pod.start, condition.set, meaning);
   }
   if (space?.text !== undefined) into.part(item, space.start, space.text, namespaceReference);

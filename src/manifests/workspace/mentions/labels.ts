@@ -19,7 +19,7 @@ export function collectLabels(into: Collector): void {
   addLabels(into, workloadOf(into.object)?.labelsNode, { role: 'definition' });
   for (const { node } of into.typed('ServiceSpec')) {
     const selector = mapAt(node, 'selector');
-    const selecting = plain(selector, into.object.namespace);
+    const selecting = plain(selector);
     if (!selecting) continue;
     addLabels(into, selector, { role: 'reference', selecting: [selecting] });
     for (const { map } of mapsAt(node, 'ports')) {
@@ -31,11 +31,11 @@ export function collectLabels(into: Collector): void {
   collectOwnKeys(into);
 }
 
-function plain(selector: MapNode | undefined, namespace: string | undefined): PodSelection | undefined {
+function plain(selector: MapNode | undefined): PodSelection | undefined {
   const wanted = labelsIn(selector);
   // A Service with an empty selector selects nothing.
   if (wanted.size === 0) return undefined;
-  return { pairs: wanted, matches: (labels) => hasAll(labels, wanted), namespaces: [namespace] };
+  return { pairs: wanted, matches: (labels) => hasAll(labels, wanted), namespaces: 'own' };
 }
 
 function addLabels(into: Collector, map: MapNode | undefined, meaning: Omit<Meaning, 'kind'>): void {
@@ -77,7 +77,7 @@ function labelSelector(into: Collector, { node, owner, field }: Typed): void {
 }
 
 function own({ object }: Collector): PodSelection {
-  return { pairs: new Map(), matches: () => true, namespaces: undefined, own: object };
+  return { pairs: new Map(), matches: () => true, namespaces: 'own', own: object };
 }
 
 /** Returns the pods that a label selector applies to; undefined if it selects other objects. */
@@ -88,7 +88,7 @@ function findSelection(
   field: string,
 ): PodSelection | undefined {
   if (field === 'selector' && ownSelectors.has(owner.type)) return own(into);
-  const namespaces = namespacesOf(into, owner);
+  const namespaces = namespacesOf(owner);
   return namespaces === 'none' ? undefined : bySelector(node, namespaces);
 }
 
@@ -97,21 +97,20 @@ function bySelector(node: MapNode, namespaces: PodSelection['namespaces']): PodS
   return { pairs, matches: (labels) => selects(node, labels), namespaces };
 }
 
-function namespacesOf(into: Collector, owner: Typed): PodSelection['namespaces'] | 'none' {
-  const here = [into.object.namespace];
+function namespacesOf(owner: Typed): PodSelection['namespaces'] | 'none' {
   switch (owner.type) {
     case 'PodDisruptionBudgetSpec':
     case 'NetworkPolicySpec':
     case 'TopologySpreadConstraint':
-      return here;
+      return 'own';
     case 'NetworkPolicyPeer':
-      return owner.node.byKey.has('namespaceSelector') ? undefined : here;
+      return owner.node.byKey.has('namespaceSelector') ? 'all' : 'own';
     case 'PodAffinityTerm': {
-      if (owner.node.byKey.has('namespaceSelector')) return undefined;
+      if (owner.node.byKey.has('namespaceSelector')) return 'all';
       const named = (seqAt(owner.node, 'namespaces')?.items ?? []).map(({ value }) =>
         value.type === 'scalar' ? value.text : '',
       );
-      return named.length > 0 ? named : here;
+      return named.length > 0 ? named : 'own';
     }
     default:
       return 'none';
@@ -128,17 +127,16 @@ function namespaceSelector(into: Collector, node: MapNode): void {
 
 /** Port names refer to the destination: the selected pods for `ingress`, and the peers for `egress`. */
 function policyPorts(into: Collector, { node }: Typed): void {
-  const here = [into.object.namespace];
   const selecting = (
     selector: MapNode | undefined,
     namespaces: PodSelection['namespaces'],
   ): PodSelection[] => (selector ? [bySelector(selector, namespaces)] : []);
   for (const { map } of mapsAt(node, 'ingress')) {
-    addPorts(into, map, selecting(mapAt(node, 'podSelector'), here));
+    addPorts(into, map, selecting(mapAt(node, 'podSelector'), 'own'));
   }
   for (const { map } of mapsAt(node, 'egress')) {
     const peers = mapsAt(map, 'to').flatMap(({ map: peer }) =>
-      selecting(mapAt(peer, 'podSelector'), peer.byKey.has('namespaceSelector') ? undefined : here),
+      selecting(mapAt(peer, 'podSelector'), peer.byKey.has('namespaceSelector') ? 'all' : 'own'),
     );
     addPorts(into, map, peers);
   }

@@ -14,6 +14,7 @@ export function collectObjects(into: Collector): void {
       kind: named.kind,
       role: 'reference',
       namespace: named.namespace,
+      qualifiedBy: named.holder.byKey.has('namespace') ? 'field' : undefined,
     });
     for (const map of named.keys) {
       into.field(map, 'key', { kind: `${named.kind}Key`, role: 'reference', of: named.name });

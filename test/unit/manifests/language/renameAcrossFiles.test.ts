@@ -1,0 +1,180 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { applyEdits } from '../../../../src/base/text.ts';
+import { complete } from '../../../../src/manifests/language/complete.ts';
+import { linksIn } from '../../../../src/manifests/language/links.ts';
+import { rename } from '../../../../src/manifests/language/rename.ts';
+import { newestVersion } from '../../../../src/manifests/schema/versions.ts';
+import type { ManifestFile } from '../../../../src/manifests/workspace/file.ts';
+import { Names } from '../../../../src/manifests/workspace/names.ts';
+import { Scope } from '../../../../src/manifests/workspace/scope.ts';
+import { parse } from '../../../../src/manifests/yaml/parse.ts';
+
+// In the texts, `‸` is the cursor, and `«name»` changes in a rename.
+type Texts = Readonly<Record<string, string>>;
+
+const unmarked = (text: string): string => text.replace(/[‸«»]/g, '');
+
+function open(texts: Texts): { files: readonly ManifestFile[]; uri: string; offset: number } {
+  const [path, text] = Object.entries(texts).find(([, one]) => one.includes('‸')) ?? ['', ''];
+  return {
+    files: Object.entries(texts).map(([one, marked]) => ({
+      uri: `file:///${one}`,
+      manifest: parse(unmarked(marked)),
+    })),
+    uri: `file:///${path}`,
+    offset: unmarked(text.slice(0, text.indexOf('‸'))).length,
+  };
+}
+
+function check(texts: Texts): void {
+  const { files, uri, offset } = open(texts);
+  const renaming = rename(files, uri, offset, 'other');
+  assert.deepEqual(
+    files.map((file) => applyEdits(file.manifest.text, renaming.get(file.uri) ?? [])),
+    Object.values(texts).map((text) => unmarked(text.replace(/«.*?»/g, 'other'))),
+  );
+}
+
+const object = (kind: string, metadata: string, rest = '', apiVersion = 'v1'): string =>
+  `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {${metadata}}\n${rest}\n`;
+const service = (metadata: string): string => object('Service', metadata, 'spec: {ports: [{port: 5432}]}');
+const pod = (container: string, metadata = 'name: app'): string =>
+  object('Pod', metadata, `spec: {containers: [{name: main, ${container}}]}`);
+const client = (url: string): string => pod(`env: [{name: URL, value: "${url}"}]`);
+const reader = (name: string): string => pod(`envFrom: [{configMapRef: {name: ${name}}}]`);
+const kustomization = (namespace: string, resources: string, rest = ''): string =>
+  `kind: Kustomization\n${namespace && `namespace: ${namespace}\n`}resources: [${resources}]\n${rest}\n`;
+
+describe('names under kustomizations', () => {
+  const teams = {
+    'billing/kustomization.yaml': kustomization('billing', 'a.yaml, b.yaml'),
+    'crm/kustomization.yaml': kustomization('crm', 'a.yaml, b.yaml'),
+  };
+  const overlays = {
+    'base/kustomization.yaml': kustomization('', 'a.yaml'),
+    'prod/kustomization.yaml': kustomization('prod', '../base, a.yaml'),
+    'test/kustomization.yaml': kustomization('test', '../base, a.yaml'),
+    'crm/kustomization.yaml': kustomization('crm', 'a.yaml'),
+  };
+
+  it("doesn't rename or link the namesake in another namespace", () => {
+    const texts = {
+      ...teams,
+      'billing/a.yaml': object('ConfigMap', 'name: «‸ca»'),
+      'billing/b.yaml': reader('«ca»'),
+      'crm/a.yaml': reader('ca'),
+    };
+    check(texts);
+    assert.deepEqual(linksIn(new Names(open(texts).files), 'file:///crm/a.yaml'), []);
+  });
+
+  it('follows a host name to the namespace that it names', () =>
+    check({
+      ...teams,
+      'billing/a.yaml': service('name: «‸db», namespace: replaced'),
+      'crm/a.yaml': client('db:5432,«db».billing.svc,db.crm.svc,db.replaced.svc'),
+      'crm/b.yaml': service('name: db'),
+    }));
+
+  it("has a base's objects in the namespaces of all its overlays, and in no other", () =>
+    check({
+      ...overlays,
+      'base/a.yaml': service('name: «‸db»'),
+      'prod/a.yaml': client('«db»:5432'),
+      'test/a.yaml': client('«db»:5432'),
+      'crm/a.yaml': client('db:5432,«db».prod.svc,«db».test.svc,db.crm.svc'),
+    }));
+
+  it("renames each overlay's object that a base refers to", () =>
+    check({
+      ...overlays,
+      'base/a.yaml': reader('«ca»'),
+      'prod/a.yaml': object('ConfigMap', 'name: «‸ca», namespace: prod'),
+      'test/a.yaml': object('ConfigMap', 'name: «ca», namespace: test'),
+      'crm/a.yaml': object('ConfigMap', 'name: ca'),
+    }));
+
+  it('gives patches and components the namespace of their overlay', () =>
+    check({
+      'base/kustomization.yaml': kustomization('', 'a.yaml'),
+      'base/a.yaml': object('ConfigMap', 'name: «ca»'),
+      'prod/kustomization.yaml': kustomization('prod', '../base', 'patches: [{path: p.yaml}]'),
+      'prod/p.yaml': object('ConfigMap', 'name: «‸ca»'),
+      'crm/kustomization.yaml': kustomization('crm', '', 'components: [../part]\npatches: [{path: p.yaml}]'),
+      'crm/p.yaml': reader('ca'),
+      'part/kustomization.yaml': 'kind: Component\nresources: [a.yaml]\n',
+      'part/a.yaml': reader('ca'),
+    }));
+
+  it("doesn't take an unrelated object for the one that a patch changes", () =>
+    check({
+      'loose/a.yaml': object('ConfigMap', 'name: «‸ca»'),
+      'app/kustomization.yaml': kustomization('', 'https://example.com/app', 'patches: [{path: p.yaml}]'),
+      'app/p.yaml': object('ConfigMap', 'name: ca'),
+    }));
+
+  it('renames a key in an object and in its patch', () =>
+    check({
+      'base/a.yaml': object('ConfigMap', 'name: ca', 'data: {«level»: info}'),
+      'prod/kustomization.yaml': kustomization('prod', '../base/a.yaml', 'patches: [{path: p.yaml}]'),
+      'prod/p.yaml': object('ConfigMap', 'name: ca', 'data: {«‸level»: warn}'),
+    }));
+
+  it("has a base's generated objects in the namespace of its overlay", () => {
+    const generator = 'apiVersion: kustomize.config.k8s.io/v1beta1\nconfigMapGenerator: [{name: ca}]';
+    const { files } = open({
+      ...overlays,
+      'base/kustomization.yaml': kustomization('', '', generator),
+      'prod/a.yaml': reader('ca'),
+      'crm/a.yaml': reader('ca'),
+    });
+    const links = ['prod', 'crm'].map(
+      (folder) => linksIn(new Names(files), `file:///${folder}/a.yaml`).length,
+    );
+    assert.deepEqual(links, [1, 0]);
+  });
+
+  it('renames a subject that Kustomize moves with its ServiceAccount', () => {
+    const subjects = ['«app», namespace: default', '«app», namespace: billing', 'app, namespace: crm'];
+    const list = `subjects: [${subjects.map((one) => `{kind: ServiceAccount, name: ${one}}`).join()}]`;
+    check({
+      ...teams,
+      'billing/a.yaml': object('ServiceAccount', 'name: «‸app»'),
+      'billing/b.yaml': object('RoleBinding', 'name: b', list, 'rbac.authorization.k8s.io/v1'),
+    });
+  });
+
+  it("doesn't select pods in another namespace", () =>
+    check({
+      ...teams,
+      'billing/a.yaml': pod('image: a', 'name: a, labels: {app: «‸web»}'),
+      'billing/b.yaml': object('Service', 'name: a', 'spec: {selector: {app: «web»}}'),
+      'crm/a.yaml': object('Service', 'name: a', 'spec: {selector: {app: web}}'),
+    }));
+
+  it('accepts a new name that only another namespace has', () =>
+    check({ ...teams, 'billing/a.yaml': service('name: «‸db»'), 'crm/a.yaml': service('name: other') }));
+
+  it('completes the names of its own namespace, also from the cluster', async () => {
+    const { files, uri, offset } = open({
+      ...overlays,
+      'base/a.yaml': object('ConfigMap', 'name: shared'),
+      'prod/a.yaml': object('ConfigMap', 'name: live'),
+      'crm/kustomization.yaml': kustomization('crm', 'a.yaml, b.yaml'),
+      'crm/b.yaml': object('ConfigMap', 'name: own'),
+      'crm/a.yaml': object('Pod', 'name: a', 'spec:\n  volumes:\n    - configMap:\n        name: ‸'),
+    });
+    const file = files.find((one) => one.uri === uri);
+    assert.ok(file);
+    const none = () => Promise.resolve(undefined);
+    const names = (_: string, namespace?: string) => Promise.resolve([`in-${namespace}`]);
+    const cluster = { names, keys: none, nodeLabels: none };
+    const scope = new Scope(file, files);
+    const found = await complete({ file, scope, offset, cluster, fields: true, version: newestVersion });
+    assert.deepEqual(
+      found.map(({ label }) => label),
+      ['own', 'in-crm'],
+    );
+  });
+});

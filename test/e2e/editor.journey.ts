@@ -28,6 +28,13 @@ spec:
           image: registry.example/web:1.0.0
 `;
 
+const job = {
+  apiVersion: 'batch/v1',
+  kind: 'Job',
+  metadata: { name: 'migrate', annotations: { reload: 'settings' } },
+  spec: { template: { spec: { volumes: [{ name: 'config', configMap: { name: 'settings' } }] } } },
+};
+
 journey(
   namespace,
   'shows findings in the editor, fixes them by keyboard, and runs CodeLenses',
@@ -35,6 +42,8 @@ journey(
     files: {
       'web.yaml': manifest,
       'agent.yaml': dump(daemonSet('agent')),
+      'settings.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  level: info\n',
+      'job.json': JSON.stringify(job, null, 2),
       'ci.yaml': 'jobs:\n  test:\n    ',
       'Stateful.yaml': '# The database\n',
       'k8s-statefulset.yaml': '# The database\n',
@@ -121,6 +130,28 @@ journey(
     await listed(/Invalid YAML/);
     await status.locator('.codicon-loading').waitFor({ state: 'detached' });
     await window.hidePanel();
+    await window.closeEditors();
+
+    // A rename shows the preview only if the name has other occurrences, and doesn't select these.
+    const rename = async (from: string, to: string): Promise<void> => {
+      await window.cursorAt(from);
+      await page.keyboard.press('F2');
+      await page.locator('.rename-box input:focus').fill(to);
+      await page.keyboard.press('Enter');
+    };
+    await window.openFile('settings.yaml');
+    await rename('level', 'detail');
+    await untilPasses(async () => assert.match(await window.editorText(), /detail: info/));
+    await rename('settings', 'options');
+    const preview = page.locator('.bulk-edit-panel');
+    await preview.locator('.monaco-list-row', { hasText: 'reload' }).waitFor();
+    await window.milestone('rename');
+    await preview.getByRole('button', { name: 'Apply' }).click();
+    await preview.waitFor({ state: 'hidden' });
+    await window.openFile('job.json');
+    await untilPasses(async () =>
+      assert.match(await window.editorText(), /"reload": "settings"[^]*"name": "options"/),
+    );
     await window.closeEditors();
 
     await window.openFile('agent.yaml');

@@ -5,7 +5,7 @@ import type { FieldDocs } from '../../manifests/language/hover.ts';
 export { complete } from '../../manifests/language/complete.ts';
 export { docText, hoverAt } from '../../manifests/language/hover.ts';
 export { linksIn } from '../../manifests/language/links.ts';
-export { rename, renameable } from '../../manifests/language/rename.ts';
+export { possibleRenames, rename, renameable } from '../../manifests/language/rename.ts';
 export { LintCache } from '../../manifests/lint/cache.ts';
 export { fixLabel } from '../../manifests/lint/cautions.ts';
 export { ignoreFixes } from '../../manifests/lint/ignore.ts';

@@ -106,14 +106,17 @@ export class WorkspaceManifests extends DisposableStore {
     return this.#files.values();
   }
 
-  /** Reads the files that contain this text but aren't indexed, such as large ones. */
+  /** Reads the files that contain this text but aren't indexed, such as large ones and JSON manifests. */
   async alsoWith(text: string): Promise<readonly ManifestFile[]> {
     const found: ManifestFile[] = [];
-    for (const uri of await vscode.workspace.findFiles(pattern, excluded)) {
+    const documents = new Map(vscode.workspace.textDocuments.map((open) => [open.uri.toString(), open]));
+    for (const uri of await vscode.workspace.findFiles('**/*.{yaml,yml,json}', excluded)) {
       const key = uri.toString();
       if (this.#files.has(key)) continue;
-      const content = decodeText(await vscode.workspace.fs.readFile(uri));
-      if (content.includes(text)) found.push({ uri: key, manifest: parse(content) });
+      // Edits apply to the text in the editor, which may be unsaved.
+      const content = documents.get(key)?.getText() ?? decodeText(await vscode.workspace.fs.readFile(uri));
+      const isOtherJson = key.endsWith('.json') && !content.includes('"apiVersion"');
+      if (content.includes(text) && !isOtherJson) found.push({ uri: key, manifest: parse(content) });
     }
     return found;
   }

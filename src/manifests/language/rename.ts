@@ -1,7 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
+import { addTo } from '../../base/multiMap.ts';
 import { applyEdits, type TextEdit } from '../../base/text.ts';
+import { base64Stop, decodeBase64, decodeText, encodeBase64 } from '../schema/formats/base64.ts';
 import { labelKeyFault, labelValueFault } from '../schema/formats/labels.ts';
 import {
   type Check,
@@ -16,6 +18,7 @@ import { namedElsewhere } from '../workspace/elsewhere.ts';
 import type { ManifestFile } from '../workspace/file.ts';
 import { Names } from '../workspace/names.ts';
 import type { NameKind, Occurrence } from '../workspace/occurrence.ts';
+import { type Place, placesIn, possibleUses } from '../workspace/possibleUses.ts';
 import { placesByOffset } from '../workspace/sharing.ts';
 import { setKey, setScalar } from '../yaml/edits.ts';
 import { type ManifestDocument, parse } from '../yaml/parse.ts';
@@ -76,7 +79,9 @@ export function renameable(names: Names, uri: string, offset: number): Occurrenc
 /** Throws if a YAML alias would carry the new name into an unrelated field. */
 function assertNotShared(target: Occurrence, same: readonly Occurrence[]): void {
   const places = new Map<ManifestDocument, ReadonlyMap<number, number> | undefined>();
-  for (const { file, object, range, written } of same) {
+  for (const { file, object, range, written, qualifiedBy, part } of same) {
+    // A host name with a namespace means the same in every field.
+    if (qualifiedBy === 'host' || (part && target.kind === 'Namespace')) continue;
     const { document } = object;
     if (!places.has(document)) places.set(document, placesByOffset(file.manifest.text, document));
     const start = 'keyRange' in written ? written.keyRange.start : written.range.start;
@@ -111,6 +116,52 @@ export function rename(files: readonly ManifestFile[], uri: string, offset: numb
   assertUnused(names, same, name);
   assertSameMeaning(files, same, renaming, name);
   return renaming;
+}
+
+/** Returns the edits that {@link rename} leaves to the user, because the word may mean something else. */
+export function possibleRenames(
+  files: readonly ManifestFile[],
+  uri: string,
+  offset: number,
+  name: string,
+): Renaming {
+  const names = new Names(files);
+  const target = names.at(uri, offset);
+  const edits = new Map<string, TextEdit[]>();
+  if (!target || name === target.name) return edits;
+  for (const { file, node, range } of possibleUses(names, target)) {
+    // A whole value may need quotes.
+    const isWhole = node.style === 'plain' && node.text === target.name;
+    for (const edit of isWhole ? setScalar(node, name) : [{ range, text: name }])
+      addTo(edits, file.uri, edit);
+  }
+  if (target.kind !== 'Service') return edits;
+  const same = new Set(names.same(target));
+  for (const place of files.filter(({ manifest }) => manifest.text.includes('Secret')).flatMap(placesIn)) {
+    for (const edit of encodedHostEdits(names, place, same, target.name, name))
+      addTo(edits, place.file.uri, edit);
+  }
+  return edits;
+}
+
+// Matches the host in `db`, `db.shop:5432` and `pg://user:password@db.shop.svc/orders`.
+const leadingHost = /^([^\s/]*\/\/(?:[^\s/@]*@)?)?([-a-z\d]+)(?:\.([-a-z\d]+))?(?=[.:/]|\s*$)/;
+
+/** Changes the host of a URL or address in the base64 `data` of a Secret. */
+function encodedHostEdits(
+  names: Names,
+  { file, object, node, path }: Place,
+  same: ReadonlySet<Occurrence>,
+  oldName: string,
+  newName: string,
+): readonly TextEdit[] {
+  if (object?.kind !== 'Secret' || path[0] !== 'data' || base64Stop(node.text) !== undefined) return [];
+  const text = decodeText(decodeBase64(node.text)) ?? '';
+  const [, before = '', host, namespace] = leadingHost.exec(text) ?? [];
+  const from =
+    namespace === undefined ? { namespace: object.namespace } : ({ namespace, qualifiedBy: 'host' } as const);
+  if (host !== oldName || !names.mayReferTo({ file, ...from }, same)) return [];
+  return setScalar(node, encodeBase64(before + newName + text.slice(before.length + oldName.length)));
 }
 
 function checkOf(kind: NameKind): Check {

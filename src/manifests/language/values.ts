@@ -181,7 +181,8 @@ function* used(kind: string, { scope }: Sources, writing: EditedObject): Generat
   for (const { object, file } of scope.objects()) {
     if (object === writing.object) continue;
     for (const mention of mentionsIn(object, file.manifest.text)) {
-      if (mention.kind === kind && mention.role === 'reference')
+      // The `com` of `example.com:443` is only possibly a namespace.
+      if (mention.kind === kind && mention.role === 'reference' && !mention.host)
         yield { value: mention.name, from: fileName(file.uri) };
     }
   }

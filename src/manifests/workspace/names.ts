@@ -108,6 +108,15 @@ export class Names {
     return all.filter((other) => found.has(other));
   }
 
+  /** Returns whether a name at a place can mean the same as these occurrences, and nothing nearer. */
+  mayReferTo(from: NameContext, same: ReadonlySet<Occurrence>): boolean {
+    const [first] = same;
+    if (!first) return false;
+    const nearest = this.#nearest(from, first);
+    if (nearest.length > 0) return nearest.some((definition) => same.has(definition));
+    return isClusterWide(first.kind) || [...same].some((other) => this.#reaches(from, other));
+  }
+
   /** Returns the namespaces in which a name is defined or looked up, after kustomizations have set theirs. */
   namespacesOf({ file, namespace, qualifiedBy }: NameContext): Namespaces {
     return qualifiedBy ? [namespace] : this.kustomizations.namespacesOf(file.uri, namespace);
@@ -249,6 +258,10 @@ export class Names {
     if ('set' in host) {
       const sets = this.#nearest(occurrence, { kind: 'StatefulSet', name: host.set });
       return sets.some(({ object }) => setOf(object)?.serviceName?.value === host.service);
+    }
+    if ('namespace' in host) {
+      const services = this.#definitionsOf(keyOf({ kind: 'Service', name: host.service }));
+      return services.some((service) => this.namespacesOf(service).includes(host.namespace));
     }
     return this.#nearest(occurrence, { kind: 'Service', name: occurrence.name }).some(
       ({ object }) =>

@@ -51,7 +51,10 @@ export interface Mention {
 
 /** A string counts as a host name only if this Service or StatefulSet exists. */
 export type HostCondition =
-  { readonly set: string; readonly service: string } | { readonly port: number | undefined };
+  | { readonly set: string; readonly service: string }
+  | { readonly port: number | undefined }
+  /** In `db.shop`, the second label can also be a domain. So the Service must be known to be there. */
+  | { readonly service: string; readonly namespace: string };
 
 export interface Occurrence extends Mention {
   readonly file: ManifestFile;

@@ -86,6 +86,32 @@ describe('names of a manifest', () => {
     }
   });
 
+  it('renames references in JSON manifests, also with unsaved changes', async () => {
+    const [folder] = vscode.workspace.workspaceFolders ?? [];
+    assert.ok(folder);
+    const uri = vscode.Uri.joinPath(folder.uri, 'set.json');
+    const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', spec: { serviceName: 'ledger' } };
+    await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(JSON.stringify(set)));
+    try {
+      const editor = await vscode.window.showTextDocument(uri);
+      assert.ok(await editor.edit((builder) => builder.insert(new vscode.Position(0, 0), '\n')));
+      const { document } = await openText('apiVersion: v1\nkind: Service\nmetadata:\n  name: ledger\n');
+      const edit = await vscode.commands.executeCommand<vscode.WorkspaceEdit>(
+        'vscode.executeDocumentRenameProvider',
+        document.uri,
+        new vscode.Position(3, 9),
+        'books',
+      );
+      assert.deepEqual(
+        edit.get(uri).map(({ newText, range }) => `${range.start.line}: ${newText}`),
+        ['1: "books"'],
+      );
+    } finally {
+      await closeEditors();
+      await vscode.workspace.fs.delete(uri);
+    }
+  });
+
   it('ignores other YAML files', async () => {
     const { document } = await openText('services:\n  web:\n    image: mongo\n');
     await assert.rejects(

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../base/disposable.ts';
 import { withPlainErrors } from '../../../host/errors.ts';
+import type { Renaming } from '../../../manifests/language/rename.ts';
 import type { ManifestFile } from '../../../manifests/workspace/file.ts';
 import type { Occurrence } from '../../../manifests/workspace/occurrence.ts';
 import type { CodeLoader, ManifestCode } from '../codeLoader.ts';
@@ -106,12 +107,18 @@ function createProviders({ linter, loader }: NamesDeps): Providers {
       const at = await openForRename(document, token, position);
       const renaming = await withPlainErrors(() => at.code.rename(at.files, at.uri, at.offset, name));
       const edit = new vscode.WorkspaceEdit();
-      for (const file of at.files) {
-        for (const change of renaming.get(file.uri) ?? []) {
-          const { uri, range } = toLocation(file, change.range);
-          edit.replace(uri, range, change.text);
+      const add = (edits: Renaming, metadata: vscode.WorkspaceEditEntryMetadata): void => {
+        for (const file of at.files) {
+          for (const change of edits.get(file.uri) ?? []) {
+            const { uri, range } = toLocation(file, change.range);
+            edit.replace(uri, range, change.text, metadata);
+          }
         }
-      }
+      };
+      const possible = at.code.possibleRenames(at.files, at.uri, at.offset, name);
+      add(renaming, { label: vscode.l10n.t('References'), needsConfirmation: false });
+      // If there are any, VS Code shows its preview, in which they aren't selected.
+      add(possible, { label: vscode.l10n.t('Other occurrences of the name'), needsConfirmation: true });
       return edit;
     },
   };

@@ -2,7 +2,7 @@ import { memo } from '../../../base/memo.ts';
 import { parsePodName } from '../../../domain/names.ts';
 import { withoutAddedLabels } from '../../../domain/podLabels.ts';
 import { Collector } from '../../workspace/mentions/collector.ts';
-import { collectHosts } from '../../workspace/mentions/hosts.ts';
+import { collectLintedHosts } from '../../workspace/mentions/hosts.ts';
 import type { Mention } from '../../workspace/occurrence.ts';
 import {
   type KeysOf,
@@ -112,8 +112,11 @@ const hosts = new WeakMap<KubeObject, readonly Mention[]>();
 export function hostsIn(object: KubeObject, text: string): readonly Mention[] {
   return memo(hosts, object, () => {
     const collector = new Collector(object, text);
-    collectHosts(collector);
-    return collector.mentions.filter(({ kind }) => kind === 'Service');
+    collectLintedHosts(collector);
+    // Without a Service of that name, `db.shop:5432` is probably an external host.
+    return collector.mentions.filter(
+      ({ kind, host }) => kind === 'Service' && !(host && 'namespace' in host),
+    );
   });
 }
 

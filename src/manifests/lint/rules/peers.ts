@@ -61,7 +61,7 @@ function* wrongNamespace(
 
 /** Finds the Service for a host name that has a typo, or the wrong suffix. */
 function serviceMeant(context: RuleContext, { name, namespace, host }: Mention): string | undefined {
-  if (name === 'localhost' || /-\d+$/.test(name) || (host && 'set' in host)) return undefined;
+  if (name === 'localhost' || /-\d+$/.test(name) || (host && !('port' in host))) return undefined;
   const { scope, facts } = context;
   // The missing Service of a StatefulSet is reported at its serviceName.
   if (scope.named('Service', namespace, name).length > 0 || scope.governed(name).length > 0) return undefined;

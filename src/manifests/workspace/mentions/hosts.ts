@@ -1,5 +1,13 @@
 import { anyOf, inSequence } from '../../../base/patterns.ts';
-import { mapAt, seqAt, type SeqItem, stringAt } from '../../yaml/nodes.ts';
+import {
+  mapAt,
+  type MapNode,
+  type ScalarNode,
+  scalarsIn,
+  seqAt,
+  type SeqItem,
+  stringAt,
+} from '../../yaml/nodes.ts';
 import { setOf } from '../../yaml/objects.ts';
 import { type Collector, type Meaning, namespaceReference } from './collector.ts';
 
@@ -22,41 +30,75 @@ interface Label {
   readonly start: number;
 }
 
-/** Collects host names of Services and pods in environment variables, commands and ConfigMaps. */
+/**
+ * The host names that count in a string. Each level adds to the one before:
+ * - `full`: `db.shop.svc`
+ * - `pods`: `db-0.db`
+ * - `urls`: `db.shop:5432` and `pg://db:5432`
+ * - `short`: `db:5432` and `http://db`
+ * - `whole`: a string that is only `db` or `db.shop`
+ */
+type Forms = 'full' | 'pods' | 'urls' | 'short' | 'whole';
+
+type Source = readonly [item: SeqItem, forms: Forms];
+
+/** Collects the host names of Services and pods in all fields. */
 export function collectHosts(into: Collector): void {
+  const { kind, node } = into.object;
+  const sources = [
+    ...programInputs(into, 'urls'),
+    ...commandsOf(into, 'ExecAction'),
+    ...(kind === 'Secret' ? valuesOf(mapAt(node, 'stringData'), 'urls') : []),
+  ];
+  for (const [item, forms] of sources) inText(into, item, forms);
+  const searched = new Set(sources.map(([{ value }]) => value));
+  for (const value of scalarsIn(node)) {
+    if (value.text.includes('.svc') && !searched.has(value)) inText(into, { value }, 'full');
+  }
+}
+
+/** Collects the host names that the linter checks. It reports unknown ones, so it searches fewer fields. */
+export function collectLintedHosts(into: Collector): void {
+  for (const [item, forms] of programInputs(into, 'pods')) inText(into, item, forms);
+}
+
+/** Yields environment variables, commands and the values of a ConfigMap. */
+function* programInputs(into: Collector, inFiles: Forms): Generator<Source> {
   for (const { node } of into.typed('EnvVar')) {
     const entry = node.byKey.get('value');
-    if (!entry) continue;
-    inText(into, entry, true);
-    if (hostVariable.test(stringAt(node, 'name') ?? '')) wholeText(into, entry);
+    if (entry) yield [entry, variableForms(stringAt(node, 'name') ?? '')];
   }
-  for (const { node } of into.typed('Container')) {
+  yield* commandsOf(into, 'Container');
+  if (into.object.kind === 'ConfigMap') yield* valuesOf(mapAt(into.object.node, 'data'), inFiles);
+}
+
+function* commandsOf(into: Collector, type: string): Generator<Source> {
+  for (const { node } of into.typed(type)) {
     for (const list of ['command', 'args']) {
-      for (const item of seqAt(node, list)?.items ?? []) inText(into, item, true);
+      for (const item of seqAt(node, list)?.items ?? []) yield [item, 'short'];
     }
   }
-  if (into.object.kind !== 'ConfigMap') return;
-  for (const entry of mapAt(into.object.node, 'data')?.byKey.values() ?? []) {
-    const isVariable = /^[A-Z\d_]+$/.test(entry.key);
-    inText(into, entry, isVariable);
-    if (isVariable && hostVariable.test(entry.key)) wholeText(into, entry);
-  }
 }
 
-function wholeText(into: Collector, { value, alias }: SeqItem): void {
-  if (value.type !== 'scalar' || !/^[a-z](?:[-a-z0-9]*[a-z0-9])?$/.test(value.text)) return;
-  const start = into.text.indexOf(value.text, value.range.start);
-  if (start >= 0 && start + value.text.length <= value.range.end)
-    into.part({ value, alias }, start, value.text, { ...service, host: { port: undefined } });
+function* valuesOf(data: MapNode | undefined, inFiles: Forms): Generator<Source> {
+  for (const entry of data?.byKey.values() ?? [])
+    yield [entry, /^[A-Z\d_]+$/.test(entry.key) ? variableForms(entry.key) : inFiles];
 }
 
-/** Finds host names in a string. With `allowShort`, a single label counts in a URL or with a port. */
-function inText(into: Collector, { value, alias }: SeqItem, allowShort: boolean): void {
+function variableForms(name: string): Forms {
+  return hostVariable.test(name) ? 'whole' : 'short';
+}
+
+/** Blanks out escapes such as `\n`, so that the `n` isn't read as part of the next word. */
+export function withoutEscapes({ style }: ScalarNode, written: string): string {
+  return style === 'double' ? written.replace(/\\./g, '  ') : written;
+}
+
+function inText(into: Collector, { value, alias }: SeqItem, forms: Forms): void {
   if (value.type !== 'scalar' || typeof value.value !== 'string') return;
+  const item = { value, alias };
   const { start, end } = value.range;
-  const written = into.text.slice(start, end);
-  // Blank out escapes such as `\n`, so that the `n` isn't read as part of the next word.
-  const raw = value.style === 'double' ? written.replace(/\\./g, '  ') : written;
+  const raw = withoutEscapes(value, into.text.slice(start, end));
   for (const { 0: word, index } of raw.matchAll(/[^\s/]+/g)) {
     const next = raw.charAt(index + word.length);
     // In a URL, the host comes first or after the credentials.
@@ -64,13 +106,23 @@ function inText(into: Collector, { value, alias }: SeqItem, allowShort: boolean)
     for (const match of word.matchAll(run)) {
       const behind = word.slice(match.index + match[0].length);
       const labels = splitLabels(match, start + index, behind);
-      const [first] = labels;
-      const bare = host.includes(match.index) && /^(?:[/?"'\s]|$)/.test(behind || next);
+      if (forms === 'full' && labels.every(({ text }) => text !== 'svc')) continue;
+      if (labels.length > 1) dotted(into, item, labels);
+      const [first, second] = labels;
+      if (forms === 'pods' || first?.text === undefined || labels.length > 2) continue;
       const port = match[4] === undefined ? undefined : Number(match[4]);
-      if (labels.length > 1) dotted(into, { value, alias }, labels);
-      // `mongodb:27017`, `http://mongodb/`
-      else if (allowShort && first?.text && (bare || port !== undefined))
-        into.part({ value, alias }, first.start, first.text, { ...service, host: { port } });
+      const isInUrl =
+        host.includes(match.index) && (port !== undefined || /^(?:[/?"'\s]|$)/.test(behind || next));
+      const isWhole = forms === 'whole' && match[0] === value.text;
+      if (!isInUrl && port === undefined && !isWhole) continue;
+      if (second?.text !== undefined) {
+        const condition = { service: first.text, namespace: second.text };
+        const place = { namespace: second.text, qualifiedBy: 'host' } as const;
+        into.part(item, first.start, first.text, { ...service, ...place, host: condition });
+        into.part(item, second.start, second.text, { ...namespaceReference, host: condition });
+      } else if (forms !== 'urls' || (isInUrl && port !== undefined)) {
+        into.part(item, first.start, first.text, { ...service, host: { port } });
+      }
     }
   }
 }

@@ -3,17 +3,17 @@ import { describe, it } from 'node:test';
 import { applyEdits } from '../../../../src/base/text.ts';
 import { complete } from '../../../../src/manifests/language/complete.ts';
 import { linksIn } from '../../../../src/manifests/language/links.ts';
-import { rename } from '../../../../src/manifests/language/rename.ts';
+import { possibleRenames, rename } from '../../../../src/manifests/language/rename.ts';
 import { newestVersion } from '../../../../src/manifests/schema/versions.ts';
 import type { ManifestFile } from '../../../../src/manifests/workspace/file.ts';
 import { Names } from '../../../../src/manifests/workspace/names.ts';
 import { Scope } from '../../../../src/manifests/workspace/scope.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 
-// In the texts, `‸` is the cursor, and `«name»` changes in a rename.
+// In the texts, `‸` is the cursor, `«name»` changes in a rename, and `‹name›` is only offered.
 type Texts = Readonly<Record<string, string>>;
 
-const unmarked = (text: string): string => text.replace(/[‸«»]/g, '');
+const unmarked = (text: string): string => text.replace(/[‸«»‹›]/g, '');
 
 function open(texts: Texts): { files: readonly ManifestFile[]; uri: string; offset: number } {
   const [path, text] = Object.entries(texts).find(([, one]) => one.includes('‸')) ?? ['', ''];
@@ -29,11 +29,16 @@ function open(texts: Texts): { files: readonly ManifestFile[]; uri: string; offs
 
 function check(texts: Texts): void {
   const { files, uri, offset } = open(texts);
-  const renaming = rename(files, uri, offset, 'other');
-  assert.deepEqual(
-    files.map((file) => applyEdits(file.manifest.text, renaming.get(file.uri) ?? [])),
-    Object.values(texts).map((text) => unmarked(text.replace(/«.*?»/g, 'other'))),
-  );
+  for (const [find, marks] of [
+    [rename, /«.*?»/g],
+    [possibleRenames, /‹.*?›/g],
+  ] as const) {
+    const renaming = find(files, uri, offset, 'other');
+    assert.deepEqual(
+      files.map((file) => applyEdits(file.manifest.text, renaming.get(file.uri) ?? [])),
+      Object.values(texts).map((text) => unmarked(text.replace(marks, 'other'))),
+    );
+  }
 }
 
 const object = (kind: string, metadata: string, rest = '', apiVersion = 'v1'): string =>
@@ -176,5 +181,103 @@ describe('names under kustomizations', () => {
       found.map(({ label }) => label),
       ['own', 'in-crm'],
     );
+  });
+});
+
+describe('renaming a Service', () => {
+  const db = service('name: «‸db», namespace: shop');
+  const inShop = 'name: app, namespace: shop';
+
+  it('changes host names with a namespace', () =>
+    check({
+      'a.yaml': db,
+      'b.yaml': client('postgres://u@«db».shop:5432/x http://«db».shop/ «db».shop:1'),
+      'c.yaml': object('ConfigMap', 'name: c, namespace: crm', 'data: {PGHOST: «db».shop, A_HOST: db.crm}'),
+    }));
+
+  it("doesn't take another domain for the namespace of a Service that has none", () =>
+    check({ 'a.yaml': service('name: «‸db»'), 'b.yaml': client('https://‹db›.com:5432/') }));
+
+  it('changes host names in ConfigMaps, Secrets and probes', () =>
+    check({
+      'a.yaml': db,
+      'b.yaml': object('ConfigMap', inShop, 'data:\n  app.ini: |\n    url=jdbc:postgresql://«db»:5432/‹db›'),
+      'c.yaml': object('Secret', inShop, 'stringData: {DB_HOST: «db», url: "pg://u:p@«db».shop.svc:5432"}'),
+      'd.yaml': pod('readinessProbe: {exec: {command: [curl, "«db»:5432", «db».shop.svc]}}'),
+    }));
+
+  it('changes a full host name in any field, also with an alias', () =>
+    check({
+      'a.yaml': db,
+      'b.yaml': object('Service', inShop, 'spec: {externalName: «db».shop.svc.cluster.local.}'),
+      'c.yaml': object('Probe', 'name: c', 'a: &a {hosts: [«db».shop.svc, db.crm.svc]}\nb: *a', 'a.io/v1'),
+    }));
+
+  it('changes JSON, which stays valid', () => {
+    const spec = { serviceName: '«db»' };
+    const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'db' }, spec };
+    check({ 'a.yaml': db, 'set.json': JSON.stringify(set, null, '\t') });
+  });
+});
+
+describe('other occurrences of a renamed name', () => {
+  it('are offered in scripts, annotations, custom resources and values', () =>
+    check({
+      'a.yaml': service('name: «‸db»'),
+      'b.yaml': pod(
+        String.raw`args: ["nc -z ‹db› 5432\n‹db›", dbx, my-db]`,
+        'name: b, annotations: {a: ‹db›}',
+      ),
+      'c.yaml': object('HTTPRoute', 'name: db', 'spec: {backendRefs: [{name: ‹db›}]}', 'a.io/v1'),
+      'chart/values.yaml': 'host: ‹db›',
+    }));
+
+  it("aren't offered where they have another meaning", () =>
+    check({
+      'a.yaml': `# db\n${service('name: «‸db», labels: {app: db}')}`,
+      'b.yaml': pod(
+        'image: "db:1", env: [{name: db, value: "db://x"}], volumeMounts: [{name: db, mountPath: /db}]',
+        'name: db, labels: {db: db}',
+      ),
+      'kustomization.yaml': kustomization('', 'a.yaml, b.yaml, db.yaml'),
+    }));
+
+  it("aren't offered in another namespace or environment, unless they name this one", () =>
+    check({
+      'dev/a.yaml': service('name: «‸db», namespace: shop'),
+      'dev/b.yaml': pod('args: [db, ‹db›.shop]', 'name: b, namespace: crm'),
+      'live/a.yaml': service('name: db, namespace: shop'),
+      'live/b.yaml': pod('args: [db, "db:5432"]'),
+    }));
+
+  it('include a reference that may point to several objects', () =>
+    check({
+      'dev/a.yaml': object('ConfigMap', 'name: «‸ca»'),
+      'live/a.yaml': object('ConfigMap', 'name: ca'),
+      'jobs/a.yaml': reader('‹ca›'),
+    }));
+
+  it('include the pods of a StatefulSet', () =>
+    check({
+      'a.yaml': object('StatefulSet', 'name: «‸db»', '', 'apps/v1'),
+      'b.yaml': pod('args: [‹db›-0, ‹db›-$i, db-backup]'),
+    }));
+
+  it("are limited to a volume's own object", () =>
+    check({
+      'a.yaml': object('Pod', 'name: a, annotations: {backup: ‹data›}', 'spec: {volumes: [{name: «‸data»}]}'),
+      'b.yaml': pod('args: [data]'),
+    }));
+
+  it('include a host name in an encoded Secret', () => {
+    const secret = (host: string): string =>
+      object(
+        'Secret',
+        'name: a',
+        `data: {url: ${btoa(`pg://db:p@${host}:5432/db`)}, user: ${btoa('a db')}, bad: "%"}`,
+      );
+    const { files, uri, offset } = open({ 'a.yaml': service('name: ‸db'), 'b.yaml': secret('db') });
+    const edits = possibleRenames(files, uri, offset, 'other').get('file:///b.yaml') ?? [];
+    assert.equal(applyEdits(secret('db'), edits), secret('other'));
   });
 });

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { UserError } from '../../base/errors.ts';
-import { containersPicker } from '../../host/pickContainer.ts';
+import { type Containers, containersPicker } from '../../host/pickContainer.ts';
 import { findPodWithCause, selectedPods, selectedSetOrPod, setOf } from '../../host/pickers.ts';
 import { pickSome } from '../../host/quickInput.ts';
 import { rowOf, rowsOf } from '../../host/selection.ts';
@@ -13,8 +13,7 @@ import { type ContainerRow, isMember, isSecondPod } from '../../views/rows/rows.
 import { present } from '../../views/text/present.ts';
 import type { PodLogs } from './podLogs.ui.ts';
 
-type Choice =
-  { readonly set: SetRef; readonly containers: readonly string[] } | { readonly pods: readonly PodFacts[] };
+type Choice = ({ readonly set: SetRef } & Containers) | { readonly pods: readonly PodFacts[] };
 
 /** *Show Pod Logs* follows the log of a container or pod, or the merged logs of several pods or a set. */
 export async function showPodLogs(
@@ -31,7 +30,7 @@ export async function showPodLogs(
   for (const container of containers) await openContainer(podLogs, container);
   if (choices.length + containers.length === 0) choices.push(await choose(worker, args, title));
   for (const choice of choices) {
-    if ('set' in choice) await openSet(podLogs, choice.set, await pickContainers(choice.containers));
+    if ('set' in choice) await openSet(podLogs, choice.set, await pickContainers(choice));
     else await openPods(podLogs, choice.pods, pickContainers);
   }
 }
@@ -82,7 +81,8 @@ async function requestMembers(worker: WorkerClient, set: SetRef) {
   const usual = members.find(({ pod }) => pod)?.pod?.containers ?? containers;
   // An update can add the container that crashes.
   const added = members.filter(isSecondPod).flatMap(({ pod }) => pod?.containers ?? []);
-  return { members, containers: [...new Set([...usual, ...added])] };
+  const unhealthy = members.flatMap(({ pod }) => pod?.unhealthy ?? []);
+  return { members, containers: [...new Set([...usual, ...added])], unhealthy };
 }
 
 /** Asks the user to choose pods, unless the command was invoked on tree rows. */
@@ -92,14 +92,14 @@ async function choose(worker: WorkerClient, args: readonly unknown[], title: str
     return { pods: (await selectedPods(worker, args, title)).map(({ pod }) => pod) };
   const { set, pod: podRow } = await selectedSetOrPod(worker, arg, title, (row) => row.pod !== undefined);
   if (podRow?.pod) return { pods: [podRow.pod] };
-  const { members, containers } = await requestMembers(worker, set);
+  const { members, ...containers } = await requestMembers(worker, set);
   const choices = members.flatMap((row) => {
     const { label, description } = present(row);
     return row.pod ? [{ label, description, pod: row.pod }] : [];
   });
   const placeHolder = vscode.l10n.t('Select pods of {0}', set.name);
   const some = await pickSome(choices, { label: vscode.l10n.t('All pods') }, { title, placeHolder });
-  return some.length > 0 ? { pods: some.map(({ pod }) => pod) } : { set, containers };
+  return some.length > 0 ? { pods: some.map(({ pod }) => pod) } : { set, ...containers };
 }
 
 function openSet(podLogs: PodLogs, set: SetRef, containers: readonly string[]): Promise<void> {
@@ -114,10 +114,10 @@ function openSet(podLogs: PodLogs, set: SetRef, containers: readonly string[]): 
 async function openPods(
   podLogs: PodLogs,
   pods: readonly PodFacts[],
-  pickContainers: (containers: readonly string[]) => Promise<readonly string[]>,
+  pickContainers: (pod: Containers) => Promise<readonly string[]>,
 ): Promise<void> {
   const chosen: { pod: PodFacts['ref']; containers: readonly string[] }[] = [];
-  for (const pod of pods) chosen.push({ pod: pod.ref, containers: await pickContainers(pod.containers) });
+  for (const pod of pods) chosen.push({ pod: pod.ref, containers: await pickContainers(pod) });
   const [first] = chosen;
   if (!first) return;
   const { context, namespace, name } = first.pod;

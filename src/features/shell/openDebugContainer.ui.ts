@@ -34,5 +34,5 @@ export async function pickTarget(
   const { ref, containers } = pod;
   const operations = containers.map((container) => operationFor(ref, container));
   if (containers.length > 1) await assertPossible(deps, ref, operations);
-  return { pod: ref, name: (await containerPicker()(containers)) ?? '' };
+  return { pod: ref, name: (await containerPicker()(pod)) ?? '' };
 }

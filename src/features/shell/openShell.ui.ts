@@ -22,11 +22,11 @@ export async function openShell(
   const containers = rows.filter((row) => row.type === 'container');
   for (const { pod, name } of containers) await showShell(worker, { pod, container: name });
   if (containers.length > 0 && !rows.some(isMember)) return;
-  const pickContainer = containerPicker();
+  const pickContainer = containerPicker({ needsRunning: true });
   await forEachSelected(
     await selectedPods(worker, args, vscode.l10n.t('Open Shell')),
     ({ pod }) => pod.ref.name,
-    async ({ pod }) => showShell(worker, { pod: pod.ref, container: await pickContainer(pod.containers) }),
+    async ({ pod }) => showShell(worker, { pod: pod.ref, container: await pickContainer(pod) }),
   );
 }
 

@@ -185,6 +185,23 @@ export function isUnhealthy(container: ContainerFacts): boolean {
   return !container.ready;
 }
 
+export interface UnhealthyContainer {
+  readonly name: string;
+  readonly status: string;
+  /** Why the container is failing. Absent if it is running but not ready. */
+  readonly cause?: Reason;
+  readonly restarts: number;
+}
+
+export function unhealthyContainers({ containers }: Pod): readonly UnhealthyContainer[] {
+  return containers.filter(isUnhealthy).map((container) => ({
+    name: container.name,
+    status: containerStatus(container),
+    cause: containerFailure(container)[0],
+    restarts: container.restarts,
+  }));
+}
+
 /** Returns the state of a container as kubectl shows it. */
 export function containerStatus(container: ContainerFacts): string {
   switch (container.state) {
@@ -258,6 +275,7 @@ export function podFacts(
     ...(pod.nodeName === undefined ? {} : { node: pod.nodeName }),
     created,
     containers: containerNames(pod),
+    ...(pod.containers.some(isUnhealthy) && { unhealthy: unhealthyContainers(pod) }),
     ports: pod.ports,
     updated,
     ...(role && { role }),
@@ -281,6 +299,8 @@ export interface PodFacts extends PodStatus {
   /** When the pod was created (ms since 1970). */
   readonly created: number;
   readonly containers: readonly string[];
+  /** Absent if there are none. */
+  readonly unhealthy?: readonly UnhealthyContainer[];
   readonly ports: readonly PortFacts[];
   readonly updated: boolean;
   readonly role?: Role;

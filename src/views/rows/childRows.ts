@@ -1,6 +1,6 @@
 import { claimName } from '../../domain/names.ts';
 import { parseQuantity } from '../../domain/quantity.ts';
-import { containerFailure, containerStatus, isUnhealthy } from '../../state/members/podState.ts';
+import { unhealthyContainers } from '../../state/members/podState.ts';
 import type { Claim, ClaimTemplate, Pod, StatefulSet } from '../../state/objects/objects.ts';
 import { type ClusterRef, clusterRef, podRef, setRef } from '../../state/objects/refs.ts';
 import type { ResourceName } from '../../state/store/resources.ts';
@@ -119,15 +119,12 @@ export function retainedRows(
 }
 
 function containerRows(parent: string, pod: Pod, target: ClusterRef): readonly ContainerRow[] {
-  return pod.containers.filter(isUnhealthy).map((container) => ({
+  return unhealthyContainers(pod).map((container) => ({
     type: 'container',
     key: formatKey({ type: 'container', parent, id: container.name }),
     expandable: false,
     pod: podRef(pod, target),
-    name: container.name,
-    status: containerStatus(container),
-    cause: containerFailure(container)[0],
-    restarts: container.restarts,
+    ...container,
   }));
 }
 

@@ -3,7 +3,7 @@ import type { SharedFailure } from '../../state/causes/failures.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import type { Member, PodAge } from '../../state/members/member.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
-import type { PodFacts } from '../../state/members/podState.ts';
+import type { PodFacts, UnhealthyContainer } from '../../state/members/podState.ts';
 import type { RolloutBlocker } from '../../state/members/rollout.ts';
 import type { Manager } from '../../state/objects/managers.ts';
 import type { PortFacts } from '../../state/objects/objects.ts';
@@ -216,14 +216,9 @@ export interface ClaimRow extends RowBase, ClusterRef {
   readonly fullness?: Fullness;
 }
 
-export interface ContainerRow extends RowBase {
+export interface ContainerRow extends RowBase, UnhealthyContainer {
   readonly type: 'container';
   readonly pod: PodRef;
-  readonly name: string;
-  readonly status: string;
-  /** Why the container is failing. Absent if it is running but not ready. */
-  readonly cause?: Reason;
-  readonly restarts: number;
 }
 
 export interface NodeRow extends MeasuredRow, NodeRef {

@@ -2,13 +2,13 @@ import * as l10n from '@vscode/l10n';
 import { visible } from '../../base/visible.ts';
 import { causeText } from '../../state/causes/cause.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
+import type { UnhealthyContainer } from '../../state/members/podState.ts';
 import { managerText } from '../../state/objects/managers.ts';
 import { STOPPED_REASON } from '../../state/objects/repair.ts';
 import { isFull } from '../../state/objects/usage.ts';
 import { expectedPodCount, pendingUpdate, remedyText, rowCause, rowSeverity } from '../rows/rowCause.ts';
 import {
   type ClaimRow,
-  type ContainerRow,
   type FoldRow,
   isSetRow,
   type NamespaceRow,
@@ -177,7 +177,7 @@ function claimText(row: ClaimRow): RowText {
   };
 }
 
-function containerRowText(row: ContainerRow): RowText {
+export function containerRowText(row: UnhealthyContainer): RowText {
   const status = row.status === 'NotReady' ? stateText('notReady') : row.status;
   const restarts = restartsText(row.restarts);
   return {

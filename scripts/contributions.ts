@@ -20,7 +20,11 @@ function and(...clauses: readonly (string | undefined)[]): string {
 function* rowItems(name: string, { rows, remedy, icon, single, rowMenu = {} }: Command): Iterable<MenuItem> {
   if (!rows && !remedy) return;
   const { group = '3_operate', when, more, button } = rowMenu;
-  const isOffered = and(String.raw`viewItem =~ /\b${name}\b/`, single && '!listMultiSelection', when);
+  const isOffered = and(
+    String.raw`viewItem =~ /\b${name}\b/`,
+    single && 'viewItem not in kubesets.multiSelection',
+    when,
+  );
   const isRemedy = String.raw`viewItem =~ /\bremedy:${name}\b/`;
   const isUnderMore = more && and(more, remedy && `!(${isRemedy})`);
   const isAtTop = and(isOffered, isUnderMore && `!(${isUnderMore})`);

@@ -163,9 +163,52 @@ journey(
     assert.match((await window.dialog('Cancel')).message, /^Delete 2 pods in /);
     await window.menu('web-0', 'Delete Pod');
     assert.match((await window.dialog('Cancel')).message, /^Delete pod web-0 in /);
-    // If several selected rows disappear, VS Code keeps hiding the menu items for a single row in later
-    // journeys.
-    await select(window.row('db-0'));
+
+    // Only the selected rows lack the commands for a single row.
+    const hasDetails = async (label: string): Promise<boolean> => {
+      await window.idle();
+      await window.openMenu(label);
+      await window.menuItem('Show Pod Logs').waitFor();
+      const isOffered = await window.menuItem('Show Details').isVisible();
+      await page.keyboard.press('Escape');
+      return isOffered;
+    };
+    const offered = { selected: await hasDetails('db-1'), beside: await hasDetails('web-0') };
+    await window.expand('db-1');
+    await select(window.row('data-db-0'), window.row('data-db-1'));
+    await cluster.patch('statefulset', 'db', namespace, { spec: { replicas: 0 } });
+    await cluster.must(['delete', 'pvc', 'data-db-0', 'data-db-1', '-n', namespace]);
+    await window.row('db-0').waitFor({ state: 'detached' });
+    assert.deepEqual(
+      { ...offered, afterDeletion: await hasDetails('db') },
+      { selected: false, beside: true, afterDeletion: true },
+    );
+
+    const containerStatuses = [
+      { name: 'main', ready: true, started: true, state: { running: {} } },
+      { name: 'agent', ready: false, restartCount: 4, state: { waiting: { reason: 'CrashLoopBackOff' } } },
+    ];
+    const patch = JSON.stringify({ status: { containerStatuses } });
+    await cluster.must([
+      'patch',
+      'pod',
+      'web-0',
+      '-n',
+      namespace,
+      '--subresource=status',
+      '--type=merge',
+      '-p',
+      patch,
+    ]);
+    await window.until('agent', /4 restarts/);
+    await window.palette('Repair Pod');
+    await window.choose('web');
+    await window.choose('web-0');
+    await untilPasses(async () =>
+      assert.match(await window.choices.first().innerText(), /^agent\s*CrashLoopBackOff/),
+    );
+    await window.milestone('containers');
+    await page.keyboard.press('Escape');
     await window.noToasts();
   },
 );

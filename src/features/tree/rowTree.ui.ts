@@ -27,6 +27,8 @@ import { summaryAction } from './summary.ts';
 export interface RowNode {
   row: Row;
   readonly parent: RowNode | undefined;
+  /** Makes the row's context value unique in all views. See {@link RowTree.multiSelection}. */
+  readonly serial: number;
   /** Whether the row is listed first. Decided when it appears, so that it never moves under the pointer. */
   isFirst?: boolean;
   /** Whether VS Code has dropped the children for an update, and hasn't asked for them again. */
@@ -46,6 +48,8 @@ const UPDATE_INTERVAL = 220;
 
 /** The lock depends on VS Code's internals. A command waits for it at most this long (ms). */
 const STUCK_AFTER_MS = 3_000;
+
+let nodeCount = 0;
 
 /** An element that is in no tree. `reach` is called when VS Code asks for its parent. See `#whenReloaded`. */
 interface Marker {
@@ -81,6 +85,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly #justExpanded = new Set<RowNode>();
   readonly #store = new DisposableStore();
   readonly #rootLoaded = new vscode.EventEmitter<void>();
+  readonly #selectionChanged = this.#store.add(new vscode.EventEmitter<void>());
   /** The rows to update next. `undefined` stands for all rows. */
   readonly #outdatedNodes = new Set<TreeNode | undefined>();
   readonly #updates: Throttle = this.#store.add(
@@ -92,6 +97,8 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   readonly onDidChangeTreeData = this.#changed.event;
   /** Fires after {@link hasRows} or {@link topRows} may have changed. */
   readonly onDidLoadRoot = this.#rootLoaded.event;
+  /** Fires after {@link multiSelection} may have changed. */
+  readonly onDidChangeSelection = this.#selectionChanged.event;
   /** Loaded before the first node is created. */
   #code!: typeof RowCode;
   #rootRowCount = 0;
@@ -137,6 +144,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
         if ('row' in element) this.expanded(element);
       }),
     );
+    this.#store.add(view.onDidChangeSelection(() => this.#selectionChanged.fire()));
     this.#store.add(view.onDidChangeVisibility(() => this.#requestUpdate(...this.#outdatedNodes)));
     return view;
   }
@@ -237,6 +245,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#changed.fire(isWholeTree ? undefined : nodes);
     if (!view) return;
     await this.#whenReloaded(view);
+    this.#selectionChanged.fire();
     // If an update arrives together with a view's first rows, VS Code keeps these, but can't load their
     // children anymore.
     if (this.#isRootDropped) this.#requestUpdate(undefined);
@@ -289,6 +298,19 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     return computeContextValue(this.#commands, commandRow(row), this.#access, this.#code.rowCause(row));
   }
 
+  #viewItem({ row, serial }: RowNode): string {
+    return `${this.#contextValue(row)} ${serial}`;
+  }
+
+  /**
+   * The context values of the selected rows, if there are several. VS Code's own `listMultiSelection` also
+   * holds in the menus of other rows, and after the selected ones are gone.
+   */
+  get multiSelection(): readonly string[] {
+    const nodes = this.#treeView?.selection.filter((node) => 'row' in node) ?? [];
+    return nodes.length > 1 ? nodes.map((node) => this.#viewItem(node)) : [];
+  }
+
   #arrange(nodes: RowNode[]): RowNode[] {
     if (this.#onlyProblems) return [...this.#code.onlyProblems(nodes)];
     for (const node of nodes) node.isFirst ??= this.#comesFirst(node);
@@ -334,7 +356,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     item.description = text.description;
     const color = text.color ? new vscode.ThemeColor(text.color) : undefined;
     item.iconPath = new vscode.ThemeIcon(text.icon, color);
-    item.contextValue = this.#contextValue(node.row);
+    item.contextValue = this.#viewItem(node);
     item.accessibilityInformation = { label: text.accessibilityLabel };
     item.tooltip = text.tooltip.join('\n');
     if (this.#hasDetails(node)) item.command = { command: this.#clickCommand, title: '' };
@@ -513,7 +535,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
       existingNode.row = row;
       return existingNode;
     }
-    const node: RowNode = { row, parent };
+    const node: RowNode = { row, parent, serial: ++nodeCount };
     this.#nodes.set(rowId(row), node);
     return node;
   }

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../base/disposable.ts';
 import { logText } from '../../base/errors.ts';
+import { isSameJson } from '../../base/json.ts';
 import { systemClock } from '../../base/timers.ts';
 import { poll } from '../../base/waiting.ts';
 import type { Commands } from '../../host/command.ts';
@@ -39,6 +40,7 @@ export class Views extends DisposableStore {
   #connection: ConnectionState | undefined;
   #notice: string | undefined;
   #onlyProblems = false;
+  #multiSelection: readonly string[] = [];
   #countdownTimer: NodeJS.Timeout | undefined;
   #noticeTimer: NodeJS.Timeout | undefined;
   #connectingTimer: NodeJS.Timeout | undefined;
@@ -225,6 +227,7 @@ export class Views extends DisposableStore {
     );
     const view = tree.createView(viewIds[name]);
     this.add(tree.onDidLoadRoot(() => this.#update()));
+    this.add(tree.onDidChangeSelection(() => this.#publishMultiSelection()));
     this.add(view.onDidChangeVisibility(() => this.#update()));
     this.add(view.onDidChangeVisibility((event) => this.#reportVisibility(name, event.visible)));
     this.add(
@@ -235,6 +238,13 @@ export class Views extends DisposableStore {
     );
     if (view.visible) this.#reportVisibility(name, true);
     return { tree, view };
+  }
+
+  #publishMultiSelection(): void {
+    const items = Object.values(this.#trees).flatMap(({ tree }) => tree.multiSelection);
+    if (isSameJson(items, this.#multiSelection)) return;
+    this.#multiSelection = items;
+    void vscode.commands.executeCommand('setContext', 'kubesets.multiSelection', items);
   }
 
   #reportVisibility(name: ViewName, visible: boolean): void {

@@ -260,10 +260,17 @@ const menus: Readonly<Record<'view/item/context' | 'kubesets.more', readonly Ent
 
 /** Returns the entries that a single selected row shows, in order. The `when` clauses become JavaScript. */
 function entriesFor(menu: keyof typeof menus, viewItem: string): readonly Entry[] {
-  const keys = { view: 'kubesets.sets', viewItem, listMultiSelection: false, kubesets: { hasMongoDB: true } };
+  const keys = { view: 'kubesets.sets', viewItem, kubesets: { hasMongoDB: true } };
   const context = createContext(keys);
   return menus[menu]
-    .filter(({ when }) => runInContext(when.replace(/(\w+) =~ (\/\S+\/)/g, '$2.test($1)'), context))
+    .filter(({ when }) =>
+      runInContext(
+        when
+          .replace(/(\w+) =~ (\/\S+\/)/g, '$2.test($1)')
+          .replace('viewItem not in kubesets.multiSelection', 'true'),
+        context,
+      ),
+    )
     .sort((a, b) => a.group.localeCompare(b.group, 'en', { numeric: true }));
 }
 

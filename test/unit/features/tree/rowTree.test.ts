@@ -165,6 +165,7 @@ function showInFakeView(tree: InstanceType<typeof RowTree>, error = new Error('U
     onDidCollapseElement: never,
     onDidExpandElement: never,
     onDidChangeVisibility: never,
+    onDidChangeSelection: never,
     reveal: async (element: RowNode) => {
       await tree.getParent(element);
       throw error;
@@ -217,7 +218,7 @@ async function treeWithNamespace(onFailure = (error: unknown): unknown => assert
 test("a row's command has no arguments, because VS Code forgets them during an update", async () => {
   const { tree } = await treeWithNamespace();
   const row = { type: 'node', key: 'n1', name: 'n1', ready: true, taints: [] };
-  const { command } = tree.getTreeItem({ row: row as never, parent: undefined });
+  const { command } = tree.getTreeItem({ row: row as never, parent: undefined, serial: 0 });
   assert.ok(command);
   assert.equal(command.arguments, undefined);
 });

@@ -177,6 +177,21 @@ async function walk({ window, cluster }: Journey): Promise<void> {
   await window.expand('data-db-0');
   await window.until('server.conf', '12 bytes', 60_000, 'Files');
 
+  const setReadOnly = (contexts: readonly string[] | null): Promise<void> =>
+    window.bridge.run(
+      ({ workspace }, value) =>
+        workspace.getConfiguration('kubesets').update('readOnlyContexts', value ?? undefined, true),
+      contexts,
+    );
+  await window.until('data-db-0', 'Writable', 60_000, 'Files');
+  await setReadOnly(['*']);
+  await window.until('data-db-0', 'Read-only context', 60_000, 'Files');
+  await window.row('server.conf', 'Files').waitFor({ state: 'detached' });
+  await window.milestone('read-only');
+  await setReadOnly(null);
+  await window.until('data-db-0', 'Read-only editors', 60_000, 'Files');
+  await window.until('server.conf', '12 bytes', 60_000, 'Files');
+
   await cluster.must(['delete', 'statefulset', 'db', '-n', namespace, '--cascade=foreground']);
   await window.command('workbench.action.closeAllEditors');
   await window.row('server.conf', 'Files').click();

@@ -13,7 +13,7 @@ const namespace = 'logs';
 journey(
   namespace,
   'a log scrolls along unless the user scrolls up, has colors and buttons, and a shell runs in a terminal',
-  {},
+  { settings: { 'kubesets.readOnlyContexts': [] } },
   async ({ window, cluster, t }) => {
     const folder = await mkdtemp(join(tmpdir(), 'kube-sets-logs-'));
     t.after(() => rm(folder, { recursive: true }));
@@ -171,6 +171,17 @@ journey(
     await window.terminal('exit');
     await untilPasses(async () => assert.match(await window.terminalText(), /The shell ended\./));
     await window.milestone('shell-ended');
+
+    await window.command('workbench.action.terminal.killAll');
+    await window.menu('web-0', 'Open Shell');
+    await untilPasses(async () => assert.match(await window.terminalText(), /^[^]{0,200}[#$]\s*$/));
+    await window.bridge.run(({ workspace }) =>
+      workspace.getConfiguration('kubesets').update('readOnlyContexts', ['*'], true),
+    );
+    await untilPasses(async () =>
+      assert.match(await window.terminalText(), /The shell ended, because context .* is now read-only/),
+    );
+    await window.milestone('read-only');
     await window.noToasts();
   },
 );

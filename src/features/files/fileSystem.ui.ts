@@ -22,6 +22,8 @@ export type Consent = 'none' | 'whileUnused' | 'always';
 export interface OpenVolume {
   readonly volume: Volume;
   consent: Consent;
+  /** True if its context has become read-only since. That also ends the consent. */
+  isBlocked?: boolean;
 }
 
 /** The URI names the cluster and claim, not a pod. Its path starts with the volume's name, for tabs. */
@@ -34,12 +36,14 @@ export function keyOf({ context, clusterId, uid, podVolume, subPath }: Volume): 
 }
 
 /** @throws UserError unless the user has allowed changes */
-export function changeOf({ volume, consent }: OpenVolume, path: string): Change {
+export function changeOf({ volume, consent, isBlocked }: OpenVolume, path: string): Change {
   if (consent !== 'none') return { volume, path, allowsInUse: consent === 'always' };
   throw new UserError({
     code: 'forbidden',
     message: vscode.l10n.t('{0} is read-only.', volumeLabel(volume)),
-    remedy: vscode.l10n.t('Run Allow Changes in the Files view.'),
+    remedy: isBlocked
+      ? vscode.l10n.t('To allow changes, edit the setting kubesets.readOnlyContexts.')
+      : vscode.l10n.t('Run Allow Changes in the Files view.'),
   });
 }
 

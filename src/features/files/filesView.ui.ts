@@ -70,6 +70,23 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     );
     this.add(vscode.workspace.onDidChangeTextDocument((event) => this.#fileSystem.noteChange(event)));
     this.#view = this.add(vscode.window.createTreeView(filesViewId, { treeDataProvider: this }));
+    this.add(
+      vscode.workspace.onDidChangeConfiguration((event) => {
+        if (this.#volumes.size === 0 || !event.affectsConfiguration('kubesets.readOnlyContexts')) return;
+        void withPlainErrors(() => this.#updateAccess());
+      }),
+    );
+  }
+
+  /** Blocks the volumes of read-only contexts, and refreshes the view. */
+  async #updateAccess(): Promise<void> {
+    await this.#worker.configure();
+    const contexts = await this.#worker.request(fileRequests.readOnlyContexts);
+    for (const open of this.#volumes.values()) {
+      open.isBlocked = contexts.includes(open.volume.context);
+      if (open.isBlocked) open.consent = 'none';
+    }
+    await this.refresh();
   }
 
   /** Adds a volume, read-only, unless it is open. */
@@ -77,7 +94,7 @@ export class FilesView extends DisposableStore implements vscode.TreeDataProvide
     const open = this.#volumes.get(keyOf(volume)) ?? { volume, consent: 'none' };
     this.#volumes.set(keyOf(volume), open);
     await this.#unclosed.update(keyOf(volume), volume);
-    await this.refresh();
+    await this.#updateAccess();
     return { open, path: '' };
   }
 
@@ -204,17 +221,21 @@ function retryNote(volume: Volume): Note {
   };
 }
 
-function volumeItem({ volume, consent }: OpenVolume): vscode.TreeItem {
+function volumeItem({ volume, consent, isBlocked }: OpenVolume): vscode.TreeItem {
   const label = visibleLine([volumeLabel(volume), volume.subPath ?? []].flat().join('/'));
   const state = consent === 'none' ? vscode.l10n.t('Read-only editors') : vscode.l10n.t('Writable');
-  const facts = [state, volume.namespace, visibleLine(volume.context)];
+  const facts = [
+    isBlocked ? vscode.l10n.t('Read-only context') : state,
+    volume.namespace,
+    visibleLine(volume.context),
+  ];
   return {
     id: escapeLinks(keyOf(volume)),
     label,
     description: facts.join(' · '),
     accessibilityInformation: { label: [label, ...facts].join(', ') },
     iconPath: new vscode.ThemeIcon('database'),
-    contextValue: consent === 'always' ? 'volume' : 'volume locked',
+    contextValue: consent === 'always' || isBlocked ? 'volume' : 'volume locked',
     collapsibleState: vscode.TreeItemCollapsibleState.Collapsed,
   };
 }

@@ -136,7 +136,10 @@ export class Helper {
 
   async remove(): Promise<void> {
     this.dispose();
-    const { client } = await this.#services.sessions.openForCluster(this.#volume);
+    const { sessions } = this.#services;
+    const { client, target } = await sessions.openForCluster(this.#volume);
+    // The Job then ends with its lease.
+    if (sessions.isReadOnly(target.context)) return;
     await ifExists(
       client.json({ method: 'DELETE', path: this.#path, body: { propagationPolicy: 'Background' } }),
     );

@@ -72,6 +72,8 @@ export interface Downloaded {
 export type Replaces = string;
 
 export const fileRequests = {
+  /** Returns the names of the contexts whose volumes can be neither read nor changed. */
+  readOnlyContexts: request<void, readonly string[]>('files/readOnlyContexts'),
   claim: request<Omit<Volume, 'uid'>, Volume>('files/claim'),
   volumesOfPod: request<PodRef, readonly Volume[]>('files/volumesOfPod'),
   /** Returns the same volume of the other ordinals or nodes. */

@@ -39,10 +39,20 @@ export function serveFiles(services: ViewServices): void {
       const session = await sessions.openForCluster('volume' in params ? params.volume : params);
       const { client, target } = session;
       if (sessions.isReadOnly(target.context)) throw readOnlyError(target.context.name);
-      return sessions.keepAliveDuring(session, () => handle({ client, signal }, params, session));
+      const access = new AbortController();
+      const subscription = sessions.whenReadOnly(target.context, () =>
+        access.abort(readOnlyError(target.context.name)),
+      );
+      const scope = { client, signal: AbortSignal.any([signal, access.signal]) };
+      return sessions
+        .keepAliveDuring(session, () => handle(scope, params, session))
+        .finally(() => subscription.dispose());
     });
   }
 
+  router.on(fileRequests.readOnlyContexts, async () =>
+    (await sessions.contexts()).filter((context) => sessions.isReadOnly(context)).map(({ name }) => name),
+  );
   on(fileRequests.claim, volumeOfClaim);
   on(fileRequests.volumesOfPod, volumesOfPod);
   on(fileRequests.siblings, findSiblings);

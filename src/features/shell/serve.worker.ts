@@ -1,5 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable.ts';
+import type { ErrorData } from '../../base/errors.ts';
 import { type Clock, Throttle } from '../../base/timers.ts';
+import { readOnlyError } from '../../kube/api/api.ts';
 import { debugRequests } from '../../operations/debug/protocol.ts';
 import { memberOf } from '../../state/members/member.ts';
 import { Stream } from '../../state/session/stream.ts';
@@ -27,7 +30,13 @@ export function serveShells(services: ViewServices): void {
     shells.set(id, { stream });
     stream.add({ dispose: () => shells.delete(id) });
     // `undefined` keeps the session running without watching a namespace. Only a repair needs the watch.
-    return stream.open(pod, [isRepair ? pod.namespace : undefined], async ({ client, store }) => {
+    return stream.open(pod, [isRepair ? pod.namespace : undefined], async ({ client, store, target }) => {
+      const stop = (): void => {
+        // The end waits for earlier output, and no input may pass until then.
+        shells.get(id)?.shell?.close();
+        void stream.end(becameReadOnly(target.context.name, isRepair));
+      };
+      stream.add(services.sessions.whenReadOnly(target.context, stop));
       const sender = stream.add(
         new TextSender(clock, INTERVAL, (text) => stream.send(shellData, { id, text })),
       );
@@ -66,6 +75,14 @@ export function serveShells(services: ViewServices): void {
     const { volumes } = services.rows.of(session).polls;
     return volumes.record(await measureWithDf(session.client, pod, claim, signal));
   });
+}
+
+function becameReadOnly(context: string, isRepair = false): ErrorData {
+  const message = l10n.t('The shell ended, because context {0} is now read-only.', context);
+  const remedy = isRepair
+    ? l10n.t('The pod stays stopped. To finish its repair, first edit the setting kubesets.readOnlyContexts.')
+    : readOnlyError(context).remedy;
+  return { code: 'forbidden', message, remedy };
 }
 
 /** The number of characters that can be buffered before the source must wait. */

@@ -69,6 +69,7 @@ export class Sessions implements Disposable {
   #further: { readonly session?: Session; readonly namespaces: readonly string[] } = { namespaces: [] };
   readonly #changed = new Emitter<void>();
   readonly #replaced = new Emitter<void>();
+  readonly #configured = new Emitter<void>();
   readonly #files: KubeconfigFiles;
   readonly #renewals: Renewals;
   #settings: WorkerSettings | undefined;
@@ -141,6 +142,7 @@ export class Sessions implements Disposable {
   async configure(settings: WorkerSettings): Promise<void> {
     const before = this.#settings;
     this.#settings = settings;
+    this.#configured.fire();
     const sameFiles = before && before.kubeconfig.join('\0') === settings.kubeconfig.join('\0');
     if (!sameFiles) this.#forgetKubeconfig();
     if (!sameFiles || before.context !== settings.context) {
@@ -272,6 +274,13 @@ export class Sessions implements Disposable {
 
   isReadOnly(context: ContextInfo): boolean {
     return matchesContext(this.settings.readOnlyContexts ?? [], context);
+  }
+
+  /** Calls `stop` when new settings make a context read-only. Its client rejects only new requests. */
+  whenReadOnly(context: ContextInfo, stop: () => void): Disposable {
+    return this.#configured.event(() => {
+      if (this.isReadOnly(context)) stop();
+    });
   }
 
   /**

@@ -184,6 +184,14 @@ describe('the files of volumes on a real node', { skip }, () => {
         });
       }
     }
+    const becomesReadOnly = newWorker();
+    const subscription = becomesReadOnly.client.on(fileProgress, () => {
+      subscription.dispose();
+      becomesReadOnly.settings = { ...becomesReadOnly.settings, readOnlyContexts: ['*'] };
+      void becomesReadOnly.client.configure();
+    });
+    const upload = { ...base, volume: await open('data-db-0'), path: '/big/new' };
+    await assert.rejects(becomesReadOnly.client.request(fileRequests.upload, upload), /is read-only/);
     assert.deepEqual(await readdir(localFolder), []);
     await untilPasses(async () => assert.equal(await exec('db-0', 'ls -A /data/big'), 'file\n'));
     await untilPasses(async () =>

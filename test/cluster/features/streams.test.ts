@@ -15,6 +15,7 @@ import { TestWorker } from '../../support/worker.ts';
 import { shellRequests, shellData } from '../../../src/features/shell/protocol.ts';
 import { streamEnded } from '../../../src/state/protocol.ts';
 import { rounds } from '../../support/seed.ts';
+import { untilReady } from '../controllers.ts';
 
 // Tests logs and shells through the real worker thread. The measured memory includes both threads.
 const cluster = await sharedCluster();
@@ -158,6 +159,35 @@ test('needs little memory for a log of 200 MB without line breaks', async (t) =>
 const posix = {
   skip: process.platform === 'win32' ? 'the shell of simulated pods runs on this machine' : false,
 };
+
+test('a shell ends when its own context becomes read-only, and takes no more input', posix, async () => {
+  await using opened = await openPod();
+  await untilReady(cluster, opened.namespace, 'web');
+  const { worker, pod, received } = opened;
+  const messages: (string | undefined)[] = [];
+  worker.client.on(streamEnded, ({ error }) => messages.push(error?.message));
+  const type = (text: string): Promise<void> =>
+    worker.client.request(shellRequests.writeShell, { id: 'shell', text });
+  const configure = (readOnlyContexts: readonly string[]): Promise<void> => {
+    worker.settings = { ...worker.settings, readOnlyContexts };
+    return worker.client.configure();
+  };
+  await worker.client.request(shellRequests.openShell, {
+    id: 'shell',
+    pod,
+    container: 'main',
+    columns: 80,
+    rows: 24,
+  });
+  await configure(['another']);
+  await type('echo $((6 * 7)) is the answer\n');
+  await eventually('the answer', () => received.text.includes('42 is the answer'));
+  await configure([pod.context]);
+  await type('echo late; exit\n');
+  await eventually('the shell has ended', () => messages.length > 0);
+  assert.deepEqual(messages, [`The shell ended, because context ${pod.context} is now read-only.`]);
+  assert.doesNotMatch(received.text, /late/);
+});
 
 for (const command of ['yes', 'cat /dev/zero']) {
   test(`a shell that runs \`${command}\` uses little memory and can be interrupted`, posix, async (t) => {

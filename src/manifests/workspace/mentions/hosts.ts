@@ -98,33 +98,54 @@ function inText(into: Collector, { value, alias }: SeqItem, forms: Forms): void 
   if (value.type !== 'scalar' || typeof value.value !== 'string') return;
   const item = { value, alias };
   const { start, end } = value.range;
-  const raw = withoutEscapes(value, into.text.slice(start, end));
-  for (const { 0: word, index } of raw.matchAll(/[^\s/]+/g)) {
-    const next = raw.charAt(index + word.length);
+  for (const address of addressesIn(withoutEscapes(value, into.text.slice(start, end)), start)) {
+    const { labels } = address;
+    if (forms === 'full' && labels.every(({ text }) => text !== 'svc')) continue;
+    if (labels.length > 1) dotted(into, item, labels);
+    if (isServiceAddress(address, forms, value.text)) serviceAddress(into, item, address);
+  }
+}
+
+/** A word that may be a host name, with or without a port. */
+interface Address {
+  readonly text: string;
+  readonly labels: readonly Label[];
+  readonly port: number | undefined;
+  readonly isInUrl: boolean;
+}
+
+/** `start` is the offset of the text in its file. */
+function* addressesIn(text: string, start: number): Generator<Address> {
+  for (const { 0: word, index } of text.matchAll(/[^\s/]+/g)) {
+    const next = text.charAt(index + word.length);
     // In a URL, the host comes first or after the credentials.
-    const host = raw.endsWith('://', index) ? [0, word.indexOf('@') + 1] : [];
+    const host = text.endsWith('://', index) ? [0, word.indexOf('@') + 1] : [];
     for (const match of word.matchAll(run)) {
       const behind = word.slice(match.index + match[0].length);
-      const labels = splitLabels(match, start + index, behind);
-      if (forms === 'full' && labels.every(({ text }) => text !== 'svc')) continue;
-      if (labels.length > 1) dotted(into, item, labels);
-      const [first, second] = labels;
-      if (forms === 'pods' || first?.text === undefined || labels.length > 2) continue;
       const port = match[4] === undefined ? undefined : Number(match[4]);
       const isInUrl =
         host.includes(match.index) && (port !== undefined || /^(?:[/?"'\s]|$)/.test(behind || next));
-      const isWhole = forms === 'whole' && match[0] === value.text;
-      if (!isInUrl && port === undefined && !isWhole) continue;
-      if (second?.text !== undefined) {
-        const condition = { service: first.text, namespace: second.text };
-        const place = { namespace: second.text, qualifiedBy: 'host' } as const;
-        into.part(item, first.start, first.text, { ...service, ...place, host: condition });
-        into.part(item, second.start, second.text, { ...namespaceReference, host: condition });
-      } else if (forms !== 'urls' || (isInUrl && port !== undefined)) {
-        into.part(item, first.start, first.text, { ...service, host: { port } });
-      }
+      yield { text: match[0], labels: splitLabels(match, start + index, behind), port, isInUrl };
     }
   }
+}
+
+/** Returns whether `db` or `db.shop` is used as a host name in the string `value`. */
+function isServiceAddress({ text, labels, port, isInUrl }: Address, forms: Forms, value: string): boolean {
+  if (forms === 'pods' || labels.length > 2) return false;
+  const hasPort = port !== undefined;
+  if (forms === 'urls' && labels.length === 1) return isInUrl && hasPort;
+  return isInUrl || hasPort || (forms === 'whole' && text === value);
+}
+
+/** Adds the names in `db` or `db.shop`. */
+function serviceAddress(into: Collector, item: SeqItem, { labels: [named, space], port }: Address): void {
+  if (named?.text === undefined) return;
+  if (space?.text === undefined)
+    return into.part(item, named.start, named.text, { ...service, host: { port } });
+  const host = { service: named.text, namespace: space.text };
+  into.part(item, named.start, named.text, { ...service, namespace: space.text, qualifiedBy: 'host', host });
+  into.part(item, space.start, space.text, { ...namespaceReference, host });
 }
 
 function splitLabels(match: RegExpExecArray, start: number, behind: string): readonly Label[] {

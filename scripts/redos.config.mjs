@@ -3,6 +3,8 @@ import { expressionsIn } from './lib/expressions.ts';
 
 // The rule reads only literals. So it gets each expression as one literal, on its original line.
 const asLiterals = {
+  // ESLint's cache needs a name.
+  meta: { name: 'as-literals' },
   preprocess(code, file) {
     const lines = code.split('\n').fill('');
     for (const { line, expression } of expressionsIn(file, code)) lines[line] += `${expression};`;

@@ -64,7 +64,9 @@ export class Overlays extends DisposableStore {
   async choose(files: readonly vscode.Uri[]): Promise<readonly (vscode.Uri | undefined)[]> {
     const uses = await Promise.all(files.map(async (file) => ({ file, use: await this.useOf(file) })));
     // A base that is selected together with one of its overlays needs no question.
-    const settled = uses.flatMap(({ use }) => (use.type === 'overlays' && use.all.length === 1 ? use.all : []));
+    const settled = uses.flatMap(({ use }) =>
+      use.type === 'overlays' && use.all.length === 1 ? use.all : [],
+    );
     const overlays: (vscode.Uri | undefined)[] = [];
     for (const { file, use } of uses) {
       if (use.type === 'strayPatch') throw strayPatchError(file);
@@ -91,7 +93,9 @@ export class Overlays extends DisposableStore {
   async ask(file: vscode.Uri, { all, chosen }: FileUse & { type: 'overlays' }): Promise<vscode.Uri> {
     const others = all.filter((uri) => String(uri) !== String(chosen));
     const choices = [
-      ...(chosen ? [{ label: overlayName(chosen), description: vscode.l10n.t('selected'), uri: chosen }] : []),
+      ...(chosen
+        ? [{ label: overlayName(chosen), description: vscode.l10n.t('selected'), uri: chosen }]
+        : []),
       ...others.map((uri) => ({ label: overlayName(uri), uri })),
     ];
     const placeHolder = vscode.l10n.t('Select the overlay for {0}', vscode.workspace.asRelativePath(file));

@@ -86,7 +86,11 @@ export class SetTargets extends DisposableStore {
   }
 
   #lastBuild(overlay: vscode.Uri): Build['sets'] {
-    const build = this.#builds.get(String(overlay)) ?? { sets: undefined, isOutdated: true, isRunning: false };
+    const build = this.#builds.get(String(overlay)) ?? {
+      sets: undefined,
+      isOutdated: true,
+      isRunning: false,
+    };
     if (build.isOutdated && !build.isRunning && this.#deps.worker.running) {
       this.#builds.set(String(overlay), build);
       void pendingWork.track(this.#update(overlay, build));
@@ -113,7 +117,11 @@ export class SetTargets extends DisposableStore {
   }
 }
 
-function madeFrom(sets: readonly OverlaySet[], file: vscode.Uri, written: SetInManifest): readonly SetTarget[] {
+function madeFrom(
+  sets: readonly OverlaySet[],
+  file: vscode.Uri,
+  written: SetInManifest,
+): readonly SetTarget[] {
   const isWritten = ({ uri, name, namespace }: OverlaySet['origins'][number]): boolean =>
     name === written.name && namespace === written.namespace && vscode.Uri.parse(uri).fsPath === file.fsPath;
   return sets

@@ -153,6 +153,7 @@ export class RowService implements Disposable {
   get sources(): RowSources {
     return {
       view: this.#session.store,
+      namespaces: this.#session.namespaces,
       now: this.#clock.date(),
       recreatedIn: (key) => this.#recreations.duration(key),
       problem: (what) => this.#session.denied(what, undefined),

@@ -25,8 +25,8 @@ export interface JourneyOptions {
    * extensions. It closes after the journey.
    */
   readonly newWindow?: 'trusted' | 'restricted' | 'untouched';
-  /** VS Code remembers the heights of views, so the next journey gets a new window. */
-  readonly resizesViews?: boolean;
+  /** Gives the next journey a new window, because this one leaves state, such as resized views or a context. */
+  readonly closesWindow?: boolean;
 }
 
 export interface Journey {
@@ -182,7 +182,7 @@ export function journey(
       await walk(context);
       if (options.newWindow === 'untouched') return await closeShared();
       await reset(context, options);
-      if (options.resizesViews) await closeShared();
+      if (options.closesWindow) await closeShared();
     } catch (error) {
       try {
         if (window) t.diagnostic(`Screenshot and logs: ${await window.capture()}`);

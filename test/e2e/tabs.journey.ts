@@ -37,7 +37,10 @@ interface Tab {
 const file = (name: string) => (window: JourneyWindow) => window.openFile(name);
 
 async function openUri(window: JourneyWindow, uri: string): Promise<void> {
-  await window.bridge.run(async ({ Uri, window }, text) => void (await window.showTextDocument(Uri.parse(text))), uri);
+  await window.bridge.run(
+    async ({ Uri, window }, text) => void (await window.showTextDocument(Uri.parse(text))),
+    uri,
+  );
 }
 
 async function untilActive(window: JourneyWindow, scheme: string): Promise<void> {
@@ -46,26 +49,28 @@ async function untilActive(window: JourneyWindow, scheme: string): Promise<void>
 }
 
 /** Opens a file of a fake file system or content provider, whose files all have the same text. */
-const fake = (scheme: string, type: 'writable' | 'readOnly' | 'text', name: string) => async (window: JourneyWindow) => {
-  await window.bridge.run(
-    ({ workspace }, scheme, type, text) => {
-      const ignore = () => ({ dispose() {} });
-      const files = {
-        onDidChangeFile: ignore,
-        watch: ignore,
-        stat: () => ({ type: 1, ctime: 0, mtime: 0, size: text.length }),
-        readFile: () => Buffer.from(text),
-      };
-      if (type === 'text')
-        workspace.registerTextDocumentContentProvider(scheme, { provideTextDocumentContent: () => text });
-      else workspace.registerFileSystemProvider(scheme, files as never, { isReadonly: type === 'readOnly' });
-    },
-    scheme,
-    type,
-    toYaml(manifest(name)),
-  );
-  await openUri(window, `${scheme}:/${name}.yaml`);
-};
+const fake =
+  (scheme: string, type: 'writable' | 'readOnly' | 'text', name: string) => async (window: JourneyWindow) => {
+    await window.bridge.run(
+      ({ workspace }, scheme, type, text) => {
+        const ignore = () => ({ dispose() {} });
+        const files = {
+          onDidChangeFile: ignore,
+          watch: ignore,
+          stat: () => ({ type: 1, ctime: 0, mtime: 0, size: text.length }),
+          readFile: () => Buffer.from(text),
+        };
+        if (type === 'text')
+          workspace.registerTextDocumentContentProvider(scheme, { provideTextDocumentContent: () => text });
+        else
+          workspace.registerFileSystemProvider(scheme, files as never, { isReadonly: type === 'readOnly' });
+      },
+      scheme,
+      type,
+      toYaml(manifest(name)),
+    );
+    await openUri(window, `${scheme}:/${name}.yaml`);
+  };
 
 const gitDiff = (side: 'Primary' | 'Secondary') => async (window: JourneyWindow) => {
   await window.openFile('work.yaml');
@@ -93,36 +98,51 @@ const editable = { hasButton: true, hasLenses: true } as const;
 
 const tabs: Readonly<Record<string, Tab>> = {
   'a file': { schemes: ['file'], open: file('work.yaml'), target: 'work', ...editable },
-  'a JSON file': {
-    schemes: ['file'],
-    async open(window) {
-      await window.openFile('set.json');
-      // This window lacks the built-in extension for JSON, so the file is plain text.
-      await untilActive(window, 'file');
-    },
-    target: 'json',
-  },
+  'a JSON file': { schemes: ['file'], open: file('set.json'), target: 'json' },
   'an untitled file': {
     schemes: ['untitled'],
     open: (window) =>
-      window.bridge.run(async ({ window, workspace }, content) => {
-        await window.showTextDocument(await workspace.openTextDocument({ language: 'yaml', content }));
-      }, toYaml(manifest('untitled'))),
+      window.bridge.run(
+        async ({ window, workspace }, content) => {
+          await window.showTextDocument(await workspace.openTextDocument({ language: 'yaml', content }));
+        },
+        toYaml(manifest('untitled')),
+      ),
     target: 'untitled',
     ...editable,
   },
-  'a file of a virtual workspace': { schemes: ['fake-fs'], open: fake('fake-fs', 'writable', 'virtual'), target: 'virtual', ...editable },
+  'a file of a virtual workspace': {
+    schemes: ['fake-fs'],
+    open: fake('fake-fs', 'writable', 'virtual'),
+    target: 'virtual',
+    ...editable,
+  },
   'a patch': { schemes: ['file'], open: file('prod/patch.yaml'), target: 'prod-web', ...editable },
   'a base': { schemes: ['file'], open: file('base/web.yaml'), target: 'prod-web', ...editable },
-  'a kustomization': { schemes: ['file'], open: file('prod/kustomization.yaml'), target: 'prod-web', hasButton: true },
+  'a kustomization': {
+    schemes: ['file'],
+    open: file('prod/kustomization.yaml'),
+    target: 'prod-web',
+    hasButton: true,
+  },
   'a kustomization with another name': {
     schemes: ['file'],
     open: file('prod/kustomization-canary.yaml'),
     target: /Kustomize reads only files with one of these names/,
   },
   'another file': { schemes: ['file'], open: file('notes.md'), target: 'open' },
-  "the right side of Git's diff": { schemes: ['file'], open: gitDiff('Primary'), target: 'work', ...editable },
-  "the left side of Git's diff": { schemes: ['git'], open: gitDiff('Secondary'), target: 'work', hasButton: true },
+  "the right side of Git's diff": {
+    schemes: ['file'],
+    open: gitDiff('Primary'),
+    target: 'work',
+    ...editable,
+  },
+  "the left side of Git's diff": {
+    schemes: ['git'],
+    open: gitDiff('Secondary'),
+    target: 'work',
+    hasButton: true,
+  },
   "Git's version alone": {
     schemes: ['git'],
     async open(window) {
@@ -131,7 +151,11 @@ const tabs: Readonly<Record<string, Tab>> = {
     },
     target: 'open',
   },
-  'an unknown read-only file': { schemes: ['fake-history'], open: fake('fake-history', 'readOnly', 'foreign'), target: 'open' },
+  'an unknown read-only file': {
+    schemes: ['fake-history'],
+    open: fake('fake-history', 'readOnly', 'foreign'),
+    target: 'open',
+  },
   'an unknown text': { schemes: ['fake-text'], open: fake('fake-text', 'text', 'foreign'), target: 'open' },
   'the diff of one object': {
     schemes: [contributions.diffScheme],
@@ -155,13 +179,21 @@ const tabs: Readonly<Record<string, Tab>> = {
     },
     target: 'open',
   },
-  'Show YAML': { schemes: [contributions.yamlScheme], open: ofLive('Show YAML', contributions.yamlScheme), target: 'open' },
+  'Show YAML': {
+    schemes: [contributions.yamlScheme],
+    open: ofLive('Show YAML', contributions.yamlScheme),
+    target: 'open',
+  },
   'a live edit': {
     schemes: [contributions.editScheme],
     open: ofLive('Edit Workload', contributions.editScheme),
     target: /This editor shows a live object/,
   },
-  'a log': { schemes: [contributions.logScheme], open: ofLive('Show Pod Logs', contributions.logScheme), target: 'open' },
+  'a log': {
+    schemes: [contributions.logScheme],
+    open: ofLive('Show Pod Logs', contributions.logScheme),
+    target: 'open',
+  },
   'a page': {
     schemes: [],
     async open(window) {
@@ -214,7 +246,8 @@ test('the table of tabs has each of our URI schemes', () => {
     assert.ok(covered.includes(scheme as string), `${name} has no entry`);
     assert.ok((scheme as string).startsWith(contributions.schemePrefix), name);
   }
-  const registration = /(?:register(?:TextDocumentContent|FileSystem)Provider|new LiveDocuments)\(\s*([^,)]+)/g;
+  const registration =
+    /(?:register(?:TextDocumentContent|FileSystem)Provider|new LiveDocuments)\(\s*([^,)]+)/g;
   const registered = globSync(join(root, 'src/**/*.ts'))
     .flatMap((path) => [...readFileSync(path, 'utf8').matchAll(registration)])
     // LiveDocuments passes on its argument.
@@ -235,8 +268,14 @@ async function refusal(window: JourneyWindow): Promise<string> {
 
 /** Runs a command as the palette does, and cancels its dialog. Returns the dialog's text. */
 async function dialogOf(window: JourneyWindow, command: string): Promise<string> {
-  const [, { message, detail }] = await Promise.all([window.command(command), window.dialog('Cancel')]);
-  return `${message} ${detail}`;
+  const dialog = window.page.locator('.monaco-dialog-box');
+  const cancel = async (): Promise<string> => {
+    const text = await dialog.innerText();
+    await dialog.getByRole('button', { name: 'Cancel' }).click();
+    await dialog.waitFor({ state: 'detached' });
+    return text;
+  };
+  return (await Promise.all([cancel(), window.command(command)]))[0];
 }
 
 /** Returns the paths of the documents that the active tab compares. */
@@ -258,7 +297,12 @@ function offers(window: JourneyWindow): Promise<{ lenses: string; actions: strin
     const at = document.positionAt(Math.max(0, document.getText().indexOf('kind: StatefulSet')));
     const lenses = await commands.executeCommand<Offer[]>('vscode.executeCodeLensProvider', document.uri, 50);
     const provider = 'vscode.executeCodeActionProvider';
-    const actions = await commands.executeCommand<Offer[]>(provider, document.uri, new Range(at, at), 'kubesets');
+    const actions = await commands.executeCommand<Offer[]>(
+      provider,
+      document.uri,
+      new Range(at, at),
+      'kubesets',
+    );
     return {
       lenses: lenses.flatMap(({ command }) => (command?.title === 'Restart' ? command.tooltip : [])).join(),
       actions: actions.map(({ command }) => command?.title).join(),
@@ -267,7 +311,9 @@ function offers(window: JourneyWindow): Promise<{ lenses: string; actions: strin
 }
 
 async function check(window: JourneyWindow, { target, diff, hasButton, hasLenses }: Tab): Promise<void> {
-  const button = window.page.locator('.editor-group-container.active .editor-actions [aria-label^="Apply Manifest"]');
+  const button = window.page.locator(
+    '.editor-group-container.active .editor-actions [aria-label^="Apply Manifest"]',
+  );
   await untilPasses(async () => {
     await window.idle();
     const { lenses, actions } = await offers(window);
@@ -280,7 +326,8 @@ async function check(window: JourneyWindow, { target, diff, hasButton, hasLenses
     else assert.match(await window.command(command).then(() => refusal(window)), target);
   }
   await window.command('kubesets.diffManifest');
-  if (typeof target === 'string') await untilPasses(async () => assert.equal(setsIn(await compared(window)), target));
+  if (typeof target === 'string')
+    await untilPasses(async () => assert.equal(setsIn(await compared(window)), target));
   else assert.match(await refusal(window), diff ?? target);
 }
 
@@ -296,8 +343,17 @@ const files = {
     configMapGenerator: [{ name: 'settings', namespace, literals: ['a=b'] }],
   }),
   'prod/kustomization.yaml': toYaml(overlay),
-  'prod/kustomization-canary.yaml': toYaml({ apiVersion: 'kustomize.config.k8s.io/v1beta1', kind: 'Kustomization', ...overlay }),
-  'prod/patch.yaml': toYaml({ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'web', namespace }, spec: { minReadySeconds: 1 } }),
+  'prod/kustomization-canary.yaml': toYaml({
+    apiVersion: 'kustomize.config.k8s.io/v1beta1',
+    kind: 'Kustomization',
+    ...overlay,
+  }),
+  'prod/patch.yaml': toYaml({
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'web', namespace },
+    spec: { minReadySeconds: 1 },
+  }),
   'chart/Chart.yaml': 'apiVersion: v2\nname: chart\nversion: 0.1.0\n',
   'chart/templates/set.yaml': toYaml(manifest('foreign')),
 };
@@ -305,17 +361,23 @@ const files = {
 journey(
   namespace,
   'manifest commands, CodeLenses and code actions act on what each kind of tab stands for',
-  { files, settings: { 'git.enabled': true }, newWindow: 'trusted' },
+  { files, settings: { 'git.enabled': true }, newWindow: 'trusted', closesWindow: true },
   async ({ window, cluster, t }) => {
-    const git = (...args: readonly string[]) => execFileSync('git', args, { cwd: window.folder, stdio: 'pipe' });
+    const git = (...args: readonly string[]) =>
+      execFileSync('git', args, { cwd: window.folder, stdio: 'pipe' });
     git('init');
     git('add', '.');
     git('-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--message=Add');
     await writeFile(join(window.folder, 'work.yaml'), toYaml(manifest('work')));
-    await cluster.create(namespace, ...SETS.map((name) => statefulSet(name, Number(name === 'live'), { image: 'app:1' })));
+    await cluster.create(
+      namespace,
+      ...SETS.map((name) => statefulSet(name, Number(name === 'live'), { image: 'app:1' })),
+    );
     await window.openView('Kube Sets');
     await window.until('live', /^1\/1 ready/);
-    await window.bridge.run(async ({ extensions }) => void (await extensions.getExtension('vscode.git')!.activate()));
+    await window.bridge.run(
+      async ({ extensions }) => void (await extensions.getExtension('vscode.git')!.activate()),
+    );
     await untilPasses(async () => {
       await window.command('git.openRepository', window.folder);
       const changes = await window.bridge.run(({ extensions }) => {

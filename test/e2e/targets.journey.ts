@@ -10,16 +10,37 @@ import { journey } from './journey.ts';
 import { statefulSet } from './sets.ts';
 
 const namespaces = ['staging', 'prod'];
-const configMap = (data: object) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' }, data });
-const secret = (password: string) => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'login' }, stringData: { password } });
+const configMap = (data: object) => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name: 'settings' },
+  data,
+});
+const secret = (password: string) => ({
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: 'login' },
+  stringData: { password },
+});
 /** It has no replicas, so scaling it is no change of the manifest. */
-const app = (image: string) => workload('StatefulSet', 'app', { podSpec: { containers: [{ name: 'main', image }] } });
-const documents = (...objects: readonly object[]): string => objects.map((object) => toYaml(object)).join('---\n');
+const app = (image: string) =>
+  workload('StatefulSet', 'app', { podSpec: { containers: [{ name: 'main', image }] } });
+const documents = (...objects: readonly object[]): string =>
+  objects.map((object) => toYaml(object)).join('---\n');
 
 function overlay(namespace: string): Record<string, string> {
-  const patch = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'web' }, spec: { replicas: 2 } };
+  const patch = {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'web' },
+    spec: { replicas: 2 },
+  };
   return {
-    [`overlays/${namespace}/kustomization.yaml`]: toYaml({ namespace, resources: ['../../base'], patches: [{ path: 'patch.yaml' }] }),
+    [`overlays/${namespace}/kustomization.yaml`]: toYaml({
+      namespace,
+      resources: ['../../base'],
+      patches: [{ path: 'patch.yaml' }],
+    }),
     [`overlays/${namespace}/patch.yaml`]: documents(patch, configMap({ level: namespace })),
   };
 }
@@ -46,7 +67,8 @@ async function versions(clusters: Clusters): Promise<ReadonlyMap<string, string>
       for (const kind of ['statefulsets', 'configmaps', 'secrets'])
         for (const { metadata } of await cluster.list<Stored>(kind, namespace)) {
           const { name, uid, generation, resourceVersion } = metadata;
-          if (name !== 'kube-root-ca.crt') found.set(`${context}/${namespace}/${name}`, `${uid} ${generation ?? resourceVersion}`);
+          if (name !== 'kube-root-ca.crt')
+            found.set(`${context}/${namespace}/${name}`, `${uid} ${generation ?? resourceVersion}`);
         }
   return found;
 }
@@ -66,7 +88,7 @@ async function mergedKubeconfig(clusters: Clusters): Promise<string> {
 journey(
   'targets',
   'changes only the intended object among its namesakes in two clusters and namespaces',
-  { files, resizesViews: true },
+  { files, closesWindow: true },
   async ({ window, cluster: east, kubeconfig, t }) => {
     const { page } = window;
     const west = await startCluster({ nodes: 1, isLean: true });
@@ -89,12 +111,18 @@ journey(
       before = await untilPasses(async () => {
         const now = await versions(clusters);
         const names = [...new Set([...before.keys(), ...now.keys()])];
-        assert.deepEqual(names.filter((name) => before.get(name) !== now.get(name)).sort(), expected.toSorted());
+        assert.deepEqual(
+          names.filter((name) => before.get(name) !== now.get(name)).sort(),
+          expected.toSorted(),
+        );
         return now;
       });
     };
-    const lens = (hasText: string | RegExp) => page.locator('.codelens-decoration a').filter({ hasText, visible: true }).first();
-    const applyButton = page.locator('.editor-group-container.active .editor-actions [aria-label^="Apply Manifest"]');
+    const lens = (hasText: string | RegExp) =>
+      page.locator('.codelens-decoration a').filter({ hasText, visible: true }).first();
+    const applyButton = page.locator(
+      '.editor-group-container.active .editor-actions [aria-label^="Apply Manifest"]',
+    );
     const openDiff = async (title: string): Promise<void> => {
       await window.palette('Diff Manifest with Cluster');
       await page.locator('.tabs-container .tab.active', { hasText: title }).waitFor();
@@ -109,7 +137,12 @@ journey(
     await window.palette('Select Namespaces');
     await window.choose('staging');
     await window.accept();
-    await untilPasses(async () => assert.deepEqual((await window.labels()).filter((label) => namespaces.includes(label)), ['staging']));
+    await untilPasses(async () =>
+      assert.deepEqual(
+        (await window.labels()).filter((label) => namespaces.includes(label)),
+        ['staging'],
+      ),
+    );
 
     // The lenses of prod's patch are about prod, although only staging is selected.
     await window.openFile('overlays/prod/patch.yaml');
@@ -126,7 +159,10 @@ journey(
     await applyButton.click();
     await page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('apply');
-    assert.equal((await window.dialog('Apply')).message, 'Apply kustomization overlays/prod to east (namespace prod)?');
+    assert.equal(
+      (await window.dialog('Apply')).message,
+      'Apply kustomization overlays/prod to east (namespace prod)?',
+    );
     await changed('east/prod/settings', 'east/prod/web');
     await east.must(['diff', '-k', join(window.folder, 'overlays/prod')]);
     await applyButton.click();
@@ -187,7 +223,10 @@ journey(
     await page.locator('.monaco-dialog-box').waitFor();
     await window.milestone('delete');
     const { message } = await window.dialog('Delete');
-    assert.match(message, /^Delete 2 objects of kustomization overlays\/staging in west \(namespace staging\)\?/);
+    assert.match(
+      message,
+      /^Delete 2 objects of kustomization overlays\/staging in west \(namespace staging\)\?/,
+    );
     await changed('west/staging/settings', 'west/staging/web');
     await window.noToasts();
   },

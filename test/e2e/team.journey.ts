@@ -257,7 +257,7 @@ async function findProblemAmongMany({ window, cluster }: Journey): Promise<void>
 journey(
   'team',
   "shows the problems of a team's cluster first, tells its rows apart, and finds its pods by name",
-  { ownCluster: () => startCluster({ nodes: 0 }), resizesViews: true },
+  { ownCluster: () => startCluster({ nodes: 0 }), closesWindow: true },
   async (context) => {
     await addTeam(context.cluster);
     await context.window.openView('Kube Sets');

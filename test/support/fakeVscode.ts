@@ -80,7 +80,11 @@ const token = {
 export const window = {
   activeTextEditor: undefined,
   visibleTextEditors: [] as readonly object[],
-  tabGroups: { all: [] as readonly object[], activeTabGroup: {}, onDidChangeTabs: () => ({ dispose: () => undefined }) },
+  tabGroups: {
+    all: [] as readonly object[],
+    activeTabGroup: {},
+    onDidChangeTabs: () => ({ dispose: () => undefined }),
+  },
   showInformationMessage: message('information'),
   showWarningMessage: message('warning'),
   showErrorMessage: message('error'),

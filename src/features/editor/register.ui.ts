@@ -68,7 +68,9 @@ export function registerEditor(deps: EditorDeps): Editor {
     registerRenderings({ ...deps, documents, workspace, linter, facts, clock: systemClock }),
   );
   const overlays = store.add(new Overlays({ choices, manifests: () => linter.allFiles() }));
-  const setTargets = store.add(new SetTargets({ worker, overlays, onDidChangeFiles: workspace.onDidChange, log }));
+  const setTargets = store.add(
+    new SetTargets({ worker, overlays, onDidChangeFiles: workspace.onDidChange, log }),
+  );
   const status = store.add(new LintStatus(linter, renderings));
   store.add(registerRuleDocs(vscode.Uri.joinPath(extensionUri, 'docs/rules')));
   const clock = pendingWork.trackTimers(systemClock);
@@ -79,7 +81,9 @@ export function registerEditor(deps: EditorDeps): Editor {
   store.add(registerManifestMenu(documents));
   store.add(registerHover({ documents, linter, loader, settings }));
   store.add(registerNames({ linter, loader }));
-  store.add(registerCodeLenses({ commands, documents, worker, cluster, renderings, overlays, setTargets, workspace }));
+  store.add(
+    registerCodeLenses({ commands, documents, worker, cluster, renderings, overlays, setTargets, workspace }),
+  );
   store.add(registerSetActions({ commands, documents, cluster, overlays, setTargets }));
   return {
     manifests() {

@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { memo } from '../../base/memo.ts';
 import { decodeText } from '../../base/text.ts';
+import { ifFound } from '../../host/files.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { GitIgnore } from '../../manifests/workspace/gitIgnore.ts';
 import { kustomizationsIn } from '../../manifests/workspace/scope.ts';
-import { ifFound } from '../../host/files.ts';
 
 /** Selects the files of the workspace that are worth indexing. */
 export class WorkspaceSearch {

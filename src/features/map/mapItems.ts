@@ -6,7 +6,7 @@ import type { Reason } from '../../state/causes/reason.ts';
 import { WORST_FIRST } from '../../state/members/memberState.ts';
 import { failedAt, isNodeReady, type StateFacts, strandedSince } from '../../state/members/podState.ts';
 import type { DaemonSet, Node, Pod } from '../../state/objects/objects.ts';
-import { compareOnNode, podStateOnNode } from '../../views/rows/nodeRows.ts';
+import { compareOnNode, podStateOnNode, shownPodsOn } from '../../views/rows/nodeRows.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import { expectStateChange, getNodeMembers, podSources } from '../../views/rows/setRows.ts';
 import type { Tile } from './map.ts';
@@ -41,7 +41,7 @@ export function groupLabels(nodes: readonly Node[]): readonly string[] {
 /** Returns the state of a node. Node problems take precedence over pod problems. */
 export function nodeTile(node: Node, groupBy: string, sources: RowSources): Tile {
   const { name } = node.meta;
-  const pods = sources.view.podsOn(name);
+  const pods = shownPodsOn(name, sources);
   const unlisted = sources.unlisted?.('pods');
   const tile = { name, ...groupOf(node, groupBy), ...(unlisted ? {} : { pods: pods.length }) };
   if (!isNodeReady(node)) {

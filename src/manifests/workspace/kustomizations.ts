@@ -55,7 +55,8 @@ export class Kustomizations {
       return kustomization;
     };
     for (const layer of [...byUri.values()].map(build)) {
-      for (const uri of new Set([...layer.resources, ...layer.patches])) addTo(this.#listedBy, keyOf(uri), layer);
+      for (const uri of new Set([...layer.resources, ...layer.patches]))
+        addTo(this.#listedBy, keyOf(uri), layer);
       for (const uri of findNamedFiles(layer).inputs) addTo(this.#readBy, keyOf(uri), layer);
       for (const key of ['configMapGenerator', 'secretGenerator'])
         for (const { map } of mapsAt(layer.node, key)) this.generated.add(`${key}/${stringAt(map, 'name')}`);
@@ -100,7 +101,7 @@ export class Kustomizations {
     };
     // A kustomization's own file has the objects of its generators.
     const itself = this.#inFolder.get(folderOf(uri))?.filter((layer) => layer.uri === uri);
-    for (const layer of this.#listedBy.get(uri) ?? itself ?? []) visitOutward(layer, undefined);
+    for (const layer of this.#listedBy.get(keyOf(uri)) ?? itself ?? []) visitOutward(layer, undefined);
     return namespaces.size === 0 ? [undefined] : [...namespaces];
   }
 
@@ -132,24 +133,34 @@ export class Kustomizations {
    */
   overlaysOf(uri: string): readonly string[] {
     const users = this.#usersOf(uri);
+    const reachesTopUnchanged = (layer: Kustomization): boolean =>
+      this.#withIncluders([layer], (above) => !isOverlay(above)).some((top) => !this.#includedBy.has(top));
     const standsAlone = (layer: Kustomization): boolean =>
-      layer.uri === uri || isPatchOf(layer, uri) || !this.#withIncluders([layer]).some(isOverlay);
+      layer.uri === uri || isPatchOf(layer, uri) || reachesTopUnchanged(layer);
     return this.#withIncluders(users)
-      .filter((layer) => isOverlay(layer) || (isBuildable(layer) && users.includes(layer) && standsAlone(layer)))
+      .filter(
+        (layer) => isOverlay(layer) || (isBuildable(layer) && users.includes(layer) && standsAlone(layer)),
+      )
       .map((layer) => layer.uri);
   }
 
   /** Returns the kustomization that a file is, and those that name the file. */
   #usersOf(uri: string): readonly Kustomization[] {
     const itself = this.#inFolder.get(folderOf(uri))?.filter((layer) => layer.uri === uri);
-    return [itself, this.#listedBy.get(keyOf(uri)), this.#readBy.get(keyOf(uri))].flatMap((users) => users ?? []);
+    return [itself, this.#listedBy.get(keyOf(uri)), this.#readBy.get(keyOf(uri))].flatMap(
+      (users) => users ?? [],
+    );
   }
 
-  /** Returns these kustomizations, and all that include them, directly or not. */
-  #withIncluders(layers: readonly Kustomization[]): readonly Kustomization[] {
+  /** Returns these kustomizations, and those that include them, as far up as `follows` accepts them. */
+  #withIncluders(
+    layers: readonly Kustomization[],
+    follows: (above: Kustomization) => boolean = () => true,
+  ): readonly Kustomization[] {
     const found = new Set(layers);
     // The loop also visits the layers that it adds, so it reaches the top level.
-    for (const layer of found) for (const above of this.#includedBy.get(layer) ?? []) found.add(above);
+    for (const layer of found)
+      for (const above of this.#includedBy.get(layer) ?? []) if (follows(above)) found.add(above);
     return [...found];
   }
 
@@ -187,7 +198,8 @@ const COLLECTING_FIELDS = new Set(['apiVersion', 'kind', 'metadata', 'resources'
 
 /**
  * An overlay builds on another kustomization. One that only collects several others isn't one: it changes
- * nothing, and would take all of them to the cluster. An example is Kustomize's `examples/multibases/multi-namespace`.
+ * nothing, and would take all of them to the cluster. Kustomize's `examples/multibases/multi-namespace.md`
+ * has one.
  */
 function isOverlay(layer: Kustomization): boolean {
   const { node, bases } = layer;

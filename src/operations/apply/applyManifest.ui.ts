@@ -30,7 +30,9 @@ export async function applyManifest(deps: Deps, ...args: readonly unknown[]): Pr
   const target = await findTarget(deps, args, { title: vscode.l10n.t('Apply Manifest'), changes: true });
   const { where } = target;
   const manifests = await openManifests(target, deps.worker);
-  const errors = manifests.map(({ source, manifest }) => deps.runtimeErrors({ uri: String(source.uri), manifest }));
+  const errors = manifests.map(({ source, manifest }) =>
+    deps.runtimeErrors({ uri: String(source.uri), manifest }),
+  );
   const problems = (await Promise.all(errors))
     .flat()
     .map((error) => vscode.l10n.t('Pods may not start: {0}', error));

@@ -39,7 +39,9 @@ export async function diffAll(
   const refusal = findRefusal(plan);
   return {
     comparisons,
-    refusal: refusal && (firstFailure(objects, plan.outcomes ?? []) ?? { code: 'invalid', message: refusal.message }),
+    refusal:
+      refusal &&
+      (firstFailure(objects, plan.outcomes ?? []) ?? { code: 'invalid', message: refusal.message }),
     remarks: plan.risks.filter(qualifiesDiff).map(({ message }) => message),
   };
 }

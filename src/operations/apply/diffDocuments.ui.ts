@@ -24,10 +24,12 @@ export class DiffDocuments extends DisposableStore {
 
   constructor() {
     super();
-    this.add(vscode.workspace.registerTextDocumentContentProvider(diffScheme, {
-      provideTextDocumentContent: (uri) =>
-        this.#runs.map((run) => run.get(uri.toString())).find((text) => text !== undefined),
-    }));
+    this.add(
+      vscode.workspace.registerTextDocumentContentProvider(diffScheme, {
+        provideTextDocumentContent: (uri) =>
+          this.#runs.map((run) => run.get(uri.toString())).find((text) => text !== undefined),
+      }),
+    );
     const updateMenus = (): void => {
       const isManifestDiff = urisInFront().some((uri) => this.targetOf(uri));
       void vscode.commands.executeCommand('setContext', 'kubesets.isManifestDiff', isManifestDiff);

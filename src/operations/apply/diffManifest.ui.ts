@@ -42,7 +42,11 @@ export async function diffManifest(deps: DiffDeps & TargetDeps, ...args: readonl
   const manifests = await openManifests(target, deps.worker);
   const objects = manifests.flatMap((manifest) => manifest.objects);
   const { comparisons, refusal, remarks } = await showDiff(deps, target, objects);
-  showFindings(deps, manifests, comparisons.map(({ outcome }) => outcome));
+  showFindings(
+    deps,
+    manifests,
+    comparisons.map(({ outcome }) => outcome),
+  );
   // Report failures after the other objects are shown.
   if (refusal) throw new UserError(refusal);
   if (remarks.length > 0) void notify('information', remarks.join(' '));

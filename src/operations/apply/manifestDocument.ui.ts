@@ -152,7 +152,10 @@ function assertNotForKustomize({ documents }: Manifest): void {
   // The kind of a kustomization is optional.
   if (kinds.length > 0 || (objects.length === 0 && seqAt(documents[0]?.root, 'resources'))) {
     throw invalidError(
-      vscode.l10n.t('Kustomize reads only files with one of these names: {0}.', kustomizationNames.join(', ')),
+      vscode.l10n.t(
+        'Kustomize reads only files with one of these names: {0}.',
+        kustomizationNames.join(', '),
+      ),
       vscode.l10n.t('Save this file as kustomization.yaml in a folder of its own.'),
     );
   }

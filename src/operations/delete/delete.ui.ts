@@ -15,7 +15,10 @@ import { commonTarget, type ConfirmDeps, confirmPlan, type Decision, type Questi
 import type { OperationOf } from '../operation.ts';
 
 /** *Delete Manifest Objects* sends all its requests, and then waits until all are gone. */
-export async function deleteManifest(deps: ConfirmDeps & TargetDeps, ...args: readonly unknown[]): Promise<void> {
+export async function deleteManifest(
+  deps: ConfirmDeps & TargetDeps,
+  ...args: readonly unknown[]
+): Promise<void> {
   const title = vscode.l10n.t('Delete Manifest Objects');
   const target = await findTarget(deps, args, { title, changes: true });
   const objects = (await openManifests(target, deps.worker, 'names')).flatMap((manifest) => manifest.objects);
@@ -51,7 +54,12 @@ export async function deleteRows(deps: ConfirmDeps, ...args: readonly unknown[])
   let pods: PodChoice = claims.length === 0 ? 'ask' : 'delete';
   if (isManifestSelection(args[0]) && args[0].keepsPods) pods = 'keep';
   const name = more.length === 0 ? all[0].name : undefined;
-  await deleteObjects(deps, commonTarget(all), { objects, namespace: all[0].namespace }, { pods, selection: all, name });
+  await deleteObjects(
+    deps,
+    commonTarget(all),
+    { objects, namespace: all[0].namespace },
+    { pods, selection: all, name },
+  );
 }
 
 type PodChoice = 'delete' | 'keep' | 'ask';

@@ -69,8 +69,12 @@ class Layers {
     this.#open.add(file);
     const root = rootOf(file);
     const resources = ['resources', 'bases'].flatMap((key) => scalarsAt(root, key));
-    let sets: readonly Tracked[] = [...inherited, ...resources.flatMap(({ text }) => this.#load(text, folder))];
-    for (const { text } of scalarsAt(root, 'components')) sets = this.accumulate(subfolder(text, folder), sets);
+    let sets: readonly Tracked[] = [
+      ...inherited,
+      ...resources.flatMap(({ text }) => this.#load(text, folder)),
+    ];
+    for (const { text } of scalarsAt(root, 'components'))
+      sets = this.accumulate(subfolder(text, folder), sets);
     for (const key of ['patchesStrategicMerge', 'patches', 'patchesJson6902'])
       for (const { value } of seqAt(root, key)?.items ?? []) sets = this.#patch(sets, value, folder);
     this.#open.delete(file);

@@ -19,13 +19,23 @@ import { expectStateChange, podSources } from './setRows.ts';
 export function nodeRows(sources: RowSources): readonly Row[] {
   const { view } = sources;
   const rows = sources.problem?.('nodes')
-    ? view.nodesWithPods().map((name) => unlistedNodeRow(name, sources))
+    ? view
+        .nodesWithPods()
+        .map((name) => unlistedNodeRow(name, sources))
+        .filter(({ pods }) => pods > 0)
     : (view.nodes ?? []).map((node) => nodeRow(node, sources));
   return withNodesProblem(rows, '', sources);
 }
 
-function unlistedNodeRow(name: string, { view }: RowSources): UnlistedNodeRow {
-  const pods = view.podsOn(name);
+/** Returns the pods of a node in the shown namespaces. */
+export function shownPodsOn(node: string, { view, namespaces }: RowSources): readonly Pod[] {
+  const pods = view.podsOn(node);
+  return namespaces ? pods.filter(({ meta }) => namespaces.includes(meta.namespace)) : pods;
+}
+
+function unlistedNodeRow(name: string, sources: RowSources): UnlistedNodeRow {
+  const { view } = sources;
+  const pods = shownPodsOn(name, sources);
   return {
     type: 'unlistedNode',
     key: formatKey({ type: 'node', context: view.context, name }),
@@ -53,7 +63,7 @@ function newNodeState(node: Node, sources: RowSources): NodeState {
 function newNodeRow(node: Node, sources: RowSources): NodeRow {
   const { view, unlisted } = sources;
   const { name } = node.meta;
-  const pods = view.podsOn(name);
+  const pods = shownPodsOn(name, sources);
   const unreadyPods = isNodeReady(node) ? pods.filter((pod) => !isTrue(pod, 'Ready')) : [];
   const hasFailingPod = unreadyPods.some((pod) => hasProblem(pod, sources));
   const reason = networkReason(name, podSources(sources)) ?? sandboxFailure(name, sources);
@@ -93,7 +103,7 @@ function sandboxFailure(node: string, sources: RowSources): NodeRow['reason'] {
 
 export function nodePodRows(node: string, sources: RowSources): readonly NodePodRow[] {
   const { view } = sources;
-  const pods = view.podsOn(node).toSorted(compareOnNode);
+  const pods = shownPodsOn(node, sources).toSorted(compareOnNode);
   return pods.map((pod) => nodePodRow(pod, view.set(pod.meta.owner?.uid ?? ''), sources));
 }
 

@@ -21,6 +21,8 @@ export interface NodeState extends Pick<SetState, 'until'> {
 /** Everything that rows depend on. */
 export interface RowSources {
   readonly view: StoreView;
+  /** The shown namespaces, or undefined for all. `view` can have others, such as those of port forwards. */
+  readonly namespaces?: readonly string[] | undefined;
   /** The current time (ms since 1970). */
   readonly now: number;
   /** Returns how long the last re-creation of a pod took (ms). `key` is the key of the pod's row. */

@@ -4,7 +4,8 @@ import { present } from '../../../src/views/text/present.ts';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { TestWorker } from '../../support/worker.ts';
-import { statefulSet } from '../support.ts';
+import { RecordingProxy } from '../../support/recordingProxy.ts';
+import { statefulSet, targetOf } from '../support.ts';
 import {
   type FollowedSet,
   followedSetsChanged,
@@ -67,4 +68,30 @@ test('sends the rows of followed sets, and their changes, while a cluster is con
   } finally {
     worker.dispose();
   }
+});
+
+test("follows an overlay's set in a namespace that isn't selected, without showing its pods", async (t) => {
+  await using selected = await testNamespace(cluster, 'followed-staging');
+  await using other = await testNamespace(cluster, 'followed-prod');
+  await using proxy = new RecordingProxy(await targetOf(cluster.kubeconfig));
+  await cluster.api.apply(`/apis/apps/v1/namespaces/${other.name}/statefulsets/db`, statefulSet('db', 1));
+  const worker = new TestWorker({
+    kubeconfig: [await proxy.start(selected.name)],
+    namespaces: [selected.name],
+  });
+  t.after(() => worker.dispose());
+  let followed: readonly FollowedSet[] = [];
+  worker.client.on(followedSetsChanged, (sets) => (followed = sets));
+  await worker.client.show('sets', true);
+  const db = { kind: 'StatefulSet', namespace: other.name, name: 'db', isOfOverlay: true } as const;
+  worker.client.publish(followSets, [{ ...db, namespace: 'only-in-a-file' }, db]);
+  await eventually('its row', () => followed[1]?.row?.ready === 1);
+
+  assert.deepEqual(
+    (await worker.all('nodes')).filter(({ type }) => type !== 'node'),
+    [],
+  );
+  assert.doesNotMatch(proxy.requests.join('\n'), /only-in-a-file/);
+  worker.client.publish(followSets, []);
+  await eventually('its watches end', async () => (await worker.client.request(lookups.hasSet, db)) === null);
 });

@@ -47,7 +47,9 @@ async function applyAsShown(manifest: Manifest): Promise<Plan> {
   const read = async (): Promise<RawObject> =>
     (await here.get<RawObject>(manifest.kind.toLowerCase(), manifest.metadata.name)) ?? {};
   const before = await read();
-  const { comparisons: [diff] } = await diffAll(client, [written(manifest)], { defaultNamespace: namespace });
+  const {
+    comparisons: [diff],
+  } = await diffAll(client, [written(manifest)], { defaultNamespace: namespace });
   await plan(manifest);
   assert.deepEqual(await read(), before);
   const done = await apply(manifest);

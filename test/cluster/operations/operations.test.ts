@@ -219,7 +219,8 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
 
   test('compares objects with the result of applying them, and changes nothing', async () => {
     await using ns = await testNamespace(cluster, 'diff');
-    const diff = async (...objects: ManifestObject[]) => (await diffAll(client, objects, { defaultNamespace: ns.name })).comparisons;
+    const diff = async (...objects: ManifestObject[]) =>
+      (await diffAll(client, objects, { defaultNamespace: ns.name })).comparisons;
     const yaml = statefulSet('db', 1);
     const [fresh] = await diff(set(yaml));
     assert.equal(fresh?.outcome.type, 'created');
@@ -253,12 +254,19 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
 
   test('compares what an apply would do, and refuses only what it would refuse', async () => {
     await using ns = await testNamespace(cluster, 'diff-plan');
-    const diff = (...texts: string[]) => diffAll(client, texts.map(set), { defaultNamespace: ns.name });
+    const diff = (...texts: string[]) =>
+      diffAll(
+        client,
+        texts.map((text) => set(text)),
+        { defaultNamespace: ns.name },
+      );
     const yaml = statefulSet('db', 1);
     await apply(set(yaml), { dryRun: false, defaultNamespace: ns.name });
     await untilReady(cluster, ns.name, 'db');
 
-    const recreation = await diff(yaml.replace('replicas: 1', 'replicas: 2\n  podManagementPolicy: Parallel'));
+    const recreation = await diff(
+      yaml.replace('replicas: 1', 'replicas: 2\n  podManagementPolicy: Parallel'),
+    );
     assert.equal(recreation.refusal, undefined);
     assert.match(recreation.comparisons[0]?.live ?? '', /podManagementPolicy: OrderedReady\n {2}replicas: 1/);
     assert.match(recreation.comparisons[0]?.after ?? '', /podManagementPolicy: Parallel\n {2}replicas: 2/);
@@ -279,7 +287,9 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
       return document('Secret', 's', text);
     };
     await cluster.must(['apply', '-n', ns.name, '-f', '-'], { input: secret('first-one').text });
-    const { comparisons: [taken] } = await diffAll(client, [secret('other-one')], { defaultNamespace: ns.name });
+    const {
+      comparisons: [taken],
+    } = await diffAll(client, [secret('other-one')], { defaultNamespace: ns.name });
     assert.equal(taken?.outcome.type, 'configured');
     const lines = (text: string | undefined, key: string) =>
       new RegExp(`^ {2}${key}: .*$`, 'm').exec(text ?? '')?.[0];

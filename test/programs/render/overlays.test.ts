@@ -1,166 +1,165 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { mergedOverlays } from '../../../src/manifests/lint/sources.ts';
-import { assertFindings, reportOf, temporaryFolder, useRealPrograms, type Files } from './support.ts';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { ensureKubectl } from '../../../dev/cluster/binaries.ts';
+import { workload } from '../../../dev/cluster/workload.ts';
+import { kustomizationsIn } from '../../../src/manifests/workspace/scope.ts';
+import { parse } from '../../../src/manifests/yaml/parse.ts';
+import { toYaml } from '../../../src/manifests/yaml/scalars.ts';
+import { kustomize } from '../../../src/render/kustomize/kustomize.worker.ts';
+import { readOverlaySets } from '../../../src/render/kustomize/overlaySets.worker.ts';
+import { type Files, temporaryFolder } from './support.ts';
 
-// Judges the sources of kustomizations by their builds and by Flux's variables, with the real kubectl.
+// Which overlays use a file, and what they make of its sets, with the real kubectl.
 
-await useRealPrograms();
+const env = { PATH: dirname(await ensureKubectl(console.error)) };
+const set = (name: string): string => toYaml(workload('StatefulSet', name, { podSpec: { containers: [] } }));
+const patch = (name: string, more = 'spec: {replicas: 2}'): string =>
+  `apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: ${name}}\n${more}\n`;
+const rename = (field: string, value: string): string =>
+  `{target: {name: web}, patch: '- {op: add, path: /metadata/${field}, value: ${value}}'}`;
+const component = 'apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\n';
 
-const check = async (t: TestContext, files: Files) => assertFindings(await temporaryFolder(t, files), files);
-const claim = (size: string, name = 'data'): string => `apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: ${name}
-spec:
-  accessModes: [ReadWriteOnce]
-  resources:
-    requests:
-      storage: ${size}
-`;
-const base = (size: string): Files => ({
-  'base/kustomization.yaml': 'resources: [claim.yaml]',
-  'base/claim.yaml': claim(size),
-});
-const repairing: Files = {
-  'overlays/prod/kustomization.yaml':
-    'resources: [../../base]\npatches: [{path: size.yaml, target: {kind: PersistentVolumeClaim}}]',
-  // A patch with a target needs no apiVersion.
-  'overlays/prod/size.yaml':
-    'kind: PersistentVolumeClaim\nmetadata: {name: any}\nspec: {resources: {requests: {storage: 1Gi}}}',
+const base = {
+  'base/kustomization.yaml': 'resources: [web.yaml, web-db.yaml]',
+  'base/web.yaml': set('web'),
+  'base/web-db.yaml': set('web-db'),
 };
 
-const valid: Readonly<Record<string, Files>> = {
-  'a patched value': { ...base('none'), ...repairing },
-  'a renamed Namespace': {
-    'kustomization.yaml': 'namespace: shop\nresources: [a.yaml]',
-    'a.yaml': 'apiVersion: v1\nkind: Namespace\nmetadata:\n  name: _',
-  },
-  'a selector from labels': {
-    'kustomization.yaml': 'labels: [{pairs: {app: a}, includeSelectors: true}]\nresources: [a.yaml]',
-    'a.yaml':
-      'apiVersion: apps/v1\nkind: DaemonSet\nmetadata: {name: a}\nspec: {template: {spec: {containers: [{name: a, image: "a:1"}]}}}',
-  },
-  'a file that Git ignores': {
-    'kustomization.yaml': 'secretGenerator: [{name: a, files: [tls.key]}]',
-    '.gitignore': '*.key',
-  },
-  'a template of a kustomization': {
-    'kustomization.yaml': 'namespace: {{ .name }}\nresources:\n{{- if .a }}\n  - a.yaml\n{{- end }}',
-  },
-};
-
-for (const [name, files] of Object.entries(valid))
-  test(`reports nothing about ${name}`, async (t) => void (await check(t, files)));
-
-test('finds the overlays of a file that is given alone', async (t) => {
-  const files = { ...base('none'), ...repairing, '.git': '' };
-  const root = await temporaryFolder(t, files);
-  for (const path of ['base', 'base/claim.yaml', 'overlays/prod/size.yaml'])
-    await assertFindings(root, files, [join(root, path)]);
-});
-
-test('names the overlay that fails', async (t) => {
-  const files = {
-    ...base('1GB ← quantity-invalid'),
-    ...repairing,
-    'overlays/test/kustomization.yaml': 'resources: [../../base]',
-  };
-  assert.match(reportOf(await check(t, files)), /^error: .* Found in overlay overlays\/test\.$/);
-});
-
-test('without a build, only warns of what a kustomization could repair', async (t) => {
-  const { PATH } = process.env;
-  process.env['PATH'] = '';
-  t.after(() => (process.env['PATH'] = PATH));
-  const files = base('1GB ← quantity-invalid');
-  const overlay = (fields: string): Files => ({
-    ...files,
-    'prod/kustomization.yaml': `resources: [../base]\n${fields}`,
-  });
-  assert.match(
-    reportOf(await check(t, overlay('patches: [{path: a.yaml}]'))),
-    /^warning: .* A kustomization may change this\.$/,
+/** Returns the sets of `prod`, each with the files that it is made from. */
+async function setsOf(t: TestContext, files: Files, programs = env): Promise<readonly string[]> {
+  const root = await temporaryFolder(t, { ...base, ...files });
+  const sets = await readOverlaySets({ folder: join(root, 'prod'), workspace: [root] }, programs);
+  return sets.map(({ namespace = '', name, origins }) =>
+    [`${namespace}/${name}`, ...origins.map(({ uri }) => relative(root, fileURLToPath(uri)))].join(' '),
   );
-  for (const fields of ['namespace: a', 'patches: [{path: a.yaml, target: {kind: Service}}]'])
-    assert.match(reportOf(await check(t, overlay(fields))), /^error: /);
-});
+}
 
-const unbuilt: Files = {
-  'remote/kustomization.yaml':
-    'resources: [../base, "https://example.com/a.yaml"]\npatches: [{path: a.yaml}]',
+const cases: Readonly<Record<string, { files: Files; sets: readonly string[]; needsBuild?: true }>> = {
+  'a namespace, a prefix and a suffix': {
+    files: {
+      'prod/kustomization.yaml':
+        'namespace: prod\nnamePrefix: a-\nnameSuffix: -z\nresources: [../base/]\npatches: [{path: cpu+memory.yaml}]',
+      'prod/cpu+memory.yaml': patch('web'),
+    },
+    sets: ['prod/a-web-z base/web.yaml prod/cpu+memory.yaml', 'prod/a-web-db-z base/web-db.yaml'],
+  },
+  'a patch with the name before the prefix of a middle layer': {
+    files: {
+      'eu/kustomization.yaml': 'namePrefix: eu-\nnamespace: eu\nresources: [../base]',
+      'prod/kustomization.yaml': 'namePrefix: a-\nbases: [../eu]\npatchesStrategicMerge: [patch.yaml]',
+      'prod/patch.yaml': patch('web'),
+    },
+    sets: ['eu/a-eu-web base/web.yaml prod/patch.yaml', 'eu/a-eu-web-db base/web-db.yaml'],
+  },
+  "a component's patch with a target, and its suffix": {
+    files: {
+      'big/kustomization.yaml': `${component}nameSuffix: -big\npatches: [{path: patch.yaml, target: {name: web-db}}]`,
+      'big/patch.yaml': patch('web'),
+      'prod/kustomization.yaml': 'resources: [../base]\ncomponents: [../big]',
+    },
+    sets: ['/web-big base/web.yaml', '/web-db-big base/web-db.yaml big/patch.yaml'],
+  },
+  'a base that is used twice': {
+    files: {
+      'a/kustomization.yaml': 'namespace: a\nresources: [../base]\npatches: [{path: patch.yaml}]',
+      'a/patch.yaml': patch('web'),
+      'b/kustomization.yaml': 'namespace: b\nresources: [../base]',
+      'prod/kustomization.yaml': 'resources: [../a, ../b]',
+    },
+    sets: [
+      'a/web base/web.yaml a/patch.yaml',
+      'a/web-db base/web-db.yaml',
+      'b/web base/web.yaml',
+      'b/web-db base/web-db.yaml',
+    ],
+  },
+  'a deleted set': {
+    files: {
+      'prod/kustomization.yaml': 'resources: [../base]\npatches: [{path: patch.yaml}]',
+      'prod/patch.yaml': patch('web', '$patch: delete'),
+    },
+    sets: ['/web-db base/web-db.yaml'],
+  },
+  'a patch that renames': {
+    files: { 'prod/kustomization.yaml': `resources: [../base]\npatches: [${rename('name', 'shop')}]` },
+    sets: ['/shop base/web.yaml', '/web-db base/web-db.yaml'],
+    needsBuild: true,
+  },
+  'a transformer that moves all sets': {
+    files: {
+      'prod/kustomization.yaml': 'resources: [../base]\ntransformers: [move.yaml]',
+      'prod/move.yaml':
+        'apiVersion: builtin\nkind: NamespaceTransformer\nmetadata: {name: move, namespace: prod}',
+    },
+    sets: ['prod/web base/web.yaml', 'prod/web-db base/web-db.yaml'],
+    needsBuild: true,
+  },
+  'a transformer that renames several sets, which leaves them unknown': {
+    files: {
+      'prod/kustomization.yaml': 'resources: [../base]\ntransformers: [prefix.yaml]',
+      'prod/prefix.yaml':
+        'apiVersion: builtin\nkind: PrefixTransformer\nmetadata: {name: a}\nprefix: a-\nfieldSpecs: [{path: metadata/name}]',
+    },
+    sets: [],
+    needsBuild: true,
+  },
 };
 
-test("doesn't warn of what the only build repairs", async (t) => {
-  await check(t, { ...base('none'), ...repairing, ...unbuilt });
-});
-
-test("doesn't warn of a missing field in the base of an overlay that can't be built", async (t) => {
-  const pod = 'apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec: {containers: [{name: a}]}';
-  await check(t, { ...base(''), 'base/claim.yaml': pod, ...unbuilt });
-});
-
-test('names the overlay of an info', () => {
-  const info = { code: 'a', message: 'A.', severity: 'info', range: 0, overlay: 'file:///prod/' } as const;
-  assert.equal(mergedOverlays('file:///base/a.yaml', [info])[0]?.message, 'A. Found in overlay prod.');
-});
-
-const sync = (postBuild: string): string => `apiVersion: kustomize.toolkit.fluxcd.io/v1
-kind: Kustomization
-metadata: {name: notes}
-spec: {path: ./app, postBuild: {${postBuild}}}
----
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: settings}
-data: {SIZE: 3GB}
-`;
-const settings = 'substituteFrom: [{kind: ConfigMap, name: settings}]';
-const substitutions: Readonly<Record<string, readonly [size: string, postBuild: string]>> = {
-  'a valid default': ['${SIZE:=2Gi}', 'substitute: {NAME: notes}'],
-  'an invalid default': [
-    '${SIZE:=2GB} ← quantity-invalid',
-    'substitute: {NAME: a-much-longer-name-than-its-variable}',
-  ],
-  'a default that a Secret may override': ['${SIZE:=none}', 'substituteFrom: [{kind: Secret, name: a}]'],
-  'an invalid value': ['"${SIZE}" ← quantity-invalid', 'substitute: {NAME: a, SIZE: 1GB}'],
-  'a value from a ConfigMap': ['${SIZE} ← quantity-invalid', settings],
-  'a value that overrides a ConfigMap': ['${SIZE}', `substitute: {SIZE: 1Gi}, ${settings}`],
-};
-
-for (const [name, [size, postBuild]] of Object.entries(substitutions)) {
-  test(`substitutes Flux's variables: ${name}`, async (t) => {
-    const files = { 'app/claim.yaml': claim(size, '${NAME}'), 'sync.yaml': sync(postBuild) };
-    await check(t, files);
-    await check(t, { ...files, 'app/kustomization.yaml': 'resources: [claim.yaml]' });
+for (const [name, { files, sets, needsBuild }] of Object.entries(cases)) {
+  test(`finds the sets of an overlay with ${name}`, async (t) => {
+    const root = await temporaryFolder(t, { ...base, ...files });
+    const { error } = await kustomize({ folder: join(root, 'prod'), workspace: [root], approved: [] }, env);
+    assert.equal(error, undefined);
+    assert.deepEqual(await setsOf(t, files), sets);
+    if (!needsBuild) assert.deepEqual(await setsOf(t, files, { PATH: '' }), sets, 'without kubectl');
   });
 }
 
-test('only warns of what Flux or Argo CD may patch', async (t) => {
-  const patches = 'patches: [{patch: a}]';
-  const flux = sync('').replace('postBuild: {}', patches);
-  const argo = `apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec: {source: {path: app, kustomize: {${patches}}}}`;
-  const built = { 'app/kustomization.yaml': 'resources: [claim.yaml]' };
-  for (const files of [
-    { 'sync.yaml': flux },
-    { 'sync.yaml': flux, ...built },
-    { 'sync.yaml': argo, ...built },
-  ]) {
-    const result = await check(t, { ...files, 'app/claim.yaml': claim('none ← quantity-invalid') });
-    assert.match(reportOf(result), /^warning: .* may patch this\.$/);
-  }
+test('finds the patched set of a remote base without a download', async (t) => {
+  const files = {
+    'prod/kustomization.yaml':
+      'namespace: prod\nresources: [https://example.invalid/base]\npatches: [{path: patch.yaml}]',
+    'prod/patch.yaml': patch('web'),
+  };
+  assert.deepEqual(await setsOf(t, files), ['prod/web prod/patch.yaml']);
 });
 
-test('reports the failed overlay of a file that is given alone', async (t) => {
-  const files = {
-    ...base('1Gi'),
-    'prod/kustomization.yaml': 'resources: [../base, gone.yaml] ← render-failed',
-    '.git': '',
+test('finds the overlays that use a file', () => {
+  const overlaysOf = (file: string, layers: Files): string => {
+    const files = Object.entries({ base: 'resources: [a+b.yaml]', ...layers }).map(([folder, text]) => ({
+      uri: pathToFileURL(`/${folder}/kustomization.yaml`).href,
+      manifest: parse(text),
+    }));
+    const found = kustomizationsIn(files).overlaysOf(`file:///${file}`);
+    return found
+      .map((uri) => uri.split('/').at(-2))
+      .sort()
+      .join();
   };
-  const root = await temporaryFolder(t, files);
+  // VS Code's spelling.
+  const resource = 'base/a%2Bb.yaml';
+  const prod = 'resources: [../base]\npatches: [{path: patch.yaml}]';
+  const test = 'resources: [../base]';
+  assert.equal(overlaysOf(resource, {}), 'base');
+  assert.equal(overlaysOf('base/unlisted.yaml', { prod }), '');
+  assert.equal(overlaysOf(resource, { prod }), 'prod');
+  assert.equal(overlaysOf(resource, { prod, test }), 'prod,test');
+  assert.equal(overlaysOf('base/kustomization.yaml', { prod }), 'base,prod');
+  // An overlay can be the base of another one.
   assert.equal(
-    reportOf(await assertFindings(root, files, [join(root, 'base/claim.yaml')])),
-    'error: "gone.yaml" doesn\'t exist.',
+    overlaysOf('prod/patch.yaml', { prod, canary: 'nameSuffix: -b\nresources: [../prod]' }),
+    'canary,prod',
   );
+  // A kustomization that only collects others would apply staging together with prod.
+  assert.equal(overlaysOf('prod/patch.yaml', { prod, test, all: 'resources: [../prod, ../test]' }), 'prod');
+  assert.equal(
+    overlaysOf(resource, { prod, other: 'resources: []', all: 'resources: [../base, ../other]' }),
+    'base,prod',
+  );
+  const big = `${component}patches: [{path: patch.yaml}]`;
+  assert.equal(overlaysOf('big/patch.yaml', { big, prod }), '');
+  assert.equal(overlaysOf('big/patch.yaml', { big, prod: `${prod}\ncomponents: [../big]`, test }), 'prod');
+  assert.equal(overlaysOf('prod/labels.yaml', { prod: `${prod}\ntransformers: [labels.yaml]` }), 'prod');
 });

@@ -40,7 +40,8 @@ export function registerCodeLenses(deps: Omit<SetLensesDeps, 'isEnabled' | 'chan
         const isInChart = mayRender && (await findChartFolder(document.uri)) !== undefined;
         const manifest = deps.documents.get(document);
         const hasSets = manifest?.documents.some(({ objects }) => objects.some(setIn));
-        const isManifest = !isInChart && manifest && (isApplicable(manifest) || isKustomization(document.uri.path));
+        const isManifest =
+          !isInChart && manifest && (isApplicable(manifest) || isKustomization(document.uri.path));
         const isForChart = isInChart || (mayRender && !hasSets && hasChartValues(document.uri, manifest));
         if (!isManifest && !isForChart) return [];
         const lenses = await (loading ??= load());

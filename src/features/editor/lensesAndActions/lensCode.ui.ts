@@ -13,7 +13,7 @@ import type { WorkspaceManifests } from '../workspaceManifests.ui.ts';
 import { chartLenses, templateSets } from './chartLenses.ui.ts';
 import { podSpecOf, type SetLens } from './placementLens.ts';
 import { type FollowedSet, followedSetsChanged, followSets, type WantedSet } from './protocol.ts';
-import { createSetLenses, fileLenses, overlayLens, type SetWithLenses, setsIn } from './setLenses.ui.ts';
+import { createSetLenses, fileLenses, overlayLens, setsIn, type SetWithLenses } from './setLenses.ui.ts';
 
 /** How long (ms) CodeLenses wait to find out which nodes a DaemonSet would run on. */
 const TIMEOUT = 300;

@@ -69,7 +69,12 @@ export function createSetLenses(commands: Commands, set: SetWithLenses, facts: S
     .filter(({ lens }) => row && lens?.when(row))
     .sort((a, b) => Number(!a.lens?.first) - Number(!b.lens?.first))
     .map(({ command, title }) => {
-      return { command, title: title(), tooltip: targetText(set.target), arguments: [{ manifest: set.target }] };
+      return {
+        command,
+        title: title(),
+        tooltip: targetText(set.target),
+        arguments: [{ manifest: set.target }],
+      };
     });
   const nodes = row?.type === 'daemonset' ? row.eligible : undefined;
   // A failed node is eligible only if it still has a pod.
@@ -78,10 +83,10 @@ export function createSetLenses(commands: Commands, set: SetWithLenses, facts: S
     (nodes === undefined ||
       nodes < placementPreview.reaches ||
       nodes > placementPreview.reaches + (placementPreview.notReady ?? 0));
+  const actions = [...lenses, ...(row ? [moreLens(row)] : [])];
   return [
-    ...lenses,
-    ...(row ? [moreLens(row)] : []),
-    ...state,
+    // A narrow editor cuts off the last lenses, but the user must see which set the commands are for.
+    ...(set.overlay ? [...state, ...actions] : [...actions, ...state]),
     ...(isChanged ? [placementLens(set.target.name, placementPreview)] : []),
   ];
 }

@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
 import { cancelled, UserError } from '../../../base/errors.ts';
 import type { Choices } from '../../../host/choices.ts';
+import { exists } from '../../../host/files.ts';
 import { notify, withProgress, withStatus } from '../../../host/notify.ts';
 import { pick, pickSome } from '../../../host/quickInput.ts';
 import { requireTrust } from '../../../host/trust.ts';
-import { exists } from '../../../host/files.ts';
-import { isValuesFile } from './chartFiles.ui.ts';
 import { outputUri } from '../../../targets/outputUri.ui.ts';
+import { isValuesFile } from './chartFiles.ui.ts';
 import type { RenderingsLoader } from './register.ui.ts';
 import { isSameRelease, type Rendering } from './rendering.ui.ts';
 
@@ -80,8 +80,12 @@ export async function selectRelease(deps: Deps, file?: unknown): Promise<void> {
       : namespace,
     release: { name, namespace },
   }));
+  const none = { label: vscode.l10n.t('None'), release: 'none' } as const;
+  // The current choice is first, so that Enter keeps it.
+  const kept =
+    input.release === 'none' ? none : choices.find(({ release }) => isSameRelease(release, current));
   const { release } = await pick<{ label: string; release: Rendering['input']['release'] }>(
-    [...choices, { label: vscode.l10n.t('None'), release: 'none' }],
+    [...choices, none].sort((a, b) => Number(b === kept) - Number(a === kept)),
     { placeHolder: vscode.l10n.t('Select the release whose next upgrade is checked') },
   );
   await deps.choices.setChart(input.uri, { ...deps.choices.chart(input.uri), release });

@@ -4,8 +4,8 @@ import { withoutLinks } from '../../../base/visible.ts';
 import type { CommandId, ManifestSelection } from '../../../host/contributions.ts';
 import { mergedOverlays } from '../../../manifests/lint/sources.ts';
 import { isSetKind } from '../../../state/objects/refs.ts';
-import { toDiagnostic } from '../diagnostics/diagnostics.ui.ts';
 import { outputUri } from '../../../targets/outputUri.ui.ts';
+import { toDiagnostic } from '../diagnostics/diagnostics.ui.ts';
 import type { PositionRange, ReportedFinding } from './protocol.ts';
 import type { Rendering } from './rendering.ui.ts';
 

@@ -195,13 +195,23 @@ test('applies the overlay of a patch or base, names it, and asks if there are se
     await assert.rejects(applyManifest(deps().deps, uris[0], uris), { code: 'cancelled' });
     return [...fake.texts('pick'), ...fake.texts('dialog')];
   };
-  const [prod, test] = ['prod', 'test'].map((name) => `Apply kustomization ${name} to test (namespace shop)?`);
+  const [prod, test] = ['prod', 'test'].map(
+    (name) => `Apply kustomization ${name} to test (namespace shop)?`,
+  );
   assert.deepEqual(await questions(['/prod/patches/cpu+memory.yaml']), [prod]);
   assert.deepEqual(await questions(['/prod/patches']), [prod]);
   assert.deepEqual(await questions(['/base/a.yaml', '/prod/patches']), [prod]);
-  assert.deepEqual(await questions(['/base/a.yaml'], 'test'), ['Select the overlay for base/a.yaml\nprod\ntest', test]);
-  assert.deepEqual(await questions(['/base'], 'prod'), ['Select the overlay for base/kustomization.yaml\nbase\nprod\ntest', prod]);
-  assert.deepEqual(await questions(['/base/unlisted.yaml']), ['Apply ConfigMap unlisted to test (namespace shop)?']);
+  assert.deepEqual(await questions(['/base/a.yaml'], 'test'), [
+    'Select the overlay for base/a.yaml\nprod\ntest',
+    test,
+  ]);
+  assert.deepEqual(await questions(['/base'], 'prod'), [
+    'Select the overlay for base/kustomization.yaml\nbase\nprod\ntest',
+    prod,
+  ]);
+  assert.deepEqual(await questions(['/base/unlisted.yaml']), [
+    'Apply ConfigMap unlisted to test (namespace shop)?',
+  ]);
 });
 
 test('asks again for an overlay if no CodeLens shows the choice, and lists the choice first', async () => {
@@ -238,7 +248,9 @@ test('saves the edited files of an overlay only after asking, and notices later 
   workspace.textDocuments = [base, unrelated];
   const { runs, planned, services, deps: all } = deps();
   await assert.rejects(applyManifest(all, new Uri('/prod')), { code: 'cancelled' });
-  assert.deepEqual(fake.texts('dialog'), ['Save your changes to build prod?\nKustomize reads only saved files.\n\nbase/a.yaml']);
+  assert.deepEqual(fake.texts('dialog'), [
+    'Save your changes to build prod?\nKustomize reads only saved files.\n\nbase/a.yaml',
+  ]);
   assert.deepEqual([base.isDirty, planned], [true, []]);
 
   fake.reset('Save', 'Apply');

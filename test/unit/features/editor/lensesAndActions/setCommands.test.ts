@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { commands } from '../../../../../src/commands.ts';
-import { lightbulbCommands, setAt } from '../../../../../src/features/editor/lensesAndActions/setCommands.ui.ts';
+import {
+  lightbulbCommands,
+  setAt,
+} from '../../../../../src/features/editor/lensesAndActions/setCommands.ui.ts';
 import { parse } from '../../../../../src/manifests/yaml/parse.ts';
 
 const manifest = `apiVersion: v1
@@ -44,13 +47,7 @@ function commandsAt(text: string, marker: string, add = 0): readonly string[] {
   const set = setAt(parse(text), offset);
   if (!set) return [];
   return lightbulbCommands(commands, set).map(({ command }) =>
-    [
-      command.replace('kubesets.', ''),
-      set.kind,
-      set.namespace ?? '-',
-      set.name,
-      set.port ?? '-',
-    ].join(' '),
+    [command.replace('kubesets.', ''), set.kind, set.namespace ?? '-', set.name, set.port ?? '-'].join(' '),
   );
 }
 
@@ -83,7 +80,11 @@ describe('the lightbulb', () => {
   it('offers to delete a pod only to users who may do that', () => {
     for (const access of [{ readOnly: true }, { denied: { db: ['delete pods'] } }] as const) {
       const live = { context: 'test', server: 's', namespace: 'default', ...access };
-      const found = lightbulbCommands(commands, { kind: 'StatefulSet', namespace: 'db', name: 'mongodb' }, live);
+      const found = lightbulbCommands(
+        commands,
+        { kind: 'StatefulSet', namespace: 'db', name: 'mongodb' },
+        live,
+      );
       assert.deepEqual(
         found.map(({ title }) => title),
         ['Port Forward to a Pod of mongodb…', 'Show Pod Logs…'],

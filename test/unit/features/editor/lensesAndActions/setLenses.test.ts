@@ -107,6 +107,14 @@ describe('lensesOf', () => {
     assert.deepEqual(lenses(0, { row })[0], ['Port Forward', 'kubesets.portForward', { manifest }]);
   });
 
+  it("starts with the name and namespace of an overlay's set, and offers no commands for one of several", () => {
+    const ofOverlay = (hasSiblings: boolean) =>
+      createSetLenses(commands, { ...set(0), overlay: { hasSiblings } }, { row }).map(({ title }) => title);
+    const state = '$(warning)\u00a0mongodb in db: 2/3 ready';
+    assert.deepEqual(ofOverlay(false).slice(0, 2), [state, 'Port Forward']);
+    assert.deepEqual(ofOverlay(true), [state]);
+  });
+
   it('offers the most useful commands for the state of the set', () => {
     const usual = ['Port Forward', 'Show Pod Logs'];
     const state = '$(warning)\u00a02/3 ready';

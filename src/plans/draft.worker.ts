@@ -15,7 +15,7 @@ import type { Step } from './steps/table.worker.ts';
 /** The part of a plan that is specific to an operation. Everything else follows from the steps. */
 export interface Draft extends Pick<Plan, 'outcomes' | 'debugContainer' | 'greeting'> {
   readonly steps: readonly Step[];
-  /** For manifests, each object before and after the plan. They have Secret values, so they stay in the worker. */
+  /** The objects of a manifest before and after the plan. Their Secret values must stay in the worker. */
   readonly trials?: readonly Trial[] | undefined;
   readonly risks?: readonly Risk[];
   readonly kept?: readonly ObjectRef[];

@@ -5,7 +5,7 @@ import { isKustomization } from '../manifests/yaml/kustomization.ts';
 import { isApplicable } from '../manifests/yaml/looksLikeManifest.ts';
 import { parse } from '../manifests/yaml/parse.ts';
 import { userFilesInTabs } from './tabs.ui.ts';
-import { MANIFEST_FILE } from './target.ts';
+import { MANIFEST_FILE } from './target.ui.ts';
 
 /**
  * Returns the only manifest that has a tab, or asks for one.

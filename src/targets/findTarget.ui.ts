@@ -14,7 +14,7 @@ import { chooseManifest } from './chooseManifest.ui.ts';
 import { parseOutputUri } from './outputUri.ui.ts';
 import { overlayName, type Overlays } from './overlays.ui.ts';
 import { isUserFile, urisInFront } from './tabs.ui.ts';
-import { type FileSource, MANIFEST_FILE, type Source, type Target } from './target.ts';
+import { type FileSource, MANIFEST_FILE, type Source, type Target } from './target.ui.ts';
 
 export interface TargetDeps {
   readonly worker: Pick<WorkerClient, 'request'>;

@@ -106,8 +106,8 @@ export class Overlays extends DisposableStore {
   }
 
   /**
-   * The index of the workspace can lack the kustomization of a file: it may be new, ignored by Git, or outside
-   * of the workspace. So the folders above the file are read, too.
+   * The index of the workspace can lack the kustomization of a file: it may be new, ignored by Git, or
+   * outside of the workspace. So the folders above the file are read, too.
    */
   async #manifestsFor(file: vscode.Uri): Promise<readonly ManifestFile[]> {
     if (file.scheme === 'untitled') return [];

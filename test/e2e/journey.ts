@@ -25,7 +25,7 @@ export interface JourneyOptions {
    * extensions. It closes after the journey.
    */
   readonly newWindow?: 'trusted' | 'restricted' | 'untouched';
-  /** Gives the next journey a new window, because this one leaves state, such as resized views or a context. */
+  /** Gives the next journey a new window, because this one leaves resized views, a context or a fake. */
   readonly closesWindow?: boolean;
 }
 

@@ -9,7 +9,7 @@ import type { Plan } from '../../plans/plan.ts';
 import { isSetKind, type SetRef, shortName } from '../../state/objects/refs.ts';
 import type { Where } from '../../state/protocol.ts';
 import { findTarget, sourcesText, type TargetDeps } from '../../targets/findTarget.ui.ts';
-import type { Target } from '../../targets/target.ts';
+import type { Target } from '../../targets/target.ui.ts';
 import type { Question } from '../confirm.ui.ts';
 import { restart } from '../rollout/restart.ui.ts';
 import { confirmRecreation, type RecreateDeps } from '../volumes/resume.ui.ts';

@@ -5,7 +5,7 @@ import { diffScheme, planLanguage } from '../../host/contributions.ts';
 import { documentUri } from '../../host/documentUri.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { urisInFront } from '../../targets/tabs.ui.ts';
-import type { Target } from '../../targets/target.ts';
+import type { Target } from '../../targets/target.ui.ts';
 import type { Comparison } from './protocol.ts';
 
 const MAX_COMPARISONS = 10;

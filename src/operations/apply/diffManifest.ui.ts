@@ -6,7 +6,7 @@ import type { ManifestObject } from '../../kube/api/types.ts';
 import type { ApplyOutcome } from '../../plans/model/applyOutcome.ts';
 import { shortName } from '../../state/objects/refs.ts';
 import { findTarget, sourcesText, type TargetDeps } from '../../targets/findTarget.ui.ts';
-import type { Target } from '../../targets/target.ts';
+import type { Target } from '../../targets/target.ui.ts';
 import type { DiffDocuments, Difference } from './diffDocuments.ui.ts';
 import { type OpenManifest, openManifests } from './manifestDocument.ui.ts';
 import { applyRequests, type Comparison, type ManifestDiff } from './protocol.ts';

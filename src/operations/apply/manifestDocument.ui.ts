@@ -7,7 +7,7 @@ import { kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import { seqAt } from '../../manifests/yaml/nodes.ts';
 import { type Manifest, parse } from '../../manifests/yaml/parse.ts';
 import { invalidError } from '../../plans/model/errors.ts';
-import type { FileSource, Source, Target } from '../../targets/target.ts';
+import type { FileSource, Source, Target } from '../../targets/target.ui.ts';
 import { buildOverlay } from './buildOverlay.ui.ts';
 import { assertNoPlaceholders, type Needs } from './placeholders.ts';
 

@@ -136,7 +136,7 @@ function patched(
   return [{ ...set, origins: [...set.origins, ...origins], isPatched: true }];
 }
 
-/** Returns whether a patch's `target` selects a set, or undefined if that depends on a selector or pattern. */
+/** Returns whether a patch's `target` selects a set, or undefined if it has a selector or pattern. */
 function selects(target: YamlNode, set: Tracked): boolean | undefined {
   const fields = (['kind', 'namespace', 'name'] as const).filter((field) => stringAt(target, field));
   const literals = fields.filter((field) => /^[\w.-]+$/.test(stringAt(target, field) ?? ''));

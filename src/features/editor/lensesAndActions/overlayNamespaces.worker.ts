@@ -16,7 +16,7 @@ type Access =
 interface Deps {
   readonly clock: Clock;
   /** Asks for another call of `isReadable` at a time in ms since 1970. */
-  expectChange(at: number): void;
+  readonly expectChange: (at: number) => void;
 }
 
 /**

@@ -42,7 +42,9 @@ export class Choices {
   /** `previous` is the context that the window has used until now, if any. */
   async setContext(context: string, previous: string | undefined): Promise<void> {
     if (this.namespaces) await this.setNamespaces(previous ?? context, this.namespaces);
+    const { overlays } = this;
     await this.#memento.update('context', context);
+    if (context === previous) await this.#memento.update(this.#overlaysKey, overlays.map(String));
   }
 
   /** An empty list selects all namespaces. */
@@ -55,7 +57,7 @@ export class Choices {
 
   /** The folders of the overlays that the user has chosen in the selected context, the latest first. */
   get overlays(): readonly vscode.Uri[] {
-    return this.#memento.get<string[]>(this.#overlaysKey, []).map((uri) => vscode.Uri.parse(uri));
+    return this.#memento.get<string[]>(this.#overlaysKey)?.map((uri) => vscode.Uri.parse(uri)) ?? [];
   }
 
   async preferOverlay(folder: vscode.Uri): Promise<void> {

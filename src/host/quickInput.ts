@@ -138,14 +138,16 @@ export function pickSome<T extends Choice>(
   return promise.finally(() => picker.dispose());
 }
 
-/** Returns the items whose label is the text, or else those whose label or description contains it. */
+/** Returns the items whose label is the text, or else starts with it, or else those that contain it. */
 function matchesOf(text: string, items: readonly Choice[]): readonly Choice[] {
   const wanted = text.toLowerCase();
-  const exact = items.filter(({ label }) => label.toLowerCase() === wanted);
-  if (exact.length > 0) return exact;
-  return items.filter(({ label, description = '' }) =>
-    [label, description].some((shown) => shown.toLowerCase().includes(wanted)),
-  );
+  const tests: readonly ((item: Choice) => boolean)[] = [
+    ({ label }) => label.toLowerCase() === wanted,
+    ({ label }) => label.toLowerCase().startsWith(wanted),
+    ({ label, description = '' }) =>
+      [label, description].some((shown) => shown.toLowerCase().includes(wanted)),
+  ];
+  return tests.map((test) => items.filter(test)).find((matches) => matches.length > 0) ?? [];
 }
 
 interface SearchOptions {

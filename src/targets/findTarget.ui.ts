@@ -19,7 +19,7 @@ import { type FileSource, MANIFEST_FILE, type Source, type Target } from './targ
 export interface TargetDeps {
   readonly worker: Pick<WorkerClient, 'request'>;
   readonly choices: Pick<Choices, 'lastScaffold'>;
-  readonly overlays: Pick<Overlays, 'choose'>;
+  readonly overlays: Pick<Overlays, 'choose' | 'useOf'>;
   readonly differences: {
     /** Returns the target from which a side of a diff was made, if it is the diff of a manifest. */
     targetOf(uri: vscode.Uri): Target | undefined;
@@ -84,7 +84,7 @@ async function ofTab(
   command: ManifestCommand,
 ): Promise<Target | undefined> {
   if (isUserFile(uri))
-    return (await mayBeManifest(uri)) ? ofFiles(deps, [uri], { isIndirect: false }) : undefined;
+    return (await mayBeManifest(deps, uri)) ? ofFiles(deps, [uri], { isIndirect: false }) : undefined;
   // As a manifest, it would go to the current context, and overwrite the changes of others.
   if (uri.scheme === editScheme) {
     throw new UserError({
@@ -100,9 +100,11 @@ async function ofTab(
 }
 
 /** Includes broken manifests, so that the user gets their error instead of the plan of another file. */
-async function mayBeManifest(uri: vscode.Uri): Promise<boolean> {
+async function mayBeManifest({ overlays }: TargetDeps, uri: vscode.Uri): Promise<boolean> {
   const document = await vscode.workspace.openTextDocument(uri);
-  if (['yaml', 'helm'].includes(document.languageId) || isKustomization(uri.path)) return true;
+  if (['yaml', 'helm'].includes(document.languageId)) return true;
+  // A kustomization can use files of any kind, as for its generators.
+  if ((await overlays.useOf(uri)).type !== 'plain') return true;
   // A manifest can also be JSON, or pasted into an editor without a language.
   return ['json', 'plaintext'].includes(document.languageId) && looksLikeManifest(parse(document.getText()));
 }

@@ -1,19 +1,23 @@
 import * as vscode from 'vscode';
 import { DisposableStore } from '../base/disposable.ts';
-import { Emitter } from '../base/emitter.ts';
+import { Emitter, type Event } from '../base/emitter.ts';
 import { UserError } from '../base/errors.ts';
+import { memo } from '../base/memo.ts';
 import { decodeText } from '../base/text.ts';
 import type { Choices } from '../host/choices.ts';
 import { ifFound } from '../host/files.ts';
 import { pick } from '../host/quickInput.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 import { kustomizationNames } from '../manifests/yaml/kustomization.ts';
-import { parse } from '../manifests/yaml/parse.ts';
+import { scalarsAt, stringAt } from '../manifests/yaml/nodes.ts';
+import { type Manifest, parse } from '../manifests/yaml/parse.ts';
 
 interface Deps {
   readonly choices: Pick<Choices, 'overlays' | 'preferOverlay'>;
   /** Returns the manifests of the workspace, and the open ones as they are in their editors. */
   manifests(): Promise<readonly ManifestFile[]>;
+  /** Fires when a manifest has changed on disk. */
+  readonly onDidChangeFiles: Event<void>;
 }
 
 /** How a file reaches the cluster. */
@@ -33,6 +37,8 @@ export type FileUse =
 export class Overlays extends DisposableStore {
   readonly #deps: Deps;
   readonly #changed = this.add(new Emitter<void>());
+  /** The kustomizations above files, so that typing reads nothing from disk. */
+  readonly #onDisk = new Map<string, Promise<Manifest | undefined>>();
   /** The documents in which a CodeLens shows the choice. */
   readonly withLens = new WeakSet<vscode.TextDocument>();
 
@@ -41,15 +47,20 @@ export class Overlays extends DisposableStore {
   constructor(deps: Deps) {
     super();
     this.#deps = deps;
+    this.add(deps.onDidChangeFiles(() => this.#onDisk.clear()));
   }
 
   async useOf(file: vscode.Uri): Promise<FileUse> {
     const { kustomizationsIn } = await import('../manifests/workspace/scope.ts');
-    const kustomizations = kustomizationsIn(await this.#manifestsFor(file));
-    const all = kustomizations
-      .overlaysOf(file.toString())
-      .toSorted()
-      .map((uri) => vscode.Uri.joinPath(vscode.Uri.parse(uri), '..'));
+    const manifests = await this.#manifestsFor(file);
+    const kustomizations = kustomizationsIn(manifests);
+    // Kustomize can't read a virtual file, but isn't needed for this one.
+    if (file.scheme !== 'file' && kustomizations.keepsAsWritten(file.toString())) return { type: 'plain' };
+    const transformers = manifests.filter((other) => loadsPatch(other, file)).map(({ uri }) => uri);
+    const overlays = new Set(
+      [file.toString(), ...transformers].flatMap((uri) => kustomizations.overlaysOf(uri)),
+    );
+    const all = [...overlays].sort().map((uri) => vscode.Uri.joinPath(vscode.Uri.parse(uri), '..'));
     if (all.length === 0)
       return { type: kustomizations.listsAsPatch(file.toString()) ? 'strayPatch' : 'plain' };
     const preferred = this.#deps.choices.overlays.find((overlay) => includes(all, overlay));
@@ -62,6 +73,8 @@ export class Overlays extends DisposableStore {
    * @throws UserError for a patch without an overlay, or `cancelled`
    */
   async choose(files: readonly vscode.Uri[]): Promise<readonly (vscode.Uri | undefined)[]> {
+    // A file watcher can be late, or miss a change.
+    this.#onDisk.clear();
     const uses = await Promise.all(files.map(async (file) => ({ file, use: await this.useOf(file) })));
     // A base that is selected together with one of its overlays needs no question.
     const settled = uses.flatMap(({ use }) =>
@@ -113,15 +126,14 @@ export class Overlays extends DisposableStore {
     if (file.scheme === 'untitled') return [];
     const known = new Map((await this.#deps.manifests()).map((one) => [one.uri, one]));
     const unsaved = vscode.workspace.textDocuments.filter(({ isDirty }) => isDirty).map(({ uri }) => uri);
-    const read = async (uri: vscode.Uri): Promise<void> => {
-      const bytes = await ifFound(vscode.workspace.fs.readFile(uri));
-      const text = bytes && decodeText(bytes);
-      const key = uri.toString();
-      if (text === undefined) known.delete(key);
-      else if (text !== known.get(key)?.manifest.text) known.set(key, { uri: key, manifest: parse(text) });
-    };
     const above = file.scheme === 'file' ? kustomizationsAbove(file) : [];
-    await Promise.all(above.filter((uri) => !includes(unsaved, uri)).map(read));
+    const update = async (uri: vscode.Uri): Promise<void> => {
+      const key = uri.toString();
+      const manifest = await memo(this.#onDisk, key, () => readManifest(uri));
+      if (!manifest) known.delete(key);
+      else if (manifest.text !== known.get(key)?.manifest.text) known.set(key, { uri: key, manifest });
+    };
+    await Promise.all(above.filter((uri) => !includes(unsaved, uri)).map(update));
     return [...known.values()];
   }
 }
@@ -140,6 +152,27 @@ function kustomizationsAbove(file: vscode.Uri): readonly vscode.Uri[] {
     ...kustomizationNames.map((name) => vscode.Uri.joinPath(folder, name)),
     ...kustomizationsAbove(folder),
   ];
+}
+
+async function readManifest(uri: vscode.Uri): Promise<Manifest | undefined> {
+  const bytes = await ifFound(vscode.workspace.fs.readFile(uri));
+  return bytes && parse(decodeText(bytes));
+}
+
+/** Returns whether a file configures a built-in plugin, such as PatchTransformer, that loads `patch`. */
+function loadsPatch({ uri, manifest }: ManifestFile, patch: vscode.Uri): boolean {
+  const plugins = manifest.documents
+    .flatMap(({ objects }) => objects)
+    .filter(({ apiVersion }) => apiVersion === 'builtin');
+  const paths = plugins.flatMap(({ node }) =>
+    [stringAt(node, 'path') ?? [], scalarsAt(node, 'paths').map(({ text }) => text)].flat(),
+  );
+  // The paths start at the kustomization, which is in the plugin's folder or above it.
+  return paths.some((path) =>
+    kustomizationsAbove(vscode.Uri.parse(uri)).some(
+      (kustomization) => vscode.Uri.joinPath(kustomization, '..', path).path === patch.path,
+    ),
+  );
 }
 
 function includes(uris: readonly vscode.Uri[], wanted: vscode.Uri): boolean {

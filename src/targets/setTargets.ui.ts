@@ -15,7 +15,7 @@ import { type FileUse, overlayName, type Overlays } from './overlays.ui.ts';
 interface Deps {
   readonly worker: Pick<WorkerClient, 'request' | 'running'>;
   readonly overlays: Pick<Overlays, 'choose'>;
-  /** Fires when a manifest of the workspace has changed on disk. */
+  /** Fires when a manifest has changed on disk. */
   readonly onDidChangeFiles: Event<void>;
   readonly log: { error(message: string): void };
 }
@@ -49,12 +49,6 @@ export class SetTargets extends DisposableStore {
       if (this.#builds.size > 0) this.#changed.fire();
     };
     this.add(deps.onDidChangeFiles(invalidate));
-    // Files outside of the workspace aren't watched.
-    this.add(
-      vscode.workspace.onDidSaveTextDocument(({ uri }) => {
-        if (!vscode.workspace.getWorkspaceFolder(uri)) invalidate();
-      }),
-    );
   }
 
   /**

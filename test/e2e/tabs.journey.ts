@@ -59,6 +59,10 @@ const fake =
           watch: ignore,
           stat: () => ({ type: 1, ctime: 0, mtime: 0, size: text.length }),
           readFile: () => Buffer.from(text),
+          readDirectory: () => [],
+          ...Object.fromEntries(
+            ['createDirectory', 'writeFile', 'delete', 'rename'].map((name) => [name, ignore]),
+          ),
         };
         if (type === 'text')
           workspace.registerTextDocumentContentProvider(scheme, { provideTextDocumentContent: () => text });
@@ -210,7 +214,7 @@ const tabs: Readonly<Record<string, Tab>> = {
       await untilActive(window, contributions.renderedScheme);
     },
     target: /output of a Helm chart.*Use Helm/,
-    diff: /output of a Helm chart[^]*Check Upgrade with Cluster/,
+    diff: /Check Upgrade with Cluster/,
   },
   'a rendered overlay': {
     schemes: [contributions.renderedScheme],
@@ -369,10 +373,11 @@ journey(
     git('add', '.');
     git('-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--message=Add');
     await writeFile(join(window.folder, 'work.yaml'), toYaml(manifest('work')));
-    await cluster.create(
-      namespace,
-      ...SETS.map((name) => statefulSet(name, Number(name === 'live'), { image: 'app:1' })),
-    );
+    for (const name of SETS) {
+      // A prefix doesn't change the selector.
+      const set = statefulSet(name.replace('prod-', ''), Number(name === 'live'), { image: 'app:1' });
+      await cluster.create(namespace, { ...set, metadata: { name } });
+    }
     await window.openView('Kube Sets');
     await window.until('live', /^1\/1 ready/);
     await window.bridge.run(

@@ -152,6 +152,10 @@ journey(
     assert.match((await window.dialog('Restart')).message, /web in east \(namespace prod\)/);
     await changed('east/prod/web');
 
+    await lens(/web in prod/).click();
+    await window.webview.getByText('web-0').first().waitFor();
+    await window.openFile('overlays/prod/patch.yaml');
+
     // Diff, Apply, and Apply again.
     await openDiff('east (live) ↔ kustomization overlays/prod (after apply)');
     await changed();

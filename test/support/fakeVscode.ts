@@ -1,4 +1,5 @@
 import { registerHooks } from 'node:module';
+import { posix } from 'node:path';
 import { Emitter } from '../../src/base/emitter.ts';
 
 // A fake of VS Code's API for testing commands in plain Node.js. It answers dialogs as configured and records
@@ -218,8 +219,8 @@ export class Uri {
     return new Uri(new URL(text).pathname);
   }
 
-  static joinPath(uri: Uri, name: string): Uri {
-    return new Uri(name === '..' ? uri.path.slice(0, uri.path.lastIndexOf('/')) : `${uri.path}/${name}`);
+  static joinPath(uri: Uri, ...names: readonly string[]): Uri {
+    return new Uri(posix.join(uri.path, ...names));
   }
 
   toString(): string {

@@ -15,7 +15,7 @@ test('docs/security.md links each guarantee to an existing test', () => {
   for (const [, name = '', file = ''] of named) {
     const titles =
       readFileSync(join(root, file), 'utf8').match(
-        /\b(?:(?:test|it|describe)\(|journey\(\s*\w+,)\s*(['"`]).*?\1,/g,
+        /\b(?:(?:test|it|describe)\(|journey\(\s*[\w']+,)\s*(['"`]).*?\1,/g,
       ) ?? [];
     const text = name.replace(/\s+/g, ' ');
     assert.ok(

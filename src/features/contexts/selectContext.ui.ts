@@ -32,12 +32,11 @@ export async function selectContext({ worker, choices, views }: Deps): Promise<v
     title: vscode.l10n.t('Select Context'),
     placeHolder: vscode.l10n.t("For this window only. The kubeconfig doesn't change."),
   });
-  if (answer.context.name === selected) return;
   // Store the name even if it is the kubeconfig's current context, so that `kubectl config use-context`
   // doesn't change the selection.
   await choices.setContext(answer.context.name, selected);
   await worker.configure();
-  views.reset();
+  if (answer.context.name !== selected) views.reset();
 }
 
 /** For example `prod.yaml hides cluster "default", user "default" of test.yaml`. */

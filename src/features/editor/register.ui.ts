@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../base/disposable.ts';
+import { Emitter } from '../../base/emitter.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { systemClock } from '../../base/timers.ts';
 import type { Choices } from '../../host/choices.ts';
@@ -67,10 +68,17 @@ export function registerEditor(deps: EditorDeps): Editor {
   const renderings = store.add(
     registerRenderings({ ...deps, documents, workspace, linter, facts, clock: systemClock }),
   );
-  const overlays = store.add(new Overlays({ choices, manifests: () => linter.allFiles() }));
-  const setTargets = store.add(
-    new SetTargets({ worker, overlays, onDidChangeFiles: workspace.onDidChange, log }),
+  const filesChanged = store.add(new Emitter<void>());
+  store.add(workspace.onDidChange(() => filesChanged.fire()));
+  // Files outside of the workspace aren't watched.
+  store.add(
+    vscode.workspace.onDidSaveTextDocument(({ uri }) => {
+      if (!vscode.workspace.getWorkspaceFolder(uri)) filesChanged.fire();
+    }),
   );
+  const onDidChangeFiles = filesChanged.event;
+  const overlays = store.add(new Overlays({ choices, manifests: () => linter.allFiles(), onDidChangeFiles }));
+  const setTargets = store.add(new SetTargets({ worker, overlays, onDidChangeFiles, log }));
   const status = store.add(new LintStatus(linter, renderings));
   store.add(registerRuleDocs(vscode.Uri.joinPath(extensionUri, 'docs/rules')));
   const clock = pendingWork.trackTimers(systemClock);

@@ -16,6 +16,7 @@ import { kindNamed } from '../schema/kinds.ts';
 import { isBuiltIn } from '../schema/references.ts';
 import { namedElsewhere } from '../workspace/elsewhere.ts';
 import type { ManifestFile } from '../workspace/file.ts';
+import type { Affixes } from '../workspace/kustomizations.ts';
 import { Names } from '../workspace/names.ts';
 import type { NameKind, Occurrence } from '../workspace/occurrence.ts';
 import { type Place, placesIn, possibleUses } from '../workspace/possibleUses.ts';
@@ -137,8 +138,9 @@ export function possibleRenames(
   }
   if (target.kind !== 'Service') return edits;
   const same = new Set(names.same(target));
+  const spellings = names.spellings(target);
   for (const place of files.filter(({ manifest }) => manifest.text.includes('Secret')).flatMap(placesIn)) {
-    for (const edit of encodedHostEdits(names, place, same, target.name, name))
+    for (const edit of encodedHostEdits(names, place, same, spellings, name))
       addTo(edits, place.file.uri, edit);
   }
   return edits;
@@ -152,16 +154,18 @@ function encodedHostEdits(
   names: Names,
   { file, object, node, path }: Place,
   same: ReadonlySet<Occurrence>,
-  oldName: string,
+  spellings: ReadonlyMap<string, Affixes>,
   newName: string,
 ): readonly TextEdit[] {
   if (object?.kind !== 'Secret' || path[0] !== 'data' || base64Stop(node.text) !== undefined) return [];
   const text = decodeText(decodeBase64(node.text)) ?? '';
-  const [, before = '', host, namespace] = leadingHost.exec(text) ?? [];
+  const [, before = '', host = '', namespace] = leadingHost.exec(text) ?? [];
   const from =
     namespace === undefined ? { namespace: object.namespace } : ({ namespace, qualifiedBy: 'host' } as const);
-  if (host !== oldName || !names.mayReferTo({ file, ...from }, same)) return [];
-  return setScalar(node, encodeBase64(before + newName + text.slice(before.length + oldName.length)));
+  const affixes = spellings.get(host);
+  if (!affixes || !names.mayReferTo({ file, ...from }, same)) return [];
+  const newHost = affixes.prefix + newName + affixes.suffix;
+  return setScalar(node, encodeBase64(before + newHost + text.slice(before.length + host.length)));
 }
 
 function checkOf(kind: NameKind): Check {

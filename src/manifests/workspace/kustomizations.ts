@@ -8,6 +8,16 @@ export interface WrittenKustomization {
   readonly node: YamlNode;
 }
 
+/** The text that `namePrefix` and `nameSuffix` add to a name. */
+export interface Affixes {
+  readonly prefix: string;
+  readonly suffix: string;
+}
+
+interface Build extends Affixes {
+  readonly namespace: string | undefined;
+}
+
 interface Kustomization extends WrittenKustomization {
   /** The files that the kustomization applies: its own resources and those of its bases. */
   readonly applied: ReadonlySet<string>;
@@ -31,7 +41,7 @@ export class Kustomizations {
   readonly #inFolder = new Map<string, Kustomization[]>();
   /** For each kustomization, the kustomizations that include it. */
   readonly #includedBy = new Map<Kustomization, Kustomization[]>();
-  readonly #namespaces = new Map<string, readonly (string | undefined)[]>();
+  readonly #builds = new Map<string, readonly Build[]>();
   readonly #levels = new Map<string, readonly (readonly Kustomization[])[]>();
 
   constructor(found: readonly WrittenKustomization[]) {
@@ -84,25 +94,37 @@ export class Kustomizations {
    * `written` where no kustomization sets one. An undefined item can be any namespace.
    */
   namespacesOf(uri: string, written: string | undefined): readonly (string | undefined)[] {
-    return memo(this.#namespaces, uri, () => this.#findNamespaces(uri)).map((given) => given ?? written);
+    const given = new Set(this.buildsOf(uri).map(({ namespace }) => namespace));
+    return given.size === 0 ? [written] : [...given].map((namespace) => namespace ?? written);
   }
 
-  #findNamespaces(uri: string): readonly (string | undefined)[] {
-    const namespaces = new Set<string | undefined>();
+  /** Returns what each top-level kustomization that uses a file does to the names of its objects. */
+  buildsOf(uri: string): readonly Build[] {
+    return memo(this.#builds, uri, () => this.#findBuilds(uri));
+  }
+
+  #findBuilds(uri: string): readonly Build[] {
+    const builds: Build[] = [];
     const seen = new Set<string>();
-    const visitOutward = (layer: Kustomization, inner: string | undefined): void => {
-      // The outermost kustomization takes precedence.
-      const namespace = stringAt(layer.node, 'namespace') ?? inner;
-      if (seen.has(`${layer.uri} ${namespace}`)) return;
-      seen.add(`${layer.uri} ${namespace}`);
+    const visitOutward = (layer: Kustomization, inner: Build, path: readonly Kustomization[]): void => {
+      const build = {
+        // The outermost kustomization takes precedence.
+        namespace: stringAt(layer.node, 'namespace') ?? inner.namespace,
+        prefix: (stringAt(layer.node, 'namePrefix') ?? '') + inner.prefix,
+        suffix: inner.suffix + (stringAt(layer.node, 'nameSuffix') ?? ''),
+      };
+      const key = JSON.stringify([layer.uri, build]);
+      if (seen.has(key) || path.includes(layer)) return;
+      seen.add(key);
       const above = this.#includedBy.get(layer) ?? [];
-      if (above.length === 0) namespaces.add(namespace);
-      for (const next of above) visitOutward(next, namespace);
+      if (above.length === 0) builds.push(build);
+      for (const next of above) visitOutward(next, build, [...path, layer]);
     };
     // A kustomization's own file has the objects of its generators.
     const itself = this.#inFolder.get(folderOf(uri))?.filter((layer) => layer.uri === uri);
-    for (const layer of this.#listedBy.get(keyOf(uri)) ?? itself ?? []) visitOutward(layer, undefined);
-    return namespaces.size === 0 ? [undefined] : [...namespaces];
+    for (const layer of this.#listedBy.get(keyOf(uri)) ?? itself ?? [])
+      visitOutward(layer, { namespace: undefined, prefix: '', suffix: '' }, []);
+    return builds;
   }
 
   listsAsPatch(uri: string): boolean {
@@ -133,8 +155,11 @@ export class Kustomizations {
    */
   overlaysOf(uri: string): readonly string[] {
     const users = this.#usersOf(uri);
+    // Kustomize doesn't read a kustomization with another file name.
+    const isRead = (layer: Kustomization): boolean => isKustomization(layer.uri);
+    const isTop = (layer: Kustomization): boolean => !this.#includedBy.get(layer)?.some(isRead);
     const reachesTopUnchanged = (layer: Kustomization): boolean =>
-      this.#withIncluders([layer], (above) => !isOverlay(above)).some((top) => !this.#includedBy.has(top));
+      this.#withIncluders([layer], (above) => isRead(above) && !replaces(above, layer)).some(isTop);
     const standsAlone = (layer: Kustomization): boolean =>
       layer.uri === uri || isPatchOf(layer, uri) || reachesTopUnchanged(layer);
     return this.#withIncluders(users)
@@ -142,6 +167,11 @@ export class Kustomizations {
         (layer) => isOverlay(layer) || (isBuildable(layer) && users.includes(layer) && standsAlone(layer)),
       )
       .map((layer) => layer.uri);
+  }
+
+  /** Returns whether the kustomizations that use a file merely list it. */
+  keepsAsWritten(uri: string): boolean {
+    return !isKustomization(uri) && this.#withIncluders(this.#usersOf(uri)).every(changesNothing);
   }
 
   /** Returns the kustomization that a file is, and those that name the file. */
@@ -196,15 +226,26 @@ function isBuildable({ uri, node }: Kustomization): boolean {
 
 const COLLECTING_FIELDS = new Set(['apiVersion', 'kind', 'metadata', 'resources', 'bases']);
 
+function changesNothing({ node }: Kustomization): boolean {
+  return node.type === 'map' && node.entries.every(({ key }) => COLLECTING_FIELDS.has(key));
+}
+
+/** Returns whether an overlay is applied in place of a base. Apps with their own namespaces stay separate. */
+function replaces(overlay: Kustomization, base: Kustomization): boolean {
+  const hasNamespace = ({ node }: Kustomization): boolean => stringAt(node, 'namespace') !== undefined;
+  const isOneOfSeveralApps =
+    hasNamespace(base) && !hasNamespace(overlay) && overlay.bases.filter(isBuildable).length > 1;
+  return isOverlay(overlay) && !isOneOfSeveralApps;
+}
+
 /**
  * An overlay builds on another kustomization. One that only collects several others isn't one: it changes
  * nothing, and would take all of them to the cluster. Kustomize's `examples/multibases/multi-namespace.md`
  * has one.
  */
 function isOverlay(layer: Kustomization): boolean {
-  const { node, bases } = layer;
-  const changesNothing = node.type === 'map' && node.entries.every(({ key }) => COLLECTING_FIELDS.has(key));
-  return isBuildable(layer) && (changesNothing ? bases.length === 1 : bases.length > 0);
+  const { length } = layer.bases;
+  return isBuildable(layer) && (changesNothing(layer) ? length === 1 : length > 0);
 }
 
 let last: { readonly nodes: ReadonlyMap<string, YamlNode>; readonly relations: Kustomizations } | undefined;
@@ -245,7 +286,7 @@ function findNamedFiles(written: WrittenKustomization): NamedFiles {
 function findInputs({ node, uri }: WrittenKustomization): readonly string[] {
   const entries = ['configMapGenerator', 'secretGenerator', 'helmCharts'].flatMap((key) => mapsAt(node, key));
   const paths = entries.flatMap(({ map }) =>
-    ['files', 'valuesFile', 'additionalValuesFiles'].flatMap((key) => scalarsIn(at(map, key))),
+    ['files', 'envs', 'env', 'valuesFile', 'additionalValuesFiles'].flatMap((key) => scalarsIn(at(map, key))),
   );
   // A generator's file can be written as `key=path`.
   return paths.flatMap(({ text }) => uriOfPath(text.slice(text.indexOf('=') + 1), uri) ?? []);

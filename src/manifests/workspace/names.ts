@@ -5,7 +5,7 @@ import { setOf } from '../yaml/objects.ts';
 import type { KubeObject } from '../yaml/parse.ts';
 import type { ManifestFile } from './file.ts';
 import { type FileNames, namesIn } from './fileNames.ts';
-import type { Kustomizations } from './kustomizations.ts';
+import type { Affixes, Kustomizations } from './kustomizations.ts';
 import {
   type HostCondition,
   isClusterWide,
@@ -108,6 +108,16 @@ export class Names {
     return all.filter((other) => found.has(other));
   }
 
+  /** Returns the spellings of a name: as it is written, and as kustomizations build it. */
+  spellings(occurrence: Occurrence): ReadonlyMap<string, Affixes> {
+    const { kind, name } = occurrence;
+    const builds = this.same(occurrence)
+      .filter(({ role, object }) => role === 'definition' && object.kind === kind && kind !== 'Namespace')
+      .flatMap(({ file }) => this.kustomizations.buildsOf(file.uri));
+    const all = [{ prefix: '', suffix: '' }, ...builds];
+    return new Map(all.map((affixes) => [affixes.prefix + name + affixes.suffix, affixes]));
+  }
+
   /** Returns whether a name at a place can mean the same as these occurrences, and nothing nearer. */
   mayReferTo(from: NameContext, same: ReadonlySet<Occurrence>): boolean {
     const [first] = same;
@@ -168,8 +178,20 @@ export class Names {
       case 'ConfigMapKey':
         return this.#keys(occurrence, candidates);
       default:
-        return this.#nearest(occurrence, occurrence);
+        return this.#nearest(occurrence, occurrence).filter(
+          (definition) => !isInHostName(occurrence) || this.#keepsName(definition, occurrence),
+        );
     }
+  }
+
+  /** Kustomize adds prefixes and suffixes to fields that refer to an object, but not to host names. */
+  #keepsName(definition: Occurrence, host: Occurrence): boolean {
+    const builds = this.kustomizations
+      .buildsOf(definition.file.uri)
+      .filter(({ namespace = definition.namespace }) =>
+        mayShareAnyNamespace(this.namespacesOf(host), [namespace]),
+      );
+    return builds.length === 0 || builds.some(({ prefix, suffix }) => prefix + suffix === '');
   }
 
   #inPod(of: MapNode, key: string): readonly Occurrence[] {
@@ -300,6 +322,10 @@ export class Names {
       return equal.length > 0 ? equal : found;
     });
   }
+}
+
+function isInHostName({ kind, part, host }: Occurrence): boolean {
+  return kind === 'Service' ? part === true : host !== undefined;
 }
 
 function shareKnownNamespace(a: Namespaces, b: Namespaces): boolean {

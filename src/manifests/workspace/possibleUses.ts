@@ -33,16 +33,19 @@ export function possibleUses(names: Names, target: Occurrence): readonly Possibl
   const same = new Set(names.same(target));
   const isLocal = target.kind === 'volume' || target.kind === 'container';
   const namespaces = new Set([...same].flatMap((occurrence) => names.namespacesOf(occurrence)));
+  const spellings = [...names.spellings(target)];
   const files = names.files.filter(({ manifest }) => manifest.text.includes(target.name));
   return files.flatMap((file) => {
     const { text } = file.manifest;
     const mentions = names.in(file.uri);
-    const mayRefer = ({ object, range }: PossibleUse): boolean => {
+    const mayRefer = ({ object, range }: PossibleUse, name: string): boolean => {
       const known = mentions.filter(
         (other) => other.range.start < range.end && range.start < other.range.end,
       );
       const isUnresolved = (other: Occurrence): boolean =>
-        keyOf(other) === keyOf(target) && !same.has(other) && names.definitions(other).length === 0;
+        keyOf(other) === keyOf({ ...target, name }) &&
+        !same.has(other) &&
+        names.definitions(other).length === 0;
       if (!known.every(isUnresolved)) return false;
       const [, namespace] = /^\.([-a-z\d]+)/.exec(text.slice(range.end, range.end + 65)) ?? [];
       const from: NameContext =
@@ -53,8 +56,16 @@ export function possibleUses(names: Names, target: Occurrence): readonly Possibl
     };
     return placesIn(file)
       .filter((place) => (!isLocal || place.object === target.object) && !hasOtherMeaning(place, target))
-      .flatMap((place) => wordsIn(place, target))
-      .filter(mayRefer);
+      .flatMap((place) =>
+        spellings.flatMap(([name, { prefix, suffix }]) =>
+          wordsIn(place, { ...target, name })
+            .filter((use) => mayRefer(use, name))
+            .map(({ range }) => ({
+              ...place,
+              range: { start: range.start + prefix.length, end: range.end - suffix.length },
+            })),
+        ),
+      );
   });
 }
 

@@ -105,8 +105,12 @@ class Layers {
     if (!target) return objects.reduce((before, object) => mergePatch(before, object, file), sets);
     return sets.flatMap((set) => {
       const isSelected = selects(target, set);
-      if (isSelected === undefined) return { ...set, isPatched: true };
-      return isSelected ? patched(set, objects, file) : set;
+      if (isSelected !== undefined) return isSelected ? patched(set, objects, file) : set;
+      // A patch that also has the set's name is about that set.
+      const namesakes = objects.filter(
+        ({ kind, name }) => kind === set.kind && [set, ...set.earlier].some((id) => id.name === name),
+      );
+      return patched(set, namesakes, file);
     });
   }
 }

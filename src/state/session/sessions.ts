@@ -515,7 +515,7 @@ export class Sessions implements Disposable {
     const { context } = session.store;
     const keptAlive = this.#keptAliveNamespaces(context).filter((namespace) => namespace !== CLUSTER_SCOPE);
     const selected = session === this.current ? selectedNamespaces(this.settings, context) : keptAlive;
-    session.setNamespaces(selected, [...keptAlive, ...this.#furtherNamespaces(session)]);
+    session.setNamespaces(selected, keptAlive, this.#furtherNamespaces(session));
   }
 
   /** Stops sessions that no view, port forward or stream needs. */

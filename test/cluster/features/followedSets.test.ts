@@ -11,7 +11,7 @@ import {
   followedSetsChanged,
   followSets,
 } from '../../../src/features/editor/lensesAndActions/protocol.ts';
-import { lookups } from '../../../src/state/protocol.ts';
+import { connectionChanged, lookups } from '../../../src/state/protocol.ts';
 
 const cluster = await sharedCluster();
 after(() => cluster.stop());
@@ -82,6 +82,8 @@ test("follows an overlay's set in a namespace that isn't selected, without showi
   t.after(() => worker.dispose());
   let followed: readonly FollowedSet[] = [];
   worker.client.on(followedSetsChanged, (sets) => (followed = sets));
+  const states: string[] = [];
+  worker.client.on(connectionChanged, ({ watch }) => states.push(watch.type));
   await worker.client.show('sets', true);
   const db = { kind: 'StatefulSet', namespace: other.name, name: 'db', isOfOverlay: true } as const;
   worker.client.publish(followSets, [{ ...db, namespace: 'only-in-a-file' }, db]);
@@ -91,6 +93,7 @@ test("follows an overlay's set in a namespace that isn't selected, without showi
     (await worker.all('nodes')).filter(({ type }) => type !== 'node'),
     [],
   );
+  assert.deepEqual(new Set(states.slice(states.indexOf('live'))), new Set(['live']));
   assert.doesNotMatch(proxy.requests.join('\n'), /only-in-a-file/);
   worker.client.publish(followSets, []);
   await eventually('its watches end', async () => (await worker.client.request(lookups.hasSet, db)) === null);

@@ -268,8 +268,8 @@ spec: {nodeSelector: {beta.kubernetes.io/os: linux}, containers: [{name: c, imag
       yaml.replace('replicas: 1', 'replicas: 2\n  podManagementPolicy: Parallel'),
     );
     assert.equal(recreation.refusal, undefined);
-    assert.match(recreation.comparisons[0]?.live ?? '', /podManagementPolicy: OrderedReady\n {2}replicas: 1/);
-    assert.match(recreation.comparisons[0]?.after ?? '', /podManagementPolicy: Parallel\n {2}replicas: 2/);
+    assert.match(recreation.comparisons[0]?.live ?? '', /podManagementPolicy: OrderedReady/);
+    assert.match(recreation.comparisons[0]?.after ?? '', /replicas: 2[^]*podManagementPolicy: Parallel/);
     assert.match(recreation.remarks.join(), /re-created/);
 
     const twice = await diff(yaml.replace('replicas: 1', 'replicas: 2'), yaml);

@@ -61,6 +61,14 @@ const cases: Readonly<Record<string, { files: Files; sets: readonly string[]; ne
     },
     sets: ['/web-big base/web.yaml', '/web-db-big base/web-db.yaml big/patch.yaml'],
   },
+  'a patch whose target has a label selector': {
+    files: {
+      'prod/kustomization.yaml':
+        'resources: [../base]\npatches: [{path: patch.yaml, target: {labelSelector: "!a"}}]',
+      'prod/patch.yaml': patch('web'),
+    },
+    sets: ['/web base/web.yaml prod/patch.yaml', '/web-db base/web-db.yaml'],
+  },
   'a base that is used twice': {
     files: {
       'a/kustomization.yaml': 'namespace: a\nresources: [../base]\npatches: [{path: patch.yaml}]',
@@ -157,6 +165,16 @@ test('finds the overlays that use a file', () => {
   assert.equal(
     overlaysOf(resource, { prod, other: 'resources: []', all: 'resources: [../base, ../other]' }),
     'base,prod',
+  );
+  const apps = { base: 'namespace: a\nresources: [a+b.yaml]', other: 'namespace: b' };
+  assert.equal(
+    overlaysOf(resource, { ...apps, all: 'commonAnnotations: {}\nresources: [../base, ../other]' }),
+    'all,base',
+  );
+  assert.equal(overlaysOf(resource, { ...apps, all: 'namespace: c\nresources: [../base, ../other]' }), 'all');
+  assert.equal(
+    overlaysOf('prod/app.env', { prod: 'configMapGenerator: [{name: a, envs: [app.env]}]' }),
+    'prod',
   );
   const big = `${component}patches: [{path: patch.yaml}]`;
   assert.equal(overlaysOf('big/patch.yaml', { big, prod }), '');

@@ -1,6 +1,7 @@
 import { type Disposable, DisposableStore } from '../../../base/disposable.ts';
 import { pendingWork } from '../../../base/pendingWork.ts';
 import { DeadlineTimer, Throttle } from '../../../base/timers.ts';
+import { setKinds } from '../../../state/objects/refs.ts';
 import type { Session } from '../../../state/session/session.ts';
 import { setRow } from '../../../views/rows/setRows.ts';
 import type { ViewServices } from '../../../views/services.ts';
@@ -73,7 +74,8 @@ class FollowedSets extends DisposableStore {
     // Don't show outdated rows.
     if (session?.state.watch.type !== 'live') return { set: wanted };
     const namespace = wanted.namespace ?? this.#deps.sessions.defaultNamespace(session);
-    if (!isShown(session, namespace) && !further.includes(namespace)) return { set: wanted };
+    const isWatched = isShown(session, namespace) || further.includes(namespace);
+    if (!isWatched || session.failure(setKinds[wanted.kind].resource, namespace)) return { set: wanted };
     const set = session.store.setNamed(wanted.kind, namespace, wanted.name);
     if (!set) return { set: wanted };
     const expectChange = (at: number): void => this.#deadline.request(at);

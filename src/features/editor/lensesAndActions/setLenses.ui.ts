@@ -62,7 +62,7 @@ export function overlayLens(file: unknown, overlay: string | undefined): SetLens
 /** Returns a set's most useful commands, its state, and its nodes if the manifest would change them. */
 export function createSetLenses(commands: Commands, set: SetWithLenses, facts: SetFacts): readonly SetLens[] {
   const { row, placementPreview } = facts;
-  const state = row ? [stateLens(row, { hasName: set.overlay !== undefined })] : [];
+  const state = row ? [stateLens(row, { isOfOverlay: set.overlay !== undefined })] : [];
   // Commands wouldn't show which of the sets they are for.
   if (set.overlay?.hasSiblings) return state;
   const lenses = allowedCommands(commands, set.target, facts)
@@ -100,17 +100,17 @@ function moreLens(row: SetRow): SetLens {
   };
 }
 
-/** @param hasName true if the file doesn't show the set's name and namespace */
-function stateLens(row: SetRow, { hasName }: { readonly hasName: boolean }): SetLens {
+/** The file doesn't show the name and namespace of an overlay's set, and the Sets view may lack its row. */
+function stateLens(row: SetRow, { isOfOverlay }: { readonly isOfOverlay: boolean }): SetLens {
   const { icon, tooltip } = present(row);
   const needsAttention = rowCause(row) !== undefined;
   const { name, namespace } = row.set;
-  const text = hasName ? l10n.t('{0} in {1}: {2}', name, namespace, readyText(row)) : readyText(row);
+  const text = isOfOverlay ? l10n.t('{0} in {1}: {2}', name, namespace, readyText(row)) : readyText(row);
   return {
     title: needsAttention ? `$(${icon})\u00a0${text}` : text,
     tooltip: [...tooltip, l10n.t('Context {0}', visible(row.set.context))].join('\n'),
-    command: 'kubesets.revealSet',
-    arguments: [row.set],
+    command: isOfOverlay ? 'kubesets.showDetails' : 'kubesets.revealSet',
+    arguments: [isOfOverlay ? { row } : row.set],
   };
 }
 

@@ -79,11 +79,14 @@ for (const [state, current] of [
   const keys = Object.keys(state).join(' and ');
 
   test(`offers the selected context first, and choosing it changes nothing (saved: ${keys})`, async (t) => {
-    const saved = { ...state };
-    const window = await openWindow(t, saved);
+    const window = await openWindow(t, { ...state });
     await window.selectContext(current);
     assert.equal(fake.texts('pick')[0]?.split('\n')[1], current);
-    assert.deepEqual([saved, window.reset.mock.callCount()], [state, 0]);
+    assert.deepEqual([await window.selection(), window.reset.mock.callCount()], [[current, 'shop'], 0]);
+    // The choice outlasts `kubectl config use-context`.
+    await useContext('dev');
+    await window.client.request(stateRequests.refresh);
+    assert.deepEqual(await window.selection(), [current, 'shop']);
   });
 
   test(`keeps the namespaces of an earlier version, for their context only (saved: ${keys})`, async (t) => {

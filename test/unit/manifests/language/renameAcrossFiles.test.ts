@@ -184,6 +184,65 @@ describe('names under kustomizations', () => {
   });
 });
 
+describe('renaming under namePrefix and nameSuffix', () => {
+  const base = {
+    'base/kustomization.yaml': kustomization('', 'a.yaml'),
+    'base/a.yaml': service('name: «‸db»'),
+  };
+  const prod = { 'prod/kustomization.yaml': kustomization('prod', '../base, a.yaml', 'namePrefix: prod-') };
+
+  it('offers the name that the overlay builds', () =>
+    check({
+      ...base,
+      ...prod,
+      'prod/a.yaml': object(
+        'ConfigMap',
+        'name: c',
+        'data: {DB_HOST: prod-‹db›, url: "pg://prod-‹db›.prod.svc:5432", a: my-prod-db, b: prod-db.crm.svc}',
+      ),
+    }));
+
+  it('combines nested overlays, but not those next to each other', () =>
+    check({
+      ...base,
+      'eu/kustomization.yaml': kustomization('', '../base/', 'namePrefix: eu-\nnameSuffix: -a'),
+      'prod/kustomization.yaml': kustomization('', '../eu, a.yaml', 'namePrefix: prod-\nnameSuffix: -b'),
+      'test/kustomization.yaml': kustomization('', '../base', 'nameSuffix: -test'),
+      'prod/a.yaml': pod('args: [prod-eu-‹db›-a-b, ‹db›-test, eu-prod-db-b-a, prod-db-b, eu-db-a-test]'),
+    }));
+
+  it("doesn't offer the name of another Service", () =>
+    check({
+      ...base,
+      ...prod,
+      'crm/a.yaml': `${service('name: prod-db, namespace: prod')}---\n${client('prod-db.prod.svc')}`,
+    }));
+
+  it('only offers a host name without the prefix, but changes a field that Kustomize updates', () =>
+    check({
+      'shop/kustomization.yaml': kustomization('prod', 'a.yaml, b.yaml', 'namePrefix: shop-'),
+      'shop/a.yaml': service('name: «‸db»'),
+      'shop/b.yaml': object('StatefulSet', 'name: a', 'spec: {serviceName: «db»}', 'apps/v1'),
+      'crm/a.yaml': client('‹db›.prod:5432,‹db›.prod.svc'),
+    }));
+
+  it('changes a host name in the namespace of an overlay that keeps the name', () =>
+    check({
+      ...base,
+      ...prod,
+      'test/kustomization.yaml': kustomization('test', '../base'),
+      'crm/a.yaml': client('«db».test.svc,‹db›.prod.svc'),
+    }));
+
+  it('offers a host name in an encoded Secret', () => {
+    const secret = (host: string): string =>
+      object('Secret', 'name: a', `data: {url: ${btoa(`pg://${host}/a`)}}`);
+    const { files, uri, offset } = open({ ...base, ...prod, 'prod/a.yaml': secret('prod-db') });
+    const edits = possibleRenames(files, uri, offset, 'other').get('file:///prod/a.yaml') ?? [];
+    assert.equal(applyEdits(secret('prod-db'), edits), secret('prod-other'));
+  });
+});
+
 describe('renaming a Service', () => {
   const db = service('name: «‸db», namespace: shop');
   const inShop = 'name: app, namespace: shop';

@@ -4,6 +4,7 @@ import type { Operation } from '../../../../src/operations/operation.ts';
 import type { Step } from '../../../../src/plans/steps/table.worker.ts';
 import { fake, TabInputText, Uri, window, workspace } from '../../../support/fakeVscode.ts';
 import { applyRequests } from '../../../../src/operations/apply/protocol.ts';
+import { Emitter } from '../../../../src/base/emitter.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { renderRequests } from '../../../../src/render/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
@@ -64,7 +65,11 @@ function deps(more: Partial<Omit<Plan, 'steps'>> & { steps?: readonly Step[] } =
   const all = {
     ...planner.services,
     choices,
-    overlays: new Overlays({ choices: choices as never, manifests }),
+    overlays: new Overlays({
+      choices: choices as never,
+      manifests,
+      onDidChangeFiles: new Emitter<void>().event,
+    }),
     savedSets: { unfinished: [] },
     runtimeErrors: () => Promise.resolve([]),
     views: { openSets: (sets: readonly unknown[]) => Promise.resolve(void revealed.push(...sets)) },
@@ -184,7 +189,10 @@ const overlays = {
     'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\npatches: [{path: canary.yaml}]',
   '/prod/canary.yaml': configMap('a'),
   '/prod/without-kind.yaml': 'resources: [../base]',
-  '/test/kustomization.yaml': 'resources: [../base]',
+  '/test/kustomization.yaml': 'resources: [../base]\ntransformers: [plugins/patch.yaml]',
+  '/test/plugins/patch.yaml':
+    'apiVersion: builtin\nkind: PatchTransformer\nmetadata: {name: a}\npath: a.yaml',
+  '/test/a.yaml': configMap('a'),
 };
 
 test('applies the overlay of a patch or base, names it, and asks if there are several', async () => {
@@ -200,6 +208,7 @@ test('applies the overlay of a patch or base, names it, and asks if there are se
   );
   assert.deepEqual(await questions(['/prod/patches/cpu+memory.yaml']), [prod]);
   assert.deepEqual(await questions(['/prod/patches']), [prod]);
+  assert.deepEqual(await questions(['/test/a.yaml']), [test]);
   assert.deepEqual(await questions(['/base/a.yaml', '/prod/patches']), [prod]);
   assert.deepEqual(await questions(['/base/a.yaml'], 'test'), [
     'Select the overlay for base/a.yaml\nprod\ntest',

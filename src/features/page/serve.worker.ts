@@ -86,7 +86,7 @@ class VisiblePages extends DisposableStore {
       try {
         const page = object
           ? buildPage(object, query, { session, contextLabel, service, sources, reads })
-          : { notice: noticeText(query.subject, sources, session.namespaces, contextLabel), rows: [] };
+          : { notice: noticeText(query.subject, session, contextLabel), rows: [] };
         const text = JSON.stringify(page);
         const update = { ...(text === shown.text ? {} : page), ...mapUpdate(query, object, shown, sources) };
         Object.assign(shown, { text, rows: page.rows, hasFailed: false });
@@ -132,6 +132,11 @@ class VisiblePages extends DisposableStore {
   #watch(): void {
     const { sessions, rows, log } = this.#services;
     const session = this.#queries.length > 0 ? sessions.current : undefined;
+    // The page of an overlay's set can be in a namespace that isn't selected.
+    const namespaces = this.#queries.flatMap(({ subject }) =>
+      session && subject && subject.kind !== 'Node' && isIn(subject, session.store) ? subject.namespace : [],
+    );
+    sessions.alsoWatch(this, namespaces);
     const listed = session ? listingState(session) : '';
     if (this.#listed !== listed) this.#shown.clear();
     this.#listed = listed;
@@ -158,19 +163,12 @@ class VisiblePages extends DisposableStore {
 }
 
 /** Explains why there is nothing to show. Returns '' for a map that can be shown. */
-function noticeText(
-  subject: Subject | undefined,
-  sources: RowSources,
-  namespaces: readonly string[] | undefined,
-  contextLabel: string,
-): string {
+function noticeText(subject: Subject | undefined, session: Session, contextLabel: string): string {
   const set = subject?.kind === 'Node' ? undefined : subject;
   const resource = set ? setKinds[set.kind].resource : 'nodes';
-  if (subject && !isIn(subject, sources.view)) return otherClusterText(subject, contextLabel);
-  if (set && namespaces?.includes(set.namespace) === false)
-    return l10n.t("Namespace {0} isn't selected. Use Select Namespaces.", set.namespace);
-  const unlisted = sources.unlisted?.(resource, set?.namespace);
-  const denied = unlisted === 'unknown' && sources.problem?.(resource);
+  if (subject && !isIn(subject, session.store)) return otherClusterText(subject, contextLabel);
+  const unlisted = session.unlisted(resource, set?.namespace);
+  const denied = unlisted === 'unknown' && session.denied(resource, set?.namespace);
   if (denied) return denied.message;
   if (!subject) return '';
   return unlisted === 'loading'

@@ -65,8 +65,8 @@ export class Sessions implements Disposable {
   readonly #sessionsByContext = new Map<string, Session>();
   /** Has only the contexts that are kept alive. An entry without a namespace needs no watches. */
   readonly #keepAlivesByContext = new Map<string, Set<{ readonly namespace: string | undefined }>>();
-  /** The namespaces that {@link alsoWatch} has added, and the session for which it has added them. */
-  #further: { readonly session?: Session; readonly namespaces: readonly string[] } = { namespaces: [] };
+  /** The namespaces that each caller of {@link alsoWatch} has added, and the session that they are for. */
+  readonly #further = new Map<object, { session: Session | undefined; namespaces: readonly string[] }>();
   readonly #changed = new Emitter<void>();
   readonly #replaced = new Emitter<void>();
   readonly #configured = new Emitter<void>();
@@ -250,16 +250,19 @@ export class Sessions implements Disposable {
     });
   }
 
-  /** Lets the window's session watch further namespaces while it runs. Replaces those of the last call. */
-  alsoWatch(namespaces: readonly string[]): void {
+  /** Lets the window's session watch further namespaces while it runs. Replaces the caller's earlier ones. */
+  alsoWatch(caller: object, namespaces: readonly string[]): void {
     const session = this.current;
     const before = this.#furtherNamespaces(session);
-    this.#further = { ...(session && { session }), namespaces };
-    if (session && before.join() !== namespaces.join()) this.#updateNamespaces(session);
+    this.#further.set(caller, { session, namespaces });
+    if (session && before.join() !== this.#furtherNamespaces(session).join()) this.#updateNamespaces(session);
   }
 
   #furtherNamespaces(session: Session | undefined): readonly string[] {
-    return session === this.current && session === this.#further.session ? this.#further.namespaces : [];
+    if (session !== this.current) return [];
+    return [...this.#further.values()].flatMap((entry) =>
+      entry.session === session ? entry.namespaces : [],
+    );
   }
 
   /** Keeps a session until `work` is done, even if the window switches to another context. */

@@ -210,7 +210,7 @@ test('shows what a restricted user may read, and names what is missing', async (
   });
   for (const [subject, notice] of [
     [undefined, /permission.* nodes/],
-    [{ ...set, namespace: 'other' }, /^Namespace other isn't selected/],
+    [{ ...set, namespace: 'other' }, /permission.* statefulsets/],
     [{ ...set, clusterId: 'other' }, /^db belongs to another cluster or user/],
   ] as const) {
     const page = new TestPage(worker, subject);

@@ -54,7 +54,7 @@ class FollowedSets extends DisposableStore {
     const session = this.#sets.length > 0 ? this.#deps.sessions.current : undefined;
     this.#watch(session);
     const further = session ? this.#furtherNamespaces(session) : [];
-    this.#deps.sessions.alsoWatch(further);
+    this.#deps.sessions.alsoWatch(this, further);
     const found = this.#sets.map((set) => this.#find(set, session, further));
     const text = JSON.stringify(found);
     if (text === this.#sent) return;

@@ -8,7 +8,7 @@ import type { Choices } from '../host/choices.ts';
 import { ifFound } from '../host/files.ts';
 import { pick } from '../host/quickInput.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
-import { kustomizationNames } from '../manifests/yaml/kustomization.ts';
+import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
 import { scalarsAt, stringAt } from '../manifests/yaml/nodes.ts';
 import { type Manifest, parse } from '../manifests/yaml/parse.ts';
 
@@ -57,9 +57,10 @@ export class Overlays extends DisposableStore {
     // Kustomize can't read a virtual file, but isn't needed for this one.
     if (file.scheme !== 'file' && kustomizations.keepsAsWritten(file.toString())) return { type: 'plain' };
     const transformers = manifests.filter((other) => loadsPatch(other, file)).map(({ uri }) => uri);
-    const overlays = new Set(
-      [file.toString(), ...transformers].flatMap((uri) => kustomizations.overlaysOf(uri)),
-    );
+    const overlays = new Set([
+      ...[file.toString(), ...transformers].flatMap((uri) => kustomizations.overlaysOf(uri)),
+      ...manifests.filter((other) => isBrokenUser(other, file)).map(({ uri }) => uri),
+    ]);
     const all = [...overlays].sort().map((uri) => vscode.Uri.joinPath(vscode.Uri.parse(uri), '..'));
     if (all.length === 0)
       return { type: kustomizations.listsAsPatch(file.toString()) ? 'strayPatch' : 'plain' };
@@ -173,6 +174,16 @@ function loadsPatch({ uri, manifest }: ManifestFile, patch: vscode.Uri): boolean
       (kustomization) => vscode.Uri.joinPath(kustomization, '..', path).path === patch.path,
     ),
   );
+}
+
+/**
+ * Returns whether a kustomization with a syntax error, such as a merge conflict, names a file. Its patches
+ * must not count as plain files meanwhile.
+ */
+function isBrokenUser({ uri, manifest }: ManifestFile, file: vscode.Uri): boolean {
+  if (!isKustomization(uri) || !manifest.documents.some(({ error }) => error)) return false;
+  const words = manifest.text.split(/[\s,'"[\]{}]+/);
+  return words.some((word) => vscode.Uri.joinPath(vscode.Uri.parse(uri), '..', word).path === file.path);
 }
 
 function includes(uris: readonly vscode.Uri[], wanted: vscode.Uri): boolean {

@@ -134,6 +134,12 @@ const tabs: Readonly<Record<string, Tab>> = {
     open: file('prod/kustomization-canary.yaml'),
     target: /Kustomize reads only files with one of these names/,
   },
+  'a patch whose kustomization has a merge conflict': {
+    schemes: ['file'],
+    open: file('merging/patch.yaml'),
+    target: /The kustomization can't be built/,
+    hasButton: true,
+  },
   'another file': { schemes: ['file'], open: file('notes.md'), target: 'open' },
   "the right side of Git's diff": {
     schemes: ['file'],
@@ -352,6 +358,9 @@ const files = {
     kind: 'Kustomization',
     ...overlay,
   }),
+  'merging/kustomization.yaml':
+    'namespace: shop\n<<<<<<< HEAD\nnameSuffix: -a\n=======\nnameSuffix: -b\n>>>>>>> b\npatches: [{path: patch.yaml}]\n',
+  'merging/patch.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n',
   'prod/patch.yaml': toYaml({
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',

@@ -151,10 +151,12 @@ export class Kustomizations {
 
   /**
    * Returns the URIs of the kustomizations through which a file is meant to reach a cluster: the overlays
-   * above it, and the kustomization that lists it, unless that is merely their base.
+   * above it, and the kustomization that lists it, unless that is merely their base. An overlay's own
+   * kustomization stands only for itself.
    */
   overlaysOf(uri: string): readonly string[] {
     const users = this.#usersOf(uri);
+    if (users.some((layer) => layer.uri === uri && isOverlay(layer))) return [uri];
     // Kustomize doesn't read a kustomization with another file name.
     const isRead = (layer: Kustomization): boolean => isKustomization(layer.uri);
     const isTop = (layer: Kustomization): boolean => !this.#includedBy.get(layer)?.some(isRead);

@@ -22,7 +22,7 @@ export function firstFailure(
     return outcome?.type === 'failed' ? [{ ...outcome, object }] : [];
   });
   if (!first) return undefined;
-  const more = rest.length > 0 ? l10n.t(' ({0} more in the Problems view.)', rest.length) : '';
+  const more = rest.length > 0 ? l10n.t(' The Problems view has {0} more.', rest.length) : '';
   const label = objectLabel(first.object);
   const problem = sentence(first.error.message.replace(NAME_OF_OBJECT, ''));
   const remedy = /namespaces "[^"]+" not found/.test(problem)

@@ -155,6 +155,7 @@ test('finds the overlays that use a file', () => {
   assert.equal(overlaysOf(resource, { prod }), 'prod');
   assert.equal(overlaysOf(resource, { prod, test }), 'prod,test');
   assert.equal(overlaysOf('base/kustomization.yaml', { prod }), 'base,prod');
+  assert.equal(overlaysOf('prod/kustomization.yaml', { prod, canary: 'resources: [../prod]' }), 'prod');
   // An overlay can be the base of another one.
   assert.equal(
     overlaysOf('prod/patch.yaml', { prod, canary: 'nameSuffix: -b\nresources: [../prod]' }),

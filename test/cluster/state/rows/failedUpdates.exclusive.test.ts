@@ -11,7 +11,7 @@ import { TestWorker } from '../../../support/worker.ts';
 import { commandDeps } from '../../operations/commandSupport.ts';
 import { answering } from '../../operations/scenarioSupport.ts';
 import { targetOf } from '../../support.ts';
-import { isSettled, readSets } from './setOnServer.ts';
+import { isSettled, readSets } from '../../walk/setOnServer.ts';
 
 const { deletePod } = await import('../../../../src/operations/pods/deletePod.ui.ts');
 const { rollBack } = await import('../../../../src/operations/rollout/revisions.ui.ts');

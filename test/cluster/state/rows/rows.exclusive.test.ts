@@ -9,8 +9,14 @@ import { TestPage } from '../../../support/page.ts';
 import { seeded } from '../../../support/random.ts';
 import { rounds, seed } from '../../../support/seed.ts';
 import { TestWorker } from '../../../support/worker.ts';
-import { isSettled, ordinalOf, type PodOnServer, readSets, type SetOnServer } from './setOnServer.ts';
-import { type Pick, Walk } from './walk.ts';
+import {
+  isSettled,
+  ordinalOf,
+  type PodOnServer,
+  readSets,
+  type SetOnServer,
+} from '../../walk/setOnServer.ts';
+import { type Pick, Walk } from '../../walk/walk.ts';
 
 // Changes sets and nodes at random, waits for the real controllers, and compares the rows of both views and
 // of each set's page with the server's objects. A state is one set after one round.

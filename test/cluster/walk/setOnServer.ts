@@ -1,5 +1,5 @@
-import type { Cluster } from '../../../../dev/cluster/cluster.ts';
-import { isReady, type Live } from '../../operations/prediction/observer.ts';
+import type { Cluster } from '../../../dev/cluster/cluster.ts';
+import { isReady, type Live } from '../operations/prediction/observer.ts';
 
 // What the server and its controllers say about a set. Nothing here uses the code under test.
 
@@ -10,11 +10,16 @@ export interface PodOnServer {
   readonly isReady: boolean;
   readonly isPending: boolean;
   readonly isUpdated: boolean;
+  /** Its ControllerRevision, unless that is gone. */
+  readonly revision: Revision | undefined;
+  readonly live: Live;
 }
 
 export interface SetOnServer {
   readonly set: Live;
   readonly pods: readonly PodOnServer[];
+  /** The newest first. */
+  readonly revisions: readonly Revision[];
 }
 
 type Revision = Live & { readonly revision: number };
@@ -34,9 +39,9 @@ export async function readSets(
   return new Map(
     sets.map((set) => {
       const isOwn = ({ metadata }: Live) => metadata.ownerReferences?.[0]?.uid === set.metadata.uid;
-      const [newest] = revisions.filter(isOwn).sort((a, b) => b.revision - a.revision);
-      const own = pods.filter(isOwn).map((pod) => describePod(pod, isUpdated(set, pod, newest)));
-      return [set.metadata.name, { set, pods: own }];
+      const history = revisions.filter(isOwn).sort((a, b) => b.revision - a.revision);
+      const own = pods.filter(isOwn).map((pod) => describePod(set, pod, history));
+      return [set.metadata.name, { set, pods: own, revisions: history }];
     }),
   );
 }
@@ -48,18 +53,28 @@ function isUpdated(set: Live, { metadata: { labels = {} } }: Live, newest: Revis
   return labels['pod-template-generation'] === generation || labels[HASH] === newest?.metadata.labels?.[HASH];
 }
 
-function describePod(pod: Live, isUpdated: boolean): PodOnServer {
-  const { name, uid, deletionTimestamp } = pod.metadata;
+function describePod(set: Live, pod: Live, revisions: readonly Revision[]): PodOnServer {
+  const { name, uid, deletionTimestamp, labels = {} } = pod.metadata;
   const isUnschedulable = pod.status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true;
   const isPending = isUnschedulable && !deletionTimestamp;
-  return { name, uid, node: pod.spec?.nodeName, isReady: isReady(pod), isPending, isUpdated };
+  return {
+    name,
+    uid,
+    node: pod.spec?.nodeName,
+    isReady: isReady(pod),
+    isPending,
+    isUpdated: isUpdated(set, pod, revisions[0]),
+    revision: revisions.find(({ metadata }) => metadata.name.endsWith(labels[HASH] ?? '')),
+    live: pod,
+  };
 }
 
 /** Returns whether the controller has finished its work, or waits for a pod that stays pending. */
-export function isSettled({ set, pods }: SetOnServer): boolean {
+export function isSettled(onServer: SetOnServer): boolean {
+  const { set, pods } = onServer;
   if (set.status?.observedGeneration !== set.metadata.generation) return false;
   if (!pods.every((pod) => pod.isReady || pod.isPending)) return false;
-  return set.kind === 'DaemonSet' ? isDaemonSetSettled({ set, pods }) : isStatefulSetSettled({ set, pods });
+  return set.kind === 'DaemonSet' ? isDaemonSetSettled(onServer) : isStatefulSetSettled(onServer);
 }
 
 function isDaemonSetSettled({ set: { spec, status = {} }, pods }: SetOnServer): boolean {
@@ -70,7 +85,8 @@ function isDaemonSetSettled({ set: { spec, status = {} }, pods }: SetOnServer): 
   if (type === 'OnDelete' || old.length === 0) return pods.length === desired;
   const pending = pods.filter((pod) => pod.isPending);
   if (pending.some((pod) => !pod.isUpdated) || pending.length === 0) return false;
-  return pods.length === desired + Number(maxSurge) && pending.length >= Number(maxUnavailable);
+  const surplus = Math.min(Number(maxSurge), old.length);
+  return pods.length === desired + surplus && pending.length >= Number(maxUnavailable);
 }
 
 export function ordinalOf({ name }: PodOnServer): number {

@@ -127,7 +127,14 @@ function affectsEachPod(risk: DescribedRisk): boolean {
 /** Every value of a risk to data counts. Each item of a list is a term, so the list may get shorter. */
 function dataRiskTerms(risk: DescribedRisk): readonly Term[] {
   if (risk.level !== 'data' || repeatsDeletedData(risk)) return [];
-  const { message: news, headline: _headline, brief: _brief, objects = [], ...values } = risk;
+  const {
+    message: news,
+    headline: _headline,
+    brief: _brief,
+    condition: _condition,
+    objects = [],
+    ...values
+  } = risk;
   const fields = Object.entries<unknown>({ ...values, objects: objects.map(nameKey) });
   const podFields = affectsEachPod(risk) ? ['objects', 'pods', 'nodes'] : [];
   const decisive = fields.filter(([name]) => !podFields.includes(name)).map(([, value]) => value);

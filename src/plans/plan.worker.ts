@@ -90,7 +90,7 @@ function serverRisks({ isVersionUnknown, warnings }: Snapshot): readonly Risk[] 
 function keptObjects(snapshot: Snapshot, draft: Draft, prediction: Prediction): Plan['kept'] {
   const leavingUids = deletedUids(prediction.effects);
   const isUncertain = snapshot.unchecked.some((read) => hidesClaimDeletion(snapshot, read));
-  const claims = isUncertain ? [] : keptClaims(prediction);
+  const claims = isUncertain ? [] : keptClaims(prediction, prediction.effects);
   const candidates = [...(draft.kept ?? []), ...claims];
   const objects = certainlyKept(prediction, candidates)
     .filter(({ uid = '' }) => !leavingUids.has(uid))

@@ -113,15 +113,18 @@ export async function findReplaceable(
 ): Promise<readonly PodItem[]> {
   const broken = pods.filter((pod) => isBroken(snapshot, pod));
   if (broken.length === 0) return [];
-  const deletions = broken.map((pod): Step => ({ type: 'deletePod', object: stepObject(pod) }));
-  const { model, rollouts } = await predict(snapshot, [...earlier, ...deletions]);
+  const deletions = broken.map((pod): Step => ({
+    type: 'deletePod',
+    object: stepObject(pod),
+    onlyIfFailing: true,
+  }));
+  const { model, rollouts } = (await predict(snapshot, [...earlier, ...deletions])).expected;
   const successors = Map.groupBy(model.newPods, (pod) => model.changeOf(pod).member);
   const helps = (pod: PodItem): boolean =>
     rollouts.some((rollout) => {
       if (!isOwnedBy(pod, rollout.set)) return false;
       const [next] = successors.get(rollout.memberOf(pod)) ?? [];
-      if (!next || revisionOf(next) !== rollout.update) return false;
-      return !model.changeOf(next).isDelayed && !model.obstacles.has(next);
+      return next !== undefined && revisionOf(next) === rollout.update && !model.obstacles.has(next);
     });
   return broken.filter(helps);
 }

@@ -26,6 +26,11 @@ interface BlockedPods extends Obstacle {
   readonly keepsOldPod?: true;
 }
 
+interface AwaitedByRollout {
+  readonly pods: readonly { readonly name: string; readonly node: string | undefined }[];
+  readonly nodes: Names;
+}
+
 interface Quorum {
   readonly set: string;
   readonly namespace?: string;
@@ -144,6 +149,18 @@ export const availabilityRiskTypes = {
             objectsText(objects),
             shortChangeText(changes),
           ),
+  }),
+  downgrade: defineRisk<Objects & { set: string; namespace?: string; changes: readonly FieldChange[] }>({
+    meaning: 'A pod below the partition is re-created with an older revision than it has',
+    level: 'availability',
+    headline: ({ objects }) => l10n.t('{0} will get an older revision.', objectsText(objects, 3)),
+    message: ({ objects, changes }) =>
+      l10n.t(
+        'Because of the partition, {0} will get an older revision: {1}.',
+        objectsText(objects),
+        changeText(changes),
+      ),
+    brief: ({ changes }) => l10n.t('The partition undoes the update: {0}.', shortChangeText(changes)),
   }),
   obstacle: defineRisk<BlockedPods>({
     meaning: "A pod won't come back, or a [new pod](plans.md#new-pods) won't start",
@@ -271,6 +288,12 @@ export const availabilityRiskTypes = {
         ? l10n.t("The change can't finish while pod {0} isn't ready.", namesText(pods))
         : l10n.t("The change can't finish while these pods aren't ready: {0}.", namesText(pods)),
   }),
+  'rollout-waits': defineRisk<AwaitedByRollout>({
+    meaning:
+      "An earlier rollout is stuck. Its remaining effects are _delayed_, and don't follow from the change",
+    level: 'other',
+    message: rolloutConditionText,
+  }),
   finalizer: defineRisk<Objects & { finalizer: string }>({
     meaning: 'The remaining effects are _delayed_ until a finalizer is removed',
     level: 'availability',
@@ -302,6 +325,18 @@ function sharedQuorumText({ set, ready, members, peers }: Quorum): string {
   );
 }
 
+function rolloutConditionText({ pods, nodes }: AwaitedByRollout): string {
+  const [pod, secondPod] = pods;
+  if (nodes.length > 0)
+    return nodes.length === 1 && !pod
+      ? l10n.t('If node {0} becomes ready, the rollout goes on.', namesText(nodes))
+      : l10n.t("If the nodes and pods that aren't ready recover, the rollout goes on.");
+  if (!pod || secondPod) return l10n.t("If the pods that aren't ready recover, the rollout goes on.");
+  return pod.name.endsWith('*')
+    ? l10n.t('If the new pod on node {0} becomes ready, the rollout goes on.', pod.node ?? '')
+    : l10n.t('If {0} becomes ready, the rollout goes on.', pod.name);
+}
+
 function networkText(set: string, nodes: Names): string {
   return l10n.t(
     'Pods on {0} may lose their network.',
@@ -324,8 +359,10 @@ function awaitedObject({ reason, appliesOtherWorkload }: BlockedPods): string | 
 function obstacleRemedy(pods: BlockedPods): string | undefined {
   if (awaitedObject(pods)) return l10n.t('Another workload of the manifest may create it.');
   const { reason } = pods;
-  const { remedy, hasNoRemedy } = lookUpCause(reason);
-  return reason.type === 'waitsForOrdinal' || hasNoRemedy ? undefined : remedy;
+  const { remedy, hasNoRemedy, hasExited } = lookUpCause(reason);
+  // The remedy for a crash depends on the log, which only the pod's row has read.
+  const needsLog = hasExited && reason.type === 'container' && !reason.memoryLimit;
+  return reason.type === 'waitsForOrdinal' || hasNoRemedy || needsLog ? undefined : remedy;
 }
 
 function blockedPodsText({ daemonSet, positions, keepsOldPod }: BlockedPods): string {

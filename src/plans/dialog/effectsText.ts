@@ -10,6 +10,7 @@ import {
   shortChangeText,
   UNSCHEDULABLE,
 } from '../model/changeText.ts';
+import type { Condition } from '../model/consequences.ts';
 import { nameKey } from '../model/item.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import type { DescribedEffect, Plan } from '../plan.ts';
@@ -71,8 +72,12 @@ export function effectClauses(
     kindsText(listed, { ...limits, isMixed, emptied, countsClaims });
   const isChange = ({ action, kind }: DescribedEffect): boolean =>
     action === 'update' || (action === 'recreate' && kind !== 'Pod');
-  const withAction = (wanted: DescribedEffect['action']) =>
-    shown.filter((effect) => effect.action === wanted && !isChange(effect));
+  const withAction = (wanted: DescribedEffect['action'], condition?: Condition) =>
+    shown.filter((effect) => effect.action === wanted && effect.condition === condition && !isChange(effect));
+  const later = (action: DescribedEffect['action'], clause: (objects: string) => string): string | false => {
+    const objects = withAction(action, 'change');
+    return objects.length > 0 && clause(textOf(objects, action === 'create'));
+  };
 
   const isNews = ({ path }: FieldChange): boolean => !path.endsWith('/restartedAt') && !paths.includes(path);
   const byChange = Map.groupBy(shown.filter(isChange), ({ changes = [] }) =>
@@ -102,6 +107,9 @@ export function effectClauses(
     ...changes.slice(0, 1),
     recreated.length > 0 && recreationClause(plan, recreated, textOf(recreated)),
     created.length > 0 && l10n.t('creates {0}', textOf(created, true)),
+    later('delete', (objects) => l10n.t('may later delete {0}', objects)),
+    later('recreate', (objects) => l10n.t('may later re-create {0}', objects)),
+    later('create', (objects) => l10n.t('may later create {0}', objects)),
     ...changes.slice(1),
   ];
   return {
@@ -189,8 +197,8 @@ function shownEffects(plan: Plan): readonly DescribedEffect[] {
     extras.some(({ type, names }) => EXTRA_KINDS[type] === effect.kind && names.includes(effect.name));
   const isCertain = (effect: DescribedEffect): boolean =>
     effect.action !== 'create' || written.has(nameKey(effect)) || isAdmitted(plan);
-  const happensAnyway = ({ kind, cause, uid }: DescribedEffect): boolean =>
-    kind === 'Pod' && cause === 'terminating' && !named.has(uid);
+  const happensAnyway = ({ kind, cause, uid, condition }: DescribedEffect): boolean =>
+    !named.has(uid) && (condition === 'rollout' || (kind === 'Pod' && cause === 'terminating'));
   return effects
     .filter((effect) => !happensAnyway(effect))
     .filter((effect) => !isDerived(effect) && effect.cause !== 'reclaim' && !isLostClaim(effect))

@@ -1,3 +1,5 @@
+import * as l10n from '@vscode/l10n';
+import type { Condition } from '../model/consequences.ts';
 import { refOf } from '../model/item.ts';
 import { availabilityRiskTypes } from './availabilityRiskTypes.ts';
 import { dataRiskTypes } from './dataRiskTypes.ts';
@@ -44,7 +46,8 @@ export interface Refusal extends Partial<Objects> {
   readonly message: string;
 }
 
-export type Risk = RiskOf<RiskCode> | Refusal;
+/** A risk with a `condition` exists only in the future in which everything heals. */
+export type Risk = (RiskOf<RiskCode> | Refusal) & { readonly condition?: Condition };
 
 export type DescribedRisk = Risk &
   Partial<Objects> & {
@@ -81,5 +84,20 @@ export function describeRisk(risk: Risk): DescribedRisk {
   const level = levelOf(risk);
   const rank = type.rank?.(values) ?? (level === 'data' ? 0 : 2);
   const [headline, brief] = [type.headline?.(values), type.brief?.(values)];
-  return { ...values, level, rank, headline, brief, message: type.message(values) };
+  const described = { ...values, level, rank, headline, brief, message: type.message(values) };
+  return { ...described, ...(risk.condition && asConditional(described)) };
+}
+
+/** Only a loss of data is grave enough for the title. Other risks of an earlier rollout are details. */
+function asConditional({
+  level,
+  condition,
+  message,
+  brief,
+}: DescribedRisk): Pick<DescribedRisk, 'level' | 'headline' | 'message' | 'brief'> {
+  if (level === 'data') return { level, headline: l10n.t('Data may be lost later.'), message, brief };
+  const untitled = { headline: undefined, brief: undefined };
+  return condition === 'change'
+    ? { ...untitled, level, message: l10n.t('If the change goes on: {0}', message) }
+    : { ...untitled, level: 'detail', message: l10n.t('If the rollout goes on: {0}', message) };
 }

@@ -28,6 +28,12 @@ export interface PreflightResult {
   readonly missingPermission?: string;
 }
 
+/**
+ * The fate of a new pod. `failsAgain` is only a presumption: its predecessor had the same revision, and
+ * wasn't ready. That is no reason for a warning, but nothing that depends on the pod counts as a fact.
+ */
+export type PodStart = 'starts' | 'failsAgain' | Obstacle;
+
 /** Why a new pod won't exist or won't start. */
 export interface Obstacle {
   readonly reason: Reason;

@@ -10,6 +10,11 @@ export interface Effect extends ObjectRef {
   readonly losesData: boolean;
   /** True if the effect waits for something that isn't ready. A risk says for what. */
   readonly isDelayed?: true;
+  /**
+   * Set if the effect comes only after something broken has healed. Then it either completes the `change`, or
+   * belongs to a `rollout` that would go on without the change, too.
+   */
+  readonly condition?: Condition | undefined;
   /** Why an object is deleted although no step names it. */
   readonly cause?: DeletionCause;
   /** For a new pod, the name of its ControllerRevision, or `new` if that doesn't exist yet. */
@@ -26,6 +31,8 @@ export interface Effect extends ObjectRef {
    */
   readonly obstacle?: Pick<Cause, 'code' | 'summary'>;
 }
+
+export type Condition = 'change' | 'rollout';
 
 export function deletedUids(effects: readonly Omit<Effect, 'changes'>[]): ReadonlySet<string | undefined> {
   return new Set(effects.filter(({ action }) => action === 'delete').map(({ uid }) => uid));

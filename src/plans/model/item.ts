@@ -36,6 +36,8 @@ export interface SimulatedObject<Raw = RawObject> extends ObjectRef {
   /** The finalizers that Kubernetes doesn't remove itself. */
   finalizers: readonly string[];
   readonly trackedBy?: readonly TrackingResource[];
+  /** When a ConfigMap or Secret was last written, in ms since 1970. */
+  readonly writtenAt?: number;
   owners: readonly OwnerRef[];
   isTerminating: boolean;
   /** The whole object. Empty for pods, and if only the metadata was read. */
@@ -164,10 +166,19 @@ export function metadataItem(
     labels,
     finalizers: finalizers.filter((finalizer) => !BUILT_IN_FINALIZER.test(finalizer)),
     trackedBy: trackingResources(kind, metadata),
+    ...((kind === 'ConfigMap' || kind === 'Secret') && { writtenAt: findLastWrite(metadata) }),
     owners: account ? [...owners, { uid: account, kind: 'ServiceAccount', controller: false }] : owners,
     isTerminating: Boolean(metadata.deletionTimestamp),
     raw: {},
   };
+}
+
+function findLastWrite({
+  creationTimestamp,
+  managedFields = [],
+}: NonNullable<RawObject['metadata']>): number {
+  const times = [creationTimestamp, ...managedFields.map(({ time }) => time)];
+  return Math.max(...times.map((time) => new Date(time ?? 0).getTime()));
 }
 
 export function createItem(itemType: Type, raw: RawObject): SimulatedObject {

@@ -7,7 +7,7 @@ import { isNodeReady } from '../../state/members/podState.ts';
 import { type VolumeTerms, volumeTermsOf } from '../../state/needs/volumeNodes.ts';
 import { networkFault } from '../../state/objects/network.ts';
 import type { Node } from '../../state/objects/objects.ts';
-import type { Obstacle, PreflightCheck, PreflightResult } from './checks.ts';
+import type { Obstacle, PodStart, PreflightCheck, PreflightResult } from './checks.ts';
 import type { DeletionCause } from './consequences.ts';
 import { affects, type Change, diff } from './diff.ts';
 import type { PodItem, SetItem, SimulatedObject, Type } from './item.ts';
@@ -63,8 +63,6 @@ export interface ObjectChange {
   isCreated?: true;
   isDeleted?: true;
   isGone?: true;
-  /** True if any of this happened only after `recover`. */
-  isDelayed?: true;
   cause?: DeletionCause;
   changes?: readonly Change[];
   /** Those of the changes that the server adds to a step. */
@@ -79,7 +77,8 @@ export interface ObjectChange {
 
 /** Something that makes controllers wait, and that can end without this change. */
 export type WaitReason =
-  | { readonly type: 'pod' | 'node'; readonly name: string }
+  | { readonly type: 'node'; readonly name: string }
+  | { readonly type: 'pod'; readonly name: string; readonly pod: PodItem }
   | { readonly type: 'finalizer'; readonly name: string; readonly object: ObjectRef };
 
 /**
@@ -104,10 +103,13 @@ export class Model {
   /** The checks that the simulation needs, by key. */
   readonly checks = new Map<string, PreflightCheck>();
   readonly quotas: Quotas;
-  /** True once all pods and nodes are assumed to be ready, and all finalizers to be removed. */
-  isRecovered = false;
-  /** True if all new pods are assumed to be admitted, and to start. */
-  ignoresObstacles = false;
+  /** The failing pods that are replaced as a remedy, so that their successors are assumed to start. */
+  readonly retried = new Set<PodItem>();
+  /**
+   * How far the cluster has healed. After `failures`, the pods and nodes that were broken are ready, and
+   * finalizers are removed. After `obstacles`, all new pods are admitted and start, too.
+   */
+  healed: 'nothing' | 'failures' | 'obstacles' = 'nothing';
   /** Increases with each change. */
   version = 0;
 
@@ -119,10 +121,10 @@ export class Model {
   readonly #released = new Set<string>();
   readonly #starting = new Set<PodItem>();
   readonly #serving = new Set<PodItem>();
-  readonly #prepare: (pod: PodItem) => Obstacle | undefined;
+  readonly #prepare: (pod: PodItem) => PodStart;
 
-  /** `prepare` does what the cluster does before a new pod runs, and returns what stands in its way. */
-  constructor(state: ClusterState, prepare: (pod: PodItem) => Obstacle | undefined = () => undefined) {
+  /** `prepare` does what the cluster does before a new pod runs. */
+  constructor(state: ClusterState, prepare: (pod: PodItem) => PodStart = () => 'starts') {
     this.state = state;
     this.#prepare = prepare;
     for (const item of state.items.values()) this.#index({ ...item });
@@ -240,6 +242,11 @@ export class Model {
     return node !== undefined && !isNodeReady(node);
   }
 
+  /** Returns whether a node has failed, and hasn't healed. */
+  isDown(name: string | undefined): boolean {
+    return this.healed === 'nothing' && this.hasFailed(name);
+  }
+
   /** Returns whether a pod's node can't stop or start it. With hostNetwork, it needs no pod network. */
   isStuck({ node, spec: { hostNetwork } }: PodItem): boolean {
     return this.hasFailed(node) && !(hostNetwork && networkFault(this.state.nodes.get(node ?? '')));
@@ -262,7 +269,7 @@ export class Model {
   /** Records a change of an object. */
   note(item: SimulatedObject, more: ObjectChange): void {
     this.version++;
-    this.changed.set(item, { ...this.changeOf(item), ...more, ...(this.isRecovered && { isDelayed: true }) });
+    this.changed.set(item, { ...this.changeOf(item), ...more });
   }
 
   /** Creates an object. A pod becomes ready in {@link startPods}. `usage` overrides its quota usage. */
@@ -353,26 +360,26 @@ export class Model {
   /** Makes the new pods ready, unless something stands in their way. */
   startPods(only?: readonly PodItem[]): void {
     for (const pod of only ?? [...this.#starting]) {
-      const obstacle = this.#prepare(pod);
-      if (obstacle) {
-        this.obstacles.set(pod, obstacle);
-        continue;
-      }
-      this.obstacles.delete(pod);
+      const start = this.#prepare(pod);
+      if (typeof start === 'object') this.obstacles.set(pod, start);
+      else this.obstacles.delete(pod);
+      if (start !== 'starts') continue;
       this.#starting.delete(pod);
       this.#makeReady(pod);
     }
   }
 
-  /** Assumes that everything that blocks controllers now ends. All later effects are delayed. */
-  recover(pods: readonly PodItem[]): void {
-    this.isRecovered = true;
+  /** Lets these pods, all nodes and all finalizers heal. Notes what the controllers had to wait for. */
+  healFailures(pods: readonly PodItem[]): void {
+    if (this.healed === 'nothing') this.healed = 'failures';
     for (const pod of pods) {
-      if (pod.isTerminating || pod.hasEnded || this.#serving.has(pod) || this.#starting.has(pod)) continue;
-      if (this.isStuck(pod)) this.#block({ type: 'node', name: pod.node ?? '' });
-      else if (this.unusableClaims(pod).length > 0 && !pod.isScheduled) continue;
-      else this.#block({ type: 'pod', name: pod.name });
-      this.#makeReady(pod);
+      if (pod.isTerminating || pod.hasEnded || this.#serving.has(pod)) continue;
+      const lacksClaim = !pod.isScheduled && this.unusableClaims(pod).length > 0;
+      const isBlocked = this.#starting.has(pod) ? this.#prepare(pod) !== 'starts' : lacksClaim;
+      const isStuck = !this.#starting.has(pod) && this.isStuck(pod);
+      if (isBlocked && !isStuck) continue;
+      this.#block(isStuck ? { type: 'node', name: pod.node ?? '' } : { type: 'pod', name: pod.name, pod });
+      if (!this.#starting.has(pod)) this.#makeReady(pod);
     }
   }
 
@@ -459,7 +466,7 @@ export class Model {
     if (isPod(item) && item.isScheduled && item.hasGracePeriod && !item.hasEnded && this.isStuck(item))
       waitReasons.push({ type: 'node', name: item.node ?? '' });
     for (const reason of waitReasons) this.#block(reason);
-    if (waitReasons.length > 0 && !this.isRecovered) return true;
+    if (waitReasons.length > 0 && this.healed === 'nothing') return true;
     // The pvc-protection controller ignores pods that aren't scheduled.
     if (isClaim(item)) return this.usersOf(item).some(({ isScheduled }) => isScheduled);
     if (hasType(item, types.Volume)) {
@@ -470,7 +477,7 @@ export class Model {
   }
 
   #block(reason: WaitReason): void {
-    const uid = reason.type === 'finalizer' ? reason.object.uid : '';
+    const { uid = '' } = ('object' in reason && reason.object) || ('pod' in reason && reason.pod) || {};
     this.waitReasons.set(`${reason.type} ${reason.name} ${uid}`, reason);
   }
 

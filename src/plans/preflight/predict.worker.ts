@@ -25,14 +25,13 @@ export async function predict(
   for (;;) {
     const outcome = simulate(snapshot, steps);
     const { loads } = snapshot;
-    for (const variant of [outcome, outcome.unblocked ?? []].flat()) {
-      await Promise.all([
-        loadAffected(snapshot, variant),
-        !isPreview && !skipsDependents && loadDependents(snapshot, variant.model, steps),
-      ]);
-    }
+    await Promise.all([
+      loadAffected(snapshot, outcome),
+      !isPreview && !skipsDependents && loadDependents(snapshot, outcome.model, steps),
+    ]);
     if (snapshot.loads !== loads) continue;
-    const open = [...outcome.model.checks].filter(([key]) => !snapshot.checkResults.has(key));
+    const checks = new Map([...outcome.expected.model.checks, ...outcome.model.checks]);
+    const open = [...checks].filter(([key]) => !snapshot.checkResults.has(key));
     if (open.length === 0) return outcome;
     await inParallel(open, async ([key, check]) =>
       snapshot.checkResults.set(key, await runCheck(snapshot, check, steps)),

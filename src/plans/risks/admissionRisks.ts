@@ -2,10 +2,12 @@ import * as l10n from '@vscode/l10n';
 import type { Risk } from '../dialog/riskTypes.ts';
 import { describeChanges, namesText } from '../model/changeText.ts';
 import { affects, type Change } from '../model/diff.ts';
-import { nameKey } from '../model/item.ts';
+import { nameKey, type SetItem } from '../model/item.ts';
 import { type BlockedPod, blockedPods } from '../simulation/blockedPods.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
-import type { SimulatedChange } from './prediction.ts';
+import type { Step } from '../steps/table.worker.ts';
+import { conditionOf } from './futures.ts';
+import type { Prediction, SimulatedChange } from './prediction.ts';
 
 /** Refuses steps that fit a quota one by one, but not together. */
 export function* exceededQuotas({ model, steps }: SimulatedChange): Iterable<Risk> {
@@ -55,28 +57,52 @@ function isDefault(change: Change): boolean {
 const WORKLOAD_KINDS = ['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob', 'Pod'];
 
 /** Finds the pods that won't come back or won't start, and why. */
-export function* obstacleRisks({ rollouts, steps }: SimulatedChange): Iterable<Risk> {
-  const isWaiting = ({ reason }: BlockedPod): number => Number(reason.type === 'waitsForOrdinal');
-  for (const rollout of rollouts) {
-    const daemonSet = rollout.set.kind === 'DaemonSet' ? rollout.set.name : undefined;
-    const appliesOtherWorkload = steps.some(
-      ({ type, object }) =>
-        type === 'apply' && WORKLOAD_KINDS.includes(object.kind) && nameKey(object) !== nameKey(rollout.set),
-    );
-    // A pod that only waits for another one isn't the cause, so it comes last.
-    const blocked = [...blockedPods(rollout).values()].sort((a, b) => isWaiting(a) - isWaiting(b));
-    const groups = Map.groupBy(blocked, (pod) => JSON.stringify([pod.reason, pod.isLost, pod.keepsOldPod]));
-    for (const pods of groups.values()) {
-      const positions = pods.map(({ name, node }) => node ?? name);
-      yield {
-        code: 'obstacle',
-        ...(pods[0] as BlockedPod),
-        set: rollout.set.name,
-        namespace: rollout.set.namespace,
-        daemonSet,
-        positions,
-        appliesOtherWorkload,
-      };
-    }
+export function obstacleRisks({ expected, steps }: SimulatedChange): Iterable<Risk> {
+  return expected.rollouts.flatMap((rollout) => [
+    ...risksOf(rollout.set, [...blockedPods(rollout).values()], steps),
+  ]);
+}
+
+/** Finds the obstacles that new pods meet only after something else has healed. */
+export function laterObstacles(prediction: Prediction): Iterable<Risk> {
+  const { expected, atObstacles, steps } = prediction;
+  const known = new Map(expected.rollouts.flatMap((rollout) => [...blockedPods(rollout)]));
+  const isNews = ([member, pod]: readonly [string, BlockedPod]): boolean => {
+    const earlier = known.get(member);
+    return !earlier || (isWaiting(earlier) && !isWaiting(pod));
+  };
+  return (atObstacles?.blocked ?? [])
+    .flatMap(({ set, pods }) => [
+      ...risksOf(
+        set,
+        [...pods].filter(isNews).map(([, pod]) => pod),
+        steps,
+      ),
+    ])
+    .map((risk) => ({ ...risk, condition: conditionOf(prediction) }));
+}
+
+function isWaiting({ reason }: BlockedPod): boolean {
+  return reason.type === 'waitsForOrdinal';
+}
+
+function* risksOf(set: SetItem, all: readonly BlockedPod[], steps: readonly Step[]): Iterable<Risk> {
+  const appliesOtherWorkload = steps.some(
+    ({ type, object }) =>
+      type === 'apply' && WORKLOAD_KINDS.includes(object.kind) && nameKey(object) !== nameKey(set),
+  );
+  // A pod that only waits for another one isn't the cause, so it comes last.
+  const blocked = all.toSorted((a, b) => Number(isWaiting(a)) - Number(isWaiting(b)));
+  const groups = Map.groupBy(blocked, (pod) => JSON.stringify([pod.reason, pod.isLost, pod.keepsOldPod]));
+  for (const pods of groups.values()) {
+    yield {
+      code: 'obstacle',
+      ...(pods[0] as BlockedPod),
+      set: set.name,
+      namespace: set.namespace,
+      daemonSet: set.kind === 'DaemonSet' ? set.name : undefined,
+      positions: pods.map(({ name, node }) => node ?? name),
+      appliesOtherWorkload,
+    };
   }
 }

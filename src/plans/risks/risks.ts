@@ -1,28 +1,33 @@
 import type { V1HorizontalPodAutoscaler, V1PodDisruptionBudget } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { isSameJson } from '../../base/json.ts';
 import { detectRole } from '../../domain/podLabels.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { selects } from '../../state/needs/placement.ts';
 import { findPodReferences } from '../../state/needs/references.ts';
 import { repairSince } from '../../state/objects/repair.ts';
-import { RESTARTED_AT } from '../../state/objects/templateChange.ts';
 import { votingSystem } from '../../systems/members.ts';
 import type { Refusal, Risk } from '../dialog/riskTypes.ts';
-import { describeChanges } from '../model/changeText.ts';
 import type { Effect } from '../model/consequences.ts';
-import { affects, type Change } from '../model/diff.ts';
+import { affects } from '../model/diff.ts';
 import type { PodItem, SetItem, SimulatedObject } from '../model/item.ts';
 import { controllerOf, hasType, isClaim, isPod, isSet, types } from '../model/item.ts';
 import { isUnchecked, type Model, reclaimPolicyOf, volumeOf } from '../model/model.ts';
 import { stepObjects } from '../model/refs.ts';
 import { offsetIn, resolvePercentage, revisionOf } from '../model/sets.ts';
 import { contestedPort } from '../simulation/daemonSetController.ts';
-import { hasLostVolume, hasUnknownContents, readyPods } from '../simulation/effects.ts';
+import { hasLostVolume } from '../simulation/differences.ts';
+import { hasUnknownContents, readyPods } from '../simulation/effects.ts';
 import { lacksClaims } from '../simulation/statefulSetController.ts';
 import type { Step } from '../steps/table.worker.ts';
-import { exceededQuotas, mutationRisks, obstacleRisks, relaxedPodSecurity } from './admissionRisks.ts';
+import {
+  exceededQuotas,
+  laterObstacles,
+  mutationRisks,
+  obstacleRisks,
+  relaxedPodSecurity,
+} from './admissionRisks.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
+import { asFact, asLoss, type Check } from './futures.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { managedPods, managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
@@ -30,38 +35,41 @@ import { deletedCredentials, lostEndpoints, objectsInUse, preemptions } from './
 import { networkRisks } from './networkRisks.ts';
 import { findIgnoredPasswords, firstPasswords } from './passwordRisks.ts';
 import type { Prediction } from './prediction.ts';
+import { downgrades, outdatedPods, pendingRevisions, runningRollouts } from './revisionRisks.ts';
 import { uncheckedKinds, uncheckedPods } from './uncheckedRisks.ts';
 import { reconfiguredDirectories, shiftedOrdinals, unmountedVolumes } from './unmountRisks.ts';
+import { delays } from './waitRisks.ts';
 
 /** To add a risk to every plan, dialog and `cli plan`, add a function here. */
-const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
+const checks: readonly Check[] = [
   claimsInUse,
   exceededQuotas,
-  dataLoss,
+  asLoss(dataLoss),
   claimsAtRisk,
-  releasedVolumes,
+  asLoss(releasedVolumes),
   retention,
   terminatingClaims,
-  endedRepairs,
+  asFact(endedRepairs),
   unmountedVolumes,
   shiftedOrdinals,
   reconfiguredDirectories,
-  emptyDirs,
-  containerFiles,
-  hostPaths,
+  asLoss(emptyDirs),
+  asLoss(containerFiles),
+  asLoss(hostPaths),
   forcedDeletion,
   unknownControllers,
   firstPasswords,
-  networkRisks,
+  asFact(networkRisks),
   obstacleRisks,
+  downgrades,
   orderedReturns,
-  readiness,
-  vacatedNodes,
+  asFact(readiness),
+  asFact(vacatedNodes),
   mutationRisks,
   relaxedPodSecurity,
   memberRisks,
-  budgets,
-  primaries,
+  asFact(budgets),
+  asFact(primaries),
   newClaimTemplates,
   takenNames,
   hostPorts,
@@ -69,8 +77,9 @@ const checks: readonly ((prediction: Prediction) => Iterable<Risk>)[] = [
   deletedCredentials,
   lostEndpoints,
   preemptions,
-  lostResizes,
+  asFact(lostResizes),
   delays,
+  laterObstacles,
   pendingRevisions,
   runningRollouts,
   outdatedPods,
@@ -348,71 +357,6 @@ function* newClaimTemplates({ rollouts }: Prediction): Iterable<Risk> {
   for (const rollout of rollouts) {
     const pods = rollout.pods.filter((pod) => lacksClaims(rollout, pod));
     if (pods.length > 0) yield { code: 'claim-template', set: rollout.set.name, objects: pods };
-  }
-}
-
-/** Returns whether the change deletes a pod right away, but its successor is delayed. */
-function delaysSuccessor({ model, effects, steps }: Prediction): boolean {
-  const deletedAtOnce = model.deleted().filter((item) => !model.changeOf(item).isDelayed);
-  const uids = new Set([...stepObjects(steps, 'deletePod'), ...deletedAtOnce].map(({ uid }) => uid));
-  return effects.some(({ action, uid, isDelayed }) => action === 'recreate' && isDelayed && uids.has(uid));
-}
-
-function* delays(prediction: Prediction): Iterable<Risk> {
-  const { model, effects } = prediction;
-  if (!effects.some(({ isDelayed }) => isDelayed)) return;
-  const reasons = [...model.waitReasons.values()];
-  const nodes = reasons.filter(({ type }) => type === 'node').map(({ name }) => name);
-  if (nodes.length > 0) yield { code: 'waits-for-node', nodes, delaysSuccessor: delaysSuccessor(prediction) };
-  const pods = reasons.filter(({ type }) => type === 'pod').map(({ name }) => name);
-  if (pods.length > 0) yield { code: 'waits-for-pod', pods };
-  const finalizers = reasons.filter((reason) => reason.type === 'finalizer');
-  for (const [finalizer, held] of Map.groupBy(finalizers, ({ name }) => name))
-    yield { code: 'finalizer', finalizer, objects: held.map(({ object }) => object) };
-}
-
-/** Finds the pods that pick up an earlier template change that hadn't reached them yet. */
-function* pendingRevisions({ steps, rollouts, effects, model }: Prediction): Iterable<Risk> {
-  const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
-  for (const { set, initial, initialPods } of rollouts) {
-    const { changes: ownChanges = [] } = model.changeOf(set);
-    const isEarlier = (change: Change): boolean =>
-      change.path.at(-1) !== RESTARTED_AT && !ownChanges.some((own) => isSameJson(own, change));
-    const outdated = initialPods.filter((pod) => isResumed || revisionOf(pod) !== initial);
-    const uids = new Set(outdated.map(({ uid }) => uid));
-    const pods = effects.filter(({ uid = '' }) => uids.has(uid));
-    // Pods with the same old and new revision share one `changes` array, so it works as a key.
-    for (const [all = [], objects] of Map.groupBy(pods, ({ changes }) => changes)) {
-      const changes = all.filter(isEarlier);
-      if (changes.length > 0)
-        yield { code: 'revision', objects, isResumed, changes: describeChanges(changes, 'Pod') };
-    }
-  }
-}
-
-/** Finds the pods that are updated with or without this change. */
-function* runningRollouts({ steps, effects, model }: Prediction): Iterable<Risk> {
-  const startsNoRollout = (step: Step): boolean =>
-    (step.type === 'deletePod' && !step.after) || (step.type === 'patch' && step.subresource === 'scale');
-  if (!steps.every(startsNoRollout)) return;
-  const updates = effects.filter(({ action, changes = [] }) => action === 'recreate' && changes.length > 0);
-  const updated = new Set(updates.map(({ uid }) => uid));
-  const pods = model
-    .deleted()
-    .filter((pod) => updated.has(pod.uid) && model.changeOf(pod).cause === 'controller');
-  for (const set of new Set(pods.flatMap((pod) => model.items.get(controllerOf(pod)?.uid ?? '') ?? [])))
-    yield { code: 'in-progress', set: set.name };
-}
-
-/** Finds the pods that a new template or a new partition leaves as they are. */
-function* outdatedPods({ rollouts, model }: Prediction): Iterable<Risk> {
-  for (const { set, pods, update, initial } of rollouts) {
-    const outdated = pods.filter((pod) => revisionOf(pod) !== update);
-    if (update === initial || outdated.length === 0 || set.isTerminating) continue;
-    const { type, rollingUpdate } = set.raw.spec?.updateStrategy ?? {};
-    const partition = rollingUpdate?.partition;
-    if (type === 'OnDelete' || (partition && !model.changeOf(set).isCreated))
-      yield { code: 'not-updated', set: set.name, partition, objects: outdated };
   }
 }
 

@@ -23,7 +23,7 @@ export function createIfAdmitted(
 ): { readonly item: SimulatedObject } | { readonly reason: Reason } {
   const { key, type, metadata, spec, ownFields, change } = creation;
   const object = { metadata, spec: { ...spec, ...ownFields } };
-  if (model.ignoresObstacles) return { item: model.create(type, object, change) };
+  if (model.healed === 'obstacles') return { item: model.create(type, object, change) };
   const { obstacle, admitted, requested } =
     model.ask({ type: 'admission', objectType: type, object }, key) ?? {};
   if (obstacle) return { reason: obstacle };

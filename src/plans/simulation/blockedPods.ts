@@ -1,6 +1,6 @@
 import type { Obstacle } from '../model/checks.ts';
 import type { PodItem } from '../model/item.ts';
-import { failingPeer } from './podStart.ts';
+import { failingPeer } from './failingPeers.ts';
 import type { Rollout } from './rollout.ts';
 
 /** An ordinal or node whose new pod won't exist, or won't start. */
@@ -19,14 +19,15 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
   const byMember = (pods: readonly PodItem[]) => new Map(pods.map((pod) => [rollout.memberOf(pod), pod]));
   const deleted = byMember(rollout.initialPods.filter((pod) => model.changeOf(pod).isDeleted));
   const created = byMember(rollout.pods.filter((pod) => model.changeOf(pod).isCreated));
-  const isDelayed = (pod: PodItem): boolean => model.changeOf(pod).isDelayed === true;
+  const mayStart = new Set(
+    [...created.values()].filter((pod) => !model.obstacles.has(pod)).map(({ name }) => name),
+  );
   for (const [position, reason] of rollout.uncreated) {
     const pod = rollout.podAt(position);
     const member = rollout.memberOf(pod);
     const [old, next] = [deleted.get(member), created.get(member)];
-    // Waiting is normal, unless a pod is gone at once and its successor waits for a repair.
-    const isBlocked =
-      reason.type === 'waitsForOrdinal' ? old && !isDelayed(old) && (!next || isDelayed(next)) : !next;
+    // Waiting is normal, unless a pod is gone and its successor waits for a repair.
+    const isBlocked = !next && (reason.type !== 'waitsForOrdinal' || (old && !mayStart.has(reason.pod)));
     if (isBlocked) blocked.set(member, { ...pod, reason, isLost: old !== undefined });
   }
   for (const [member, pod] of created) {
@@ -37,7 +38,7 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
   for (const pod of rollout.initialPods) {
     const member = rollout.memberOf(pod);
     const lost = deleted.get(member);
-    if (!lost || isDelayed(lost) || model.changeOf(pod).isDeleted) continue;
+    if (!lost || model.changeOf(pod).isDeleted) continue;
     const blockedPod = besideKeptPod(rollout, pod, lost, blocked.get(member));
     if (blockedPod) blocked.set(member, blockedPod);
   }

@@ -1,48 +1,59 @@
 import { memo } from '../../base/memo.ts';
 import type { RawObject } from '../../kube/api/types.ts';
-import { diff } from '../model/diff.ts';
+import type { Effect } from '../model/consequences.ts';
+import { affects, diff } from '../model/diff.ts';
 import { type PodItem, type SetItem, type SimulatedObject, types } from '../model/item.ts';
 import { merged } from '../model/mergePatch.ts';
 import { type ClusterState, isUnchecked, Model } from '../model/model.ts';
 import { controllingSet } from '../model/sets.ts';
 import type { Simulation } from '../steps/stepHandler.ts';
 import { handlerOf, type Step } from '../steps/table.worker.ts';
+import { type BlockedPod, blockedPods } from './blockedPods.ts';
 import { syncDaemonSet } from './daemonSetController.ts';
+import { differences, type Future } from './differences.ts';
 import { preparePod } from './podStart.ts';
 import { Rollout } from './rollout.ts';
 import { syncStatefulSet } from './statefulSetController.ts';
 
-/** The result of a simulation. */
-export interface Outcome {
-  readonly model: Model;
-  /** The sets that the steps affect. */
-  readonly rollouts: readonly Rollout[];
-  /** If new pods have obstacles, the outcome once these have ended, which may be weeks later. */
-  readonly unblocked?: Outcome;
+/**
+ * The two futures of a change. Its own members are those of the *healed* future, in which everything that is
+ * broken recovers, and the change goes as far as it ever can. It gives conditions, and all possible losses.
+ */
+export interface Outcome extends Future {
+  /** The future in which nothing heals. It gives facts and obstacles. If nothing waits, both are the same. */
+  readonly expected: Future;
+  /** How far the healed future has come before it had to remove the obstacles of new pods. */
+  readonly atObstacles: Standstill | undefined;
+  /** Simulates the healed future without the change, for the sets that keep their template. */
+  readonly withoutChange: () => Future;
+}
+
+interface Standstill {
+  readonly effects: readonly Effect[];
+  readonly blocked: readonly { readonly set: SetItem; readonly pods: ReadonlyMap<string, BlockedPod> }[];
 }
 
 /**
  * Simulates the steps and all reactions of the controllers. It assumes that new pods become ready unless
- * `preparePod` finds an obstacle, and that controllers act at the worst moment for availability. Where they
- * wait for something that is broken now, it continues as if that had been repaired, and marks all later
- * effects as delayed. So are the effects of the steps that follow one which may never end.
+ * `preparePod` finds a reason against it, and that controllers act at the worst moment for availability.
  */
 export function simulate(state: ClusterState, steps: readonly Step[]): Outcome {
-  const { model, rollouts } = run(state, steps, false);
-  const isRejected = ({ uncreated }: Rollout): boolean =>
-    [...uncreated.values()].some(({ type }) => type === 'found');
-  if (model.obstacles.size === 0 && !rollouts.some(isRejected)) return { model, rollouts };
-  return { model, rollouts, unblocked: run(state, steps, true) };
-}
-
-function run(state: ClusterState, steps: readonly Step[], ignoresObstacles: boolean): Outcome {
-  const simulation = new ControllerSimulation(state, ignoresObstacles);
-  for (const step of steps) {
-    handlerOf(step).simulate(step, simulation);
-    mutate(simulation.model, step);
-  }
-  simulation.waitUntil(() => false);
-  return simulation;
+  const healed = new ControllerSimulation(state, 'healed').run(steps);
+  const { model, rollouts, atObstacles } = healed;
+  const expected = healed.hasWaited ? new ControllerSimulation(state, 'expected').run(steps) : healed;
+  const withoutChange = (): Future => {
+    const simulation = new ControllerSimulation(state, 'healed');
+    for (const { set } of rollouts)
+      if (!affects(model.changeOf(set).changes ?? [], 'spec', 'template')) simulation.model.activate(set);
+    return simulation.run([]);
+  };
+  return {
+    model,
+    rollouts,
+    expected: { model: expected.model, rollouts: expected.rollouts },
+    atObstacles,
+    withoutChange,
+  };
 }
 
 /** Makes the changes that the server has added in the dry run of a step. */
@@ -58,25 +69,64 @@ function mutate(model: Model, { object, mutation }: Step): void {
 /** Real controllers can re-create pods forever. A simulation that did so would block the worker. */
 const MAX_CHANGED = 200_000;
 
-class ControllerSimulation implements Simulation, Outcome {
+class ControllerSimulation implements Simulation, Future {
   readonly model: Model;
+  /** True if the steps or the controllers had to wait for something that is broken. */
+  hasWaited = false;
+  atObstacles: Standstill | undefined;
+  readonly #future: 'expected' | 'healed';
   readonly #rollouts = new Map<SimulatedObject, Rollout>();
+  /** The groups of steps that wait forever. */
+  readonly #stalled = new Set<string | undefined>();
+  #group: string | undefined;
 
-  constructor(state: ClusterState, ignoresObstacles: boolean) {
+  constructor(state: ClusterState, future: 'expected' | 'healed') {
     this.model = new Model(state, (pod) => preparePod(this.model, pod, this.#rolloutWith(pod)));
-    this.model.ignoresObstacles = ignoresObstacles;
+    this.#future = future;
   }
 
   get rollouts(): readonly Rollout[] {
     return [...this.model.active].map((set) => this.#rolloutOf(set));
   }
 
+  run(steps: readonly Step[]): this {
+    for (const step of steps) {
+      if (this.#stalled.has(step.group)) continue;
+      this.#group = step.group;
+      handlerOf(step).simulate(step, this);
+      mutate(this.model, step);
+    }
+    this.waitUntil(() => false);
+    return this;
+  }
+
   waitUntil(condition: () => boolean): boolean {
     this.#settle();
+    const remedies =
+      this.#future === 'healed' ? [() => this.#healFailures(), () => this.#removeObstacles()] : [];
+    for (const remedy of remedies) {
+      if (condition()) return true;
+      const { version } = this.model;
+      remedy();
+      this.#settle();
+      this.hasWaited ||= this.model.version !== version;
+    }
     if (condition()) return true;
-    this.model.recover(this.rollouts.flatMap(({ pods }) => pods));
-    this.#settle();
-    return condition();
+    this.#stalled.add(this.#group);
+    return false;
+  }
+
+  #healFailures(): void {
+    this.model.healFailures(this.rollouts.flatMap(({ pods }) => pods));
+  }
+
+  #removeObstacles(): void {
+    if (this.model.healed === 'obstacles') return;
+    const blocked = this.rollouts.map((rollout) => ({ set: rollout.set, pods: blockedPods(rollout) }));
+    if (this.model.obstacles.size === 0 && blocked.every(({ pods }) => pods.size === 0)) return;
+    this.atObstacles = { effects: differences(this), blocked };
+    this.model.healed = 'obstacles';
+    this.hasWaited = true;
   }
 
   /** Time passes only when the controllers are idle. Old pods end before new ones are ready. */

@@ -38,10 +38,11 @@ export const deletePodHandler: StepHandler<DeletePodStep> = {
     return [['delete', kubectlPath(object), ...forceFlags, '--wait=false']];
   },
   canDeleteData: () => false,
-  simulate({ object, force }, { model }) {
+  simulate({ object, force, onlyIfFailing }, { model }) {
     const pod = model.find(object) as PodItem | undefined;
     if (!pod) return;
     if (force) pod.hasGracePeriod = false;
+    if (onlyIfFailing) model.retried.add(pod);
     model.deletePod(pod);
   },
   dryRun: (step, api, signal) => deletePod(api, step, signal),

@@ -60,8 +60,7 @@ export const replacePodHandler: StepHandler<ReplacePodStep> = {
     if (!old) return;
     const set = model.activate(step.set);
     if (!set) return;
-    const isUp = (pod: PodItem): boolean =>
-      isAvailable(pod) && (model.isRecovered || !model.hasFailed(pod.node));
+    const isUp = (pod: PodItem): boolean => isAvailable(pod) && !model.isDown(pod.node);
     const isReady = (): boolean => {
       const pods = model.podsOf(set);
       return pods.length >= step.pods && pods.every(isUp);

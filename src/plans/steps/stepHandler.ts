@@ -66,7 +66,7 @@ export interface StepHandler<S extends BaseStep> {
 /** What steps need from a simulation. */
 export interface Simulation {
   readonly model: Model;
-  /** Lets the controllers settle, if necessary after `Model.recover`. Returns the condition's result. */
+  /** Lets time pass. Returns false if the condition is never met, which ends the step's group. */
   waitUntil(condition: () => boolean): boolean;
 }
 

@@ -103,9 +103,8 @@ export function predicted(
     ...more,
   };
   const outcome = simulate(state, steps);
-  const { model, rollouts } = outcome;
   const [effects, availability] = [computeEffects(outcome), computeAvailability(outcome)];
-  const simulated = { model, rollouts, steps };
+  const simulated = { ...outcome, steps };
   const related = { operators: new Map(), neighbors: [] };
   const externalDeletions = findExternalDeletions(simulated, related.operators);
   const prediction = { ...simulated, effects, availability, claimUsers: [], related, externalDeletions };

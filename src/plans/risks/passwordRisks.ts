@@ -1,5 +1,5 @@
 import { isSameJson } from '../../base/json.ts';
-import { findVariableSources, type PodReference } from '../../state/needs/references.ts';
+import { type KeySource, readVariable } from '../../state/needs/variables.ts';
 import { fieldsOf, textOf } from '../../systems/container.ts';
 import { systemFacts } from '../../systems/images.ts';
 import { isPersistent } from '../../systems/mounts.ts';
@@ -21,13 +21,15 @@ interface Variable {
 }
 
 interface Password {
-  /** Undefined if the pod template spells out the value. */
-  readonly source?: PodReference | undefined;
-  /** Undefined if the source isn't part of the change, so that it wasn't read. */
-  readonly value?: string;
+  /** May still have references to the keys that weren't read. */
+  readonly text: string | undefined;
+  /** The keys that it is made of. A value is undefined if its object isn't part of the change. */
+  readonly keys: readonly { readonly source: KeySource; readonly value: string | undefined }[];
 }
 
-interface IgnoredPassword extends Pick<Password, 'source'> {
+interface IgnoredPassword {
+  /** Undefined if the pod template spells out the value. */
+  readonly source: KeySource | undefined;
   readonly set: SetItem;
   readonly title: string;
   /** False if the earlier password is unknown, so that it may be the same. */
@@ -69,7 +71,7 @@ function findNewPassword(
   oldSet: SetItem | undefined,
   variable: Variable,
 ): IgnoredPassword | undefined {
-  const findObject = ({ kind, name }: PodReference) => model.named(types[kind], set.namespace, name);
+  const findObject = ({ kind, name }: KeySource) => model.named(types[kind], set.namespace, name);
   const after = readPassword(set, variable, findObject);
   if (!after) return undefined;
   const before = readPassword(oldSet ?? set, variable, (source) => {
@@ -77,32 +79,38 @@ function findNewPassword(
     return object && model.original(object);
   });
   if (oldSet && isSameJson(before, after)) return undefined;
-  const password = { set, title: variable.title, source: after.source };
+  const changedKey = after.keys.find((key) => !before?.keys.some((oldKey) => isSameJson(key, oldKey)));
+  const password = { set, title: variable.title, source: (changedKey ?? after.keys.at(-1))?.source };
   // A password in the template of a deleted set is gone with it.
-  const oldValue = oldSet || after.source ? before?.value : undefined;
-  if (!oldValue || after.value === undefined) return { ...password, isChanged: false };
-  return oldValue === after.value ? undefined : { ...password, isChanged: true };
+  const oldValue = before && (oldSet || password.source) ? knownValue(before) : undefined;
+  const newValue = knownValue(after);
+  if (!oldValue || newValue === undefined) return { ...password, isChanged: false };
+  return oldValue === newValue ? undefined : { ...password, isChanged: true };
+}
+
+function knownValue({ text, keys }: Password): string | undefined {
+  return keys.every(({ value }) => value !== undefined) ? text : undefined;
 }
 
 /** Returns undefined if the container doesn't have the variable, as far as the objects were read. */
 function readPassword(
   { raw }: SetItem,
   variable: Variable,
-  findObject: (source: PodReference) => SimulatedObject | undefined,
+  findObject: (source: KeySource) => SimulatedObject | undefined,
 ): Password | undefined {
   const { containers = [], volumes } = raw.spec?.template?.spec ?? {};
   const container = containers.find(({ name }) => name === variable.container) ?? {};
-  const item = container.env?.findLast(({ name }) => name === variable.name);
-  if (item?.value) return { value: item.value };
-  const sources = findVariableSources(variable.name, container, volumes);
-  for (const source of sources.toReversed()) {
-    const value = readKey(findObject(source), source);
-    if (value !== undefined) return { source, value };
-  }
-  return item && { source: sources[0] };
+  const keys: Password['keys'][number][] = [];
+  const readKey = (source: KeySource): string | undefined => {
+    const value = valueIn(findObject(source), source);
+    if (value !== undefined || source.isNamed) keys.push({ source, value });
+    return value;
+  };
+  const text = readVariable(variable.name, { container, volumes, readKey });
+  return text || keys.length > 0 ? { text, keys } : undefined;
 }
 
-function readKey(object: SimulatedObject | undefined, { kind, key = '' }: PodReference): string | undefined {
+function valueIn(object: SimulatedObject | undefined, { kind, key }: KeySource): string | undefined {
   // Only a dry run moves `stringData` to `data`.
   const plainText = textOf(fieldsOf(object?.raw['stringData'])[key]);
   if (plainText !== undefined) return plainText;

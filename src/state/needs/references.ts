@@ -28,29 +28,6 @@ export function findConfigMaps(spec: Json<V1PodSpec> | undefined): readonly stri
   return [...new Set(configMaps.map(({ name }) => name))];
 }
 
-/** Returns the keys from which a variable, or the file of its `_FILE` form, can come. Later ones win. */
-export function findVariableSources(
-  variable: string,
-  { env = [], envFrom = [], volumeMounts = [] }: Json<V1Container>,
-  volumes: readonly Json<V1Volume>[] = [],
-): readonly PodReference[] {
-  const item = env.findLast(({ name }) => name === variable);
-  if (item) return variableReferences({ env: [item] });
-  const path = env.findLast(({ name }) => name === `${variable}_FILE`)?.value;
-  if (path) {
-    const mounts = volumeMounts.filter(({ mountPath = '' }) => path.startsWith(mountPath));
-    const file = mounts.find(({ mountPath }) => mountPath === path)?.subPath ?? path.split('/').at(-1);
-    return volumeReferences(volumes, mounts)
-      .map((source) => ({ ...source, key: source.key ?? file }))
-      .filter(({ key }) => key === file);
-  }
-  return envFrom.flatMap(({ prefix = '', ...object }) => {
-    if (!variable.startsWith(prefix)) return [];
-    const key = variable.slice(prefix.length);
-    return variableReferences({ envFrom: [object] }).map((source) => ({ ...source, key }));
-  });
-}
-
 function variableReferences({ env = [], envFrom = [] }: Json<V1Container>): readonly PodReference[] {
   const objects = envFrom.flatMap(({ configMapRef, secretRef }) => [
     ...sourceOf('ConfigMap', configMapRef),

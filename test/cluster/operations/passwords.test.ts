@@ -80,6 +80,25 @@ test('finds a password in a mounted file', async () => {
   assert.equal(await advice(secret('file', 'öld-word', 'CET')), '');
 });
 
+test('finds a password in a renamed file', async () => {
+  const env = [{ name: `${KEY}_FILE`, value: '/run/login/db/password' }];
+  const volumeMounts = [dataMount, { name: 'login', mountPath: '/run/login' }];
+  const items = [{ key: KEY, path: 'db/password' }];
+  const volumes = [{ name: 'login', secret: { secretName: 'renamed', items } }];
+  const set = database('renamed', { env, volumeMounts }, { pod: { volumes } });
+  await start(set);
+  assert.equal(await advice(secret('renamed', 'new-word')), 'warning');
+  assert.equal(await advice(secret('renamed', 'öld-word', 'CET'), set), '');
+});
+
+test('follows a reference to another variable', async () => {
+  const env = [...fromKey('indirect', 'PW').env, { name: KEY, value: '$(PW)' }];
+  await start(database('indirect', { env }));
+  assert.equal(await advice(secret('indirect', 'new-word')), 'warning');
+  assert.equal(await advice(database('indirect', { env }, { replicas: 2 })), '');
+  assert.equal(await advice(secret('indirect', 'öld-word'), database('indirect', fromKey('indirect'))), '');
+});
+
 test('compares a password in the template, also if it moves to a Secret', async () => {
   const withValue = (value: string) => database('plain', { env: [{ name: KEY, value }] });
   await start(withValue('öld-word'));

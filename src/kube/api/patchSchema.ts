@@ -11,6 +11,8 @@ export interface PatchSchema {
   readonly strategies: readonly string[];
   /** The field that identifies the items of a merged list. A list of strings has none. */
   readonly mergeKey: string | undefined;
+  /** The fields that really identify an item, such as `port` and `protocol`, with their defaults. */
+  readonly listKeys: readonly (readonly [name: string, byDefault: unknown])[];
   field(name: string): PatchSchema | undefined;
 }
 
@@ -22,6 +24,8 @@ interface Schema {
   readonly $ref?: string;
   readonly allOf?: readonly Schema[];
   readonly items?: Schema;
+  readonly default?: unknown;
+  readonly 'x-kubernetes-list-map-keys'?: readonly string[];
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly 'x-kubernetes-patch-strategy'?: string;
   readonly 'x-kubernetes-patch-merge-key'?: string;
@@ -89,6 +93,7 @@ function toPatchSchema(schema: Schema, schemas: Readonly<Record<string, Schema>>
   return {
     strategies: schema['x-kubernetes-patch-strategy']?.split(',') ?? [],
     mergeKey: schema['x-kubernetes-patch-merge-key'],
+    listKeys: (schema['x-kubernetes-list-map-keys'] ?? []).map((name) => [name, properties[name]?.default]),
     field: (name) => properties[name] && toPatchSchema(properties[name], schemas),
   };
 }

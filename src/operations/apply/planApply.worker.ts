@@ -89,7 +89,8 @@ async function planTrials(
     ...problems.map((finding): Risk => ({ code: 'lint', finding })),
     ...all.flatMap(({ recreation, before }) => (recreation ? recreationRisks(recreation, before) : [])),
   ];
-  return withUnblocking(snapshot, { steps, outcomes, risks, command: applyCommand(operation, steps) });
+  const command = all.some((trial) => trial.differsFromKubectl) ? undefined : applyCommand(operation, steps);
+  return withUnblocking(snapshot, { steps, outcomes, risks, command });
 }
 
 function isUnchanged({ outcome, recreation }: Planned): boolean {

@@ -1,5 +1,6 @@
 import { isMap, isSameJson } from '../../base/json.ts';
 import type { PatchSchema } from '../../kube/api/patchSchema.ts';
+import { estimateApply } from './estimateApply.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 type Entry = readonly [key: string, value: unknown];
@@ -16,6 +17,7 @@ interface Versions<T> {
  * Returns the patch that `kubectl apply` sends. It sets what `wanted` has, removes what only `last` has, and
  * leaves the rest of `live` alone. With a schema, it is a strategic merge patch (`CreateThreeWayMergePatch`
  * in k8s.io/apimachinery/pkg/util/strategicpatch). Without one, it is a JSON merge patch.
+ * It differs from kubectl's only where it {@link replacesList}.
  */
 export function threeWayPatch(versions: Versions<Fields>, schema: PatchSchema | undefined): Fields {
   const { last, wanted, live } = versions;
@@ -53,7 +55,12 @@ function fieldPatch(key: string, versions: Versions<unknown>, parent?: PatchSche
 }
 
 /** The schema of a field that the server doesn't describe, such as a label. */
-const DEFAULT_SCHEMA: PatchSchema = { strategies: [], mergeKey: undefined, field: () => undefined };
+const DEFAULT_SCHEMA: PatchSchema = {
+  strategies: [],
+  mergeKey: undefined,
+  listKeys: [],
+  field: () => undefined,
+};
 
 function fieldsOf(value: unknown): Fields {
   return isMap(value) ? value : {};
@@ -75,8 +82,7 @@ function stringsPatch(key: string, { last, wanted, live }: Versions<readonly unk
 function itemsPatch(key: string, lists: Versions<readonly unknown[]>, schema: PatchSchema): readonly Entry[] {
   const { mergeKey = '' } = schema;
   const idOf = (item: unknown): unknown => fieldsOf(item)[mergeKey];
-  // Items can share an ID, such as one port for TCP and UDP. kubectl pairs those from the end, and can
-  // only remove them together (kubernetes/kubectl#1750).
+  // Items can share an ID, such as one port for TCP and UDP. kubectl pairs those from the end.
   const byId = (list: readonly unknown[]) => Map.groupBy(list.toReversed(), idOf);
   const [last, wanted, live] = [byId(lists.last), byId(lists.wanted), byId(lists.live)];
 
@@ -96,12 +102,43 @@ function itemsPatch(key: string, lists: Versions<readonly unknown[]>, schema: Pa
     }),
   );
   const items = [...changed, ...removed.map((id) => ({ $patch: 'delete', [mergeKey]: id }))];
+  // The server would change the first item with such an ID, or remove all of them (kubernetes/kubectl#1750).
+  const isShared = (id: unknown) => [last, wanted, live].some((list) => (list.get(id)?.length ?? 0) > 1);
+  if (items.map(idOf).some(isShared)) return [[key, [...mergedItems(lists, schema), REPLACE]]];
   const order = lists.wanted.map(idOf);
   if (items.length === 0 && isSameJson(order, lists.live.map(idOf))) return [];
   return withoutEmptyLists([
     [key, items],
     [`$setElementOrder/${key}`, order.map((id) => ({ [mergeKey]: id }))],
   ]);
+}
+
+const REPLACE = { $patch: 'replace' };
+
+/** Returns whether a patch replaces a merged list, because kubectl's patch would hit the wrong items. */
+export function replacesList(patch: unknown): boolean {
+  return patch === REPLACE || (typeof patch === 'object' && Object.values(patch ?? {}).some(replacesList));
+}
+
+/** Returns the whole list after the apply, with the items and fields that others have added. */
+function mergedItems(
+  lists: Versions<readonly unknown[]>,
+  { mergeKey = '', listKeys }: PatchSchema,
+): readonly unknown[] {
+  const idOf = (item: unknown): string => {
+    const fields = fieldsOf(item);
+    return [fields[mergeKey], ...listKeys.map(([name, byDefault]) => fields[name] ?? byDefault)].join('\0');
+  };
+  const byId = (list: readonly unknown[]) => Map.groupBy(list, idOf);
+  const [last, wanted, live] = [byId(lists.last), byId(lists.wanted), byId(lists.live)];
+  // Even these IDs can repeat, as with a variable that is listed twice. Such items are paired from the end.
+  const items = lists.wanted
+    .toReversed()
+    .map((item) => estimateApply(last.get(idOf(item))?.pop(), item, live.get(idOf(item))?.pop()))
+    .toReversed();
+  for (const [at, item] of lists.live.entries())
+    if (!last.has(idOf(item)) && !wanted.has(idOf(item))) items.splice(at, 0, item);
+  return items;
 }
 
 function withoutEmptyLists(entries: readonly (readonly [string, readonly unknown[]])[]): readonly Entry[] {

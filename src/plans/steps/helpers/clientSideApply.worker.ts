@@ -15,7 +15,7 @@ import { applyOrder } from '../../model/deleteOrder.ts';
 import { estimateApply } from '../../model/estimateApply.ts';
 import { goJson, lastApplied, withLastApplied } from '../../model/lastApplied.ts';
 import { stableContent } from '../../model/mergePatch.ts';
-import { threeWayPatch } from '../../model/threeWayPatch.ts';
+import { replacesList, threeWayPatch } from '../../model/threeWayPatch.ts';
 import { failedOutcome, isDecodingFailure } from './applyErrors.worker.ts';
 import { parseDocument, parseExactly } from './parseDocument.ts';
 import { boundRoleKey, kindKey, namespaceKey, providedBy } from './provided.ts';
@@ -80,6 +80,8 @@ export interface Attempt {
   readonly after?: RawObject;
   /** True if `after` doesn't come from the server. */
   readonly isEstimate?: boolean;
+  /** True if `kubectl apply` could lose or confuse list items that share a name or port. */
+  readonly differsFromKubectl?: boolean;
 }
 
 /** Applies a document once. @throws UserError only for failures that would affect other objects, too */
@@ -162,7 +164,7 @@ async function send(
   } = await write({ method: 'PATCH', path, contentType, body: goJson(patch) });
   const type =
     !isEstimate && isSameJson(stableContent(before), stableContent(after)) ? 'unchanged' : 'configured';
-  return { outcome: { type, warnings }, before, after, isEstimate };
+  return { outcome: { type, warnings }, before, after, isEstimate, differsFromKubectl: replacesList(patch) };
 }
 
 /** In a new object, the server would turn a null into '' or 0, for example into a CPU limit of 0. */

@@ -1,13 +1,12 @@
 import { dryRun } from '../../kube/api/api.ts';
-import { METADATA_LIST } from '../../kube/api/list.ts';
 import { allItems, typedClients } from '../../kube/api/typedClients.ts';
 import { ApiError } from '../../kube/http/serverErrors.ts';
-import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import type { Draft } from '../../plans/draft.worker.ts';
 import type { AnySet, SimulatedObject } from '../../plans/model/item.ts';
-import { controllerOf, metadataItem, stepObject, types } from '../../plans/model/item.ts';
+import { stepObject, types } from '../../plans/model/item.ts';
 import { inParallel, type Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { OperationOf } from '../operation.ts';
+import { filterPods } from './drainFilters.worker.ts';
 
 export async function planCordon(
   snapshot: Snapshot,
@@ -39,19 +38,18 @@ async function loadShrinkingSets(snapshot: Snapshot): Promise<void> {
 /** Plans to evict a node's pods, except DaemonSet and static pods (`kubectl drain --ignore-daemonsets`). */
 export async function planDrain(snapshot: Snapshot, { node }: OperationOf<'drain'>): Promise<Draft> {
   const { client, signal } = snapshot;
-  const { core } = await typedClients(client, { signal, accept: METADATA_LIST });
-  const fieldSelector = `spec.nodeName=${node},status.phase!=Succeeded,status.phase!=Failed`;
+  const { core } = await typedClients(client, { signal });
+  const fieldSelector = `spec.nodeName=${node}`;
   const podsOnNode = await allItems((page) => core.listPodForAllNamespaces({ fieldSelector, ...page }));
-  const objects = podsOnNode.map(({ metadata }) => metadataItem(types.Pod, { metadata }));
-  const pods = objects.filter((pod) => !['DaemonSet', 'Node'].includes(controllerOf(pod)?.kind ?? ''));
+  const { pods, options, risks } = await filterPods(snapshot, podsOnNode);
   const problems = new Map<SimulatedObject, string | undefined>();
   await inParallel(pods, async (pod) => problems.set(pod, await tryEviction(snapshot, pod)));
-  const risks: Risk[] = pods.length === 0 ? [{ code: 'no-pods' }] : [];
   for (const [problem, objects] of Map.groupBy(pods, (pod) => problems.get(pod))) {
     if (problem === UNCHECKED) risks.push({ code: 'unchecked', type: 'eviction', objects });
     else if (problem !== undefined) risks.push({ code: 'eviction-blocked', objects, problem });
   }
-  const command = ['drain', node, '--ignore-daemonsets', '--dry-run=server'];
+  if (pods.length === 0) risks.push({ code: 'no-pods' });
+  const command = ['drain', node, '--ignore-daemonsets', ...options, '--dry-run=server'];
   return { steps: pods.map((pod) => ({ type: 'evictPod', object: stepObject(pod) })), risks, command };
 }
 

@@ -53,7 +53,7 @@ test("Preview Drain warns about a set's only pod, and about its budget", async (
   const [{ text }] = await answering([], () => previewDrain(commandDeps(worker), node));
   assert.match(
     text,
-    /^Drain preview for node risky-1 in .*\. single-0 won't come back on the current nodes: Node risky-1 is cordoned\.\n/,
+    /^Drain preview for node risky-1 in .*\. single-0 won't come back on the current nodes: The drain cordons node risky-1\.\n/,
   );
   assert.match(text, /No pod of single will be ready|StatefulSet single will have no ready pod/);
   assert.match(text, /PodDisruptionBudget single delays or blocks the drain/);

@@ -1,0 +1,124 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { dialogText, dialogTitle } from '../../../../src/plans/dialog/dialogText.ts';
+import { type SimulatedObject, stepObject } from '../../../../src/plans/model/item.ts';
+import type { Plan } from '../../../../src/plans/plan.ts';
+import { trimNode } from '../../../../src/state/objects/trim.ts';
+import { item, patch, predicted, scale, statefulSet } from '../support.ts';
+
+const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+const message = '0/1 nodes are available: 1 Insufficient cpu.';
+const pending = {
+  phase: 'Pending',
+  conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }],
+};
+const cluster = {
+  nodes: new Map([['n1', trimNode({ metadata: { name: 'n1' }, status: ready })]]),
+  hasAllNodes: true,
+};
+
+/** Returns a set in an update. Each pod is `old`, `updated`, or `stuck` with the new revision. */
+function updating(pods: readonly string[], spec: object = {}, podSpec: object = {}) {
+  const template = (image: string) => ({ spec: { containers: [{ name: 'main', image }], ...podSpec } });
+  const templates = { old: template('app:1'), updated: template('app:2') };
+  const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition: 0 } };
+  const set = item(
+    'StatefulSet',
+    'db',
+    {},
+    {
+      spec: { replicas: pods.length, template: templates.updated, updateStrategy, ...spec },
+      status: { currentRevision: 'old', updateRevision: 'updated' },
+    },
+  );
+  const ownerReferences = [{ kind: 'StatefulSet', uid: 'db', controller: true }];
+  const revisions = Object.entries(templates).map(([name, template], i) =>
+    item('Revision', name, { ownerReferences }, { revision: i + 1, data: { spec: { template } } }),
+  );
+  const items = pods.map((state, i) => {
+    const revision = state === 'old' ? 'old' : 'updated';
+    const metadata = { ownerReferences, labels: { 'controller-revision-hash': revision } };
+    const nodeName = state === 'stuck' ? undefined : 'n1';
+    return item('Pod', `db-${i}`, metadata, {
+      spec: { ...templates[revision].spec, nodeName },
+      status: nodeName ? ready : pending,
+    });
+  });
+  return [set, ...items, ...revisions] as const;
+}
+
+const deletePod = (name: string) => () =>
+  ({ type: 'deletePod', object: stepObject(item('Pod', name)) }) as const;
+
+function dialogOf(
+  items: readonly [SimulatedObject, ...SimulatedObject[]],
+  change: Parameters<typeof predicted>[1],
+): readonly string[] {
+  const plan: Plan = predicted(items, change, cluster);
+  return [dialogTitle('Go?', plan), ...dialogText(plan)];
+}
+
+const stuck = ['old', 'old', 'stuck'];
+
+test('deleting the stuck pod names no other pod', () => {
+  assert.deepEqual(dialogOf(updating(stuck), deletePod('db-2')), [
+    "Go? db-2 probably won't come back: Insufficient cpu on 1 of 1 node.",
+    'db-2 already fails this way. Lower the requests, or add capacity: the scheduler counts requests, not usage.',
+    'This deletes pod db-2.',
+    'If db-2 becomes ready, the rollout goes on.',
+  ]);
+});
+
+test("deleting a healthy pod of a stuck set says that it won't come back", () => {
+  const [title] = dialogOf(updating(stuck), deletePod('db-0'));
+  assert.match(title ?? '', /^Go\? db-0 probably won't come back/);
+});
+
+test("a change that needs no pod doesn't wait for the stuck one", () => {
+  assert.deepEqual(dialogOf(updating(stuck), patch({ revisionHistoryLimit: 3 })), [
+    'Go?',
+    'This changes StatefulSet db (revisionHistoryLimit 3 added).',
+    'If db-2 becomes ready, the rollout goes on.',
+  ]);
+});
+
+test('effects that wait for a pod are no facts', () => {
+  assert.deepEqual(dialogOf(updating(stuck), scale(4)).slice(1), [
+    "The change can't finish while pod db-2 isn't ready.",
+    'This changes StatefulSet db (replicas 3 → 4), and may later create pod db-3.',
+  ]);
+});
+
+test('a delayed loss of data stays in the title and the text', () => {
+  const policy = { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } };
+  const [title, loss] = dialogOf(statefulSet({ unready: [0], spec: policy }), scale(2));
+  assert.equal(title, 'Go? Data may be lost later.');
+  assert.match(loss ?? '', /data-db-2/);
+
+  const containers = [{ name: 'main', image: 'app:1', volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
+  const withEmptyDir = updating(stuck, {}, { containers, volumes: [{ name: 'data', emptyDir: {} }] });
+  assert.match(
+    dialogOf(withEmptyDir, deletePod('db-2')).join('\n'),
+    /^Go\? Data may be lost later\.\n.*emptyDir/,
+  );
+});
+
+test('an obstacle that a pod meets only after a repair is a condition', () => {
+  const template = { spec: { containers: [{ name: 'c0', image: 'app:1' }], nodeSelector: { disk: 'ssd' } } };
+  const [title, ...lines] = dialogOf(statefulSet({ unready: [0] }), patch({ template }));
+  assert.equal(title, 'Go?');
+  assert.match(
+    lines.join('\n'),
+    /db-0 isn't ready\.\nIf the change goes on: db-2 won't come back .*disk=ssd/,
+  );
+});
+
+test('says that a pod below the partition gets an older revision', () => {
+  const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition: 3 } };
+  const held = updating(['old', 'updated', 'updated'], { updateStrategy });
+  assert.deepEqual(dialogOf(held, deletePod('db-2')).slice(0, 2), [
+    'Go? db-2 will get an older revision.',
+    'The partition undoes the update: image app:2 → app:1.',
+  ]);
+  assert.equal(dialogOf(held, deletePod('db-0'))[0], 'Go?');
+});

@@ -58,7 +58,7 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
     const isDirect = canDeleteData === 'directly';
     const isFresh = clock.now() - predictionTime < FRESH_MS;
     // A pause between deletions would let them hit what is applied meanwhile.
-    const isInHurry = unfinishedSteps.length > 0 && !mayHoldData(step.object);
+    const isInHurry = unfinishedSteps.some(({ type }) => type === 'delete') && !mayHoldData(step.object);
     if (!isDirect && (isFresh || isInHurry)) return;
     // The other steps are checked when their turn comes.
     const stepsToCheck = isDirect ? [step] : [step, ...queue];

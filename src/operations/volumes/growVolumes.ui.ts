@@ -17,8 +17,8 @@ import { planRequests } from '../protocol.ts';
 import { confirmRecreation, type RecreateDeps } from './resume.ui.ts';
 
 /**
- * *Grow Volumes* grows the existing claims of a StatefulSet, then re-creates the set with the new size. Its
- * pods keep running. After an interruption, the user can run the command again to continue.
+ * *Grow Volumes* requests the new size for the claims of a StatefulSet, re-creates the set with that size,
+ * and then waits for the volumes. Its pods keep running. It is safe to repeat.
  */
 export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<void> {
   const row = rowOf(arg);
@@ -74,7 +74,7 @@ export async function growVolumes(deps: RecreateDeps, arg?: unknown): Promise<vo
   } catch (error) {
     if (hasBegun && hasCode(error, 'cancelled')) {
       const message = vscode.l10n.t(
-        'Stopped growing the volumes of {0}. To finish, run More Actions > Grow Volumes again and enter {1}.',
+        'Stopped waiting for the volumes of {0}. Those that were requested keep growing. To check or finish, run More Actions > Grow Volumes again and enter {1}.',
         set.name,
         size,
       );

@@ -14,7 +14,7 @@ import { parseDefinition, type SavedSet } from '../../plans/model/savedSet.ts';
 import { isTemplateClaim } from '../../plans/model/sets.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { isRejection } from '../../plans/preflight/trySteps.worker.ts';
-import { bytes, hasGrown, resize, sizePatch } from '../../plans/steps/growClaim.worker.ts';
+import { bytes, hasGrown, pendingSince, resize, sizePatch } from '../../plans/steps/growClaim.worker.ts';
 import { isHalfDone } from '../../plans/steps/recreateSet.worker.ts';
 import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
@@ -49,7 +49,8 @@ export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'
   for (const claim of claims) {
     const canonical = await tryResize(snapshot, claim, size);
     const isMounted = mounted.has(claim.name);
-    steps.push({ type: 'growClaim', object: stepObject(claim), size: canonical, isMounted });
+    const earlierPending = requested(claim.raw) < bytes(size) ? pendingSince(claim.raw) : undefined;
+    steps.push({ type: 'growClaim', object: stepObject(claim), size: canonical, isMounted, earlierPending });
   }
   if (bytes(size) === current) return { steps };
   const volumeClaimTemplates = templates.map((claim) =>

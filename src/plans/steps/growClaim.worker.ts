@@ -16,12 +16,14 @@ import { permissionOn, readSame, tryPatch } from './helpers/requests.worker.ts';
 import { simulatePatch } from './patch.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
 
-/** Grows a claim and waits for its volume. */
+/** Requests a size for a claim. The wait for its volume follows all steps, so a reload loses only that. */
 export interface GrowClaimStep extends BaseStep {
   readonly type: 'growClaim';
   /** In the server's canonical form. */
   readonly size: string;
   readonly isMounted: boolean;
+  /** The {@link pendingSince} of an earlier growth. */
+  readonly earlierPending?: string | undefined;
 }
 
 export const growClaimHandler: StepHandler<GrowClaimStep> = {
@@ -39,7 +41,10 @@ export const growClaimHandler: StepHandler<GrowClaimStep> = {
   canDeleteData: () => false,
   simulate: ({ object, size }, { model }) => simulatePatch(model, object, sizePatch(size)),
   dryRun: ({ object, size }, api, signal) => tryPatch(api, object, sizePatch(size), { signal }),
-  run: (step, { client, signal }, report) => growClaim(client, step, { signal, report }),
+  async run({ object, size }, { client, signal }) {
+    await resize(client, object, size, signal);
+  },
+  finish: (step, { client, signal }, report) => untilGrown(client, step, { signal, report }),
 };
 
 type Claim = Json<V1PersistentVolumeClaim>;
@@ -51,17 +56,16 @@ export function bytes(size: string | number | undefined): bigint {
   return parseQuantity(String(size ?? 0)) ?? 0n;
 }
 
-/** Grows a claim, and reports its latest event until its volume has the new size. Safe to repeat. */
-export async function growClaim(
+/** Reports a claim's latest event until its volume has the new size. */
+export async function untilGrown(
   client: Api,
-  { object, size }: Pick<GrowClaimStep, 'object' | 'size'>,
+  { object, size, earlierPending }: GrowClaimStep,
   { signal, report }: { readonly signal: AbortSignal; readonly report: (message: string) => void },
 ): Promise<void> {
-  await resize(client, object, size, signal);
   const isGrown = async (): Promise<boolean> => {
     const live = await readSame<Claim>(client, object, signal);
-    assertFeasible(live, bytes(size));
-    if (hasGrown(live, bytes(size))) return true;
+    assertFeasible(live, size);
+    if (hasGrown(live, bytes(size), earlierPending)) return true;
     const event = await latestResizeEvent(client, object, signal).catch(ifForbidden(undefined));
     if (event !== undefined) report(`${object.name}: ${event}`);
     return false;
@@ -84,13 +88,17 @@ async function latestResizeEvent(
 }
 
 /** Throws if the storage driver has rejected this size. The status may still refer to an earlier request. */
-function assertFeasible({ metadata, status = {} }: Claim, wanted: bigint): void {
+function assertFeasible({ metadata, status = {} }: Claim, size: string): void {
   const state = status.allocatedResourceStatuses?.storage ?? '';
-  if (!/(Infeasible|Failed)$/.test(state) || bytes(status.allocatedResources?.storage) !== wanted) return;
+  if (!/(Infeasible|Failed)$/.test(state) || bytes(status.allocatedResources?.storage) !== bytes(size))
+    return;
   const cause = status.conditions?.find(({ type }) => type?.endsWith('ResizeError'))?.message ?? state;
   throw invalidError(
     l10n.t("Claim {0} can't grow: {1}", metadata?.name ?? '', cause),
-    l10n.t('Check the limits of its storage driver, or try a smaller size.'),
+    l10n.t(
+      'The claims and their template still request {0}. Check the limits of the storage driver, or set a smaller size in the template with Edit Workload and run Grow Volumes again.',
+      size,
+    ),
   );
 }
 
@@ -107,9 +115,23 @@ export async function resize(client: Api, claim: Named, size: string, signal?: A
  * Returns whether the volume has grown as far as it can without a pod. An unbound claim gets its size later,
  * when it is bound. Some file systems grow only when a pod uses them.
  */
-export function hasGrown({ status }: Claim, wanted: bigint): boolean {
-  const isPending = status?.conditions?.some(
+export function hasGrown(claim: Claim, wanted: bigint, earlierPending?: string): boolean {
+  const { phase, capacity, allocatedResources, allocatedResourceStatuses } = claim.status ?? {};
+  if (phase !== 'Bound' || bytes(capacity?.storage) >= wanted) return true;
+  const since = pendingSince(claim);
+  if (since === undefined) return false;
+  // The condition can be left from an earlier growth. Older resizers don't report the size that it is about.
+  if (allocatedResources?.storage === undefined) return since !== earlierPending;
+  return (
+    bytes(allocatedResources.storage) >= wanted &&
+    !allocatedResourceStatuses?.storage?.startsWith('Controller')
+  );
+}
+
+/** Returns since when only the file system has yet to grow, or undefined if that isn't the case. */
+export function pendingSince({ status }: Claim): string | undefined {
+  const condition = status?.conditions?.find(
     (c) => c.type === 'FileSystemResizePending' && c.status === 'True',
   );
-  return status?.phase !== 'Bound' || isPending === true || bytes(status.capacity?.storage) >= wanted;
+  return condition && String(condition.lastTransitionTime);
 }

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
+import type { RawObject } from '../../../src/kube/api/types.ts';
 import type { SavedSet } from '../../../src/plans/model/savedSet.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { claimsIn, expandableClass, fakeResizer, type Claim } from '../../support/fakeResizer.ts';
@@ -22,7 +24,7 @@ after(() => cluster.stop());
 class World implements AsyncDisposable {
   readonly namespace: string;
   readonly #end: () => PromiseLike<void>;
-  readonly #resizer: AsyncDisposable;
+  #resizer: AsyncDisposable;
   worker: TestWorker;
   /** The set that a crashed worker has left unfinished. */
   saved: SavedSet | undefined;
@@ -78,6 +80,24 @@ class World implements AsyncDisposable {
     this.worker = this.#start();
   }
 
+  startResizer(): void {
+    this.#resizer = fakeResizer(cluster, this.namespace);
+  }
+
+  async stopResizer(): Promise<void> {
+    await this.#resizer[Symbol.asyncDispose]();
+  }
+
+  async setStatus(claim: string, status: object): Promise<void> {
+    await cluster.patch('pvc', `${claim}/status`, this.namespace, { status });
+  }
+
+  /** Returns the requested sizes of the claims and the template. */
+  async sizes(): Promise<string> {
+    const all = [...(await this.claims()), ...((await this.set())?.spec.volumeClaimTemplates ?? [])];
+    return all.map(({ spec }) => spec.resources.requests.storage).join();
+  }
+
   claims(): Promise<readonly Claim[]> {
     return claimsIn(cluster, this.namespace);
   }
@@ -130,9 +150,9 @@ describe('Grow Volumes', { concurrency: 4 }, () => {
       );
       await Promise.race([first, runPlan(world.worker, grow, plan)]);
       world.crash();
-      assert.ok(
-        !stepLabels(await planOf(world.worker, grow)).includes(steps[0] ?? ''),
-        "completed steps aren't repeated",
+      await eventually(
+        'the first claim has grown',
+        async () => (await world.claims())[0]?.status.capacity?.storage === '2Mi',
       );
 
       // The worker crashes at different times: before, during and after the deletion of the StatefulSet.
@@ -145,6 +165,10 @@ describe('Grow Volumes', { concurrency: 4 }, () => {
         if (saved) return { type: 'resume', saved } as const;
         return { ...grow, set: await world.ref() };
       };
+      assert.ok(
+        !stepLabels(await planOf(world.worker, await remaining())).includes(steps[0] ?? ''),
+        "completed steps aren't repeated",
+      );
       for (const ms of [0, 30, 80, 200]) {
         const operation = await remaining();
         const rest = await planOf(world.worker, operation);
@@ -178,6 +202,61 @@ describe('Grow Volumes', { concurrency: 4 }, () => {
       );
       const [after] = (await world.claims()).filter(({ metadata }) => metadata.name === 'data-db-0');
       assert.equal(after?.status.capacity?.storage, '2Mi');
+    });
+  }
+
+  test('has requested all sizes, including that of the template, before it waits for a volume', async () => {
+    await using world = await World.create();
+    await world.stopResizer();
+    const grow = { type: 'grow', set: await world.ref(), template: 'data', size: '2Mi' } as const;
+    const running = perform(world.worker, grow).catch(() => undefined);
+    await eventually('everything is requested', async () => (await world.sizes()) === '2Mi,2Mi,2Mi');
+    world.crash();
+    await running;
+  });
+
+  test('says what is left after the driver has rejected a size, and its remedy works', async () => {
+    await using world = await World.create();
+    await world.stopResizer();
+    await world.setStatus('data-db-0', {
+      allocatedResources: { storage: '9Mi' },
+      allocatedResourceStatuses: { storage: 'ControllerResizeInfeasible' },
+    });
+    const grow = async (size: string) =>
+      perform(world.worker, { type: 'grow', set: await world.ref(), template: 'data', size });
+    await assert.rejects(grow('9Mi'), { message: /can't grow/, remedy: /still request 9Mi.*Grow Volumes/ });
+    const base = (await world.set()) as RawObject;
+    const edited = JSON.parse(JSON.stringify(base).replaceAll('"9Mi"', '"2Mi"')) as RawObject;
+    await perform(world.worker, { type: 'edit', set: await world.ref(), base, edited });
+    const running = grow('2Mi');
+    await eventually('the smaller size is requested', async () => (await world.sizes()) === '2Mi,2Mi,2Mi');
+    world.startResizer();
+    await running;
+  });
+
+  for (const [driver, allocation] of [
+    ['reports', (storage: string) => ({ allocatedResources: { storage } })],
+    ["doesn't report", () => ({})],
+  ] as const) {
+    test(`waits despite FileSystemResizePending of an earlier growth, if the driver ${driver} its allocation`, async () => {
+      await using world = await World.create();
+      await world.stopResizer();
+      const setPending = async (size: string, lastTransitionTime: string) => {
+        const conditions = [{ type: 'FileSystemResizePending', status: 'True', lastTransitionTime }];
+        for (const claim of ['data-db-0', 'data-db-1'])
+          await world.setStatus(claim, { conditions, ...allocation(size) });
+      };
+      await setPending('2Mi', '2026-01-01T00:00:00Z');
+      const running = perform(world.worker, {
+        type: 'grow',
+        set: await world.ref(),
+        template: 'data',
+        size: '3Mi',
+      });
+      await eventually('everything is requested', async () => (await world.sizes()) === '3Mi,3Mi,3Mi');
+      assert.equal(await Promise.race([running.then(() => 'done'), sleep(1500, 'waiting')]), 'waiting');
+      await setPending('3Mi', '2026-01-02T00:00:00Z');
+      await running;
     });
   }
 

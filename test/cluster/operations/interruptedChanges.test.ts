@@ -17,7 +17,7 @@ import { clientOf } from '../support.ts';
 import { commandDeps, savedSetsOf, shownCommands } from './commandSupport.ts';
 import { planProgress, planRequests } from '../../../src/operations/protocol.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
-import { growClaim } from '../../../src/plans/steps/growClaim.worker.ts';
+import { untilGrown } from '../../../src/plans/steps/growClaim.worker.ts';
 import { recreateSet } from '../../../src/plans/steps/recreateSet.worker.ts';
 import { applying, performWith, planWith } from './clientSupport.ts';
 import { ApiError } from '../../../src/kube/http/serverErrors.ts';
@@ -276,7 +276,7 @@ test('stops waiting for a claim if its new size is infeasible', async () => {
   };
   await kubectl('patch', 'pvc/data-full-0', '--subresource=status', '-p', JSON.stringify({ status }));
   await assert.rejects(
-    growClaim(
+    untilGrown(
       client,
       { ...growth, size: '2Mi' },
       { signal: AbortSignal.timeout(30_000), report: () => undefined },

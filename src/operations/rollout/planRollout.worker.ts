@@ -5,6 +5,7 @@ import { isUnchecked, Model } from '../../plans/model/model.ts';
 import { offsetIn, revisionOf } from '../../plans/model/sets.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { Rollout } from '../../plans/simulation/rollout.ts';
+import { partitionPatch } from '../../plans/steps/helpers/hold.worker.ts';
 import { kubectlPath } from '../../plans/steps/helpers/kubectl.ts';
 import { trimStatefulSet } from '../../state/objects/trim.ts';
 import type { OperationOf } from '../operation.ts';
@@ -102,22 +103,52 @@ export async function planUnblock(snapshot: Snapshot, operation: OperationOf<'un
   return needsPartition ? combined([setPartition(set, 0), deletions]) : deletions;
 }
 
-/** Keeps the remaining pods at their revision. If no rollout is in progress, it holds all pods. */
+/**
+ * Keeps the remaining pods at their revision. If no rollout is in progress, it holds all pods.
+ * Below the partition, the controller creates pods from the current revision. So the partition ends before
+ * the first pod that has a newer one.
+ */
 export async function planHold(snapshot: Snapshot, operation: OperationOf<'hold'>): Promise<Draft> {
   const set = await snapshot.set(operation.set);
   await requireRollout(snapshot, set);
-  const { partition, replicas } = trimStatefulSet(set.raw);
-  const { update } = createRollout(snapshot, set);
+  const { partition, replicas, updateStrategy } = trimStatefulSet(set.raw);
+  if (updateStrategy !== 'RollingUpdate') return notRolling(set);
+  const rollout = createRollout(snapshot, set);
+  const { current, update } = rollout;
+  const isRolling = current !== update;
+  if (isRolling && isUnchecked(snapshot, types.Pod, set.namespace))
+    return refused('forbidden', l10n.t("Can't list the pods in namespace {0}.", set.namespace ?? ''));
   const pods = podsInRange(snapshot, set);
-  const last = pods.findLast((pod) => !pod.isTerminating && revisionOf(pod) !== update);
+  const newerPod = isRolling ? pods.find((pod) => mayBeNewer(rollout, revisionOf(pod))) : undefined;
+  const limit = newerPod ? offsetIn(set, newerPod) : replicas;
+  const outdated = pods.filter((pod) => !pod.isTerminating && revisionOf(pod) !== update);
+  const last = outdated.findLast((pod) => offsetIn(set, pod) < limit);
+  if (newerPod && !last && partition === 0) {
+    return refused(
+      'not-rolling',
+      l10n.t(
+        'A hold would move {0} back to an older revision when it is re-created. Let the rollout finish, or use Roll Back.',
+        newerPod.name,
+      ),
+    );
+  }
   const to = last ? offsetIn(set, last) + 1 : replicas;
-  if (to <= partition) {
+  if (to <= partition || (newerPod && !last)) {
     if (partition === 0) return refused('not-rolling', l10n.t('{0} currently has no pod.', set.name));
     return refused('not-rolling', l10n.t('The rollout of {0} is already on hold.', set.name));
   }
   const objects = pods.filter((pod) => offsetIn(set, pod) < to);
-  const { steps, risks = [] } = setPartition(set, to);
-  return { steps, risks: [...risks, { code: 'held', objects }] };
+  const changing = objects.filter((pod) => revisionOf(pod) !== current).map(({ name }) => name);
+  const unheld = outdated.filter((pod) => offsetIn(set, pod) >= to).map(({ name }) => name);
+  const { steps } = patchSet(set, { patch: partitionPatch(to), holdsRollout: isRolling });
+  return { steps, risks: [{ code: 'held', objects, changing, unheld }] };
+}
+
+/** Returns whether a revision is newer than the current one, or their order is unknown. */
+function mayBeNewer({ revisions, current, update }: Rollout, label: string): boolean {
+  if (label === current) return false;
+  const [own, held] = [label, current].map((wanted) => revisions.find((other) => other.label === wanted));
+  return label === update || !own || !held || own.number > held.number;
 }
 
 export async function planContinue(snapshot: Snapshot, operation: OperationOf<'continue'>): Promise<Draft> {
@@ -130,10 +161,15 @@ export async function planContinue(snapshot: Snapshot, operation: OperationOf<'c
 /** A partition of N leaves the first N pods unchanged. */
 function setPartition(set: SetItem, partition: number): Draft {
   const { updateStrategy } = trimStatefulSet(set.raw);
-  if (updateStrategy === 'RollingUpdate')
-    return patchSet(set, { patch: { spec: { updateStrategy: { rollingUpdate: { partition } } } } });
+  return updateStrategy === 'RollingUpdate'
+    ? patchSet(set, { patch: partitionPatch(partition) })
+    : notRolling(set);
+}
+
+function notRolling({ name, raw }: SetItem): Draft {
+  const { updateStrategy } = trimStatefulSet(raw);
   return refused(
     'not-rolling',
-    l10n.t("{0} doesn't use rolling updates: its update strategy is {1}.", set.name, updateStrategy),
+    l10n.t("{0} doesn't use rolling updates: its update strategy is {1}.", name, updateStrategy),
   );
 }

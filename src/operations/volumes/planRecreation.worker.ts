@@ -2,15 +2,17 @@ import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import { invalidError } from '../../plans/model/errors.ts';
-import { type AnySet, type SetItem, stepObject } from '../../plans/model/item.ts';
+import { type AnySet, refOf, type SetItem, stepObject } from '../../plans/model/item.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
 import { parseDefinition, REPLACEABLE } from '../../plans/model/savedSet.ts';
-import { offsetIn } from '../../plans/model/sets.ts';
+import { offsetIn, revisionOf } from '../../plans/model/sets.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
 import { replaceableFields, tryCreation } from '../../plans/steps/recreateSet.worker.ts';
 import { claimTemplateNames } from '../../state/needs/claims.ts';
+import { trimStatefulSet } from '../../state/objects/trim.ts';
 import { createRollout } from '../rollout/planRollout.worker.ts';
+import { podsInRange } from '../rollout/unblocking.worker.ts';
 
 type Spec = NonNullable<AnySet['spec']>;
 
@@ -46,8 +48,14 @@ export function recreation(snapshot: Snapshot, set: SetItem, fields: object): Re
   const rollout = createRollout(snapshot, set);
   const spec = { ...raw.spec, ...fields };
   assertTemplatesKept(set, spec);
-  const isHeld = Boolean(spec.updateStrategy?.rollingUpdate?.partition) && rollout.current !== rollout.update;
-  const heldTemplate = isHeld ? rollout.templateOf(rollout.current) : undefined;
+  const { partition, replicas, updateStrategy } = trimStatefulSet(raw);
+  const isRolling = updateStrategy === 'RollingUpdate' && rollout.current !== rollout.update;
+  const isHeld = isRolling && partition > 0;
+  const pods = podsInRange(snapshot, set).filter((pod) => !pod.isTerminating && !pod.hasEnded);
+  const oldPods = isRolling ? pods.filter((pod) => revisionOf(pod) === rollout.current) : [];
+  // The new set starts with the old template, and would create a missing pod from it.
+  const keepsRevision = isHeld || (oldPods.length > 0 && pods.length === replicas);
+  const heldTemplate = keepsRevision ? rollout.templateOf(rollout.current) : undefined;
   if (isHeld && !heldTemplate) {
     throw invalidError(
       l10n.t(
@@ -64,7 +72,17 @@ export function recreation(snapshot: Snapshot, set: SetItem, fields: object): Re
     heldTemplate,
     savedAt: client.clock.date(),
   };
-  return { type: 'recreateSet', object: stepObject(set), saved };
+  return {
+    type: 'recreateSet',
+    object: stepObject(set),
+    saved,
+    forgottenPods: heldTemplate ? [] : oldPods.map(refOf),
+  };
+}
+
+/** Says so if a re-creation can't keep the old revision of an unfinished rollout. */
+export function revisionRisks({ forgottenPods: objects = [] }: RecreateSetStep): readonly Risk[] {
+  return objects.length > 0 ? [{ code: 'revision-forgotten', objects }] : [];
 }
 
 function assertTemplatesKept({ name, raw }: SetItem, { volumeClaimTemplates }: Spec): void {
@@ -111,10 +129,8 @@ export function standInVolumes(old: Spec = {}, wanted: Spec = {}) {
 }
 
 /** Says that a set is re-created, and what that means for its claims and DNS names. */
-export function recreationRisks(
-  { object, saved }: RecreateSetStep,
-  { spec: old = {} }: AnySet = {},
-): readonly Risk[] {
+export function recreationRisks(step: RecreateSetStep, { spec: old = {} }: AnySet = {}): readonly Risk[] {
+  const { object, saved } = step;
   const { spec = {} } = parseDefinition(saved);
   const [from, to] = [old, spec].map((version) => replaceableFields(version).volumeClaimTemplates);
   const addsTemplate = claimTemplateNames(spec).length > claimTemplateNames(old).length;
@@ -124,10 +140,11 @@ export function recreationRisks(
     addsTemplate,
     changesTemplate: !isSameJson(from, to),
   };
-  if (!old.serviceName || old.serviceName === spec.serviceName) return [risk];
+  const risks = [risk, ...revisionRisks(step)];
+  if (!old.serviceName || old.serviceName === spec.serviceName) return risks;
   const pod = `${object.name}-${old.ordinals?.start ?? 0}`;
   const newName = spec.serviceName ? `${pod}.${spec.serviceName}` : undefined;
-  return [risk, { code: 'dns-names', from: `${pod}.${old.serviceName}`, to: newName }];
+  return [...risks, { code: 'dns-names', from: `${pod}.${old.serviceName}`, to: newName }];
 }
 
 /**

@@ -19,7 +19,7 @@ import { isHalfDone } from '../../plans/steps/recreateSet.worker.ts';
 import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import type { OperationOf } from '../operation.ts';
-import { immutablePart, recreation } from './planRecreation.worker.ts';
+import { immutablePart, recreation, revisionRisks } from './planRecreation.worker.ts';
 
 type Claim = Json<V1PersistentVolumeClaim>;
 
@@ -56,7 +56,8 @@ export async function planGrow(snapshot: Snapshot, operation: OperationOf<'grow'
   const volumeClaimTemplates = templates.map((claim) =>
     claim.metadata?.name === template ? merged(claim, sizePatch(size)) : claim,
   );
-  return { steps: [...steps, recreation(snapshot, set, { volumeClaimTemplates })] };
+  const step = recreation(snapshot, set, { volumeClaimTemplates });
+  return { steps: [...steps, step], risks: revisionRisks(step) };
 }
 
 function requested({ spec }: Claim): bigint {
@@ -108,7 +109,8 @@ export async function planResume(snapshot: Snapshot, { saved }: OperationOf<'res
   if (live.uid === uid) {
     // Keep what others have changed since.
     const fields = { ...immutablePart(spec), ...ownPolicyChange(live, saved) };
-    return { steps: [{ ...recreation(snapshot, live, fields), isResumed: true }] };
+    const step = recreation(snapshot, live, fields);
+    return { steps: [{ ...step, isResumed: true }], risks: revisionRisks(step) };
   }
   if (!isHalfDone(live.raw, saved)) return { steps: [] };
   const { template, updateStrategy } = saved.heldTemplate ? spec : (live.raw.spec ?? {});

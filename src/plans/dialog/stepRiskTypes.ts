@@ -26,6 +26,13 @@ interface ImmutableChange {
   readonly changesTemplate: boolean;
 }
 
+interface Hold extends Objects {
+  /** The held pods whose successors get another revision. */
+  readonly changing: Names;
+  /** The outdated pods above the partition. */
+  readonly unheld: Names;
+}
+
 interface TemporaryPod {
   readonly image: string;
   readonly user: number;
@@ -98,13 +105,19 @@ export const stepRiskTypes = {
     level: 'data',
     message: ({ set }) => l10n.t('The saved definition is the only complete copy of StatefulSet {0}.', set),
   }),
-  held: defineRisk<Objects>({
+  held: defineRisk<Hold>({
     meaning: '_Hold Rollout_ leaves pods as they are',
+    level: ({ changing, unheld }) => (changing.length + unheld.length > 0 ? 'availability' : 'other'),
+    message: (hold) => sentences(heldText(hold), changingText(hold), unheldText(hold)),
+  }),
+  'revision-forgotten': defineRisk<Objects>({
+    meaning: 'A StatefulSet that is re-created during a rollout loses track of its old revision',
     level: 'other',
     message: ({ objects }) =>
-      objects.length === 1
-        ? l10n.t("Pod {0} isn't updated until you choose Continue Rollout.", objectsText(objects))
-        : l10n.t("These pods aren't updated until you choose Continue Rollout: {0}.", objectsText(objects)),
+      l10n.t(
+        'The re-created StatefulSet forgets the old revision of {0}. Even with Hold Rollout, a re-created pod then gets the new one.',
+        objectsText(objects),
+      ),
   }),
   'not-unblocked': defineRisk<Objects>({
     meaning: "Failing pods block a rollout, and can't be deleted",
@@ -299,6 +312,27 @@ export const stepRiskTypes = {
       l10n.t('Programs in its terminal are killed, and files outside persistent volumes are lost.'),
   }),
 };
+
+function heldText({ objects, changing }: Hold): string {
+  const pods = objectsText(objects);
+  if (changing.length > 0)
+    return l10n.t("The rollout doesn't replace {0} until you choose Continue Rollout.", pods);
+  return objects.length === 1
+    ? l10n.t("Pod {0} isn't updated until you choose Continue Rollout.", pods)
+    : l10n.t("These pods aren't updated until you choose Continue Rollout: {0}.", pods);
+}
+
+function changingText({ changing }: Hold): string {
+  if (changing.length === 0) return '';
+  return changing.length === 1
+    ? l10n.t('If {0} is re-created, it still gets another revision.', namesText(changing))
+    : l10n.t('If {0} are re-created, they still get another revision.', namesText(changing));
+}
+
+function unheldText({ unheld }: Hold): string {
+  if (unheld.length === 0) return '';
+  return l10n.t("{0} can't be held without moving a pod back to an older revision.", namesText(unheld));
+}
 
 function templateText({ addsTemplate, changesTemplate }: ImmutableChange): string {
   if (addsTemplate) return l10n.t('No data is copied to the claims of a new template.');

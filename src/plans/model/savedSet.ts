@@ -8,7 +8,7 @@ export interface SavedSet {
   readonly set: SetRef;
   /** The new definition, as JSON. */
   readonly manifest: string;
-  /** If a partition holds a rollout: the template of the pods below the partition. */
+  /** In an unfinished rollout: the old template, which the pods below a partition get. */
   readonly heldTemplate?: Json<V1PodTemplateSpec>;
   /** When the old set was read (ms since 1970). */
   readonly savedAt?: number;

@@ -19,7 +19,10 @@ export function isTemplateClaim(claim: string, set: SetItem, templates = claimTe
 }
 
 /** Returns the offset of a pod from a StatefulSet's first ordinal, or -1 if it is outside the set's range. */
-export function offsetIn({ name, raw }: SetItem, pod: Pick<SimulatedObject, 'name'>): number {
+export function offsetIn(
+  { name, raw }: Pick<SetItem, 'name' | 'raw'>,
+  pod: Pick<SimulatedObject, 'name'>,
+): number {
   const { replicas = 1, ordinals: { start = 0 } = {} } = raw.spec ?? {};
   const offset = (parseOrdinal(name, pod.name) ?? -1) - start;
   return offset >= 0 && offset < replicas ? offset : -1;

@@ -4,6 +4,7 @@ import { objectLabel } from '../model/changeText.ts';
 import { merged } from '../model/mergePatch.ts';
 import type { Model } from '../model/model.ts';
 import type { StepObject } from '../model/refs.ts';
+import { releaseUpdatedPods } from './helpers/hold.worker.ts';
 import { kubectlPath, specPatch } from './helpers/kubectl.ts';
 import { patchSame, permissionOn, tryPatch } from './helpers/requests.worker.ts';
 import type { BaseStep, StepHandler } from './stepHandler.ts';
@@ -16,6 +17,8 @@ export interface PatchStep extends BaseStep {
   readonly subresource?: 'scale';
   /** The kubectl command, if there is a better one than `patch`. */
   readonly kubectl?: readonly string[];
+  /** True if the patch raises the partition while the controller updates pods. */
+  readonly holdsRollout?: boolean;
 }
 
 export const patchHandler: StepHandler<PatchStep> = {
@@ -31,8 +34,9 @@ export const patchHandler: StepHandler<PatchStep> = {
   simulate: ({ object, patch }, { model }) => simulatePatch(model, object, patch),
   dryRun: ({ object, patch, subresource }, api, signal, set) =>
     tryPatch(api, object, patch, { signal, subresource }, set),
-  async run({ object, patch, subresource }, { client, signal }) {
+  async run({ object, patch, subresource, holdsRollout }, { client, signal }) {
     await patchSame(client, object, () => patch, { signal, subresource });
+    if (holdsRollout) await releaseUpdatedPods(client, object);
   },
 };
 

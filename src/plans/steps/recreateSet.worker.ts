@@ -11,7 +11,7 @@ import { diff } from '../model/diff.ts';
 import { missingError } from '../model/errors.ts';
 import type { AnySet, SetItem } from '../model/item.ts';
 import { merged, SERVER_METADATA } from '../model/mergePatch.ts';
-import type { StepObject } from '../model/refs.ts';
+import type { ObjectRef, StepObject } from '../model/refs.ts';
 import { parseDefinition, REPLACEABLE, type SavedSet } from '../model/savedSet.ts';
 import { sendDeletion } from './delete.worker.ts';
 import { bytes } from './growClaim.worker.ts';
@@ -36,6 +36,8 @@ export interface RecreateSetStep extends BaseStep {
   readonly type: 'recreateSet';
   readonly saved: SavedSet;
   readonly isResumed?: boolean;
+  /** The pods whose old revision the new set won't have as its current one. */
+  readonly forgottenPods?: readonly ObjectRef[];
 }
 
 export const recreateSetHandler: StepHandler<RecreateSetStep> = {
@@ -241,8 +243,8 @@ export function replaceableFields(spec: AnySet['spec'] = {}): Record<(typeof REP
 
 /**
  * Returns the definition without the fields that the server sets. A new set takes its first template as the
- * revision for the pods below the partition. So a held set starts with the old template, and with a partition
- * that keeps all pods.
+ * revision for the pods below the partition. So a set in an unfinished rollout starts with the old template,
+ * and with a partition that keeps all pods.
  */
 function toCreate(saved: SavedSet): AnySet {
   const { metadata = {}, status: _status, spec = {}, ...rest } = parseDefinition(saved);

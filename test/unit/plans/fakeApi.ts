@@ -140,12 +140,12 @@ export class FakeApi implements Api {
 
   async request<T>(request: ApiRequest): Promise<ApiResponse<T>> {
     this.onRequest(request);
-    const { method = 'GET', path } = request;
-    const body = method === 'GET' ? this.#read(path) : this.#write(request);
+    const { method = 'GET' } = request;
+    const body = method === 'GET' ? this.#read(request) : this.#write(request);
     return { status: 200, warnings: [], body: structuredClone(body) as T };
   }
 
-  #read(path: string): object {
+  #read({ path, query }: ApiRequest): object {
     const known = Object.values(types);
     if (path === '/version') return { minor: '36' };
     if (path.startsWith('/openapi/')) return {};
@@ -159,7 +159,11 @@ export class FakeApi implements Api {
     if (resources.length > 0) return { resources };
     const listed = known.find(({ resource }) => path.endsWith(`/${resource}`));
     if (!listed) return this.#existing(path);
-    return { metadata: {}, items: [...this.#objects.values()].filter(({ kind }) => kind === listed.kind) };
+    const [, key, value] = /^([\w-]+)=([\w-]+)$/.exec(String(query?.['labelSelector'])) ?? [];
+    const items = [...this.#objects.values()].filter(
+      ({ kind, metadata }) => kind === listed.kind && (!key || metadata?.labels?.[key] === value),
+    );
+    return { metadata: {}, items };
   }
 
   #write(request: ApiRequest): object {

@@ -143,10 +143,13 @@ export const cases: Readonly<Record<string, Case>> = {
     operation: ({ set }) => ({ type: 'grow', set, template: 'data', size: '2Mi' }),
     writes: /^(?:patch persistentvolumeclaim\/data-db-\d, ){2}replace, patch set$/,
     nextValues: { size: '2Mi' },
+    // A re-creation in an unfinished rollout has no kubectl commands.
+    healths: ['healthy', 'unready'],
   },
   'Apply with re-creation': {
     operation: (twin) => applying(twin, { serviceName: 'other' }),
     writes: /^patch set, replace, patch set, apply$/,
+    healths: ['healthy', 'unready'],
     values: { whenDeleted: 'Delete' },
     nextValues: { serviceName: 'other' },
   },

@@ -29,8 +29,8 @@ export interface PreflightResult {
 }
 
 /**
- * The fate of a new pod. `failsAgain` is only a presumption: its predecessor had the same revision, and
- * wasn't ready. That is no reason for a warning, but nothing that depends on the pod counts as a fact.
+ * The fate of a new pod. `failsAgain` is only a presumption: a pod with its revision wasn't ready.
+ * That is no reason for a warning, but nothing that depends on the pod counts as a fact.
  */
 export type PodStart = 'starts' | 'failsAgain' | Obstacle;
 

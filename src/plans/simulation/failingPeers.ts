@@ -15,10 +15,21 @@ import type { Rollout } from './rollout.ts';
 const MOUNT_DELAY_MS = 120_000;
 
 /** Returns the pod that a new one replaces, if it had the same revision and wasn't ready. */
-export function brokenPredecessor(rollout: Rollout, pod: PodItem): PodItem | undefined {
+function brokenPredecessor(rollout: Rollout, pod: PodItem): PodItem | undefined {
   return rollout.brokenMembers
     .get(rollout.memberOf(pod))
     ?.find((old) => revisionOf(old) === revisionOf(pod) && !rollout.model.retried.has(old));
+}
+
+/** Returns whether the pod's revision failed in its predecessor, or fails elsewhere and works nowhere. */
+export function repeatsFailure(rollout: Rollout, pod: PodItem): boolean {
+  const revision = revisionOf(pod);
+  const hasFailed = (peer: PodItem): boolean =>
+    revisionOf(peer) === revision && !rollout.model.retried.has(peer);
+  return (
+    brokenPredecessor(rollout, pod) !== undefined ||
+    (!rollout.servingRevisions.has(revision) && rollout.failingPods.some(hasFailed))
+  );
 }
 
 /** Finds a pod of the set whose failure shows that the new pod's image or revision doesn't work. */

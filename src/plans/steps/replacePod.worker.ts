@@ -56,7 +56,7 @@ export const replacePodHandler: StepHandler<ReplacePodStep> = {
   canDeleteData: ({ set }) => (set.kind === 'StatefulSet' ? 'directly' : false),
   simulate(step, simulation) {
     const { model } = simulation;
-    const old = model.find(step.object);
+    const old = model.find(step.object) as PodItem | undefined;
     if (!old) return;
     const set = model.activate(step.set);
     if (!set) return;
@@ -67,7 +67,10 @@ export const replacePodHandler: StepHandler<ReplacePodStep> = {
     };
     if (!step.isFailing && !simulation.waitUntil(isReady)) return;
     model.delete(old);
-    simulation.waitUntil(() => !model.find(old) && (step.isFailing === true || isReady()));
+    const isSuccessor = (pod: PodItem): boolean =>
+      set.kind === 'StatefulSet' ? pod.name === old.name : pod.node === old.node;
+    const hasSuccessor = (): boolean => model.podsOf(set).filter(isSuccessor).some(isUp);
+    simulation.waitUntil(() => !model.find(old) && (step.isFailing ? hasSuccessor() : isReady()));
   },
   dryRun: (step, api, signal) => deletePod(api, step, signal),
   findAwaited,

@@ -46,6 +46,12 @@ function isRandom({ name, after }: Change): boolean {
   return after.set.kind === 'DaemonSet' && !after.pods.every(isReady) && name !== 'delete';
 }
 
+/** With `maxSurge`, the controller also chooses at random which node gets the next second pod. */
+function hasRandomNode(change: Change, pod: PodOnServer): boolean {
+  const isSecond = change.after.pods.some((other) => other !== pod && memberOf(other) === memberOf(pod));
+  return isRandom(change) || isSecond;
+}
+
 function* deletions(change: Change): Iterable<string> {
   const planned = change.before.pods.filter(({ uid }) => facts(change).some((effect) => effect.uid === uid));
   const keysOf = (pods: readonly PodOnServer[]): readonly string[] => {
@@ -67,13 +73,15 @@ function* revisions(change: Change): Iterable<string> {
     const actual = known.find((name) => name === revisionOf(pod)) ?? 'new';
     const isListed = announced.some(
       ({ node, name, revision }) =>
-        revision === actual && (isRandom(change) || (node ?? name) === memberOf(pod)),
+        revision === actual && (hasRandomNode(change, pod) || (node ?? name) === memberOf(pod)),
     );
     if (!isListed) yield `${pod.name} has the revision ${actual}, which the plan doesn't give it`;
   }
   if (isSurprise(change) || isRandom(change)) return;
   for (const { node, name, action } of facts(change)) {
-    const exists = added(change).some((pod) => memberOf(pod) === (node ?? name));
+    const exists = added(change).some(
+      (pod) => hasRandomNode(change, pod) || memberOf(pod) === (node ?? name),
+    );
     if (action !== 'delete' && !exists) yield `${node ?? name} gets no new pod, although the plan says so`;
   }
 }

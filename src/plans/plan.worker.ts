@@ -139,7 +139,7 @@ export async function assess(
 ): Promise<Prediction> {
   let outcome = await predict(snapshot, steps, options);
   // A custom resource can take seconds to read, so this comes before the last look at pods and claims.
-  const related = await readRelatedObjects(snapshot, { ...outcome, steps });
+  const related = await readRelatedObjects(snapshot, outcome);
   const needsLastLook = !options?.skipsDependents && !options?.isPreview && outcome.model.drained.size === 0;
   if (needsLastLook) {
     await snapshot.reloadPodsAndClaims();
@@ -148,10 +148,9 @@ export async function assess(
   const effects = computeEffects(outcome);
   const isDeletion = steps.some(({ type }) => type === 'delete');
   const claimUsers = isDeletion ? await usersOfDeletedClaims(snapshot, effects) : [];
-  const change = { ...outcome, steps };
-  const externalDeletions = findExternalDeletions(change, related.operators);
+  const externalDeletions = findExternalDeletions(outcome, related.operators);
   const availability = computeAvailability(outcome);
-  return { ...change, effects, availability, claimUsers, related, externalDeletions };
+  return { ...outcome, effects, availability, claimUsers, related, externalDeletions };
 }
 
 async function usersOfDeletedClaims(

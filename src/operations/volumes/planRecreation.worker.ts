@@ -40,7 +40,7 @@ export function immutablePart(spec: Spec = {}, fields: readonly (keyof Spec)[] =
 
 /**
  * Returns the step that re-creates a StatefulSet with new values for some fields of its spec.
- * @throws UserError if a claim template is removed, or the old revision of a held rollout can't be read
+ * @throws UserError if a claim template is removed, or a held rollout can't be kept as it is
  */
 export function recreation(snapshot: Snapshot, set: SetItem, fields: object): RecreateSetStep {
   const { client } = snapshot;
@@ -54,6 +54,12 @@ export function recreation(snapshot: Snapshot, set: SetItem, fields: object): Re
   const pods = podsInRange(snapshot, set).filter((pod) => !pod.isTerminating && !pod.hasEnded);
   const oldPods = isRolling ? pods.filter((pod) => revisionOf(pod) === rollout.current) : [];
   // The new set starts with the old template, and would create a missing pod from it.
+  if (isHeld && pods.filter((pod) => offsetIn(set, pod) >= partition).length < replicas - partition) {
+    throw invalidError(
+      l10n.t('Re-creating {0} now would start a missing pod with the old revision.', name),
+      l10n.t('Wait for the pod, continue the rollout, or roll back first.'),
+    );
+  }
   const keepsRevision = isHeld || (oldPods.length > 0 && pods.length === replicas);
   const heldTemplate = keepsRevision ? rollout.templateOf(rollout.current) : undefined;
   if (isHeld && !heldTemplate) {

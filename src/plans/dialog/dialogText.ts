@@ -154,7 +154,7 @@ function seriousLines(plan: Plan, known: Known = {}, shownMessage?: string): rea
   const updates: string[] = [];
   for (const risk of seriousRisks(plan)) {
     if (risk.message === shownMessage) continue;
-    if (risk.code === 'revision' && known.continuesRollout && podsReturn(plan))
+    if (risk.code === 'revision' && !risk.condition && known.continuesRollout && podsReturn(plan))
       updates.push(l10n.t('{0} ({1})', objectsText(risk.objects), shortChangeText(risk.changes)));
     else lines.push(riskText(risk, plan, known));
   }

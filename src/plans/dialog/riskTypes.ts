@@ -88,16 +88,25 @@ export function describeRisk(risk: Risk): DescribedRisk {
   return { ...described, ...(risk.condition && asConditional(described)) };
 }
 
-/** Only a loss of data is grave enough for the title. Other risks of an earlier rollout are details. */
+/** Only a risk to data is grave enough for the title. Other risks of an earlier rollout are details. */
 function asConditional({
   level,
   condition,
+  headline,
   message,
-  brief,
+  brief = message,
 }: DescribedRisk): Pick<DescribedRisk, 'level' | 'headline' | 'message' | 'brief'> {
-  if (level === 'data') return { level, headline: l10n.t('Data may be lost later.'), message, brief };
-  const untitled = { headline: undefined, brief: undefined };
-  return condition === 'change'
-    ? { ...untitled, level, message: l10n.t('If the change goes on: {0}', message) }
-    : { ...untitled, level: 'detail', message: l10n.t('If the rollout goes on: {0}', message) };
+  const conditional = (text: string): string =>
+    condition === 'change'
+      ? l10n.t('If the change goes on: {0}', text)
+      : l10n.t('If the rollout goes on: {0}', text);
+  if (level === 'data' && headline !== undefined)
+    return { level, headline: conditional(headline), message: conditional(message), brief };
+  const isDetail = condition === 'rollout' && level !== 'data';
+  return {
+    level: isDetail ? 'detail' : level,
+    headline: undefined,
+    message: conditional(message),
+    brief: undefined,
+  };
 }

@@ -5,7 +5,8 @@ import { changedResources, isGitOps } from '../risks/external/ownership.ts';
 import { podsLeavingHostPaths } from '../risks/localDataRisks.ts';
 import { managedChanges } from '../risks/managerRisks.ts';
 import { neighborsToRead } from '../risks/neighborRisks.ts';
-import type { RelatedObjects, SimulatedChange } from '../risks/prediction.ts';
+import type { RelatedObjects } from '../risks/prediction.ts';
+import type { Outcome } from '../simulation/simulate.worker.ts';
 import { readOperatorState } from './operatorState.worker.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
 
@@ -14,10 +15,7 @@ import { inParallel, type Snapshot } from './snapshot.worker.ts';
  * `snapshot.unchecked`.
  * @throws UserError if the server can't be reached
  */
-export async function readRelatedObjects(
-  snapshot: Snapshot,
-  change: SimulatedChange,
-): Promise<RelatedObjects> {
+export async function readRelatedObjects(snapshot: Snapshot, change: Outcome): Promise<RelatedObjects> {
   const changed = changedResources(change);
   const [operators, neighbors] = await Promise.all([
     readOperators(snapshot, change),
@@ -34,10 +32,7 @@ export async function readRelatedObjects(
   return { operators, neighbors: neighbors.flat() };
 }
 
-async function readOperators(
-  snapshot: Snapshot,
-  change: SimulatedChange,
-): Promise<RelatedObjects['operators']> {
+async function readOperators(snapshot: Snapshot, change: Outcome): Promise<RelatedObjects['operators']> {
   const operators = new Map<string, OperatorState>();
   await inParallel([...managedChanges(change)], async ({ item, manager }) => {
     const state = manager.type === 'operator' && (await readOperatorState(snapshot, item, manager));

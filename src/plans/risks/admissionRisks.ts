@@ -7,10 +7,10 @@ import { type BlockedPod, blockedPods } from '../simulation/blockedPods.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { Step } from '../steps/table.worker.ts';
 import { conditionOf } from './futures.ts';
-import type { Prediction, SimulatedChange } from './prediction.ts';
+import type { Prediction } from './prediction.ts';
 
 /** Refuses steps that fit a quota one by one, but not together. */
-export function* exceededQuotas({ model, steps }: SimulatedChange): Iterable<Risk> {
+export function* exceededQuotas({ model, steps }: Outcome): Iterable<Risk> {
   const written = new Set(steps.map(({ object }) => nameKey(object)));
   const rejected = model.marked('exceeded').filter((item) => written.has(nameKey(item)));
   const resources = rejected.flatMap((item) => model.changeOf(item).exceeded ?? []);
@@ -57,7 +57,7 @@ function isDefault(change: Change): boolean {
 const WORKLOAD_KINDS = ['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob', 'Pod'];
 
 /** Finds the pods that won't come back or won't start, and why. */
-export function obstacleRisks({ expected, steps }: SimulatedChange): Iterable<Risk> {
+export function obstacleRisks({ expected, steps }: Outcome): Iterable<Risk> {
   return expected.rollouts.flatMap((rollout) => [
     ...risksOf(rollout.set, [...blockedPods(rollout).values()], steps),
   ]);

@@ -1,3 +1,4 @@
+import type { Objects } from '../dialog/riskType.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import type { Condition } from '../model/consequences.ts';
 import { computeAvailability } from '../simulation/effects.ts';
@@ -10,34 +11,34 @@ export type Check = (prediction: Prediction) => Iterable<Risk>;
 /** Runs a check on the expected future. What only the healed one adds is conditional. */
 export function asFact(check: Check): Check {
   return (prediction) => {
-    const { expected, later } = inBothFutures(check, prediction);
-    return [...expected, ...later];
+    const healed = [...check(prediction)];
+    if (prediction.expected.model === prediction.model) return healed;
+    const effects = prediction.effects.filter(({ condition }) => condition === undefined);
+    const availability = computeAvailability(prediction.expected);
+    const facts = [...check({ ...prediction, ...prediction.expected, effects, availability })];
+    const condition = conditionOf(prediction);
+    const later = healed.flatMap((risk) => beyond(facts, risk) ?? []);
+    return [...facts, ...later.map((risk) => ({ ...risk, condition }))];
   };
 }
 
-/** Reports all losses of the healed future. Those that the expected one lacks are conditional. */
+/** Like {@link asFact}, but all losses of a deletion are facts: nobody can take it back. */
 export function asLoss(check: Check): Check {
-  return (prediction) => {
-    // A deletion can be slow, but nobody can take it back.
-    if (prediction.steps.some(({ type }) => type === 'delete')) return check(prediction);
-    const { shared, later } = inBothFutures(check, prediction);
-    return [...shared, ...later];
-  };
+  return (prediction) =>
+    prediction.steps.some(({ type }) => type === 'delete') ? check(prediction) : asFact(check)(prediction);
 }
 
-function inBothFutures(
-  check: Check,
-  prediction: Prediction,
-): Record<'expected' | 'shared' | 'later', readonly Risk[]> {
-  const healed = [...check(prediction)];
-  if (prediction.expected.model === prediction.model) return { expected: healed, shared: healed, later: [] };
-  const effects = prediction.effects.filter(({ condition }) => condition === undefined);
-  const availability = computeAvailability(prediction.expected);
-  const expected = [...check({ ...prediction, ...prediction.expected, effects, availability })];
-  const isExpected = ({ code }: Risk): boolean => expected.some((risk) => risk.code === code);
-  const condition = conditionOf(prediction);
-  const later = healed.filter((risk) => !isExpected(risk)).map((risk) => ({ ...risk, condition }));
-  return { expected, shared: healed.filter(isExpected), later };
+/** The values that tell apart the risks of one code. */
+const SUBJECT = ['code', 'type', 'namespace', 'set', 'name', 'budget'];
+
+/** Returns the part of a risk that the facts don't state. */
+function beyond(facts: readonly Risk[], risk: Risk): Risk | undefined {
+  const same = facts.filter((fact) => JSON.stringify(fact, SUBJECT) === JSON.stringify(risk, SUBJECT));
+  if (same.length === 0) return risk;
+  const objectsOf = (one: Risk): Objects['objects'] => ('objects' in one && one.objects) || [];
+  const stated = new Set(same.flatMap(objectsOf).map(({ uid }) => uid));
+  const objects = objectsOf(risk).filter(({ uid }) => !stated.has(uid));
+  return objects.length > 0 ? Object.assign({}, risk, { objects }) : undefined;
 }
 
 /** Returns whether the change itself has to wait for a repair, or only a rollout. */

@@ -6,8 +6,9 @@ import type { Risk } from '../dialog/riskTypes.ts';
 import { type AnySet, isSet, nameKey, type SimulatedObject } from '../model/item.ts';
 import type { Model, ObjectChange } from '../model/model.ts';
 import { deletesClaims } from '../model/sets.ts';
+import type { Outcome } from '../simulation/simulate.worker.ts';
 import type { Step } from '../steps/table.worker.ts';
-import type { Prediction, SimulatedChange } from './prediction.ts';
+import type { Prediction } from './prediction.ts';
 
 interface ManagedChange extends Managed {
   readonly item: SimulatedObject;
@@ -17,7 +18,7 @@ interface ManagedChange extends Managed {
 }
 
 /** Returns the managed objects that the steps change. Replacing pods leaves a manager nothing to undo. */
-export function* managedChanges({ steps, model }: SimulatedChange): Iterable<ManagedChange> {
+export function* managedChanges({ steps, model }: Outcome): Iterable<ManagedChange> {
   const writes = Map.groupBy(steps, ({ object }) => object.uid);
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
   const isApply = steps.some(({ type }) => type === 'apply');

@@ -11,14 +11,14 @@ import { groupOf, hasType, isClaim, isPod, isSet, types } from '../model/item.ts
 import type { Model } from '../model/model.ts';
 import { isTemplateClaim } from '../model/sets.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
-import type { Prediction, SimulatedChange } from './prediction.ts';
+import type { Prediction } from './prediction.ts';
 
 // What a change breaks in objects that it doesn't touch.
 
 type Labels = SimulatedObject['labels'];
 
 /** Returns the lists that the risks in this file need. Sets have already been read. */
-export function neighborsToRead(outcome: SimulatedChange): readonly { type: Type; namespace: string }[] {
+export function neighborsToRead(outcome: Outcome): readonly { type: Type; namespace: string }[] {
   const lists = (items: readonly SimulatedObject[], ...wanted: readonly Type[]) => {
     const namespaces = new Set(items.flatMap(({ namespace }) => namespace ?? []));
     return [...namespaces].flatMap((namespace) => wanted.map((type) => ({ type, namespace })));
@@ -39,7 +39,7 @@ function deletedReferences(outcome: Outcome): readonly SimulatedObject[] {
   });
 }
 
-function editedConfigMaps({ steps, model }: SimulatedChange): readonly SimulatedObject[] {
+function editedConfigMaps({ steps, model }: Outcome): readonly SimulatedObject[] {
   const edits = steps.filter(({ type, object }) => type === 'editSet' && hasType(object, types.ConfigMap));
   return edits.flatMap(({ object }) => model.find(object) ?? []);
 }

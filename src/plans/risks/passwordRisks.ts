@@ -7,9 +7,9 @@ import type { Risk } from '../dialog/riskTypes.ts';
 import { isSet, nameKey, type SetItem, type SimulatedObject, types } from '../model/item.ts';
 import { isUnchecked, type Model, volumeOf } from '../model/model.ts';
 import { claimTemplatesOf } from '../model/sets.ts';
+import type { Outcome } from '../simulation/simulate.worker.ts';
 import { claimsUsedBy } from './external/ownership.ts';
 import { nextStorage } from './localDataRisks.ts';
-import type { SimulatedChange } from './prediction.ts';
 
 // Passwords that a system reads only at its first start, and that meet existing data.
 
@@ -36,14 +36,14 @@ interface IgnoredPassword {
   readonly isChanged: boolean;
 }
 
-export function* firstPasswords(change: SimulatedChange): Iterable<Risk> {
+export function* firstPasswords(change: Outcome): Iterable<Risk> {
   for (const { set, title, source, isChanged } of findIgnoredPasswords(change)) {
     const { kind, name } = source ?? set;
     yield { code: 'first-password', title, kind, name, isChanged };
   }
 }
 
-export function* findIgnoredPasswords({ model, steps }: SimulatedChange): Iterable<IgnoredPassword> {
+export function* findIgnoredPasswords({ model, steps }: Outcome): Iterable<IgnoredPassword> {
   if (!steps.some(({ type }) => type === 'apply' || type === 'editSet')) return;
   // A re-created set has a new UID.
   const oldSets = new Map([...model.state.items.values()].filter(isSet).map((set) => [nameKey(set), set]));

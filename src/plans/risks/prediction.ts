@@ -3,20 +3,15 @@ import type { KnownRule, OperatorState } from '../dialog/managerRiskTypes.ts';
 import type { Availability, Effect } from '../model/consequences.ts';
 import type { SimulatedObject } from '../model/item.ts';
 import type { Outcome } from '../simulation/simulate.worker.ts';
-import type { Step } from '../steps/table.worker.ts';
 
 /** What is known about a change. */
-export interface Prediction extends SimulatedChange {
+export interface Prediction extends Outcome {
   readonly related: RelatedObjects;
   readonly externalDeletions: readonly ExternalDeletion[];
   readonly effects: readonly Effect[];
   readonly availability: readonly Availability[];
   /** The workloads whose next pods need claims that the change deletes. */
   readonly claimUsers: readonly (ClaimUser & { readonly namespace: string })[];
-}
-
-export interface SimulatedChange extends Outcome {
-  readonly steps: readonly Step[];
 }
 
 interface UnknownController {

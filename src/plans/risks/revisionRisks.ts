@@ -51,10 +51,11 @@ export function* pendingRevisions({ steps, rollouts, effects, model }: Predictio
       (effect) => uids.has(effect.uid ?? '') && effect.condition !== 'rollout' && !older.has(effect),
     );
     // Pods with the same old and new revision share one `changes` array, so it works as a key.
-    for (const [all = [], objects] of Map.groupBy(pods, ({ changes }) => changes)) {
-      const changes = all.filter(isEarlier);
-      if (changes.length > 0)
-        yield { code: 'revision', objects, isResumed, changes: describeChanges(changes, 'Pod') };
+    for (const [all = [], same] of Map.groupBy(pods, ({ changes }) => changes)) {
+      const changes = describeChanges(all.filter(isEarlier), 'Pod');
+      if (changes.length === 0) continue;
+      for (const [condition, objects] of Map.groupBy(same, (effect) => effect.condition))
+        yield { code: 'revision', objects, isResumed, changes, condition };
     }
   }
 }

@@ -59,14 +59,17 @@ function asRecreation(effect: Effect): Effect {
 
 /** Returns a function that tells on what a delayed effect depends. A finalizer only takes its time. */
 function conditions({
+  steps,
   model,
   atObstacles,
   withoutChange,
 }: Outcome): (effect: Effect) => Condition | undefined {
   const isBroken = [...model.waitReasons.values()].some(({ type }) => type !== 'finalizer');
   if (!isBroken) return () => atObstacles && 'change';
-  const anyway = new Set(differences(withoutChange()).map(keyOf));
-  return (effect) => (anyway.has(keyOf(effect)) ? 'rollout' : 'change');
+  const named = new Set(steps.flatMap(({ object }) => object.uid ?? []));
+  const actionOf = (effect: Effect): string => `${asRecreation(effect).action} ${keyOf(effect)}`;
+  const anyway = new Set(differences(withoutChange()).map(actionOf));
+  return (effect) => (anyway.has(actionOf(effect)) && !named.has(keyOf(effect)) ? 'rollout' : 'change');
 }
 
 export function deletesClaimOrData(effect: Effect): boolean {

@@ -60,17 +60,19 @@ function isReconfigured(rollout: Rollout, peer: PodItem): boolean {
   const { namespace = '', unsettled: { metadata, status = {} } = {} } = peer;
   const time = (value: Date | string | undefined): number => new Date(value ?? 0).getTime();
   const runs = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
-  const lastStart = Math.max(
-    0,
-    ...runs.map(({ state, lastState }) => time((state?.terminated ?? lastState?.terminated)?.startedAt)),
-  );
+  // A container that couldn't be started has the start time 0.
+  const attempts = runs
+    .flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? [])
+    .map(({ startedAt, finishedAt }) => time(startedAt) || time(finishedAt));
+  // The kubelet keeps trying to create a container that has never run.
+  const lastAttempt = Math.max(0, ...attempts) || model.state.date;
   const changed = findPodReferences(rollout.templateOf(revisionOf(peer))?.spec).filter((reference) => {
     model.ask({ type: 'reference', namespace, reference });
     const object = model.named(types[reference.kind], namespace, reference.name);
     if (!object) return false;
     const { writtenAt = 0 } = object;
     const { isCreated, changes = [] } = model.changeOf(object);
-    const isUnseen = writtenAt + (reference.isReadOnce ? 0 : MOUNT_DELAY_MS) >= lastStart;
+    const isUnseen = writtenAt + (reference.isReadOnce ? 0 : MOUNT_DELAY_MS) >= lastAttempt;
     return (
       isCreated === true || changes.length > 0 || (isUnseen && writtenAt > time(metadata?.creationTimestamp))
     );

@@ -20,6 +20,7 @@ import { syncStatefulSet } from './statefulSetController.ts';
  * broken recovers, and the change goes as far as it ever can. It gives conditions, and all possible losses.
  */
 export interface Outcome extends Future {
+  readonly steps: readonly Step[];
   /** The future in which nothing heals. It gives facts and obstacles. If nothing waits, both are the same. */
   readonly expected: Future;
   /** How far the healed future has come before it had to remove the obstacles of new pods. */
@@ -48,6 +49,7 @@ export function simulate(state: ClusterState, steps: readonly Step[]): Outcome {
     return simulation.run([]);
   };
   return {
+    steps,
     model,
     rollouts,
     expected: { model: expected.model, rollouts: expected.rollouts },

@@ -104,10 +104,9 @@ export function predicted(
   };
   const outcome = simulate(state, steps);
   const [effects, availability] = [computeEffects(outcome), computeAvailability(outcome)];
-  const simulated = { ...outcome, steps };
   const related = { operators: new Map(), neighbors: [] };
-  const externalDeletions = findExternalDeletions(simulated, related.operators);
-  const prediction = { ...simulated, effects, availability, claimUsers: [], related, externalDeletions };
+  const externalDeletions = findExternalDeletions(outcome, related.operators);
+  const prediction = { ...outcome, effects, availability, claimUsers: [], related, externalDeletions };
   return planWith({
     steps,
     effects: describeEffects(effects),

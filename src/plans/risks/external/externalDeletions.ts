@@ -3,13 +3,14 @@ import type { Risk } from '../../dialog/riskTypes.ts';
 import { hasType, isClaim, type SimulatedObject, types } from '../../model/item.ts';
 import { type Model, reclaimPolicyOf, volumeOf } from '../../model/model.ts';
 import type { ObjectRef } from '../../model/refs.ts';
-import type { ExternalDeletion, Prediction, RelatedObjects, SimulatedChange } from '../prediction.ts';
+import type { Outcome } from '../../simulation/simulate.worker.ts';
+import type { ExternalDeletion, Prediction, RelatedObjects } from '../prediction.ts';
 import { finalizerDeletions, resourceDeletions, revisionDeletions } from './ownership.ts';
 import { autoscalerDeletions, managerDeletions, scaleDownDeletions } from './policy.ts';
 
 /** Returns what others may delete, of the objects that the simulation keeps. docs/plans.md has the rules. */
 export function findExternalDeletions(
-  change: SimulatedChange,
+  change: Outcome,
   operators: RelatedObjects['operators'],
 ): readonly ExternalDeletion[] {
   const gone = new Set(change.model.marked('isDeleted').map(({ uid }) => uid));

@@ -12,12 +12,25 @@ const pending = {
   phase: 'Pending',
   conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }],
 };
-const cluster = {
-  nodes: new Map([['n1', trimNode({ metadata: { name: 'n1' }, status: ready })]]),
+const nodeWith = (status: object) => ({
+  nodes: new Map([['n1', trimNode({ metadata: { name: 'n1' }, status })]]),
   hasAllNodes: true,
+});
+const cannotStart = {
+  phase: 'Running',
+  containerStatuses: [
+    {
+      name: 'main',
+      restartCount: 5,
+      state: { waiting: { reason: 'CrashLoopBackOff' } },
+      lastState: {
+        terminated: { reason: 'StartError', exitCode: 128, startedAt: new Date(0), finishedAt: new Date() },
+      },
+    },
+  ],
 };
 
-/** Returns a set in an update. Each pod is `old`, `updated`, or `stuck` with the new revision. */
+/** Returns a set in an update. Each pod is `old`, `updated`, or `stuck` or `broken` with the new revision. */
 function updating(pods: readonly string[], spec: object = {}, podSpec: object = {}) {
   const template = (image: string) => ({ spec: { containers: [{ name: 'main', image }], ...podSpec } });
   const templates = { old: template('app:1'), updated: template('app:2') };
@@ -41,7 +54,7 @@ function updating(pods: readonly string[], spec: object = {}, podSpec: object = 
     const nodeName = state === 'stuck' ? undefined : 'n1';
     return item('Pod', `db-${i}`, metadata, {
       spec: { ...templates[revision].spec, nodeName },
-      status: nodeName ? ready : pending,
+      status: { stuck: pending, broken: cannotStart }[state] ?? ready,
     });
   });
   return [set, ...items, ...revisions] as const;
@@ -53,6 +66,7 @@ const deletePod = (name: string) => () =>
 function dialogOf(
   items: readonly [SimulatedObject, ...SimulatedObject[]],
   change: Parameters<typeof predicted>[1],
+  cluster = nodeWith(ready),
 ): readonly string[] {
   const plan: Plan = predicted(items, change, cluster);
   return [dialogTitle('Go?', plan), ...dialogText(plan)];
@@ -92,14 +106,14 @@ test('effects that wait for a pod are no facts', () => {
 test('a delayed loss of data stays in the title and the text', () => {
   const policy = { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } };
   const [title, loss] = dialogOf(statefulSet({ unready: [0], spec: policy }), scale(2));
-  assert.equal(title, 'Go? Data may be lost later.');
+  assert.equal(title, 'Go? If the change goes on: Data will be lost.');
   assert.match(loss ?? '', /data-db-2/);
 
   const containers = [{ name: 'main', image: 'app:1', volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
   const withEmptyDir = updating(stuck, {}, { containers, volumes: [{ name: 'data', emptyDir: {} }] });
   assert.match(
     dialogOf(withEmptyDir, deletePod('db-2')).join('\n'),
-    /^Go\? Data may be lost later\.\n.*emptyDir/,
+    /^Go\? If the rollout goes on: Files in emptyDir volumes will be lost\.\ndb has no persistent volume/,
   );
 });
 
@@ -121,4 +135,48 @@ test('says that a pod below the partition gets an older revision', () => {
     'The partition undoes the update: image app:2 → app:1.',
   ]);
   assert.equal(dialogOf(held, deletePod('db-0'))[0], 'Go?');
+});
+
+test("a deletion isn't taken for the rollout that would replace the same pod", () => {
+  const failed = nodeWith({ conditions: [{ type: 'Ready', status: 'Unknown' }] });
+  const items = updating(['old', 'updated'], {}, { terminationGracePeriodSeconds: 30 });
+  const [title] = dialogOf(items, deletePod('db-0'), failed);
+  assert.equal(title, "Go? A pod won't come back while a node isn't ready.");
+
+  const text = dialogOf(updating(['stuck', 'old', 'old']), scale(2)).join('\n');
+  assert.match(text, /can't finish while pod db-0 isn't ready[^]*may later delete pod db-2/);
+});
+
+test("a container that can't start proves its failure, although its ConfigMap was written long before", () => {
+  const containers = [{ name: 'main', image: 'app:1', envFrom: [{ configMapRef: { name: 'settings' } }] }];
+  const managedFields = [{ time: new Date(Date.now() - 3_600_000).toISOString() }];
+  const items = updating(['old', 'old', 'broken'], {}, { containers });
+  const [title] = dialogOf([...items, item('ConfigMap', 'settings', { managedFields })], deletePod('db-0'));
+  assert.match(title ?? '', /^Go\? db-0 probably won't come back/);
+});
+
+test('a loss that is a fact for one pod stays a condition for the others', () => {
+  const containers = [{ name: 'main', image: 'app:1', volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
+  const volumes = [{ name: 'data', hostPath: { path: '/data' } }];
+  const items = updating(['old', 'old', 'broken'], {}, { containers, volumes });
+  const { risks } = predicted(items, deletePod('db-2'), { ...nodeWith(ready), hasAllNodes: false });
+  assert.deepEqual(
+    risks
+      .filter(({ code }) => code === 'host-path')
+      .map(({ condition, objects = [] }) => [condition, ...objects.map(({ name }) => name)]),
+    [
+      [undefined, 'db-2'],
+      ['rollout', 'db-0', 'db-1'],
+    ],
+  );
+});
+
+test("a released hold doesn't promise a rollout that waits for a pod", () => {
+  const strategy = (partition: number) => ({
+    updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition } },
+  });
+  const plan = predicted(updating(stuck, strategy(2)), patch(strategy(0)), nodeWith(ready));
+  const text = dialogText(plan, { known: { continuesRollout: true } }).join('\n');
+  assert.doesNotMatch(text, /^The rollout goes on/m);
+  assert.match(text, /^If the change goes on: Re-creating db-0, db-1 applies another revision/m);
 });

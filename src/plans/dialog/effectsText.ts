@@ -123,7 +123,7 @@ function recreationClause(plan: Plan, pods: readonly Named[], text: string): str
   if (!isReturnChecked(plan)) return l10n.t('deletes {0} for re-creation', text);
   const replaced = plan.extras.find(({ type }) => type === 'replacePods')?.names ?? [];
   const updated = plan.risks.flatMap((risk) =>
-    risk.code === 'revision' || risk.code === 'more-blockers' ? risk.objects : [],
+    risk.code === 'revision' && !risk.condition ? risk.objects : [],
   );
   const named = new Set([...replaced, ...updated.map(({ name }) => name)]);
   // The count tells apart pods of the same name in other namespaces.
@@ -185,7 +185,11 @@ function shownEffects(plan: Plan): readonly DescribedEffect[] {
   const emptied = emptiedNamespaces(effects);
   // These pods may never be re-created, and their risk names them.
   const queued = new Set(
-    risks.flatMap((risk) => (risk.code === 'ordered-return' ? risk.objects.map(({ uid }) => uid) : [])),
+    risks
+      .flatMap((risk) =>
+        risk.code === 'ordered-return' || risk.code === 'more-blockers' ? risk.objects : [],
+      )
+      .map(({ uid }) => uid),
   );
   const newClaims = risks
     .flatMap((risk) => (risk.code === 'empty-volume' ? risk.claims : []))

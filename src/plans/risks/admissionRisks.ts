@@ -10,7 +10,7 @@ import { conditionOf } from './futures.ts';
 import type { Prediction } from './prediction.ts';
 
 /** Refuses steps that fit a quota one by one, but not together. */
-export function* exceededQuotas({ model, steps }: Outcome): Iterable<Risk> {
+export function* exceededQuotas({ expected: { model }, steps }: Outcome): Iterable<Risk> {
   const written = new Set(steps.map(({ object }) => nameKey(object)));
   const rejected = model.marked('exceeded').filter((item) => written.has(nameKey(item)));
   const resources = rejected.flatMap((item) => model.changeOf(item).exceeded ?? []);

@@ -22,7 +22,7 @@ import type { Prediction } from './prediction.ts';
  * Cilium's proxies is interrupted ("Upgrade Impact" in its Upgrade Guide), and Calico marks the node as
  * NetworkUnavailable (node/pkg/lifecycle/shutdown).
  */
-export function* networkRisks({ model, rollouts }: Prediction): Iterable<Risk> {
+export function* networkRisks({ model, rollouts, atObstacles }: Prediction): Iterable<Risk> {
   for (const set of [...model.state.items.values()].filter(isSet)) {
     if (set.kind !== 'DaemonSet' || !isNetworkPlugin(set.raw)) continue;
     const isOwn = (item: SimulatedObject): item is PodItem =>
@@ -37,8 +37,10 @@ export function* networkRisks({ model, rollouts }: Prediction): Iterable<Risk> {
     const hasUnknownNodes =
       (isDeleted && isUnchecked(model.state, types.Pod, set.namespace)) ||
       (isMoved && !model.state.hasAllNodes);
+    const hasObstacle = atObstacles?.blocked.some((one) => one.set.uid === set.uid && one.pods.size > 0);
     if (lost.length > 0 || hasUnknownNodes) yield { code: 'network-plugin', set: set.name, nodes: lost };
-    else if (deleted.some((pod) => model.wasServing(pod))) yield { code: 'network-pause', set: set.name };
+    else if (!hasObstacle && deleted.some((pod) => model.wasServing(pod)))
+      yield { code: 'network-pause', set: set.name };
   }
 }
 

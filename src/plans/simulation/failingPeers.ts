@@ -25,7 +25,9 @@ function brokenPredecessor(rollout: Rollout, pod: PodItem): PodItem | undefined 
 export function repeatsFailure(rollout: Rollout, pod: PodItem): boolean {
   const revision = revisionOf(pod);
   const hasFailed = (peer: PodItem): boolean =>
-    revisionOf(peer) === revision && !rollout.model.retried.has(peer);
+    revisionOf(peer) === revision &&
+    !rollout.model.retried.has(peer) &&
+    !peer.failures.some((failure) => endsWithPredecessor(rollout, pod, peer, failure));
   return (
     brokenPredecessor(rollout, pod) !== undefined ||
     (!rollout.servingRevisions.has(revision) && rollout.failingPods.some(hasFailed))

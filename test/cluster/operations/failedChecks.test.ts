@@ -94,7 +94,10 @@ suite('a check that fails', { concurrency: 3 }, () => {
     await here.failProbe('db-0');
     await here.change('db', { replicas: 1 });
     const operation: Operation = { type: 'deletePods', pods: [{ namespace: here.namespace, name: 'db-0' }] };
-    assert.equal(findHeadline(await planWith(client, operation)), 'Data will be lost.');
+    assert.equal(
+      findHeadline(await planWith(client, operation)),
+      'If the rollout goes on: Data will be lost.',
+    );
     fail(/^GET .*statefulsets\?/);
     assert.equal(findHeadline(await planWith(client, operation)), 'Data is at risk.');
   });

@@ -82,8 +82,10 @@ function isDaemonSetSettled({ set: { spec, status = {} }, pods }: SetOnServer): 
   if (currentNumberScheduled !== desired || numberMisscheduled !== 0 || pods.length < desired) return false;
   const { type, rollingUpdate: { maxSurge = 0, maxUnavailable = 0 } = {} } = spec?.updateStrategy ?? {};
   const old = pods.filter((pod) => !pod.isUpdated);
-  if (type === 'OnDelete' || old.length === 0) return pods.length === desired;
   const pending = pods.filter((pod) => pod.isPending);
+  // After a re-creation, the first generation counts as updated, but a pending second pod stays beside it.
+  if (old.length === 0 && maxSurge && pods.length - pending.length === desired) return true;
+  if (type === 'OnDelete' || old.length === 0) return pods.length === desired;
   if (pending.some((pod) => !pod.isUpdated) || pending.length === 0) return false;
   const surplus = Math.min(Number(maxSurge), old.length);
   return pods.length === desired + surplus && pending.length >= Number(maxUnavailable);

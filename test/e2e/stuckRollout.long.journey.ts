@@ -19,7 +19,6 @@ journey(
   { closesWindow: true },
   async ({ window, cluster, t }) => {
     for (const node of nodes) await cluster.addNode(node, { labels: { pool: namespace } });
-    t.after(() => Promise.all(nodes.map((node) => cluster.removeNode(node))));
     for (const cpu of ['1m', '1000']) {
       const containers = [{ name: 'main', image: 'app:1', resources: { requests: { cpu } } }];
       const podSpec = { nodeSelector: { pool: namespace }, containers };
@@ -34,11 +33,15 @@ journey(
     await window.openView('Kube Sets');
     await window.expand(namespace);
 
-    /** Returns the dialog for the first pod that the picker lists with this state. */
-    const dialogOf = async (set: string, state: RegExp, name: string): Promise<string> => {
-      await window.until(set, /ready/);
+    const sets = await readSets(cluster, namespace);
+    const dialogOf = async (set: string, name: 'stuck' | 'healthy'): Promise<string> => {
+      const pod = sets.get(set)?.pods.find(({ isReady }) => isReady === (name === 'healthy'));
+      assert.ok(pod);
+      await window.until(set, /Insufficient cpu/);
       await window.palette('Delete Pod');
-      await window.choices.filter({ hasText: set }).filter({ hasText: state }).first().click();
+      await window.choices.filter({ hasText: set }).waitFor();
+      await window.page.keyboard.type(pod.name);
+      await window.choices.filter({ hasText: pod.name }).click();
       await window.page.locator('.monaco-dialog-box').waitFor();
       await window.milestone(`${set}-${name}`);
       const { message, detail } = await window.dialog('Cancel');
@@ -47,10 +50,7 @@ journey(
       return text;
     };
     for (const set of Object.keys(specs)) {
-      const [stuck, healthy] = [
-        await dialogOf(set, /Insufficient|Pending/, 'stuck'),
-        await dialogOf(set, /Ready/, 'healthy'),
-      ];
+      const [stuck, healthy] = [await dialogOf(set, 'stuck'), await dialogOf(set, 'healthy')];
       for (const text of [stuck, healthy]) {
         assert.match(text, /^Delete pod .*\? .*won't come back/);
         assert.doesNotMatch(text, /(?:deletes|re-creates) (?:\d+ pods|pods|the \w+ pods)|can't finish/);

@@ -67,9 +67,12 @@ function conditions({
   const isBroken = [...model.waitReasons.values()].some(({ type }) => type !== 'finalizer');
   if (!isBroken) return () => atObstacles && 'change';
   const named = new Set(steps.flatMap(({ object }) => object.uid ?? []));
-  const actionOf = (effect: Effect): string => `${asRecreation(effect).action} ${keyOf(effect)}`;
-  const anyway = new Set(differences(withoutChange()).map(actionOf));
-  return (effect) => (anyway.has(actionOf(effect)) && !named.has(keyOf(effect)) ? 'rollout' : 'change');
+  const anyway = new Map(differences(withoutChange()).map((effect) => [keyOf(effect), effect.action]));
+  return (effect) => {
+    const action = named.has(keyOf(effect)) ? undefined : anyway.get(keyOf(effect));
+    // A scale-down deletes for good a pod that a rollout would only replace.
+    return action === undefined || (action !== 'delete' && effect.action === 'delete') ? 'change' : 'rollout';
+  };
 }
 
 export function deletesClaimOrData(effect: Effect): boolean {

@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { isSameJson } from '../../base/json.ts';
 import type { Risk } from '../../plans/dialog/riskTypes.ts';
 import { invalidError } from '../../plans/model/errors.ts';
-import { type AnySet, refOf, type SetItem, stepObject } from '../../plans/model/item.ts';
+import { type AnySet, isPod, refOf, type SetItem, stepObject, types } from '../../plans/model/item.ts';
 import { merged } from '../../plans/model/mergePatch.ts';
-import { parseDefinition, REPLACEABLE } from '../../plans/model/savedSet.ts';
+import { parseDefinition, REPLACEABLE, type SavedSet } from '../../plans/model/savedSet.ts';
 import { offsetIn, revisionOf } from '../../plans/model/sets.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import type { RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
@@ -84,6 +84,23 @@ export function recreation(snapshot: Snapshot, set: SetItem, fields: object): Re
     saved,
     forgottenPods: heldTemplate ? [] : oldPods.map(refOf),
   };
+}
+
+/** Creates a deleted set. If it has lost a pod since, it must not start with the old template. */
+export function resumedCreation(snapshot: Snapshot, saved: SavedSet): RecreateSetStep {
+  const { namespace, name } = saved.set;
+  const object = { ...types.StatefulSet, namespace, name };
+  const step = { type: 'recreateSet', object, saved, isResumed: true } as const;
+  if (!saved.heldTemplate) return step;
+  const raw = parseDefinition(saved);
+  const { partition, replicas } = trimStatefulSet(raw);
+  const pods = [...snapshot.items.values()]
+    .filter(isPod)
+    .filter((pod) => pod.namespace === namespace && offsetIn({ name, raw }, pod) >= 0)
+    .filter((pod) => !pod.isTerminating && !pod.hasEnded);
+  if (partition > 0 || pods.length === replicas) return step;
+  const forgottenPods = pods.filter((pod) => revisionOf(pod) === raw.status?.currentRevision).map(refOf);
+  return { ...step, saved: { ...saved, heldTemplate: undefined }, forgottenPods };
 }
 
 /** Says so if a re-creation can't keep the old revision of an unfinished rollout. */

@@ -19,7 +19,7 @@ import { isHalfDone } from '../../plans/steps/recreateSet.worker.ts';
 import { retainsAll } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import type { OperationOf } from '../operation.ts';
-import { immutablePart, recreation, revisionRisks } from './planRecreation.worker.ts';
+import { immutablePart, recreation, resumedCreation, revisionRisks } from './planRecreation.worker.ts';
 
 type Claim = Json<V1PersistentVolumeClaim>;
 
@@ -93,14 +93,14 @@ async function tryResize(
 
 /** Plans the rest of an interrupted re-creation. It has no steps if the set exists again. */
 export async function planResume(snapshot: Snapshot, { saved }: OperationOf<'resume'>): Promise<Draft> {
-  const { namespace, name, uid } = saved.set;
+  const { name, uid } = saved.set;
   const live = await liveSet(snapshot, saved);
   const definition = parseDefinition(saved);
   if (!live) {
-    const object = { ...types.StatefulSet, namespace, name };
+    const step = resumedCreation(snapshot, saved);
     return {
-      steps: [{ type: 'recreateSet', object, saved, isResumed: true }],
-      risks: [{ code: 'saved-definition', set: name, savedAt: saved.savedAt }],
+      steps: [step],
+      risks: [{ code: 'saved-definition', set: name, savedAt: saved.savedAt }, ...revisionRisks(step)],
     };
   }
   if (live.isTerminating)

@@ -3,6 +3,7 @@ import { after, describe, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
 import { dialogText } from '../../../src/plans/dialog/dialogText.ts';
+import type { SavedSet } from '../../../src/plans/model/savedSet.ts';
 import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { expandableClass, fakeResizer } from '../../support/fakeResizer.ts';
 import { TestWorker } from '../../support/worker.ts';
@@ -128,6 +129,23 @@ describe('Hold Rollout', { concurrency: 4 }, () => {
     const text = await holdText({ ...set, uid: await here.uid('sts', 'lost') });
     assert.match(text, /If lost-0, lost-1 are re-created, they still get another revision/);
   });
+});
+
+test("Resume doesn't create a missing pod from the old revision", async (t) => {
+  const set = await stuck('gap', ordered);
+  const client = await clientOf(cluster.kubeconfig);
+  t.after(() => client.dispose());
+  const stored: SavedSet[] = [];
+  const save = (saved: SavedSet) => Promise.reject(new Error(`Stopped after ${stored.push(saved)} sets`));
+  const grow = { type: 'grow', set, template: 'data', size: '2Mi' } as const;
+  await assert.rejects(performWith(client, grow, { savedSets: { save, forget: save } }), /Stopped/);
+  await cluster.must(['-n', namespace, 'delete', 'sts', 'gap', '--cascade=orphan']);
+  await replace('gap-2');
+  const plan = await perform(worker, { type: 'resume', saved: stored[0] ?? assert.fail() });
+  await has('gap', 'db:1', 'db:1', 'db:2');
+  // The generation grows if the set starts with the old template.
+  assert.equal((await here.set('gap')).metadata.generation, 1);
+  assert.match(plan.risks.map(({ message }) => message).join(), /forgets the old revision of gap-0, gap-1/);
 });
 
 test("Hold Rollout doesn't cover a pod that is updated just before the patch", async (t) => {

@@ -44,7 +44,7 @@ journey(
       'agent.yaml': dump(daemonSet('agent')),
       'settings.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  level: info\n',
       'job.json': JSON.stringify(job, null, 2),
-      'ci.yaml': 'jobs:\n  test:\n    ',
+      'ci.yaml': 'jobs:\n    replicas: 1\n    ',
       'Stateful.yaml': '# The database\n',
       'k8s-statefulset.yaml': '# The database\n',
     },
@@ -87,7 +87,7 @@ journey(
     await page.locator('.suggest-widget', { hasText: 'No suggestions' }).waitFor();
     await page.keyboard.press('Escape');
     assert.deepEqual(await window.lenses(), []);
-    await replaceText(window, 'jobs:', 'apiVersion: example.com/v1\nkind: Test\nmetadata: {}\nspec:');
+    await replaceText(window, 'jobs:', 'apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {}\nspec:');
     await window.goTo(6, 12);
     assert.equal(await hasMenuEntries(), true);
     await page.keyboard.type('i');

@@ -25,7 +25,6 @@ import { Documents } from './documents.ui.ts';
 import { registerCompletion } from './language/completion.ui.ts';
 import { registerHover } from './language/hover.ui.ts';
 import { registerNames } from './language/names.ui.ts';
-import { registerPartSnippets } from './language/partSnippets.ui.ts';
 import { registerCodeLenses } from './lensesAndActions/codeLenses.ui.ts';
 import { registerSetActions } from './lensesAndActions/setActions.ui.ts';
 import { registerManifestMenu } from './manifestMenu.ui.ts';
@@ -85,7 +84,6 @@ export function registerEditor(deps: EditorDeps): Editor {
   store.add(registerDiagnostics({ documents, linter, status, workspace, clock }));
   store.add(registerQuickFixes({ linter, status, clock: systemClock }));
   store.add(registerCompletion({ documents, linter, loader, cluster: clusterNames(cluster) }));
-  store.add(registerPartSnippets(documents));
   store.add(registerManifestMenu(documents));
   store.add(registerHover({ documents, linter, loader, settings }));
   store.add(registerNames({ linter, loader }));

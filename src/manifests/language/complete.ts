@@ -12,6 +12,7 @@ import { detectEol, insertAt, lineStart, scalarText, sequencesAtKey } from '../y
 import { documentAt } from '../yaml/locate.ts';
 import { mapAt, stringAt } from '../yaml/nodes.ts';
 import { type Cursor, cursorAt } from './cursor.ts';
+import { partsAt } from './parts.ts';
 import { type Completion, type EditedObject, literal, type Sources, type SuggestedValue } from './sources.ts';
 import { labelPairs, labelPlace, nodeLabels, suggestValues } from './values.ts';
 
@@ -24,10 +25,25 @@ export interface CompletionRequest extends Sources {
 }
 
 export async function complete(request: CompletionRequest): Promise<readonly Completion[]> {
-  const { text } = request.file.manifest;
+  const {
+    file: { manifest },
+    version = newestVersion,
+  } = request;
+  const text = manifest.templated ? withoutActions(manifest.text) : manifest.text;
   const cursor = cursorAt(text, request.offset);
   if (!cursor) return [];
   const eol = detectEol(text);
+  const type = objectType(manifest.templated ? undefined : cursor.apiVersion, cursor.kind);
+  const parts = type ? partsAt({ cursor, type, text, version, eol }) : [];
+  return manifest.templated ? parts : [...(await wordsAndObjects(cursor, request, eol)), ...parts];
+}
+
+async function wordsAndObjects(
+  cursor: Cursor,
+  request: CompletionRequest,
+  eol: string,
+): Promise<readonly Completion[]> {
+  const { text } = request.file.manifest;
   if (isBegun(text, cursor) && cursor.object.length === 0 && !cursor.flow) {
     const other = request.fields && cursor.expects === 'key' ? fieldsAt(cursor, request, eol) : [];
     return [...wholeObjects(text, cursor, eol), ...other];
@@ -36,6 +52,11 @@ export async function complete(request: CompletionRequest): Promise<readonly Com
   if (only === 'kind') return kindValues(text, cursor, eol);
   if (only === 'apiVersion') return versionValues(cursor);
   return [...(await references(cursor, request)), ...(request.fields ? fieldsAt(cursor, request, eol) : [])];
+}
+
+/** Blanks the lines that have only an action of a template, such as `{{- end }}`. */
+function withoutActions(text: string): string {
+  return text.replace(/^[ \t]*\{\{.*/gm, ({ length }) => ' '.repeat(length));
 }
 
 function typeOf({ apiVersion, kind }: Cursor): string {
@@ -336,18 +357,16 @@ function versionValues({ kind, range, lead }: Cursor): readonly Completion[] {
 
 interface Whole {
   readonly label: string;
-  readonly kind: string;
   readonly description: string;
   readonly body: string;
 }
 
 /**
- * Snippets that insert a whole object. The last word of each snippet's name is the object's kind. These
- * snippets have no prefix, because VS Code would otherwise suggest them everywhere in a YAML file.
+ * Snippets that insert a whole object. They have no prefix, because VS Code would otherwise suggest them
+ * everywhere in a YAML file.
  */
 const wholes: readonly Whole[] = Object.entries(kubernetes).map(([name, { description, body }]) => ({
   label: name.replace('Kubernetes ', ''),
-  kind: name.slice(name.lastIndexOf(' ') + 1),
   description,
   body: body.join('\n'),
 }));
@@ -376,14 +395,14 @@ function wholeObjects(text: string, cursor: Cursor, eol: string): readonly Compl
     start,
     end: Math.max(cursor.range.end, cursor.range.start + (cursor.typed === '' ? 0 : word.length)),
   };
-  return wholes.map(({ label, kind, description, body }) => ({
+  return wholes.map(({ label, description, body }) => ({
     label,
     kind: 'object' as const,
     detail: description,
     snippet: body.replaceAll('\n', eol),
     range,
     // VS Code ranks a match at the start higher.
-    filter: `${prefix}${word.startsWith('k') ? '' : `${label} `}k8s-${kind.toLowerCase()}`,
+    filter: `${prefix}${word.startsWith('k') ? '' : `${label} `}k8s-${label.toLowerCase().replace(' ', '-')}`,
     sort: `0${label}`,
   }));
 }

@@ -125,7 +125,7 @@ function onToken(here: Here): Cursor | undefined {
   if (climbed.bracket !== undefined) return inBrackets(here, climbed);
   if (/^[[{]/.test(line.value)) return inFlow(here, climbed, start);
   const afterDash = line.dashes.length > 0;
-  const lead = afterDash && /-$/.test(here.text.slice(line.start, offset)) ? ' ' : '';
+  const lead = offset - line.start - 1 === line.dashes.at(-1) ? ' ' : '';
   if (offset > range.end && lead === '' && range.end > range.start) return undefined;
   const place = {
     range: offset > range.end || lead ? { start: offset, end: offset } : range,

@@ -44,7 +44,7 @@ export function fileName(uri: string): string {
   return decodeURIComponent(uri.slice(uri.lastIndexOf('/') + 1));
 }
 
-export type CompletionKind = 'field' | 'enum' | 'reference' | 'value' | 'object';
+export type CompletionKind = 'field' | 'enum' | 'reference' | 'value' | 'object' | 'part';
 
 export interface Completion {
   readonly label: string;

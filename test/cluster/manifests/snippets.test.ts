@@ -1,129 +1,118 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { after, before, describe, it } from 'node:test';
+import { after, describe, it } from 'node:test';
+import { sharedCluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import objects from '../../../snippets/kubernetes.json' with { type: 'json' };
+import parts from '../../../snippets/parts.json' with { type: 'json' };
 import { lint } from '../../../src/manifests/lint/lint.ts';
-import { parse } from '../../../src/manifests/yaml/parse.ts';
-import {
-  sharedCluster,
-  testNamespace,
-  type Cluster,
-  type TestNamespace,
-} from '../../../dev/cluster/cluster.ts';
-import { expandSnippet } from '../../support/expandSnippet.ts';
 import { knownKind } from '../../../src/manifests/schema/kinds.ts';
+import { parse } from '../../../src/manifests/yaml/parse.ts';
 import { documentsOf } from '../../support/agreement.ts';
+import { expandSnippet } from '../../support/expandSnippet.ts';
+import { fc } from '../../support/fastCheck.ts';
 import { resourcePath } from '../../support/judge.ts';
+import { rounds } from '../../support/seed.ts';
+import { accepted, completeAt } from '../../unit/manifests/language/support.ts';
 
-interface Snippet {
-  readonly name: string;
-  /**
-   * The text that triggers the snippet. Snippets for whole objects have none, because Kube Sets suggests them
-   * itself, and only where an object can start.
-   */
-  readonly prefix?: string;
-  readonly description: string;
-  readonly body: readonly string[];
+const cluster = await sharedCluster();
+const namespace = await testNamespace(cluster, 'snippets');
+after(async () => {
+  await namespace.remove();
+  await cluster.stop();
+});
+
+const textOf = ({ body }: { body: readonly string[] }) => `${expandSnippet(body.join('\n'))}\n`;
+const findings = (text: string) => lint({ uri: 'file:///snippet.yaml', manifest: parse(text) }, []);
+const checked = new Set<string>();
+
+/** A strict dry run also rejects a duplicate key. */
+async function assertValid(text: string): Promise<void> {
+  const faults = findings(text).filter(
+    ({ severity, code }) => severity === 'error' || /twice|duplicate/.test(code),
+  );
+  assert.deepEqual(
+    faults.map(({ message }) => message),
+    [],
+    `${faults[0]?.message}\n${text}`,
+  );
+  assert.doesNotMatch(text, /\$|- -|k8s-/);
+  for (const document of documentsOf(text).filter((one) => !checked.has(one))) {
+    const { apiVersion, kind, name = '' } = parse(document).documents[0]?.objects[0] ?? assert.fail(document);
+    const path = resourcePath(knownKind(apiVersion, kind) ?? assert.fail(kind), namespace.name);
+    await cluster.api.apply(`${path}/${name}`, document, '&fieldValidation=Strict&dryRun=All');
+    checked.add(document);
+  }
 }
 
-function read(fileName: string): readonly Snippet[] {
-  const path = new URL(`../../../snippets/${fileName}`, import.meta.url);
-  const file = JSON.parse(readFileSync(path, 'utf8')) as Record<string, Omit<Snippet, 'name'>>;
-  return Object.entries(file).map(([name, snippet]) => ({ name, ...snippet }));
+/** Returns what each snippet makes of a text if `k8s-` is typed on a new line, in any column. */
+async function insertions(text: string, line: number): Promise<readonly { label: string; text: string }[]> {
+  const lines = text.split('\n');
+  const [above, below] = [lines.slice(0, line), lines.slice(line)];
+  const indented = ['', '- '].flatMap((dash) => Array.from({ length: 8 }, (_, i) => '  '.repeat(i) + dash));
+  const results = [];
+  for (const start of line === lines.length - 1 ? [...indented, '---\n'] : indented) {
+    const before = [...above, `${start}k8s-`].join('\n');
+    const typed = [before, ...below].join('\n');
+    for (const one of await completeAt(typed, before.length, { fields: false }))
+      if (one.kind === 'part' || one.kind === 'object')
+        results.push({ label: one.label, text: accepted(typed, one) });
+  }
+  // A second set of the same name differs from one that has been edited, and is marked for that.
+  return results.filter(({ label }) => !text.includes(`\nkind: ${label}\n`) || !label.endsWith('Set'));
 }
 
-const snippets = [...read('kubernetes.json'), ...read('parts.json')];
-
-const set = (kind: string, spec: string, pod: string): string => `apiVersion: apps/v1
-kind: ${kind}
-metadata:
-  name: my-app
-spec:
-${spec}  selector:
-    matchLabels:
-      app.kubernetes.io/name: my-app
-  template:
-    metadata:
-      labels:
-        app.kubernetes.io/name: my-app
-    spec:
-${pod}`;
-const container = `      containers:
-        - name: my-app
-          image: registry.example.com/my-app:1.0.0
+const initContainers = `      initContainers:
+        - name: prepare
+          image: registry.example/prepare:1.0.0
+        - name: sidecar
+          image: registry.example/sidecar:1.0.0
+          restartPolicy: Always
 `;
-const mounted = (name: string, path: string): string => `${container}          volumeMounts:
-            - name: ${name}
-              mountPath: ${path}
-              readOnly: true
-`;
-
-const indented = (text: string, by: number): string =>
-  text.replace(/^(?=.)/gm, ' '.repeat(by)).replace(/\n?$/, '\n');
-
-/** Maps each kind of snippet to a function that wraps it in a minimal document. */
-const around: readonly (readonly [RegExp, (part: string) => string])[] = [
-  [/^k8s-claim-template$/, (part) => set('StatefulSet', indented(part, 2), mounted('data', '/data'))],
-  [/\(in the spec of a StatefulSet\)/, (part) => set('StatefulSet', indented(part, 2), container)],
-  [/\(in the spec of a DaemonSet\)/, (part) => set('DaemonSet', indented(part, 2), container)],
-  [/\(in the spec of a pod\)/, (part) => set('DaemonSet', '', indented(part, 6) + container)],
-  [/\(in a container\)/, (part) => set('DaemonSet', '', container + indented(part, 10))],
-  [
-    /\(in the volumes of a pod\)/,
-    (part) => set('DaemonSet', '', `${mounted('logs', '/logs')}      volumes:\n${indented(part, 8)}`),
-  ],
-];
+const sets = [objects['Kubernetes StatefulSet'], objects['Kubernetes DaemonSet']].map((snippet) =>
+  textOf(snippet).replace('      containers:\n', `${initContainers}$&`),
+);
 
 describe('snippets', () => {
-  let cluster: Cluster;
-  let namespace: TestNamespace;
-
-  before(async () => {
-    cluster = await sharedCluster();
-    namespace = await testNamespace(cluster, 'snippets');
-  });
-
-  after(async () => {
-    await namespace?.remove();
-    await cluster?.stop();
-  });
-
-  it('only snippets for parts of an object have a prefix', () => {
-    const prefixes = new Set<string>();
-    for (const { name, prefix, body } of snippets) {
-      if (body[0]?.startsWith('apiVersion:')) {
-        assert.equal(prefix, undefined, name);
-      } else {
-        assert.match(prefix ?? '', /^k8s-[a-z-]+$/, name);
-        assert.ok(!prefixes.has(prefix ?? ''), prefix);
-        prefixes.add(prefix ?? '');
-      }
-    }
-  });
-
-  for (const { name, prefix = '', body, description } of snippets) {
+  for (const [name, snippet] of Object.entries(objects)) {
     it(`${name}: is valid with its defaults`, async () => {
-      assert.ok(description);
-      const expanded = expandSnippet(body.join('\n'));
-      const place = around.find(([where]) => where.test(prefix) || where.test(description));
-      assert.ok(place || expanded.includes('kind:'), 'the description names the position');
-      const text = place ? place[1](expanded) : expanded;
-      assert.ok(!text.includes('$'), text);
-      const found = lint({ uri: 'file:///snippet.yaml', manifest: parse(text) }, []);
+      await assertValid(textOf(snippet));
       assert.deepEqual(
-        found
-          .filter(({ severity }) => severity === 'error' || severity === 'warning')
-          .map(({ message }) => message),
+        findings(textOf(snippet)).filter(({ severity }) => severity === 'warning'),
         [],
       );
-      for (const document of documentsOf(text)) {
-        const {
-          apiVersion,
-          kind,
-          name = '',
-        } = parse(document).documents[0]?.objects[0] ?? assert.fail(document);
-        const path = resourcePath(knownKind(apiVersion, kind) ?? assert.fail(kind), namespace.name);
-        await cluster.api.apply(`${path}/${name}`, document, '&fieldValidation=Strict&dryRun=All');
-      }
     });
   }
+
+  it('are valid at every place that offers them, and each part is offered somewhere', async () => {
+    const labels = new Set<string>();
+    const bare = (text: string) =>
+      text.replace(
+        /^ {2}(?:volumeClaimTemplates|updateStrategy):\n(?: {4}.*\n)*|^ {10}volumeMounts:\n(?: {12}.*\n)*/gm,
+        '',
+      );
+    for (const set of [...sets, ...sets.map(bare)]) {
+      for (const line of set.split('\n').keys()) {
+        for (const { label, text } of await insertions(set, line)) {
+          labels.add(label);
+          await assertValid(text);
+        }
+      }
+    }
+    assert.deepEqual(
+      Object.values(parts).filter(({ prefix }) => !labels.has(prefix)),
+      [],
+    );
+  });
+
+  it('are valid in random sequences', async () => {
+    const steps = fc.array(fc.tuple(fc.nat(), fc.nat()), { minLength: 20, maxLength: 20 });
+    const property = fc.asyncProperty(fc.constantFrom(...sets), steps, async (set, choices) => {
+      let text = set;
+      for (const [line, choice] of choices) {
+        const offered = await insertions(text, line % text.split('\n').length);
+        text = offered[choice % offered.length]?.text ?? text;
+        await assertValid(text);
+      }
+    });
+    await fc.assert(property, { numRuns: rounds(20, 300), endOnFailure: true });
+  });
 });

@@ -167,9 +167,9 @@ describe('the editor', () => {
       assert.equal(empty.filter((other) => other === label).length, 1, empty.join(' | '));
     assert.ok(!(await offered('services:\n  web:\n    k8s-')).includes('k8s-probes'));
     const template = await offered('kind: Pod\nmetadata:\n  name: {{ .Release.Name }}\nspec:\n  k8s-');
-    assert.ok(template.includes('k8s-probes'), template.join(' | '));
+    assert.ok(template.includes('k8s-tolerations'), template.join(' | '));
     const nested = await offered('apiVersion: v1\nkind: Pod\nspec:\n  k8s-');
-    assert.ok(nested.includes('k8s-probes'), nested.join(' | '));
+    assert.ok(nested.includes('k8s-tolerations'), nested.join(' | '));
     for (const label of ['StatefulSet', 'k8s-statefulset', 'k8s-namespace'])
       assert.ok(!nested.includes(label), label);
   });

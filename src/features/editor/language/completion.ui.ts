@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { ClusterNameLookup, Completion, CompletionKind } from '../../../manifests/language/sources.ts';
-import { isManifestOrDraft } from '../../../manifests/yaml/looksLikeManifest.ts';
+import { isManifestOrDraft, looksLikeManifest } from '../../../manifests/yaml/looksLikeManifest.ts';
 import type { CodeLoader } from '../codeLoader.ts';
 import type { Linter } from '../diagnostics/linter.ui.ts';
 import { type Documents, manifestLanguages } from '../documents.ui.ts';
@@ -22,9 +22,10 @@ const kinds: Readonly<Record<CompletionKind, vscode.CompletionItemKind>> = {
   reference: vscode.CompletionItemKind.Reference,
   value: vscode.CompletionItemKind.Value,
   object: vscode.CompletionItemKind.Struct,
+  part: vscode.CompletionItemKind.Snippet,
 };
 
-/** Provides completions in manifests. Loads nothing for other files. */
+/** Provides completions in manifests, and snippets in their templates. Loads nothing for other files. */
 export function registerCompletion(deps: CompletionDeps): vscode.Disposable {
   return vscode.languages.registerCompletionItemProvider(manifestLanguages, provider(deps), ...triggers);
 }
@@ -34,7 +35,7 @@ function provider({ documents, linter, loader, cluster }: CompletionDeps): vscod
   return {
     async provideCompletionItems(document, position, token, { triggerCharacter }) {
       const manifest = documents.get(document);
-      if (!manifest || !isManifestOrDraft(manifest)) return undefined;
+      if (!manifest || !(isManifestOrDraft(manifest) || looksLikeManifest(manifest))) return undefined;
       const offset = document.offsetAt(position);
       if (triggerCharacter === ' ' && !startsValue(manifest.text, offset)) return undefined;
       const code = await loader.load();

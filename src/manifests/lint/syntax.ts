@@ -3,6 +3,7 @@ import { applyEdits, type TextEdit, type TextRange } from '../../base/text.ts';
 import type { YamlProblem } from '../yaml/compose.ts';
 import { movedEdits } from '../yaml/edits.ts';
 import { type ManifestDocument, parse } from '../yaml/parse.ts';
+import { fenceEdits, noBreakSpaceEdits } from '../yaml/pasted.ts';
 import type { Fix, LintProblem, RuleInfo } from './rule.ts';
 
 /** A rule for whole documents instead of objects. */
@@ -27,6 +28,12 @@ export function* syntaxProblems(document: ManifestDocument, text: string): Gener
 }
 
 function fixes(document: ManifestDocument, text: string): readonly Fix[] {
+  const { start, end } = document.range;
+  const [fences, spaces] = [fenceEdits(text.slice(start, end)), noBreakSpaceEdits(text.slice(start, end))];
+  if (fences.length > 0 || spaces.length > 0) {
+    const title = fences.length > 0 ? l10n.t('Remove the fence') : l10n.t('Replace with spaces');
+    return [{ title, edits: movedEdits([...fences, ...spaces], start), safe: true }];
+  }
   const edits = spacesForTabs(text, document.range);
   return edits ? [{ title: l10n.t('Indent with spaces'), edits }] : [];
 }

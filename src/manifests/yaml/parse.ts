@@ -1,5 +1,6 @@
+import * as l10n from '@vscode/l10n';
 import { YAMLException } from 'js-yaml';
-import type { TextRange } from '../../base/text.ts';
+import { applyEdits, type TextRange } from '../../base/text.ts';
 import { Composer, readEvents, TooComplex, type YamlProblem } from './compose.ts';
 import {
   type JsonValue,
@@ -12,8 +13,10 @@ import {
   type SeqNode,
   stringAt,
   toJs,
+  walk,
   type YamlNode,
 } from './nodes.ts';
+import { fenceEdits, hasNoBreakSpace, noBreakSpaceEdits } from './pasted.ts';
 import { hasPlaceholder, replacePlaceholders } from './placeholders.ts';
 import { type DocumentRange, splitDocuments } from './split.ts';
 import { hasStatements, type TemplateSign, templateSign } from './template.ts';
@@ -88,7 +91,7 @@ class Mover {
   }
 }
 
-/** A syntax error, with the parser's untranslated message and the range of the offending token. */
+/** A syntax error, with a message that is usually the parser's, and the range of the offending token. */
 export interface SyntaxProblem {
   readonly reason: string;
   readonly range: TextRange;
@@ -208,7 +211,37 @@ function parseDocument(file: string, piece: DocumentRange, index: number): Manif
   if (mayHavePlaceholders && isInvalid && isYaml(withoutPlaceholders(text)))
     template ??= error ? 'fault' : 'line';
   const { problems, root } = composed;
-  return complete({ index, range, lead: piece.lead, problems, error, template, mayHavePlaceholders, root });
+  const document = { index, range, lead: piece.lead, problems, error, template, mayHavePlaceholders, root };
+  return complete({ ...document, ...pasteFault(text, document) });
+}
+
+/** Names what a web page has added as the only error, and reads the document as it was meant. */
+function pasteFault(
+  text: string,
+  { range: { start }, error, root }: Pick<ManifestDocument, 'range' | 'error' | 'root'>,
+): Pick<ManifestDocument, 'error' | 'root'> | undefined {
+  // Lines that are indented with no-break spaces are valid YAML: the spaces become part of their keys.
+  const isIndented = ({ key }: MapEntry): boolean => hasNoBreakSpace(key.charAt(0));
+  const hasIndentedKey = (node: YamlNode): boolean => node.type === 'map' && node.entries.some(isIndented);
+  if (!error && !(root && hasNoBreakSpace(text) && [...walk(root)].some(hasIndentedKey))) return undefined;
+  const [fences, spaces] = [fenceEdits(text), noBreakSpaceEdits(text)];
+  const first = fences[0] ?? spaces[0];
+  if (!first) return undefined;
+  const blanked = fences.map(({ range }) => ({
+    range,
+    text: text.slice(range.start, range.end).replace(/./g, ' '),
+  }));
+  const meant = tryCompose(applyEdits(text, [...blanked, ...spaces]), start);
+  // They aren't the cause if the same error remains without them.
+  if (typeof meant === 'number' && meant === tryCompose(text, start)) return undefined;
+  const reason = fences[0]
+    ? l10n.t("a Markdown fence (```) isn't part of the manifest")
+    : l10n.t('no-break spaces (U+00A0) in place of spaces');
+  const token = fences[0] ? tokenAt(text, first.range.start) : first.range;
+  return {
+    error: { reason, range: movedRange(token, start) },
+    root: typeof meant === 'number' ? undefined : meant.value,
+  };
 }
 
 /** Returns the parsed value, or the offset of the syntax error. */

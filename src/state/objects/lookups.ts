@@ -21,7 +21,13 @@ export type KeyedKind = 'Secret' | 'ConfigMap';
 
 /** The keys of a Secret or ConfigMap, without values. */
 export type ObjectKeys =
-  { readonly exists: false } | { readonly exists: true; readonly keys: readonly string[] };
+  | { readonly exists: false }
+  | {
+      readonly exists: true;
+      readonly keys: readonly string[];
+      /** The keys that no applied manifest has set. They stay if the next one lacks them. */
+      readonly addedKeys: readonly string[];
+    };
 
 export interface NodeLabel {
   readonly key: string;

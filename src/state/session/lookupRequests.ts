@@ -30,6 +30,9 @@ export async function objectNames(
   return { items: [...names].sort(), complete };
 }
 
+/** These remove a key when their manifest loses it, as server-side apply does. */
+const APPLYING_MANAGERS = new Set(['kubectl-client-side-apply', 'helm', 'argocd-controller']);
+
 export async function keyNames(
   client: Client,
   { kind, ...ref }: { readonly kind: KeyedKind; readonly namespace: string; readonly name: string },
@@ -40,6 +43,10 @@ export async function keyNames(
   };
   const object = await ifExists(read());
   if (!object) return { exists: false };
-  const keys = [object.data, object.binaryData].flatMap((part) => Object.keys(part ?? {}));
-  return { exists: true, keys: keys.sort() };
+  const keys = [object.data, object.binaryData].flatMap((part) => Object.keys(part ?? {})).sort();
+  const applied = (object.metadata?.managedFields ?? [])
+    .filter(({ manager = '', operation }) => APPLYING_MANAGERS.has(manager) || operation === 'Apply')
+    .flatMap(({ fieldsV1 = {} }) => Object.entries(fieldsV1 as Record<string, object>))
+    .flatMap(([field, parts]) => (field === 'f:metadata' ? [] : Object.keys(parts)));
+  return { exists: true, keys, addedKeys: keys.filter((key) => !applied.includes(`f:${key}`)) };
 }

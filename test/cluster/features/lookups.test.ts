@@ -163,8 +163,8 @@ describe('facts about a real cluster', { concurrency: false }, () => {
     assert.deepEqual(services, { complete: true, items: ['db', 'web'] });
     assert.deepEqual(secrets, { complete: true, items: ['db'] });
     assert.ok(maps?.items.includes('settings'));
-    assert.deepEqual(secretKeys, { exists: true, keys: ['password', 'username'] });
-    assert.deepEqual(mapKeys, { exists: true, keys: ['level', 'logo'] });
+    assert.partialDeepStrictEqual(secretKeys, { exists: true, keys: ['password', 'username'] });
+    assert.deepEqual(mapKeys, { exists: true, keys: ['level', 'logo'], addedKeys: [] });
     assert.deepEqual(absent, { exists: false });
     assert.deepEqual(sets?.items, ['mongodb']);
     assert.deepEqual(
@@ -266,7 +266,7 @@ describe('facts about a real cluster', { concurrency: false }, () => {
     const { live } = all;
     assert.equal(live.live?.namespace, own.name);
     assert.deepEqual((await live.names(kinds.secret, own.name))?.items, ['db']);
-    assert.deepEqual(await live.keys('Secret', own.name, 'db'), {
+    assert.partialDeepStrictEqual(await live.keys('Secret', own.name, 'db'), {
       exists: true,
       keys: ['password', 'username'],
     });

@@ -315,7 +315,7 @@ test('lookups for an open file send only names that the cluster has listed', asy
     own.client.request(lookups.keys, { kind: 'ConfigMap', namespace: where, name });
   const services = (where: string) =>
     own.client.request(lookups.names, { apiVersion: 'v1', kind: 'Service', namespace: where });
-  assert.deepEqual(
+  assert.partialDeepStrictEqual(
     await eventually('the connection', async () => (await keys(namespace, 'known')) ?? undefined),
     {
       exists: true,

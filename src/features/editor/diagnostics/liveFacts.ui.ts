@@ -80,12 +80,12 @@ export class LiveFacts implements Disposable {
         if (!known) return undefined;
         return this.#get(`${kind}/${namespace}`, () => cluster.names(known, namespace, TIMEOUT));
       },
-      keys: (kind, namespace, name) => {
+      keys: (kind, namespace, name, which) => {
         // Don't read Secrets in the background.
         if (kind !== 'ConfigMap') return undefined;
         const key = `keys/${namespace}/${name}`;
         const known = this.#get(key, () => cluster.keys(kind, namespace, name, TIMEOUT));
-        return known?.exists ? known.keys : undefined;
+        return known?.exists ? known[which] : undefined;
       },
     };
   }

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { TextEdit } from '../../../base/text.ts';
 import { type ImmutableChange, immutableChanges } from '../../schema/immutable.ts';
+import { placeAt } from '../../schema/places.ts';
 import { placeholdersIn } from '../../schema/unknownValues.ts';
 import { putIn, removeKey, setScalar } from '../../yaml/edits.ts';
 import { toJs } from '../../yaml/nodes.ts';
@@ -15,6 +16,8 @@ export const immutableField: Rule = {
   *check({ object, before, text }) {
     if (!before) return;
     for (const change of immutableChanges(before, object)) {
+      // An unknown field is reported as such.
+      if (!placeAt(object.kind, change.path)) continue;
       if (placeholdersIn(before).some(({ node, mayBeText }) => node === change.before && !mayBeText))
         continue;
       const name = object.name ?? '';

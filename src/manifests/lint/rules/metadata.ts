@@ -1,11 +1,20 @@
 import * as l10n from '@vscode/l10n';
+import { isSameJson } from '../../../base/json.ts';
 import { isChecked } from '../../schema/constraints/metadata.ts';
 import { asName, type Check, labelFault, objectNameFault } from '../../schema/formats/names.ts';
 import { filledAt, given, type StringNode, textIn } from '../../schema/given.ts';
 import { knownKind } from '../../schema/kinds.ts';
 import { at, mapAt, pathOf, scalarAt, stringAt, tokenOf } from '../../yaml/nodes.ts';
 import { changeIfKnown, without } from '../fixes.ts';
-import { apiRule, type LintProblem, problemAt, problemWithout, type Rule } from '../rule.ts';
+import {
+  apiRule,
+  isPatch,
+  type LintProblem,
+  problemAt,
+  problemWithout,
+  relatedObject,
+  type Rule,
+} from '../rule.ts';
 import { isMisspelled } from '../schemaChecks/misplaced.ts';
 
 const most = 256 * 1024;
@@ -54,6 +63,30 @@ function* generated(node: StringNode | undefined, check: Check, kind: string): G
   if (reason === undefined) return;
   yield problemAt(node, l10n.t('Invalid {0} name prefix "{1}": {2}.', kind, value, reason));
 }
+
+export const objectDefinedTwice: Rule = {
+  code: 'object-defined-twice',
+  severity: 'warning',
+  basis: 'runtime',
+  kinds: 'any',
+  *check(context) {
+    const { object, file, scope } = context;
+    const { kind, namespace, name = '', node } = object;
+    const first = scope
+      .named(kind, namespace, name)
+      .find((other) => other.file.uri === file.uri && other.object.namespace === namespace);
+    if (!first || first.object === object || first.object.apiVersion !== object.apiVersion) return;
+    if (isPatch(context) || isSameJson(first.object.toJs(), object.toJs())) return;
+    const message = l10n.t(
+      '{0} "{1}" is defined twice, with different contents. Remove or rename one.',
+      kind,
+      name,
+    );
+    yield problemAt(scalarAt(node, 'metadata', 'name') ?? node, message, {
+      related: [relatedObject(first, l10n.t('The first definition'))],
+    });
+  },
+};
 
 export const nameMissing = apiRule('name-missing', 'any', function* ({ object }) {
   const { node } = object;

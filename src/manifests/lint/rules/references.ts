@@ -9,10 +9,10 @@ import { resolveTypes } from '../../schema/typed.ts';
 import { isClusterWide } from '../../workspace/occurrence.ts';
 import { isCreated, isDefined, keysIn, type NamedObject, namedObjects } from '../../workspace/references.ts';
 import { type Located, mayShareNamespace, type Scope } from '../../workspace/scope.ts';
-import { insertDocumentBefore, putIn } from '../../yaml/edits.ts';
+import { insertDocumentBefore } from '../../yaml/edits.ts';
 import { stepsWithin } from '../../yaml/locate.ts';
-import { type JsonValue, mapAt, scalarAt, type ScalarNode } from '../../yaml/nodes.ts';
-import { changeTo, isTypo, nearest } from '../fixes.ts';
+import { type JsonValue, scalarAt } from '../../yaml/nodes.ts';
+import { changeIfKnown, changeTo, isTypo, nearest } from '../fixes.ts';
 import { mayMean, neighbors } from '../objects/neighbors.ts';
 import { namesInCluster, requiredObjects } from '../objects/references.ts';
 import { headlessService, ownService, usesOfHost } from '../objects/services.ts';
@@ -39,57 +39,46 @@ export const keyMissing: Rule = {
       const found = context.scope.resolve(kind, namespace, name);
       const keys = found.map(({ object }) => keysIn(object));
       if (keys.includes(undefined)) continue;
-      const known = new Set(
-        found.length > 0 ? keys.flatMap((some) => some ?? []) : keysInCluster(context, named),
-      );
+      const inCluster = keysInCluster(context, named, found.length > 0);
+      const known = new Set([...keys.flatMap((some) => some ?? []), ...(inCluster ?? [])]);
       if (known.size === 0) continue;
       // A distant object that has none of the keys probably belongs to another application.
       const isDistant = found.some((source) => !context.scope.isTogether(source));
       if (isDistant && !keysUsed(context, named).some((key) => nearest(key, known))) continue;
+      const hasUnknownKeys = !inCluster && namesInCluster(context, named)?.items.includes(name);
       for (const key of holders.map((map) => filledAt(map, 'key'))) {
         if (!key || known.has(key.value)) continue;
-        const message = l10n.t(
-          'No key "{0}" in {1} "{2}". Pods can\'t start without it.',
-          key.value,
-          kind,
-          name,
-        );
+        const meant = nearest(key.value, known);
+        const mayExist = hasUnknownKeys && meant === undefined;
+        const message = mayExist
+          ? l10n.t(
+              'No key "{0}" in {1} "{2}" in these files. The one in the cluster may have it.',
+              key.value,
+              kind,
+              name,
+            )
+          : l10n.t('No key "{0}" in {1} "{2}". Pods can\'t start without it.', key.value, kind, name);
         yield problemAt(key, message, {
+          severity: mayExist ? 'hint' : 'warning',
           related: found.map((other) =>
             relatedObject(other, l10n.t('Available keys: {0}', [...known].slice(0, 10).join(', '))),
           ),
-          fixes: () => [...keyFixes(context, key, known, found)],
+          fixes: () => changeIfKnown(key, meant),
         });
       }
     }
   },
 };
 
-/** Returns the known keys of an object in the cluster. Ignores objects that the workspace creates. */
-function keysInCluster({ facts, scope }: RuleContext, named: NamedObject): readonly string[] {
+/** Returns the keys that an object has in the cluster, and keeps if its manifest is applied. */
+function keysInCluster(
+  { facts, scope }: RuleContext,
+  named: NamedObject,
+  hasManifest: boolean,
+): readonly string[] | undefined {
   const { kind, name, namespace = facts?.namespace } = named;
-  if (namespace === undefined || isCreated(scope, named)) return [];
-  return facts?.keys?.(kind, namespace, name) ?? [];
-}
-
-function* keyFixes(
-  { file, text }: RuleContext,
-  node: ScalarNode,
-  known: ReadonlySet<string>,
-  found: readonly Located[],
-): Generator<Fix> {
-  const key = node.text;
-  const meant = known.size === 1 ? [...known][0] : nearest(key, known);
-  const choices = meant === undefined ? [...known].slice(0, 5) : [meant];
-  for (const choice of choices) yield changeTo(node, choice);
-  const [own] = found;
-  if (!own || own.file.uri !== file.uri) return;
-  const { kind, name = '' } = own.object;
-  const part = kind === 'ConfigMap' || !mapAt(own.object.node, 'stringData') ? 'data' : 'stringData';
-  yield {
-    title: l10n.t('Add empty key "{0}" to {1} "{2}"', key, kind, name),
-    edits: putIn(text, own.object.node, [part, key], ''),
-  };
+  if (namespace === undefined || isCreated(scope, named)) return undefined;
+  return facts?.keys?.(kind, namespace, name, hasManifest ? 'addedKeys' : 'keys');
 }
 
 export const referenceMissing: Rule = {

@@ -220,8 +220,7 @@ const tokenType = 'kubernetes.io/service-account-token';
 const account = 'kubernetes.io/service-account.name';
 
 export const secretKeysMissing = apiRule('secret-keys-missing', ['Secret'], function* (context) {
-  const { object, text } = context;
-  const { node } = object;
+  const { node } = context.object;
   const type = scalarAt(node, 'type');
   if (typeof type?.value !== 'string' || isPatch(context)) return;
   if (type.value === tokenType) {
@@ -237,7 +236,7 @@ export const secretKeysMissing = apiRule('secret-keys-missing', ['Secret'], func
   const list = missing.join(required.any ? l10n.t(' or ') : l10n.t(' and '));
   yield problemAt(type, l10n.t('Type {0} requires {1}.', type.value, list), {
     path: `data[${missing[0] ?? ''}]`,
-    fixes: () => keyFixes(text, node, missing, required.keys),
+    fixes: () => keyFixes(node, missing, required.keys),
   });
 });
 
@@ -248,17 +247,8 @@ function has(node: MapNode, key: string, filled: boolean): boolean {
   });
 }
 
-/**
- * Returns fixes that rename misspelled keys. If no key is misspelled and exactly one is missing, returns a
- * fix that adds the missing key.
- */
-function keyFixes(
-  text: string,
-  node: MapNode,
-  missing: readonly string[],
-  keys: readonly string[],
-): readonly Fix[] {
-  const [first] = missing;
+/** Returns fixes that rename misspelled keys. Adding an empty key would erase its value in the cluster. */
+function keyFixes(node: MapNode, missing: readonly string[], keys: readonly string[]): readonly Fix[] {
   const fixes: Fix[] = [];
   for (const field of ['data', 'stringData']) {
     const map = mapAt(node, field);
@@ -268,10 +258,6 @@ function keyFixes(
       if (meant === undefined || map?.flow) continue;
       fixes.push(replaceWith(entry.keyRange, meant, l10n.t('Rename {0} to {1}', entry.key, meant)));
     }
-  }
-  const plain = mapAt(node, 'stringData');
-  if (fixes.length === 0 && first !== undefined && plain && missing.length < 2) {
-    fixes.push({ title: l10n.t('Add {0}', first), edits: insertKey(text, plain, first, '') });
   }
   return fixes;
 }

@@ -121,7 +121,7 @@ test('checks an open manifest without reading the contents of a Secret', async (
     const clock = new FakeClock();
     const keys = t.mock.method(live, 'keys');
     const facts = new LiveFacts({ cluster: live, clock });
-    const lookUpKeys = (): unknown => facts.current?.keys?.('Secret', 'default', 'db');
+    const lookUpKeys = (): unknown => facts.current?.keys?.('Secret', 'default', 'db', 'keys');
     await clock.advanceUntil('the Secret is known', () => {
       lookUpKeys();
       return facts.current?.names('Secret', 'default')?.items.includes('db');
@@ -137,7 +137,10 @@ test('checks an open manifest without reading the contents of a Secret', async (
 
 test('reads a Secret when the user completes a key or copies a connection string', async () => {
   await world(undefined, async (world) => {
-    assert.deepEqual(await world.live.keys('Secret', 'default', 'db'), { exists: true, keys: ['password'] });
+    assert.partialDeepStrictEqual(await world.live.keys('Secret', 'default', 'db'), {
+      exists: true,
+      keys: ['password'],
+    });
     assert.equal(world.cluster.read, 1);
     assert.deepEqual((await copied(world)).warnings, []);
     assert.equal(world.cluster.read, 2);

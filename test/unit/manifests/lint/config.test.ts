@@ -108,10 +108,37 @@ test('key-missing: checks data, stringData and volume items, and ignores Secrets
     fixed(`${secret('stringData: {pasword: a}')}---\n${fromSecret('password')}`, /Change to/),
     /key: pasword\n/,
   );
-  assert.match(
-    fixed(`${secret('stringData:\n  user: a # who')}---\n${fromSecret('password')}`, /Add empty key/),
-    /user: a # who\n {2}password: ''\n/,
-  );
+});
+
+test("key-missing: offers no fix that could erase or replace the cluster's value", () => {
+  const text = `${secret('stringData:\n  username: app')}---\n${fromSecret('password')}`;
+  const tls = secret('type: kubernetes.io/tls\nstringData:\n  tls.crt: a');
+  const findings = [text, tls].flatMap((one) => find(one)).filter(({ code }) => /keys?-missing/.test(code));
+  assert.deepEqual(findings.map(fixesOf), [[], []]);
+});
+
+test('key-missing: counts what the cluster has', () => {
+  const facts = {
+    namespace: 'default',
+    names: () => ({ items: ['db'], complete: true }),
+    keys: (kind: string, _namespace: string, _name: string, which: string) =>
+      kind === 'ConfigMap' ? ['password', ...(which === 'keys' ? ['removed'] : [])] : undefined,
+  };
+  const text = (key: string) => `${secret('data: {username: YQ==}')}---\n${fromSecret(key)}`;
+  const ofConfigMap = (key: string) =>
+    text(key).replace('Secret', 'ConfigMap').replace('secretKey', 'configMapKey');
+  assert.deepEqual(of('key-missing', text('password'), [], { facts }), ['hint@password']);
+  assert.deepEqual(of('key-missing', text('usernam'), [], { facts }), ['warning@usernam']);
+  assert.deepEqual(of('key-missing', ofConfigMap('password'), [], { facts }), []);
+  assert.deepEqual(of('key-missing', ofConfigMap('removed'), [], { facts }), ['warning@removed']);
+});
+
+test('object-defined-twice: marks a second definition only if it differs', () => {
+  const twice = (second: string) => of('object-defined-twice', `${secret('type: Opaque')}---\n${second}`);
+  assert.deepEqual(twice(secret('type: other')), ['warning@db']);
+  assert.deepEqual(twice(secret('type: "Opaque" # again')), []);
+  assert.deepEqual(twice(secret('  namespace: other')), []);
+  assert.deepEqual(of('object-defined-twice', secret('type: Opaque'), [secret('type: other')]), []);
 });
 
 test('env-duplicate: removes the overridden variable', () => {

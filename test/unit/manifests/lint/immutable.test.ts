@@ -162,3 +162,14 @@ test('reports immutable fields of RoleBindings, StorageClasses, volumes and Jobs
     object('PriorityClass', `value: ${value}`, 'scheduling.k8s.io/v1');
   assert.deepEqual(changes(priority(1), priority(2)), ['value']);
 });
+
+test('correcting a committed mistake is no change, because the server has rejected that version', () => {
+  for (const [right, wrong] of [
+    ['replicas:', 'replica:'],
+    ['serviceName:', 'servicename:'],
+    ['storage: 1Gi', 'storage: 1GB'],
+  ] as const) {
+    assert.deepEqual(changes(set.replace(right, wrong), set), [], wrong);
+  }
+  assert.deepEqual(changed(set, 'replicas:', 'replica:'), []);
+});

@@ -187,8 +187,8 @@ test('finds a trailing line break in passwords, but not in files', () => {
 
 test('renames similar keys of a typed Secret', () => {
   const renamed = fixed(
-    secret('type: kubernetes.io/tls\nstringData:\n  cert.crt: a\n  tls.key: b\n'),
-    /Rename|Add/,
+    secret('type: kubernetes.io/tls\nstringData:\n  tls_crt: a\n  tls.key: b\n'),
+    /Rename/,
   );
   assert.match(renamed, /tls\.crt:/);
 });

@@ -19,6 +19,6 @@ test('answers the first lookups without loading the generated clients', async ()
   const fakeClient = { json } as never;
   const keys = (name: string) => keyNames(fakeClient, { kind: 'Secret', namespace: 'shop', name });
   assert.equal(await serverVersion(fakeClient), 'v1.34.0');
-  assert.deepEqual(await keys('db'), { exists: true, keys: ['key'] });
+  assert.deepEqual(await keys('db'), { exists: true, keys: ['key'], addedKeys: ['key'] });
   assert.deepEqual(await keys(''), { exists: false });
 });

@@ -40,7 +40,11 @@ class FakeCluster {
   }
 
   keys(kind: string, namespace: string, name: string): Promise<ObjectKeys | undefined> {
-    return this.#answer(`keys ${kind} ${namespace}/${name}`, () => ({ exists: true, keys: ['password'] }));
+    return this.#answer(`keys ${kind} ${namespace}/${name}`, () => ({
+      exists: true,
+      keys: ['password'],
+      addedKeys: [],
+    }));
   }
 }
 
@@ -85,7 +89,7 @@ test('returns the version of the connected cluster', async () => {
 test('reads keys of ConfigMaps on request, but never Secrets', async () => {
   const { clock, cluster, facts } = start();
   const keys = (kind: 'Secret' | 'ConfigMap'): readonly string[] | undefined =>
-    facts.current?.keys?.(kind, 'data', 'db');
+    facts.current?.keys?.(kind, 'data', 'db', 'keys');
   for (let i = 0; i < 3; i++) {
     keys('ConfigMap');
     keys('Secret');

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import type { JourneyWindow } from './window.ts';
 
@@ -30,5 +32,16 @@ export async function finishScaffold(window: JourneyWindow): Promise<string> {
     assert.equal(isSelected, false);
     assert.ok(await applyButton(window).isVisible(), 'Apply Manifest is in the title');
   });
-  return window.editorText();
+  const text = await window.editorText();
+  if (text.includes('# kubesets-include:')) {
+    await window.toast(/_secret\.yaml, which is now in \.gitignore/);
+    await window.command('notifications.clearAll');
+  }
+  return text;
+}
+
+/** Returns the generated password from the file that Git ignores. */
+export async function scaffoldedPassword({ folder }: JourneyWindow): Promise<string> {
+  const text = await readFile(join(folder, 'mongodb_secret.yaml'), 'utf8');
+  return /password: "(\w+)"/.exec(text)?.[1] ?? assert.fail('No password');
 }

@@ -4,7 +4,7 @@ import { startCluster } from '../../dev/cluster/cluster.ts';
 import { realNodeSupport } from '../../dev/cluster/realNode/support.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey } from './journey.ts';
-import { finishScaffold } from './scaffold.ts';
+import { finishScaffold, scaffoldedPassword } from './scaffold.ts';
 import type { JourneyWindow } from './window.ts';
 
 const realNode = await realNodeSupport();
@@ -39,7 +39,7 @@ journey(
     if (!realNode.ok) return t.skip(realNode.why);
     await window.openView('Kube Sets');
     const manifest = await scaffoldMongo(window);
-    const password = /password: "(\w+)"/.exec(manifest)?.[1] ?? assert.fail('No password');
+    const password = await scaffoldedPassword(window);
     await window.palette('Apply Manifest');
     await window.dialog('Apply');
     await window.until('mongodb-0', /^Ready/, START_TIMEOUT_MS);
@@ -53,13 +53,15 @@ journey(
     await scaffoldMongo(window);
     await window.palette('Apply Manifest');
     const second = await window.dialog('Apply');
-    assert.equal(second.message, 'Apply mongodb2.yaml to kube-sets?');
+    assert.equal(second.message, 'Apply mongodb2.yaml, mongodb2_secret.yaml to kube-sets?');
     assert.match(second.detail, /^This creates namespace mongodb2.*$/);
     await window.until('mongodb2-0', /^Ready/, START_TIMEOUT_MS);
     await assertReadable(client);
 
+    await window.openFile('mongodb_secret.yaml');
+    await saveText(window, (await window.editorText()).replace(password, 'another'));
     await window.openFile('mongodb.yaml');
-    await saveText(window, manifest.replace(password, 'another').replace('replicas: 1', 'replicas: 2'));
+    await saveText(window, manifest.replace('replicas: 1', 'replicas: 2'));
     await window.palette('Apply Manifest');
     const defaultButton = window.page.locator('.monaco-dialog-box .monaco-button:focus');
     assert.notEqual(await defaultButton.innerText(), 'Apply');

@@ -11,7 +11,7 @@ import { untilPasses } from '../../dev/lib/waiting.ts';
 import { errors } from './findings.ts';
 import { journey, type Journey } from './journey.ts';
 import { observe } from './observe.ts';
-import { applyButton, finishScaffold } from './scaffold.ts';
+import { applyButton, finishScaffold, scaffoldedPassword } from './scaffold.ts';
 import type { JourneyWindow } from './window.ts';
 
 // Runs the complete tutorial in one window, from an empty folder to a clean cluster. If this machine can run
@@ -109,7 +109,7 @@ journey(
       await window.page.locator('.monaco-dialog-box').waitFor();
       await window.milestone('apply');
       const asked = await window.dialog('Apply');
-      assert.match(asked.message, /Apply mongodb\.yaml to kube-sets\?$/);
+      assert.match(asked.message, /Apply mongodb\.yaml, mongodb_secret\.yaml to kube-sets\?$/);
       assert.match(asked.detail, /^This creates .*StatefulSet mongodb.*$/);
 
       // The pods appear in order, including those that don't exist yet.
@@ -129,8 +129,7 @@ journey(
     assert.equal((await window.lenses())[0], 'Port Forward');
     assert.ok(await applyButton(window).isVisible(), 'Apply Manifest stays in sight');
     await assertNoFindings(window);
-    const password = /^ *password: "?([^"\s]+)/m.exec(await window.editorText())?.[1];
-    assert.ok(password, 'a generated password');
+    const password = await scaffoldedPassword(window);
     const created = await Promise.all(
       ordinals.map(async (member) => {
         const pod = await cluster.get<{ metadata: { creationTimestamp: string } }>('pod', member, 'mongodb');

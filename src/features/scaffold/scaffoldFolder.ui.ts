@@ -1,7 +1,12 @@
 import * as vscode from 'vscode';
 import { toErrorData, UserError } from '../../base/errors.ts';
+import { decodeText } from '../../base/text.ts';
 import { documentUri } from '../../host/documentUri.ts';
-import type { Scaffold } from '../../manifests/scaffold/scaffold.ts';
+import { ifFound } from '../../host/files.ts';
+import { notify } from '../../host/notify.ts';
+import type { ManifestText, Scaffold } from '../../manifests/scaffold/scaffold.ts';
+import { secretFileOf, withEarlierValues } from '../../manifests/scaffold/secretFile.ts';
+import { ignoreInGit } from './gitIgnore.ui.ts';
 
 /**
  * Returns the folder for new files: the selected folder, or the folder of the selected file. Without a
@@ -38,20 +43,16 @@ export async function exists(uri: vscode.Uri): Promise<boolean> {
   }
 }
 
-/** Returns the first of `<name>.yaml`, `<name>-2.yaml` and so on that isn't taken. */
-async function freeFileName(
-  name: string,
-  isTaken: (file: string) => boolean | Promise<boolean>,
-): Promise<string> {
-  let file = `${name}.yaml`;
-  for (let n = 2; await isTaken(file); n++) file = `${name}-${n}.yaml`;
-  return file;
+/** Returns `<name>.yaml`, `<name>-2.yaml` and so on. */
+function numbered(name: string, n: number): string {
+  return n === 1 ? `${name}.yaml` : `${name}-${n}.yaml`;
 }
 
 /**
- * Writes a new file, and opens it. If writing fails, opens an unsaved editor instead.
+ * Writes a new manifest, and opens it. Its Secret goes into a second file, which Git ignores. If writing
+ * fails, opens an unsaved editor instead.
  * @param name the file's name, without the extension. It gets a number if it is taken.
- * @returns the URI of the file
+ * @returns the URI of the manifest
  * @throws `UserError` with the reason
  */
 export async function saveScaffold(
@@ -59,20 +60,58 @@ export async function saveScaffold(
   scaffold: Scaffold,
   name: string,
 ): Promise<vscode.Uri> {
-  let uri: vscode.Uri | undefined;
-  try {
-    const fileName = await freeFileName(name, (file) => isInUse(vscode.Uri.joinPath(folder, file)));
-    uri = vscode.Uri.joinPath(folder, fileName);
-    await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(scaffold.text));
-  } catch (error) {
+  const created: vscode.Uri[] = [];
+  const create = async (file: string, text: string): Promise<void> => {
+    const uri = vscode.Uri.joinPath(folder, file);
+    created.push(uri);
+    await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(text));
+  };
+  const save = async (): Promise<Place & ManifestText> => {
+    const place = await freePlace(folder, name, scaffold.apart?.secret);
+    const secretFile = secretFileOf(place.file);
+    const manifest = scaffold.apart?.manifest(secretFile) ?? scaffold;
+    await create(place.file, manifest.text);
+    if (scaffold.apart) await ignoreInGit(folder, secretFile);
+    if (place.secret !== undefined) await create(secretFile, place.secret);
+    return { ...place, ...manifest };
+  };
+  const { file, workloadLine } = await save().catch(async (error: unknown) => {
     // A full disk leaves an empty file behind. Only the original failure is reported.
-    if (uri) await Promise.allSettled([vscode.workspace.fs.delete(uri)]);
+    await Promise.allSettled(created.map(async (uri) => vscode.workspace.fs.delete(uri)));
     await openUnsaved(scaffold, name);
     throw notSaved(folder, error);
+  });
+  const uri = vscode.Uri.joinPath(folder, file);
+  showWorkload(await vscode.window.showTextDocument(uri, { preview: false }), workloadLine);
+  if (scaffold.apart) {
+    const message = vscode.l10n.t('The password is in {0}, which is now in .gitignore.', secretFileOf(file));
+    void notify('information', message);
   }
-  const editor = await vscode.window.showTextDocument(uri, { preview: false });
-  showWorkload(editor, scaffold.workloadLine);
   return uri;
+}
+
+interface Place {
+  readonly file: string;
+  /** The text of the Secret's file, unless there is no Secret or the file is already there. */
+  readonly secret: string | undefined;
+}
+
+/** Finds a name that overwrites no file. The Secret keeps the values that it has in the files on the way. */
+async function freePlace(folder: vscode.Uri, name: string, newSecret: string | undefined): Promise<Place> {
+  const read = async (file: string): Promise<string | undefined> => {
+    const uri = vscode.Uri.joinPath(folder, file);
+    if (!(await isInUse(uri))) return undefined;
+    return decodeText((await ifFound(vscode.workspace.fs.readFile(uri))) ?? new Uint8Array());
+  };
+  let secret = newSecret;
+  for (let n = 1; ; n++) {
+    const file = numbered(name, n);
+    const [oldManifest, oldSecret] = [await read(file), secret && (await read(secretFileOf(file)))];
+    secret &&= withEarlierValues(secret, [oldSecret, oldManifest].join('\n---\n'));
+    if (oldManifest !== undefined) continue;
+    if (oldSecret === undefined) return { file, secret };
+    if (oldSecret === secret) return { file, secret: undefined };
+  }
 }
 
 /** The editor of a deleted file keeps its unsaved changes, which would hide a new file. */
@@ -81,7 +120,7 @@ async function isInUse(uri: vscode.Uri): Promise<boolean> {
   return unsavedDocuments.some((document) => String(document.uri) === String(uri)) || exists(uri);
 }
 
-/** Scrolls past the objects that the workload needs, such as the Secret with its password. */
+/** Scrolls past the objects that the workload needs. */
 function showWorkload(editor: vscode.TextEditor, workloadLine: number): void {
   editor.selection = new vscode.Selection(workloadLine, 0, workloadLine, 0);
   editor.revealRange(editor.selection, vscode.TextEditorRevealType.AtTop);
@@ -96,7 +135,9 @@ export async function openUnsaved(scaffold: Scaffold, name: string): Promise<vsc
   const toUri = (file: string): vscode.Uri => documentUri('untitled', file.replace(/\.yaml$/, ''));
   const isOpen = (file: string): boolean =>
     vscode.workspace.textDocuments.some(({ uri }) => String(uri) === String(toUri(file)));
-  const uri = toUri(await freeFileName(name, isOpen));
+  let n = 1;
+  while (isOpen(numbered(name, n))) n++;
+  const uri = toUri(numbered(name, n));
   // If `openTextDocument` created the document, VS Code would save it in the root folder without asking.
   await vscode.commands.executeCommand('vscode.openWith', uri, 'default');
   const document = await vscode.workspace.openTextDocument(uri);

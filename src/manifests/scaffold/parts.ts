@@ -142,9 +142,9 @@ export function secret(
   stringData: Fragment,
 ): { readonly name: string; readonly object: Fragment } {
   const object = yaml`
-    # Contains plain-text credentials. Don't commit it unencrypted: add the file to
-    # .gitignore, or use SOPS, Sealed Secrets or External Secrets. To use an existing
-    # Secret with the same keys, delete this object and update the references to it.
+    # Contains plain-text credentials. To commit it, encrypt it with SOPS or Sealed
+    # Secrets. To use an existing Secret with the same keys, delete this object and
+    # update the references to it.
     apiVersion: v1
     kind: Secret
     ${metadata(destination, suffix)}

@@ -5,17 +5,32 @@ import { LineMap } from '../../base/text.ts';
 import { type KubeObject, parse } from '../yaml/parse.ts';
 import type { Answers, Objects, ScaffoldDefinition, ScaffoldQuestion } from './definition.ts';
 import { isBuiltIn, namespaceAdvice, namespaceObject } from './namespace.ts';
+import { inclusion } from './secretFile.ts';
 import type { RandomBytes } from './template.ts';
-import { documents, yaml } from './yamlTag.ts';
+import { documents, type Fragment, yaml } from './yamlTag.ts';
 
-export interface Scaffold {
+export interface ManifestText {
   readonly text: string;
   /** The first line of the document that has the workload, starting at 0. */
   readonly workloadLine: number;
 }
 
+/** All objects in one text. */
+export interface Scaffold extends ManifestText {
+  /** The same in two files. Absent if there is no Secret. */
+  readonly apart?: {
+    readonly secret: string;
+    /** Returns the other objects, with a reference to the Secret's file. */
+    manifest(secretFile: string): ManifestText;
+  };
+}
+
+const secretWarning = yaml`
+  # This file has a Secret with plain-text credentials. Don't commit it unencrypted.
+`;
+
 /**
- * Returns the manifest for `system` as a single string. The same answers produce the same output, except for
+ * Returns the manifest for `system`. The same answers produce the same output, except for
  * generated passwords and IDs. It has a Namespace object unless its namespace is in `existingNamespaces`, is
  * built in, or belongs to another scaffold.
  * @throws `UserError` ('invalid') if an answer isn't valid
@@ -27,10 +42,36 @@ export function scaffold(
   existingNamespaces: readonly string[] = [],
 ): Scaffold {
   const allAnswers = completeAnswers(system, answers);
-  const text = documents(renderObjects(system, allAnswers, random, existingNamespaces));
-  const workload = parse(text).documents.find(({ objects }) => objects[0]?.kind === system.kind);
-  const workloadStart = new LineMap(text).positionAt(workload?.range.start ?? 0);
-  return { text, workloadLine: workloadStart.line };
+  const render = (bytes: RandomBytes): Objects =>
+    renderObjects(system, allAnswers, bytes, existingNamespaces);
+  const objects = render(random);
+  const secret = objects.find(hasKind('Secret'));
+  if (!secret) return manifestText(system, objects);
+  const others = objects.filter((object) => object !== secret);
+  const samples = () => [0, 1].map((byte) => documents(render((count) => new Uint8Array(count).fill(byte))));
+  return {
+    ...manifestText(system, objects, secretWarning),
+    apart: {
+      secret: documents([secret]),
+      manifest: (secretFile) => manifestText(system, others, inclusion(secretFile, samples())),
+    },
+  };
+}
+
+function hasKind(kind: string): (object: Fragment | false) => boolean {
+  return (object) => object && object.lines.includes(`kind: ${kind}`);
+}
+
+/** The file opens at the workload, so that is where a comment is seen. */
+function manifestText({ kind }: ScaffoldDefinition, objects: Objects, comment?: Fragment): ManifestText {
+  const index = objects.findIndex(hasKind(kind));
+  const commented = yaml`
+    ${comment}
+    ${objects[index]}
+  `;
+  const text = documents(objects.with(index, commented));
+  const workload = parse(text).documents.find(({ objects: [first] }) => first?.kind === kind);
+  return { text, workloadLine: new LineMap(text).positionAt(workload?.range.start ?? 0).line };
 }
 
 /**
@@ -62,7 +103,7 @@ function renderObjects(
     return text;
   };
   const destination = { name: answer('name'), namespace: answer('namespace'), domain: answer('domain') };
-  const objects = withSecretWarning(system.render({ destination, random, answer }), system);
+  const objects = system.render({ destination, random, answer });
   const { namespace } = destination;
   const namespaceExists =
     isBuiltIn(namespace) ||
@@ -77,19 +118,6 @@ function renderObjects(
     ${firstObject}
   `;
   return [withAdvice, ...otherObjects];
-}
-
-/** The file opens at the workload, where the comment of the Secret is out of sight. */
-function withSecretWarning(objects: Objects, system: ScaffoldDefinition): Objects {
-  const indexOf = (kind: string): number =>
-    objects.findIndex((object) => object && object.lines.includes(`kind: ${kind}`));
-  if (indexOf('Secret') === -1) return objects;
-  const workloadIndex = indexOf(system.kind);
-  const workload = yaml`
-    # This file has a Secret with plain-text credentials. Don't commit it unencrypted.
-    ${objects[workloadIndex]}
-  `;
-  return objects.with(workloadIndex, workload);
 }
 
 function answerTo(question: ScaffoldQuestion, answers: Answers): string {

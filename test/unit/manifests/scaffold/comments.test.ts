@@ -19,7 +19,8 @@ describe('comments fit into the editor', () => {
     it(`in the scaffold ${system.id}, in a new and in an existing namespace`, () => {
       const namespace = system.questions.find(({ id }) => id === 'namespace')?.default ?? assert.fail();
       for (const answers of allAnswers(system)) {
-        assert.deepEqual(longComments(scaffold(system, answers, random).text), []);
+        const { text, apart } = scaffold(system, answers, random);
+        assert.deepEqual(longComments(text + (apart?.manifest('db_secret.yaml').text ?? '')), []);
         assert.deepEqual(longComments(scaffold(system, answers, random, [namespace]).text), []);
       }
     });
@@ -31,7 +32,7 @@ describe('comments fit into the editor', () => {
       const json = readFileSync(new URL(`../../../../snippets/${file}`, import.meta.url), 'utf8');
       for (const { body } of Object.values(JSON.parse(json) as Record<string, { body: string[] }>)) {
         const lines = body.map((line) => ' '.repeat(column) + line);
-        assert.deepEqual(longComments(expandSnippet(lines.join('\n')), 100), []);
+        assert.deepEqual(longComments(expandSnippet(lines.join('\n').replace(/\$[A-Z_]+/g, '')), 100), []);
       }
     });
   }

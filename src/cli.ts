@@ -1,6 +1,7 @@
 // The command line: `lint`, `status` and `plan`.
 import packageJson from '../package.json' with { type: 'json' };
-import { UserError, withRemedy } from './base/errors.ts';
+import { logText, redacted, UserError, withRemedy } from './base/errors.ts';
+import { maskCredentials } from './base/mask.ts';
 import { lintPaths, type LintResult } from './cli/lint.ts';
 import { help, type Options, parseOptions, UsageError } from './cli/options.ts';
 import { jsonLines } from './cli/result.ts';
@@ -11,7 +12,7 @@ import { yamlSyntax } from './manifests/lint/syntax.ts';
 import { renderRules } from './render/rules.ts';
 
 /** Prints the findings, and returns the exit code. */
-function report({ results, ...coverage }: LintResult, { format }: Options): number {
+function report({ results, mask, ...coverage }: LintResult, { format }: Options): number {
   const { stdout, stderr } = process;
   // `hasColors` considers NO_COLOR and TERM.
   const paint = stdout.isTTY && stdout.hasColors() ? painted : plain;
@@ -29,7 +30,7 @@ function report({ results, ...coverage }: LintResult, { format }: Options): numb
   const notes = format === 'text' ? stdout : stderr;
   if (isEmpty) notes.write('Nothing could be checked\n');
   else if (format === 'text') stdout.write(summary(findings, coverage.checked));
-  notes.write(coverageText(coverage));
+  notes.write(mask.text(coverageText(coverage)));
   return isEmpty ? 2 : Number(hasErrors);
 }
 
@@ -45,24 +46,20 @@ async function run(args: readonly string[]): Promise<number> {
     if (command === 'status') return Number(await (await import('./cli/status.ts')).printStatus(options));
     return report(await lintPaths(options), options);
   } catch (error) {
-    if (!isExpected(error)) throw error;
-    const { code, path, message } = error as NodeJS.ErrnoException;
-    const text = path && (code === 'ENOENT' || code === 'ENOTDIR') ? `${path} doesn't exist.` : message;
-    process.stderr.write(`${error instanceof UserError ? withRemedy(error) : text}\n`);
+    process.stderr.write(`${errorText(error)}\n`);
     return 2;
   }
 }
 
-/**
- * Returns whether an error was caused by invalid arguments, unreadable files or the cluster. Other errors are
- * defects, so they are shown with their stack trace.
- */
-function isExpected(error: unknown): error is Error {
-  return (
-    error instanceof UsageError ||
-    error instanceof UserError ||
-    (error instanceof Error && 'syscall' in error)
-  );
+/** Describes an error without the values that it may quote. A defect is shown with its stack trace. */
+function errorText(error: unknown): string {
+  if (error instanceof UserError) return maskCredentials(withRemedy(redacted(error)));
+  if (error instanceof UsageError) return maskCredentials(error.message);
+  if (!(error instanceof Error && 'syscall' in error)) return logText(error);
+  const { code, path, message } = error as NodeJS.ErrnoException;
+  if (code === 'ENAMETOOLONG' || /\n|\{"/.test(path ?? ''))
+    return 'An argument is a text, not a path. To check a text, pass it on standard input, and use "-".';
+  return path && (code === 'ENOENT' || code === 'ENOTDIR') ? `${path} doesn't exist.` : message;
 }
 
 // A reader such as `head` may close the pipe early.

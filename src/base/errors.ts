@@ -6,7 +6,7 @@
 export interface ErrorData {
   readonly code: ErrorCode;
   readonly message: string;
-  /** Replaces `message` for the log and agents. A kubeconfig's path or command can be a pasted secret. */
+  /** Replaces `message` outside the editor. A kubeconfig's path or command can be a pasted secret. */
   readonly redactedMessage?: string;
   readonly remedy?: string;
   readonly reason?: string;
@@ -111,10 +111,19 @@ export function toErrorData(error: unknown): ErrorData {
 export function logText(error: unknown): string {
   if (error instanceof UserError) return error.toLogText();
   if (!(error instanceof Error)) return `Thrown ${typeof error}`;
-  // A parser's excerpt, or the operand of a TypeError, follows the first words.
-  const [words = ''] = /^[A-Za-z ]*/.exec(error.message) ?? [];
   const frames = (error.stack ?? '').replace(error.message, '').match(/^ {4}at .*/gm) ?? [];
-  return [`${error.name}: ${words.trim()}`, ...frames].join('\n');
+  return [`${error.name}: ${firstWords(error.message)}`, ...frames].join('\n');
+}
+
+/** A parser's excerpt, or the operand of a TypeError, follows the first words. */
+function firstWords(message: string): string {
+  return /^[A-Za-z ]*/.exec(message)?.[0].trim() ?? '';
+}
+
+/** Returns an error as it may leave the editor, for an agent, a diagnosis or the command line. */
+export function redacted({ code, message, redactedMessage, remedy }: ErrorData): ErrorData {
+  const shown = redactedMessage ?? (code === 'bug' ? firstWords(message) : message);
+  return { code, message: shown, ...(remedy === undefined ? {} : { remedy }) };
 }
 
 /** Returns the codes of an error, such as `unreachable (ECONNREFUSED)`. */

@@ -39,7 +39,12 @@ export function isCredentialName(name: string): boolean {
   return isPasswordName(name) || isSecretName(name);
 }
 
-function findCredentials(text: string): readonly TextRange[] {
+/** Like {@link isCredentialName}, but only for the names that are certain enough for a finding. */
+export function endsWithCredentialWord(name: string): boolean {
+  return PASSWORD_WORD.test(name) || SECRET_WORD.test(name);
+}
+
+export function findCredentials(text: string): readonly TextRange[] {
   return [
     ...CREDENTIAL_SHAPES.flatMap((shape) => findMatches(text, shape).map(rangeOf)),
     ...CREDENTIAL_PREFIXES.flatMap((prefix) => credentialsAfter(text, prefix, () => 'always')),
@@ -47,7 +52,7 @@ function findCredentials(text: string): readonly TextRange[] {
   ];
 }
 
-function maskRanges(text: string, ranges: readonly TextRange[]): string {
+export function maskRanges(text: string, ranges: readonly TextRange[]): string {
   let masked = '';
   let copied = 0;
   for (const { start, end } of ranges.toSorted((a, b) => a.start - b.start)) {
@@ -153,14 +158,18 @@ const NAME_AND_SEPARATOR = inSequence(
   ),
 );
 
+const PASSWORD_WORD = /(?:password|passwd|passphrase|pwd|(?<!by|com|sur|tres)pass)$/i;
+const SECRET_WORD = /(?:secret|token|credentials?|(?:api|access|secret|private)[-_.]?key)$/i;
 const PASSWORD_NAME = anyOf(
-  /pass(?:word|wd|phrase)(?:s|\d|[_.][a-z\d]{1,20})?$/i, // PASSWORD_ADMIN
-  /(?:pwd|(?<!by|com|sur|proxy_)pass|(?<![a-z])pw|rootpw|bindpw|masterauth)$/i, // DB_PASS
+  PASSWORD_WORD,
+  /pass(?:word|wd|phrase)(?:s|\d|[_.][a-z\d]{1,20})$/i, // PASSWORD_ADMIN
+  /(?:(?<![a-z])pw|rootpw|bindpw|masterauth)$/i, // DB_PW
 );
 const SECRET_NAME = anyOf(
-  /(?:secret(?:_id|_key_base|_value)?|token(?:_value)?)$/i, // SECRET_KEY_BASE
-  /(?:credentials?|authorization|cookie|_auth|key-data)$/i, // client-key-data
-  /(?:api|access|account|secret|private|master|shared|encryption|signing|license)[-_.]?key$/i, // apiKey
+  SECRET_WORD,
+  /(?:secret(?:_id|_key_base|_value)|token_value)$/i, // SECRET_KEY_BASE
+  /(?:authorization|cookie|_auth|key-data)$/i, // client-key-data
+  /(?:account|master|shared|encryption|signing|license)[-_.]?key$/i, // masterKey
 );
 /** Names such as `PASSWORD_FILE`, whose values describe a password. */
 const PASSWORD_PROPERTY_NAME = /[_.](?:file|path|name|policy|encryption|length|command|required|enabled)$/i;

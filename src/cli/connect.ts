@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { UserError } from '../base/errors.ts';
+import { redacted, UserError } from '../base/errors.ts';
 import { kubeconfigPaths, loadKubeconfig } from '../kube/auth/kubeconfig.ts';
 import type { ClusterIdentity } from '../kube/auth/types.ts';
 import { Client } from '../kube/client.ts';
@@ -20,7 +20,7 @@ export async function connect(options: Options): Promise<{ target: ClusterIdenti
     .then((kubeconfig) => kubeconfig.target(options.context))
     .catch((error: unknown) => {
       // The usual remedies name settings and commands of VS Code.
-      throw error instanceof UserError ? new UsageError(error.message) : error;
+      throw error instanceof UserError ? new UsageError(redacted(error).message) : error;
     });
   const client = new Client(target, {
     env: process.env,

@@ -2,8 +2,10 @@ import { stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { hasCode, UserError, withRemedy } from '../base/errors.ts';
+import { memo } from '../base/memo.ts';
 import { addTo } from '../base/multiMap.ts';
 import { LineMap } from '../base/text.ts';
+import { FindingMask, markedParts, withoutOwnValues } from '../manifests/lint/findingMask.ts';
 import { isForKubernetes, lint, type LintOptions } from '../manifests/lint/lint.ts';
 import { type BuildResults, mergedOverlays, reconcileWithBuilds } from '../manifests/lint/sources.ts';
 import { isValidated } from '../manifests/schema/kinds.ts';
@@ -12,6 +14,7 @@ import type { ManifestFile } from '../manifests/workspace/file.ts';
 import type { Kustomizations } from '../manifests/workspace/kustomizations.ts';
 import { kustomizationsIn } from '../manifests/workspace/scope.ts';
 import { isKustomization, kustomizationNames } from '../manifests/yaml/kustomization.ts';
+import { type Manifest, parse } from '../manifests/yaml/parse.ts';
 import type { BuildOutput } from '../render/buildOutput.ts';
 import { isYaml } from '../render/files.worker.ts';
 import { hasKustomization } from '../render/gitops/appliers.worker.ts';
@@ -30,6 +33,8 @@ import { type FileResult, locate, type NamedFile, type NotedFinding } from './re
 
 export interface LintResult extends CoverageReport {
   readonly results: readonly FileResult[];
+  /** Knows the confidential values of the run. */
+  readonly mask: FindingMask;
 }
 
 /**
@@ -58,6 +63,8 @@ class LintRun {
   readonly #plain = new Map<string, NamedFile>();
   /** The folders of the charts that were rendered with the values of a release. */
   readonly #released = new Set<string>();
+  readonly #mask = new FindingMask();
+  readonly #parsedOutputs = new WeakMap<Output, Manifest>();
   #hasFlux = false;
 
   constructor(options: Options) {
@@ -276,17 +283,31 @@ class LintRun {
   /** Keeps nothing that refers to the output, which can be large. */
   #addTraced(
     { uri, rendered, via, fixes: _fixes, ...finding }: TracedFinding,
-    { files }: Output,
+    output: Output,
     overlay?: string,
   ): void {
     if (this.given.isExcluded(fileURLToPath(uri))) return;
-    const textAt = (source: string): string => files.get(source)?.manifest.text ?? '';
+    const textAt = (source: string): string => output.files.get(source)?.manifest.text ?? '';
     if (!this.given.files.has(uri)) this.given.add(this.#nameOf(uri), textAt(uri));
     const line = via && new LineMap(textAt(via.uri)).positionAt(via.range.start).line + 1;
     const from = via ? ` (${this.#nameOf(via.uri)}:${line})` : '';
-    const note =
-      rendered?.object && `in ${rendered.object.kind} ${rendered.object.name}: ${finding.path}${from}`;
-    addTo(this.#findings, uri, { ...finding, note, overlay });
+    const manifest = memo(this.#parsedOutputs, output, () => this.#learnValues(output));
+    const { message, path } = rendered
+      ? withoutOwnValues({ ...finding, range: rendered.range }, manifest)
+      : finding;
+    const marked = textAt(uri).slice(finding.range.start, finding.range.end);
+    const parts = rendered ? markedParts(manifest, rendered.range) : [];
+    const isConfidential = parts.some(({ value }) => value !== undefined && marked.includes(value));
+    const note = rendered?.object && `in ${rendered.object.kind} ${rendered.object.name}: ${path}${from}`;
+    addTo(this.#findings, uri, { ...finding, message, path, note, overlay, isConfidential });
+  }
+
+  /** Passes an output and its inputs to the mask. Returns the parsed output. */
+  #learnValues({ text, files }: Output): Manifest {
+    const manifest = parse(text);
+    this.#mask.learn(manifest);
+    for (const [uri, file] of files) if (!uri.includes('/templates/')) this.#mask.learn(file.manifest);
+    return manifest;
   }
 
   /** Returns a path in the style of the arguments: relative, unless the first one is absolute. */
@@ -300,13 +321,15 @@ class LintRun {
 
   result(): LintResult {
     const least = severities.indexOf(this.#options.severity);
+    for (const { uri, manifest } of this.given.files.values())
+      if (this.#findings.has(uri) || /\bSecret\b/.test(manifest.text)) this.#mask.learn(manifest);
     const results = [...this.given.files.values()].map((file) => {
       const findings = mergedOverlays(file.uri, this.#findings.get(file.uri) ?? []);
       const shown = findings.filter(({ severity }) => severities.indexOf(severity) <= least);
       shown.sort((a, b) => a.range.start - b.range.start);
-      return locate(file, shown);
+      return locate(file, shown, this.#mask);
     });
-    return { results, ...this.#coverage.report() };
+    return { results, mask: this.#mask, ...this.#coverage.report() };
   }
 }
 

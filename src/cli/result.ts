@@ -1,4 +1,5 @@
-import { LineMap } from '../base/text.ts';
+import { LineMap, type TextRange } from '../base/text.ts';
+import { type Excerpt, FindingMask } from '../manifests/lint/findingMask.ts';
 import type { Finding } from '../manifests/lint/rule.ts';
 import type { ManifestFile } from '../manifests/workspace/file.ts';
 
@@ -16,11 +17,14 @@ interface Position {
 export interface NotedFinding extends Finding {
   /** Names the rendered object and field, for a finding in a chart or kustomization. */
   readonly note?: string | undefined;
+  /** True if the marked text becomes a Secret's value or a credential, which only the output shows. */
+  readonly isConfidential?: boolean;
 }
 
 export interface LocatedFinding extends NotedFinding {
   readonly start: Position;
   readonly end: Position;
+  readonly excerpt: () => Excerpt;
 }
 
 export interface FileResult {
@@ -28,19 +32,31 @@ export interface FileResult {
   readonly findings: readonly LocatedFinding[];
 }
 
-export function locate(file: NamedFile, findings: readonly NotedFinding[]): FileResult {
+/** Prepares findings for any format. The result has no value of a Secret, and no credential. */
+export function locate(
+  file: NamedFile,
+  findings: readonly NotedFinding[],
+  mask = new FindingMask(),
+): FileResult {
   if (findings.length === 0) return { file, findings: [] };
-  const lines = new LineMap(file.manifest.text);
+  const { manifest } = file;
+  const lines = new LineMap(manifest.text);
   const positionOf = (offset: number): Position => {
     const { line, character } = lines.positionAt(offset);
     return { line: line + 1, column: character + 1 };
   };
+  const lineOf = (offset: number): TextRange => {
+    const start = offset - lines.positionAt(offset).character;
+    return { start, end: start + manifest.text.slice(start).search(/[\r\n]|$/) };
+  };
+  const confidential = findings.filter(({ isConfidential }) => isConfidential).map(({ range }) => range);
   return {
     file,
     findings: findings.map((finding) => ({
-      ...finding,
+      ...mask.finding(finding, manifest),
       start: positionOf(finding.range.start),
       end: positionOf(finding.range.end),
+      excerpt: () => mask.excerpt(manifest, lineOf(finding.range.start), finding.range, confidential),
     })),
   };
 }

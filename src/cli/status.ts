@@ -4,6 +4,7 @@ import { visible } from '../base/visible.ts';
 import { typedClients } from '../kube/api/typedClients.ts';
 import type { Client } from '../kube/client.ts';
 import { setResources } from '../state/objects/refs.ts';
+import { SecretMask } from '../state/session/secretMask.ts';
 import { Session } from '../state/session/session.ts';
 import { VolumeUsage } from '../views/polls/volumeUsage.worker.ts';
 import {
@@ -34,11 +35,13 @@ export async function printStatus(options: Options): Promise<boolean> {
   try {
     session.setNamespaces(namespace === undefined ? undefined : [namespace], []);
     session.start();
+    const mask = new SecretMask(session, log);
     const { rows, sources, findings } = await investigateSets(
       session,
       volumes,
       await listedSets(session),
       log,
+      { mask },
     );
     const statuses = rows.map((row) => toWorkloadStatus(row, sources, findings.get(row.set.uid)));
     if (statuses.length === 0 && namespace !== undefined) await checkNamespace(client, namespace);
@@ -52,6 +55,10 @@ export async function printStatus(options: Options): Promise<boolean> {
     else
       process.stdout.write(
         statuses.map(statusText).join('') || `No StatefulSets or DaemonSets in ${visible(where)}.\n`,
+      );
+    if (format === 'text' && !mask.isComplete)
+      process.stdout.write(
+        "Check this text for passwords before you share it: a pod's Secrets couldn't be read to mask them.\n",
       );
     return statuses.some(({ severity }) => severity === 'warning' || severity === 'error');
   } finally {

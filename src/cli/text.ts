@@ -12,14 +12,13 @@ export const painted: Paint = (text, color) => `\u001b[${colors[color]}m${text}\
 export const plain: Paint = (text) => text;
 
 export function textReport({ file, findings }: FileResult, paint: Paint): string {
-  const lines = findings.length > 0 ? file.manifest.text.split(/\r\n|\r|\n/) : [];
   return findings
     .map((finding) => {
       const { start, severity, message, code } = finding;
       const place = `${visible(file.name)}:${start.line}:${start.column}`;
       const title = `${paint(place, 'bold')}: ${paint(severity, severity)}: ${visible(message)} ${paint(`[${code}]`, 'dim')}`;
       const note = finding.note === undefined ? '' : `  ${paint(visible(finding.note), 'dim')}\n`;
-      return `${title}\n${excerpt(lines[start.line - 1] ?? '', finding, paint)}${note}\n`;
+      return `${title}\n${excerptText(finding, paint)}${note}\n`;
     })
     .join('');
 }
@@ -27,11 +26,10 @@ export function textReport({ file, findings }: FileResult, paint: Paint): string
 /** The maximum number of characters to show per line. */
 const longest = 100;
 
-function excerpt(line: string, { start, end, severity }: LocatedFinding, paint: Paint): string {
-  const first = start.column - 1;
+function excerptText({ start, severity, excerpt }: LocatedFinding, paint: Paint): string {
+  const { text: line, start: first, end: last } = excerpt();
   const from = line.length > longest ? Math.max(0, first - 40) : 0;
   const shown = line.slice(from, from + longest);
-  const last = end.line === start.line ? end.column - 1 : line.length;
   const width = Math.max(1, Math.min(last - from, shown.length) - (first - from));
   const marker = ' '.repeat(first - from) + paint('^'.repeat(width), severity);
   const margin = String(start.line);

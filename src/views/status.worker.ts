@@ -5,9 +5,11 @@ import type { Cause } from '../state/causes/cause.ts';
 import type { SetObject } from '../state/objects/objects.ts';
 import { type SetKind, setResources } from '../state/objects/refs.ts';
 import { Investigator } from '../state/session/investigator.ts';
+import { SecretMask } from '../state/session/secretMask.ts';
 import { allSets, type Session } from '../state/session/session.ts';
 import { type LiveFinding, readFindings } from '../state/session/setFindings.ts';
 import { resourceNames } from '../state/store/resources.ts';
+import { maskedSources, quotedPods } from './diagnosis/diagnose.worker.ts';
 import { findSuspects, MISSING_DELAY_MS } from './polls/investigations.worker.ts';
 import type { VolumeUsage } from './polls/volumeUsage.worker.ts';
 import { explainSet, type Explanation } from './rows/explanations.ts';
@@ -59,13 +61,16 @@ interface Investigation {
   readonly findings: ReadonlyMap<string, readonly LiveFinding[]>;
 }
 
-/** Investigates the sets, and returns their rows and findings. The session must have listed its resources. */
+/**
+ * Investigates the sets, and returns their rows and findings, in which the values of Secrets are masked. The
+ * session must have listed its resources.
+ */
 export async function investigateSets(
   session: Session,
   volumes: VolumeUsage,
   sets: readonly SetObject[],
   log: Log,
-  signal?: AbortSignal,
+  { signal, mask = new SecretMask(session, log) }: { signal?: AbortSignal; mask?: SecretMask } = {},
 ): Promise<Investigation> {
   const { store, client } = session;
   const sources = (): RowSources => ({
@@ -73,7 +78,8 @@ export async function investigateSets(
     now: client.clock.date(),
     unlisted: (what, namespace) => session.unlisted(what, namespace),
   });
-  const rows = (): readonly SetRow[] => sets.map((set) => setRow(store.set(set.meta.uid) ?? set, sources()));
+  const current = (set: SetObject): SetObject => store.set(set.meta.uid) ?? set;
+  const rows = (from = sources()): readonly SetRow[] => sets.map((set) => setRow(current(set), from));
   for (const namespace of session.namespaces ?? [undefined])
     await new Investigator(session, log).evictions(namespace);
   const suspects = rows().flatMap(findSuspects);
@@ -84,7 +90,12 @@ export async function investigateSets(
   // This comes late, because a pod can restart at any time.
   await investigate(session, log, rows, signal);
   await volumes.readClasses(rows());
-  return { rows: rows().map((row) => volumes.addTo(row)), sources: sources(), findings };
+  const stored = sources();
+  const pods = sets
+    .map(current)
+    .flatMap((set) => quotedPods(set, explainSet(setRow(set, stored), stored), stored));
+  const masked = await maskedSources(stored, mask, pods);
+  return { rows: rows(masked).map((row) => volumes.addTo(row)), sources: masked, findings };
 }
 
 /** Investigates the rows, and then the pods that have changed in the meantime, such as by a restart. */

@@ -2,9 +2,15 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { maskCredentials } from '../../base/mask.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
+import { SecretMask } from '../../state/session/secretMask.ts';
 import { readFindings } from '../../state/session/setFindings.ts';
 import { systemFacts } from '../../systems/images.ts';
-import { diagnoseNode, diagnoseSet, quotedPods } from '../../views/diagnosis/diagnose.worker.ts';
+import {
+  diagnoseNode,
+  diagnoseSet,
+  maskedSources,
+  quotedPods,
+} from '../../views/diagnosis/diagnose.worker.ts';
 import { diagnosisText } from '../../views/diagnosis/diagnosisText.ts';
 import { explainCause, explainSet } from '../../views/rows/explanations.ts';
 import { allMembers, memberId, memberRow } from '../../views/rows/memberRows.ts';
@@ -14,7 +20,6 @@ import { setRow } from '../../views/rows/setRows.ts';
 import type { RowService } from '../../views/rowService.worker.ts';
 import type { ViewServices } from '../../views/services.ts';
 import { findSubject } from './findSubject.ts';
-import { SecretMask } from './maskSecrets.worker.ts';
 import { pageRequests, type ProblemLocation } from './protocol.ts';
 import { errorOf, namesIn, searchQuery } from './searchQuery.ts';
 
@@ -41,16 +46,8 @@ async function readProblem(services: ViewServices, location: ProblemLocation) {
   const { selected } = location;
   const stored = service.sources;
   const explanations = object.kind === 'Node' ? [] : explain(object, selected, service, stored).explanations;
-  const mask = new SecretMask(session, services.log, services.sessions.settings.readSecrets !== false);
-  const view = await mask.view(quotedPods(object, explanations, stored));
-  // The cached rows have the store's texts.
-  const sources: RowSources = {
-    ...service.sources,
-    view,
-    setRows: new Map(),
-    nodeRows: new Map(),
-    members: new Map(),
-  };
+  const mask = new SecretMask(session, services.log, { readSecrets: services.sessions.settings.readSecrets });
+  const sources = await maskedSources(stored, mask, quotedPods(object, explanations, stored));
   return { session, service, object, selected, sources, mask };
 }
 

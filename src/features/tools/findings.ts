@@ -1,6 +1,8 @@
 import { MASK } from '../../base/mask.ts';
 import { LineMap, wholeWord } from '../../base/text.ts';
+import { FindingMask } from '../../manifests/lint/findingMask.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
+import { parse } from '../../manifests/yaml/parse.ts';
 import type { Answer } from './answer.ts';
 
 const severities = ['error', 'warning', 'info', 'hint'];
@@ -17,17 +19,19 @@ const NAME_WITH_VALUE = /^\S[^\s=:]*[=:]\S/;
 /** Returns the findings of the file with this text, errors first. */
 export function findingsAnswer(findings: readonly Finding[], text: string): Answer {
   const lines = new LineMap(text);
+  const [mask, manifest] = [new FindingMask(), parse(text)];
   const items = findings
     .toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity))
     .map((finding) => ({
       line: lines.positionAt(finding.range.start).line + 1,
       severity: finding.severity,
       code: finding.code,
-      message: messageForModel(finding, text),
+      message: messageForModel(mask.finding(finding, manifest), text),
     }));
   return { overview: { findings: items.length }, items };
 }
 
+/** A model also gets no values of other variables and arguments. */
 function messageForModel({ range, code, path, message }: Finding, text: string): string {
   const marked = text.slice(range.start, range.end);
   const isMisplaced = NEAR_VALUES.test(path) && (code === 'wrong-type' || NAME_WITH_VALUE.test(marked));

@@ -7,6 +7,7 @@ import { summarizePlan } from '../../plans/dialog/dialogText.ts';
 import { findRefusal, mayLoseData } from '../../plans/dialog/planText.ts';
 import { setResources } from '../../state/objects/refs.ts';
 import { selectedNamespaces } from '../../state/protocol.ts';
+import { SecretMask } from '../../state/session/secretMask.ts';
 import { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
 import type { LiveFinding } from '../../state/session/setFindings.ts';
@@ -26,7 +27,7 @@ export function serveTools(services: ViewServices): void {
 
   router.on(toolRequests.problems, async ({ namespace }, signal) => {
     const shown = await sessions.openCurrentWithoutSignIn();
-    const { overview, items } = await inspect(services, shown, { namespace }, signal, toWorkloadStatus);
+    const { overview, items, mask } = await inspect(services, shown, { namespace }, signal, toWorkloadStatus);
     const problems = ['error', 'warning'].flatMap((level) => items.filter((set) => set.severity === level));
     const progressing = items.filter(({ severity }) => severity === 'progressing').length;
     const summaries = problems.map((set) => ({
@@ -41,14 +42,14 @@ export function serveTools(services: ViewServices): void {
     );
     return {
       overview: { ...overview, workloads: items.length, problems: problems.length, progressing },
-      items: [...summaries, ...findings],
+      items: [...(mask.isComplete ? [] : [{ note: mask.omission }]), ...summaries, ...findings],
     };
   });
 
   router.on(toolRequests.explain, async ({ name, namespace: given }, signal) => {
     const shown = await sessions.openCurrentWithoutSignIn();
     const namespace = given ?? sessions.defaultNamespace(shown);
-    const { overview, items } = await inspect(
+    const { overview, items, mask } = await inspect(
       services,
       shown,
       { namespace, name },
@@ -57,8 +58,13 @@ export function serveTools(services: ViewServices): void {
         diagnoseSet(session, row, explainSet(row, sources), sources, findings),
     );
     // A StatefulSet and a DaemonSet can have the same name.
-    if (items.length > 0)
-      return items.map((item) => diagnosisText(item, MAX_DIAGNOSIS_BYTES / items.length)).join('');
+    const texts = items.map(({ entries, credentials }) =>
+      diagnosisText(
+        { entries, credentials: [...credentials, ...mask.credentials] },
+        MAX_DIAGNOSIS_BYTES / items.length,
+      ),
+    );
+    if (texts.length > 0) return texts.join('');
     const message = l10n.t('No StatefulSet or DaemonSet {0} in namespace {1}.', name, namespace);
     throw new UserError({ code: 'not-found', message: overview.incomplete ?? message });
   });
@@ -132,7 +138,11 @@ async function inspect<T>(
       session === shown
         ? rows.of(shown).polls.volumes
         : store.add(new VolumeUsage({ session, clock, log, changed: () => undefined }));
-    const found = await investigateSets(session, volumes, sets, log, signal);
+    const mask = new SecretMask(session, log, {
+      readSecrets: sessions.settings.readSecrets,
+      omitsUnmasked: true,
+    });
+    const found = await investigateSets(session, volumes, sets, log, { signal, mask });
     const items = await Promise.all(
       found.rows.map(async (row) =>
         describe(row, found.sources, found.findings.get(row.set.uid) ?? [], session),
@@ -142,7 +152,7 @@ async function inspect<T>(
     const denied = [...setResources, 'pods' as const].map((resource) => session.denied(resource, namespace));
     const namespaces = namespace ?? session.namespaces?.join() ?? '*';
     const incomplete = denied.find(Boolean)?.message;
-    return { overview: { context: session.store.context, namespaces, incomplete }, items };
+    return { overview: { context: session.store.context, namespaces, incomplete }, items, mask };
   } finally {
     store.dispose();
   }

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { UserError } from '../../base/errors.ts';
+import { redacted, UserError } from '../../base/errors.ts';
 import { decodeText } from '../../base/text.ts';
 import { requireTrust } from '../../host/trust.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
@@ -44,7 +44,7 @@ export async function invoke(
   } catch (error) {
     if (token.isCancellationRequested) throw new vscode.CancellationError();
     if (!(error instanceof UserError)) throw error;
-    const { code, redactedMessage: message = error.message, remedy } = error;
+    const { code, message, remedy } = redacted(error);
     const failure = { overview: { error: code }, items: [{ message, remedy }] };
     throw new Error(answerText(failure, limits[tool]));
   }

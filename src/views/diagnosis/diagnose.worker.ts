@@ -1,6 +1,6 @@
 import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
-import { UserError } from '../../base/errors.ts';
+import { redacted, UserError } from '../../base/errors.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { isResolved } from '../../state/causes/podReasons.ts';
@@ -10,6 +10,7 @@ import { managerText } from '../../state/objects/managers.ts';
 import type { Node, Pod, SetObject } from '../../state/objects/objects.ts';
 import { setKinds } from '../../state/objects/refs.ts';
 import { serverVersion } from '../../state/session/lookupRequests.ts';
+import type { SecretMask } from '../../state/session/secretMask.ts';
 import type { Session } from '../../state/session/session.ts';
 import type { LiveFinding } from '../../state/session/setFindings.ts';
 import type { Explanation } from '../rows/explanations.ts';
@@ -90,7 +91,7 @@ class OptionalReads {
     this.#session = session;
     const { watch } = session.state;
     if (watch.type === 'retrying')
-      this.problems.push({ line: l10n.t('Outdated: {0}', watch.why.redactedMessage ?? watch.why.message) });
+      this.problems.push({ line: l10n.t('Outdated: {0}', redacted(watch.why).message) });
   }
 
   object<T>(path: string): Promise<T | undefined> {
@@ -107,7 +108,7 @@ class OptionalReads {
       return await read();
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      this.problems.push({ line: l10n.t('Incomplete: {0}', error.redactedMessage ?? error.message) });
+      this.problems.push({ line: l10n.t('Incomplete: {0}', redacted(error).message) });
       return undefined;
     }
   }
@@ -156,6 +157,22 @@ function worstMembers(set: SetObject, sources: RowSources): SomePods {
 function worstPodsOn(node: Node, sources: RowSources): SomePods {
   const rows = nodePodRows(node.meta.name, sources).toSorted((a, b) => urgencyRank(a) - urgencyRank(b));
   return { rows: rows.slice(0, MAX_PODS), total: rows.length };
+}
+
+/** Returns sources in which the Secrets of the pods are masked. */
+export async function maskedSources(
+  sources: RowSources,
+  mask: SecretMask,
+  pods: readonly Pod[],
+): Promise<RowSources> {
+  // The cached rows have the store's texts.
+  return {
+    ...sources,
+    view: await mask.view(pods),
+    setRows: new Map(),
+    nodeRows: new Map(),
+    members: new Map(),
+  };
 }
 
 /** Returns the pods whose output the diagnosis of a set or node can quote. */

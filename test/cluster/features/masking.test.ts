@@ -186,10 +186,9 @@ test("the diagnosis and the query mask the values of a pod's Secrets, or else as
     assertMasked(text, /accountant/);
     assert.equal(mayHaveSecrets, false);
   }
-  // No value was kept, and a tool reads none.
-  assert.match(
+  assertMasked(
     await worker.client.request(toolRequests.explain, { name: 'printer', namespace }),
-    /hunter-file/,
+    /accountant/,
   );
 
   const deniedKubeconfig = join(cluster.dir, `${namespace}-denied.kubeconfig`);

@@ -1,11 +1,5 @@
+import { endsWithCredentialWord } from '../../../base/mask.ts';
 import { anyOf, inSequence } from '../../../base/patterns.ts';
-
-const credentialWord = anyOf(
-  /password|passwd|passphrase|pwd|pass/i,
-  /secret|secret[-_.]?key|token|api[-_.]?key|access[-_.]?key|private[-_.]?key|credentials?/i,
-);
-// Names of credentials, such as `DB_PASSWORD`, `db.password` and `dbPassword`.
-const secret = inSequence(/^|[-_.]|[a-z]/i, credentialWord, /$/i);
 
 const switchWord = /allow_empty|random_root|empty|require|use|enable|disable|has|no/i;
 // Names that look like credentials but aren't, such as `ALLOW_EMPTY_PASSWORD` and `PASSWORD_FILE`.
@@ -21,11 +15,11 @@ const reference = /(?:secret(?:[-_.]?key)?|credentials?)$/i;
 const sharedSecret = /(?:jwt|client|session|cookie|minio|s3|aws)[-_.]?secret/i;
 
 export function isCredential(name: string, value: string): boolean {
-  // `PWD` is the working directory. `BYPASS` and `COMPASS` aren't passwords.
-  if (/^(?:PWD|OLDPWD)$/.test(name) || /(?:by|com|sur|tres)pass$/i.test(name)) return false;
+  // `PWD` is the working directory.
+  if (/^(?:PWD|OLDPWD)$/.test(name)) return false;
   if (reference.test(name) && !sharedSecret.test(name) && /^[a-z][a-z._-]*(?:-v?\d+)?$/.test(value))
     return false;
-  return secret.test(name) && !harmless.test(name) && isLiteralCredential(value);
+  return endsWithCredentialWord(name) && !harmless.test(name) && isLiteralCredential(value);
 }
 
 /**

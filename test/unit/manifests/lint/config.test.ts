@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { maskCredentials } from '../../../../src/base/mask.ts';
 import { applyEdits } from '../../../../src/base/text.ts';
 import { isCredential, passwordInUrl } from '../../../../src/manifests/lint/programs/credentials.ts';
 import type { LintOptions } from '../../../../src/manifests/lint/lint.ts';
@@ -247,9 +248,11 @@ test('recognizes credentials by name and value', () => {
     'dbPassword',
     'API_KEY',
     'github-token',
+    'HTTP_PROXY_PASS',
     'AWS_SECRET_ACCESS_KEY',
   ]) {
     assert.ok(isCredential(name, 's3cret'), name);
+    assert.equal(maskCredentials(`${name}=s3cret`), `${name}=***`);
   }
   for (const name of [
     'PWD',

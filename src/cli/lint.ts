@@ -297,7 +297,7 @@ class LintRun {
       : finding;
     const marked = textAt(uri).slice(finding.range.start, finding.range.end);
     const parts = rendered ? markedParts(manifest, rendered.range) : [];
-    const isConfidential = parts.some(({ value }) => value !== undefined && marked.includes(value));
+    const isConfidential = parts.some(({ value }) => via !== undefined || (value && marked.includes(value)));
     const note = rendered?.object && `in ${rendered.object.kind} ${rendered.object.name}: ${path}${from}`;
     addTo(this.#findings, uri, { ...finding, message, path, note, overlay, isConfidential });
   }

@@ -32,6 +32,9 @@ export interface FileResult {
   readonly findings: readonly LocatedFinding[];
 }
 
+/** The characters on each side of a finding that an excerpt can use. JSON can be one long line. */
+const MAX_CONTEXT = 2_000;
+
 /** Prepares findings for any format. The result has no value of a Secret, and no credential. */
 export function locate(
   file: NamedFile,
@@ -45,10 +48,10 @@ export function locate(
     const { line, character } = lines.positionAt(offset);
     return { line: line + 1, column: character + 1 };
   };
-  const lineOf = (offset: number): TextRange => {
-    const start = offset - lines.positionAt(offset).character;
-    return { start, end: start + manifest.text.slice(start).search(/[\r\n]|$/) };
-  };
+  const lineOf = (offset: number): TextRange => ({
+    start: offset - Math.min(lines.positionAt(offset).character, MAX_CONTEXT),
+    end: offset + manifest.text.slice(offset, offset + MAX_CONTEXT).search(/[\r\n]|$/),
+  });
   const confidential = findings.filter(({ isConfidential }) => isConfidential).map(({ range }) => range);
   return {
     file,

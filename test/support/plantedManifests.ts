@@ -26,6 +26,7 @@ export const plantedManifests: Readonly<Record<string, string>> = {
   'twice.yaml': secret('stringData:\n  pin: Planted-3\n  pin: Planted-4'),
   'misspelled.yaml': secret('stringdata: {pin: Planted-5}'),
   'misindented.yaml': secret('  pin: Planted-6'),
+  'misindented-name.yaml': secret('name: db\ndata:\n  pin: Planted-44!'),
   'scalar.yaml': secret('stringData:\n  pin:Planted-7'),
   'list.yaml': secret('stringData:\n  - PIN=Planted-8'),
   'key.yaml': secret('stringData: {pin:Planted-9}'),

@@ -5,6 +5,7 @@ import { findValues } from '../../base/knownValues.ts';
 import { memo } from '../../base/memo.ts';
 import type { TextRange } from '../../base/text.ts';
 import {
+  at,
   isNull,
   itemsOrSelf,
   type MapEntry,
@@ -60,9 +61,9 @@ function confidentialEntries(map: MapNode): readonly MapEntry[] {
   if (isSecret(map)) return entries.filter(({ key }) => !PUBLIC_FIELDS.has(key));
   if (parent?.step === 'metadata' && isSecret(parent.node))
     return entries.filter(({ key }) => !PUBLIC_METADATA.has(key));
-  const isVariable = isCredentialName(stringAt(map, 'name') ?? '') && parent?.node.parent?.step === 'env';
-  const holdsValue =
-    isCredentialName(stringAt(map, 'name') ?? '') || DATA_PATH.test(stringAt(map, 'path') ?? '');
+  const hasCredentialName = isCredentialName(stringAt(map, 'name') ?? '');
+  const isVariable = hasCredentialName && parent?.node.parent?.step === 'env';
+  const holdsValue = hasCredentialName || DATA_PATH.test(stringAt(map, 'path') ?? '');
   return entries.filter(({ key, value }) => {
     if (key === 'stringData' || (key === 'value' && holdsValue)) return true;
     if (key === 'literals') return parent?.node.parent?.step === 'secretGenerator';
@@ -76,7 +77,8 @@ const DATA_PATH = /^\/(?:data|stringData)\b/;
 
 function isSecret(node: YamlNode): boolean {
   // A reference to a Secret has a kind, too, but its name is beside it.
-  return /^secrets?$/i.test(stringAt(node, 'kind') ?? '') && stringAt(node, 'name') === undefined;
+  const isReference = node.parent !== undefined && at(node, 'name') !== undefined && !at(node, 'data');
+  return /^secrets?$/i.test(stringAt(node, 'kind') ?? '') && !isReference;
 }
 
 function isSwitch({ text }: ScalarNode): boolean {
@@ -110,7 +112,7 @@ function withoutName({ range, text, parent }: ScalarNode): readonly Confidential
 }
 
 const SECRET_SIGN = /\bkind["']?: *["']?Secret\b|\bstringData\b|\bsecretGenerator\b|\bpath: *["']?\/data\b/i;
-const KEY = /^[\s-]*(?:[\w.-]+:(?:\s+|$))?/;
+const KEY = /^\s*(?:- +)*(?:([\w.-]+):(?:\s+|$))?/;
 const PUBLIC_LINE = /^(?:apiVersion|kind|type): [\w./-]+$/;
 
 /** Goes by lines, because the structure is unknown. In a Secret, only keys and Helm's actions are public. */
@@ -119,12 +121,10 @@ function inUnparsedText(file: string, { start, end }: TextRange): readonly TextR
   const hasSecret = SECRET_SIGN.test(text);
   const lines = [...text.matchAll(/.+/g)];
   const values = lines.flatMap(({ 0: line, index }, i) => {
-    const [key = ''] = KEY.exec(line) ?? [];
+    const [key = '', name = ''] = KEY.exec(line) ?? [];
     const neighbors = [lines[i - 1]?.[0], lines[i + 1]?.[0]];
-    const isVariable = key.includes('value:') && neighbors.some(namesCredential);
-    const isValue = hasSecret
-      ? !PUBLIC_LINE.test(line)
-      : isVariable || isCredentialName(key.replace(/\W+$/, ''));
+    const isVariable = name === 'value' && neighbors.some(namesCredential);
+    const isValue = hasSecret ? !PUBLIC_LINE.test(line) : isVariable || isCredentialName(name);
     return isValue
       ? literalsIn(line.slice(key.length)).map((range) => movedRange(range, index + key.length))
       : [];

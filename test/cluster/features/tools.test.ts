@@ -47,7 +47,7 @@ await cluster.patch('pod', 'hostile-0/status', namespace, {
   },
 });
 
-test('tools for language models give short answers, change nothing and read no Secrets', async () => {
+test('tools for language models give short answers, change nothing and read no Secret that no pod uses', async () => {
   await using recorded = await RecordedWorker.start(cluster, namespace);
   const { worker, proxy } = recorded;
   const call = async (tool: Parameters<typeof callTool>[1], input: object): Promise<string> => {

@@ -1,7 +1,7 @@
 // Finds the values of Secrets and credentials in YAML, also where a mistake has put them in the wrong place.
 
-import { credentialsIn, findCredentials, isCredentialName } from '../../base/mask.ts';
 import { findValues } from '../../base/knownValues.ts';
+import { credentialsIn, findCredentials, isCredentialName } from '../../base/mask.ts';
 import { memo } from '../../base/memo.ts';
 import type { TextRange } from '../../base/text.ts';
 import {

@@ -12,9 +12,9 @@ import { MAX_CREDENTIALS, secretCredentials, type SecretEntry } from '../objects
 import type { Pod, Warning } from '../objects/objects.ts';
 import type { PodEvidence } from '../objects/podEvidence.ts';
 import { trimPodMasking } from '../objects/trim.ts';
+import type { StoreView } from '../store/storeView.ts';
 import { Investigator } from './investigator.ts';
 import type { Session } from './session.ts';
-import type { StoreView } from '../store/storeView.ts';
 
 /** The time (ms) for reading a pod or a Secret. */
 const TIMEOUT_MS = 5_000;

@@ -174,8 +174,12 @@ test('no output of the command line or the tools has a value from a Secret, a cr
   for (const format of ['text', 'json']) {
     const options = ['-n', namespace, '--kubeconfig', cluster.kubeconfig, `--format=${format}`];
     search(`status as ${format}`, await cli('status', ...options), ...printed);
-    for (const operation of ['restart sts/message', 'delete pod/message-0'])
-      search(`plan as ${format}`, await cli('plan', ...operation.split(' '), ...options), 'message-0');
+    for (const operation of [
+      'restart sts/message',
+      'scale sts/message --replicas=13',
+      'delete pod/message-0',
+    ])
+      search(`plan as ${format}`, await cli('plan', ...operation.split(' '), ...options), /message-\d/);
   }
   search('the tools', await toolAnswers(cluster.kubeconfig), ...printed);
 

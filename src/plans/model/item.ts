@@ -13,6 +13,7 @@ import { containerFailure } from '../../state/members/podState.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../../state/needs/claims.ts';
 import { type TrackingResource, trackingResources } from '../../state/objects/managers.ts';
 import { hasEnded } from '../../state/objects/podStatus.ts';
+import { changeMessages, withoutProgramOutput } from '../../state/objects/programOutput.ts';
 import type { SetKind } from '../../state/objects/refs.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { targetNode, trimPod } from '../../state/objects/trim.ts';
@@ -226,7 +227,11 @@ function findFailures(raw: Json<V1Pod>): readonly Reason[] {
   if (!raw.status?.phase || repairSince(raw.metadata?.labels) !== undefined) return [];
   const { conditions, containers } = trimPod(raw);
   const message = conditions.find(({ reason }) => reason === 'Unschedulable')?.message;
-  return message ? [{ type: 'unschedulable', message }] : containers.flatMap(containerFailure);
+  if (message) return [{ type: 'unschedulable', message }];
+  // A plan doesn't know the values of the pod's Secrets, so it can't mask them.
+  return containers
+    .map((container) => changeMessages(container, withoutProgramOutput))
+    .flatMap(containerFailure);
 }
 
 export function controllerOf({ owners }: SimulatedObject): OwnerRef | undefined {

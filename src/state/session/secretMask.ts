@@ -11,6 +11,7 @@ import { findPodReferences, type PodReference } from '../needs/references.ts';
 import { MAX_CREDENTIALS, secretCredentials, type SecretEntry } from '../objects/credentials.ts';
 import type { Pod, Warning } from '../objects/objects.ts';
 import type { PodEvidence } from '../objects/podEvidence.ts';
+import { changeMessages, type MessageChange, withoutProgramOutput } from '../objects/programOutput.ts';
 import { trimPodMasking } from '../objects/trim.ts';
 import type { StoreView } from '../store/storeView.ts';
 import { Investigator } from './investigator.ts';
@@ -177,15 +178,8 @@ function hasOutput({ pod, evidence }: PodOutput): boolean {
 const KUBELET_ONLY = /BackOff$|Image|^CreateContainerConfigError$/;
 
 /** Changes the texts that can quote a program: the messages of containers, and those of events. */
-function withMessages({ pod, warnings }: PodOutput, change: (message: string, reason: string) => string) {
-  const containers = pod.containers.map((container) => {
-    const { message, reason = '', lastMessage, lastReason = '' } = container;
-    return {
-      ...container,
-      ...(message && { message: change(message, reason) }),
-      ...(lastMessage && { lastMessage: change(lastMessage, lastReason) }),
-    };
-  });
+function withMessages({ pod, warnings }: PodOutput, change: MessageChange): Omit<PodOutput, 'evidence'> {
+  const containers = pod.containers.map((container) => changeMessages(container, change));
   return {
     pod: { ...pod, containers },
     warnings: warnings.map((warning) => ({ ...warning, message: change(warning.message, warning.reason) })),
@@ -203,17 +197,10 @@ function withoutValues(output: PodOutput, values: readonly string[]): PodOutput 
   };
 }
 
-/** The reasons of containers and events whose messages have the output of a program, a probe or a hook. */
-const QUOTES_PROGRAM = /^(?:Error|Completed|OOMKilled|Unhealthy|ProbeWarning|)$|Hook/;
-/** The kubelet's own words in these, such as `Readiness probe failed: dial tcp 10.0.0.1:80: …`. */
-const KUBELET_WORDS = /^\w+ probe (?:failed|errored):(?: (?:Get "|dial tcp |HTTP probe failed ).*)?/;
-
 function withoutOutput(output: PodOutput, reason: string): PodOutput {
-  const omit = (message: string, why: string): string =>
-    QUOTES_PROGRAM.test(why) ? (KUBELET_WORDS.exec(message)?.[0] ?? '') : message;
   const failedReads = { ...output.evidence?.failedReads, log: reason };
   return {
-    ...withMessages(output, omit),
+    ...withMessages(output, withoutProgramOutput),
     evidence: { ...output.evidence, logs: [], mentionedSet: undefined, failedReads },
   };
 }

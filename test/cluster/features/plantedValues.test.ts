@@ -4,6 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { sharedCluster } from '../../../dev/cluster/cluster.ts';
+import { eventually } from '../../../dev/lib/waiting.ts';
 import { answerText } from '../../../src/features/tools/answer.ts';
 import { findingsAnswer } from '../../../src/features/tools/findings.ts';
 import { lint } from '../../../src/manifests/lint/lint.ts';
@@ -14,7 +15,7 @@ import { RecordingProxy } from '../../support/recordingProxy.ts';
 import { callTool } from '../../support/tools.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { fileOf } from '../../unit/manifests/lint/support.ts';
-import { noClaims, Scenario } from '../operations/scenarioSupport.ts';
+import { isReady, noClaims, onDelete, type Pod, Scenario } from '../operations/scenarioSupport.ts';
 import { targetOf } from '../support.ts';
 
 // The status, events and logs of the kubelet are fakes.
@@ -55,6 +56,10 @@ async function failing(name: string, state: object, replicas = 1): Promise<void>
   ];
   const spec = { ...noClaims, podManagementPolicy: 'Parallel' };
   await here.create(name, { replicas, spec, pod: { containers: [{ name: 'main', image: 'db:1', env }] } });
+  await Promise.all(Array.from({ length: replicas }, (_, ordinal) => fail(`${name}-${ordinal}`, state)));
+}
+
+async function fail(pod: string, state: object): Promise<void> {
   const container = {
     name: 'main',
     image: 'db:1',
@@ -63,12 +68,23 @@ async function failing(name: string, state: object, replicas = 1): Promise<void>
     started: true,
     restartCount: 1,
   };
-  const status = { containerStatuses: [{ ...container, ...state }] };
-  const fail = async (pod: string): Promise<void> => {
-    await here.failProbe(pod);
-    await cluster.patch('pod', `${pod}/status`, namespace, { status });
-  };
-  await Promise.all(Array.from({ length: replicas }, (_, ordinal) => fail(`${name}-${ordinal}`)));
+  await here.failProbe(pod);
+  await cluster.patch('pod', `${pod}/status`, namespace, {
+    status: { containerStatuses: [{ ...container, ...state }] },
+  });
+}
+
+/** Creates a set whose new revision crashes in one pod. A plan predicts the same for the other one. */
+async function failingUpdate(name: string): Promise<void> {
+  await here.create(name, { replicas: 2, spec: { ...noClaims, ...onDelete } });
+  await here.change(name, { template: { metadata: { annotations: { version: '2' } } } });
+  const old = await here.uid('pod', `${name}-1`);
+  await cluster.must(['-n', namespace, 'delete', 'pod', `${name}-1`, '--wait=false']);
+  await eventually('the new pod is ready', async () => {
+    const pod = await here.get<Pod>('pod', `${name}-1`);
+    return pod?.metadata.uid !== old && isReady(pod);
+  });
+  await fail(`${name}-1`, crashed('last words: Planted-52'));
 }
 
 const crashed = (message?: string): object => ({
@@ -196,6 +212,19 @@ test('no output of the command line or the tools has a value from a Secret, a cr
     /"note":.*Secrets couldn't be read/,
     /log: .*Secrets couldn't/,
   );
+
+  // This pod has no such Secret, so only plans can be expected to hide its message.
+  await failingUpdate('update');
+  const deletion = await cli(
+    'plan',
+    'delete',
+    'pod/update-0',
+    '-n',
+    namespace,
+    '--kubeconfig',
+    cluster.kubeconfig,
+  );
+  search('plan with a crashing peer', deletion, /probably won't come back/);
 
   const content = kubeconfigWith({ token: 'Planted-65' });
   const kubeconfigs: (readonly [string, RegExp])[] = [[content, /No kubeconfig found/]];

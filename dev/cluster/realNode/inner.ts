@@ -61,6 +61,7 @@ async function mounts(): Promise<void> {
   await mkdir('/run/netns', { recursive: true });
   await mkdir('/run/lock', { recursive: true });
   await cover('/var/lib/cni', 'cni-cache');
+  await cover('/var/lib/docker', 'docker');
   await cover('/var/lib/fluentd', 'fluentd');
   await cover('/var/log', 'log');
   await mkdir('/var/log/pods');

@@ -157,13 +157,28 @@ export function logAgentPod(name: string, nodes: string): Fragment {
   `;
 }
 
-/** Returns the volumes `logs` and `state` of a log agent. */
+/** The `volumeMounts` items for the logs in {@link logVolumes}. */
+export const logMounts = yaml`
+  - name: logs
+    mountPath: /var/log
+    readOnly: true
+  - name: docker-logs
+    mountPath: /var/lib/docker/containers
+    readOnly: true
+`;
+
+/** Returns the volumes `logs`, `docker-logs` and `state` of a log agent. */
 export function logVolumes(statePath: string): Fragment {
   return yaml`
     - name: logs
       hostPath:
         path: /var/log
         type: Directory
+    # With the Docker runtime, /var/log has only links to this folder.
+    # It has no type, so that the pod also starts on nodes without Docker.
+    - name: docker-logs
+      hostPath:
+        path: /var/lib/docker/containers
     - name: state
       hostPath:
         path: ${statePath}

@@ -44,9 +44,6 @@ function configMap(destination: Destination, store: LogStore | undefined): Fragm
             prospector.scanner.exclude_files: ['${agent.agentLogs('[^_]*')}']
             prospector.scanner.symlinks: true
             prospector.scanner.fingerprint.enabled: true
-            # Identifies a file by its first 64 bytes.
-            # With the default, logs under 1,024 bytes can be held back.
-            prospector.scanner.fingerprint.length: 64
             file_identity.fingerprint: ~
             parsers:
               - container: ~
@@ -76,6 +73,9 @@ function elasticsearchOutput({ scheme, host, port }: LogStore): Fragment {
     # ssl.certificate_authorities.
   `;
   return yaml`
+    # Keeps unsent logs on the node. When the queue is full, reading pauses.
+    queue.disk:
+      max_size: 512MB
     output.elasticsearch:
       ${scheme === 'https' && authority}
       hosts: ["${scheme}://${host}:${port}"]
@@ -110,10 +110,8 @@ function daemonSet(destination: Destination, nodes: string, store: LogStore | un
                 - name: config
                   mountPath: /etc/filebeat
                   readOnly: true
-                - name: logs
-                  mountPath: /var/log
-                  readOnly: true
-                # Stores the read position of each file.
+                ${agent.logMounts}
+                # Stores the read position of each file, and any unsent logs.
                 - name: state
                   mountPath: /usr/share/filebeat/data
           volumes:

@@ -40,7 +40,7 @@ function configMap(destination: Destination, store: LogStore | undefined): Fragm
           http_server: on
           http_port: 2020
           health_check: on
-          ${store && retries}
+          ${store && buffering}
         pipeline:
           inputs:
             - name: tail
@@ -51,7 +51,9 @@ function configMap(destination: Destination, store: LogStore | undefined): Fragm
               multiline.parser: docker, cri
               # Stores the read position of each file.
               db: /var/lib/fluent-bit/tail.db
-              mem_buf_limit: 10MB
+              # Also reads the logs that began while the agent wasn't running.
+              read_from_head: on
+              ${store ? 'storage.type: filesystem' : 'mem_buf_limit: 10MB'}
               skip_long_lines: on
           filters:
             - name: kubernetes
@@ -68,9 +70,12 @@ const standardOutput = yaml`
     match: "*"
 `;
 
-const retries = yaml`
-  # The pod isn't ready for a minute after it has dropped logs.
-  hc_retry_failure_count: 0
+const buffering = yaml`
+  # Keeps unsent logs on the node.
+  storage.path: /var/lib/fluent-bit/buffer
+  # These two limit how much of the buffer is in memory. A chunk has about 2 MB.
+  storage.max_chunks_up: 8
+  storage.backlog.mem_limit: 8M
   # The longest pause between retries, in seconds.
   scheduler.cap: 30
 `;
@@ -100,9 +105,9 @@ function elasticsearchOutput({ scheme, host, port }: LogStore): Fragment {
       generate_id: on
       # Reads responses of any size.
       buffer_size: false
-      # Drops logs after about 15 minutes.
-      # With "no_limits", one rejected line can block all others.
-      retry_limit: 60
+      retry_limit: no_limits
+      # When the buffer is full, the oldest logs are dropped.
+      storage.total_limit_size: 512M
   `;
 }
 
@@ -146,9 +151,7 @@ function daemonSet(destination: Destination, nodes: string, store: LogStore | un
                 - name: config
                   mountPath: /fluent-bit/etc/conf
                   readOnly: true
-                - name: logs
-                  mountPath: /var/log
-                  readOnly: true
+                ${agent.logMounts}
                 - name: state
                   mountPath: /var/lib/fluent-bit
           volumes:

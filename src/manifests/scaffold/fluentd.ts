@@ -43,6 +43,21 @@ function configMap(destination: Destination, store: LogStore | undefined): Fragm
         @include /fluentd/etc/prometheus.conf
         @include /fluentd/etc/kubernetes.conf
         ${store ? elasticsearchOutput(store) : standardOutput}
+      # Replaces the image's parser, which reads only one format.
+      tail_container_parse.conf: |
+        <parse>
+          @type multi_format
+          # containerd and CRI-O
+          <pattern>
+            format cri
+            time_format %iso8601
+          </pattern>
+          # Docker
+          <pattern>
+            format json
+            time_format %iso8601
+          </pattern>
+        </parse>
   `;
 }
 
@@ -79,10 +94,13 @@ function elasticsearchOutput({ scheme, host, port }: LogStore): Fragment {
       # Keeps using the host above, instead of the addresses of single nodes.
       reload_connections false
       reconnect_on_error true
+      # Keeps unsent logs on the node. When the buffer is full, reading pauses.
       <buffer>
+        @type file
+        path /var/lib/fluentd/buffer
         flush_interval 5s
         chunk_limit_size 2M
-        total_limit_size 64M
+        total_limit_size 512M
         retry_forever true
         retry_max_interval 30
       </buffer>
@@ -140,11 +158,6 @@ function daemonSet(destination: Destination, nodes: string, store: LogStore | un
                 - name: FLUENTD_CONF
                   value: custom/fluent.conf
                 ${store?.env}
-                # The log format of containerd and CRI-O. The image's default is for Docker.
-                - name: FLUENT_CONTAINER_TAIL_PARSER_TYPE
-                  value: cri
-                - name: FLUENT_CONTAINER_TAIL_PARSER_TIME_FORMAT
-                  value: "%Y-%m-%dT%H:%M:%S.%N%:z"
                 ${agent.agentLogsComment}
                 - name: FLUENT_CONTAINER_TAIL_EXCLUDE_PATH
                   value: ${agent.agentLogs()}
@@ -175,9 +188,11 @@ function daemonSet(destination: Destination, nodes: string, store: LogStore | un
                 - name: config
                   mountPath: /fluentd/etc/custom
                   readOnly: true
-                - name: logs
-                  mountPath: /var/log
+                - name: config
+                  mountPath: /fluentd/etc/tail_container_parse.conf
+                  subPath: tail_container_parse.conf
                   readOnly: true
+                ${agent.logMounts}
                 - name: state
                   mountPath: /var/lib/fluentd
           volumes:

@@ -64,12 +64,7 @@ describe('short-logs-held-back', () => {
   const holdsBack = (version: string, setting: string): boolean =>
     reports(
       'short-logs-held-back',
-      textOf(
-        'filebeat',
-        {},
-        [/wolfi:.*/, `wolfi:${version}`],
-        ['prospector.scanner.fingerprint.length: 64', setting],
-      ),
+      textOf('filebeat', {}, [/wolfi:.*/, `wolfi:${version}`], ['file_identity.fingerprint: ~', setting]),
     );
 
   it('reports only the versions and settings that wait for 1,024 bytes', () => {

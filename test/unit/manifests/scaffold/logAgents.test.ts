@@ -2,7 +2,15 @@
 import assert from 'node:assert/strict';
 import { posix } from 'node:path';
 import { describe, it } from 'node:test';
-import type { V1ConfigMap, V1Container, V1Secret, V1Service, V1StatefulSet } from '@kubernetes/client-node';
+import type {
+  V1ConfigMap,
+  V1Container,
+  V1Secret,
+  V1Service,
+  V1StatefulSet,
+  V1Volume,
+  V1VolumeMount,
+} from '@kubernetes/client-node';
 import { load } from 'js-yaml';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
@@ -36,14 +44,19 @@ class Generated {
     return objects.filter((object) => object.kind === kind).map((object) => object.toJs() as T);
   }
 
+  /** Returns the mount that contains this path in the container, together with its volume. */
+  mount(path: string): Partial<V1VolumeMount & V1Volume> {
+    const mount = this.container.volumeMounts?.find(({ mountPath }) =>
+      `${path}/`.startsWith(`${mountPath}/`),
+    );
+    return { ...mount, ...this.set.spec?.template.spec?.volumes?.find(({ name }) => name === mount?.name) };
+  }
+
   /** Returns the file at this path in the container. */
   file(path: string): string {
-    const mount = this.container.volumeMounts?.find(({ mountPath }) => mountPath === posix.dirname(path));
-    const volume = this.set.spec?.template.spec?.volumes?.find(({ name }) => name === mount?.name);
-    const map = this.all<V1ConfigMap>('ConfigMap').find(
-      (one) => one.metadata?.name === volume?.configMap?.name,
-    );
-    const text = map?.data?.[posix.basename(path)];
+    const { configMap, subPath = posix.basename(path) } = this.mount(path);
+    const map = this.all<V1ConfigMap>('ConfigMap').find((one) => one.metadata?.name === configMap?.name);
+    const text = map?.data?.[subPath];
     assert.ok(text, path);
     return text;
   }
@@ -72,6 +85,11 @@ function fluentdOutput(agent: Generated): Readonly<Record<string, string>> {
   );
 }
 
+function fluentdBuffer(agent: Generated): Readonly<Record<string, string>> {
+  const section = /<buffer>([^]*)<\/buffer>/.exec(fluentdConfig(agent))?.[1] ?? '';
+  return Object.fromEntries(section.split('\n').map((line) => line.trim().split(' ') as [string, string]));
+}
+
 function fluentBitConfig(agent: Generated): { service: Settings; input: Settings; output: Settings } {
   const { service, pipeline } = load(agent.file(agent.container.args![0]!.replace('--config=', ''))) as {
     service: Settings;
@@ -83,6 +101,7 @@ function fluentBitConfig(agent: Generated): { service: Settings; input: Settings
 interface FilebeatConfig {
   readonly 'filebeat.inputs': [Settings];
   readonly processors: [{ add_kubernetes_metadata: Settings }];
+  readonly 'queue.disk'?: Settings;
   readonly 'output.console'?: Settings;
   readonly 'output.elasticsearch'?: Settings;
 }
@@ -96,6 +115,8 @@ interface Reader {
   skips(agent: Generated, file: string): boolean;
   /** Returns the URL, user and password. */
   login(agent: Generated): readonly unknown[];
+  /** Returns the folder and the size limit of the buffer, if it is on disk. */
+  buffer(agent: Generated): readonly unknown[];
 }
 
 const readers: Readonly<Record<string, Reader>> = {
@@ -107,6 +128,10 @@ const readers: Readonly<Record<string, Reader>> = {
       const { scheme, host, port, user, password } = fluentdOutput(agent);
       return [`${scheme}://${host}:${port}`, agent.resolve(user), agent.resolve(password)];
     },
+    buffer(agent) {
+      const { '@type': type, path, total_limit_size: limit } = fluentdBuffer(agent);
+      return type === 'file' ? [path, limit] : [];
+    },
   },
   'fluent-bit': {
     prints: (agent) => fluentBitConfig(agent).output['name'] === 'stdout',
@@ -115,6 +140,12 @@ const readers: Readonly<Record<string, Reader>> = {
       const { tls, host, port, http_user: user, http_passwd: password } = fluentBitConfig(agent).output;
       const url = `${tls === 'on' ? 'https' : 'http'}://${String(host)}:${String(port)}`;
       return [url, agent.resolve(user), agent.resolve(password)];
+    },
+    buffer(agent) {
+      const { service, input, output } = fluentBitConfig(agent);
+      return input['storage.type'] === 'filesystem'
+        ? [service['storage.path'], output['storage.total_limit_size']]
+        : [];
     },
   },
   filebeat: {
@@ -126,6 +157,10 @@ const readers: Readonly<Record<string, Reader>> = {
     login(agent) {
       const { hosts, username, password } = filebeatConfig(agent)['output.elasticsearch'] ?? {};
       return [String(hosts), agent.resolve(username), agent.resolve(password)];
+    },
+    buffer(agent) {
+      const queue = filebeatConfig(agent)['queue.disk'];
+      return queue ? [queue['path'] ?? '/usr/share/filebeat/data/diskqueue', queue['max_size']] : [];
     },
   },
 };
@@ -149,6 +184,26 @@ for (const [id, reader] of Object.entries(readers)) {
         assert.ok(!reader.skips(agent, logFile(`${name}-db-0`, `${name}-data`, 'mongodb')));
         assert.ok(!reader.skips(agent, logFile('web-0', 'shop', other)));
       }
+    });
+
+    it("can follow the links to Docker's logs, and starts on a node without them", () => {
+      const agent = new Generated(id);
+      for (const path of ['/var/log/containers', '/var/log/pods', '/var/lib/docker/containers']) {
+        const { mountPath, hostPath, readOnly } = agent.mount(path);
+        assert.ok(readOnly, path);
+        assert.equal(hostPath?.path, mountPath);
+      }
+      assert.deepEqual(agent.mount('/var/lib/docker/containers').hostPath, {
+        path: '/var/lib/docker/containers',
+      });
+    });
+
+    it("keeps a bounded buffer for Elasticsearch on the node's disk", () => {
+      const agent = new Generated(id, { output: 'scaffold' });
+      const [folder, limit] = reader.buffer(agent);
+      const { hostPath, readOnly } = agent.mount(String(folder));
+      assert.ok(hostPath && !readOnly, String(folder));
+      assert.match(String(limit), /^\d+MB?$/);
     });
 
     it('logs in to the Elasticsearch scaffold with its Service and Secret', () => {
@@ -199,6 +254,11 @@ describe('facts about the images', () => {
     }
   });
 
+  it('fluentd: parses the formats of containerd and Docker', () => {
+    const parser = new Generated('fluentd').file('/fluentd/etc/tail_container_parse.conf');
+    assert.deepEqual(parser.match(/(?<=^ *(?:@type|format) ).*/gm), ['multi_format', 'cri', 'json']);
+  });
+
   it('fluentd: is alive but not ready while Elasticsearch is down', () => {
     const agent = new Generated('fluentd', { output: 'scaffold' });
     assert.equal(fluentdOutput(agent)['verify_es_version_at_startup'], 'false');
@@ -206,19 +266,25 @@ describe('facts about the images', () => {
     assert.match(agent.container.readinessProbe?.exec?.command?.join(' ') ?? '', /^ruby .*_retry_wait/);
   });
 
-  it('fluent-bit: is alive but not ready after it has dropped logs', () => {
-    const agent = new Generated('fluent-bit', { output: 'scaffold' });
-    const { service, output } = fluentBitConfig(agent);
-    // The health check counts only retries that have reached their limit.
-    assert.equal(typeof output['retry_limit'], 'number');
-    assert.equal(service['hc_retry_failure_count'], 0);
-    assert.equal(agent.container.readinessProbe?.httpGet?.path, '/api/v1/health');
-    assert.equal(agent.container.livenessProbe?.httpGet?.path, '/');
+  it('fluent-bit: retries without a limit, and reads the logs that began while it was down', () => {
+    const { input, output } = fluentBitConfig(new Generated('fluent-bit', { output: 'scaffold' }));
+    assert.equal(output['retry_limit'], 'no_limits');
+    assert.equal(input['read_from_head'], 'on');
   });
 
-  it('filebeat: sends short logs, and waits for pod metadata', () => {
+  it('fluent-bit: loads only as much of its buffer as fits in its memory', () => {
+    const agent = new Generated('fluent-bit', { output: 'scaffold' });
+    const { service } = fluentBitConfig(agent);
+    // A chunk has about 2 MB, and sending it takes several times as much.
+    const loaded =
+      2 * Number(service['storage.max_chunks_up']) + parseInt(String(service['storage.backlog.mem_limit']));
+    assert.ok(4 * loaded <= parseInt(agent.container.resources?.limits?.['memory'] ?? ''));
+  });
+
+  it('filebeat: tells apart Docker logs that start with the same text, and waits for pod metadata', () => {
     const config = filebeatConfig(new Generated('filebeat'));
-    assert.equal(config['filebeat.inputs'][0]['prospector.scanner.fingerprint.length'], 64);
+    // Docker writes the time after the text, so a short fingerprint is the same for all replicas.
+    assert.equal(config['filebeat.inputs'][0]['prospector.scanner.fingerprint.length'], undefined);
     assert.equal(config.processors[0].add_kubernetes_metadata['wait_for_metadata'], true);
   });
 

@@ -73,11 +73,22 @@ const standardOutput = yaml`
 const buffering = yaml`
   # Keeps unsent logs on the node.
   storage.path: /var/lib/fluent-bit/buffer
-  # These two limit how much of the buffer is in memory. A chunk has about 2 MB.
-  storage.max_chunks_up: 8
-  storage.backlog.mem_limit: 8M
-  # The longest pause between retries, in seconds.
-  scheduler.cap: 30
+  # The seconds between flushes, and the longest pause between retries.
+  # With lower values, an outage can use up all file descriptors.
+  flush: 5
+  scheduler.cap: 300
+`;
+
+// A lower storage.max_chunks_up or net.max_worker_connections would save memory, but both delay the logs of
+// a node with many containers.
+const bufferingResources = yaml`
+  resources:
+    requests:
+      cpu: 50m
+      memory: 128Mi
+    limits:
+      # After an outage, up to 128 chunks of about 2 MB are sent at once.
+      memory: 512Mi
 `;
 
 function elasticsearchOutput({ scheme, host, port }: LogStore): Fragment {
@@ -145,7 +156,7 @@ function daemonSet(destination: Destination, nodes: string, store: LogStore | un
                 periodSeconds: 20
                 timeoutSeconds: 5
                 failureThreshold: 6
-              ${parts.resources('50m', '128Mi')}
+              ${store ? bufferingResources : parts.resources('50m', '128Mi')}
               ${parts.readOnlyContainer}
               volumeMounts:
                 - name: config

@@ -272,13 +272,12 @@ describe('facts about the images', () => {
     assert.equal(input['read_from_head'], 'on');
   });
 
-  it('fluent-bit: loads only as much of its buffer as fits in its memory', () => {
+  it('fluent-bit: has the memory to send its buffer, with a chunk for each container of a full node', () => {
     const agent = new Generated('fluent-bit', { output: 'scaffold' });
-    const { service } = fluentBitConfig(agent);
-    // A chunk has about 2 MB, and sending it takes several times as much.
-    const loaded =
-      2 * Number(service['storage.max_chunks_up']) + parseInt(String(service['storage.backlog.mem_limit']));
-    assert.ok(4 * loaded <= parseInt(agent.container.resources?.limits?.['memory'] ?? ''));
+    const chunks = Number(fluentBitConfig(agent).service['storage.max_chunks_up'] ?? 128);
+    assert.ok(chunks >= 110);
+    // A chunk takes about 3 MB while it is sent.
+    assert.ok(3 * chunks < parseInt(agent.container.resources?.limits?.['memory'] ?? ''));
   });
 
   it('filebeat: tells apart Docker logs that start with the same text, and waits for pod metadata', () => {

@@ -317,6 +317,7 @@ journey(
     const lightbulb = await observe(window, async () => {
       await clickInEditor(window, 'apps/v1');
       await window.quickFix(/Port Forward/);
+      await window.choose('mongodb-0');
       await assertDataSurvives(context, async () => {
         await window.quickFix(/Delete Pod/);
         await window.choose('mongodb-0');
@@ -332,7 +333,7 @@ journey(
 
     const actions = [...tree.actions, ...cleanUp.actions];
     assert.equal(actions.length, 16, actions.join('\n'));
-    assert.equal(lightbulb.actions.length, 7, lightbulb.actions.join('\n'));
+    assert.equal(lightbulb.actions.length, 8, lightbulb.actions.join('\n'));
     assert.deepEqual([...tree.warnings, ...lightbulb.warnings], []);
     assert.equal(cleanUp.warnings.length, 1, cleanUp.warnings.join('\n'));
     assert.match(cleanUp.warnings.join(), /Delete .*Data will be lost/);

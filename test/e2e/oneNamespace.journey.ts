@@ -37,6 +37,9 @@ journey(
     await window.palette('Select Namespaces');
     await window.validation("You don't have permission to list namespaces");
     await window.type(namespace);
+    // The palette would cancel an input box that is still validating.
+    await window.input.waitFor({ state: 'hidden' });
+    await window.idle();
 
     const { warnings } = await observe(window, async () => {
       await window.palette('Scaffold StatefulSet');

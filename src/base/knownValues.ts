@@ -6,21 +6,39 @@ import type { TextRange } from './text.ts';
 /** A shorter value counts only as a whole word, because it can be a part of another word by chance. */
 const DISTINCT_LENGTH = 8;
 
-const spellingsOfValues = new WeakMap<readonly string[], readonly string[]>();
+const PREFIX_LENGTH = 4;
+
+/** Lets a search take the same time for thousands of values as for one. */
+interface Index {
+  readonly spellings: ReadonlySet<string>;
+  /** The lengths of the spellings that start with a prefix. A short spelling is its own prefix. */
+  readonly lengths: ReadonlyMap<string, ReadonlySet<number>>;
+  readonly prefixLengths: ReadonlySet<number>;
+}
+
+const indexes = new WeakMap<readonly string[], Index>();
+
+function indexOf(values: readonly string[]): Index {
+  const spellings = new Set(values.flatMap(spellingsOf));
+  const lengths = new Map<string, Set<number>>();
+  for (const spelling of spellings)
+    memo(lengths, spelling.slice(0, PREFIX_LENGTH), () => new Set()).add(spelling.length);
+  return { spellings, lengths, prefixLengths: new Set([...lengths.keys()].map(({ length }) => length)) };
+}
 
 /** Returns where the values are in a text. The ranges are unsorted, and can overlap. */
 export function findValues(text: string, values: readonly string[]): readonly TextRange[] {
   if (values.length === 0) return [];
-  const spellings = memo(spellingsOfValues, values, () => [...new Set(values.flatMap(spellingsOf))]);
-  return spellings.flatMap((spelling) => occurrences(text, spelling));
-}
-
-function occurrences(text: string, spelling: string): readonly TextRange[] {
+  const { spellings, lengths, prefixLengths } = memo(indexes, values, () => indexOf(values));
   const ranges: TextRange[] = [];
-  const { length } = spelling;
-  for (let start = text.indexOf(spelling); start >= 0; start = text.indexOf(spelling, start + length)) {
-    const range = { start, end: start + length };
-    if (length >= DISTINCT_LENGTH || isWholeWord(text, range)) ranges.push(range);
+  for (const prefixLength of prefixLengths) {
+    for (let start = 0; start + prefixLength <= text.length; start++) {
+      for (const length of lengths.get(text.slice(start, start + prefixLength)) ?? []) {
+        const range = { start, end: start + length };
+        const isFound = range.end <= text.length && spellings.has(text.slice(start, range.end));
+        if (isFound && (length >= DISTINCT_LENGTH || isWholeWord(text, range))) ranges.push(range);
+      }
+    }
   }
   return ranges;
 }

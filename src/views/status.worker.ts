@@ -5,7 +5,7 @@ import type { Cause } from '../state/causes/cause.ts';
 import type { SetObject } from '../state/objects/objects.ts';
 import { type SetKind, setResources } from '../state/objects/refs.ts';
 import { Investigator } from '../state/session/investigator.ts';
-import { SecretMask } from '../state/session/secretMask.ts';
+import type { SecretMask } from '../state/session/secretMask.ts';
 import { allSets, type Session } from '../state/session/session.ts';
 import { type LiveFinding, readFindings } from '../state/session/setFindings.ts';
 import { resourceNames } from '../state/store/resources.ts';
@@ -70,7 +70,7 @@ export async function investigateSets(
   volumes: VolumeUsage,
   sets: readonly SetObject[],
   log: Log,
-  { signal, mask = new SecretMask(session, log) }: { signal?: AbortSignal; mask?: SecretMask } = {},
+  { signal, mask }: { signal?: AbortSignal; mask: SecretMask },
 ): Promise<Investigation> {
   const { store, client } = session;
   const sources = (): RowSources => ({

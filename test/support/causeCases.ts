@@ -19,6 +19,7 @@ import {
   toWorkloadStatus,
   type WorkloadStatus,
 } from '../../src/views/status.worker.ts';
+import { SecretMask } from '../../src/state/session/secretMask.ts';
 import { builtFile } from './built.ts';
 
 const fixtures = fileURLToPath(new URL('../fixtures/causes', import.meta.url));
@@ -137,7 +138,10 @@ async function statusesIn(
   try {
     session.setNamespaces(namespaces, []);
     session.start();
-    const { rows, sources } = await investigateSets(session, volumes, await listedSets(session), log);
+    const mask = new SecretMask(session, log);
+    const { rows, sources } = await investigateSets(session, volumes, await listedSets(session), log, {
+      mask,
+    });
     return rows.map((row) => toWorkloadStatus(row, sources));
   } finally {
     volumes.dispose();

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { ifFound } from '../../host/files.ts';
+import { statOf } from '../../host/files.ts';
 import { detectEol } from '../../manifests/yaml/edits.ts';
 
 /**
@@ -9,7 +9,7 @@ import { detectEol } from '../../manifests/yaml/edits.ts';
 export async function ignoreInGit(folder: vscode.Uri, name: string): Promise<void> {
   const { fs } = vscode.workspace;
   const uri = vscode.Uri.joinPath(folder, '.gitignore');
-  const stat = await ifFound(fs.stat(uri));
+  const stat = await statOf(uri);
   if (stat && stat.type & vscode.FileType.SymbolicLink)
     throw new Error(vscode.l10n.t("Git doesn't read a .gitignore that is a symbolic link"));
   const bytes = stat ? await fs.readFile(uri) : new Uint8Array();

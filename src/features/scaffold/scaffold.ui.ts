@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
+import { exists } from '../../host/files.ts';
 import { runScaffold, type ScaffoldDeps } from './runScaffold.ui.ts';
-import { exists } from './scaffoldFolder.ui.ts';
 
 /**
  * *Scaffold StatefulSet* writes a new manifest. It works without a cluster and in Restricted Mode.

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { toErrorData, UserError } from '../../base/errors.ts';
 import { decodeText } from '../../base/text.ts';
 import { documentUri } from '../../host/documentUri.ts';
-import { ifFound } from '../../host/files.ts';
+import { ifFound, statOf } from '../../host/files.ts';
 import { notify } from '../../host/notify.ts';
 import type { ManifestText, Scaffold } from '../../manifests/scaffold/scaffold.ts';
 import { secretFileOf, withEarlierValues } from '../../manifests/scaffold/secretFile.ts';
@@ -30,17 +30,6 @@ export async function targetFolder(selection: vscode.Uri | undefined): Promise<v
   if (folders.length < 2) return folders[0]?.uri;
   const chosenFolder = await vscode.window.showWorkspaceFolderPick();
   return chosenFolder?.uri ?? folders[0]?.uri;
-}
-
-/** Returns whether a file or folder exists, even if it can't be read. */
-export async function exists(uri: vscode.Uri): Promise<boolean> {
-  try {
-    await vscode.workspace.fs.stat(uri);
-    return true;
-  } catch (error) {
-    if (error instanceof vscode.FileSystemError && error.code === 'FileNotFound') return false;
-    throw error;
-  }
 }
 
 /** Returns `<name>.yaml`, `<name>-2.yaml` and so on. */
@@ -117,7 +106,10 @@ async function freePlace(folder: vscode.Uri, name: string, newSecret: string | u
 /** The editor of a deleted file keeps its unsaved changes, which would hide a new file. */
 async function isInUse(uri: vscode.Uri): Promise<boolean> {
   const unsavedDocuments = vscode.workspace.textDocuments.filter(({ isDirty }) => isDirty);
-  return unsavedDocuments.some((document) => String(document.uri) === String(uri)) || exists(uri);
+  return (
+    unsavedDocuments.some((document) => String(document.uri) === String(uri)) ||
+    (await statOf(uri)) !== undefined
+  );
 }
 
 /** Scrolls past the objects that the workload needs. */

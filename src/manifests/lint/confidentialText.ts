@@ -32,7 +32,7 @@ export function confidentialParts(document: ManifestDocument, text: string): rea
     const { root, error, template, problems, range } = document;
     const parsed = root && !template ? [...walk(root)].flatMap((node) => partsOf(node, text)) : [];
     const isReliable = root && !error && !template && problems.length === 0;
-    return isReliable ? parsed : [...parsed, ...inUnparsedText(text, range)];
+    return [...parsed, ...(isReliable ? variableValues(text, range) : inUnparsedText(text, range))];
   });
 }
 
@@ -122,8 +122,7 @@ function inUnparsedText(file: string, { start, end }: TextRange): readonly TextR
   const lines = [...text.matchAll(/.+/g)];
   const values = lines.flatMap(({ 0: line, index }, i) => {
     const [key = '', name = ''] = KEY.exec(line) ?? [];
-    const neighbors = [lines[i - 1]?.[0], lines[i + 1]?.[0]];
-    const isVariable = name === 'value' && neighbors.some(namesCredential);
+    const isVariable = name === 'value' && namesCredential(lines[i + 1]?.[0]);
     const isValue = hasSecret ? !PUBLIC_LINE.test(line) : isVariable || isCredentialName(name);
     return isValue
       ? literalsIn(line.slice(key.length)).map((range) => movedRange(range, index + key.length))
@@ -132,7 +131,20 @@ function inUnparsedText(file: string, { start, end }: TextRange): readonly TextR
   const recognized = findCredentials(text).filter(
     (range) => !text.slice(range.start, range.end).includes('{{'),
   );
-  return [...values, ...recognized].map((range) => movedRange(range, start));
+  const ranges = [...values, ...recognized].map((range) => movedRange(range, start));
+  return [...ranges, ...variableValues(file, { start, end })];
+}
+
+/** Finds each `value` whose nearest `name` above is that of a credential, however it is indented. */
+function variableValues(file: string, { start, end }: TextRange): readonly TextRange[] {
+  let isCredential = false;
+  return [...file.slice(start, end).matchAll(/^([ \t-]*(name|value):[ \t]*)(.*)/gm)].flatMap((match) => {
+    const [line, lead = '', key, rest = ''] = match;
+    if (key === 'name') isCredential = namesCredential(line);
+    if (key === 'name' || !isCredential) return [];
+    isCredential = false;
+    return literalsIn(rest).map((range) => movedRange(range, start + match.index + lead.length));
+  });
 }
 
 function namesCredential(line = ''): boolean {

@@ -1,6 +1,7 @@
 import { findValues } from '../../base/knownValues.ts';
 import { MASK, maskCredentials, maskRanges, maskValues } from '../../base/mask.ts';
 import type { TextRange } from '../../base/text.ts';
+import { enums } from '../schema/enums.ts';
 import { base64Stop, decodeBase64, decodeText } from '../schema/formats/base64.ts';
 import { documentAt, nodeAt } from '../yaml/locate.ts';
 import { scalarsIn } from '../yaml/nodes.ts';
@@ -79,7 +80,7 @@ export class FindingMask {
     // A comment can have the decoded value.
     const comment = text.indexOf(
       ' #',
-      ranges.reduce((last, { end }) => Math.max(last, end), 0),
+      own.reduce((last, { end }) => Math.max(last, end), 0),
     );
     if (ranges.length > 0 && comment >= 0) ranges.push({ start: comment + 1, end: text.length });
     const lengthUpTo = (offset: number): number =>
@@ -102,7 +103,7 @@ export function withoutOwnValues<T extends Texts>(finding: T, manifest: Manifest
   const parts = finding.path === '' ? partsAt(manifest, finding.range) : markedParts(manifest, finding.range);
   if (parts.length === 0) return finding;
   const values = parts.flatMap(({ start, end, value }) =>
-    spellings(value ?? manifest.text.slice(start, end)),
+    spellings(value ?? manifest.text.slice(start, end)).filter((text) => !/^(?:true|false)$/.test(text)),
   );
   const path = maskValues(
     finding.path,
@@ -134,9 +135,13 @@ function spellings(value: string): readonly string[] {
   return [value, decoded ?? ''].map((text) => text.trim().slice(0, 200)).filter(Boolean);
 }
 
+const ENUM_VALUES = new Set(
+  Object.values(enums).flatMap((type) => Object.values(type).flatMap(({ values }) => values)),
+);
+
 /** A mask on an ordinary word or a small number would garble messages, and reveal it by its position. */
 function isDistinct(value: string): boolean {
-  return value.length >= 6 && !/^[A-Za-z][a-z]{0,13}$|^\$[({]|^\{\{/.test(value);
+  return value.length >= 6 && !ENUM_VALUES.has(value) && !/^[A-Za-z][a-z]{0,13}$|^\$[({]|^\{\{/.test(value);
 }
 
 function maskUrls(message: string): string {

@@ -1,4 +1,5 @@
 import { applyEdits } from '../../base/text.ts';
+import { base64Stop, decodeBase64, decodeText } from '../schema/formats/base64.ts';
 import { setScalar } from '../yaml/edits.ts';
 import { mapAt, scalarAt, stringAt } from '../yaml/nodes.ts';
 import { type KubeObject, parse } from '../yaml/parse.ts';
@@ -16,8 +17,14 @@ function secretsIn(text: string): readonly KubeObject[] {
 }
 
 function valuesOf(secret: KubeObject | undefined): ReadonlyMap<string, string | undefined> {
-  const entries = mapAt(secret?.node, 'stringData')?.entries ?? [];
-  return new Map(entries.map(({ key, value }) => [key, stringAt(value)]));
+  const entriesOf = (field: string) =>
+    (mapAt(secret?.node, field)?.entries ?? []).map(
+      ({ key, value }) => [key, stringAt(value) ?? ''] as const,
+    );
+  const decoded = entriesOf('data')
+    .filter(([, text]) => base64Stop(text) === undefined)
+    .map(([key, text]) => [key, decodeText(decodeBase64(text))] as const);
+  return new Map([...decoded, ...entriesOf('stringData')]);
 }
 
 /**

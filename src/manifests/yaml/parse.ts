@@ -16,7 +16,7 @@ import {
   walk,
   type YamlNode,
 } from './nodes.ts';
-import { fenceEdits, hasNoBreakSpace, noBreakSpaceEdits } from './pasted.ts';
+import { fenceEdits, hasNoBreakSpace, isMisread, noBreakSpaceEdits } from './pasted.ts';
 import { hasPlaceholder, replacePlaceholders } from './placeholders.ts';
 import { type DocumentRange, splitDocuments } from './split.ts';
 import { hasStatements, type TemplateSign, templateSign } from './template.ts';
@@ -220,10 +220,7 @@ function pasteFault(
   text: string,
   { range: { start }, error, root }: Pick<ManifestDocument, 'range' | 'error' | 'root'>,
 ): Pick<ManifestDocument, 'error' | 'root'> | undefined {
-  // Lines that are indented with no-break spaces are valid YAML: the spaces become part of their keys.
-  const isIndented = ({ key }: MapEntry): boolean => hasNoBreakSpace(key.charAt(0));
-  const hasIndentedKey = (node: YamlNode): boolean => node.type === 'map' && node.entries.some(isIndented);
-  if (!error && !(root && hasNoBreakSpace(text) && [...walk(root)].some(hasIndentedKey))) return undefined;
+  if (!error && !(root && hasNoBreakSpace(text) && [...walk(root)].some(isMisread))) return undefined;
   const [fences, spaces] = [fenceEdits(text), noBreakSpaceEdits(text)];
   const first = fences[0] ?? spaces[0];
   if (!first) return undefined;

@@ -1,4 +1,5 @@
 import type { TextEdit } from '../../base/text.ts';
+import type { YamlNode } from './nodes.ts';
 
 // What copying from a web page adds to a manifest.
 
@@ -11,6 +12,13 @@ const OPENS_BLOCK_SCALAR = /^[|>][-+\d]* *(?:#.*)?$/;
 
 export function hasNoBreakSpace(text: string): boolean {
   return text.search(NO_BREAK_SPACES) >= 0;
+}
+
+/** No-break spaces can be valid YAML: an indentation joins its key, and a map or list becomes a string. */
+export function isMisread(node: YamlNode): boolean {
+  if (node.type === 'map') return node.entries.some(({ key }) => hasNoBreakSpace(key.charAt(0)));
+  if (node.type !== 'scalar' || node.style !== 'plain' || node.parent?.node.type !== 'map') return false;
+  return hasNoBreakSpace(/^(?:-|[\w./-]+:)(.)/.exec(node.text)?.[1] ?? '');
 }
 
 /** Returns the edits that turn no-break spaces into spaces, except in values and comments. */

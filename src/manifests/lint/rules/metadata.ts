@@ -76,6 +76,8 @@ export const objectDefinedTwice: Rule = {
       .named(kind, namespace, name)
       .find((other) => other.file.uri === file.uri && other.object.namespace === namespace);
     if (!first || first.object === object || first.object.apiVersion !== object.apiVersion) return;
+    // Helm creates a hook apart from the release, and can delete it again.
+    if ([first.object, object].some((one) => at(one.node, 'metadata', 'annotations', 'helm.sh/hook'))) return;
     if (isPatch(context) || isSameJson(first.object.toJs(), object.toJs())) return;
     const message = l10n.t(
       '{0} "{1}" is defined twice, with different contents. Remove or rename one.',

@@ -139,6 +139,7 @@ test('object-defined-twice: marks a second definition only if it differs', () =>
   assert.deepEqual(twice(secret('type: other')), ['warning@db']);
   assert.deepEqual(twice(secret('type: "Opaque" # again')), []);
   assert.deepEqual(twice(secret('  namespace: other')), []);
+  assert.deepEqual(twice(secret('  annotations: {helm.sh/hook: pre-install}')), []);
   assert.deepEqual(of('object-defined-twice', secret('type: Opaque'), [secret('type: other')]), []);
 });
 

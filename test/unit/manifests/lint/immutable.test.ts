@@ -173,3 +173,12 @@ test('correcting a committed mistake is no change, because the server has reject
   }
   assert.deepEqual(changed(set, 'replicas:', 'replica:'), []);
 });
+
+test("an error that stays, or whose rule is off, doesn't hide a change", () => {
+  const before = set.replace('replicas:', 'replica:');
+  const after = before.replace('serviceName: web', 'serviceName: other');
+  for (const severities of [undefined, { 'unknown-field': 'off' } as const]) {
+    const codes = find(after, [], { before: parse(before), severities }).map(({ code }) => code);
+    assert.ok(codes.includes('immutable-field'));
+  }
+});

@@ -56,6 +56,11 @@ test('names no-break spaces that are valid YAML', () => {
   );
 });
 
+test('names a no-break space that turns a map into a string', () => {
+  const text = `apiVersion: v1\nkind: Namespace\nmetadata:\n  name:${NBSP}shop\n`;
+  assert.equal(fixed(text, /spaces/), text.replace(NBSP, ' '));
+});
+
 test('names a Markdown fence', () => {
   for (const text of [clean, indented]) {
     const fenced = `\`\`\`yaml\n${text}\`\`\`\n`;

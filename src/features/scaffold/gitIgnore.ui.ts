@@ -4,7 +4,8 @@ import { detectEol } from '../../manifests/yaml/edits.ts';
 
 /**
  * Makes Git ignore a file, by a line at the end of its folder's `.gitignore`. That line overrides all other
- * patterns, wherever the repository begins. The other bytes of the file stay as they are.
+ * patterns, wherever the repository begins. It has no slash, so it still matches after the file is moved into
+ * a subfolder. The other bytes of the file stay as they are.
  */
 export async function ignoreInGit(folder: vscode.Uri, name: string): Promise<void> {
   const { fs } = vscode.workspace;
@@ -29,8 +30,7 @@ export async function ignoreInGit(folder: vscode.Uri, name: string): Promise<voi
 
 function additionTo(text: string, name: string): string {
   const lines = text.split(/\r?\n/);
-  const pattern = `/${name}`;
-  if (lines.lastIndexOf(pattern) > lines.findLastIndex((line) => line.startsWith('!'))) return '';
+  if (lines.lastIndexOf(name) > lines.findLastIndex((line) => line.startsWith('!'))) return '';
   const eol = detectEol(text);
-  return `${lines.at(-1) === '' ? '' : eol}${pattern}${eol}`;
+  return `${lines.at(-1) === '' ? '' : eol}${name}${eol}`;
 }

@@ -100,7 +100,7 @@ async function ofTab(
   if (uri.scheme === renderedScheme) return ofOutput(deps, uri, command);
   // A diff keeps the cluster that it shows, also after the user has selected another context.
   const compared = deps.differences.targetOf(uri);
-  return compared && { ...compared, isIndirect: true };
+  return compared && { ...compared, sources: await withIncluded(compared.sources), isIndirect: true };
 }
 
 /** Includes broken manifests, so that the user gets their error instead of the plan of another file. */
@@ -146,13 +146,19 @@ async function ofFiles(
     const uri = chosenOverlays[i];
     return uri ? { type: 'overlay', uri } : file;
   });
-  const included = (await Promise.all(sources.map(includedBy))).flat();
-  const byUri = Map.groupBy([...sources, ...included], ({ uri }) => String(uri));
   return {
-    sources: [...byUri.values()].flatMap(([first]) => first ?? []),
+    sources: await withIncluded(sources),
     where: await worker.request(stateRequests.where),
     isIndirect,
   };
+}
+
+/** Returns each source once, with the files that the manifests include now. */
+async function withIncluded(sources: readonly Source[]): Promise<readonly Source[]> {
+  const selected = sources.filter((source) => source.type !== 'file' || !source.isIncluded);
+  const included = (await Promise.all(selected.map(includedBy))).flat();
+  const byUri = Map.groupBy([...selected, ...included], ({ uri }) => String(uri));
+  return [...byUri.values()].flatMap(([first]) => first ?? []);
 }
 
 /** Returns the files that a manifest includes, such as a scaffold's Secret. A clone may lack them. */

@@ -4,6 +4,8 @@ import { UserError } from '../../../../src/base/errors.ts';
 import { applyEdits } from '../../../../src/base/text.ts';
 import { linksIn } from '../../../../src/manifests/language/links.ts';
 import { rename } from '../../../../src/manifests/language/rename.ts';
+import { mongodb } from '../../../../src/manifests/scaffold/mongodb.ts';
+import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { Names } from '../../../../src/manifests/workspace/names.ts';
 
@@ -287,4 +289,27 @@ describe('links', () => {
     assert.deepEqual([...new Set(links)], ['mongodb → Service in file:///a.yaml']);
     assert.equal(links.length, 7);
   });
+});
+
+describe("the command that creates a scaffold's Secret", () => {
+  const { apart } = scaffold(mongodb(), {}, (count) => new Uint8Array(count));
+  const text = apart?.manifest('db_secret.yaml').text ?? '';
+  const uri = 'file:///db.yaml';
+  const files = [
+    { uri, manifest: parse(text) },
+    { uri: 'file:///db_secret.yaml', manifest: parse(apart?.secret ?? '') },
+  ];
+
+  for (const [place, expected] of [
+    ['namespace: mongodb', '-n new mongodb-root username password'],
+    ['name: mongodb-root', '-n mongodb new username password'],
+    ['key: password', '-n mongodb mongodb-root username new'],
+    ['serviceName: mongodb', '-n mongodb mongodb-root username password'],
+  ] as const) {
+    it(`fits after a rename at ${place}`, () => {
+      const edits = rename(files, uri, text.indexOf(place) + place.length - 1, 'new').get(uri) ?? [];
+      const names = applyEdits(text, edits).match(/(?<=kubectl )-n \S+|(?<=generic |literal=)[\w-]+/g);
+      assert.equal(names?.join(' '), expected);
+    });
+  }
 });

@@ -56,12 +56,13 @@ journey(
     // Closing the plan returns to the dialog.
     await window.command('workbench.action.closeActiveEditor');
     await window.dialog('Delete with Data');
-    await window.type('x');
-    await window.validation(/Click here.* exactly/);
+    await window.validation(/Click here.* is a protected context/);
     await window.milestone('protected');
     assert.equal(await page.locator('.quick-input-message a').count(), 0, 'no link');
-    assert.ok(!('deletionTimestamp' in ((await claim()) ?? assert.fail('The claim is gone.')).metadata));
     await window.type(link);
+    await window.validation('Type db exactly');
+    assert.ok(!('deletionTimestamp' in ((await claim()) ?? assert.fail('The claim is gone.')).metadata));
+    await window.type('db');
     await untilPasses(async () => assert.equal(await claim(), undefined));
     await window.row(namespace).waitFor({ state: 'detached' });
   },

@@ -14,7 +14,7 @@ export const modules = {
   'manifests/workspace': manifests('yaml', 'schema'),
   'manifests/lint': ['systems', ...manifests('yaml', 'schema', 'workspace')],
   'manifests/language': manifests('yaml', 'schema', 'workspace'),
-  'manifests/scaffold': ['systems', ...manifests('yaml')],
+  'manifests/scaffold': ['systems', ...manifests('yaml', 'schema')],
   render: ['kube', 'rpc', ...lint],
   cli: ['kube', 'state', 'views', 'plans', 'operations', 'render', ...lint],
   kube: [],

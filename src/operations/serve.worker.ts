@@ -10,6 +10,7 @@ import { withoutContents } from '../plans/plan.worker.ts';
 import { type Runner, runPlan } from '../plans/run.worker.ts';
 import { readSet } from '../plans/steps/helpers/requests.worker.ts';
 import { type ForwardList, replacePod } from '../plans/steps/replacePod.worker.ts';
+import { isSettling } from '../state/members/podState.ts';
 import { matchesContext } from '../state/objects/contexts.ts';
 import { clusterRef, type SetKind } from '../state/objects/refs.ts';
 import { findSet, type Session } from '../state/session/session.ts';
@@ -130,7 +131,9 @@ function sessionActions(
       await sessions.untilListed(session, namespace, signal);
       const set = findSet(session, { kind: kind as SetKind, namespace, name }, namespace);
       const members = everyMemberRow(set, rows.of(session).sources).filter((row) => !isSecondPod(row));
-      const unreadyMember = members.find(({ state }) => state !== 'ready' && state !== 'misscheduled');
+      const unreadyMember = members.find(
+        (row) => isSettling(row) || (row.state !== 'ready' && row.state !== 'misscheduled'),
+      );
       return unreadyMember && present(unreadyMember).label;
     },
     async replacePod({ namespace = '', name, uid = '' }, hasTurn) {

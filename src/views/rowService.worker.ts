@@ -6,7 +6,7 @@ import { memo } from '../base/memo.ts';
 import { pendingWork } from '../base/pendingWork.ts';
 import { type Clock, DeadlineTimer, Throttle } from '../base/timers.ts';
 import { memberOf, podsAt, positionOf } from '../state/members/member.ts';
-import { podState } from '../state/members/podState.ts';
+import { isLeftover } from '../state/members/ordinalMembers.ts';
 import { Recreations } from '../state/members/recreations.ts';
 import type { Claim, Pod } from '../state/objects/objects.ts';
 import { isTrue } from '../state/objects/podStatus.ts';
@@ -156,7 +156,7 @@ export class RowService implements Disposable {
       namespaces: this.#session.namespaces,
       now: this.#clock.date(),
       recreatedIn: (key) => this.#recreations.duration(key),
-      problem: (what) => this.#session.denied(what, undefined),
+      problem: (what, namespace) => this.#session.denied(what, namespace),
       polled: () => this.#session.polled,
       unlisted: (what, namespace) => this.#session.unlisted(what, namespace),
       hasSets: (namespace) => this.#session.listed(['statefulsets'], namespace),
@@ -242,15 +242,17 @@ export class RowService implements Disposable {
 
   /** Notes which objects have changed, and schedules a push. */
   #onStoreChange({ sets, namespaces, nodes, pods, gone }: StoreChange): void {
-    const now = this.#clock.now();
+    const now = this.#clock.date();
     for (const pod of gone) {
       const key = this.#memberKeyOf(pod);
-      if (key !== undefined) this.#recreations.removed(key, pod.meta.uid, now);
+      if (key === undefined) continue;
+      if (isLeftover(pod, this.#session.store)) this.#recreations.forget(key);
+      else this.#recreations.removed(key, pod, now);
     }
     for (const pod of pods) {
       if (pod.meta.deleting === undefined && !this.#recreations.isWaiting) continue;
       const key = this.#memberKeyOf(pod);
-      if (key !== undefined) this.#recreations.changed(key, pod.meta.uid, podState(pod, now, 0).state, now);
+      if (key !== undefined) this.#recreations.changed(key, pod, now);
     }
     for (const uid of sets) {
       this.#touched.sets.add(uid);

@@ -49,7 +49,10 @@ export async function listedSets(session: Session, signal?: AbortSignal): Promis
   await until(session.onDidChange, () => !session.isLoading(resourceNames), signal);
   const sets = allSets(session);
   const permitted = setResources.filter((name) => !session.denied(name, undefined));
-  const failure = [...permitted, 'pods' as const].map((name) => session.failure(name)).find(Boolean);
+  // A denial in one of several namespaces doesn't hide the others.
+  const isNeeded = !session.denied('pods', undefined) || session.unlisted('pods') === 'unknown';
+  const needed = isNeeded ? [...permitted, 'pods' as const] : permitted;
+  const failure = needed.map((name) => session.failure(name)).find(Boolean);
   if (failure) throw new UserError(failure);
   return sets.flatMap(({ uid }) => session.store.set(uid) ?? []);
 }

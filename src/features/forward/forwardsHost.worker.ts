@@ -204,7 +204,6 @@ function absence(
   return absent(l10n.t('{0} has no pod on {1}', member.set, member.node));
 }
 
-/** A pod accepts connections once it is Ready, even before minReadySeconds have passed. */
 function targetPod(pod: Pod, now: number): TargetPod {
   const { name, uid } = pod.meta;
   const runningContainers = pod.containers.filter(({ state }) => state === 'running');

@@ -15,6 +15,10 @@ export interface Tile {
   /** When the problem began, in ms since 1970. */
   readonly since?: number;
   readonly pod?: string;
+  /** The ID of the member whose state this is, if that is a node's second pod. */
+  readonly member?: string;
+  /** True if a DaemonSet counts the node as ready although the tile has another state. */
+  readonly isReady?: true;
   /** The number of pods on the node. Absent until pods have been listed, and in a DaemonSet's map. */
   readonly pods?: number;
 }

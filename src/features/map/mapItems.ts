@@ -4,11 +4,14 @@ import { networkReason } from '../../state/causes/networkReasons.ts';
 import { isProblem } from '../../state/causes/podReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
 import { WORST_FIRST } from '../../state/members/memberState.ts';
+import type { NodeMember } from '../../state/members/nodeMembers.ts';
 import { failedAt, isNodeReady, type StateFacts, strandedSince } from '../../state/members/podState.ts';
 import type { DaemonSet, Node, Pod } from '../../state/objects/objects.ts';
-import { compareOnNode, podStateOnNode, shownPodsOn } from '../../views/rows/nodeRows.ts';
+import { memberId } from '../../views/rows/memberRows.ts';
+import { compareOnNode, podCount, podStateOnNode, shownPodsOn } from '../../views/rows/nodeRows.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import { expectStateChange, getNodeMembers, podSources } from '../../views/rows/setRows.ts';
+import { urgencyRank } from '../../views/rows/unreadyMember.ts';
 import type { Tile } from './map.ts';
 
 /** Labels for grouping nodes: zones first, then the node pools of cloud providers and Karpenter. */
@@ -43,7 +46,7 @@ export function nodeTile(node: Node, groupBy: string, sources: RowSources): Tile
   const { name } = node.meta;
   const pods = shownPodsOn(name, sources);
   const unlisted = sources.unlisted?.('pods');
-  const tile = { name, ...groupOf(node, groupBy), ...(unlisted ? {} : { pods: pods.length }) };
+  const tile = { name, ...groupOf(node, groupBy), ...podCount(pods, sources) };
   if (!isNodeReady(node)) {
     const reason = networkReason(name, podSources(sources));
     return { ...tile, state: 'nodeNotReady', ...nodeProblem(node), ...(reason && { reason }) };
@@ -75,13 +78,32 @@ function nodeProblem({ conditions }: Node): Pick<Tile, 'since' | 'reason'> {
   return { ...since, reason: { type: 'event', reason: ready.reason ?? '', message: ready.message } };
 }
 
+/** Each node shows its worse pod. */
 export function daemonSetTiles(set: DaemonSet, groupBy: string, sources: RowSources): readonly Tile[] {
-  return getNodeMembers(set, sources).members.map((member) => {
-    const { node: name, pod, state } = member;
+  const { members, secondPods, alsoReady } = getNodeMembers(set, sources);
+  // A pod that ends in the usual time beside its successor needs no attention.
+  const staying = secondPods.filter((second) => second.state !== 'terminating' || isProblem(second));
+  const byNode = Map.groupBy(staying, ({ node }) => node);
+  return members.map((current) => {
+    const member = byNode.get(current.node)?.reduce(worse, current) ?? current;
+    const { node: name, pod, state, second } = member;
     const node = sources.view.node(name);
     const since = pod && isProblem(member) ? { since: strandedSince(pod, node) ?? failedAt(pod) } : {};
-    return { name, ...(node ? groupOf(node, groupBy) : {}), state, ...since, ...reasonOf(member) };
+    const isReady = state !== 'ready' && (current.state === 'ready' || alsoReady.has(name));
+    return {
+      name,
+      ...(node ? groupOf(node, groupBy) : {}),
+      state,
+      ...since,
+      ...reasonOf(member),
+      ...(second && { member: memberId(member) }),
+      ...(isReady && { isReady }),
+    };
   });
+}
+
+function worse(a: NodeMember, b: NodeMember): NodeMember {
+  return (urgencyRank(b) - urgencyRank(a) || rank(b) - rank(a)) < 0 ? b : a;
 }
 
 function groupOf({ meta }: Node, groupBy: string): { readonly group?: string } {

@@ -20,7 +20,7 @@ export function tileStateText(state: TileState): string {
 }
 
 /** For example `Insufficient cpu on 4 of 6 nodes · Pending`, like in the tree. */
-export function tileText({ state, reason, pod, pods }: Tile): string {
+export function tileText({ state, reason, pod, pods, member, isReady }: Tile): string {
   const count = pods === undefined ? '' : nodePodsText(pods);
   const cause = reason && causeText(reason);
   switch (state) {
@@ -29,8 +29,10 @@ export function tileText({ state, reason, pod, pods }: Tile): string {
       return visible(join(cause, tileStateText(state), count));
     case 'podsNotReady':
       return visible(join([pod, cause].filter(Boolean).join(': '), count));
-    default:
-      return visible(join(memberText({ state, reasons: reason ? [reason] : [] }), count));
+    default: {
+      const other = member !== undefined && isReady ? l10n.t('its other pod is ready') : '';
+      return visible(join(memberText({ state, reasons: reason ? [reason] : [] }), other, count));
+    }
   }
 }
 

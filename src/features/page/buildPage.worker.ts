@@ -101,11 +101,13 @@ export function buildPage(
 }
 
 function noMembersText(object: SetObject | Node, filter: string, sources: RowSources): string {
-  const unlisted = sources.unlisted?.('pods', object.meta.namespace || undefined);
-  if (unlisted) return visibleLine(sources.problem?.('pods')?.message ?? l10n.t('Loading…'));
+  const namespace = object.meta.namespace || undefined;
+  if (sources.unlisted?.('pods', namespace))
+    return visibleLine(sources.problem?.('pods', namespace)?.message ?? l10n.t('Loading…'));
   if (filter !== '') return l10n.t('No matches.');
-  if (object.kind === 'Node')
+  if (object.kind === 'Node' && !sources.problem?.('pods'))
     return l10n.t('No pods of StatefulSets or DaemonSets in the selected namespaces.');
+  if (object.kind === 'Node') return l10n.t('No pods in the namespaces that you can read.');
   return hasNoNodes(object) ? l10n.t('No node can run this DaemonSet.') : l10n.t('No pods.');
 }
 
@@ -155,9 +157,9 @@ function findingsOf({ meta }: SetObject, from: PageSources): Page['findings'] {
 }
 
 /** Says why the table of members is incomplete. */
-function deniedLists({ kind }: SetObject, sources: RowSources): readonly Fact[] {
+function deniedLists({ kind, meta }: SetObject | Node, sources: RowSources): readonly Fact[] {
   return [
-    ...fact(l10n.t('Pods'), sources.problem?.('pods')?.message),
+    ...fact(l10n.t('Pods'), sources.problem?.('pods', meta.namespace || undefined)?.message),
     ...(kind === 'DaemonSet' ? fact(l10n.t('Nodes'), sources.problem?.('nodes')?.message) : []),
   ];
 }
@@ -187,6 +189,7 @@ function nodeHeader(node: Node, from: PageSources): Header {
     ].map(visibleLine),
     problem: cause && { ...causeTexts(cause), ...describeSince(since, now) },
     facts: [
+      ...deniedLists(node, from.sources),
       ...fact(l10n.t('Conditions'), ...readConditions(name, from)),
       ...fact(l10n.t('Taints'), row.taints.join(', ')),
       ...fact(l10n.t('Usage'), ...shareLines(row.usage)),

@@ -210,7 +210,7 @@ async function untilReady(
     }
     const { state, reasons } = podState(pod, clock.date(), seconds);
     const readyAt = reasons.find((reason) => reason.type === 'settling')?.until;
-    return (state === 'ready' || readyAt !== undefined) && { pod, readyAt };
+    return state === 'ready' && { pod, readyAt };
   };
   for (;;) {
     const { pod, readyAt } = await until(store.onDidChange, check, signal);

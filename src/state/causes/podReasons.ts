@@ -6,6 +6,7 @@ import {
   isAvailable,
   isNodeReady,
   isNodeUnreachable,
+  isSettling,
   isUnhealthy,
   nodeChangedAt,
   readySince,
@@ -209,15 +210,15 @@ export function isProblem({ state, reasons: [first] }: StateFacts): boolean {
   if (first?.type === 'found') return !causeTypes[first.cause].isNormal;
   switch (state) {
     case 'failing':
+    case 'notReady':
       return true;
     case 'misscheduled':
       // The pod of a DaemonSet outlasts its node by about a minute.
       return first?.type !== 'nodeGone';
-    case 'notReady':
-      return first?.type !== 'settling';
     case 'starting':
       return first !== undefined && first.type !== 'startingUp';
     case 'ready':
+      return first !== undefined && first.type !== 'settling';
     case 'pending':
     case 'terminating':
       return first !== undefined;
@@ -360,7 +361,8 @@ function shutdownReasons(pod: Pod, podEvidence: PodEvidence | undefined, now: nu
 
 /** Returns whether events, the log or other objects can tell more about a pod. */
 export function needsEvidence({ state, reasons }: StateFacts): boolean {
-  if (state === 'starting' || state === 'notReady') return !isAvailable({ state, reasons });
+  const facts = { state, reasons };
+  if (state === 'starting' || state === 'notReady' || isSettling(facts)) return !isAvailable(facts);
   if (state === 'failing') return reasons.some(({ type }) => type === 'container');
   return state === 'pending' || reasons.some(({ type }) => type === 'found' || type === 'event');
 }

@@ -7,7 +7,12 @@ import type { Match } from './table.ts';
 export type Reason = Observation & { readonly mistake?: Mistake; readonly situation?: Situation };
 
 type Observation =
-  | { readonly type: 'waitsForOrdinal'; readonly pod: string; readonly state: MemberState }
+  | {
+      readonly type: 'waitsForOrdinal';
+      readonly pod: string;
+      readonly state: MemberState;
+      readonly isSettling?: true;
+    }
   | { readonly type: 'nodeName'; readonly want: string }
   | { readonly type: 'nodeSelector'; readonly key: string; readonly want: string; readonly have?: string }
   | { readonly type: 'nodeAffinity'; readonly expression: string; readonly invalid: boolean }

@@ -29,6 +29,7 @@ export function stateText(state: MemberState): string {
 export function reasonText(reason: Reason): string {
   switch (reason.type) {
     case 'waitsForOrdinal':
+      if (reason.isSettling) return l10n.t('Waiting for {0} (not available yet)', reason.pod);
       return l10n.t('Waiting for {0} ({1})', reason.pod, stateText(reason.state).toLowerCase());
     case 'nodeName':
       return l10n.t('nodeName {0} excludes this node', reason.want);
@@ -73,7 +74,7 @@ export function reasonText(reason: Reason): string {
     case 'startingUp':
       return l10n.t('Running, but not ready yet');
     case 'settling':
-      return l10n.t('Ready, waiting for minReadySeconds');
+      return l10n.t('Ready, but not available yet (minReadySeconds)');
     default:
       return assertNever(reason);
   }

@@ -1,7 +1,7 @@
 /** The state of a pod, or of the ordinal or node where a pod is expected. */
 export type MemberState =
-  | 'ready'
-  | 'notReady' // running, but not yet Ready for minReadySeconds
+  | 'ready' // Ready, even if minReadySeconds haven't passed
+  | 'notReady' // running, but not Ready
   | 'starting' // scheduled, but not all containers have started
   | 'pending' // not scheduled
   | 'failing' // a container can't start or crashes, or the pod has failed

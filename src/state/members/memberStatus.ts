@@ -1,14 +1,23 @@
 import * as l10n from '@vscode/l10n';
 import { found } from '../causes/cause.ts';
 import { MAX_EVENT_INTERVAL } from '../causes/containerReasons.ts';
+import { isProblem } from '../causes/podReasons.ts';
 import type { Reason } from '../causes/reason.ts';
 import { latestReason, type PodSources } from '../causes/sources.ts';
 import type { Pod, SetObject } from '../objects/objects.ts';
 import type { Vacancy } from '../objects/podEvidence.ts';
+import { isTrue } from '../objects/podStatus.ts';
 import type { StateFacts } from './podState.ts';
 
 export interface MemberStatus extends StateFacts {
   readonly pod?: Pod;
+}
+
+/** Like kubectl, counts a Ready pod also while it terminates. */
+export function countsAsReady(member: MemberStatus): boolean {
+  const { state, pod } = member;
+  if (state !== 'terminating') return state === 'ready';
+  return pod !== undefined && isTrue(pod, 'Ready') && !isProblem(member);
 }
 
 export interface MemberSources extends PodSources {

@@ -7,7 +7,7 @@ import { isOutage, isTransient, placementOn } from '../needs/placement.ts';
 import type { DaemonSet, Node, Pod } from '../objects/objects.ts';
 import { ageBeside, type PodAge, podsByNode } from './member.ts';
 import type { MemberState } from './memberState.ts';
-import { type MemberSources, type MemberStatus, missingPod } from './memberStatus.ts';
+import { countsAsReady, type MemberSources, type MemberStatus, missingPod } from './memberStatus.ts';
 import type { StateFacts } from './podState.ts';
 
 export interface NodeMember extends MemberStatus {
@@ -29,6 +29,8 @@ export interface NodeMembers {
    */
   readonly eligible: number | undefined;
   readonly counts: Readonly<Record<MemberState, number>>;
+  /** The nodes that count as ready only because of a terminating pod or a second one. */
+  readonly alsoReady: ReadonlySet<string>;
 }
 
 export const MEMBER_ORDER: readonly MemberState[] = [
@@ -76,7 +78,18 @@ export function nodeMembers(set: DaemonSet, sources: MemberSources, now: number)
     unnamed: sources.nodes ? [] : unnamedMembers(set, sources),
     eligible: sources.nodes ? eligible : undefined,
     counts: Object.fromEntries(MEMBER_ORDER.map((state) => [state, groups[state].length])) as Counts,
+    alsoReady: findAlsoReady(groups, secondPods),
   };
+}
+
+function findAlsoReady(groups: Groups, secondPods: readonly NodeMember[]): ReadonlySet<string> {
+  const hasReadySecond = new Set(secondPods.filter(countsAsReady).map(({ node }) => node));
+  const waiting = [...groups.pending, ...groups.starting, ...groups.notReady, ...groups.failing];
+  const found = [
+    ...groups.terminating.filter(countsAsReady),
+    ...waiting.filter(({ node }) => hasReadySecond.has(node)),
+  ];
+  return new Set(found.map(({ node }) => node));
 }
 
 type Groups = Record<MemberState, NodeMember[]>;

@@ -5,9 +5,10 @@ import type { Reason } from '../causes/reason.ts';
 import { withSituations } from '../causes/situation.ts';
 import { deadlockReason } from '../causes/waitReasons.ts';
 import type { Claim, Pod, StatefulSet } from '../objects/objects.ts';
+import type { StoreView } from '../store/storeView.ts';
 import { podsByOrdinal } from './member.ts';
 import { type MemberSources, type MemberStatus, missingPod } from './memberStatus.ts';
-import { isAvailable, type StateFacts } from './podState.ts';
+import { isAvailable, isSettling, type StateFacts } from './podState.ts';
 
 /** Further ordinals are listed only if they have a pod. The API server accepts two billion replicas. */
 const MAX_ORDINALS = 10_000;
@@ -69,7 +70,7 @@ export function ordinalMembers(set: StatefulSet, sources: OrdinalSources, now: n
 }
 
 /** The pod for which the controller waits before it creates another one. */
-type AwaitedPod = Pick<OrdinalMember, 'name' | 'state'>;
+type AwaitedPod = Pick<OrdinalMember, 'name' | 'state' | 'reasons'>;
 
 /** Returns the highest pod that the strategy Recreate has yet to remove (`recreateDeleteAndWait`). */
 function lastOutdatedPod(
@@ -81,7 +82,7 @@ function lastOutdatedPod(
   if (set.updateStrategy !== 'Recreate') return undefined;
   const outdated = [...byOrdinal].filter(([, pod]) => pod.revision !== set.status.updateRevision);
   const [, pod] = outdated.sort(([a], [b]) => a - b).at(-1) ?? [];
-  return pod && { name: pod.meta.name, state: explainPod(pod, set.minReadySeconds, sources, now).state };
+  return pod && { name: pod.meta.name, ...explainPod(pod, set.minReadySeconds, sources, now) };
 }
 
 function withDeadlock(
@@ -107,6 +108,12 @@ export function isInRange(set: StatefulSet, ordinal: number): boolean {
   return ordinal >= set.start && ordinal < set.start + set.replicas;
 }
 
+/** Returns whether a pod's ordinal is outside the range of its StatefulSet. */
+export function isLeftover({ meta }: Pod, view: StoreView): boolean {
+  const set = view.set(meta.owner?.uid ?? '');
+  return set?.kind === 'StatefulSet' && !isInRange(set, parseOrdinal(set.meta.name, meta.name) ?? -1);
+}
+
 function vacant(
   set: StatefulSet,
   ordinal: number,
@@ -117,10 +124,8 @@ function vacant(
   if (sources.unlisted) return { state: sources.unlisted, reasons: [] };
   if (set.meta.deleting !== undefined) return { state: 'missing', reasons: [{ type: 'setDeleting' }] };
   if (awaited) {
-    return {
-      state: 'waiting',
-      reasons: [{ type: 'waitsForOrdinal', pod: awaited.name, state: awaited.state }],
-    };
+    const reason: Reason = { type: 'waitsForOrdinal', pod: awaited.name, state: awaited.state };
+    return { state: 'waiting', reasons: [isSettling(awaited) ? { ...reason, isSettling: true } : reason] };
   }
   return missingPod(set, podName(set.meta.name, ordinal), sources, reasons);
 }

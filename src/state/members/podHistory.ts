@@ -24,12 +24,6 @@ const MAX_TRACKS = 5_000;
 const MAX_PHASES = 60;
 
 /**
- * Pods are assumed to start within this time (ms). If a pod took longer to reach its current state, its
- * previous state is recorded as unknown.
- */
-const MAX_START_MS = 10 * 60_000;
-
-/**
  * The server rounds timestamps down to seconds. If a change is observed within this many ms of its timestamp,
  * the time of observation is more accurate.
  */
@@ -160,10 +154,10 @@ function appendGap(track: Track, until: number): void {
   if (from < until) append(track, { state: 'unknown', since: from });
 }
 
+/** A pod records only its last change of readiness. It may have been ready or not at any time before. */
 function inferPastPhases({ pod, state, node }: PodPhase): readonly Phase[] {
   const { created } = pod.meta;
   const location = locationOf(pod);
-  if (state === 'pending' || state === 'starting') return [{ state, since: created, ...location }];
   const stranded = state === 'notReady' ? strandedSince(pod, node) : undefined;
   if (stranded !== undefined)
     return [
@@ -171,17 +165,14 @@ function inferPastPhases({ pod, state, node }: PodPhase): readonly Phase[] {
       { state, since: Math.max(created, stranded), ...location },
     ];
   const ready = pod.conditions.find(({ type }) => type === 'Ready');
-  const since = Math.max(created, estimateStateStart(pod, state, ready?.since ?? created));
-  const first = since - created > MAX_START_MS ? 'unknown' : 'starting';
-  return [
-    // The pod may have waited for a node during this phase.
-    { state: first, since: created, revision: pod.revision },
-    { state, since, ...location },
-  ];
+  const since = Math.max(created, reportedStateStart(pod, state) ?? ready?.since ?? created);
+  const current = { state, since, ...location };
+  if (since - created < ROUNDING_MS) return [current];
+  return [{ state: 'unknown', since: created }, current];
 }
 
 /** Returns when a pod's state began. `seen` is the time when the change was noticed. */
-function estimateStateStart(pod: Pod, state: MemberState, seen: number): number {
+export function estimateStateStart(pod: Pod, state: MemberState, seen: number): number {
   const since = reportedStateStart(pod, state);
   return since === undefined || seen - since < ROUNDING_MS ? seen : since;
 }

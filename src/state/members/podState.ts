@@ -26,8 +26,8 @@ const READY: StateFacts = { state: 'ready', reasons: [] };
 const STRANDED: StateFacts = { state: 'notReady', reasons: [{ type: 'nodeNotReady', isAvailable: true }] };
 
 /**
- * Returns the state of a pod according to its own status. Like the StatefulSet controller, treats a pod as
- * `ready` once it has been Ready for `minReadySeconds`. `now` is in ms since 1970.
+ * Returns the state of a pod according to its own status. For `minReadySeconds`, a ready pod has the reason
+ * `settling`. `now` is in ms since 1970.
  */
 export function podState(pod: Pod, now: number, minReadySeconds: number): StateFacts {
   if (pod.meta.deleting !== undefined) return { state: 'terminating', reasons: [] };
@@ -76,7 +76,7 @@ function readyState(pod: Pod, now: number, minReadySeconds: number): StateFacts 
   // Like IsPodAvailable in pkg/api/v1/pod/util.go.
   if (since === undefined) return { state: 'notReady', reasons: [] };
   const until = since + minReadySeconds * 1000;
-  return until <= now ? READY : { state: 'notReady', reasons: [{ type: 'settling', until }] };
+  return until <= now ? READY : { state: 'ready', reasons: [{ type: 'settling', until }] };
 }
 
 /** Returns when the pod became Ready (ms since 1970), or undefined if it isn't Ready. */
@@ -239,14 +239,21 @@ export function effectiveState(
 ): StateFacts {
   const facts = podState(pod, now, minReadySeconds);
   if (facts.state !== 'ready' || !node || isNodeReady(node)) return facts;
+  if (isSettling(facts)) return { ...facts, state: 'notReady' };
   // The rows of a DaemonSet already name the node.
   if (pod.meta.owner?.kind === 'DaemonSet') return STRANDED;
   return { state: 'notReady', reasons: [{ type: 'nodeNotReady', node: node.meta.name, isAvailable: true }] };
 }
 
 /** Returns whether controllers count a pod as available. They ignore the state of its node. */
-export function isAvailable({ state, reasons }: StateFacts): boolean {
-  return state === 'ready' || reasons.some((reason) => reason.type === 'nodeNotReady' && reason.isAvailable);
+export function isAvailable(facts: StateFacts): boolean {
+  if (facts.state === 'ready') return !isSettling(facts);
+  return facts.reasons.some((reason) => reason.type === 'nodeNotReady' && reason.isAvailable);
+}
+
+/** Returns whether a pod is Ready, but not yet for minReadySeconds. */
+export function isSettling({ reasons }: StateFacts): boolean {
+  return reasons.some(({ type }) => type === 'settling');
 }
 
 /** Returns when a node last failed or recovered (ms since 1970). */

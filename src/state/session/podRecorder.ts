@@ -31,7 +31,7 @@ export class PodRecorder implements Disposable {
       const key = podKey(pod.meta.namespace, pod.meta.name);
       const member = this.#ordinalOf(pod);
       if (member && !isInRange(member.set, member.ordinal)) this.history.forget(key);
-      else if (member) this.history.vacant(key, 'missing', now, this.#phaseOf(pod, member.set, now));
+      else if (member) this.history.vacant(key, 'missing', now, this.#phaseOf(pod, now));
       // The set was deleted before this pod, and may be re-created.
       else if (this.history.has(key)) this.history.vacant(key, 'missing', now);
     }
@@ -41,8 +41,8 @@ export class PodRecorder implements Disposable {
       const member = this.#ordinalOf(pod);
       // Until a pod changes, its history can be derived from its timestamps.
       if (!member || !(old || this.history.has(key))) continue;
-      const known = old && this.#phaseOf(old, member.set, now);
-      this.history.changed(key, this.#phaseOf(pod, member.set, now), now, known);
+      const known = old && this.#phaseOf(old, now);
+      this.history.changed(key, this.#phaseOf(pod, now), now, known);
     }
   }
 
@@ -60,13 +60,13 @@ export class PodRecorder implements Disposable {
       const key = podKey(pod.meta.namespace, pod.meta.name);
       // Until the node recovers, the outage can be derived from its timestamp.
       if (!member || (isFailed && !this.history.has(key))) continue;
-      const known = failed && this.#phaseOf(pod, member.set, now, failed);
-      this.history.changed(key, this.#phaseOf(pod, member.set, now), now, known);
+      const known = failed && this.#phaseOf(pod, now, failed);
+      this.history.changed(key, this.#phaseOf(pod, now), now, known);
     }
   }
 
-  #phaseOf(pod: Pod, set: StatefulSet, now: number, node = this.#store.node(pod.nodeName ?? '')): PodPhase {
-    return { pod, node, state: effectiveState(pod, node, now, set.minReadySeconds).state };
+  #phaseOf(pod: Pod, now: number, node = this.#store.node(pod.nodeName ?? '')): PodPhase {
+    return { pod, node, state: effectiveState(pod, node, now, 0).state };
   }
 
   #ordinalOf(pod: Pod): { readonly set: StatefulSet; readonly ordinal: number } | undefined {

@@ -50,9 +50,9 @@ function claimRows(
   const { view } = sources;
   const claims = listClaims(member, pod);
   if (claims.size === 0) return [];
-  const problem = problemRow(sources, parent, 'persistentvolumeclaims');
-  if (problem.length > 0) return problem;
   const namespace = (member?.set ?? pod)?.meta.namespace ?? '';
+  const problem = problemRow(sources, parent, 'persistentvolumeclaims', namespace);
+  if (problem.length > 0) return problem;
   const phase = sources.unlisted?.('persistentvolumeclaims', namespace) ? 'Loading' : 'Missing';
   return [...claims].map(([name, template]) => {
     const claim = view.claim(namespace, name);
@@ -129,11 +129,40 @@ function containerRows(parent: string, pod: Pod, target: ClusterRef): readonly C
 }
 
 /** Returns a row that explains why a resource can't be listed, or no rows if there is no error. */
-export function problemRow(sources: RowSources, parent: string, what: ResourceName): readonly ProblemRow[] {
-  const error = sources.problem?.(what);
+function problemRow(
+  sources: RowSources,
+  parent: string,
+  what: ResourceName,
+  namespace?: string,
+): readonly ProblemRow[] {
+  const error = sources.problem?.(what, namespace);
   if (!error) return [];
   const key = formatKey({ type: 'problem', parent, id: what });
   return [{ type: 'problem', key, expandable: false, what, error }];
+}
+
+/**
+ * Returns the top rows for the resources that can't be listed. Each of several selected namespaces has its
+ * own rows, or only one if it denies all of these resources.
+ */
+export function deniedRows(
+  sources: RowSources,
+  neededIn: (namespace: string | undefined) => readonly ResourceName[],
+): readonly ProblemRow[] {
+  const { namespaces = [] } = sources;
+  if (namespaces.length < 2)
+    return neededIn(namespaces[0]).flatMap((what) => problemRow(sources, '', what, namespaces[0]));
+  return namespaces.flatMap((namespace) => {
+    const needed = neededIn(namespace);
+    const rows = needed.flatMap((what) => problemRow(sources, '', what, namespace));
+    const isClosed = rows.length > 1 && rows.length === needed.length;
+    return (isClosed ? rows.slice(0, 1) : rows).map((row) => ({
+      ...row,
+      key: formatKey({ type: 'problem', parent: '', id: `${row.what}.${namespace}` }),
+      namespace,
+      ...(isClosed && { what: '' }),
+    }));
+  });
 }
 
 /** Ends the rows of nodes with an explanation, if the user can't list nodes. */

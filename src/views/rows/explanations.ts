@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { formatDuration } from '../../base/duration.ts';
 import {
   type Cause,
   failedAnalysis,
@@ -9,7 +10,6 @@ import {
 } from '../../state/causes/cause.ts';
 import { loggedRuns } from '../../state/causes/logTail.ts';
 import { findResponsibleObject, type ResponsibleObject } from '../../state/causes/responsibleObject.ts';
-import { minutesText } from '../../state/causes/sources.ts';
 import { isProbeWrong } from '../../state/causes/stages/containers.ts';
 import { causeTypes } from '../../state/causes/table.ts';
 import { readySince } from '../../state/members/podState.ts';
@@ -116,7 +116,7 @@ function progressNote({ set, unready }: SetRow, sources: RowSources): Cause | un
       '{0}: minReadySeconds is {1}, which ends in about {2}.',
       member,
       seconds,
-      minutesText(sources.now, reason.until),
+      formatDuration(Math.max(1000, reason.until - sources.now)),
     );
     return lookUpCause(found('settling', {}, evidence));
   }

@@ -33,6 +33,12 @@ export function shownPodsOn(node: string, { view, namespaces }: RowSources): rea
   return namespaces ? pods.filter(({ meta }) => namespaces.includes(meta.namespace)) : pods;
 }
 
+/** Counts the pods of a node. If a namespace is denied, a node without known pods may have some. */
+export function podCount({ length }: readonly Pod[], sources: RowSources): { readonly pods?: number } {
+  const isUnknown = sources.unlisted?.('pods') ?? (length === 0 && sources.problem?.('pods'));
+  return isUnknown ? {} : { pods: length };
+}
+
 function unlistedNodeRow(name: string, sources: RowSources): UnlistedNodeRow {
   const { view } = sources;
   const pods = shownPodsOn(name, sources);
@@ -61,7 +67,7 @@ function newNodeState(node: Node, sources: RowSources): NodeState {
 }
 
 function newNodeRow(node: Node, sources: RowSources): NodeRow {
-  const { view, unlisted } = sources;
+  const { view } = sources;
   const { name } = node.meta;
   const pods = shownPodsOn(name, sources);
   const unreadyPods = isNodeReady(node) ? pods.filter((pod) => !isTrue(pod, 'Ready')) : [];
@@ -78,7 +84,7 @@ function newNodeRow(node: Node, sources: RowSources): NodeRow {
     ...(reason && { reason }),
     unschedulable: node.unschedulable,
     taints: node.taints.map(taintText),
-    ...(unlisted?.('pods') ? {} : { pods: pods.length }),
+    ...podCount(pods, sources),
     ...(unreadyPods.length > 0 && { unreadyPods: unreadyPods.length }),
     ...(hasFailingPod && { hasFailingPod }),
   };

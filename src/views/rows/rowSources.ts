@@ -36,8 +36,8 @@ export interface RowSources {
   readonly expectChange?: (at: number) => void;
   /** Returns why the list of a resource in `view` is incomplete, or undefined if it is complete. */
   readonly unlisted?: (what: ResourceName, namespace?: string) => 'loading' | 'unknown' | undefined;
-  /** Returns the error if a resource, such as `pods`, can't be listed. */
-  problem?(what: ResourceName): ErrorData | undefined;
+  /** Returns the error if a resource, such as `pods`, can't be listed in a namespace, or else in any. */
+  problem?(what: ResourceName, namespace?: string): ErrorData | undefined;
   /** Returns the resources that are listed regularly because they can't be watched, if any. */
   polled?(): { readonly what: readonly string[]; readonly error: ErrorData } | undefined;
   /** If true, the top rows have only what the badge shows. */

@@ -2,7 +2,8 @@ import { compareNames } from '../../domain/names.ts';
 import { isNodeReady } from '../../state/members/podState.ts';
 import type { SetObject } from '../../state/objects/objects.ts';
 import { setResources } from '../../state/objects/refs.ts';
-import { childRowsOfPod, polledRow, problemRow, retainedGroup, retainedRows } from './childRows.ts';
+import type { ResourceName } from '../../state/store/resources.ts';
+import { childRowsOfPod, deniedRows, polledRow, retainedGroup, retainedRows } from './childRows.ts';
 import { affectedRows, incidentRows } from './incidentRows.ts';
 import { parseKey, type RowKey } from './keys.ts';
 import { everyMemberRow, findMember, leftoverRows, memberRows } from './memberRows.ts';
@@ -28,8 +29,7 @@ export function rootRows(
   sources: RowSources,
   namespaces: readonly string[] | undefined,
 ): readonly Row[] {
-  if (tree === 'nodes') return withPolledRow(nodeRows(sources), sources);
-  const problems = [...setResources, 'pods' as const].flatMap((what) => problemRow(sources, '', what));
+  if (tree === 'nodes') return withPolledRow(withDeniedPods(nodeRows(sources), sources), sources);
   const unready = unreadySets(sources.view, namespaces);
   const sets = setsToRead(unready, sources);
   const rows = sets.map((set) => setRow(set, sources));
@@ -39,8 +39,7 @@ export function rootRows(
     ({ set }) => set.namespace,
   );
   const top = [
-    ...problems,
-    ...claimsProblem(sources, namespaces),
+    ...deniedRows(sources, (namespace) => neededResources(sources, namespace)),
     ...(sources.isBadgeOnly ? [] : incidentRows(sets, sources)),
     ...namespaceRows(sources, namespaces, unready).map((row) =>
       withSeverities(row, byNamespace.get(row.name)),
@@ -50,11 +49,19 @@ export function rootRows(
 }
 
 /** Without claims, a set that is about to lose its data looks healthy. */
-function claimsProblem(sources: RowSources, namespaces: readonly string[] | undefined): readonly Row[] {
+function neededResources(sources: RowSources, namespace: string | undefined): readonly ResourceName[] {
   const { view } = sources;
-  const problem = problemRow(sources, '', 'persistentvolumeclaims');
-  const hasClaims = ({ meta }: SetObject) => view.podsOf(meta.uid).some(({ claims }) => claims.length > 0);
-  return problem.length > 0 && view.sets(namespaces).some(hasClaims) ? problem : [];
+  const hasClaims = ({ meta }: SetObject): boolean =>
+    view.podsOf(meta.uid).some(({ claims }) => claims.length > 0);
+  const lacksClaims =
+    sources.problem?.('persistentvolumeclaims', namespace) !== undefined &&
+    view.sets(namespace === undefined ? undefined : [namespace]).some(hasClaims);
+  return [...setResources, 'pods', ...(lacksClaims ? (['persistentvolumeclaims'] as const) : [])];
+}
+
+/** Says why the nodes lack the pods of a namespace. */
+function withDeniedPods(rows: readonly Row[], sources: RowSources): readonly Row[] {
+  return rows.length === 0 ? rows : [...deniedRows(sources, () => ['pods']), ...rows];
 }
 
 /** An empty view stays empty, because a row would hide its welcome text. */

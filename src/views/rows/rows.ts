@@ -96,6 +96,8 @@ export interface WholeSetFacts {
   readonly problem?: Reason;
   /** An explanation that is no problem, such as why a DaemonSet doesn't run on all nodes. */
   readonly note?: Reason;
+  /** The number of pods that are Ready, but not yet for minReadySeconds. */
+  readonly settling?: number;
   /** If true, the set's revisions may show that its template keeps changing. */
   readonly needsHistory?: true;
   /** Set if the unready pod has a new template, and an older one is known to have run. */
@@ -262,6 +264,8 @@ export interface ProblemRow extends RowBase {
   /** The plural name of the resource in the API: `nodes`, `persistentvolumeclaims`, … */
   readonly what: string;
   readonly error: ErrorData;
+  /** Set if only some of the selected namespaces are denied. `what` is empty if it denies everything. */
+  readonly namespace?: string;
   /** If true, the rows are shown but not live. `what` can then have several names. */
   readonly isPolled?: true;
   /** If true, the row follows nodes that are known from their pods. */

@@ -31,7 +31,7 @@ export function unready<P extends MemberStatus>(
     return urgency * WORST_FIRST.length + stateRank;
   };
   const unsettled = all
-    .filter((member) => !SETTLED.has(member.state) || (member.state === 'ready' && isProblem(member)))
+    .filter((member) => !SETTLED.has(member.state) || (member.state === 'ready' && member.reasons.length > 0))
     .sort((a, b) => rank(a) - rank(b));
   const [first, ...rest] = sample(unsettled);
   if (!first) return {};

@@ -13,6 +13,7 @@ import {
   isSetRow,
   type NamespaceRow,
   type NodeRow,
+  type ProblemRow,
   type Row,
   type SetRow,
   type UnlistedNodeRow,
@@ -306,6 +307,7 @@ export function progressText(row: SetRow): string {
     row.deleting ? l10n.t('being deleted') : '',
     row.type === 'statefulset' && row.held ? l10n.t('rollout on hold') : '',
     updated || row.deleting || isWaiting(row) ? updated : startText(row.unready),
+    row.settling ? l10n.t('{0} not available yet', row.settling) : '',
     row.type === 'daemonset' && row.excluded > 0 ? l10n.t('{0} excluded', row.excluded) : '',
   );
 }
@@ -329,7 +331,7 @@ function isWaiting(row: SetRow): boolean {
 }
 
 function startText(unready: UnreadyMember | undefined): string {
-  if (!unready || unready.isProblem) return '';
+  if (!unready || unready.isProblem || unready.state === 'ready') return '';
   const { member, state, reason } = unready;
   const isNodeLeaving =
     reason?.type === 'nodeGone' || (reason?.type === 'found' && reason.cause === 'node-leaving');
@@ -341,13 +343,17 @@ function memberText({ state, reason }: UnreadyMember, describe: typeof reasonTex
   return reason ? describe(reason) : stateText(state);
 }
 
-function problemText({ what, error, isPolled, followsNodes }: Extract<Row, { type: 'problem' }>): RowText {
+function deniedText({ what, namespace, followsNodes }: ProblemRow): string {
+  if (followsNodes) return l10n.t("Can't list other nodes");
+  if (namespace === undefined) return l10n.t("Can't show {0}", what);
+  return what === '' ? l10n.t("Can't show {0}", namespace) : l10n.t("Can't show {0} in {1}", what, namespace);
+}
+
+function problemText(row: ProblemRow): RowText {
+  const { what, error, isPolled } = row;
   const noun = l10n.t('Problem');
   const tooltip = error.remedy ? [error.message, error.remedy] : [error.message];
-  if (!isPolled) {
-    const label = followsNodes ? l10n.t("Can't list other nodes") : l10n.t("Can't show {0}", what);
-    return { noun, label, description: error.message, icon: 'lock', tooltip };
-  }
+  if (!isPolled) return { noun, label: deniedText(row), description: error.message, icon: 'lock', tooltip };
   return {
     noun,
     label: l10n.t('Not live'),

@@ -9,6 +9,9 @@ export interface PodOnServer {
   readonly node: string | undefined;
   readonly isReady: boolean;
   readonly isPending: boolean;
+  readonly isTerminating: boolean;
+  /** Its Ready condition, which the controllers also count while it terminates. */
+  readonly reportsReady: boolean;
   readonly isUpdated: boolean;
   /** Its ControllerRevision, unless that is gone. */
   readonly revision: Revision | undefined;
@@ -63,6 +66,8 @@ function describePod(set: Live, pod: Live, revisions: readonly Revision[]): PodO
     node: pod.spec?.nodeName,
     isReady: isReady(pod),
     isPending,
+    isTerminating: deletionTimestamp !== undefined,
+    reportsReady: pod.status?.conditions?.some((c) => c.type === 'Ready' && c.status === 'True') === true,
     isUpdated: isUpdated(set, pod, revisions[0]),
     revision: revisions.find(({ metadata }) => metadata.name.endsWith(labels[HASH] ?? '')),
     live: pod,

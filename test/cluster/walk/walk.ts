@@ -67,6 +67,7 @@ export class Walk {
   #previous = this.#template;
   #replicas = 3;
   #historyLimit = 100;
+  #minReadySeconds = 0;
   #side: string | undefined;
 
   constructor(kind: Kind, name: string, pick: Pick) {
@@ -87,6 +88,7 @@ export class Walk {
     if (change === 'misplace') this.#setTemplate({ image, cpu: '1m', disk: 'ssd' });
     if (change === 'misconfigure') this.#setTemplate({ image, cpu: '1m', config: 'missing' });
     if (change === 'policy') this.#policy = this.#policy === 'Parallel' ? 'OrderedReady' : 'Parallel';
+    if (change === 'settle') this.#minReadySeconds = this.#minReadySeconds ? 0 : 3600;
     if (change === 'tune') this.#historyLimit++;
     if (change === 'revert') this.#setTemplate(this.#previous);
     if (change === 'strategy') this.#strategy = this.#pick(STRATEGIES[this.kind]);
@@ -119,6 +121,7 @@ export class Walk {
       spec: {
         updateStrategy: this.#strategy,
         revisionHistoryLimit: this.#historyLimit,
+        minReadySeconds: this.#minReadySeconds,
         ...(this.kind === 'StatefulSet' && ofStatefulSet),
       },
       // The simulated kubelet ignores volumes, so this fakes its wait for the ConfigMap.

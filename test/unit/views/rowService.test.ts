@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 import { Emitter } from '../../../src/base/emitter.ts';
 import type { Node, Pod, SetObject } from '../../../src/state/objects/objects.ts';
 import type { RowChange } from '../../../src/views/protocol.ts';
-import type { Row } from '../../../src/views/rows/rows.ts';
+import { isSetRow, type Row } from '../../../src/views/rows/rows.ts';
 import { present } from '../../../src/views/text/present.ts';
 import type { ResourceName, WatchedObject } from '../../../src/state/store/resources.ts';
 import { RowService } from '../../../src/views/rowService.worker.ts';
@@ -118,18 +118,18 @@ test("an error below one row is shown there, and doesn't stop the updates of oth
 });
 
 describe('rows are updated with their dependencies', () => {
-  test('a pod becomes ready in the Nodes view after minReadySeconds', () => {
+  test('a pod becomes available in the Nodes view after minReadySeconds', () => {
     const web = statefulSet({ spec: { replicas: 1, minReadySeconds: 40 } });
     const screen = new Screen({
       statefulsets: [web],
       nodes: [node('n1')],
       pods: [pod('web-0', web, { readyFor: 30 })],
     });
-    assert.deepEqual(screen.rows('nodes', N1), ['shop/web-0 notReady web']);
+    assert.deepEqual(screen.rows('nodes', N1), ['shop/web-0 ready web']);
     screen.clock.advance(11_000);
     assert.deepEqual(
-      screen.changes.map(({ row }) => row && text(row)),
-      ['shop/web-0 ready web'],
+      screen.changes.map(({ row }) => row && present(row).description),
+      ['Ready'],
     );
   });
 
@@ -168,7 +168,7 @@ describe('rows are updated with their dependencies', () => {
     );
   });
 
-  test('a collapsed set counts a pod as ready after minReadySeconds', () => {
+  test('a collapsed set counts a pod as ready at once, and as available after minReadySeconds', () => {
     const web = statefulSet({ spec: { replicas: 3, minReadySeconds: 40 } });
     const pods = [
       pod('web-0', web, { ready: false }),
@@ -176,12 +176,11 @@ describe('rows are updated with their dependencies', () => {
       pod('web-2', web),
     ];
     const screen = new Screen({ statefulsets: [web], pods });
-    assert.deepEqual(screen.rows('sets', 'namespace/ctx/shop'), ['web 0/3']);
-    screen.clock.advance(11_000);
     assert.deepEqual(screen.rows('sets', 'namespace/ctx/shop'), ['web 2/3']);
+    screen.clock.advance(11_000);
     assert.deepEqual(
-      screen.changes.map(({ row }) => row && text(row)),
-      ['web 2/3'],
+      screen.changes.map(({ row }) => row && isSetRow(row) && [row.ready, row.settling]),
+      [[2, undefined]],
     );
   });
 

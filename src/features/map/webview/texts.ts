@@ -12,7 +12,9 @@ export function groupTitle(
   isOnly: boolean,
 ): readonly [title: string, count: string] {
   const expected = tiles.filter(({ state }) => state !== 'excluded');
-  const ready = expected.filter(({ state }) => state === 'ready' || state === 'cordoned').length;
+  const ready = expected.filter(
+    ({ state, isReady }) => isReady ?? (state === 'ready' || state === 'cordoned'),
+  ).length;
   const title = isOnly ? l10n.t('All nodes') : l10n.t('Other nodes');
   return [name === '' ? title : visible(name), l10n.t('{0}/{1} ready', ready, expected.length)];
 }

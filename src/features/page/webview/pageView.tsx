@@ -33,7 +33,7 @@ export function PageView({ page, buttons, tiles }: Props) {
           title={l10n.t('Map')}
           tiles={tiles}
           height={MAP_HEIGHT}
-          onOpen={(selected) => send({ type: 'choose', selected })}
+          onOpen={(node) => send({ type: 'choose', selected: tiles.all.get(node)?.member ?? node })}
           onGroup={(groupBy) => send({ type: 'choose', groupBy })}
         />
       )}

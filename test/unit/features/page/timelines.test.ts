@@ -31,8 +31,8 @@ describe('the timeline of a StatefulSet', () => {
     cluster.remove('pods', first);
     cluster.clock.advance(5_000);
     assert.deepEqual(cluster.phases(db), [
-      ['starting -300', 'ready -290', 'missing 5'],
-      ['starting -60', 'ready -30'],
+      ['unknown -300', 'ready -290', 'missing 5'],
+      ['unknown -60', 'ready -30'],
       ['waiting 10'],
     ]);
   });
@@ -44,7 +44,7 @@ describe('the timeline of a StatefulSet', () => {
     assert.deepEqual(states(), ['loading 0']);
     cluster.loading.clear();
     cluster.put('pods', pod('db-0', db, { created: 300, readyFor: 290 }));
-    assert.deepEqual(states(), ['starting -300', 'ready -290']);
+    assert.deepEqual(states(), ['unknown -300', 'ready -290']);
   });
 
   test('follows a set that is re-created without deleting its pods', () => {
@@ -63,7 +63,7 @@ describe('the timeline of a StatefulSet', () => {
     const failed = pod('db-0', small, { ...options, ready: false });
     cluster.put('pods', failed);
     const past = cluster.phases(small);
-    assert.deepEqual(past, [['starting -300', 'ready -290', 'notReady 0']]);
+    assert.deepEqual(past, [['unknown -300', 'ready -290', 'notReady 0']]);
 
     const { owner: _, ...orphan } = failed.meta;
     cluster.put('pods', { ...failed, meta: orphan });
@@ -89,7 +89,7 @@ describe('the timeline of a StatefulSet', () => {
     cluster.put('statefulsets', next);
     cluster.put('pods', pod('db-0', next, { created: -55, readyFor: -58 }));
     assert.deepEqual(cluster.phases(next), [
-      ['starting -300', 'ready -290', 'missing 0', 'starting 55', 'ready 58'],
+      ['unknown -300', 'ready -290', 'missing 0', 'unknown 55', 'ready 58'],
     ]);
   });
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { reasonText } from '../../../../src/state/causes/reasonText.ts';
 import { claimName, parseOrdinal, podName } from '../../../../src/domain/names.ts';
 import type { Claim, Pod, StatefulSet, Warning } from '../../../../src/state/objects/objects.ts';
 import { ordinalMembers, type OrdinalMembers } from '../../../../src/state/members/ordinalMembers.ts';
@@ -161,10 +162,11 @@ describe('the members of a StatefulSet', () => {
     assert.deepEqual(read(set, [going], { lost: true }).ordinals[0]?.reasons, [{ type: 'nodeGone' }]);
   });
 
-  test('reports a pod as ready only after minReadySeconds', () => {
+  test('the next pod waits until a ready pod is available', () => {
     const set = statefulSet({ spec: { replicas: 2, minReadySeconds: 40 } });
     const found = read(set, [pod('web-0', set, { readyFor: 30 })]);
-    assert.deepEqual(brief(found), ['web-0 notReady', 'web-1 waiting']);
+    assert.deepEqual(brief(found), ['web-0 ready', 'web-1 waiting']);
+    assert.deepEqual(found.ordinals[1]?.reasons.map(reasonText), ['Waiting for web-0 (not available yet)']);
     assert.deepEqual(found.ordinals[0]?.reasons, [{ type: 'settling', until: NOW + 10_000 }]);
     assert.deepEqual(brief(read(set, [pod('web-0', set, { readyFor: 40 })])), [
       'web-0 ready',

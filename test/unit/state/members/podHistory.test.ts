@@ -19,13 +19,23 @@ describe('the history of a pod', () => {
   test("derives the first phases from the pod's timestamps", () => {
     const history = new PodHistory();
     const ready = pod('web-0', web, { created: 300, readyFor: 280 });
-    assert.deepEqual(text(history.changed('k', phaseOf(ready), NOW)), ['starting -300', 'ready -280']);
+    assert.deepEqual(text(history.changed('k', phaseOf(ready), NOW)), ['unknown -300', 'ready -280']);
   });
 
   test("has an unknown phase before the pod's last transition", () => {
     const flapping = pod('web-0', web, { created: 90_000, readyFor: 30 });
     const phases = new PodHistory().changed('k', phaseOf(flapping), NOW);
     assert.deepEqual(text(phases), ['unknown -90000', 'ready -30']);
+  });
+
+  test("doesn't say that a pod was starting or terminating while it may have been ready", () => {
+    const first = (current: PodPhase) => text(new PodHistory().changed('k', current, NOW));
+    const recovered = pod('web-0', web, { created: 540, readyFor: 30 });
+    assert.deepEqual(first(phaseOf(recovered)), ['unknown -540', 'ready -30']);
+    const deleted = { ...recovered, meta: { ...recovered.meta, deleting: NOW - 5_000 } };
+    assert.deepEqual(first(phaseOf(deleted)), ['unknown -540', 'terminating -5']);
+    const restarted = { ...recovered, conditions: [{ type: 'Ready', status: 'False', since: NOW - 9_000 }] };
+    assert.deepEqual(first({ pod: restarted, state: 'starting' }), ['unknown -540', 'starting -9']);
   });
 
   test('shows no node for an unobserved start, which includes the wait for a node', () => {
@@ -47,7 +57,7 @@ describe('the history of a pod', () => {
     history.changed('k', phaseOf(next), NOW + 6_000);
     const phases = history.changed('k', phaseOf(bound), NOW + 8_000);
     assert.deepEqual(text(phases), [
-      'starting -300',
+      'unknown -300',
       'ready -280',
       'terminating 0',
       'missing 5',

@@ -78,13 +78,26 @@ describe('blockedRollout', () => {
     statefulSet({ spec: { replicas: 2, ...spec }, status });
   const ready = pod('web-0', set(), revision('r1'));
 
-  test('reports an outdated pod at once, even while it is starting', () => {
-    assert.equal(blocked(set(), ready, running('web-1', 'r0', 1, {})), 'outdated web-1 starting');
+  test('waits for an outdated pod that is starting, if its revision has worked', () => {
+    assert.equal(blocked(set(), ready, running('web-1', 'r1', 1, {})), 'outdated web-1 starting');
+    assert.equal(blocked(set(), ready, running('web-1', 'r1', 300, {})), 'outdated web-1');
+    const readyPeer = pod('web-0', set(), revision('r0'));
+    assert.equal(blocked(set(), readyPeer, running('web-1', 'r0', 1, {})), 'outdated web-1 starting');
+  });
+
+  test('is blocked at once by the pod of an update that was corrected or undone', () => {
+    assert.equal(blocked(set(), ready, running('web-1', 'r0', 1, {})), 'outdated web-1');
     const reverted = set({}, { currentRevision: 'r1', updateRevision: 'r1' });
-    assert.equal(blocked(reverted, ready, running('web-1', 'r2', 1, {})), 'outdated web-1 starting');
-    assert.equal(blocked(reverted, ready, running('web-1', 'r2', 300, {})), 'outdated web-1');
+    assert.equal(blocked(reverted, ready, running('web-1', 'r2', 1, {})), 'outdated web-1');
     const creating = pod('web-1', set(), { ...revision('r0'), phase: 'Pending' });
-    assert.equal(blocked(set(), ready, creating), 'outdated web-1 starting');
+    assert.equal(blocked(set(), ready, creating), 'outdated web-1');
+  });
+
+  test('waits for a new pod in a rollback, as on the way forward', () => {
+    const reverted = set({}, { currentRevision: 'r1', updateRevision: 'r1' });
+    const outdated = pod('web-0', reverted, revision('r2'));
+    assert.equal(blocked(reverted, outdated, running('web-1', 'r1', 1, {})), 'template web-1 starting');
+    assert.equal(blocked(reverted, ready, running('web-1', 'r1', 1, {})), undefined);
   });
 
   test('reports a new pod as starting after its first failed probe, and as failed after five minutes', () => {

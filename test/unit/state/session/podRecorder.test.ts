@@ -39,8 +39,8 @@ function after(gap: 'stopped' | 'disconnected', ...next: readonly Options[]): st
 
 test('shows the time before an unobserved re-creation as unknown', () => {
   const next = { uid: 'second', created: -1800, readyFor: -1810 };
-  assert.equal(after('stopped', next), 'ready -30, unknown 100, starting 1800, ready 1810');
-  assert.equal(after('disconnected', next), 'ready -30, unknown 0, starting 1800, ready 1810');
+  assert.equal(after('stopped', next), 'ready -30, unknown 100, ready 1810');
+  assert.equal(after('disconnected', next), 'ready -30, unknown 0, ready 1810');
 });
 
 test('shows the time before an unobserved recovery as unknown', () => {

@@ -98,7 +98,21 @@ describe('a set that is updated', () => {
     const set = mongodb({ updateRevision: 'r2', updatedReplicas: 1 });
     const pods = [...ready(set, 'mongodb-0', 'mongodb-2'), pod('mongodb-1', set, { deleting: true })];
     const [row] = rowsOf({ statefulsets: [set], pods });
-    assert.deepEqual([row?.description, row?.color], ['2/3 ready · 1/3 updated', undefined]);
+    assert.deepEqual([row?.description, row?.color], ['3/3 ready · 1/3 updated', undefined]);
+  });
+
+  test('counts pods as ready before minReadySeconds have passed', () => {
+    const set = statefulSet({ spec: { replicas: 2, minReadySeconds: 45 } });
+    const pods = [pod('web-0', set, { readyFor: 50 }), pod('web-1', set, { readyFor: 31 })];
+    const rows = rowsOf({ statefulsets: [set], pods });
+    assert.deepEqual(
+      rows.map(({ description, icon }) => [description, icon]),
+      [
+        ['2/2 ready · 1 not available yet', 'database'],
+        ['Ready', 'pass'],
+        ['Ready, but not available yet (minReadySeconds)', 'pass'],
+      ],
+    );
   });
 
   test('counts the updated pods of a DaemonSet instead of listing pods as missing', () => {

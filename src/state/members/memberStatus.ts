@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { found } from '../causes/cause.ts';
 import { MAX_EVENT_INTERVAL } from '../causes/containerReasons.ts';
-import { isProblem } from '../causes/podReasons.ts';
 import type { Reason } from '../causes/reason.ts';
 import { latestReason, type PodSources } from '../causes/sources.ts';
 import type { Pod, SetObject } from '../objects/objects.ts';
@@ -13,11 +12,10 @@ export interface MemberStatus extends StateFacts {
   readonly pod?: Pod;
 }
 
-/** Like kubectl, counts a Ready pod also while it terminates. */
-export function countsAsReady(member: MemberStatus): boolean {
-  const { state, pod } = member;
-  if (state !== 'terminating') return state === 'ready';
-  return pod !== undefined && isTrue(pod, 'Ready') && !isProblem(member);
+/** Like kubectl, counts a Ready pod also while it terminates, unless its node has failed or is excluded. */
+export function countsAsReady({ state, pod, reasons }: MemberStatus): boolean {
+  if (state !== 'terminating' || !pod) return state === 'ready';
+  return isTrue(pod, 'Ready') && reasons.every(({ type }) => type === 'found' || type === 'event');
 }
 
 export interface MemberSources extends PodSources {

@@ -124,10 +124,15 @@ export function* onPage(set: SetOnServer, { content: page, rows, tiles }: TestPa
     const state = phases.at(-1)?.state;
     if ((state === 'ready') !== isReady) yield `the timeline of ${name} ends with ${state}`;
   }
-  if (set.set.kind === 'DaemonSet') yield* inMapOfSet(set, tiles);
+  if (set.set.kind === 'DaemonSet')
+    yield* inMapOfSet(set, tiles, !page.facts.some(({ label }) => label === 'Nodes'));
 }
 
-function* inMapOfSet(set: SetOnServer, tiles: ReadonlyMap<string, Tile>): Generator<string> {
+function* inMapOfSet(
+  set: SetOnServer,
+  tiles: ReadonlyMap<string, Tile>,
+  knowsNodes: boolean,
+): Generator<string> {
   for (const [node = '', pods] of Map.groupBy(set.pods, targetOf)) {
     const state = tiles.get(node)?.state;
     const staying = pods.filter((pod) => !pod.isTerminating);
@@ -135,7 +140,8 @@ function* inMapOfSet(set: SetOnServer, tiles: ReadonlyMap<string, Tile>): Genera
       yield `the tile of ${node} has the state ${state}`;
   }
   const [, count] = groupTitle('', [...tiles.values()], true);
-  if (!count.startsWith(`${readyOf(set)}/`)) yield `the map says "${count}"`;
+  // Only the nodes tell which pods are on excluded ones.
+  if (knowsNodes && !count.startsWith(`${readyOf(set)}/`)) yield `the map says "${count}"`;
 }
 
 export function* inMapOfNodes(

@@ -74,7 +74,7 @@ export function reasonText(reason: Reason): string {
     case 'startingUp':
       return l10n.t('Running, but not ready yet');
     case 'settling':
-      return l10n.t('Ready, but not available yet (minReadySeconds)');
+      return l10n.t('Ready, but not available yet because of minReadySeconds');
     default:
       return assertNever(reason);
   }

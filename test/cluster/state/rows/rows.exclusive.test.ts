@@ -72,6 +72,10 @@ async function linger(pods: readonly PodOnServer[]): Promise<void> {
   if (ending.length > 0) await inNamespace('delete', 'pods', ...ending, '--force', '--wait=false');
 }
 
+/** Rollbacks that stop halfway are rare, so one set repeats these changes. */
+const UNDONE = ['break', 'revert'];
+const pickFirst: Pick = (choices) => choices[0] ?? assert.fail();
+
 /** Changes each set, and in some rounds the nodes. */
 async function change(walks: readonly Walk[], round: number): Promise<void> {
   const sets = await readSets(cluster, namespace);
@@ -79,7 +83,8 @@ async function change(walks: readonly Walk[], round: number): Promise<void> {
   for (const walk of walks) {
     const pods = sets.get(walk.name)?.pods ?? [];
     const pod: PodOnServer | undefined = pick(pods.filter(({ isTerminating }) => !isTerminating));
-    const step = walk.step([...CHANGES[walk.kind], 'settle', 'settle', 'revert']);
+    const scripted = walk.name === 'undone' && UNDONE[(round - 1) % UNDONE.length];
+    const step = walk.step(scripted ? [scripted] : [...CHANGES[walk.kind], 'settle', 'settle', 'revert']);
     if (step === 'delete' && pod)
       await inNamespace('delete', 'pod', pod.name, '--wait=false', '--ignore-not-found');
     if (step === 'orphan') await inNamespace('delete', walk.kind, walk.name, '--cascade=orphan');
@@ -166,9 +171,10 @@ async function compareAll(walks: readonly Walk[], round: number, user: User) {
 test(`rows, pages and maps agree with the server in ${SETS * ROUNDS} random states`, async (t) => {
   for (const side of ['a', 'b', 'a', 'b']) await addNode(side);
   const walks = Array.from(
-    { length: SETS },
+    { length: SETS - 1 },
     (_, i) => new Walk(i % 2 ? 'StatefulSet' : 'DaemonSet', `s${i}`, pick),
   );
+  walks.push(new Walk('StatefulSet', 'undone', pickFirst));
   await apply(walks);
   t.diagnostic(`Seed ${seed}`);
   for (let round = 0; round <= ROUNDS; round++) {

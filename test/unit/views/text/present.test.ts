@@ -110,7 +110,7 @@ describe('a set that is updated', () => {
       [
         ['2/2 ready · 1 not available yet', 'database'],
         ['Ready', 'pass'],
-        ['Ready, but not available yet (minReadySeconds)', 'pass'],
+        ['Ready, but not available yet because of minReadySeconds', 'pass'],
       ],
     );
   });

@@ -48,11 +48,8 @@ const ROUNDS = 3;
 export async function listedSets(session: Session, signal?: AbortSignal): Promise<readonly SetObject[]> {
   await until(session.onDidChange, () => !session.isLoading(resourceNames), signal);
   const sets = allSets(session);
-  const permitted = setResources.filter((name) => !session.denied(name, undefined));
-  // A denial in one of several namespaces doesn't hide the others.
-  const isNeeded = !session.denied('pods', undefined) || session.unlisted('pods') === 'unknown';
-  const needed = isNeeded ? [...permitted, 'pods' as const] : permitted;
-  const failure = needed.map((name) => session.failure(name)).find(Boolean);
+  const permitted = setResources.filter((name) => session.unlisted(name) !== 'unknown');
+  const failure = [...permitted, 'pods' as const].map((name) => session.failure(name)).find(Boolean);
   if (failure) throw new UserError(failure);
   return sets.flatMap(({ uid }) => session.store.set(uid) ?? []);
 }

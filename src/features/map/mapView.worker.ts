@@ -28,7 +28,9 @@ export class MapView {
   content(sources: RowSources, set?: DaemonSet): MapContent {
     this.#shown.clear();
     for (const { meta } of sources.view.nodes ?? []) this.#dirty.add(meta.name);
-    return { tiles: this.change(sources, set)?.tiles ?? [], labels: this.#labels, groupBy: this.#groupBy };
+    const tiles = this.change(sources, set)?.tiles ?? [];
+    const denial = set ? undefined : sources.problem?.('pods')?.message;
+    return { tiles, labels: this.#labels, groupBy: this.#groupBy, ...(denial && { denial }) };
   }
 
   /** Returns the changes since the last result, or undefined if there are none. */

@@ -1,5 +1,6 @@
 import { isProblem } from '../../state/causes/podReasons.ts';
 import { type MemberState, SETTLED, WORST_FIRST } from '../../state/members/memberState.ts';
+import { isSettling } from '../../state/members/podState.ts';
 import { expectedPodCount, isNodeAtFault, rowSeverity } from '../../views/rows/rowCause.ts';
 import { isSetRow, type Row } from '../../views/rows/rows.ts';
 
@@ -53,7 +54,7 @@ function readinessRank(row: Row): number | undefined {
     case 'ordinal':
     case 'nodeMember':
     case 'nodePod':
-      return SETTLED.has(row.state) && !isProblem(row) ? undefined : stateRank(row.state);
+      return SETTLED.has(row.state) && !isProblem(row) && !isSettling(row) ? undefined : stateRank(row.state);
     case 'fold':
       return SETTLED.has(row.of) ? undefined : stateRank(row.of);
     case 'group':

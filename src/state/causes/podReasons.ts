@@ -190,8 +190,11 @@ function stateOnNode(
       ? { state: facts.state, reasons: causes(pod, facts, sources, now) }
       : { state: 'notReady', reasons: [{ type: 'nodeNotReady' }, ...settling] };
   }
-  const state = exclusions.length > 0 && facts.state !== 'terminating' ? 'misscheduled' : facts.state;
-  return { state, reasons: [...exclusions, ...causes(pod, facts, sources, now)] };
+  const reasons = [...exclusions, ...causes(pod, facts, sources, now)];
+  if (exclusions.length > 0 && facts.state !== 'terminating') return { state: 'misscheduled', reasons };
+  // Maps and groups show only the state, so a pod that won't become available must not look healthy.
+  const isStuck = facts.state === 'ready' && reasons[0]?.type !== 'settling';
+  return { state: isStuck ? 'notReady' : facts.state, reasons };
 }
 
 /** Adds the problem of a pod that is ready for now. */

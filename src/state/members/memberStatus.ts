@@ -6,16 +6,21 @@ import { latestReason, type PodSources } from '../causes/sources.ts';
 import type { Pod, SetObject } from '../objects/objects.ts';
 import type { Vacancy } from '../objects/podEvidence.ts';
 import { isTrue } from '../objects/podStatus.ts';
-import type { StateFacts } from './podState.ts';
+import { isSettling, type StateFacts } from './podState.ts';
 
 export interface MemberStatus extends StateFacts {
   readonly pod?: Pod;
 }
 
-/** Like kubectl, counts a Ready pod also while it terminates, unless its node has failed or is excluded. */
-export function countsAsReady({ state, pod, reasons }: MemberStatus): boolean {
-  if (state !== 'terminating' || !pod) return state === 'ready';
-  return isTrue(pod, 'Ready') && reasons.every(({ type }) => type === 'found' || type === 'event');
+/**
+ * Like kubectl, counts a Ready pod also if it terminates or won't become available, unless its node has
+ * failed or is excluded.
+ */
+export function countsAsReady(member: MemberStatus): boolean {
+  const { state, pod, reasons } = member;
+  if (state === 'ready') return true;
+  if (!pod || !isTrue(pod, 'Ready') || (state !== 'terminating' && !isSettling(member))) return false;
+  return reasons.every(({ type }) => type === 'found' || type === 'event' || type === 'settling');
 }
 
 export interface MemberSources extends PodSources {

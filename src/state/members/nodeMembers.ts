@@ -29,7 +29,7 @@ export interface NodeMembers {
    */
   readonly eligible: number | undefined;
   readonly counts: Readonly<Record<MemberState, number>>;
-  /** The nodes that count as ready only because of a terminating pod or a second one. */
+  /** The nodes that kubectl counts as ready although they have another state here. */
   readonly alsoReady: ReadonlySet<string>;
 }
 
@@ -82,14 +82,15 @@ export function nodeMembers(set: DaemonSet, sources: MemberSources, now: number)
   };
 }
 
+/** The controller counts a node's oldest pod, even while it terminates. */
 function findAlsoReady(groups: Groups, secondPods: readonly NodeMember[]): ReadonlySet<string> {
-  const hasReadySecond = new Set(secondPods.filter(countsAsReady).map(({ node }) => node));
-  const waiting = [...groups.pending, ...groups.starting, ...groups.notReady, ...groups.failing];
-  const found = [
-    ...groups.terminating.filter(countsAsReady),
-    ...waiting.filter(({ node }) => hasReadySecond.has(node)),
-  ];
-  return new Set(found.map(({ node }) => node));
+  const oldPods = secondPods.filter(({ second }) => second === 'old').filter(countsAsReady);
+  const withOldPod = new Set(oldPods.map(({ node }) => node));
+  const isReady = (member: NodeMember): boolean =>
+    countsAsReady(member) || (member.state !== 'terminating' && withOldPod.has(member.node));
+  const { pending, starting, notReady, failing, terminating } = groups;
+  const others = [...pending, ...starting, ...notReady, ...failing, ...terminating];
+  return new Set(others.filter(isReady).map(({ node }) => node));
 }
 
 type Groups = Record<MemberState, NodeMember[]>;

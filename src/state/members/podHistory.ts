@@ -27,7 +27,7 @@ const MAX_PHASES = 60;
  * The server rounds timestamps down to seconds. If a change is observed within this many ms of its timestamp,
  * the time of observation is more accurate.
  */
-const ROUNDING_MS = 2_000;
+export const ROUNDING_MS = 2_000;
 
 /** A change that is noticed more than this many ms late happened while the watch was interrupted. */
 const LATE_AFTER_MS = 10_000;

@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache';
 import type { Pod } from '../objects/objects.ts';
-import { estimateStateStart } from './podHistory.ts';
+import { estimateStateStart, ROUNDING_MS } from './podHistory.ts';
 import { podState } from './podState.ts';
 
 interface Deletion {
@@ -39,7 +39,10 @@ export class Recreations {
     if (state !== 'ready' || !deletion || deletion.podUid === pod.meta.uid) return;
     this.#deletions.delete(key);
     const { since, goneAt } = deletion;
-    const isReplacement = goneAt === undefined || Math.abs(pod.meta.created - goneAt) <= MAX_VACANCY;
+    const { created } = pod.meta;
+    // After an outage, a deletion can be noticed when the successor already exists.
+    const isReplacement =
+      created > since - ROUNDING_MS && Math.abs(created - (goneAt ?? created)) <= MAX_VACANCY;
     const readyAt = estimateStateStart(pod, state, now);
     if (isReplacement && readyAt > since) this.#durations.set(key, readyAt - since);
   }

@@ -146,11 +146,13 @@ function setSeverity(row: SetRow): RowSeverity {
   if (cause.code === 'repair-undone') return 'error';
   if (causeTypes[cause.code].isMild && !unready?.otherProblems) return 'warning';
   // A full volume doesn't turn a restart into an outage.
-  return unready?.isProblem && all > 0 && ready < podsNeededToServe(row) ? 'error' : 'warning';
+  return unready?.isProblem && all > 0 && !canServe(row) ? 'error' : 'warning';
 }
 
-function podsNeededToServe(row: SetRow): number {
-  return row.type === 'statefulset' && row.needsMajority ? Math.floor(expectedPodCount(row) / 2) + 1 : 1;
+function canServe(row: SetRow): boolean {
+  const needed =
+    row.type === 'statefulset' && row.needsMajority ? Math.floor(expectedPodCount(row) / 2) + 1 : 1;
+  return row.ready - (row.leaving ?? 0) >= needed;
 }
 
 function memberSeverity(row: Extract<Row, { state: MemberState }>): RowSeverity {

@@ -96,8 +96,6 @@ export interface WholeSetFacts {
   readonly problem?: Reason;
   /** An explanation that is no problem, such as why a DaemonSet doesn't run on all nodes. */
   readonly note?: Reason;
-  /** The number of pods that are Ready, but not yet for minReadySeconds. */
-  readonly settling?: number;
   /** If true, the set's revisions may show that its template keeps changing. */
   readonly needsHistory?: true;
   /** Set if the unready pod has a new template, and an older one is known to have run. */
@@ -116,6 +114,10 @@ interface SetRowBase extends WorkloadRow, WholeSetFacts {
   readonly set: SetRef;
   readonly manager?: Manager;
   readonly ready: number;
+  /** How many of the ready pods wait for minReadySeconds. */
+  readonly settling?: number;
+  /** How many of the ready pods are terminating, and so get no more clients. */
+  readonly leaving?: number;
   readonly updated: number;
   readonly rolling: boolean;
   readonly updatesOnDelete?: true;

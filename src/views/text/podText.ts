@@ -7,7 +7,7 @@ import type { Reason } from '../../state/causes/reason.ts';
 import { reasonText, stateText } from '../../state/causes/reasonText.ts';
 import type { CauseCode } from '../../state/causes/table.ts';
 import type { MemberState } from '../../state/members/memberState.ts';
-import type { StateFacts } from '../../state/members/podState.ts';
+import { isSettling, type StateFacts } from '../../state/members/podState.ts';
 import { remedyText, rowCause } from '../rows/rowCause.ts';
 import type { PodRow } from '../rows/rows.ts';
 import { join, restartsText, type RowText, stateIcon, warningIcon, withClaimWarning } from './rowText.ts';
@@ -102,6 +102,8 @@ const NAMED_STATES: Partial<Record<CauseCode, MemberState>> = {
   'still-starting': 'starting',
   'not-listening-yet': 'starting',
   'node-suspected': 'notReady',
+  'clock-ahead': 'notReady',
+  'readiness-flapping': 'notReady',
   stopping: 'terminating',
   'prestop-slow': 'terminating',
   'termination-slow': 'terminating',
@@ -114,6 +116,7 @@ function impliesState(state: MemberState, reason: Reason): boolean {
 }
 
 export function memberStateText(facts: StateFacts): string {
+  if (facts.state === 'notReady' && isSettling(facts)) return l10n.t('Not available');
   return facts.state === 'missing' && !isProblem(facts) ? l10n.t('Not created yet') : stateText(facts.state);
 }
 

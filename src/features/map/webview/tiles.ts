@@ -7,14 +7,16 @@ export class Tiles {
   readonly scene = new TileScene(this.all, (tile) => this.isShown(tile));
   readonly labels: readonly string[];
   readonly groupBy: string;
+  readonly denial: string | undefined;
   /** The names of the tiles to draw again, or undefined if the layout has changed. */
   changed: Set<string> | undefined;
   /** The state that the user has chosen in the legend. */
   highlighted: TileState | undefined;
 
-  constructor({ tiles, labels, groupBy }: MapContent) {
+  constructor({ tiles, labels, groupBy, denial }: MapContent) {
     this.labels = labels;
     this.groupBy = groupBy;
+    this.denial = denial;
     this.update({ tiles, removed: [] });
   }
 

@@ -26,6 +26,7 @@ export function ClusterMap({ tiles }: { tiles: Tiles }) {
   return (
     <>
       <h1 class="hidden">{l10n.t('Map of Nodes')}</h1>
+      {tiles.denial && <p class="soft">{visible(tiles.denial)}</p>}
       <NodeMap
         tiles={tiles}
         renderTable={isTable ? () => <TileTable tiles={tiles} /> : undefined}

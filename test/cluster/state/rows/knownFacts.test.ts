@@ -4,6 +4,7 @@ import { sharedCluster, testNamespace } from '../../../../dev/cluster/cluster.ts
 import { held, unreadyLabel } from '../../../../dev/cluster/kwok.ts';
 import { workload } from '../../../../dev/cluster/workload.ts';
 import { eventually, untilPasses } from '../../../../dev/lib/waiting.ts';
+import { stateRequests } from '../../../../src/state/protocol.ts';
 import { isMember, isSetRow } from '../../../../src/views/rows/rows.ts';
 import { present } from '../../../../src/views/text/present.ts';
 import { TestPage } from '../../../support/page.ts';
@@ -106,7 +107,7 @@ test('a denial affects only its namespace', async (t) => {
   const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec: claim }];
   const { namespace, kubectl, connect } = await setUp(t, { replicas: 1, volumeClaimTemplates });
   await kubectl('create', 'rolebinding', 'view', '--clusterrole=view', `--user=${namespace}`);
-  const { rows, page } = await connect(await cluster.user(namespace), 'kube-system');
+  const { worker, rows, page } = await connect(await cluster.user(namespace), 'kube-system');
   await untilPasses(async () =>
     assert.deepEqual(
       (await rows()).map((row) => present(row).label),
@@ -117,4 +118,6 @@ test('a denial affects only its namespace', async (t) => {
     assert.match(JSON.stringify(shown.selected), /data-db-0/);
     assert.doesNotMatch(JSON.stringify(shown), /kube-system/);
   });
+  await kubectl('delete', 'statefulset/db');
+  await untilPasses(async () => assert.deepEqual(await worker.client.request(stateRequests.sets), []));
 });

@@ -54,6 +54,9 @@ test('has no duration if a watch catches up after an outage', () => {
   recreations.removed('k', terminating, NOW + 600_000);
   recreations.changed('k', successor(1, 4), NOW + 600_010);
   assert.equal(recreations.duration('k'), undefined);
+  recreations.removed('missed', old, NOW + 8_000);
+  recreations.changed('missed', successor(1, 12), NOW + 12_000);
+  assert.equal(recreations.duration('missed'), undefined);
 });
 
 test('removes the duration of a pod that is deleted again, and keeps the durations of other pods', () => {

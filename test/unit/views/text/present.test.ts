@@ -101,6 +101,27 @@ describe('a set that is updated', () => {
     assert.deepEqual([row?.description, row?.color], ['3/3 ready · 1/3 updated', undefined]);
   });
 
+  test("a terminating pod counts as ready, but doesn't turn an outage into a warning", () => {
+    const set = statefulSet({ spec: { replicas: 2 } });
+    const state = { waiting: { reason: 'CrashLoopBackOff' } };
+    const status = { containerStatuses: [{ name: 'main', restartCount: 7, state }] };
+    const pods = [pod('web-0', set, { ready: false, status }), pod('web-1', set, { deleting: true })];
+    const [row] = rowsOf({ statefulsets: [set], pods });
+    assert.deepEqual([row?.description.endsWith('1/2 ready'), row?.icon], [true, 'error']);
+  });
+
+  test("a pod that won't become available counts as ready, and has a warning", () => {
+    const set = statefulSet({ spec: { replicas: 1, minReadySeconds: 45 } });
+    const rows = rowsOf({ statefulsets: [set], pods: [pod('web-0', set, { readyFor: -600 })] });
+    assert.deepEqual(
+      rows.map(({ description, icon }) => [description, icon]),
+      [
+        ['Not available: clock is ahead on n1 · web-0 · 1/1 ready', 'warning'],
+        ['Not available: clock is ahead on n1', 'warning'],
+      ],
+    );
+  });
+
   test('counts pods as ready before minReadySeconds have passed', () => {
     const set = statefulSet({ spec: { replicas: 2, minReadySeconds: 45 } });
     const pods = [pod('web-0', set, { readyFor: 50 }), pod('web-1', set, { readyFor: 31 })];

@@ -197,6 +197,19 @@ export class Cluster extends Objects {
     await this.startApiServer();
   }
 
+  /** Copies etcd's data for {@link replaceControlPlane}. */
+  backUpEtcd(): Promise<void> {
+    return this.#order('back-up');
+  }
+
+  /**
+   * Replaces the control plane by one with the same address and certificates, and waits until its API server
+   * is ready. It has only the initial simulated nodes, or the data of {@link backUpEtcd}.
+   */
+  replaceControlPlane(data: 'empty' | 'backup'): Promise<void> {
+    return this.#order(`replace ${data}`);
+  }
+
   /** Suspends a process. Its connections stay open but don't respond. */
   pause(name: 'kube-apiserver' | 'etcd' | 'kwok'): Promise<void> {
     return this.#order(`pause ${name}`);

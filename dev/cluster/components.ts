@@ -43,6 +43,10 @@ export function pkiFolder(dir: string): string {
   return join(dir, 'pki');
 }
 
+export function etcdFolder(dir: string): string {
+  return join(dir, 'etcd');
+}
+
 export function kubeconfigFile(dir: string, user: string): string {
   return join(dir, `${user}.kubeconfig`);
 }
@@ -55,7 +59,7 @@ export function etcd({ dir, ports, binaries, isLean }: ComponentOptions): Compon
     env: environment(isLean),
     args: [
       '--data-dir',
-      join(dir, 'etcd'),
+      etcdFolder(dir),
       '--log-level',
       'warn',
       '--listen-client-urls',

@@ -3,7 +3,7 @@
 // supervisor then stops all processes and removes the data folder.
 //
 //   node supervisor.ts <data folder> [--keep]      --keep: continues until the command `end`
-import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -42,6 +42,9 @@ const [dir, mode] = process.argv.slice(2);
 if (dir === undefined) throw new Error('usage: supervisor.ts <data folder> [--keep]');
 const keeper = new Keeper(dir);
 const pki = components.pkiFolder(dir);
+const podLog = join(dir, 'pod.log');
+const etcdData = components.etcdFolder(dir);
+const etcdBackup = `${etcdData}-backup`;
 
 async function makeCredentials(server: string): Promise<void> {
   await mkdir(pki, { recursive: true });
@@ -126,14 +129,12 @@ async function fill(cluster: Objects, folder: string, options: SupervisorOptions
       reclaimPolicy: 'Delete',
     },
   ]);
-  const podLog = join(folder, 'pod.log');
-  await growLog(podLog);
   await apply([
     kwokObject('ClusterLogs', { name: 'every-pod' }, { logs: [{ logsFile: podLog, follow: true }] }),
   ]);
   if (!options.hostAccess) return;
   const workDir = join(folder, 'exec');
-  await mkdir(workDir);
+  await mkdir(workDir, { recursive: true });
   const local = { workDir, envs: [{ name: 'HOME', value: workDir }] };
   await apply([kwokObject('ClusterExec', { name: 'every-pod' }, { execs: [{ local }] })]);
 }
@@ -176,6 +177,7 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
   keeper.start({ ...components.scheduler(made), again: true });
   const api = await Api.open(url, pki);
   const cluster = new Objects(api);
+  await growLog(podLog);
   await fill(cluster, folder, options);
   keeper.start({ ...components.kwok(made), again: true });
   void followVolumes(api, folder);
@@ -209,7 +211,24 @@ async function startAll(options: SupervisorOptions): Promise<ClusterState> {
   return state;
 }
 
-async function execute(state: ClusterState, order: string): Promise<string> {
+/** Starts all components again, with the same ports and certificates, on no data or on the backup. */
+async function replaceControlPlane(
+  state: ClusterState,
+  options: SupervisorOptions,
+  data: 'empty' | 'backup',
+): Promise<void> {
+  const clients = ['kube-controller-manager', 'kube-scheduler', 'kwok'];
+  await Promise.all([...clients, 'kube-apiserver', 'etcd'].map((name) => keeper.kill(name)));
+  await rm(etcdData, { recursive: true });
+  if (data === 'backup') await cp(etcdBackup, etcdData, { recursive: true });
+  keeper.restart('etcd');
+  keeper.restart('kube-apiserver');
+  await serverReady(state.server);
+  if (data === 'empty') await fill(new Objects(await Api.open(state.server, pki)), state.dir, options);
+  for (const name of clients) keeper.restart(name);
+}
+
+async function execute(state: ClusterState, options: SupervisorOptions, order: string): Promise<string> {
   const [verb, name = ''] = order.split(' ');
   switch (verb) {
     case 'kill':
@@ -225,6 +244,14 @@ async function execute(state: ClusterState, order: string): Promise<string> {
     case 'resume':
       keeper.signal(name, 'SIGCONT');
       return 'ok';
+    case 'back-up':
+      keeper.signal('etcd', 'SIGSTOP');
+      await cp(etcdData, etcdBackup, { recursive: true });
+      keeper.signal('etcd', 'SIGCONT');
+      return 'ok';
+    case 'replace':
+      await replaceControlPlane(state, options, name === 'backup' ? 'backup' : 'empty');
+      return 'ok';
     case 'end':
       setImmediate(() => void end(0));
       return 'ok';
@@ -233,11 +260,11 @@ async function execute(state: ClusterState, order: string): Promise<string> {
   }
 }
 
-function listen(state: ClusterState): Promise<void> {
+function listen(state: ClusterState, options: SupervisorOptions): Promise<void> {
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy());
     createInterface({ input: socket }).on('line', (order) => {
-      void execute(state, order)
+      void execute(state, options, order)
         .catch((error: unknown) => `error ${String(error).replaceAll('\n', ' ')}`)
         .then((answer) => socket.end(`${answer}\n`));
     });
@@ -270,7 +297,7 @@ try {
   const options = await readJson<SupervisorOptions>(optionsFile(dir));
   if (!options) throw new Error(`${optionsFile(dir)} is missing`);
   const state = await startAll(options);
-  await listen(state);
+  await listen(state, options);
   writeWhole(stateFile(dir), JSON.stringify(state));
 } catch (error) {
   writeWhole(failureFile(dir), error instanceof Error ? error.message : String(error));

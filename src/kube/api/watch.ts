@@ -12,6 +12,7 @@ import { LineSplitter } from './lines.ts';
 import { listPages } from './list.ts';
 import type { Message } from './protobuf.ts';
 import type { Delta, RawObject, WatchState } from './types.ts';
+import { WatchHistory } from './watchHistory.ts';
 
 /** A permission is lost after this many denials in a row. A starting API server denies all requests. */
 export const MAX_DENIALS = 4;
@@ -141,6 +142,9 @@ class WatchRun<T> {
   readonly #denied: Backoff;
   /** The version to watch from. If undefined, the objects are listed first. */
   #version: string | undefined;
+  #history = new WatchHistory();
+  /** Whether a request has failed since the server's history was last known to be that of `#version`. */
+  #wasInterrupted = false;
   #live = false;
   #polled: ErrorData | undefined;
   /** Whether the previous watch request failed at once. */
@@ -187,7 +191,12 @@ class WatchRun<T> {
     const { client, path, query = {}, protobuf, trim, log } = this.#options;
     const objects: T[] = [];
     let version = '';
-    const request = { client, path, query, trim, signal: this.#signal, protobuf };
+    const history = new WatchHistory();
+    const noteAndTrim = (raw: unknown): T | undefined => {
+      history.listed((raw as RawObject).metadata ?? {});
+      return trim(raw);
+    };
+    const request = { client, path, query, trim: noteAndTrim, signal: this.#signal, protobuf };
     for await (const page of listPages(request)) {
       if (this.#signal.aborted) throw cancelled();
       for (const object of page.objects) objects.push(object);
@@ -196,19 +205,42 @@ class WatchRun<T> {
     }
     log('debug', `Listed ${objects.length} of ${path}`);
     this.#sink.delta({ type: 'replace', objects });
+    this.#history = history;
+    this.#wasInterrupted = false;
     return version;
   }
 
-  /** Lists the objects if necessary, and runs one watch request. Throws if the next attempt must wait. */
+  /** Forgets the version if the cluster was re-created or restored during an interruption. */
+  async #checkHistory(version: string): Promise<void> {
+    const { client, path, query = {}, log } = this.#options;
+    const collection = { client, path, query, timeout: this.#reconnectTimeout, signal: this.#signal };
+    const continues = await this.#history.continuesAt(version, collection);
+    this.#wasInterrupted = false;
+    if (continues) return;
+    log('info', `Listing ${path} again: the cluster may have been re-created or restored`);
+    this.#version = undefined;
+  }
+
+  /** A slow connection gets the usual timeout after its failure was reported. */
+  get #reconnectTimeout(): number | undefined {
+    return this.#live ? RECONNECT_MS : undefined;
+  }
+
+  /**
+   * Lists the objects if necessary, and runs one watch request, or the check that precedes it after an
+   * interruption. Throws if the next attempt must wait.
+   */
   async #attempt(): Promise<void> {
     const { client, clock, log, path } = this.#options;
     const isFresh = this.#version === undefined;
     this.#version ??= await this.#list();
     const request: WatchRequest = { isFresh, isShort: client.isBuffered, started: clock.now() };
     try {
+      if (this.#wasInterrupted) return await this.#checkHistory(this.#version);
       await this.#watch(request);
       this.#expired = 0;
     } catch (error) {
+      this.#wasInterrupted = true;
       if (isFresh && hasCode(error, 'forbidden')) return await this.#poll(error.toData());
       if (!this.#reconnects(error, request)) throw error;
       log('debug', `Watching ${path} again: ${logText(error)}`);
@@ -234,9 +266,7 @@ class WatchRun<T> {
       allowWatchBookmarks: true,
       timeoutSeconds: isShort ? SHORT_WATCH_SECONDS : 240 + Math.floor(random() * 241),
     };
-    // A slow connection gets the usual timeout after its failure was reported.
-    const reconnectTimeout = this.#live ? RECONNECT_MS : undefined;
-    const timeout = isFresh && !isShort ? HEADERS_MS : reconnectTimeout;
+    const timeout = isFresh && !isShort ? HEADERS_MS : this.#reconnectTimeout;
     const signal = this.#signal;
     const chunks = await client.stream({ path, query: watchQuery, timeout, isLongLived: !isShort, signal });
     const answered = (request.answered = clock.now());
@@ -299,7 +329,8 @@ class WatchRun<T> {
     if (this.#signal.aborted) throw cancelled();
     const event = JSON.parse(line) as { type: string; object: RawObject & V1Status };
     if (event.type === 'ERROR') throw fromStatus(event.object, this.#options.client.server);
-    const { uid = '', resourceVersion } = event.object.metadata ?? {};
+    const { metadata = {} } = event.object;
+    const { uid = '', resourceVersion } = metadata;
     if (event.type === 'DELETED') this.#sink.delta({ type: 'remove', uid });
     else if (event.type !== 'BOOKMARK') {
       const object = this.#options.trim(event.object);
@@ -308,6 +339,7 @@ class WatchRun<T> {
     // Update the version only after the delta was handled. If a listener fails, the server then sends the
     // delta again.
     this.#version = resourceVersion ?? this.#version;
+    if (event.type !== 'BOOKMARK') this.#history.changed(metadata, event.type === 'DELETED');
     this.#expired = 0;
   }
 

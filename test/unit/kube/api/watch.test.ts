@@ -7,7 +7,7 @@ import type { Client } from '../../../../src/kube/client.ts';
 import { ResourceWatch } from '../../../../src/kube/api/watch.ts';
 import { FakeClock } from '../../fakeClock.ts';
 import { answerStatus, clientFor, FakeApiServer } from '../support.ts';
-import type { Delta, WatchState } from '../../../../src/kube/api/types.ts';
+import type { Delta, RawObject, WatchState } from '../../../../src/kube/api/types.ts';
 import { until } from '../../waiting.ts';
 
 interface Thing {
@@ -30,6 +30,8 @@ class Bench implements AsyncDisposable {
   lists = 0;
   /** The response to a list request: either the objects or an error code. */
   list: object[] | number = [];
+  /** The response to a list at an exact version, if it differs from `list`. */
+  past: object[] | number | undefined;
   version = '10';
   /** Errors for the next watch requests. */
   failures: { code: number; reason: string; retryAfter?: string }[] = [];
@@ -44,9 +46,12 @@ class Bench implements AsyncDisposable {
     await this.server.start();
     this.server.handle = (_request, response, url) => {
       if (url.searchParams.has('watch')) return this.#watch(response);
-      this.lists++;
-      if (typeof this.list === 'number') return answerStatus(response, this.list, 'X');
-      response.end(JSON.stringify({ metadata: { resourceVersion: this.version }, items: this.list }));
+      if (url.searchParams.get('limit') !== '1') this.lists++;
+      const items = url.searchParams.has('resourceVersionMatch') ? (this.past ?? this.list) : this.list;
+      if (typeof items === 'number') return answerStatus(response, items, 'X');
+      const [, name] = /metadata\.name=(.*)/.exec(url.searchParams.get('fieldSelector') ?? '') ?? [];
+      const selected = items.filter((item) => !name || (item as RawObject).metadata?.name === name);
+      response.end(JSON.stringify({ metadata: { resourceVersion: this.version }, items: selected }));
     };
     this.client = clientFor(this.server.url);
     this.watched = new ResourceWatch<Thing>({
@@ -165,6 +170,7 @@ test('resumes an interrupted watch from its last version or bookmark without lis
   const event = JSON.stringify({ type: 'ADDED', object: thing('a', '1', '20') });
   bench.streams[0]?.write(`${event}\n{"type":"ADDED","object":{"meta`);
   await until('the event arrives', () => bench.deltas.length === 2);
+  [bench.list, bench.version] = [[thing('a', '1', '20')], '20'];
   bench.streams[0]?.destroy();
   await until('it watches again', () => bench.streams.length === 2);
   assert.equal(bench.watches[1]?.get('resourceVersion'), '20');
@@ -176,7 +182,53 @@ test('resumes an interrupted watch from its last version or bookmark without lis
   assert.ok(bench.is('live'), "a regular end isn't a failure");
   assert.equal(bench.lists, 1);
   assert.deepEqual(bench.deltas, ['=', '+ a/1']);
+  assert.equal(bench.server.requests.length, 5, 'only the interruption costs a further request');
 });
+
+/** What a server has after an interruption. The watch has listed `before`, and then received `events`. */
+interface Return extends Partial<Pick<Bench, 'list' | 'past' | 'version'>> {
+  readonly before?: object[];
+  readonly events?: readonly (readonly [string, object])[];
+}
+
+const [a, b] = [thing('a', '1', '5'), thing('b', '2', '8')];
+const deletionOfB = ['DELETED', thing('b', '2', '11')] as const;
+const returns: Readonly<Record<'resumes' | 'lists again', Readonly<Record<string, Return>>>> = {
+  resumes: {
+    'nothing has changed': { list: [a, b], past: 410 },
+    'the objects have changed since': { list: [thing('b', '3', '15')], past: [a, b] },
+    'the first object has appeared since': { before: [], list: [thing('c', '3', '15')], past: [] },
+    'the last event was a deletion': { events: [deletionOfB], list: [a], past: 410 },
+    'the last object was deleted': { before: [b], events: [deletionOfB], list: [] },
+  },
+  'lists again': {
+    "the server's version is lower": { list: [a, b], version: '9' },
+    'a new cluster has the same names and versions': { list: [thing('a', '3', '5'), thing('b', '4', '8')] },
+    'a new cluster has no objects': { list: [] },
+    'only the new cluster has objects': { before: [], list: [a] },
+    'a new cluster lacks the deleted object, too': { events: [deletionOfB], list: [] },
+    'a restore has undone a listed change': { list: [a, thing('b', '2', '6')] },
+    'a restore has undone a watched change': { events: [['MODIFIED', thing('a', '1', '11')]], list: [a, b] },
+    'a restore has undone a deletion': { events: [deletionOfB], list: [a, b] },
+    'the objects differ, and their past is compacted': { list: [a], past: 410 },
+  },
+};
+
+for (const [outcome, cases] of Object.entries(returns))
+  for (const [title, { before = [a, b], events = [], ...server }] of Object.entries(cases))
+    test(`${outcome} after an interruption if ${title}`, async () => {
+      await using bench = new Bench();
+      bench.list = before;
+      await bench.start();
+      await until('it is live', () => bench.is('live'));
+      for (const [type, object] of events) bench.send(type, object);
+      await until('the events arrive', () => bench.deltas.length === 1 + events.length);
+      Object.assign(bench, { version: '20', ...server });
+      bench.streams[0]?.destroy();
+      await until('it watches again', () => bench.streams.length === 2);
+      assert.equal(bench.lists, outcome === 'resumes' ? 1 : 2);
+      assert.ok(bench.is('live'));
+    });
 
 test('lists again immediately after a 410, but waits if the 410 repeats', async () => {
   await using bench = new Bench();
@@ -367,6 +419,7 @@ for (const cut of [502, 504, 'reset'] as const) {
     await until('it watches again', () => bench.streams.length === 2);
     bench.send('ADDED', thing('a', '1', '11'));
     await until('the event arrives', () => bench.deltas.length === 2);
+    [bench.list, bench.version] = [[thing('a', '1', '11')], '11'];
     assert.deepEqual([bench.states.map((s) => s.type), bench.lists], [['connecting', 'live'], 1]);
 
     bench.cuts = [...once, ...once];

@@ -33,6 +33,7 @@ export const fake = {
     text: '',
     tooltip: '',
     command: '',
+    accessibilityInformation: { label: '' },
     show: () => undefined,
     hide: () => undefined,
     dispose: () => undefined,

@@ -24,24 +24,22 @@ export function connectionText(state: ConnectionState, hasRows: boolean, now: nu
   const readOnly = state.readOnly ? l10n.t('read-only') : '';
   const context = state.contextLabel ?? state.context;
   const where = [context, readOnly, namespacesText(state.namespaces)].filter(Boolean).join(' · ');
-  if (state.signIn && state.signIn.context === state.context) {
-    const description = l10n.t('{0} · signing in', where);
-    return { description, message: promptText(state.signIn), problem: 'none' };
-  }
+  const description = [where, connectionNote(state)].filter(Boolean).join(' · ');
+  if (isSigningIn(state)) return { description, message: promptText(state.signIn), problem: 'none' };
   if (state.error) return failureText(state.error, where, hasRows);
   switch (state.watch.type) {
     case 'idle':
-      return { description: where, message: undefined, problem: 'none' };
+      return { description, message: undefined, problem: 'none' };
     case 'connecting':
       return {
-        description: l10n.t('{0} · connecting', where),
+        description,
         message: waitingFor(state.watch.plugin, state.server, hasRows),
         problem: 'none',
       };
     case 'retrying': {
       const { at, why } = state.watch;
-      if (why.reason === 'SignInRequired') return signInText(why, where, state, hasRows);
-      const text = failureText(why, l10n.t('{0} · disconnected', where), hasRows);
+      if (why.reason === 'SignInRequired') return signInText(why, description, state, hasRows);
+      const text = failureText(why, description, hasRows);
       if (text.message === undefined) return text;
       const reason = hasRows ? disconnectedText(state, text.message) : text.message;
       const sentences = [reason, retryText(at - now)];
@@ -53,11 +51,35 @@ export function connectionText(state: ConnectionState, hasRows: boolean, now: nu
       return failureText(state.watch.what, where, hasRows);
     case 'live':
       return {
-        description: state.watch.polled ? l10n.t('{0} · not live', where) : where,
+        description,
         message: undefined,
         problem: state.empty && !hasRows ? 'empty' : 'none',
       };
   }
+}
+
+/** Returns a few words on why the rows aren't current, for the titles of the views and the status bar. */
+export function connectionNote(state: ConnectionState): string | undefined {
+  if (isSigningIn(state)) return l10n.t('signing in');
+  const { watch } = state;
+  switch (watch.type) {
+    case 'idle':
+      return undefined;
+    case 'connecting':
+      return l10n.t('connecting');
+    case 'retrying':
+      return watch.why.reason === 'SignInRequired' ? l10n.t('sign-in required') : l10n.t('disconnected');
+    case 'denied':
+      return l10n.t('no permission');
+    case 'live':
+      return watch.polled && l10n.t('not live');
+  }
+}
+
+function isSigningIn(
+  state: ConnectionState,
+): state is ConnectionState & { readonly signIn: NonNullable<ConnectionState['signIn']> } {
+  return state.signIn !== undefined && state.signIn.context === state.context;
 }
 
 function disconnectedText({ liveAt }: ConnectionState, why: string): string {
@@ -69,11 +91,10 @@ function disconnectedText({ liveAt }: ConnectionState, why: string): string {
 /** Credential plugins may open a login page, so they only run again on request. */
 function signInText(
   error: ErrorData,
-  where: string,
+  description: string,
   state: ConnectionState,
   hasRows: boolean,
 ): ConnectionText {
-  const description = l10n.t('{0} · sign-in required', where);
   const text = failureText(error, description, hasRows);
   const reason = text.message ?? '';
   if (!hasRows) return { ...text, message: l10n.t('Sign-in required. {0}', reason), remedies: 'signIn' };

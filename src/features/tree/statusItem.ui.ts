@@ -1,11 +1,14 @@
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../base/disposable.ts';
+import type { ErrorData } from '../../base/errors.ts';
+import { sentence } from '../../base/text.ts';
 import { withoutIcons } from '../../base/visible.ts';
 import type { CommandId } from '../../host/contributions.ts';
 import type { WorkerClient } from '../../host/workerClient.ts';
 import { connectionChanged, type ConnectionState } from '../../state/protocol.ts';
+import { connectionNote } from './connectionText.ts';
 
-/** Shows the context and its namespaces in the status bar while a session is running. */
+/** Shows the context, its namespaces and its connection in the status bar while a session is running. */
 export class StatusItem extends DisposableStore {
   readonly #item: vscode.StatusBarItem;
 
@@ -19,17 +22,14 @@ export class StatusItem extends DisposableStore {
   }
 
   #update(state: ConnectionState): void {
-    const { context, watch, readOnly, isProtected, isOutdated, error } = state;
+    const { context, watch, isProtected, isOutdated, error } = state;
     if (context === undefined || error || watch.type === 'idle') {
       this.#item.hide();
       return;
     }
     const namespaces = namespacesText(state);
     const location = (name: string): string => withoutIcons([name, namespaces].filter(Boolean).join(' · '));
-    const notes: string[] = [];
-    if (isOutdated) notes.push(vscode.l10n.t('kubeconfig changed'));
-    if (isProtected) notes.push(vscode.l10n.t('protected'));
-    if (readOnly) notes.push(vscode.l10n.t('read-only'));
+    const notes = notesOf(state);
     this.#item.text = [
       iconOf(state),
       location(state.contextLabel ?? context),
@@ -40,7 +40,12 @@ export class StatusItem extends DisposableStore {
     const hint = isOutdated
       ? vscode.l10n.t('The kubeconfig has changed. Refresh to use it.')
       : vscode.l10n.t('Kube Sets: Select Context');
-    this.#item.tooltip = `${vscode.l10n.t('Context {0}', withoutIcons(context))}\n${hint}`;
+    const failure = failureOf(state);
+    const lines = [vscode.l10n.t('Context {0}', context), failure && sentence(failure.message), hint];
+    this.#item.tooltip = lines
+      .filter((line) => line !== undefined)
+      .map(withoutIcons)
+      .join('\n');
     this.#item.accessibilityInformation = {
       label: [vscode.l10n.t('Kubernetes context {0}', location(context)), ...notes].join(', '),
       role: 'button',
@@ -52,8 +57,27 @@ export class StatusItem extends DisposableStore {
   }
 }
 
-function iconOf({ isOutdated, readOnly }: ConnectionState): string {
+function notesOf(state: ConnectionState): readonly string[] {
+  return [
+    connectionNote(state),
+    state.isOutdated && vscode.l10n.t('kubeconfig changed'),
+    state.isProtected && vscode.l10n.t('protected'),
+    state.readOnly && vscode.l10n.t('read-only'),
+  ].filter((note) => typeof note === 'string');
+}
+
+function failureOf({ watch }: ConnectionState): ErrorData | undefined {
+  if (watch.type === 'retrying') return watch.why;
+  if (watch.type === 'denied') return watch.what;
+  return watch.type === 'live' ? watch.polled : undefined;
+}
+
+function iconOf({ watch, isOutdated, readOnly }: ConnectionState): string {
+  // A click then refreshes, which may also restore the connection.
   if (isOutdated) return '$(refresh)';
+  if (watch.type === 'retrying') return '$(debug-disconnect)';
+  if (watch.type === 'denied') return '$(circle-slash)';
+  if (watch.type === 'connecting') return '$(sync~spin)';
   if (readOnly) return '$(lock)';
   return '$(server-environment)';
 }

@@ -29,7 +29,7 @@ export interface RowNode {
   readonly parent: RowNode | undefined;
   /** Makes the row's context value unique in all views. See {@link RowTree.multiSelection}. */
   readonly serial: number;
-  /** Whether the row is listed first. Decided when it appears, so that it never moves under the pointer. */
+  /** Whether the row is listed first. It stays until {@link RowTree.sortAgain}, so that no click misses. */
   isFirst?: boolean;
   /** Whether VS Code has dropped the children for an update, and hasn't asked for them again. */
   isDropped?: boolean;
@@ -313,8 +313,26 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
 
   #arrange(nodes: RowNode[]): RowNode[] {
     if (this.#onlyProblems) return [...this.#code.onlyProblems(nodes)];
-    for (const node of nodes) node.isFirst ??= this.#comesFirst(node);
+    // A node that joins the cluster is briefly not ready. It takes its place by name anyway.
+    const isSorted = nodes.some(({ row, isFirst }) => isFirst !== undefined && isNodeRow(row));
+    for (const node of nodes) node.isFirst ??= !(isSorted && isNodeRow(node.row)) && this.#comesFirst(node);
     return nodes.sort((a, b) => Number(b.isFirst) - Number(a.isFirst));
+  }
+
+  /** Sorts the nodes by their current health. Call it only when the pointer is known to be elsewhere. */
+  sortAgain(): void {
+    // The rows of a hidden view aren't updated, and may recover before it is shown again.
+    const isHidden = this.#treeView?.visible === false;
+    const mayMove = (node: RowNode): boolean =>
+      node.isFirst !== undefined && (node.isFirst !== this.#comesFirst(node) || (isHidden && node.isFirst));
+    const nodes = [...this.#nodes.values()].filter(({ row }) => isNodeRow(row));
+    const parents = new Set(nodes.filter(mayMove).map(({ parent }) => parent));
+    for (const parent of parents) this.#forgetOrder(parent);
+    this.#requestUpdate(...parents);
+  }
+
+  #forgetOrder(parent: RowNode | undefined): void {
+    for (const key of this.#childKeys.get(parent?.row.key ?? '') ?? []) delete this.#nodes.get(key)?.isFirst;
   }
 
   #summaryAction(): Action | undefined {
@@ -405,7 +423,7 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
   /** Stops the updates below a row that the user has collapsed, and lets its children be sorted anew. */
   collapsed(node: RowNode): void {
     node.isToggled = true;
-    for (const key of this.#childKeys.get(node.row.key) ?? []) delete this.#nodes.get(key)?.isFirst;
+    this.#forgetOrder(node);
     this.#collapse(node);
   }
 
@@ -576,6 +594,10 @@ export class RowTree implements vscode.TreeDataProvider<TreeNode>, Disposable {
     this.#store.dispose();
     this.#nodes.clear();
   }
+}
+
+function isNodeRow({ type }: Row): boolean {
+  return type === 'node' || type === 'nodeMember';
 }
 
 /** A long list of sets would push everything else out of view. */

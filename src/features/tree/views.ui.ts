@@ -14,6 +14,7 @@ import { formatKey } from '../../views/rows/keys.ts';
 import type { Row } from '../../views/rows/rows.ts';
 import { actionsFor } from './actions.ts';
 import { type ConnectionText, connectionText } from './connectionText.ts';
+import { onDidLeave } from './pointer.ui.ts';
 import { type RowNode, RowTree, type TreeNode } from './rowTree.ui.ts';
 import { notifyOfSignIns } from './signInPrompt.ui.ts';
 import { StatusItem } from './statusItem.ui.ts';
@@ -226,6 +227,7 @@ export class Views extends DisposableStore {
       new RowTree(name, worker, commands, (error) => log.error(`${name}: ${logText(error)}`)),
     );
     const view = tree.createView(viewIds[name]);
+    this.add(onDidLeave(view, () => tree.sortAgain()));
     this.add(tree.onDidLoadRoot(() => this.#update()));
     this.add(tree.onDidChangeSelection(() => this.#publishMultiSelection()));
     this.add(view.onDidChangeVisibility(() => this.#update()));

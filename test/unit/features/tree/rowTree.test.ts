@@ -126,6 +126,48 @@ test('keeps rows in place when their health changes', async (t) => {
   assert.deepEqual(updates, []);
 });
 
+for (const type of ['node', 'nodeMember']) {
+  const row = (key: string, ready: boolean) =>
+    type === 'node' ? { type, key, ready } : { type, key, state: ready ? 'ready' : 'failing', reasons: [] };
+  /** The names of failing rows are in uppercase. */
+  const treeOfNodes = () => {
+    const never = () => ({ dispose: () => undefined });
+    let rows: readonly object[] = [];
+    const worker = { running: true, request: () => Promise.resolve(rows), on: never, onDidDie: never };
+    const tree = new RowTree('nodes', worker as never, commands, (error) => assert.fail(String(error)));
+    const shown = async (names: string): Promise<string> => {
+      rows = names.split(' ').map((name) => row(name.toLowerCase(), name === name.toLowerCase()));
+      return (await tree.getChildren()).map((node) => 'row' in node && node.row.key).join(' ');
+    };
+    return { tree, shown, [Symbol.dispose]: () => tree.dispose() };
+  };
+
+  test(`a ${type} row that joins a list takes its place by name, although it isn't ready yet`, async () => {
+    using list = treeOfNodes();
+    assert.equal(await list.shown('a c E'), 'e a c');
+    assert.equal(await list.shown('a B c D E'), 'e a b c d');
+    assert.equal(await list.shown('x Y'), 'y x', 'a list without any earlier row is new');
+  });
+
+  test(`${type} rows are sorted again after the pointer has left, and only if their order changes`, async () => {
+    using list = treeOfNodes();
+    const { tree, shown } = list;
+    let updates = 0;
+    tree.onDidChangeTreeData(() => void updates++);
+    const leave = async (): Promise<void> => {
+      tree.sortAgain();
+      await tree.whileCurrent(() => undefined);
+    };
+    assert.equal(await shown('a b C'), 'c a b');
+    await leave();
+    assert.equal(updates, 0);
+    assert.equal(await shown('a B c'), 'c a b');
+    await leave();
+    assert.equal(updates, 1);
+    assert.equal(await shown('a B c'), 'b a c');
+  });
+}
+
 test('reloads an expanded row only if VS Code has old children', async (t) => {
   const clock = new FakeClock();
   t.mock.method(systemClock, 'now', () => clock.now());

@@ -74,7 +74,7 @@ async function tellRowsApart({ window, cluster }: Journey): Promise<void> {
 
   await collapseAll(window, 'Sets');
   await window.expand('monitoring');
-  await window.expand('alertmanager…alertmanager');
+  await window.expand('…stack-alertmanager');
   await assertInSight(window, 'Sets', ...[0, 1, 2].map((n) => new RegExp(`^alertmanager…${n} Ready`, 'm')));
   const name = await window.row('alertmanager…1').getAttribute('aria-label');
   assert.match(name ?? '', new RegExp(`^Pod ${alertmanager}-1, Ready`));

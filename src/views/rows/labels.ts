@@ -12,7 +12,8 @@ const WORKLOAD_WIDTH = 25;
 const POD_WIDTH = 22;
 const POD_ON_NODE_WIDTH = 27;
 const NODE_WIDTH = 20;
-const NAMESPACE_WIDTH = 20;
+/** The room for a ready count such as `3/3`. */
+const COUNT_WIDTH = 4;
 /** A name gets this much room, even behind a long prefix. It is enough for any word and an ordinal. */
 const MIN_WIDTH = 16;
 /** Stands for the five random characters at the end of the name of a DaemonSet's pod. */
@@ -37,6 +38,7 @@ export class Labels {
   #setIds: readonly string[] = [];
   #sets: readonly SetObject[] = [];
   #setsByName = new Map<string, SetObject[]>();
+  #setsByNamespace = new Map<string, SetObject[]>();
   #retainedClaims: readonly string[] = [];
   readonly #shortForms = new Map<string, ShortForms>();
   readonly #nodeForms = new Map<string, NodeForms>();
@@ -58,7 +60,8 @@ export class Labels {
     this.#setIds = setIds;
     this.#retainedClaims = retainedClaims;
     this.#sets = sets;
-    this.#setsByName = Map.groupBy(sets, ({ meta }) => meta.name);
+    this.#setsByName = Map.groupBy(sets, setName);
+    this.#setsByNamespace = Map.groupBy(sets, ({ meta }) => meta.namespace);
     this.#shortForms.clear();
     return true;
   }
@@ -77,7 +80,7 @@ export class Labels {
 
   /** Shortens the name of a set among the sets of its namespace. */
   ofSet(namespace: string, name: string, width: number): string {
-    return this.#set(name, width, namespace);
+    return this.#forms('sets', this.#room(width), setName, namespace).get(name) ?? name;
   }
 
   /** Shortens the name of a member among the sets of its namespace. */
@@ -109,17 +112,20 @@ export class Labels {
   #setRow({ set: { kind, namespace, name }, incident }: SetRow): string {
     const namesakes = this.#setsByName.get(name) ?? [];
     const hasTwin = namesakes.some((other) => other.meta.namespace === namespace && other.kind !== kind);
-    // Elsewhere, the parent row is the namespace.
-    const place = incident && this.#hasNamesake(name, namespace) ? this.#prefix(namespace) : '';
+    const isAmbiguous = incident && this.#hasNamesake(name, namespace);
+    const place = isAmbiguous ? this.#prefix(namespace, name, WORKLOAD_WIDTH) : '';
     const prefix = hasTwin ? `${place}${kind}/` : place;
-    return prefix + this.#set(name, WORKLOAD_WIDTH - prefix.length);
+    // Except below an incident, the parent row is the namespace.
+    const scope = incident && !isAmbiguous ? undefined : namespace;
+    const room = this.#room(WORKLOAD_WIDTH - prefix.length);
+    return prefix + (this.#forms('set rows', room, setName, scope, COUNT_WIDTH).get(name) ?? name);
   }
 
   #nodePod({ member, pod: { ref } }: NodePodRow): string {
     const isAmbiguous = member.type === 'pod' || this.#hasNamesake(member.set, ref.namespace);
-    const prefix = isAmbiguous ? this.#prefix(ref.namespace) : '';
+    const prefix = isAmbiguous ? this.#prefix(ref.namespace, ref.name, POD_ON_NODE_WIDTH) : '';
     if (member.type === 'pod') return prefix + member.name;
-    const forms = this.#podForms(POD_ON_NODE_WIDTH - prefix.length);
+    const forms = this.#podForms(POD_ON_NODE_WIDTH - prefix.length, isAmbiguous ? ref.namespace : undefined);
     return (
       prefix +
       (member.type === 'node' ? withSuffix(ref.name, member.set, forms) : withOrdinal(ref.name, forms))
@@ -130,22 +136,20 @@ export class Labels {
     return this.#setsByName.get(set)?.some(({ meta }) => meta.namespace !== namespace) ?? false;
   }
 
-  #prefix(namespace: string): string {
-    return `${this.#namespace(namespace, NAMESPACE_WIDTH)}/`;
+  /** The namespace gets the part of `width` that the name doesn't need. */
+  #prefix(namespace: string, name: string, width: number): string {
+    return `${this.#namespace(namespace, width - 1 - Math.min(name.length, MIN_WIDTH))}/`;
   }
 
   #namespace(name: string, width: number): string {
-    return this.#forms('namespaces', width, ({ meta }) => meta.namespace).get(name) ?? name;
-  }
-
-  #set(name: string, width: number, scope?: string): string {
-    return this.#forms('sets', width, ({ meta }) => meta.name, scope).get(name) ?? name;
+    const room = this.#isShortening ? width : Infinity;
+    return this.#forms('namespaces', room, ({ meta }) => meta.namespace).get(name) ?? name;
   }
 
   #podForms(width: number, scope?: string): ShortForms {
     const firstPod = ({ kind, meta }: SetObject): string =>
       kind === 'StatefulSet' ? podName(meta.name, 0) : `${meta.name}-${RANDOM_SUFFIX}`;
-    return this.#forms('pods', width, firstPod, scope);
+    return this.#forms('pods', this.#room(width), firstPod, scope);
   }
 
   #claim(name: string): string {
@@ -163,15 +167,20 @@ export class Labels {
   }
 
   /** Shortens one name for each set, or for each set in the namespace `scope`. */
-  #forms(kind: string, width: number, nameOf: (set: SetObject) => string, scope?: string): ShortForms {
-    const room = this.#room(width);
+  #forms(
+    kind: string,
+    room: number,
+    nameOf: (set: SetObject) => string,
+    scope?: string,
+    spare = 0,
+  ): ShortForms {
     return memo(this.#shortForms, `${kind} ${room} ${scope ?? ''}`, () =>
-      shortNames(this.#setsIn(scope).map(nameOf), room),
+      shortNames(this.#setsIn(scope).map(nameOf), room, { spare }),
     );
   }
 
   #setsIn(scope: string | undefined): readonly SetObject[] {
-    return this.#sets.filter(({ meta }) => scope === undefined || meta.namespace === scope);
+    return scope === undefined ? this.#sets : (this.#setsByNamespace.get(scope) ?? []);
   }
 
   #room(width: number): number {
@@ -201,6 +210,10 @@ export class Labels {
       this.#labeledRows.set(row, { ...row, shortName });
     return this.#labeledRows.get(row) as R;
   }
+}
+
+function setName({ meta }: SetObject): string {
+  return meta.name;
 }
 
 /** Shortens a name like that with ordinal 0. The name of an object without a known set stays whole. */

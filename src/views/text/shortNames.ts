@@ -1,4 +1,5 @@
 import { memo } from '../../base/memo.ts';
+import { abbreviations } from './abbreviations.ts';
 
 /** A longer word can be cut anywhere. */
 const LONGEST_WORD = 14;
@@ -8,6 +9,14 @@ const STAGE =
   /^(?:(?:pre|non)-?)?(?:prod(?:uction)?|prd|live|stag(?:e|ing)|stg|dev(?:elopment)?|test|qa|uat|sandbox)\d*$/;
 /** Generated words: hexadecimal ones, and those in the alphabet of `generateName`. */
 const HASH = /^\W(?=.*\d)(?:[\da-f]{7,}|[b-df-hj-np-tv-xz24-9]{5,10})$/;
+/** Words that a person has chosen, unlike ordinals and the suffixes of nodes and pods. */
+const CHOSEN = /^\W?(?=[a-z]*[aeiou])[a-z]{3,}$/;
+
+interface Options {
+  readonly keepsStage?: boolean;
+  /** How many characters of the width a shortened name leaves free, unless it needs them to be unique. */
+  readonly spare?: number;
+}
 
 interface Name {
   readonly text: string;
@@ -32,29 +41,41 @@ interface Draft extends Name {
  * 3. Drop forks that are hashes or don't fit, if the remaining words match no other name. Here, none is.
  * 4. Fill the remaining room with words from the end: `…orders-prod…primary-0`.
  * 5. If two results are equal, keep one more word of each, and repeat step 4.
+ * 6. If a result is still too wide, abbreviate its longest words. Otherwise, its end would be out of sight.
  *
  * @returns the short form of each name that has one
  */
 export function shortNames(
   texts: readonly string[],
   width: number,
-  { keepsStage = true } = {},
+  { keepsStage = true, spare = 0 }: Options = {},
 ): ReadonlyMap<string, string> {
   const isLong = (text: string): boolean => text.length > width;
   if (!texts.some(isLong)) return new Map();
   const names = analyze([...new Set(texts)].sort());
   const isUnique = uniquenessCheck(names);
+  const goal = width - spare;
   const drafts = names
     .filter(({ text }) => isLong(text))
-    .map((name) => ({ ...name, required: requiredWords(name, { width, keepsStage, isUnique }) }));
-  const results = new Map(drafts.map((draft) => [draft.text, shorten(draft, width)]));
+    .map((name) => ({ ...name, required: requiredWords(name, { width: goal, keepsStage, isUnique }) }));
+  const results = new Map(drafts.map((draft) => [draft.text, shorten(draft, goal)]));
   for (;;) {
     const draftsByResult = Map.groupBy(drafts, ({ text }) => results.get(text));
     const clashes = [...draftsByResult.values()].filter((group) => group.length > 1);
-    if (clashes.length === 0) return results;
+    if (clashes.length === 0) break;
     clashes.forEach(requireDifference);
-    for (const draft of clashes.flat()) results.set(draft.text, shorten(draft, width));
+    for (const draft of clashes.flat()) results.set(draft.text, shorten(draft, goal));
   }
+  const tooWide = drafts.filter(({ text }) => widthOf(results.get(text) ?? '') > width);
+  if (tooWide.length === 0) return results;
+  const shorterForms = abbreviations(names.flatMap(({ words }) => words.map(withoutSeparator)));
+  const taken = new Set(results.values());
+  for (const draft of tooWide) {
+    const result = abbreviate(draft, width, shorterForms);
+    if (!taken.has(result)) results.set(draft.text, result);
+    taken.add(result);
+  }
+  return results;
 }
 
 /** The stage in a node's name is usually that of its cluster, and would displace its pool. */
@@ -67,8 +88,18 @@ export function withShortName(text: string, name: string, width: number): string
   return text.replace(name, () => shortNames([name], width).get(name) ?? name);
 }
 
+/** An ellipsis is as wide as two letters. The widths of rows already allow for two of them. */
+function widthOf(label: string): number {
+  const ellipses = label.split('…').length - 1;
+  return label.length + Math.max(0, ellipses - 2);
+}
+
+function withoutSeparator(word: string): string {
+  return word.replace(SEPARATOR, '');
+}
+
 function isStage(word: string): boolean {
-  return STAGE.test(word.replace(SEPARATOR, ''));
+  return STAGE.test(withoutSeparator(word));
 }
 
 function analyze(texts: readonly string[]): readonly Name[] {
@@ -118,7 +149,7 @@ function lastWordIndex({ text, words }: Name): number {
 /** Returns a function that says whether only one of the names has all the given words. */
 function uniquenessCheck(names: readonly Name[]): (words: readonly string[]) => boolean {
   const namesByWord = new Map<string, Set<Name>>();
-  const namesWith = (word: string) => memo(namesByWord, word.replace(SEPARATOR, ''), () => new Set());
+  const namesWith = (word: string) => memo(namesByWord, withoutSeparator(word), () => new Set());
   for (const name of names) for (const word of name.words) namesWith(word).add(name);
   return (words) => {
     const [rarest = [], ...others] = words.map(namesWith).sort((a, b) => a.size - b.size);
@@ -147,8 +178,9 @@ function requiredWords(name: Name, { width, keepsStage, isUnique }: Rules): Set<
   const optional = forks.filter((index) => index !== last && !stages.includes(index));
   const hashes = optional.filter((index) => isHash(name, index));
   hashes.forEach(giveUp);
-  // The last of the chosen words tells the name from the most similar one, as a node's pool does.
-  const chosen = optional.filter((index) => !hashes.includes(index)).slice(0, -1);
+  const chosen = optional.filter((index) => !hashes.includes(index));
+  // An ordinal or a suffix means nothing without the word that says whose it is, such as a node's pool.
+  if (!CHOSEN.test(words[last] ?? '')) chosen.pop();
   for (const index of chosen.toReversed()) if (joinWords(words, required).length > width) giveUp(index);
   return required;
 }
@@ -170,15 +202,10 @@ function shorten(draft: Draft, width: number): string {
   return result;
 }
 
-/** Replaces each run of the other words with an ellipsis. */
+/** Replaces each run of the other words with an ellipsis. It also stands for the separators around them. */
 function joinWords(words: readonly string[], kept: ReadonlySet<number>): string {
-  let text = '';
-  for (const [index, word] of words.entries()) {
-    const followsGap = index > 0 && !kept.has(index - 1);
-    if (kept.has(index)) text += followsGap ? word.replace(SEPARATOR, '') : word;
-    else if (!followsGap) text += '…';
-  }
-  return text;
+  const text = words.map((word, index) => (kept.has(index) ? word : '…')).join('');
+  return text.replaceAll(/…+[-./ _]?/g, '…');
 }
 
 /** Makes names with the same short form keep one more word: one that differs, if possible. */
@@ -189,4 +216,28 @@ function requireDifference(drafts: readonly Draft[]): void {
     const index = optional.find((i) => draft.words[i] !== other?.words[i]) ?? optional[0];
     if (index !== undefined) draft.required.add(index);
   }
+}
+
+/** Step 6 of {@link shortNames}. Ordinals, suffixes and hashes stay whole. */
+function abbreviate(draft: Draft, width: number, shorterForms: (word: string) => readonly string[]): string {
+  const words = [...draft.words];
+  const last = lastWordIndex(draft);
+  const steps = [...draft.required].flatMap((index) => {
+    const word = words[index] ?? '';
+    if (isHash(draft, index) || (index === last && !CHOSEN.test(word))) return [];
+    const separator = SEPARATOR.exec(word)?.[0] ?? '';
+    // `production` becomes `prod…`, which loses nothing, and so comes first. `products` must not.
+    return shorterForms(withoutSeparator(word))
+      .filter((form) => isStage(word) === isStage(form.replace(/…$/, '')))
+      .map((form) => ({
+        index,
+        text: form.startsWith('…') ? form : separator + form,
+        rank: isStage(word) ? LONGEST_WORD : form.length,
+      }));
+  });
+  for (const { index, text } of steps.sort((a, b) => b.rank - a.rank || a.index - b.index)) {
+    if (widthOf(joinWords(words, draft.required)) <= width) break;
+    words[index] = text;
+  }
+  return joinWords(words, draft.required);
 }

@@ -190,3 +190,107 @@ test('each namespace has its own labels for forwards, whichever was labeled firs
     );
   }
 });
+
+/** Returns each combination of one choice from each list. */
+function combinations(...lists: readonly string[]): readonly string[] {
+  return lists
+    .map((list) => list.split(' '))
+    .reduce((starts, ends) => starts.flatMap((start) => ends.map((end) => start + end)));
+}
+
+const parts = '-postgresql-primary -postgresql-replica -redis-cache -kafka-broker -elasticsearch-data';
+const teams = ['payments', 'orders', 'billing', 'search', 'catalog'];
+const families: Readonly<Record<string, readonly string[]>> = {
+  'teams with a namespace each': teams.flatMap((team) =>
+    combinations(`team-${team}/acme-${team}`, '-prod -staging', '-eu-west-1 -us-east-2', parts),
+  ),
+  'teams in one namespace': combinations(
+    'data/acme',
+    '-payments -payroll -orders',
+    '-prod -staging',
+    '-eu-west-1 -us-east-2',
+    parts,
+  ),
+  'long stages and regions': combinations(
+    'shop/checkout',
+    '-production -development',
+    '-northeurope -westeurope -southeastasia',
+    parts,
+  ),
+  'shards of tenants': combinations(
+    'db/',
+    'northwind contoso woodgrovebank',
+    '-mongodb-sharded',
+    '-shard0 -shard1 -shard10',
+    '-data -arbiter',
+  ),
+  'zones of Mimir': combinations(
+    'mimir/observability',
+    '-metrics -longterm',
+    '-mimir',
+    '-ingester -store-gateway -alertmanager',
+    '-zone-a -zone-b',
+  ),
+  'numbered customers': combinations(
+    'saas/platform',
+    '-customer1041 -customer1042 -customer2041',
+    '-staging -prod',
+    '-elasticsearch',
+    '-coordinating -controller',
+  ),
+  'one chart in several namespaces': combinations(
+    'payments-platform recommendation-engine',
+    '-production -staging',
+    '/backend',
+    parts,
+  ),
+  'roles at the end': combinations(
+    'search/',
+    'recommendations personalization',
+    '-production -staging',
+    '-elasticsearch',
+    '-coordinating -coordinator -master',
+  ),
+};
+
+for (const [family, sets] of Object.entries(families))
+  test(`what fits into the sidebar tells apart the sets and pods of ${family}`, () => {
+    const labels = labelsOf({ sets });
+    const inSight = (row: object, name: string, width: number): string =>
+      (labels.addTo([row as Row])[0]?.shortName ?? name).slice(0, width);
+    const seen = sets.flatMap((id) => {
+      const [namespace = '', name = ''] = id.split('/');
+      const row = { type: 'statefulset', set: { kind: 'StatefulSet', namespace, name } };
+      const set = inSight(row, name, 25);
+      // Only the row of the namespace tells the pods of namesakes apart.
+      const place = sets.some((other) => other !== id && other.endsWith(`/${name}`)) ? `${namespace} › ` : '';
+      const pods = [0, 1].map((ordinal) => ({ ordinal, pod: `${name}-${ordinal}` }));
+      return [
+        `${namespace} › ${set}`,
+        `incident › ${inSight({ ...row, incident: 'node' }, name, 25)}`,
+        ...pods.map(({ pod }) => `${place}${set} › ${inSight({ type: 'ordinal', name: pod }, pod, 23)}`),
+        ...pods.map(
+          ({ pod }) => `${place}${pod} › ${inSight({ type: 'claim', name: `data-${pod}` }, pod, 23)}`,
+        ),
+        ...pods.map(({ pod, ordinal }) => `node › ${inSight(podOnNode(namespace, name, ordinal), pod, 27)}`),
+      ];
+    });
+    assert.deepEqual(
+      seen.filter((text, i) => seen.indexOf(text) !== i),
+      [],
+    );
+  });
+
+test('a set leaves out what its namespace says, and leaves room for its ready count', () => {
+  const sets = families['teams with a namespace each'] ?? [];
+  const rows = sets.map((id) => {
+    const [namespace, name] = id.split('/');
+    return { type: 'statefulset', set: { kind: 'StatefulSet', namespace, name } };
+  });
+  const labels = shortNamesOf({ sets }, rows);
+  assert.deepEqual(labels.slice(15, 17), ['…staging-us…primary', '…staging-us…replica']);
+  assert.deepEqual(
+    labels.filter((label = '') => label.length > 21),
+    [],
+  );
+});

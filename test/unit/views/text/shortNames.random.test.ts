@@ -40,6 +40,12 @@ const lists: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     productiondatabaseserver01: 'prod…atabaseserver01',
     productiondatabaseserver02: 'prod…atabaseserver02',
   },
+  'names whose differences need more room': {
+    'acme-payments-production-postgresql-primary-0': '…paym…prod…prima…0',
+    'acme-payments-production-postgresql-replica-0': '…prod…replica-0',
+    'acme-payments-staging-postgresql-primary-0': '…payments-staging…0',
+    'acme-inventory-production-postgresql-primary-0': '…inventory-prod…0',
+  },
   'pods of several sets': {
     'alertmanager-kube-prometheus-stack-alertmanager-1': 'alertmanager…1',
     'checkout-postgresql-primary-0': 'checkout…primary-0',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Tile } from '../../../../src/features/map/map.ts';
 import { groupTitle } from '../../../../src/features/map/webview/texts.ts';
+import { PAGE_SIZE } from '../../../../src/features/page/page.ts';
 import { isMember, isSetRow, type Row, type SetRow } from '../../../../src/views/rows/rows.ts';
 import { present } from '../../../../src/views/text/present.ts';
 import type { TestPage } from '../../../support/page.ts';
@@ -115,10 +116,12 @@ export function* inNodesView(
 export function* onPage(set: SetOnServer, { content: page, rows, tiles }: TestPage): Generator<string> {
   if (typeof page !== 'object') return yield `the page says "${page}"`;
   yield* ofSummary(set, rowOfSet(set, rows), page.status);
-  yield* ofPods(set, set.pods, rows);
+  const hasRow = ({ uid }: PodOnServer) => rows.filter(isMember).some(({ pod }) => pod?.ref.uid === uid);
+  const listed = page.total > PAGE_SIZE ? set.pods.filter(hasRow) : set.pods;
+  yield* ofPods(set, listed, rows);
   for (const { label, lines } of page.facts) if (label === 'Pods') yield `the page says "${lines.join()}"`;
   const readyLines = page.members.filter(({ state }) => state === 'Ready').length;
-  if (readyLines !== set.pods.filter((pod) => pod.isReady).length) yield `${readyLines} lines are ready`;
+  if (readyLines !== listed.filter((pod) => pod.isReady).length) yield `${readyLines} lines are ready`;
   for (const { name, phases } of page.history?.timelines ?? []) {
     const isReady = set.pods.some((pod) => pod.name === name && pod.isReady);
     const state = phases.at(-1)?.state;
@@ -136,6 +139,8 @@ function* inMapOfSet(
   for (const [node = '', pods] of Map.groupBy(set.pods, targetOf)) {
     const state = tiles.get(node)?.state;
     const staying = pods.filter((pod) => !pod.isTerminating);
+    // A pod that terminates for too long is a problem, too.
+    if (state === 'terminating' && staying.length < pods.length) continue;
     if (staying.length > 0 && (state === 'ready') !== staying.every((pod) => pod.isReady))
       yield `the tile of ${node} has the state ${state}`;
   }

@@ -138,7 +138,7 @@ journey(
       ]),
     );
     // New lines of different pods appear in the order in which they arrive.
-    const filtered = (await window.editorText()).replace('[Filter: !/line|ready/]\n', '');
+    const filtered = await window.editorText();
     await window.milestone('filtered');
     // Each button appears only while it applies.
     await action('Pause Log');
@@ -161,6 +161,14 @@ journey(
     await window.milestone('json');
     await action('Toggle Raw JSON in Log');
     await untilPasses(async () => assert.match(await window.editorText(), /^web-0 \{.*"Lost quorum"\}$/m));
+
+    await write('web-1', ...Array.from({ length: 8_000 }, (_, i) => `request ${i + 1}`));
+    await window.menu('web-1', 'Show Pod Logs');
+    await untilPasses(async () => assert.match(await text(), /^request 8000$/m));
+    await window.focusEditor();
+    await window.page.keyboard.press('Control+Home');
+    await untilPasses(async () => assert.match(await text(), /\[Earlier lines of web-1 are omitted/));
+    await window.milestone('earlier-lines');
 
     await window.menu('web-0', 'Open Shell');
     await window.page.locator('.terminal-wrapper.active').waitFor();

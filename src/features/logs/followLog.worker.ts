@@ -1,4 +1,3 @@
-import type { V1ContainerStatus, V1Pod, V1PodStatus } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import type { Event } from '../../base/emitter.ts';
 import { hasCode, UserError } from '../../base/errors.ts';
@@ -6,16 +5,16 @@ import { Backoff, type Clock } from '../../base/timers.ts';
 import { visible } from '../../base/visible.ts';
 import { delay } from '../../base/waiting.ts';
 import type { Query } from '../../kube/api/api.ts';
-import { LineSplitter } from '../../kube/api/lines.ts';
 import { podPath } from '../../kube/api/paths.ts';
 import { MAX_DENIALS } from '../../kube/api/watch.ts';
 import type { Client } from '../../kube/client.ts';
 import { ApiError, isCut } from '../../kube/http/serverErrors.ts';
-import { isLogReadError } from '../../state/causes/containerReasons.ts';
 import type { PodRef } from '../../state/objects/refs.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { readSamePod } from '../../state/session/stream.ts';
-import { CONTINUED, type LogLine, LogLines, parseLine } from './logLines.ts';
+import { type ContainerRun, containerRun, loggedRun } from './containerRun.ts';
+import { type LogLine, LogLines, parseLine } from './logLines.ts';
+import { isLogRemoved, LogResponse } from './logResponse.worker.ts';
 import type { LogRange } from './logs.ts';
 
 export interface LogOptions {
@@ -26,7 +25,7 @@ export interface LogOptions {
   readonly clock: Clock;
   /** The name to show in front of each line when logs are merged. The default is the name of the pod. */
   readonly name?: string;
-  /** Whether to read the log from its first line, for example after a pod was re-created. */
+  /** Whether the pod is newer than the log, so that all its lines are new. */
   readonly fromStart?: boolean;
   /** The number of existing lines to read at the start. */
   readonly tail?: number;
@@ -45,22 +44,28 @@ const POLL_MS = 2_000;
 const POLL_LINES = 100;
 /** A stream that lasts this long (ms) resets the back-off, even without new lines. */
 const STABLE_AFTER_MS = 1_000;
-/** The maximum line length in characters. Longer lines are split to save memory. */
-const LONGEST_LINE = 256 << 10;
+/** The number of characters that identify the first line of a log. */
+const FIRST_LINE_LENGTH = 256;
 
 /**
  * Follows a container's log across reconnects and container restarts, without losing or repeating lines.
  * Inserts bracketed notices about delays, restarts and missing lines.
- * Resolves when the pod has finished, or as soon as the signal aborts.
+ * Resolves when the pod has finished, or as soon as the signal aborts. If the pod is known to be gone, abort
+ * with a `not-found` error.
  * @throws UserError if the log can't be read, or if the pod is gone (`not-found`)
  */
 export async function followLog(client: Client, options: LogOptions, signal: AbortSignal): Promise<void> {
+  const follower = new LogFollower(client, options, signal);
   try {
-    await new LogFollower(client, options, signal).follow();
+    await follower.follow();
   } catch (error) {
+    if (hasCode(signal.aborted ? signal.reason : error, 'not-found')) await follower.reportUnread();
     if (!signal.aborted) throw error;
   }
 }
+
+/** The container was restarted between two requests, so a response may have the log of another run. */
+class Restarted extends Error {}
 
 class LogFollower {
   readonly #client: Client;
@@ -70,16 +75,17 @@ class LogFollower {
   readonly #backoff = new Backoff(500, 5_000);
   /** The number of the latest run whose log was read. */
   #run: number | undefined;
-  #lines: LogLines;
+  readonly #lines: LogLines;
   /** Whether the log of `#run` was read completely. */
   #complete = false;
-  /** True while only the latest lines are needed. After a restart, every line is new. */
-  #wantsTail = true;
+  /** The latest run that had begun before the log was opened, or -1. All lines of later runs are new. */
+  #existingRun: number | undefined;
+  /** Whether lines may have been written that were neither received nor reported as missing. */
+  #isBehind: boolean;
   /** The time of the first response for `#run`. No later line may be skipped. */
   #openedAt: number | undefined;
   /** Whether the stream was cut. Only a failure of the next read is reported. */
   #wasCut = false;
-  #isTerminating = false;
   #notice = '';
   #denials = 0;
   #wasAllowed: boolean;
@@ -90,6 +96,7 @@ class LogFollower {
     this.#signal = signal;
     this.#options = options;
     this.#wasAllowed = options.fromStart === true;
+    this.#isBehind = options.fromStart === true;
     this.#name = options.name ?? options.pod.name;
     this.#lines = new LogLines(this.#name, REREAD_LINES);
   }
@@ -103,7 +110,9 @@ class LogFollower {
         try {
           if (await this.#next()) return;
         } catch (error) {
+          if (error instanceof Restarted) continue;
           if (this.#signal.aborted || !(error instanceof UserError) || !this.#isTemporary(error)) throw error;
+          this.#isBehind = true;
           await this.#report(error.message);
           hasFailed = true;
           // The pod's changes must not shorten a pause that the server has asked for.
@@ -117,6 +126,11 @@ class LogFollower {
     }
   }
 
+  /** Call this when the rest of a log can no longer be read. */
+  async reportUnread(): Promise<void> {
+    if (this.#isBehind) await this.#reportGap();
+  }
+
   #isTemporary(error: UserError): boolean {
     // The user may sign in again.
     if (error.code === 'unauthorized' || error.code === 'credentials') return this.#wasAllowed;
@@ -127,15 +141,19 @@ class LogFollower {
   /** Reads all available lines. Returns true if there will be no more. */
   async #next(): Promise<boolean> {
     const pod = await readSamePod(this.#client, this.#options.pod, this.#signal);
-    this.#isTerminating = pod.metadata?.deletionTimestamp !== undefined;
     const { previous, until } = this.#options.range ?? {};
     const run = containerRun(pod, this.#options.container);
+    this.#existingRun ??= run.hasLog && !this.#options.fromStart ? run.number : -1;
     if (previous) {
       if (run.lastExit === undefined) throw neverRestarted();
+      this.#run = loggedRun(run, true);
+      this.#isBehind = true;
       await this.#resume({ previous });
       return true;
     }
-    if (run.hasLog && !(run.number === this.#run && this.#complete)) await this.#read(run);
+    const hasUnread = run.hasLog && !(run.number === this.#run && this.#complete);
+    if (!hasUnread && (this.#run === undefined || this.#complete)) this.#isBehind = false;
+    if (hasUnread) await this.#read(run);
     else if (repairSince(pod.metadata?.labels) !== undefined)
       await this.#report(l10n.t('Stopped for repair'));
     else if (run.waitingFor !== undefined)
@@ -144,10 +162,9 @@ class LogFollower {
   }
 
   get #beginning(): Query {
-    const { fromStart, tail = REREAD_LINES, range } = this.#options;
-    if (fromStart || range?.since === 0) return {};
-    if (range?.since !== undefined) return { sinceTime: seconds(range.since) };
-    return this.#wantsTail ? { tailLines: tail } : {};
+    const { tail = REREAD_LINES, range: { since } = {} } = this.#options;
+    if (since !== undefined) return since === 0 ? {} : { sinceTime: seconds(since) };
+    return (this.#run ?? 0) <= (this.#existingRun ?? 0) ? { tailLines: tail } : {};
   }
 
   async #read(run: ContainerRun): Promise<void> {
@@ -163,28 +180,44 @@ class LogFollower {
     } catch (error) {
       if (!follow || !isCut(error)) throw error;
       this.#wasCut = true;
+      this.#isBehind = true;
       return;
     } finally {
       if (follow && clock.now() - started >= STABLE_AFTER_MS) this.#backoff.reset();
     }
     this.#wasCut = false;
     this.#complete = !run.running;
+    this.#isBehind = run.running && !follow;
   }
 
   /** Reads the rest of the previous run before it switches, so that a failed request is retried. */
   async #switchTo(run: ContainerRun): Promise<void> {
-    const before = this.#run;
-    const hasUnread =
-      before === undefined ? this.#options.range !== undefined : !this.#complete || run.number !== before + 1;
-    if (hasUnread && run.hasPrevious) await this.#readPrevious();
-    else if (hasUnread && before !== undefined) await this.#reportGap();
+    if (run.hasPrevious && (this.#run !== undefined || this.#wantsLinesBefore(run.startedAt))) {
+      if (this.#run !== run.number - 1) await this.#begin(run.number - 1, run.previousStartedAt);
+      if (!this.#complete) await this.#readPrevious();
+    }
+    await this.#begin(run.number, run.startedAt);
     if (run.hasPrevious && run.lastExit !== undefined)
       await this.#report(l10n.t('{0} was restarted: {1}.', this.#name, run.lastExit));
-    this.#run = run.number;
+  }
+
+  /** Leaves the current run for another one, and reports what is missing between them. */
+  async #begin(run: number, startedAt: number | undefined): Promise<void> {
+    if (run > (this.#run ?? -1) + 1 && this.#wantsLinesBefore(startedAt)) {
+      await this.#report(
+        l10n.t('Some lines of {0} are missing here: its earlier runs are no longer available.', this.#name),
+      );
+    } else if (this.#run !== undefined && !this.#complete) await this.reportUnread();
+    this.#run = run;
     this.#complete = false;
-    this.#wantsTail = before === undefined;
+    this.#isBehind = true;
     this.#openedAt = undefined;
-    this.#lines = new LogLines(this.#name, REREAD_LINES);
+    this.#lines.restarted();
+  }
+
+  /** `time` comes from a pod's status, which rounds it down to seconds. */
+  #wantsLinesBefore(time = Infinity): boolean {
+    return (this.#options.range?.since ?? 0) < time + 1_000;
   }
 
   /**
@@ -219,43 +252,107 @@ class LogFollower {
     } catch (error) {
       // The kubelet has already deleted that log.
       if (!hasCode(error, 'invalid')) throw error;
+      await this.reportUnread();
     }
+    this.#complete = true;
   }
 
   /** Delivers the new lines from one response. Returns false if reading stopped at a gap. */
   async #stream(query: Query, gap: Gap): Promise<boolean> {
+    const wasBehind = this.#isBehind;
+    const isResumed = this.#lines.latest !== undefined;
+    const isLive = query['follow'] === true;
+    const { response, firstOfLog } = await this.#open(query, gap);
+    if (isLive && !isResumed) this.#isBehind = false;
+    let isFirst = true;
+    for await (const batch of response.lines()) {
+      const lines = isFirst && gap === 'report' ? this.#lines.withoutOlder(batch) : batch;
+      const [first] = lines;
+      if (first === undefined) continue;
+      if (isFirst && !(await this.#startAt(first, gap, firstOfLog))) return false;
+      isFirst = false;
+      if (isLive) this.#isBehind = false;
+      if (!(await this.#deliver(lines))) break;
+    }
+    if (response.error !== undefined) await this.#reportError(response.error, isFirst && wasBehind);
+    // A log that has become empty was rotated.
+    else if (isFirst && isResumed) return this.#crossGap(gap);
+    return true;
+  }
+
+  /** Reports what is missing before the first line of a response. Returns false to stop instead. */
+  async #startAt(line: string, gap: Gap, firstOfLog = ''): Promise<boolean> {
+    if (gap !== 'ignore' && this.#hasGapBefore(line)) return this.#crossGap(gap);
+    if (!line.startsWith(firstOfLog)) {
+      await this.#report(
+        l10n.t('Earlier lines of {0} are omitted. To read them, use Select Log Time Range.', this.#name),
+      );
+    }
+    return true;
+  }
+
+  async #crossGap(gap: Gap): Promise<boolean> {
+    if (gap === 'report') await this.#reportGap();
+    return gap !== 'stop';
+  }
+
+  /** Delivers the lines that are new and in the range. Returns false if no later ones are in it. */
+  async #deliver(lines: readonly string[]): Promise<boolean> {
+    const added = this.#lines.take(lines);
+    if (added.length === 0) return true;
+    this.#notice = '';
+    this.#backoff.reset();
+    const { until = Infinity } = this.#options.range ?? {};
+    await this.#options.onLines(until === Infinity ? added : added.filter(({ at }) => at <= until));
+    // Read one minute further: if the clock was set back, later lines can have earlier timestamps.
+    return (added[0]?.at ?? 0) <= until + 60_000;
+  }
+
+  /**
+   * Requests the log of `#run`. If a tail may cut it, also returns the start of its first line.
+   * @throws Restarted if the response may belong to another run
+   */
+  async #open(query: Query, gap: Gap): Promise<{ response: LogResponse; firstOfLog?: string }> {
+    const unwanted = new AbortController();
+    const response = await this.#request(query, AbortSignal.any([this.#signal, unwanted.signal]));
+    this.#wasAllowed = true;
+    this.#denials = 0;
+    this.#openedAt ??= this.#client.clock.date() - MAX_CLOCK_SKEW_MS;
+    this.#lines.reconnected();
+    // The caller requires a known line, which identifies the run.
+    if (gap === 'stop' && this.#lines.latest !== undefined) return { response };
+    try {
+      const previous = query['previous'] === true;
+      const isTail = this.#lines.latest === undefined && 'tailLines' in this.#beginning;
+      const firstOfLog = isTail ? await this.#firstLine(previous) : undefined;
+      // A request can name neither the pod's UID nor the run.
+      const pod = await readSamePod(this.#client, this.#options.pod, this.#signal);
+      if (loggedRun(containerRun(pod, this.#options.container), previous) !== this.#run)
+        throw new Restarted();
+      return { response, firstOfLog };
+    } catch (error) {
+      unwanted.abort();
+      throw error;
+    }
+  }
+
+  /** Returns the start of the log's first line, or '' if the log is empty. */
+  async #firstLine(previous: boolean): Promise<string> {
+    const query = { limitBytes: 4 * FIRST_LINE_LENGTH, ...(previous ? { previous } : {}) };
+    const response = await this.#request(query, this.#signal);
+    for await (const [first] of response.lines()) if (first) return first.slice(0, FIRST_LINE_LENGTH);
+    return response.error ?? '';
+  }
+
+  async #request(query: Query, signal: AbortSignal): Promise<LogResponse> {
     const chunks = await this.#client.stream({
       path: podPath(this.#options.pod, 'log'),
       query: { container: this.#options.container, timestamps: true, ...query },
       accept: '*/*',
       isLongLived: query['follow'] === true,
-      signal: this.#signal,
+      signal,
     });
-    this.#wasAllowed = true;
-    this.#denials = 0;
-    this.#openedAt ??= this.#client.clock.date() - MAX_CLOCK_SKEW_MS;
-    this.#lines.reconnected();
-    const splitter = new LineSplitter(LONGEST_LINE, CONTINUED);
-    const { until = Infinity } = this.#options.range ?? {};
-    let isFirst = true;
-    for await (const lines of splitLines(chunks, splitter)) {
-      const [first] = lines;
-      if (first === undefined) continue;
-      if (isFirst && gap !== 'ignore' && this.#hasGapBefore(first)) {
-        if (this.#isContainerRemoved(first)) break;
-        if (gap === 'stop') return false;
-        await this.#reportGap();
-      }
-      isFirst = false;
-      const added = this.#lines.take(lines);
-      if (added.length === 0) continue;
-      this.#notice = '';
-      this.#backoff.reset();
-      await this.#options.onLines(until === Infinity ? added : added.filter(({ at }) => at <= until));
-      // Read one minute further: if the clock was set back, later lines can have earlier timestamps.
-      if ((added[0]?.at ?? 0) > until + 60_000) break;
-    }
-    return true;
+    return new LogResponse(chunks);
   }
 
   #hasGapBefore(line: string): boolean {
@@ -263,9 +360,12 @@ class LogFollower {
     return Date.parse(parseLine(line).time) >= (this.#openedAt ?? 0);
   }
 
-  /** The kubelet removes the containers of a terminating pod first, and then sends an error as their log. */
-  #isContainerRemoved(firstLine: string): boolean {
-    return this.#isTerminating && isLogReadError(firstLine);
+  /** The kubelet removes the logs of ended containers, which matters only if they had unread lines. */
+  async #reportError(error: string, hasUnread: boolean): Promise<void> {
+    if (isLogRemoved(error) && !hasUnread) return;
+    await this.#report(
+      l10n.t('Some lines of {0} may be missing here. The kubelet reports: {1}', this.#name, error),
+    );
   }
 
   #reportGap(): Promise<void> {
@@ -294,15 +394,6 @@ class LogFollower {
 /** What to do if a response doesn't begin with lines that were already received. */
 type Gap = 'ignore' | 'report' | 'stop';
 
-async function* splitLines(
-  chunks: AsyncIterable<Uint8Array>,
-  splitter: LineSplitter,
-): AsyncGenerator<readonly string[]> {
-  for await (const chunk of chunks) yield splitter.push(chunk);
-  const last = splitter.end();
-  if (last !== '') yield [last];
-}
-
 /** Formats a time for `sinceTime`. Rounds down, because the kubelet compares whole seconds. */
 function seconds(ms: number): string {
   return new Date(Math.floor(ms / 1000) * 1000).toISOString();
@@ -322,73 +413,4 @@ function isTemporary(error: UserError): boolean {
 
 function neverRestarted(): UserError {
   return new UserError({ code: 'invalid', message: l10n.t("The container hasn't been restarted.") });
-}
-
-/** One run of a container, which ends when the container exits or is restarted. */
-interface ContainerRun {
-  /** The number of restarts. Each run has its own log, and the kubelet keeps the latest two. */
-  readonly number: number;
-  readonly running: boolean;
-  readonly hasLog: boolean;
-  /** True if the previous run has its own log. While a container waits to restart, both are the same. */
-  readonly hasPrevious: boolean;
-  /** How the previous run ended, for example `exit code 137, OOMKilled`. */
-  readonly lastExit?: string;
-  /** Why the container isn't running, e.g. `ContainerCreating`. */
-  readonly waitingFor: string | undefined;
-  /** True if the pod has finished, so the container won't run again. */
-  readonly isLast: boolean;
-}
-
-/** Returns the current run of a container. Without a name, uses the first container of the pod. */
-function containerRun({ status = {} }: V1Pod, name: string | undefined): ContainerRun {
-  const isLast = status.phase === 'Succeeded' || status.phase === 'Failed';
-  const all = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
-  const container = name === undefined ? all[0] : all.find((c) => c.name === name);
-  if (!container) {
-    const hasLog = status.phase !== 'Pending';
-    const waitingFor = hasLog ? undefined : whyPending(status);
-    return { number: 0, running: !isLast, hasLog, hasPrevious: false, waitingFor, isLast };
-  }
-  const { state, lastState, restartCount } = container;
-  const isWaiting = state?.waiting !== undefined;
-  return {
-    number: restartCount,
-    running: state?.running !== undefined,
-    hasLog: !isWaiting || lastState?.terminated !== undefined,
-    hasPrevious: restartCount > 0 && !isWaiting,
-    lastExit: describeExit(lastState),
-    waitingFor: isLast || !isWaiting ? undefined : whyWaiting(container, status),
-    isLast,
-  };
-}
-
-function whyPending({ conditions = [] }: V1PodStatus): string {
-  return conditions.find((c) => c.type === 'PodScheduled' && c.status === 'False')?.message ?? 'Pending';
-}
-
-function whyWaiting({ state, lastState }: V1ContainerStatus, status: V1PodStatus): string {
-  const reason = state?.waiting?.reason;
-  const init =
-    reason === 'PodInitializing' ? status.initContainerStatuses?.findLast(isInitializing) : undefined;
-  const parts = init
-    ? [
-        l10n.t('init container {0}', init.name),
-        init.state?.waiting?.reason,
-        describeExit(init.state) ?? describeExit(init.lastState),
-      ]
-    : [reason, describeExit(lastState)];
-  return parts.filter(Boolean).join(', ');
-}
-
-/** Returns whether this is the current init container. Later ones wait with `PodInitializing`. */
-function isInitializing({ state }: V1ContainerStatus): boolean {
-  return state?.waiting?.reason !== 'PodInitializing' && state?.terminated?.exitCode !== 0;
-}
-
-function describeExit(state: V1ContainerStatus['state']): string | undefined {
-  if (!state?.terminated) return undefined;
-  const { exitCode, reason } = state.terminated;
-  const code = l10n.t('exit code {0}', exitCode);
-  return reason === undefined || reason === 'Error' || reason === 'Completed' ? code : `${code}, ${reason}`;
 }

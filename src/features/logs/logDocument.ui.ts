@@ -32,6 +32,7 @@ export class LogDocument {
   /** The number of lines that were dropped since the text was replaced. */
   #dropped = 0;
   #isPartial = false;
+  #caveat: string | undefined;
   #timer: Disposable | undefined;
   /** The text that VS Code requested last. `dropped` is the value of `#dropped` for this text. */
   #given = { isProcessed: true, isCurrent: true, dropped: 0, lines: [] as readonly string[] };
@@ -50,15 +51,17 @@ export class LogDocument {
   /** Returns the text for VS Code. */
   give(): string {
     const omitted = vscode.l10n.t(
-      'Earlier lines omitted. Pause the log to see more lines, or save it to get all lines.',
+      'Earlier lines omitted. Pause the log to see more, or save it to get all loaded lines. Select Log Time Range loads older ones.',
     );
-    const lines = this.#isPartial ? [`[${omitted}]`, ...this.#lines] : this.#lines;
+    const head = this.#caveat === undefined ? omitted : `${this.#caveat} ${omitted}`;
+    const lines = this.#isPartial ? [`[${head}]`, ...this.#lines] : this.#lines;
     this.#given = { isProcessed: false, isCurrent: true, dropped: this.#dropped, lines };
     return lines.map((line) => `${line}\n`).join('');
   }
 
   /** Appends or replaces whole lines. */
-  add({ text, starts, isNewView }: LogPart): void {
+  add({ text, starts, isNewView, caveat }: LogPart): void {
+    if (starts || caveat) this.#caveat = caveat;
     const added = text.split('\n').slice(0, -1);
     if (isNewView) {
       this.#replace(added, starts === 'later');

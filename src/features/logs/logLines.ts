@@ -37,9 +37,14 @@ export class LogLines {
     this.#memory = memory;
   }
 
-  /** The time of the last line, in ms since 1970. */
+  /** The time of the current run's last line, in ms since 1970. */
   get latest(): number | undefined {
     return this.#latest;
+  }
+
+  /** Call this after a restart. Lines stay known, because the kubelet can send a run before it reports it. */
+  restarted(): void {
+    this.#latest = undefined;
   }
 
   /** Call this after a reconnect. The new connection repeats the latest lines. */
@@ -50,6 +55,13 @@ export class LogLines {
 
   isRepeated(line: string): boolean {
     return (this.#repeated.get(hashLine(line)) ?? 0) > 0;
+  }
+
+  /** Drops the leading lines that are too old to be known: they came before the tail, or were forgotten. */
+  withoutOlder(lines: readonly string[]): readonly string[] {
+    const isLater = (line: string): boolean => Date.parse(parseLine(line).time) > (this.#latest ?? 0);
+    const first = lines.findIndex((line) => this.isRepeated(line) || isLater(line));
+    return first < 0 ? [] : lines.slice(first);
   }
 
   take(lines: readonly string[]): readonly LogLine[] {

@@ -3,23 +3,41 @@ import { type Disposable, DisposableStore } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
 import { cancelled, UserError } from '../../base/errors.ts';
 import type { Clock } from '../../base/timers.ts';
+import { until } from '../../base/waiting.ts';
 import { newestWarnings } from '../../state/causes/sources.ts';
-import { type Member, memberOf, positionOf, predecessorsOf, successor } from '../../state/members/member.ts';
+import {
+  type Member,
+  memberOf,
+  podsAt,
+  positionOf,
+  predecessorsOf,
+  successor,
+} from '../../state/members/member.ts';
 import type { Pod, SetObject } from '../../state/objects/objects.ts';
 import { hasEnded } from '../../state/objects/podStatus.ts';
-import { type PodRef, podRef, type SetRef } from '../../state/objects/refs.ts';
+import { type PodRef, podRef, setKinds, type SetRef } from '../../state/objects/refs.ts';
 import type { Session } from '../../state/session/session.ts';
+import { podGone } from '../../state/session/stream.ts';
+import type { StoreChange } from '../../state/store/storeChange.ts';
 import { followLog, type LogOptions, noticeLine } from './followLog.worker.ts';
 import { LogFile, save } from './logFile.worker.ts';
 import type { LogLine } from './logLines.ts';
 import { LogMerge } from './logMerge.worker.ts';
-import type { LogPart, LogView, OpenLog } from './logs.ts';
+import { isFollowed, type LogPart, type LogView, type OpenLog, SHOWN } from './logs.ts';
 import { cannotStore, LogViewer } from './logViewer.worker.ts';
 
 /** Interval (ms) at which to check whether the pod still exists. */
 const CHECK_INTERVAL = 500;
 
+/** The facts that identify the successors of a pod. */
+export interface Lineage {
+  readonly member: Member;
+  readonly predecessors: readonly string[];
+}
+
 interface PodLog extends LogOptions {
+  /** The lineage of each followed pod by its UID, for reading another range after the pod is gone. */
+  readonly lineages?: Map<string, Lineage>;
   /** The text after the pod's name in merged logs. */
   readonly suffix?: string;
   /** Called if a pod's log can't be read. Unless it rejects, the log continues with the next pod. */
@@ -36,59 +54,91 @@ interface PodLog extends LogOptions {
  */
 export async function followMember(session: Session, log: PodLog, signal: AbortSignal): Promise<void> {
   const { onLines, range } = log;
-  let { pod } = log;
-  for (let fromStart = log.fromStart ?? false; ; fromStart = true) {
-    const { member, predecessors, error } = await followPod(session, { ...log, pod, fromStart }, signal);
+  let { pod, fromStart = false } = log;
+  const continueWith = async ({ meta: { name, uid } }: Pod): Promise<void> => {
+    pod = { ...pod, name, uid };
+    log.onSuccessor?.(pod);
+    await onLines([noticeLine(l10n.t('Pod {0} was re-created.', name))]);
+  };
+  for (;;) {
+    const { lineage, error, wasGone } = await followPod(session, { ...log, pod, fromStart }, signal);
+    const current = wasGone && !fromStart && (await currentPod(session, pod, lineage, signal));
+    if (current) {
+      await continueWith(current);
+      continue;
+    }
     if (error) {
       if (!log.onError) throw error;
       await log.onError(error, pod);
     }
-    if (range?.previous || range?.until !== undefined) return;
+    if (!isFollowed(range)) {
+      if (wasGone) await onLines([noticeLine(podGone(pod).message)]);
+      return;
+    }
     if (log.needsSuccessor?.() === false) {
       if (!error) await onLines([noticeLine(l10n.t('Pod {0} has ended.', pod.name))]);
       return;
     }
     if (!error)
       await onLines([noticeLine(l10n.t('Pod {0} has ended. Waiting for its replacement…', pod.name))]);
-    const next = await successor(session.store, pod, member, signal, predecessors);
-    pod = { ...pod, name: next.meta.name, uid: next.meta.uid };
-    log.onSuccessor?.(pod);
-    await onLines([noticeLine(l10n.t('Pod {0} was re-created.', pod.name))]);
+    await continueWith(await successor(session.store, pod, lineage.member, signal, lineage.predecessors));
+    fromStart = true;
   }
 }
 
+/** Returns the pod that has taken the place of a deleted pod, if there is one by now. */
+async function currentPod(
+  session: Session,
+  { namespace, uid }: PodRef,
+  { member, predecessors }: Lineage,
+  signal: AbortSignal,
+): Promise<Pod | undefined> {
+  const isKnown = (): boolean =>
+    session.listed(['pods'], namespace) || session.failure('pods', namespace) !== undefined;
+  await until(session.onDidChange, isKnown, signal);
+  return podsAt(session.store, namespace, member).find(
+    ({ meta }) => ![uid, ...predecessors].includes(meta.uid),
+  );
+}
+
 /**
- * Follows one pod until it finishes or disappears, or until its log can't be read. Returns its member and its
- * predecessors, which identify its successor.
+ * Follows one pod until it finishes or disappears, or until its log can't be read. `wasGone` is true if the
+ * pod had disappeared before.
  */
 async function followPod(
   session: Session,
   log: PodLog,
   signal: AbortSignal,
-): Promise<{ member: Member; predecessors: readonly string[] | undefined; error: UserError | undefined }> {
+): Promise<{ lineage: Lineage; error: UserError | undefined; wasGone: boolean }> {
   const { store } = session;
   const { pod } = log;
   const gone = new AbortController();
-  let member: Member | undefined;
-  let predecessors: readonly string[] | undefined;
+  let lineage = log.lineages?.get(pod.uid);
+  let isSeen = false;
   const note = (known: Pod | undefined): void => {
-    predecessors ??= known && predecessorsOf(store, known);
+    if (!known) return;
+    isSeen = true;
     // An orphaned pod of a DaemonSet no longer names its set.
-    if (known && member?.type !== 'node') member = memberOf(known);
+    const member = lineage?.member.type === 'node' ? lineage.member : memberOf(known);
+    lineage = { member, predecessors: lineage?.predecessors ?? predecessorsOf(store, known) };
+    log.lineages?.set(pod.uid, lineage);
   };
   note(store.pod(pod.uid));
+  let wasGone = false;
   let isActive = true;
   let isWriting = false;
+  let hasWritten = false;
   let error: UserError | undefined;
   // If a node is lost, the logs of its deleted pods don't end by themselves. End them when no more lines
   // arrive.
   const check = setInterval(() => {
     // While the pods are being listed again, a missing pod may still exist.
-    const isGone = member && !store.pod(pod.uid) && session.listed(['pods'], pod.namespace);
-    if (isGone && !isActive && !isWriting) gone.abort(cancelled());
+    const isGone = isSeen && !store.pod(pod.uid) && session.listed(['pods'], pod.namespace);
+    if (isGone && !isActive && !isWriting) gone.abort(podGone(pod));
     isActive = !isGone;
   }, CHECK_INTERVAL);
   const onLines = async (lines: readonly LogLine[]): Promise<void> => {
+    hasWritten = true;
     isWriting = true;
     await log.onLines(lines);
     isWriting = false;
@@ -107,25 +157,32 @@ async function followPod(
     await followLog(session.client, { ...log, name, onLines, onDidChangePod }, either);
   } catch (failure) {
     if (!(failure instanceof UserError)) throw failure;
-    if (failure.code !== 'not-found') error = failure;
+    if (failure.code === 'not-found') wasGone = !hasWritten && !(isSeen && isFollowed(log.range));
+    else error = failure;
   } finally {
     clearInterval(check);
   }
   if (signal.aborted) throw cancelled();
-  return { member: member ?? { type: 'pod', name: pod.name }, predecessors, error };
+  return {
+    lineage: lineage ?? { member: { type: 'pod', name: pod.name }, predecessors: [] },
+    error,
+    wasGone,
+  };
 }
 
 /** The maximum number of containers whose logs are merged. Each needs a connection. */
 const MAX_CONTAINERS = 100;
 /** The room beyond that for the new pods of nodes whose old ones are being followed. */
 const MAX_SECOND_CONTAINERS = 20;
-/** The number of recent lines to load at the start: in total, and at least for each container. */
-const TAIL = { all: 5_000, each: 100 };
+/** The minimum number of recent lines to load for each container at the start. */
+const MIN_TAIL = 100;
 
 interface Deps {
   readonly session: Session;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** Outlives the stream if its editor reads another range. */
+  readonly lineages?: Map<string, Lineage>;
   readonly send: (part: LogPart) => Promise<void>;
   /** Called once, after the last line. */
   readonly onEnd: (error: UserError | undefined) => void;
@@ -158,13 +215,18 @@ export class LogStream implements Disposable {
   readonly #running = new Set<LogSource>();
   /** Fires when a source has left its pod, which can let another source start. */
   readonly #sourceChanged = this.#own.add(new Emitter<void>());
+  /** The UIDs of the pods that the set had when the log was opened. All lines of other pods are new. */
+  #existing: ReadonlySet<string> | undefined;
   #error: UserError | undefined;
   /** The text of the last line if it was a notice. */
   #notice = '';
   #reported = '';
+  /** The notice that some logs are left out, once that has happened. */
+  #caveat: string | undefined;
 
   constructor(deps: Deps, request: OpenLog, file: LogFile) {
-    const { clock, send } = deps;
+    const { clock } = deps;
+    const send = (part: LogPart): Promise<void> => deps.send({ ...part, caveat: this.#caveat });
     this.#deps = deps;
     this.#request = request;
     const { of } = request;
@@ -211,8 +273,12 @@ export class LogStream implements Disposable {
     const { session } = this.#deps;
     if ('set' in of) {
       const follow = (): void => this.#followSet(of.set, of.containers);
-      for (const event of [session.store.onDidChange, session.onDidChange, this.#sourceChanged.event])
-        this.#own.add(event(follow));
+      const followIfChanged = ({ sets }: StoreChange): void => {
+        const set = session.store.setNamed(of.set.kind, of.set.namespace, of.set.name);
+        if (!set || sets.has(set.meta.uid)) follow();
+      };
+      this.#own.add(session.store.onDidChange(followIfChanged));
+      for (const event of [session.onDidChange, this.#sourceChanged.event]) this.#own.add(event(follow));
       follow();
       return;
     }
@@ -234,6 +300,8 @@ export class LogStream implements Disposable {
     }
     const set = store.setNamed(wanted.kind, wanted.namespace, wanted.name);
     const pods = set ? store.podsOf(set.meta.uid) : [];
+    if (set || session.listed([setKinds[wanted.kind].resource], wanted.namespace))
+      this.#existing ??= new Set(pods.map(({ meta }) => meta.uid));
     // The number of logs is limited, and those of a node with two pods show why its update is stuck.
     const sources = [...Map.groupBy(pods, (pod) => positionOf(memberOf(pod)))]
       .sort(([, a], [, b]) => b.length - a.length)
@@ -260,22 +328,23 @@ export class LogStream implements Disposable {
     const added = sources.filter(
       (source) => (byKey.get(source.key) ?? []).every(isBusy) && !this.#started.has(logKey(source)),
     );
-    const tail = Math.max(TAIL.each, Math.ceil(TAIL.all / Math.max(1, sources.length)));
+    // Leave room in the editor for each container's notice about its earlier lines.
+    const tail = Math.max(MIN_TAIL, Math.floor(SHOWN.lines / sources.length) - 1);
     if (this.#sources.size + added.length > MAX_CONTAINERS) this.#leaveGone(sources);
     for (const source of added) {
       const isSecond = byKey.has(source.key);
       if (this.#sources.size >= MAX_CONTAINERS + (isSecond ? MAX_SECOND_CONTAINERS : 0)) {
-        this.#report(
-          l10n.t(
-            'Only the first {0} logs are shown. To see other logs, select only their pods.',
-            MAX_CONTAINERS,
-          ),
+        this.#caveat ??= l10n.t(
+          'Only the first {0} logs are shown. To see other logs, select only their pods.',
+          MAX_CONTAINERS,
         );
+        this.#report(this.#caveat);
         continue;
       }
       const own = new AbortController();
       this.#sources.set(source, own);
-      void this.#run(source, { tail, fromStart: isSecond }, AbortSignal.any([this.#deps.signal, own.signal]));
+      const fromStart = this.#existing?.has(source.pod.uid) === false;
+      void this.#run(source, { tail, fromStart }, AbortSignal.any([this.#deps.signal, own.signal]));
     }
   }
 
@@ -332,7 +401,8 @@ export class LogStream implements Disposable {
       this.#sourceChanged.fire();
     };
     const needsSuccessor = (): boolean => this.#needsSuccessor(source);
-    const listener = { onLines: input.write, onError, needsSuccessor, onSuccessor };
+    const lineages = 'pods' in of ? this.#deps.lineages : undefined;
+    const listener = { onLines: input.write, onError, needsSuccessor, onSuccessor, lineages };
     begin(pod);
     try {
       await followMember(session, { clock, pod, container, range, suffix, ...start, ...listener }, signal);

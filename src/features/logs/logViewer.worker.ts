@@ -144,6 +144,7 @@ export class LogViewer implements Disposable {
     const { view } = this.#shown;
     const filter = compileFilter(view.filter, this.#deps.clock);
     try {
+      yield filterNotice(view);
       for await (const records of this.#deps.file.forwards()) {
         if (records) yield joinLines(await this.#select(records, { view, filter }));
         else yield `[${l10n.t('Earlier lines are no longer stored.')}]\n`;
@@ -169,7 +170,7 @@ export class LogViewer implements Disposable {
   async #send(): Promise<void> {
     const shown = this.#shown;
     if (!shown || shown.isStopped) return;
-    const { filter, paused } = shown.view;
+    const { paused } = shown.view;
     const isNewView = shown.sent === undefined;
     const limit = paused ? PAUSED : SHOWN;
     let part: LogPart;
@@ -183,7 +184,7 @@ export class LogViewer implements Disposable {
     }
     // Another view may have been requested in the meantime.
     if (shown !== this.#shown || (part.text === '' && !isNewView)) return;
-    const head = part.starts && filter !== '' ? `[${l10n.t('Filter: {0}', filter)}]\n` : '';
+    const head = part.starts ? filterNotice(shown.view) : '';
     await this.#deps.send({ ...part, text: head + part.text, isNewView });
   }
 
@@ -248,6 +249,10 @@ interface StoredLine {
   readonly time: string;
   readonly text: string;
   readonly isNotice: boolean;
+}
+
+function filterNotice({ filter }: LogView): string {
+  return filter === '' ? '' : `[${l10n.t('Filter: {0}', filter)}]\n`;
 }
 
 function joinLines(lines: readonly string[]): string {

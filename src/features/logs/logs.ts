@@ -18,6 +18,10 @@ export interface LogRange {
   readonly previous?: boolean;
 }
 
+export function isFollowed({ previous, until }: LogRange = {}): boolean {
+  return !previous && until === undefined;
+}
+
 export interface LogView {
   /** See {@link parseFilter}. */
   readonly filter: string;
@@ -74,6 +78,8 @@ export interface LogPart {
   readonly starts?: 'first' | 'later';
   /** True if the user has changed the view. The text is then shown immediately. */
   readonly isNewView?: boolean;
+  /** A notice about the whole log, which the editor repeats if it omits earlier lines. */
+  readonly caveat?: string;
 }
 
 /** Parses local times such as `10:15`, `10:15 - 10:30` or `2026-05-01 22:00 - 2026-05-02 06:00`. */

@@ -3,13 +3,19 @@ import { UserError } from '../../base/errors.ts';
 import type { Services } from '../../state/session/services.ts';
 import { Stream } from '../../state/session/stream.ts';
 import type { LogPart } from './logs.ts';
-import { LogStream } from './logStream.worker.ts';
+import { type Lineage, LogStream } from './logStream.worker.ts';
 import { logData, logRequests } from './protocol.ts';
+
+interface OpenedLog {
+  readonly stream: Stream;
+  readonly lineages: Map<string, Lineage>;
+  readonly log?: LogStream;
+}
 
 export function serveLogs(services: Services): void {
   const { router, clock, disposables } = services;
   /** Logs that have ended stay here, because their lines can still be filtered and saved. */
-  const logs = new Map<string, { readonly stream: Stream; log?: LogStream }>();
+  const logs = new Map<string, OpenedLog>();
   const close = (id: string): void => {
     logs.get(id)?.stream.dispose();
     logs.get(id)?.log?.dispose();
@@ -25,18 +31,22 @@ export function serveLogs(services: Services): void {
 
   router.on(logRequests.openLog, async (request) => {
     const { id, of } = request;
+    const lineages = logs.get(id)?.lineages ?? new Map<string, Lineage>();
     close(id);
     const followed = 'set' in of ? [of.set] : of.pods.map(({ pod }) => pod);
     const [first] = followed;
     if (!first) return;
     const stream = new Stream(services, id);
-    logs.set(id, { stream });
+    logs.set(id, { stream, lineages });
     const send = (part: LogPart): Promise<void> => stream.send(logData, { id, ...part });
     const onEnd = (error: UserError | undefined): void => void stream.end(error?.toData());
     await stream.open(first, new Set(followed.map(({ namespace }) => namespace)), async (session) => {
-      const log = await LogStream.open({ session, clock, signal: stream.signal, send, onEnd }, request);
+      const log = await LogStream.open(
+        { session, clock, signal: stream.signal, lineages, send, onEnd },
+        request,
+      );
       if (stream.isDisposed) return log.dispose();
-      logs.set(id, { stream, log });
+      logs.set(id, { stream, lineages, log });
       stream.add({ dispose: () => log.stop() });
       stream.flush = () => log.flush();
       log.start();

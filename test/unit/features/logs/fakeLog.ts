@@ -13,7 +13,6 @@ interface Line {
  */
 export class FakeLog {
   readonly #uid: string;
-  deletionTimestamp: string | undefined;
   phase = 'Running';
   state: object | undefined = { running: {} };
   lastState: object | undefined;
@@ -46,10 +45,20 @@ export class FakeLog {
     this.#followers.clear();
   }
 
+  /** Moves the lines to a file that the kubelet doesn't read. */
+  rotate(): void {
+    this.#runs.at(-1)?.splice(0);
+  }
+
   /** Starts the container again, with a new log. */
   restart(): void {
     this.lastState = { terminated: { exitCode: 1 } };
     this.#runs.push([]);
+    this.end();
+  }
+
+  /** Ends the responses that follow the log, as the kubelet does when the container exits. */
+  end(): void {
     for (const response of this.#followers.keys()) response.end();
     this.#followers.clear();
   }
@@ -80,7 +89,7 @@ export class FakeLog {
     const containerStatuses = this.state ? [container] : [];
     const { phase, conditions, initContainerStatuses } = this;
     const status = { phase, conditions, containerStatuses, initContainerStatuses };
-    return { metadata: { uid: this.#uid, deletionTimestamp: this.deletionTimestamp }, status };
+    return { metadata: { uid: this.#uid }, status };
   }
 }
 

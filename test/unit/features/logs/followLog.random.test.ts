@@ -106,6 +106,8 @@ test('never loses or repeats a line after a broken connection', async () => {
     fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
       const log = new FakeLog();
       let written = 0;
+      // Times can repeat and go back within a run, but no two runs have a line with the same time.
+      let start = 0;
       await using followed = await follow(log, { fromStart: true });
       const caughtUp = (): Promise<boolean> =>
         until('all lines are shown', () => followed.lines().length >= log.texts.length);
@@ -119,9 +121,10 @@ test('never loses or repeats a line after a broken connection', async () => {
           await until('this run is read', () => log.isFollowed);
           await caughtUp();
           log.disconnect();
-          log.write(`last words ${++written}`, 1);
+          log.write(`last words ${++written}`, start + 1);
           log.restart();
-        } else log.write(`${next.text}${next.text && ++written}`, next.time);
+          start += 10;
+        } else log.write(`${next.text}${next.text && ++written}`, start + next.time);
       }
       log.write('the end', 0);
       await until('the end is shown', () => followed.lines().at(-1) === 'the end');
@@ -202,25 +205,138 @@ test('ends when the pod has finished', async () => {
   assert.deepEqual([followed.received.text, followed.received.ends], ['done\n', [undefined]]);
 });
 
-test("omits the kubelet's error for a removed container, but only if the pod is terminating", async () => {
-  const error = 'unable to retrieve container logs for containerd://5f1c';
-  for (const [deletionTimestamp, expected] of [
-    ['2026-05-01T10:00:00Z', 'bye\n'],
-    [undefined, `bye\n[Some lines of web-0 may be missing here.]\n${error}\n`],
-  ]) {
+const REMOVED = 'unable to retrieve container logs for containerd://5f1c';
+const GAP = 'Some lines of web-0 may be missing here.';
+const RUNS = '[Some lines of web-0 are missing here: its earlier runs are no longer available.]';
+const TAIL = '[Earlier lines of web-0 are omitted. To read them, use Select Log Time Range.]';
+const RESTARTED = '[web-0 was restarted: exit code 1.]';
+
+test("reports the kubelet's error for a removed container, unless its log was read to the end", async () => {
+  for (const [interrupt, expected] of [
+    ['end', 'bye\n'],
+    ['disconnect', `bye\n[${GAP} The kubelet reports: ${REMOVED}]\n`],
+  ] as const) {
     const log = new FakeLog();
     log.write('bye', 1);
     await using followed = await follow(log);
     await until('the line is shown', () => followed.lines().length === 1);
-    log.deletionTimestamp = deletionTimestamp;
     followed.server.handle = (request, response, url) => {
       if (!url.pathname.endsWith('/log')) return log.handle(request, response, url);
       log.phase = 'Succeeded';
-      response.end(error);
+      response.end(REMOVED);
     };
-    log.disconnect();
+    log[interrupt]();
     await until('the log has ended', () => followed.received.ends.length > 0);
     assert.equal(followed.received.text, expected);
+  }
+});
+
+test("never shows an error of the kubelet as the container's line", async () => {
+  const watcher = 'failed to create fsnotify watcher: too many open files';
+  const notFound = 'rpc error: code = NotFound desc = an error occurred when try to find container "5f1c"';
+  for (const [body, expected] of [
+    [REMOVED, `[${GAP} The kubelet reports: ${REMOVED}]\n`],
+    [`1970-01-01T00:00:01Z up\n${watcher}`, `up\n[${GAP} The kubelet reports: ${watcher}]\n`],
+    [`1970-01-01T00:00:01Z fatal${notFound}`, 'fatal\n'],
+    [`1970-01-01T00:00:01Z ${REMOVED}`, `${REMOVED}\n`],
+  ]) {
+    const log = new FakeLog();
+    log.phase = 'Failed';
+    await using followed = await follow(log);
+    followed.server.handle = (request, response, url) =>
+      url.pathname.endsWith('/log') ? response.end(body) : log.handle(request, response, url);
+    await until('the log has ended', () => followed.received.ends.length > 0);
+    assert.equal(followed.received.text, expected);
+  }
+});
+
+test('reports that lines may be missing if the pod was deleted during an outage', async () => {
+  for (const [interrupt, expected] of [
+    ['end', 'first\n'],
+    ['disconnect', `first\n[${GAP}]\n`],
+  ] as const) {
+    const log = new FakeLog();
+    log.write('first', 1);
+    await using followed = await follow(log);
+    await until('the line is shown', () => followed.lines().length === 1);
+    followed.server.handle = (_request, response) => answerStatus(response, 404, 'NotFound');
+    log[interrupt]();
+    await until('the log has ended', () => followed.received.ends.length > 0);
+    assert.equal(followed.received.text, expected);
+  }
+});
+
+test('says that earlier lines exist only if the tail has cut them', async () => {
+  for (const previous of [false, true]) {
+    for (const [tail, expected] of [
+      [3, 'a\nb\nc\n'],
+      [2, `${TAIL}\nb\nc\n`],
+    ] as const) {
+      const log = new FakeLog();
+      for (const text of ['a', 'b', 'c']) log.write(text, 1);
+      if (previous) log.restart();
+      await using followed = await follow(log, { tail, range: { previous } });
+      await until('the last line is shown', () => followed.lines().includes('c'));
+      assert.equal(followed.received.text, expected);
+    }
+  }
+});
+
+test('reads all lines of a container that starts after its log was opened', async () => {
+  const log = new FakeLog();
+  log.state = { waiting: { reason: 'ContainerCreating' } };
+  await using followed = await follow(log, { tail: 1 });
+  await until('the reason is shown', () => followed.received.text !== '');
+  for (const text of ['a', 'b', 'c']) log.write(text, 1);
+  log.state = { running: {} };
+  await until('the last line is shown', () => followed.lines().includes('c'));
+  assert.deepEqual(followed.lines(), log.texts);
+});
+
+test('reports the runs that it has missed, and reads the previous one from its start', async () => {
+  for (const first of [[], ['first']]) {
+    const log = new FakeLog();
+    for (const text of first) log.write(text, 1);
+    await using followed = await follow(log, { tail: 1 });
+    await until('the log is followed', () => log.isFollowed && followed.lines().length === first.length);
+    for (const run of [2, 3, 4]) {
+      log.restart();
+      for (const text of ['a', 'b']) log.write(`${run}${text}`, run);
+    }
+    await until('the last line is shown', () => followed.lines().includes('4b'));
+    assert.equal(followed.received.text, [...first, RUNS, '3a', '3b', RESTARTED, '4a', '4b\n'].join('\n'));
+  }
+});
+
+test('keeps the runs apart if the container restarts just before its log is requested', async () => {
+  const log = new FakeLog();
+  log.write('first run', 1);
+  await using followed = await follow(log);
+  followed.server.handle = (request, response, url) => {
+    if (url.pathname.endsWith('/log') && log.texts.length === 1) {
+      log.restart();
+      log.write('second run', 2);
+    }
+    log.handle(request, response, url);
+  };
+  await until('the log is followed', () => followed.lines().includes('second run'));
+  assert.equal(followed.received.text, `first run\n${RESTARTED}\nsecond run\n`);
+});
+
+test('reports a gap if the log was rotated during an outage', async () => {
+  for (const later of [[], ['later']]) {
+    const log = new FakeLog();
+    log.write('first', 1);
+    await using followed = await follow(log);
+    await until('the line is shown', () => followed.lines().length === 1);
+    log.disconnect();
+    log.write('lost', 2);
+    log.rotate();
+    for (const text of later) log.write(text, 3);
+    log.restart();
+    log.write('new', 4);
+    await until('the new log is shown', () => followed.lines().includes('new'));
+    assert.equal(followed.received.text, ['first', `[${GAP}]`, ...later, RESTARTED, 'new\n'].join('\n'));
   }
 });
 
@@ -236,9 +352,9 @@ test('reads the log of a crashed container only once during its back-off', async
   await until('the reason is shown', () => followed.received.text.includes('CrashLoopBackOff'));
   const requests = followed.server.requests.length;
   await until('the pod is checked again', () => followed.server.requests.length >= requests + 3);
-  const crashed = 'second crash\n[Waiting for web-0: CrashLoopBackOff, exit code 137, OOMKilled…]\n';
+  const crashed = `${RUNS}\nsecond crash\n[Waiting for web-0: CrashLoopBackOff, exit code 137, OOMKilled…]\n`;
   assert.equal(followed.received.text, crashed);
-  assert.equal(followed.server.requests.filter((path) => path.includes('/log')).length, 1);
+  assert.equal(followed.server.requests.filter((path) => /\/log\?(?!.*limitBytes)/.test(path)).length, 1);
   log.state = { running: {} };
   log.restart();
   log.write('third start', 3);
@@ -343,17 +459,15 @@ test('keeps the time range after a broken connection or a restart', async () => 
   }
 });
 
-const RESTARTED = '[web-0 was restarted: exit code 1.]';
-
 test("doesn't show lines from before the tail after a restart", async () => {
   const log = new FakeLog();
-  for (let i = 0; i < 10; i++) log.write(`line ${i}`, i);
+  for (let i = 0; i < 10; i++) log.write(`line ${i}`, 1);
   await using followed = await follow(log, { tail: 2, range: {} });
   await until('the tail is shown', () => followed.lines().length === 2);
   log.restart();
   log.write('new', 20);
   await until('the new log is shown', () => followed.lines().includes('new'));
-  assert.equal(followed.received.text, `line 8\nline 9\n${RESTARTED}\nnew\n`);
+  assert.equal(followed.received.text, `${TAIL}\nline 8\nline 9\n${RESTARTED}\nnew\n`);
 });
 
 test('shows the last lines before a restart, even if the first request for them fails', async () => {

@@ -7,7 +7,8 @@ import { FakeClock } from '../../fakeClock.ts';
 
 const { LogDocument } = await import('../../../../src/features/logs/logDocument.ui.ts');
 
-const OMITTED = '[Earlier lines omitted. Pause the log to see more lines, or save it to get all lines.]';
+const OMITTED =
+  '[Earlier lines omitted. Pause the log to see more, or save it to get all loaded lines. Select Log Time Range loads older ones.]';
 const numbered = (from: number, to: number): string =>
   Array.from({ length: to - from }, (_, i) => `line ${from + i}\n`).join('');
 
@@ -68,6 +69,15 @@ test('follows new lines, and shows the latest 5,000', async () => {
   await pass(400);
   assert.equal(shown.text, `${OMITTED}\n${numbered(20_000, 20_002)}`);
   assert.equal(shown.updates, 3);
+});
+
+test('still says that logs are left out after that notice has been dropped', async () => {
+  const { log, shown } = open();
+  log.add({ text: '[Some logs.]\n', starts: 'first', isNewView: true, caveat: 'Some logs.' });
+  assert.equal(shown.text, '[Some logs.]\n');
+  log.add({ text: numbered(0, 5_000), caveat: 'Some logs.' });
+  await pass(400);
+  assert.equal(shown.text, `[Some logs. ${OMITTED.slice(1)}\n${numbered(0, 5_000)}`);
 });
 
 test('shows new lines immediately, unless the text has just changed', async () => {

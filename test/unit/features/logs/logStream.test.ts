@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LogPart, LogRange } from '../../../../src/features/logs/logs.ts';
-import { LogStream } from '../../../../src/features/logs/logStream.worker.ts';
+import { Emitter } from '../../../../src/base/emitter.ts';
+import type { LogPart, LogPods, LogRange } from '../../../../src/features/logs/logs.ts';
+import { type Lineage, LogStream } from '../../../../src/features/logs/logStream.worker.ts';
 import type { Session } from '../../../../src/state/session/session.ts';
 import { Store } from '../../../../src/state/store/store.ts';
 import { openLog } from '../../../support/logs.ts';
@@ -17,6 +18,7 @@ async function openSet(range: LogRange = {}) {
   const server = await new FakeApiServer().start();
   server.handle = (_request, response, url) => {
     const name = url.pathname.split('/')[6] ?? '';
+    if (name.includes('deleted') && !store.pod(name)) return answerStatus(response, 404, 'NotFound');
     if (!url.pathname.endsWith('/log')) {
       const containerStatuses = [{ name: 'main', restartCount: 0, state: { running: {} } }];
       return response.end(
@@ -30,15 +32,17 @@ async function openSet(range: LogRange = {}) {
   const client = clientFor(server.url);
   const set = daemonSet({ name: 'agent' });
   const store = new Store('c');
-  const session = { store, client, listed: () => true, onDidChange: store.onDidChange };
+  const session = { store, client, listed: () => true, onDidChange: new Emitter<void>().event };
   const abort = new AbortController();
-  const received = { text: '', ends: [] as unknown[] };
+  const received = { text: '', caveat: undefined as string | undefined, ends: [] as unknown[] };
   const deps = {
     session: session as unknown as Session,
     clock: new FakeClock(),
     signal: abort.signal,
+    lineages: new Map<string, Lineage>(),
     send: (part: LogPart) => {
       received.text = part.starts ? part.text : received.text + part.text;
+      received.caveat = part.caveat;
       return Promise.resolve();
     },
     onEnd: (error: unknown) => void received.ends.push(error),
@@ -47,11 +51,20 @@ async function openSet(range: LogRange = {}) {
   const { namespace, name, uid } = set.meta;
   const of = { set: { context: 'c', kind, namespace, name, uid }, containers: [] };
   const log = await LogStream.open(deps, openLog(of, { range }));
+  const logs = [log];
   return {
     clock: deps.clock,
     log,
     session,
     received,
+    requests: server.requests,
+    /** Reads another log into the same editor. */
+    read: async (pods: LogPods, other: LogRange): Promise<void> => {
+      logs.at(-1)?.stop();
+      received.text = '';
+      logs.push(await LogStream.open(deps, openLog(pods, { range: other })));
+      logs.at(-1)?.start();
+    },
     /** Replaces the cluster's nodes with these, and puts one pod on each. */
     show: (names: readonly string[]): void => {
       const pods = names.map((n) => pod(`agent-${n}`, set, { uid: `agent-${n}`, node: n }));
@@ -77,7 +90,7 @@ async function openSet(range: LogRange = {}) {
       store.apply('pods', 'pods', { type: 'replace', objects: [pod(name, set, { uid: name, node })] }),
     async [Symbol.asyncDispose]() {
       abort.abort();
-      log.dispose();
+      for (const one of logs) one.dispose();
       client.dispose();
       await server[Symbol.asyncDispose]();
     },
@@ -97,11 +110,58 @@ test('follows up to 100 pods at a time, including pods of nodes that are added l
     () => received.text.split(' I am ').length === 101,
   );
   assert.match(received.text, /^\[Only .*100 logs are shown/m);
+  assert.match(received.caveat ?? '', /100 logs are shown/);
   show(nodes(20, 120));
   await opened.clock.advanceUntil('the pods of new nodes are followed', () =>
     received.text.includes('I am agent-n119.'),
   );
   assert.equal(received.text.split(' I am ').length, 121);
+});
+
+test('reads a pod that joins the set from its first line', async () => {
+  await using opened = await openSet();
+  opened.show(['n1']);
+  opened.log.start();
+  opened.addPod('agent-n2', 'n2');
+  await opened.untilShown('I am agent-n1.', 'I am agent-n2.');
+  const tails = opened.requests.filter((url) => url.includes('tailLines'));
+  assert.deepEqual(
+    tails.map((url) => url.split('/')[6]),
+    ['agent-n1'],
+  );
+});
+
+test("doesn't look at the pods of its set when another set changes", async (t) => {
+  await using opened = await openSet();
+  const { store } = opened.session;
+  opened.show(['n1']);
+  opened.log.start();
+  await opened.untilShown('I am agent-n1.');
+  const podsOf = t.mock.method(store, 'podsOf');
+  const other = daemonSet({ name: 'other', uid: 'other' });
+  store.apply('sets', 'daemonsets', { type: 'put', object: other });
+  for (const node of ['n1', 'unknown'])
+    store.apply('pods', 'pods', { type: 'put', object: pod(`other-${node}`, other, { uid: node, node }) });
+  assert.equal(podsOf.mock.callCount(), 0);
+});
+
+test('reads another range from the pod that has replaced the one whose log was opened', async () => {
+  await using opened = await openSet();
+  opened.show(['deleted']);
+  const { namespace, name, uid } = opened.session.store.pod('agent-deleted')?.meta ?? assert.fail();
+  const of = { pods: [{ pod: { context: 'c', namespace, name, uid }, containers: [] }] };
+  const past = { since: 0, until: Date.now() };
+  await opened.read(of, past);
+  await opened.untilShown('I am agent-deleted.');
+  opened.show([]);
+  await opened.read(of, past);
+  await opened.untilShown('[Pod agent-deleted no longer exists.]');
+  opened.replacePods('agent-next', 'deleted');
+  for (const range of [past, {}]) {
+    await opened.read(of, range);
+    await opened.untilShown('I am agent-next.');
+    assert.equal(opened.received.text, '[Pod agent-next was re-created.]\nI am agent-next.\n');
+  }
 });
 
 test("names the pods whose log can't be read, and shows the others", async () => {

@@ -66,7 +66,7 @@ test('shows, filters and saves JSON lines as formatted text, or raw on request',
   await log.write(info, error, 'plain');
   assert.equal(log.text(), 'web-0 INFO  up\nweb-1 ERROR down\\nweb-0 forged\nweb-0 plain\n');
   await log.viewer.show({ ...view, filter: 'error' });
-  assert.equal(await log.saved(), 'web-1 ERROR down\\nweb-0 forged\n');
+  assert.equal(await log.saved(), '[Filter: error]\nweb-1 ERROR down\\nweb-0 forged\n');
   await log.viewer.show({ ...view, raw: true });
   assert.equal(log.text(), `web-0 ${info}\nweb-1 ${error}\nweb-0 plain\n`);
   assert.equal(await log.saved(), log.text());
@@ -90,7 +90,7 @@ test('filters earlier and new lines by text, regular expression and exclusion', 
   await log.viewer.show({ ...view, filter: '!error' });
   await log.write('also fine', 'error 7');
   assert.equal(log.text(), '[Filter: !error]\nweb-0 fine\nweb-0 also fine\n');
-  assert.equal(await log.saved(), 'web-0 fine\nweb-0 also fine\n');
+  assert.equal(await log.saved(), log.text());
 });
 
 test('stops a regular expression that takes too long, without delaying anything else', async () => {

@@ -1,0 +1,208 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { type Cluster, testNamespace } from '../../../dev/cluster/cluster.ts';
+import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
+import type { LogPods, LogRange } from '../../../src/features/logs/logs.ts';
+import { logData, logRequests } from '../../../src/features/logs/protocol.ts';
+import { streamEnded } from '../../../src/state/protocol.ts';
+import { isSetRow } from '../../../src/views/rows/rows.ts';
+import { openLog } from '../../support/logs.ts';
+import { seeded } from '../../support/random.ts';
+import { rounds, seed } from '../../support/seed.ts';
+import { TestWorker } from '../../support/worker.ts';
+import { realNodeCluster, skip } from '../realNodeSupport.ts';
+import { type NumberedLine, NumberedPods } from './numberedPods.ts';
+
+// Takes the logs of a pod and of its set through random steps, and compares them with kubectl's. Each line
+// must be there once, or a notice must stand at its place.
+
+const STEPS = 5;
+/** The numbers of lines in a run: a few, more than the tail of a pod among others, and more than any tail. */
+const LENGTHS = [3, 3_000, 5_500];
+const GAP = /^\[(?:Earlier|Some) lines of (\S+) /;
+
+/** An editor with a log. Like the real one, it keeps its ID and its pods when it reads another range. */
+interface Tab {
+  readonly id: string;
+  readonly of: LogPods;
+  /** The lines that kubectl has had since the range was selected, by run. */
+  readonly expected: Map<string, readonly NumberedLine[]>;
+  /** The runs that had begun when the range was selected. A tail must not cut any others. */
+  readonly existing: Set<string>;
+  shown: string;
+  hasEnded: boolean;
+}
+
+/** Compares a saved log with kubectl's lines. `onlyPod` is the pod of a log whose lines name none. */
+function assertComplete(saved: string, { expected, existing }: Tab, onlyPod: string | undefined): void {
+  const latest = new Map<string, number>();
+  /** The notice about a gap since the last line of each pod. */
+  const gaps = new Map<string, string>();
+  for (const line of saved.split('\n').slice(0, -1)) {
+    const [, podWithGap] = GAP.exec(line) ?? [];
+    if (podWithGap) gaps.set(podWithGap, line);
+    if (/^\[.*\]$/.test(line)) continue;
+    const [, pod = onlyPod ?? '', run = '', number] =
+      /^(?:(\S+) )?(\S+\/\d+) (\d+)$/.exec(line) ?? assert.fail(`Not from the container: ${line}`);
+    const next = (latest.get(run) ?? (expected.get(run)?.[0]?.number ?? 1) - 1) + 1;
+    assert.ok(Number(number) >= next || !latest.has(run), `Repeated or out of order: ${line}`);
+    if (Number(number) > next && (expected.has(run) || latest.has(run))) {
+      const gap = gaps.get(pod) ?? assert.fail(`No notice for the lines from ${next} before: ${line}`);
+      assert.ok(existing.has(run), `A run that began in the open log is cut: ${gap} ${line}`);
+    }
+    gaps.delete(pod);
+    latest.set(run, Number(number));
+  }
+  // The network doesn't fail here, so no notice can stand for the end of a run.
+  for (const [run, lines] of expected) {
+    const { pod, number } = lines.at(-1) ?? assert.fail();
+    assert.ok((latest.get(run) ?? 0) >= number, `${pod} ${run} ends at ${latest.get(run)}, not ${number}`);
+  }
+}
+
+function isIn({ since = 0, until = Infinity }: LogRange): (line: NumberedLine) => boolean {
+  return ({ at }) => at >= since && at < until;
+}
+
+describe('a log is complete, or says what is missing', { skip, concurrency: 10 }, () => {
+  let cluster: Cluster;
+  let space: Awaited<ReturnType<typeof testNamespace>>;
+  let worker: TestWorker;
+  let folder: string;
+  const tabsById = new Map<string, Tab>();
+
+  before(async () => {
+    cluster = await realNodeCluster();
+    space = await testNamespace(cluster, 'complete-logs');
+    folder = await mkdtemp(join(tmpdir(), 'kubesets-complete-logs-'));
+    worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [space.name] });
+    worker.client.on(logData, ({ id, text, starts }) => {
+      const tab = tabsById.get(id);
+      if (tab) tab.shown = (starts ? '' : tab.shown) + text;
+    });
+    worker.client.on(streamEnded, ({ id }) => {
+      const tab = tabsById.get(id);
+      if (tab) tab.hasEnded = true;
+    });
+    await worker.client.show('sets', true);
+  });
+
+  after(async () => {
+    worker.dispose();
+    await rm(folder, { recursive: true });
+    await space.remove();
+    await cluster.stop();
+  });
+
+  async function openTabs(name: string, pods: NumberedPods): Promise<readonly Tab[]> {
+    const { name: first, uid } = await pods.running(0);
+    const { set } = await eventually('the row of the set', async () =>
+      (await worker.all('sets')).filter(isSetRow).find((row) => row.set.name === name),
+    );
+    const pod = { context: set.context, namespace: set.namespace, name: first, uid };
+    return [{ pods: [{ pod, containers: [] }] }, { set, containers: [] }].map((of, i) => {
+      const id = `${name}.${i}`;
+      const tab: Tab = { id, of, expected: new Map(), existing: new Set(), shown: '', hasEnded: false };
+      tabsById.set(id, tab);
+      return tab;
+    });
+  }
+
+  /** Returns the steps of a sequence. Each of them resolves without waiting for the log, except `save`. */
+  function stepsOf(pods: NumberedPods, tabs: readonly Tab[], random: () => number) {
+    const below = (count: number): number => Math.floor(random() * count);
+    const began = Date.now();
+    const second = (from: number): number => Math.ceil((from + random() * (Date.now() - from)) / 1000) * 1000;
+    let range: LogRange = {};
+
+    /** Adds kubectl's lines to those that the tabs must have. */
+    async function expect(): Promise<readonly NumberedLine[]> {
+      const firstLines: NumberedLine[] = [];
+      for (let ordinal = 0; ordinal < pods.replicas; ordinal++) {
+        const runs = [await pods.previousLines(ordinal), range.previous ? [] : await pods.lines(ordinal)];
+        firstLines.push(...runs.flatMap((lines) => lines.slice(0, 1)));
+        for (const lines of runs.map((all) => all.filter(isIn(range)))) {
+          for (const { of, expected } of tabs)
+            if (lines[0] && ('set' in of || ordinal === 0)) expected.set(lines[0].run, lines);
+        }
+      }
+      return firstLines;
+    }
+
+    async function compare(): Promise<void> {
+      for (const tab of tabs) {
+        const path = join(folder, tab.id);
+        await untilPasses(async () => {
+          await worker.client.request(logRequests.saveLog, { id: tab.id, path });
+          const saved = await readFile(path, 'utf8');
+          assertComplete(saved, tab, 'pods' in tab.of ? tab.of.pods[0]?.pod.name : undefined);
+          assert.ok(saved.endsWith(tab.shown) && (tab.shown !== '' || saved === ''), 'The editor differs');
+        }, 30_000);
+      }
+    }
+
+    async function read(next: LogRange): Promise<void> {
+      range = next;
+      for (const { expected, existing } of tabs) for (const runs of [expected, existing]) runs.clear();
+      const firstLines = await expect();
+      for (const tab of tabs) {
+        if (range.since === undefined) for (const { run } of firstLines) tab.existing.add(run);
+        Object.assign(tab, { shown: '', hasEnded: false });
+        await worker.client.request(logRequests.openLog, openLog(tab.of, { id: tab.id, range }));
+      }
+      await compare();
+    }
+
+    /** Reads a range that ends, and then follows the log again. */
+    async function visit(past: LogRange): Promise<void> {
+      const followed = range;
+      await read(past);
+      await eventually('the logs have ended', () => tabs.every(({ hasEnded }) => hasEnded));
+      await read(followed);
+    }
+
+    return {
+      crash: () => pods.crash(below(pods.replicas)),
+      recreate: () => pods.recreate(below(pods.replicas)),
+      scale: () => pods.scale(1 + ((pods.replicas + below(2)) % 3)),
+      previous: () => visit({ ...range, previous: true }),
+      past: () => {
+        const since = second(began - 5_000);
+        return visit({ since, until: second(since) + 1_000 });
+      },
+      since: () => read({ since: random() < 0.5 ? 0 : second(began - 5_000) - 1_000 }),
+      latest: () => read({}),
+      save: () => expect().then(compare),
+    };
+  }
+
+  for (let round = 0; round < rounds(6, 100); round++) {
+    test(`sequence ${round} of seed ${seed}`, async (t) => {
+      const random = seeded(seed + round);
+      const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;
+      const name = `s${round}`;
+      const options = { length: LENGTHS[round % LENGTHS.length] ?? 0, failingRun: pick([0, 0, 1, 2]) };
+      const changes = ['crash', 'recreate', 'scale'] as const;
+      const reads = ['previous', 'past', 'since', 'latest', 'save'] as const;
+      const names = Array.from({ length: STEPS }, () => (random() < 0.6 ? pick(changes) : pick(reads)));
+      names.push(pick(['previous', 'past']));
+      t.diagnostic(`${JSON.stringify(options)} ${names.join(' ')}`);
+      const pods = new NumberedPods(cluster, { namespace: space.name, name, ...options });
+      await pods.create();
+      t.after(() => pods.remove());
+      const tabs = await openTabs(name, pods);
+      t.after(() => Promise.all(tabs.map(({ id }) => worker.client.request(logRequests.closeLog, { id }))));
+      const steps = stepsOf(pods, tabs, random);
+      await steps.latest();
+      for (const step of names) {
+        // Another range replaces the lines, so compare them first.
+        if (step !== 'save' && reads.some((read) => read === step)) await steps.save();
+        await steps[step]();
+      }
+      await steps.save();
+    });
+  }
+});

@@ -12,6 +12,8 @@ export interface ContainerRun {
   /** When this run and the previous one started, in ms since 1970. */
   readonly startedAt?: number;
   readonly previousStartedAt?: number;
+  /** The last line of the latest ended run is older than this time. Undefined if no run has ended. */
+  readonly lastEndedBy?: number;
   /** How the previous run ended, for example `exit code 137, OOMKilled`. */
   readonly lastExit?: string;
   /** Why the container isn't running, e.g. `ContainerCreating`. */
@@ -39,6 +41,7 @@ export function containerRun({ status = {} }: V1Pod, name: string | undefined): 
     hasPrevious: restartCount > 0 && !isWaiting,
     startedAt: startOf(isWaiting ? lastState : state),
     previousStartedAt: startOf(lastState),
+    lastEndedBy: endOf(lastState),
     lastExit: describeExit(lastState),
     waitingFor: isLast || !isWaiting ? undefined : whyWaiting(container, status),
     isLast,
@@ -52,6 +55,11 @@ export function loggedRun({ number, hasPrevious }: ContainerRun, previous: boole
 
 function startOf(state: V1ContainerStatus['state']): number | undefined {
   return (state?.running ?? state?.terminated)?.startedAt?.getTime();
+}
+
+/** A status rounds its times down to seconds. */
+function endOf(state: V1ContainerStatus['state']): number | undefined {
+  return state?.terminated && (state.terminated.finishedAt?.getTime() ?? Infinity) + 1_000;
 }
 
 function whyPending({ conditions = [] }: V1PodStatus): string {

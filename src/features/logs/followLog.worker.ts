@@ -44,6 +44,8 @@ const POLL_MS = 2_000;
 const POLL_LINES = 100;
 /** A stream that lasts this long (ms) resets the back-off, even without new lines. */
 const STABLE_AFTER_MS = 1_000;
+/** How long (ms) to wait for a pod's status to report a restart that its kubelet already knows. */
+const MAX_STATUS_LAG_MS = 10_000;
 /** The number of characters that identify the first line of a log. */
 const FIRST_LINE_LENGTH = 256;
 
@@ -64,7 +66,7 @@ export async function followLog(client: Client, options: LogOptions, signal: Abo
   }
 }
 
-/** The container was restarted between two requests, so a response may have the log of another run. */
+/** The container has just been restarted, so a response may have the log of another run. */
 class Restarted extends Error {}
 
 class LogFollower {
@@ -84,6 +86,8 @@ class LogFollower {
   #isBehind: boolean;
   /** The time of the first response for `#run`. No later line may be skipped. */
   #openedAt: number | undefined;
+  /** When the kubelet was first found to be past `#run`. */
+  #aheadSince: number | undefined;
   /** Whether the stream was cut. Only a failure of the next read is reported. */
   #wasCut = false;
   #notice = '';
@@ -110,7 +114,10 @@ class LogFollower {
         try {
           if (await this.#next()) return;
         } catch (error) {
-          if (error instanceof Restarted) continue;
+          if (error instanceof Restarted) {
+            await this.#pause(false);
+            continue;
+          }
           if (this.#signal.aborted || !(error instanceof UserError) || !this.#isTemporary(error)) throw error;
           this.#isBehind = true;
           await this.#report(error.message);
@@ -151,14 +158,17 @@ class LogFollower {
       await this.#resume({ previous });
       return true;
     }
-    const hasUnread = run.hasLog && !(run.number === this.#run && this.#complete);
-    if (!hasUnread && (this.#run === undefined || this.#complete)) this.#isBehind = false;
-    if (hasUnread) await this.#read(run);
-    else if (repairSince(pod.metadata?.labels) !== undefined)
-      await this.#report(l10n.t('Stopped for repair'));
-    else if (run.waitingFor !== undefined)
-      await this.#report(l10n.t('Waiting for {0}: {1}…', this.#name, run.waitingFor));
+    if (run.hasLog && !(run.number === this.#run && this.#complete)) await this.#read(run);
+    else await this.#wait(run, repairSince(pod.metadata?.labels) !== undefined);
     return (run.isLast && !this.#wasCut) || until !== undefined;
+  }
+
+  /** Reports why there is nothing to read. */
+  async #wait({ waitingFor }: ContainerRun, isInRepair: boolean): Promise<void> {
+    if (this.#run === undefined || this.#complete) this.#isBehind = false;
+    if (isInRepair) await this.#report(l10n.t('Stopped for repair'));
+    else if (waitingFor !== undefined)
+      await this.#report(l10n.t('Waiting for {0}: {1}…', this.#name, waitingFor));
   }
 
   get #beginning(): Query {
@@ -169,6 +179,8 @@ class LogFollower {
 
   async #read(run: ContainerRun): Promise<void> {
     if (run.number !== this.#run) await this.#switchTo(run);
+    // During a back-off, `previous` returns the same log, even if the next run has just begun.
+    if (run.lastExit !== undefined && loggedRun(run, true) === run.number) return this.#readPrevious();
     const { clock, range } = this.#options;
     // Reading without `follow` shows whether the log is still available, and gets through a gateway that
     // holds back streams.
@@ -212,6 +224,7 @@ class LogFollower {
     this.#complete = false;
     this.#isBehind = true;
     this.#openedAt = undefined;
+    this.#aheadSince = undefined;
     this.#lines.restarted();
   }
 
@@ -255,6 +268,8 @@ class LogFollower {
       await this.reportUnread();
     }
     this.#complete = true;
+    this.#isBehind = false;
+    this.#wasCut = false;
   }
 
   /** Delivers the new lines from one response. Returns false if reading stopped at a gap. */
@@ -324,11 +339,11 @@ class LogFollower {
     try {
       const previous = query['previous'] === true;
       const isTail = this.#lines.latest === undefined && 'tailLines' in this.#beginning;
-      const firstOfLog = isTail ? await this.#firstLine(previous) : undefined;
-      // A request can name neither the pod's UID nor the run.
-      const pod = await readSamePod(this.#client, this.#options.pod, this.#signal);
-      if (loggedRun(containerRun(pod, this.#options.container), previous) !== this.#run)
-        throw new Restarted();
+      const [firstOfLog, firstOfPrevious] = await Promise.all([
+        isTail ? this.#firstLine(previous) : undefined,
+        previous ? '' : this.#firstLine(true),
+      ]);
+      await this.#checkRun(previous, firstOfPrevious);
       return { response, firstOfLog };
     } catch (error) {
       unwanted.abort();
@@ -336,12 +351,33 @@ class LogFollower {
     }
   }
 
-  /** Returns the start of the log's first line, or '' if the log is empty. */
+  /**
+   * Checks that the kubelet has sent `#run`, because a request can name neither a run nor the pod's UID.
+   * @throws Restarted if it may have sent another one
+   */
+  async #checkRun(previous: boolean, firstOfPrevious: string): Promise<void> {
+    const { pod, container, clock } = this.#options;
+    const run = containerRun(await readSamePod(this.#client, pod, this.#signal), container);
+    if (loggedRun(run, previous) !== this.#run) throw new Restarted();
+    // A busy kubelet updates the status late. Its previous log is then newer than the status allows.
+    const isNewer = Date.parse(parseLine(firstOfPrevious).time) >= (run.lastEndedBy ?? 0);
+    if (!isNewer || firstOfPrevious === (await this.#firstLine(false))) return;
+    this.#aheadSince ??= clock.now();
+    if (clock.now() - this.#aheadSince < MAX_STATUS_LAG_MS) throw new Restarted();
+    await this.#reportGap();
+  }
+
+  /** Returns the start of a log's first line, or '' if the log is empty or doesn't exist. */
   async #firstLine(previous: boolean): Promise<string> {
     const query = { limitBytes: 4 * FIRST_LINE_LENGTH, ...(previous ? { previous } : {}) };
-    const response = await this.#request(query, this.#signal);
-    for await (const [first] of response.lines()) if (first) return first.slice(0, FIRST_LINE_LENGTH);
-    return response.error ?? '';
+    try {
+      const response = await this.#request(query, this.#signal);
+      for await (const [first] of response.lines()) if (first) return first.slice(0, FIRST_LINE_LENGTH);
+      return response.error ?? '';
+    } catch (error) {
+      if (previous && hasCode(error, 'invalid')) return '';
+      throw error;
+    }
   }
 
   async #request(query: Query, signal: AbortSignal): Promise<LogResponse> {

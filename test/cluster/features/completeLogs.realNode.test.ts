@@ -36,17 +36,33 @@ interface Tab {
   hasEnded: boolean;
 }
 
+/** Returns a log with only the first and last line of each series of consecutive lines. */
+function outline(saved: string): string {
+  const lines = saved.split('\n');
+  const shifted = (line: string, by: number): string =>
+    line.replace(/\d+(?=\.$)/, (n) => String(Number(n) + by));
+  return lines
+    .filter((line, i) => lines[i - 1] !== shifted(line, -1) || lines[i + 1] !== shifted(line, 1))
+    .slice(0, 80)
+    .join('\n');
+}
+
 /** Compares a saved log with kubectl's lines. `onlyPod` is the pod of a log whose lines name none. */
 function assertComplete(saved: string, { expected, existing }: Tab, onlyPod: string | undefined): void {
   const latest = new Map<string, number>();
   /** The notice about a gap since the last line of each pod. */
   const gaps = new Map<string, string>();
+  // A busy containerd drops the end of the output if a container exits, even in the middle of a line.
+  const isFragment = (line: string): boolean => {
+    const text = onlyPod ? line : line.slice(line.indexOf(' ') + 1);
+    return !text.endsWith('.') && [...latest].some(([run, last]) => `${run} ${last + 1}`.startsWith(text));
+  };
   for (const line of saved.split('\n').slice(0, -1)) {
     const [, podWithGap] = GAP.exec(line) ?? [];
     if (podWithGap) gaps.set(podWithGap, line);
-    if (/^\[.*\]$/.test(line)) continue;
+    if (/^\[.*\]$/.test(line) || isFragment(line)) continue;
     const [, pod = onlyPod ?? '', run = '', number] =
-      /^(?:(\S+) )?(\S+\/\d+) (\d+)$/.exec(line) ?? assert.fail(`Not from the container: ${line}`);
+      /^(?:(\S+) )?(\S+\/\d+) (\d+)\.$/.exec(line) ?? assert.fail(`Not from the container: ${line}`);
     const next = (latest.get(run) ?? (expected.get(run)?.[0]?.number ?? 1) - 1) + 1;
     assert.ok(Number(number) >= next || !latest.has(run), `Repeated or out of order: ${line}`);
     if (Number(number) > next && (expected.has(run) || latest.has(run))) {
@@ -135,12 +151,15 @@ describe('a log is complete, or says what is missing', { skip, concurrency: 10 }
     async function compare(): Promise<void> {
       for (const tab of tabs) {
         const path = join(folder, tab.id);
+        let saved = '';
         await untilPasses(async () => {
           await worker.client.request(logRequests.saveLog, { id: tab.id, path });
-          const saved = await readFile(path, 'utf8');
+          saved = await readFile(path, 'utf8');
           assertComplete(saved, tab, 'pods' in tab.of ? tab.of.pods[0]?.pod.name : undefined);
           assert.ok(saved.endsWith(tab.shown) && (tab.shown !== '' || saved === ''), 'The editor differs');
-        }, 30_000);
+        }, 30_000).catch((error: Error) =>
+          assert.fail(`${error.message}\n${tab.id} ${JSON.stringify(range)}\n${outline(saved)}`),
+        );
       }
     }
 

@@ -7,12 +7,12 @@ import { eventually } from '../../../dev/lib/waiting.ts';
 /** How long (ms) to wait for a pod. It may have to wait for its back-off, and for many other pods. */
 export const PATIENCE = 120_000;
 
-/** Writes lines such as `<UID of the pod>/<run> 17`. Its last line before a crash has no line break. */
+/** Writes lines such as `<UID of the pod>/<run> 17.`. Its last line before a crash has no line break. */
 const SCRIPT = `
   run=$(( $(cat /state/run 2>/dev/null || echo 0) + 1 )); echo $run > /state/run
-  crash() { printf "$POD/$run $((LENGTH + 1))"; exit 1; }
+  crash() { printf "$POD/$run $((LENGTH + 1))."; exit 1; }
   trap crash USR1; trap exit TERM
-  seq 1 $LENGTH | sed "s|^|$POD/$run |"
+  seq 1 $LENGTH | sed "s|.*|$POD/$run &.|"
   [ $run != $FAILING_RUN ] || crash
   sleep 100000 & wait`;
 
@@ -134,7 +134,7 @@ export class NumberedPods {
   async #logs(ordinal: number, ...flags: readonly string[]): Promise<readonly NumberedLine[]> {
     const pod = this.#nameOf(ordinal);
     const text = await this.#kubectl('logs', pod, '--timestamps', ...flags);
-    return Array.from(text.matchAll(/^(\S+) (\S+\/\d+) (\d+)$/gm), ([, time = '', run = '', number]) => ({
+    return Array.from(text.matchAll(/^(\S+) (\S+\/\d+) (\d+)\.$/gm), ([, time = '', run = '', number]) => ({
       pod,
       run,
       number: Number(number),

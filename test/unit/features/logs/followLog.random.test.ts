@@ -323,6 +323,26 @@ test('keeps the runs apart if the container restarts just before its log is requ
   assert.equal(followed.received.text, `first run\n${RESTARTED}\nsecond run\n`);
 });
 
+test("waits for a status that doesn't show the restart yet, but not forever", async () => {
+  for (const [staleReads, expected] of [
+    [4, `first run\n${RESTARTED}\nsecond run\n`],
+    [Infinity, `[${GAP}]\nsecond run\n`],
+  ] as const) {
+    const log = new FakeLog();
+    log.write('first run', 1);
+    log.restart();
+    log.write('second run', 2);
+    let reads = 0;
+    await using followed = await follow(log);
+    followed.server.handle = (request, response, url) => {
+      const isStale = !url.pathname.endsWith('/log') && reads++ < staleReads;
+      (isStale ? new FakeLog() : log).handle(request, response, url);
+    };
+    await until('the log is followed', () => followed.lines().includes('second run'));
+    assert.equal(followed.received.text, expected);
+  }
+});
+
 test('reports a gap if the log was rotated during an outage', async () => {
   for (const later of [[], ['later']]) {
     const log = new FakeLog();

@@ -3,9 +3,10 @@ import type { Cluster } from '../../../dev/cluster/cluster.ts';
 import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
 import { workload } from '../../../dev/cluster/workload.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
+import { memo } from '../../../src/base/memo.ts';
 
 /** How long (ms) to wait for a pod. It may have to wait for its back-off, and for many other pods. */
-export const PATIENCE = 120_000;
+const PATIENCE = 120_000;
 
 /** Writes lines such as `<UID of the pod>/<run> 17.`. Its last line before a crash has no line break. */
 const SCRIPT = `
@@ -38,6 +39,8 @@ interface Options {
 export class NumberedPods {
   readonly #cluster: Cluster;
   readonly #options: Options;
+  /** The results of kubectl, which is slow. They change only with a restart. */
+  readonly #logsByRun = new Map<string, Promise<readonly NumberedLine[]>>();
   replicas = 1;
 
   constructor(cluster: Cluster, options: Options) {
@@ -113,18 +116,21 @@ export class NumberedPods {
 
   /** Returns the lines of `kubectl logs`, once the running container has written them all. */
   async lines(ordinal: number): Promise<readonly NumberedLine[]> {
-    await this.running(ordinal);
+    const { uid, restarts } = await this.running(ordinal);
     const read = async () => {
       const lines = await this.#logs(ordinal);
       return lines.length === this.#options.length && lines;
     };
-    return eventually(`the lines of ${this.#nameOf(ordinal)}`, read, PATIENCE, 500);
+    return memo(this.#logsByRun, `${uid}/${restarts}`, () =>
+      eventually(`the lines of ${this.#nameOf(ordinal)}`, read, PATIENCE, 500),
+    );
   }
 
   /** Returns the lines of `kubectl logs --previous`. */
   async previousLines(ordinal: number): Promise<readonly NumberedLine[]> {
-    const { restarts } = await this.running(ordinal);
-    return restarts > 0 ? this.#logs(ordinal, '--previous') : [];
+    const { uid, restarts } = await this.running(ordinal);
+    if (restarts === 0) return [];
+    return memo(this.#logsByRun, `${uid}/${restarts}/previous`, () => this.#logs(ordinal, '--previous'));
   }
 
   async remove(): Promise<void> {

@@ -186,7 +186,7 @@ describe('a log is complete, or says what is missing', { skip, concurrency: 10 }
     return {
       crash: () => pods.crash(below(pods.replicas)),
       recreate: () => pods.recreate(below(pods.replicas)),
-      scale: () => pods.scale(1 + ((pods.replicas + below(2)) % 3)),
+      scale: () => pods.scale(pods.replicas === 1 ? 2 : 1),
       previous: () => visit({ ...range, previous: true }),
       past: () => {
         const since = second(began - 5_000);

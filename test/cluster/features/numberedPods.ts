@@ -139,7 +139,11 @@ export class NumberedPods {
 
   async #logs(ordinal: number, ...flags: readonly string[]): Promise<readonly NumberedLine[]> {
     const pod = this.#nameOf(ordinal);
-    const text = await this.#kubectl('logs', pod, '--timestamps', ...flags);
+    const text = await this.#kubectl('logs', pod, '--timestamps', ...flags).catch((error: Error) => {
+      // The kubelet has already removed that container, so kubectl has none of its lines.
+      if (/previous terminated container .* not found/.test(error.message)) return '';
+      throw error;
+    });
     return Array.from(text.matchAll(/^(\S+) (\S+\/\d+) (\d+)\.$/gm), ([, time = '', run = '', number]) => ({
       pod,
       run,

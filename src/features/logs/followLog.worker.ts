@@ -341,7 +341,7 @@ class LogFollower {
       const isTail = this.#lines.latest === undefined && 'tailLines' in this.#beginning;
       const [firstOfLog, firstOfPrevious] = await Promise.all([
         isTail ? this.#firstLine(previous) : undefined,
-        previous ? '' : this.#firstLine(true),
+        this.#firstLine(true),
       ]);
       await this.#checkRun(previous, firstOfPrevious);
       return { response, firstOfLog };
@@ -359,12 +359,19 @@ class LogFollower {
     const { pod, container, clock } = this.#options;
     const run = containerRun(await readSamePod(this.#client, pod, this.#signal), container);
     if (loggedRun(run, previous) !== this.#run) throw new Restarted();
-    // A busy kubelet updates the status late. Its previous log is then newer than the status allows.
-    const isNewer = Date.parse(parseLine(firstOfPrevious).time) >= (run.lastEndedBy ?? 0);
-    if (!isNewer || firstOfPrevious === (await this.#firstLine(false))) return;
+    if (!(await this.#isKubeletAhead(run, previous, firstOfPrevious))) return;
     this.#aheadSince ??= clock.now();
     if (clock.now() - this.#aheadSince < MAX_STATUS_LAG_MS) throw new Restarted();
     await this.#reportGap();
+  }
+
+  /** A busy kubelet updates a pod's status late. Its previous log shows whether it has moved on. */
+  async #isKubeletAhead(run: ContainerRun, previous: boolean, firstOfPrevious: string): Promise<boolean> {
+    const startedAt = Date.parse(parseLine(firstOfPrevious).time);
+    if (Number.isNaN(startedAt)) return false;
+    // Both logs are the same once the current run is in its back-off.
+    if (previous) return run.hasPrevious && firstOfPrevious === (await this.#firstLine(false));
+    return startedAt >= (run.lastEndedBy ?? 0) && firstOfPrevious !== (await this.#firstLine(false));
   }
 
   /** Returns the start of a log's first line, or '' if the log is empty or doesn't exist. */

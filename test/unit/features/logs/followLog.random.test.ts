@@ -343,6 +343,22 @@ test("waits for a status that doesn't show the restart yet, but not forever", as
   }
 });
 
+test("doesn't take a run that has just crashed for the one before it", async () => {
+  const [log, stale] = [new FakeLog(), new FakeLog()];
+  stale.restart();
+  log.restart();
+  log.write('second run', 2);
+  log.state = { waiting: { reason: 'CrashLoopBackOff' } };
+  let reads = 0;
+  await using followed = await follow(log);
+  followed.server.handle = (request, response, url) => {
+    const isStale = !url.pathname.endsWith('/log') && reads++ < 4;
+    (isStale ? stale : log).handle(request, response, url);
+  };
+  await until('the reason is shown', () => followed.received.text.includes('CrashLoopBackOff'));
+  assert.ok(followed.received.text.startsWith(`[${GAP}]\nsecond run\n[Waiting`), followed.received.text);
+});
+
 test('reports a gap if the log was rotated during an outage', async () => {
   for (const later of [[], ['later']]) {
     const log = new FakeLog();

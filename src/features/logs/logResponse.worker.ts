@@ -1,3 +1,4 @@
+import { anyOf } from '../../base/patterns.ts';
 import { LineSplitter } from '../../kube/api/lines.ts';
 import { isLogReadError } from '../../state/causes/containerReasons.ts';
 import { CONTINUED, parseLine } from './logLines.ts';
@@ -5,9 +6,11 @@ import { CONTINUED, parseLine } from './logLines.ts';
 /** The maximum line length in characters. Longer lines are split to save memory. */
 const LONGEST_LINE = 256 << 10;
 
-/** How containerd and CRI-O end a followed log if its container has been removed. */
-const NOT_FOUND =
-  /rpc error: code = NotFound desc = (?:an error occurred when try to|could not) find container/;
+/** The errors that end a followed log if its container has been removed. */
+const NOT_FOUND = anyOf(
+  /rpc error: code = NotFound desc = (?:an error occurred when try to|could not) find container/,
+  /failed to watch directory "[^"]{1,500}": no such file or directory/,
+);
 
 /** The body of a response with a log that has timestamps. It can be read once. */
 export class LogResponse {

@@ -238,6 +238,7 @@ test("never shows an error of the kubelet as the container's line", async () => 
     [REMOVED, `[${GAP} The kubelet reports: ${REMOVED}]\n`],
     [`1970-01-01T00:00:01Z up\n${watcher}`, `up\n[${GAP} The kubelet reports: ${watcher}]\n`],
     [`1970-01-01T00:00:01Z fatal${notFound}`, 'fatal\n'],
+    ['1970-01-01T00:00:01Z fatalfailed to watch directory "/a": no such file or directory', 'fatal\n'],
     [`1970-01-01T00:00:01Z ${REMOVED}`, `${REMOVED}\n`],
   ]) {
     const log = new FakeLog();

@@ -88,6 +88,8 @@ class LogFollower {
   #openedAt: number | undefined;
   /** When the kubelet was first found to be past `#run`. */
   #aheadSince: number | undefined;
+  /** The time of the first line after the latest gap in `#run`. */
+  #afterGapAt = -Infinity;
   /** Whether the stream was cut. Only a failure of the next read is reported. */
   #wasCut = false;
   #notice = '';
@@ -204,6 +206,14 @@ class LogFollower {
 
   /** Reads the rest of the previous run before it switches, so that a failed request is retried. */
   async #switchTo(run: ContainerRun): Promise<void> {
+    // If the previous log is gone, nothing shows that a kubelet is ahead of the status. The lines after the
+    // gap were then already from this run.
+    if (run.number - 1 === this.#run && this.#afterGapAt >= (run.startedAt ?? Infinity)) {
+      this.#run = run.number;
+      this.#complete = false;
+      this.#afterGapAt = -Infinity;
+      return;
+    }
     if (run.hasPrevious && (this.#run !== undefined || this.#wantsLinesBefore(run.startedAt))) {
       if (this.#run !== run.number - 1) await this.#begin(run.number - 1, run.previousStartedAt);
       if (!this.#complete) await this.#readPrevious();
@@ -225,6 +235,7 @@ class LogFollower {
     this.#isBehind = true;
     this.#openedAt = undefined;
     this.#aheadSince = undefined;
+    this.#afterGapAt = -Infinity;
     this.#lines.restarted();
   }
 
@@ -297,7 +308,10 @@ class LogFollower {
 
   /** Reports what is missing before the first line of a response. Returns false to stop instead. */
   async #startAt(line: string, gap: Gap, firstOfLog = ''): Promise<boolean> {
-    if (gap !== 'ignore' && this.#hasGapBefore(line)) return this.#crossGap(gap);
+    if (gap !== 'ignore' && this.#hasGapBefore(line)) {
+      if (gap === 'report') this.#afterGapAt = Date.parse(parseLine(line).time);
+      return this.#crossGap(gap);
+    }
     if (!line.startsWith(firstOfLog)) {
       await this.#report(
         l10n.t('Earlier lines of {0} are omitted. To read them, use Select Log Time Range.', this.#name),

@@ -360,6 +360,30 @@ test("doesn't take a run that has just crashed for the one before it", async () 
   assert.ok(followed.received.text.startsWith(`[${GAP}]\nsecond run\n[Waiting`), followed.received.text);
 });
 
+test("doesn't repeat a long run that the kubelet has sent before the status showed it", async () => {
+  const log = new FakeLog();
+  log.write('first run', 1);
+  await using followed = await follow(log);
+  await until('the line is shown', () => followed.lines().length === 1);
+  // The previous container is gone, so its log can't reveal the restart.
+  log.rotate();
+  const stale = new FakeLog();
+  let isStale = true;
+  followed.server.handle = (request, response, url) =>
+    (isStale && !url.pathname.endsWith('/log') ? stale : log).handle(request, response, url);
+  log.restart();
+  log.state = { running: { startedAt: new Date(5_000).toISOString() } };
+  for (let i = 0; i < 12_000; i++) log.write(`line ${i}`, 5);
+  await until('the second run is shown', () => followed.lines().length > 12_000 && log.isFollowed);
+  isStale = false;
+  log.disconnect();
+  const requests = followed.server.requests.length;
+  await until('it follows again', () => followed.server.requests.length > requests && log.isFollowed);
+  log.write('last', 6);
+  await until('the last line is shown', () => followed.lines().at(-1) === 'last');
+  assert.equal(followed.lines().length, 12_002);
+});
+
 test('reports a gap if the log was rotated during an outage', async () => {
   for (const later of [[], ['later']]) {
     const log = new FakeLog();

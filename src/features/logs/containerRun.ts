@@ -37,7 +37,7 @@ export function containerRun({ status = {} }: V1Pod, name: string | undefined): 
   return {
     number: restartCount,
     running: state?.running !== undefined,
-    hasLog: !isWaiting || lastState?.terminated !== undefined,
+    hasLog: !isWaiting || hasEndedRun(lastState),
     hasPrevious: restartCount > 0 && !isWaiting,
     startedAt: startOf(isWaiting ? lastState : state),
     previousStartedAt: startOf(lastState),
@@ -51,6 +51,11 @@ export function containerRun({ status = {} }: V1Pod, name: string | undefined): 
 /** Returns the number of the run whose log the kubelet sends, with or without the option `previous`. */
 export function loggedRun({ number, hasPrevious }: ContainerRun, previous: boolean): number {
   return previous && hasPrevious ? number - 1 : number;
+}
+
+/** If the runtime has lost a container, as after a reboot, the kubelet already counts the next run. */
+function hasEndedRun(state: V1ContainerStatus['state']): boolean {
+  return state?.terminated !== undefined && state.terminated.reason !== 'ContainerStatusUnknown';
 }
 
 function startOf(state: V1ContainerStatus['state']): number | undefined {

@@ -93,6 +93,8 @@ class LogFollower {
   /** Whether the stream was cut. Only a failure of the next read is reported. */
   #wasCut = false;
   #notice = '';
+  /** The latest error in a response for `#run`. Some end every response, without losing a line. */
+  #kubeletError = '';
   #denials = 0;
   #wasAllowed: boolean;
   #changed = new AbortController();
@@ -160,7 +162,8 @@ class LogFollower {
       await this.#resume({ previous });
       return true;
     }
-    if (run.hasLog && !(run.number === this.#run && this.#complete)) await this.#read(run);
+    const isRead = run.number === this.#run && this.#complete && !run.running;
+    if (run.hasLog && !isRead) await this.#read(run);
     else await this.#wait(run, repairSince(pod.metadata?.labels) !== undefined);
     return (run.isLast && !this.#wasCut) || until !== undefined;
   }
@@ -182,7 +185,8 @@ class LogFollower {
   async #read(run: ContainerRun): Promise<void> {
     if (run.number !== this.#run) await this.#switchTo(run);
     // During a back-off, `previous` returns the same log, even if the next run has just begun.
-    if (run.lastExit !== undefined && loggedRun(run, true) === run.number) return this.#readPrevious();
+    const isInBackOff = !run.running && run.lastExit !== undefined && loggedRun(run, true) === run.number;
+    if (isInBackOff) return this.#readPrevious();
     const { clock, range } = this.#options;
     // Reading without `follow` shows whether the log is still available, and gets through a gateway that
     // holds back streams.
@@ -235,6 +239,7 @@ class LogFollower {
     this.#isBehind = true;
     this.#openedAt = undefined;
     this.#aheadSince = undefined;
+    this.#kubeletError = '';
     this.#afterGapAt = -Infinity;
     this.#lines.restarted();
   }
@@ -419,7 +424,8 @@ class LogFollower {
 
   /** The kubelet removes the logs of ended containers, which matters only if they had unread lines. */
   async #reportError(error: string, hasUnread: boolean): Promise<void> {
-    if (isLogRemoved(error) && !hasUnread) return;
+    if (error === this.#kubeletError || (isLogRemoved(error) && !hasUnread)) return;
+    this.#kubeletError = error;
     await this.#report(
       l10n.t('Some lines of {0} may be missing here. The kubelet reports: {1}', this.#name, error),
     );

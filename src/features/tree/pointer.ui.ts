@@ -3,8 +3,7 @@ import type { Disposable } from '../../base/disposable.ts';
 
 /**
  * Calls `listener` when the user can't be about to click in a view. VS Code doesn't tell extensions where the
- * pointer is, so the signs are: the view is hidden, the user clicks in an editor, or leaves the window or
- * stops using it.
+ * pointer is, so the signs are: the view is hidden, the user clicks in an editor, or leaves the window.
  */
 export function onDidLeave(view: vscode.TreeView<unknown>, listener: () => void): Disposable {
   return vscode.Disposable.from(
@@ -12,6 +11,6 @@ export function onDidLeave(view: vscode.TreeView<unknown>, listener: () => void)
     vscode.window.onDidChangeTextEditorSelection(
       ({ kind }) => kind === vscode.TextEditorSelectionChangeKind.Mouse && listener(),
     ),
-    vscode.window.onDidChangeWindowState(({ focused, active }) => (focused && active) || listener()),
+    vscode.window.onDidChangeWindowState(({ focused }) => focused || listener()),
   );
 }

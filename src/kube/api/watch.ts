@@ -226,17 +226,14 @@ class WatchRun<T> {
     return this.#live ? RECONNECT_MS : undefined;
   }
 
-  /**
-   * Lists the objects if necessary, and runs one watch request, or the check that precedes it after an
-   * interruption. Throws if the next attempt must wait.
-   */
+  /** Lists the objects if necessary, and runs one watch request. Throws if the next attempt must wait. */
   async #attempt(): Promise<void> {
     const { client, clock, log, path } = this.#options;
+    if (this.#wasInterrupted && this.#version !== undefined) await this.#checkHistory(this.#version);
     const isFresh = this.#version === undefined;
     this.#version ??= await this.#list();
     const request: WatchRequest = { isFresh, isShort: client.isBuffered, started: clock.now() };
     try {
-      if (this.#wasInterrupted) return await this.#checkHistory(this.#version);
       await this.#watch(request);
       this.#expired = 0;
     } catch (error) {

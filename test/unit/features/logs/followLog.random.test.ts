@@ -384,6 +384,39 @@ test("doesn't repeat a long run that the kubelet has sent before the status show
   assert.equal(followed.lines().length, 12_002);
 });
 
+test('follows the container that replaces one that the runtime has lost', async () => {
+  const log = new FakeLog();
+  log.write('before the reboot', 1);
+  await using followed = await follow(log);
+  await until('the line is shown', () => followed.lines().length === 1);
+  log.restart();
+  log.state = { waiting: { reason: 'ContainerCreating' } };
+  log.lastState = { terminated: { exitCode: 137, reason: 'ContainerStatusUnknown' } };
+  await until('it waits', () => followed.received.text.includes('ContainerCreating'));
+  log.state = { running: {} };
+  log.write('after the reboot', 2);
+  await until('the new line is shown', () => followed.lines().length === 2);
+});
+
+test('reports an error of the kubelet once, even if it ends every response', async () => {
+  const log = new FakeLog();
+  log.write('line 0', 0);
+  await using followed = await follow(log);
+  followed.server.handle = (request, response, url) => {
+    if (url.searchParams.get('follow') !== 'true') return log.handle(request, response, url);
+    url.searchParams.delete('follow');
+    const end = response.end.bind(response);
+    response.end = (() => end('failed to create fsnotify watcher: too many open files')) as typeof end;
+    log.handle(request, response, url);
+  };
+  for (let i = 1; i < 4; i++) {
+    await until('the error is shown', () => followed.received.text.includes('fsnotify'));
+    log.write(`line ${i}`, i);
+    await until('the line is shown', () => followed.lines().length === i + 1);
+  }
+  assert.equal(followed.received.text.match(/fsnotify/g)?.length, 1);
+});
+
 test('reports a gap if the log was rotated during an outage', async () => {
   for (const later of [[], ['later']]) {
     const log = new FakeLog();

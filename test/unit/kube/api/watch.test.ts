@@ -192,6 +192,9 @@ interface Return extends Partial<Pick<Bench, 'list' | 'past' | 'version'>> {
 }
 
 const [a, b] = [thing('a', '1', '5'), thing('b', '2', '8')];
+const inNamespace = (namespace: string, object: object): object => ({
+  metadata: { ...(object as RawObject).metadata, namespace },
+});
 const deletionOfB = ['DELETED', thing('b', '2', '11')] as const;
 const returns: Readonly<Record<'resumes' | 'lists again', Readonly<Record<string, Return>>>> = {
   resumes: {
@@ -199,6 +202,11 @@ const returns: Readonly<Record<'resumes' | 'lists again', Readonly<Record<string
     'the objects have changed since': { list: [thing('b', '3', '15')], past: [a, b] },
     'the first object has appeared since': { before: [], list: [thing('c', '3', '15')], past: [] },
     'the last event was a deletion': { events: [deletionOfB], list: [a], past: 410 },
+    'a whole namespace was deleted': {
+      before: [inNamespace('gone', b), inNamespace('shop', a)],
+      events: [['DELETED', inNamespace('gone', thing('b', '2', '11'))]],
+      list: [inNamespace('shop', a)],
+    },
     'the last object was deleted': { before: [b], events: [deletionOfB], list: [] },
   },
   'lists again': {

@@ -23,7 +23,7 @@ import { followLog, type LogOptions, noticeLine } from './followLog.worker.ts';
 import { LogFile, save } from './logFile.worker.ts';
 import type { LogLine } from './logLines.ts';
 import { LogMerge } from './logMerge.worker.ts';
-import { isFollowed, type LogPart, type LogView, type OpenLog, SHOWN } from './logs.ts';
+import { isFollowed, type LogPart, type LogView, type OpenLog, rangeTexts, SHOWN } from './logs.ts';
 import { cannotStore, LogViewer } from './logViewer.worker.ts';
 
 /** Interval (ms) at which to check whether the pod still exists. */
@@ -62,6 +62,10 @@ export async function followMember(session: Session, log: PodLog, signal: AbortS
   };
   for (;;) {
     const { lineage, error, wasGone } = await followPod(session, { ...log, pod, fromStart }, signal);
+    if (wasGone)
+      await onLines([
+        noticeLine(l10n.t('The lines of the deleted pod {0} are no longer available.', pod.name)),
+      ]);
     const current = wasGone && !fromStart && (await currentPod(session, pod, lineage, signal));
     if (current) {
       await continueWith(current);
@@ -71,10 +75,7 @@ export async function followMember(session: Session, log: PodLog, signal: AbortS
       if (!log.onError) throw error;
       await log.onError(error, pod);
     }
-    if (!isFollowed(range)) {
-      if (wasGone) await onLines([noticeLine(podGone(pod).message)]);
-      return;
-    }
+    if (!isFollowed(range)) return;
     if (log.needsSuccessor?.() === false) {
       if (!error) await onLines([noticeLine(l10n.t('Pod {0} has ended.', pod.name))]);
       return;
@@ -250,7 +251,13 @@ export class LogStream implements Disposable {
   }
 
   save(path: string): Promise<void> {
-    return save(path, this.#viewer.all());
+    return save(path, this.#savedParts());
+  }
+
+  /** Unlike the editor, a file has no status bar that names the range. */
+  async *#savedParts(): AsyncGenerator<string> {
+    for (const text of rangeTexts(this.#request.range)) yield `[${text}]\n`;
+    yield* this.#viewer.all();
   }
 
   async flush(): Promise<void> {

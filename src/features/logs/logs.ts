@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import type { PodRef, SetRef } from '../../state/objects/refs.ts';
 
 /** The names of containers. If empty, the first container of each pod is used. */
@@ -20,6 +21,16 @@ export interface LogRange {
 
 export function isFollowed({ previous, until }: LogRange = {}): boolean {
   return !previous && until === undefined;
+}
+
+/** Says which lines a range leaves out. */
+export function rangeTexts({ since, until, previous }: LogRange): readonly string[] {
+  const time = (at: number): string => new Date(at).toISOString();
+  return [
+    ...(previous ? [l10n.t('Only lines from before the last restart')] : []),
+    ...(since ? [l10n.t('Only lines since {0}', time(since))] : []),
+    ...(until === undefined ? [] : [l10n.t('Only lines until {0}', time(until))]),
+  ];
 }
 
 export interface LogView {

@@ -1,5 +1,6 @@
 import type { DaemonSet } from '../../state/objects/objects.ts';
 import type { StoreChange } from '../../state/store/storeChange.ts';
+import { podDenials } from '../../views/rows/childRows.ts';
 import type { RowSources } from '../../views/rows/rowSources.ts';
 import type { MapChange, MapContent, Tile } from './map.ts';
 import { COMMON_LABELS, daemonSetTiles, groupLabels, nodeTile } from './mapItems.ts';
@@ -29,7 +30,7 @@ export class MapView {
     this.#shown.clear();
     for (const { meta } of sources.view.nodes ?? []) this.#dirty.add(meta.name);
     const tiles = this.change(sources, set)?.tiles ?? [];
-    const denial = set ? undefined : sources.problem?.('pods')?.message;
+    const denial = set ? undefined : podDenials(sources).join(' ');
     return { tiles, labels: this.#labels, groupBy: this.#groupBy, ...(denial && { denial }) };
   }
 

@@ -10,6 +10,7 @@ import { nodeChangedAt, type StateFacts } from '../../state/members/podState.ts'
 import { managerText } from '../../state/objects/managers.ts';
 import type { Node, SetObject } from '../../state/objects/objects.ts';
 import { type Amount, type Fullness, fullPercent, isFull, type Usage } from '../../state/objects/usage.ts';
+import { podDenials } from '../../views/rows/childRows.ts';
 import { explainSet, type Explanation, quotedLogs } from '../../views/rows/explanations.ts';
 import { allMembers, memberId, memberRow } from '../../views/rows/memberRows.ts';
 import { nodePodRows, nodeRow } from '../../views/rows/nodeRows.ts';
@@ -157,9 +158,9 @@ function findingsOf({ meta }: SetObject, from: PageSources): Page['findings'] {
 }
 
 /** Says why the table of members is incomplete. */
-function deniedLists({ kind, meta }: SetObject | Node, sources: RowSources): readonly Fact[] {
+function deniedLists({ kind, meta }: SetObject, sources: RowSources): readonly Fact[] {
   return [
-    ...fact(l10n.t('Pods'), sources.problem?.('pods', meta.namespace || undefined)?.message),
+    ...fact(l10n.t('Pods'), sources.problem?.('pods', meta.namespace)?.message),
     ...(kind === 'DaemonSet' ? fact(l10n.t('Nodes'), sources.problem?.('nodes')?.message) : []),
   ];
 }
@@ -189,7 +190,7 @@ function nodeHeader(node: Node, from: PageSources): Header {
     ].map(visibleLine),
     problem: cause && { ...causeTexts(cause), ...describeSince(since, now) },
     facts: [
-      ...deniedLists(node, from.sources),
+      ...fact(l10n.t('Pods'), ...podDenials(from.sources)),
       ...fact(l10n.t('Conditions'), ...readConditions(name, from)),
       ...fact(l10n.t('Taints'), row.taints.join(', ')),
       ...fact(l10n.t('Usage'), ...shareLines(row.usage)),

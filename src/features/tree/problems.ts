@@ -2,7 +2,7 @@ import { isProblem } from '../../state/causes/podReasons.ts';
 import { type MemberState, SETTLED, WORST_FIRST } from '../../state/members/memberState.ts';
 import { isSettling } from '../../state/members/podState.ts';
 import { expectedPodCount, isNodeAtFault, rowSeverity } from '../../views/rows/rowCause.ts';
-import { isSetRow, type Row } from '../../views/rows/rows.ts';
+import { isSetRow, type Row, type UnreadyMember } from '../../views/rows/rows.ts';
 
 /** Returns the rows that *Show Only Problems* keeps, with the worst first. */
 export function onlyProblems<T extends { readonly row: Row }>(nodes: readonly T[]): readonly T[] {
@@ -50,7 +50,9 @@ function readinessRank(row: Row): number | undefined {
       return row.notReady > 0 ? 1 / row.notReady : undefined;
     case 'statefulset':
     case 'daemonset':
-      return row.unready || row.ready < expectedPodCount(row) ? stateRank(row.unready?.state) : undefined;
+      return needsAttention(row.unready) || row.ready < expectedPodCount(row)
+        ? stateRank(row.unready?.state)
+        : undefined;
     case 'ordinal':
     case 'nodeMember':
     case 'nodePod':
@@ -62,6 +64,11 @@ function readinessRank(row: Row): number | undefined {
     default:
       return 0;
   }
+}
+
+/** Like its namespace, a set is ready while it only waits for minReadySeconds. */
+function needsAttention(unready: UnreadyMember | undefined): boolean {
+  return unready !== undefined && (unready.state !== 'ready' || unready.isProblem);
 }
 
 function stateRank(state: MemberState | undefined): number {

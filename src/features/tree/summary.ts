@@ -16,6 +16,11 @@ function isNamespace(row: Row): row is NamespaceRow {
   return row.type === 'namespace';
 }
 
+/** Returns whether the top rows say that something can't be shown. */
+export function hasDenial(rows: readonly Row[]): boolean {
+  return rows.some((row) => row.type === 'problem' && !row.isPolled);
+}
+
 /** Full volumes can belong to one set, and to one that is already counted. */
 function problemCount({ errors = 0, warnings = 0, atRisk = 0, fullVolumes }: NamespaceRow): number {
   return Math.max(errors + warnings + atRisk, fullVolumes ? 1 : 0);
@@ -46,8 +51,7 @@ export function summaryAction(
     const icon = sumOf(rows, 'errors') > 0 ? 'error' : 'warning';
     return { label: l10n.t('Show {0}', problems), icon, color: `list.${icon}Foreground`, command };
   }
-  const isComplete = isLive && !rows.some((row) => row.type === 'problem' && !row.isPolled);
-  if (!isComplete) return { label: l10n.t('{0} workloads', sets), icon: 'list-tree', command };
+  if (!isLive || hasDenial(rows)) return { label: l10n.t('{0} workloads', sets), icon: 'list-tree', command };
   const notReady = sumOf(rows, 'notReady');
   return notReady > 0
     ? { label: l10n.t('{0} of {1} workloads ready', sets - notReady, sets), icon: 'clock', command }

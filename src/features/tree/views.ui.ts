@@ -18,7 +18,7 @@ import { onDidLeave } from './pointer.ui.ts';
 import { type RowNode, RowTree, type TreeNode } from './rowTree.ui.ts';
 import { notifyOfSignIns } from './signInPrompt.ui.ts';
 import { StatusItem } from './statusItem.ui.ts';
-import { problemsText, sumOf } from './summary.ts';
+import { hasDenial, problemsText, sumOf } from './summary.ts';
 
 /** How long (ms) views show the notice that the worker was restarted. */
 const RESTART_NOTICE_MS = 60_000;
@@ -339,7 +339,8 @@ function setMessage(view: vscode.TreeView<TreeNode>, message = ''): void {
 
 function filterMessage(tree: RowTree): string | undefined {
   if (!tree.hasRows) return undefined;
-  const isAllWell = sumOf(tree.topRows, 'notReady') === 0 && problemsText(tree.topRows) === '';
+  const rows = tree.topRows;
+  const isAllWell = !hasDenial(rows) && sumOf(rows, 'notReady') === 0 && problemsText(rows) === '';
   return isAllWell ? vscode.l10n.t('All workloads are ready.') : vscode.l10n.t('Showing only problems.');
 }
 

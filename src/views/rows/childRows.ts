@@ -165,6 +165,11 @@ export function deniedRows(
   });
 }
 
+/** Returns why the pods of the selected namespaces can't be listed, for each one that is denied. */
+export function podDenials(sources: RowSources): readonly string[] {
+  return deniedRows(sources, () => ['pods']).map(({ error }) => error.message);
+}
+
 /** Ends the rows of nodes with an explanation, if the user can't list nodes. */
 export function withNodesProblem(rows: readonly Row[], parent: string, sources: RowSources): readonly Row[] {
   const [problem] = problemRow(sources, parent, 'nodes');

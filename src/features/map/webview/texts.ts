@@ -5,6 +5,9 @@ import { visible } from '../../../base/visible.ts';
 import type { Tile, TileState } from '../map.ts';
 import { problemText } from '../mapText.ts';
 
+/** kubectl calls a node ready whatever its pods do. */
+const READY: ReadonlySet<TileState> = new Set(['ready', 'cordoned', 'podsNotReady']);
+
 /** `isOnly` is true if there are no other groups. */
 export function groupTitle(
   name: string,
@@ -12,9 +15,7 @@ export function groupTitle(
   isOnly: boolean,
 ): readonly [title: string, count: string] {
   const expected = tiles.filter(({ state }) => state !== 'excluded');
-  const ready = expected.filter(
-    ({ state, isReady }) => isReady ?? (state === 'ready' || state === 'cordoned'),
-  ).length;
+  const ready = expected.filter(({ state, isReady }) => isReady ?? READY.has(state)).length;
   const title = isOnly ? l10n.t('All nodes') : l10n.t('Other nodes');
   return [name === '' ? title : visible(name), l10n.t('{0}/{1} ready', ready, expected.length)];
 }

@@ -155,12 +155,13 @@ test('reads another range from the pod that has replaced the one whose log was o
   await opened.untilShown('I am agent-deleted.');
   opened.show([]);
   await opened.read(of, past);
-  await opened.untilShown('[Pod agent-deleted no longer exists.]');
+  const lost = '[The lines of the deleted pod agent-deleted are no longer available.]';
+  await opened.untilShown(lost);
   opened.replacePods('agent-next', 'deleted');
   for (const range of [past, {}]) {
     await opened.read(of, range);
     await opened.untilShown('I am agent-next.');
-    assert.equal(opened.received.text, '[Pod agent-next was re-created.]\nI am agent-next.\n');
+    assert.equal(opened.received.text, `${lost}\n[Pod agent-next was re-created.]\nI am agent-next.\n`);
   }
 });
 

@@ -1,6 +1,6 @@
-import { readFile, realpath, stat } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { realpath, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import { anyOf } from '../base/patterns.ts';
 import { decodeText } from '../base/text.ts';
@@ -18,6 +18,9 @@ const OTHER_SOURCE = anyOf(
   /\.(?:j2|jinja2?|jsonnet|libsonnet|cue|tf|tftpl|tpl|tmpl|gotmpl|template|erb)$/i, // db.jsonnet
   /\.(?:dhall|pkl|k|nix|sh|json|ya?ml\.\w+)$/i, // db.yaml.in
 );
+
+/** The same limit as for the output of Helm and Kustomize. */
+const MAX_FILE_MB = 32;
 
 /** The files in the arguments. */
 export class GivenFiles {
@@ -49,14 +52,14 @@ export class GivenFiles {
       else await this.#readFile(path);
     }
     // An editor can send unsaved text through standard input. Prefer this text to the file on disk.
-    if (paths.includes('-')) this.add(stdinName, decodeText(await buffer(process.stdin)));
+    if (paths.includes('-')) this.add(stdinName, await readLimited(stdinName, process.stdin));
     // A mistyped path in a CI configuration must not look like a clean result.
     if (paths.length > 0 && this.files.size === 0 && this.#coverage.isEmpty)
       throw new UsageError(`No YAML files in ${paths.join(', ')}.`);
     for (const name of values) {
       // Helm reads the file again, and would find a pipe empty.
       if (!(await stat(name)).isFile()) throw new UsageError(`--values requires a regular file: ${name}`);
-      this.add(name, decodeText(await readFile(name)));
+      this.add(name, await readLimited(name, createReadStream(name)));
     }
   }
 
@@ -113,8 +116,23 @@ export class GivenFiles {
     const real = (await ifReadable(realpath(name))) ?? name;
     if (this.#seen.has(real)) return;
     this.#seen.add(real);
-    this.add(name, decodeText(await readFile(name)));
+    this.add(name, await readLimited(name, createReadStream(name)));
   }
+}
+
+/** @throws UsageError as soon as the input exceeds the limit. It can be a pipe, whose size is unknown. */
+async function readLimited(name: string, input: AsyncIterable<Buffer>): Promise<string> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of input) {
+    size += chunk.length;
+    if (size > MAX_FILE_MB << 20)
+      throw new UsageError(
+        `${name} is larger than ${MAX_FILE_MB} MB. Split it, or leave it out with --exclude.`,
+      );
+    chunks.push(chunk);
+  }
+  return decodeText(Buffer.concat(chunks));
 }
 
 async function isGoVendorFolder(path: string): Promise<boolean> {

@@ -43,9 +43,10 @@ export function failureFinding(failure: RenderFailure): TracedFinding {
   return { ...renderFailed, ...failure, path: '', document: 0 };
 }
 
-export function outputFile(uri: string, text: string): ManifestFile {
+/** @param before an earlier output, whose unchanged documents aren't parsed again */
+export function outputFile(uri: string, text: string, before?: ManifestFile): ManifestFile {
   // Rendered text can contain `{{`, for example in alerts.
-  return { uri: `${uri}#rendered`, manifest: { ...parse(text), templated: false } };
+  return { uri: `${uri}#rendered`, manifest: { ...parse(text, before?.manifest), templated: false } };
 }
 
 export function objectsOf({ documents }: Manifest): readonly KubeObject[] {

@@ -21,7 +21,7 @@ import { ChartOutput } from './helm/chartOutput.ts';
 import type { ChartUse } from './helm/chartUncertainties.ts';
 import { dependencyFinder } from './helm/findDependency.worker.ts';
 import { renderChart } from './helm/helm.worker.ts';
-import { findPlaceholderErrors, PLACEHOLDER } from './helm/releaseName.ts';
+import { PLACEHOLDER } from './helm/releaseName.ts';
 import type { ChartRequest } from './helm/renderedChart.ts';
 import { whyNotBuilt } from './kustomize/buildFailures.ts';
 import { kustomize } from './kustomize/kustomize.worker.ts';
@@ -52,21 +52,23 @@ export class Renderer {
     this.#deps = deps;
   }
 
-  async chart(request: Omit<ChartRequest, 'workspace' | 'version'>, use?: ChartUse): Promise<ChartOutput> {
+  /** @param before the previous output of this request, to reuse what hasn't changed */
+  async chart(
+    request: Omit<ChartRequest, 'workspace' | 'version'>,
+    use?: ChartUse,
+    before?: ChartOutput,
+  ): Promise<ChartOutput> {
     const { workspace, version, env, signal, repositories, cache } = this.#deps;
     const findDependency = dependencyFinder(await repositories.around(request.folder, workspace), cache);
     // A placeholder has the wrong type for a schema.
     const skipsSchema = request.skipsSchema ?? (await readValues(request, request.folder)).hasUnknownValues;
     const render = (release: Release | undefined) =>
       renderChart({ ...request, release, workspace, version, skipsSchema }, { env, signal, findDependency });
-    const chart = await render(request.release);
-    if (request.release && !use?.hasUnknownName) return new ChartOutput(chart, use);
+    const output = new ChartOutput(await render(request.release), use, before);
     const namespace = request.release?.namespace ?? 'default';
-    return new ChartOutput(
-      chart,
-      use,
-      await findPlaceholderErrors(chart, (name) => render({ name, namespace })),
-    );
+    if (!request.release || use?.hasUnknownName)
+      await output.excusePlaceholder((name) => render({ name, namespace }));
+    return output;
   }
 
   /** Renders a remote chart with values files. Findings that no value causes go to the last file's top. */

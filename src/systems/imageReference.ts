@@ -1,3 +1,5 @@
+import { recently } from '../base/memo.ts';
+
 /** Public registries that serve the images of Docker Hub, under the same names. */
 const MIRRORS = [
   'public.ecr.aws/docker/',
@@ -7,15 +9,17 @@ const MIRRORS = [
   'registry-1.docker.io/',
 ];
 
+interface ImageReference {
+  readonly repository: string;
+  readonly tag: string | undefined;
+  readonly digest: string | undefined;
+}
+
 /**
  * Parses an image reference (distribution/reference). Expands `mongo`, and its name in a public mirror, to
  * `docker.io/library/mongo`.
  */
-export function parseImageReference(image: string): {
-  repository: string;
-  tag: string | undefined;
-  digest: string | undefined;
-} {
+export const parseImageReference = recently((image): ImageReference => {
   const [name = '', digest] = image.split('@');
   const colon = name.lastIndexOf(':');
   const tagged = colon > name.lastIndexOf('/');
@@ -29,7 +33,7 @@ export function parseImageReference(image: string): {
     tag: tagged ? name.slice(colon + 1) : undefined,
     digest,
   };
-}
+});
 
 /** Returns the name without registry, folder, tag or digest: `redis` for `bitnami/redis:8`. */
 export function imageName(image: string): string {

@@ -1,3 +1,4 @@
+import { recently } from '../base/memo.ts';
 import { isLoopbackHost } from './container.ts';
 import type { Start } from './definition.ts';
 import type { Server } from './server.ts';
@@ -31,15 +32,27 @@ export function localhostSetting(start: ServerStart): string | undefined {
     .trim()
     .split(/[;&\n]/);
   const lastCommand = commands.at(-1) ?? '';
-  const lines = [...config.split('\n'), ...lastCommand.split(optionStart)];
-  const entries = lines.map((line) => line.trim().split(valueSeparator));
+  const options = lastCommand.split(optionStart).map(toEntry);
   for (const name of settings) {
-    const entry = entries.findLast(([key]) => key === name);
+    const entry = options.findLast(([key]) => key === name) ?? entriesIn(config).get(name);
     if (entry || env.has(name)) return isLocal(entry?.slice(1).join() ?? env.get(name)) ? name : undefined;
   }
   const mayBeSet = maySetAddress.test(commandLine) || variableWithOptions.test(lastCommand);
   return start.hasDefaults && !mayBeSet ? findMissingOption?.(start, lastCommand) : undefined;
 }
+
+const toEntry = (line: string): readonly string[] => line.trim().split(valueSeparator);
+
+/** Returns the last entry for each key of a configuration. */
+const entriesIn = recently(
+  (config) =>
+    new Map(
+      config
+        .split('\n')
+        .map(toEntry)
+        .map((entry) => [entry[0], entry]),
+    ),
+);
 
 /** Takes a list of hosts or URLs. */
 function isLocal(list = ''): boolean {

@@ -1,3 +1,4 @@
+import { recently } from '../base/memo.ts';
 import { anyOf } from '../base/patterns.ts';
 import type { Files } from './configMaps.ts';
 import { type Fields, fieldsOf, itemsOf, textOf } from './container.ts';
@@ -106,15 +107,21 @@ export function withoutClients(script: string): string {
 }
 
 function runsOnlyTools(script: string, files: Files): boolean {
+  return programsIn(script).every((words) => isHarmless(words, files));
+}
+
+/** Returns the words of a script's commands, apart from calls of its own functions and of tools. */
+const programsIn = recently((script): readonly (readonly string[])[] => {
   const code = withoutText(script);
   const functions = new Set(code.match(/\b\w+(?= ?\(\))/g));
   const isPrefix = (word: string): boolean => PREFIXES.has(word) || /^(?:\w+=|\d+s?$)/.test(word);
-  return code.split(/[;&|\n()`]/).every((command) => {
+  return code.split(/[;&|\n()`]/).flatMap((command) => {
     const words = command.split(/\s+/).filter(Boolean);
     const start = words.findIndex((word) => !isPrefix(word));
-    return start < 0 || functions.has(words[start] ?? '') || isHarmless(words.slice(start), files);
+    const program = words[start];
+    return program === undefined || functions.has(program) || TOOLS.has(program) ? [] : [words.slice(start)];
   });
-}
+});
 
 /** Quoted text, an escaped character, a comment, a redirection, the kubelet's `$(NAME)`, or arithmetic. */
 const TEXT = anyOf(

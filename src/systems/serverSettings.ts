@@ -1,3 +1,4 @@
+import { recently } from '../base/memo.ts';
 import type { Files } from './configMaps.ts';
 import { type Container, type Env, Expansion, type Fields, isBitnami, textOf } from './container.ts';
 import type { Directories } from './definition.ts';
@@ -140,9 +141,9 @@ export function withSettingsOfFiles(container: ServerContainer, layout: DataLayo
 }
 
 /** Returns the files that a configuration file includes from its own folder. */
-function findRelativeIncludes(text: string): readonly string[] {
-  return [...text.matchAll(/^[ \t]{0,40}include[ \t"']{1,40}([\w.][\w./-]*)/gm)].map(([, name = '']) => name);
-}
+const findRelativeIncludes = recently((text): readonly string[] =>
+  [...text.matchAll(/^[ \t]{0,40}include[ \t"']{1,40}([\w.][\w./-]*)/gm)].map(([, name = '']) => name),
+);
 
 function isDirectorySetting(name: string, server: Server): boolean {
   return dataSettings(server).includes(name) || server.facts.image.logSettings?.includes(name) === true;
@@ -150,9 +151,22 @@ function isDirectorySetting(name: string, server: Server): boolean {
 
 /** Returns the absolute paths in a configuration file or a script, each with its key. Lists have commas. */
 function parseFile(text: string, { env }: Container): readonly Setting[] {
-  const code = withoutClients(text.replace(/(?<!\S)#.*|^;.*/gm, ''));
-  const words = new Expansion()
-    .expandScript(code, withAssignments(env, code))
+  const code = codeIn(text);
+  return settingsIn(expansionsOf(code)(JSON.stringify(Object.fromEntries(env))));
+}
+
+const codeIn = recently((text) => withoutClients(text.replace(/(?<!\S)#.*|^;.*/gm, '')));
+
+/** Returns a script's text for the variables of a container, which are JSON. */
+const expansionsOf = recently((code) =>
+  recently((variables) => {
+    const env = new Map(Object.entries(JSON.parse(variables) as Record<string, string>));
+    return new Expansion().expandScript(code, withAssignments(env, code));
+  }),
+);
+
+const settingsIn = recently((code): readonly Setting[] => {
+  const words = code
     // The rest of `${UNKNOWN}/db` isn't an absolute path.
     .replace(/(?<=[\w})])[})"']\//g, '_')
     .replaceAll(', ', ',')
@@ -170,7 +184,7 @@ function parseFile(text: string, { env }: Container): readonly Setting[] {
     else settings.push({ name: isNested ? 'path.data' : key, value });
   }
   return settings;
-}
+});
 
 /** Returns the setting for the data directory that takes precedence. */
 export function findSetting({ server, settings }: ServerContainer, layout: DataLayout): Setting | undefined {

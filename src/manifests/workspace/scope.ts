@@ -42,23 +42,29 @@ class Index {
   readonly byLabel = new Map<string, LocatedWorkload[]>();
   /** StatefulSets by their `serviceName`. */
   readonly byService = new Map<string, LocatedSet[]>();
-  readonly claimNames = new Map<string, { readonly file: ManifestFile }[]>();
   readonly writtenKustomizations: readonly WrittenKustomization[];
   readonly manifests = new Map<string, Manifest>();
   readonly byFolder = new Map<string, string[]>();
   readonly #positions = new Map<string, Map<KeysOf, ReadonlyMap<string, readonly number[]>>>();
+  readonly #files: readonly ManifestFile[];
   #kustomizations: Kustomizations | undefined;
+  #claimNames: ReadonlyMap<string, readonly { readonly file: ManifestFile }[]> | undefined;
 
   get kustomizations(): Kustomizations {
     return (this.#kustomizations ??= relateKustomizations(this.writtenKustomizations));
   }
 
+  get claimNames(): ReadonlyMap<string, readonly { readonly file: ManifestFile }[]> {
+    const uses = (file: ManifestFile) =>
+      [...new Set(file.manifest.documents.flatMap(claimNamesIn))].map((name) => ({ name, file }));
+    return (this.#claimNames ??= Map.groupBy(this.#files.flatMap(uses), ({ name }) => name));
+  }
+
   constructor(files: readonly ManifestFile[]) {
+    this.#files = files;
     for (const file of files) {
-      const claimNames = new Set(file.manifest.documents.flatMap(claimNamesIn));
       this.manifests.set(file.uri, file.manifest);
       addTo(this.byFolder, folderOf(file.uri), file.uri);
-      for (const name of claimNames) addTo(this.claimNames, name, { file });
       for (const object of objectsIn(file.manifest)) this.#add({ object, file });
     }
     this.writtenKustomizations = files.flatMap((file) => kustomizationIn(file) ?? []);
@@ -143,6 +149,11 @@ export class Scope {
   /** An index of all files. Lookups in this index skip the current file, which has its own index. */
   readonly #all: Index;
   readonly #named = new Map<string, readonly Located[]>();
+  readonly #anywhere = new Map<string, readonly Located[]>();
+  readonly #byKeys = new Map<KeysOf, Map<string, readonly Located[]>>();
+  readonly #governed = new Map<string, readonly LocatedSet[]>();
+  /** The positions in the result of a lookup, by namespace. */
+  readonly #namespaces = new WeakMap<object, ReadonlyMap<string | undefined, readonly number[]>>();
   readonly #labelled = new Map<string, readonly LocatedWorkload[]>();
   #together: readonly Located[] | undefined;
 
@@ -181,7 +192,28 @@ export class Scope {
 
   /** Returns the objects for which `keysOf` yields one of `keys`. Pass a constant: it is a cache key. */
   by(kind: string, keysOf: KeysOf, ...keys: readonly string[]): readonly Located[] {
-    return this.#both((index) => index.by(kind, keysOf, keys));
+    const known = memo(this.#byKeys, keysOf, () => new Map());
+    return memo(known, JSON.stringify([kind, keys]), () =>
+      this.#both((index) => index.by(kind, keysOf, keys)),
+    );
+  }
+
+  /**
+   * Returns the part of a lookup's result that can be in a namespace. Tenants have the same names and labels,
+   * so it groups each result only once. Pass the same `namespaceOf` for the same lookup.
+   */
+  within<T>(
+    found: readonly T[],
+    namespace: string | undefined,
+    namespaceOf: (one: T) => string | undefined,
+  ): readonly T[] {
+    if (namespace === undefined || found.length === 0) return found;
+    const groups = memo(this.#namespaces, found, () =>
+      Map.groupBy(found.keys(), (i) => namespaceOf(found[i] as T)),
+    );
+    return [...(groups.get(namespace) ?? []), ...(groups.get(undefined) ?? [])]
+      .sort((a, b) => a - b)
+      .map((i) => found[i] as T);
   }
 
   #both<T extends { readonly file: ManifestFile }>(
@@ -204,7 +236,7 @@ export class Scope {
     const asked = [kind, name, namespace, from].join(' ');
     return memo(this.#named, asked, () => {
       const own = this.#namespaceIn(from, namespace);
-      return this.anywhere(kind, name).filter((located) => mayShareNamespace(this.namespaceOf(located), own));
+      return this.within(this.anywhere(kind, name), own, (located) => this.namespaceOf(located));
     });
   }
 
@@ -216,7 +248,7 @@ export class Scope {
   /** Returns the objects with this kind and name in all namespaces. */
   anywhere(kind: string, name: string): readonly Located[] {
     const key = `${kind}/${name}`;
-    return this.#both(({ byName }) => byName.get(key));
+    return memo(this.#anywhere, key, () => this.#both(({ byName }) => byName.get(key)));
   }
 
   /** Returns the namespace that kustomizations set for an object, or else its own. */
@@ -292,7 +324,7 @@ export class Scope {
 
   /** Returns the StatefulSets with this `serviceName` in all namespaces. */
   governed(service: string): readonly LocatedSet[] {
-    return this.#both(({ byService }) => byService.get(service));
+    return memo(this.#governed, service, () => this.#both(({ byService }) => byService.get(service)));
   }
 
   mountsClaim(name: string): boolean {

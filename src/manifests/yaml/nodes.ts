@@ -75,28 +75,34 @@ function child(node: YamlNode | undefined, step: PathStep): YamlNode | undefined
 }
 
 export function at(node: YamlNode | undefined, ...path: Path): YamlNode | undefined {
-  return path.reduce<YamlNode | undefined>(child, node);
+  return follow(node, path);
+}
+
+function follow(node: YamlNode | undefined, path: Path): YamlNode | undefined {
+  let found = node;
+  for (const step of path) found = child(found, step);
+  return found;
 }
 
 export function mapAt(node: YamlNode | undefined, ...path: Path): MapNode | undefined {
-  const found = at(node, ...path);
+  const found = follow(node, path);
   return found?.type === 'map' ? found : undefined;
 }
 
 export function seqAt(node: YamlNode | undefined, ...path: Path): SeqNode | undefined {
-  const found = at(node, ...path);
+  const found = follow(node, path);
   return found?.type === 'seq' ? found : undefined;
 }
 
 export function scalarAt(node: YamlNode | undefined, ...path: Path): ScalarNode | undefined {
-  const found = at(node, ...path);
+  const found = follow(node, path);
   return found?.type === 'scalar' ? found : undefined;
 }
 
 /** Returns the string at `path`. Returns undefined for values of other types. */
 export function stringAt(node: YamlNode | undefined, ...path: Path): string | undefined {
-  const value = scalarAt(node, ...path)?.value;
-  return typeof value === 'string' ? value : undefined;
+  const found = follow(node, path);
+  return found?.type === 'scalar' && typeof found.value === 'string' ? found.value : undefined;
 }
 
 /** Returns the maps in the sequence at `path`, skipping other items. */

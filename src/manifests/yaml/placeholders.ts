@@ -28,9 +28,12 @@ const forms = [
   /\b(?:ko|ref\+\w+):\/\/[^\s"',\]}]+/g,
 ];
 
+/** Each form has one of these, and most texts have none. */
+const OPENING = /[[{$(<%@]|__|:\/\//;
+
 /** Returns whether a text has a part that another tool may replace, such as `${NAME}`. */
 export function hasPlaceholder(text: string): boolean {
-  return forms.some((form) => text.search(form) >= 0);
+  return OPENING.test(text) && forms.some((form) => text.search(form) >= 0);
 }
 
 export function replacePlaceholders(text: string, replacement: string): string {

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { LintCache } from '../../manifests/lint/cache.ts';
 import { lint, type LintOptions } from '../../manifests/lint/lint.ts';
 import { type Finding, withUncertainty } from '../../manifests/lint/rule.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
@@ -23,7 +24,7 @@ import { ChartUncertainties, type ChartUse } from './chartUncertainties.ts';
 import { helmFailures, whyNotInstallable } from './helmErrors.ts';
 import { MISPLACED } from './indentation.ts';
 import { MisspelledValues } from './misspelledValues.ts';
-import { fieldKey, PLACEHOLDER } from './releaseName.ts';
+import { fieldKey, findPlaceholderErrors, PLACEHOLDER } from './releaseName.ts';
 import type { ForeignDependency, RenderedChart } from './renderedChart.ts';
 import { ChartTracer } from './traceChart.ts';
 import { versionFindings } from './versionLabels.ts';
@@ -39,19 +40,20 @@ export class ChartOutput implements Output {
   readonly tracer: ChartTracer;
   readonly file: ManifestFile;
   readonly #uncertainties: ChartUncertainties;
-  readonly #placeholderErrors: ReadonlySet<string>;
+  readonly #lintCache: LintCache;
+  #placeholderErrors: ReadonlySet<string> = new Set();
 
   /**
    * @param use absent if the chart is checked by itself
-   * @param placeholderErrors the result of `findPlaceholderErrors`
+   * @param before the chart's previous output. Its unchanged documents aren't parsed or checked again
    */
-  constructor(chart: RenderedChart, use?: ChartUse, placeholderErrors: ReadonlySet<string> = new Set()) {
-    this.#placeholderErrors = placeholderErrors;
+  constructor(chart: RenderedChart, use?: ChartUse, before?: ChartOutput) {
+    this.#lintCache = before ? before.#lintCache : new LintCache();
     this.chart = chart;
     this.text = chart.text;
     this.error = chart.error;
     this.use = use;
-    this.file = outputFile(chart.uri, chart.text);
+    this.file = outputFile(chart.uri, chart.text, before?.file);
     this.objects = objectsOf(this.file.manifest);
     const inline = chart.values.flatMap((values) => (typeof values === 'string' ? [] : (values.file ?? [])));
     this.files = new Map([
@@ -60,6 +62,11 @@ export class ChartOutput implements Output {
     ]);
     this.tracer = new ChartTracer(chart, this.files, this.file.manifest, (uri) => this.isForeign(uri));
     this.#uncertainties = new ChartUncertainties(this.tracer, use);
+  }
+
+  /** Turns the errors into warnings that only the length of the release's placeholder causes. */
+  async excusePlaceholder(render: (releaseName: string) => Promise<RenderedChart>): Promise<void> {
+    this.#placeholderErrors = await findPlaceholderErrors(this.chart, this.file, render);
   }
 
   get skippedSources(): readonly SkippedSource[] {
@@ -121,7 +128,12 @@ export class ChartOutput implements Output {
     more: readonly Finding[] = [],
     neighbors: readonly ManifestFile[] = [],
   ): readonly TracedFinding[] {
-    const own = lint(this.file, neighbors, { ...options, isRendered: true, isChartOutput: true });
+    const own = lint(this.file, neighbors, {
+      ...options,
+      cache: this.#lintCache,
+      isRendered: true,
+      isChartOutput: true,
+    });
     // The server's messages about an invalid object say the same in other words.
     const rejections = own.filter(({ severity, basis }) => severity === 'error' && basis === 'api');
     const invalid = new Set(rejections.map(({ document }) => document));

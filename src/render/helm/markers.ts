@@ -1,7 +1,7 @@
 // Helm has no source maps. To get one, we render a copy of the chart whose lines end with comments that name
 // their origin. The linter never sees that output, because a comment can change a checksum or a multi-line
 // string.
-import { addTo } from '../../base/multiMap.ts';
+import { memo } from '../../base/memo.ts';
 import { applyEdits, LineMap, type TextEdit } from '../../base/text.ts';
 import { indents, OUTPUT, type TemplateLine, templateLines } from './goTemplate.ts';
 
@@ -53,7 +53,6 @@ function continues({ literal }: TemplateLine, next: TemplateLine | undefined): b
 }
 
 interface Line {
-  readonly index: number;
   /** The text up to the first colon, which is the same in both outputs. */
   readonly key: string;
   readonly markers: readonly (Marker & { readonly isBlock: boolean; readonly isNamed: boolean })[];
@@ -66,23 +65,26 @@ const LOOKAHEAD = 20;
 
 /** Returns a function that finds the origin of an offset in `text`. */
 export function mapOrigins(text: string, marked: string): (offset: number) => Origin {
-  const origins = new Map<number, Origin>();
+  const origins: (Origin | undefined)[] = [];
   const markedLines = linesByTemplate(marked);
-  for (const [template, lines] of linesByTemplate(text)) {
-    const others = markedLines.get(template) ?? [];
+  for (const [template, { lines, indexes }] of linesByTemplate(text)) {
+    const others = markedLines.get(template)?.lines ?? [];
     const markers = assignMarkers(others);
     let next = 0;
-    for (const { index, key } of lines) {
-      const skipped = others.slice(next, next + LOOKAHEAD).findIndex((other) => other.key === key);
+    for (const [i, { key }] of lines.entries()) {
+      const isInStep = others[next]?.key === key;
+      const skipped = isInStep
+        ? 0
+        : others.slice(next, next + LOOKAHEAD).findIndex((other) => other.key === key);
       next += skipped + 1;
-      origins.set(index, { template, markers: (skipped >= 0 && markers[next - 1]) || [] });
+      origins[indexes[i] ?? 0] = { template, markers: (skipped >= 0 && markers[next - 1]) || [] };
     }
   }
   const lines = new LineMap(text);
   return (offset) => {
     let { line } = lines.positionAt(offset);
-    while (line > 0 && !origins.has(line)) line--;
-    return origins.get(line) ?? { template: '', markers: [] };
+    while (line > 0 && !origins[line]) line--;
+    return origins[line] ?? { template: '', markers: [] };
   };
 }
 
@@ -92,39 +94,57 @@ function assignMarkers(lines: readonly Line[]): readonly (readonly Marker[])[] {
   let block: Marker | undefined;
   let include: Marker | undefined;
   const pass = (markers: Line['markers']): void => {
-    for (const marker of [...markers].reverse()) {
+    for (const marker of markers.toReversed()) {
       block = marker.isBlock ? marker : undefined;
       if (!marker.isNamed) include = block;
     }
   };
-  for (const { markers, joined } of [...lines].reverse()) {
+  for (const { markers, joined } of lines.toReversed()) {
     pass(markers.slice(joined));
     const own = markers[joined] ?? block ?? markers[0] ?? include;
-    found.push(own ? [...new Set([own, include ?? own])] : []);
+    if (!own) found.push([]);
+    else found.push(include && include !== own ? [own, include] : [own]);
     pass(markers.slice(0, joined));
   }
   return found.reverse();
 }
 
-function linesByTemplate(text: string): ReadonlyMap<string, readonly Line[]> {
-  const found = new Map<string, Line[]>();
+/** The lines with content that a template has printed, and their numbers in the output. */
+interface Printed {
+  readonly lines: Line[];
+  readonly indexes: number[];
+}
+
+function linesByTemplate(text: string): ReadonlyMap<string, Printed> {
+  const found = new Map<string, Printed>();
+  // Objects repeat most of their lines.
+  const known = new Map<string, Line | false>();
   let template = '';
   let previous = '';
-  for (const [index, line] of text.split(/\r\n|\n|\r/).entries()) {
-    if (previous === '---' && line.startsWith('# Source: ')) template = line.slice('# Source: '.length);
-    previous = line;
-    const bare = line.replace(MARKER, '');
-    const key = bare.split(':')[0]?.trimEnd() ?? '';
-    const markers = [...line.matchAll(MARKER)].map(([, source, at, block, named]) => ({
-      source: Number(source),
-      line: Number(at),
-      // A line that is neither a field nor an item ends a string with several lines.
-      isBlock: block === 'b' || !/:|^\s*-/.test(bare),
-      isNamed: named === 'd',
-    }));
-    const joined = line.split(/ #@\d+:\w+@/).findLastIndex((part, i) => i === 0 || part.trim() !== '');
-    const isContent = key !== '' && key !== '---' && !key.startsWith('# Source');
-    if (isContent || markers.length > 0) addTo(found, template, { index, key, markers, joined });
-  }
+  text.split(/\r\n|\n|\r/).forEach((written, index) => {
+    if (previous === '---' && written.startsWith('# Source: ')) template = written.slice('# Source: '.length);
+    previous = written;
+    const line = memo(known, written, () => readLine(written));
+    if (!line) return;
+    const printed = memo(found, template, () => ({ lines: [], indexes: [] }));
+    printed.lines.push(line);
+    printed.indexes.push(index);
+  });
   return found;
+}
+
+/** Returns false for a line without content. */
+function readLine(line: string): Line | false {
+  const bare = line.replace(MARKER, '');
+  const key = bare.split(':')[0]?.trimEnd() ?? '';
+  const markers = [...line.matchAll(MARKER)].map(([, source, at, block, named]) => ({
+    source: Number(source),
+    line: Number(at),
+    // A line that is neither a field nor an item ends a string with several lines.
+    isBlock: block === 'b' || !/:|^\s*-/.test(bare),
+    isNamed: named === 'd',
+  }));
+  const joined = line.split(/ #@\d+:\w+@/).findLastIndex((part, i) => i === 0 || part.trim() !== '');
+  const isContent = key !== '' && key !== '---' && !key.startsWith('# Source');
+  return (isContent || markers.length > 0) && { key, markers, joined };
 }

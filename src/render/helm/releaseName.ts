@@ -1,6 +1,8 @@
 // A chart without a release is rendered with a placeholder as its name, which can make other names too long.
 import { lint } from '../../manifests/lint/lint.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
+import { rules } from '../../manifests/lint/rules.ts';
+import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { stringAt } from '../../manifests/yaml/nodes.ts';
 import { outputFile } from '../output.ts';
 import { indexSources, rootOf } from '../trace.ts';
@@ -9,42 +11,51 @@ import type { RenderedChart } from './renderedChart.ts';
 /** The name that `helm template` uses by default. */
 export const PLACEHOLDER = 'release-name';
 
-/** Identifies the field of a finding in the outputs of one chart for different releases. */
-export function fieldKey({ document, path }: Finding): string {
-  return JSON.stringify([document, path]);
+/** Only these rules limit the length of names. Other errors are mistakes, even if a release avoids them. */
+const LENGTH_RULES = ['name-invalid', 'invalid-format', 'set-name-too-long'];
+const severities = Object.fromEntries(
+  rules.filter(({ code }) => !LENGTH_RULES.includes(code)).map(({ code }) => [code, 'off'] as const),
+);
+
+/** Identifies a finding in the outputs of one chart for different releases. */
+export function fieldKey({ document, path, code }: Finding): string {
+  return JSON.stringify([document, path, code]);
 }
 
+/** A name can break another limit in another release. */
+const pathKey = (finding: Finding): string => fieldKey({ ...finding, code: '' });
+
 /**
- * Returns the {@link fieldKey} of each error in a field that is valid for another release. Tries the
+ * Returns the {@link fieldKey} of each name that is short enough for another release. Tries the
  * shortest name, and that of the chart, which most charts then don't repeat.
  * @param render renders the chart for a release with this name. Most charts cause no call
  */
 export async function findPlaceholderErrors(
   chart: RenderedChart,
+  file: ManifestFile,
   render: (releaseName: string) => Promise<RenderedChart>,
 ): Promise<ReadonlySet<string>> {
   const avoidable = new Set<string>();
-  const own = lintOutput(chart);
+  const own = lintLengths(file);
   const suspects = own.errors.filter(({ range }) =>
     chart.text.slice(range.start, range.end).includes(PLACEHOLDER),
   );
   if (suspects.length === 0) return avoidable;
   const chartName = stringAt(rootOf(indexSources(chart.sources).get(`${chart.uri}Chart.yaml`)), 'name');
   for (const name of new Set(['a', chartName ?? 'a'])) {
-    const other = lintOutput(await render(name));
+    const other = lintLengths(outputFile(chart.uri, (await render(name)).text));
     // If Helm fails, or prints other objects, the fields can't be compared.
     if (other.kinds !== own.kinds) continue;
-    const remaining = new Set(other.errors.map(fieldKey));
-    for (const key of suspects.map(fieldKey)) if (!remaining.has(key)) avoidable.add(key);
+    const remaining = new Set(other.errors.map(pathKey));
+    for (const one of suspects) if (!remaining.has(pathKey(one))) avoidable.add(fieldKey(one));
   }
   return avoidable;
 }
 
-function lintOutput({ uri, text }: RenderedChart): { kinds: string; errors: readonly Finding[] } {
-  const file = outputFile(uri, text);
-  const findings = lint(file, [], { isRendered: true, isChartOutput: true });
+function lintLengths(file: ManifestFile): { kinds: string; errors: readonly Finding[] } {
+  const findings = lint(file, [], { severities, isRendered: true, isChartOutput: true });
   return {
     kinds: file.manifest.documents.map(({ root }) => stringAt(root, 'kind')).join(),
-    errors: findings.filter(({ severity }) => severity === 'error'),
+    errors: findings.filter(({ severity, code }) => severity === 'error' && LENGTH_RULES.includes(code)),
   };
 }

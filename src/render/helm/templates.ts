@@ -16,12 +16,15 @@ const MAX_DEPTH = 4;
 export class Templates {
   readonly #chart: RenderedChart;
   readonly #parts: readonly ChartPart[];
+  /** By decoded URI. */
+  readonly #sources: ReadonlyMap<string | undefined, SourceFile>;
   readonly #lines = new Map<SourceFile, readonly SourceLine[]>();
   #named: ReadonlyMap<string | undefined, readonly SourceLine[]> | undefined;
 
   constructor(chart: RenderedChart, parts: readonly ChartPart[]) {
     this.#parts = parts;
     this.#chart = chart;
+    this.#sources = new Map(chart.sources.map((source) => [decodeURIComponent(source.uri), source]));
   }
 
   /** Returns the source for a path in Helm's output, such as `db/charts/cache/templates/a.yaml`. */
@@ -30,7 +33,7 @@ export class Templates {
     const pathOf = ({ names }: ChartPart): string => names.map((name) => `charts/${name}/`).join('');
     const part = this.#parts.findLast((part) => inner.startsWith(pathOf(part)));
     const wanted = part && decodeURIComponent(part.uri) + inner.slice(pathOf(part).length);
-    return this.#chart.sources.find(({ uri }) => decodeURIComponent(uri) === wanted);
+    return this.#sources.get(wanted);
   }
 
   linesOf(source: SourceFile): readonly SourceLine[] {

@@ -77,3 +77,32 @@ for (const [title, [nameLength, start, severity]] of Object.entries(cases)) {
     assert.equal(report.endsWith('another release name fits.'), severity === 'warning');
   });
 }
+
+test("two names that are equal only for a release with the chart's name are an error", async (t) => {
+  const files = {
+    'chart/Chart.yaml': 'apiVersion: v2\nname: ledger\nversion: 1.0.0\n',
+    'chart/templates/set.yaml': `apiVersion: apps/v1
+kind: DaemonSet
+metadata: {name: ledger}
+spec:
+  selector: {matchLabels: {app: ledger}}
+  template:
+    metadata: {labels: {app: ledger}}
+    spec:
+      containers:
+        - name: main
+          image: ledger:1
+          volumeMounts:
+            - name: ${FULL_NAME}-data
+              mountPath: /data
+      volumes:
+        - name: {{ .Chart.Name }}-data
+          emptyDir: {}
+`,
+  };
+  const { lintPaths, parseOptions } = await builtCliParts();
+  const { results } = await lintPaths(parseOptions([await temporaryFolder(t, files)]));
+  const errors = results.flatMap(({ findings }) => findings).filter(({ severity }) => severity === 'error');
+  assert.equal(errors.length, 1);
+  assert.match(errors[0]?.message ?? '', /release-name-ledger-data/);
+});

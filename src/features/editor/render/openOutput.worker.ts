@@ -46,6 +46,10 @@ export class OpenOutput {
     return this.#output.text;
   }
 
+  get chart(): ChartOutput | undefined {
+    return this.#output instanceof ChartOutput ? this.#output : undefined;
+  }
+
   summary(): OutputSummary {
     const output = this.#output;
     const charts = output instanceof ChartOutput ? [output] : output.charts;

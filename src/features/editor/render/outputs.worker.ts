@@ -5,6 +5,7 @@ import type { Env } from '../../../kube/auth/types.ts';
 import { readTextFile } from '../../../render/files.worker.ts';
 import { applicationReleases } from '../../../render/gitops/applications.worker.ts';
 import { ChartCache } from '../../../render/helm/chartCache.worker.ts';
+import type { ChartOutput } from '../../../render/helm/chartOutput.ts';
 import type { RemoteChart } from '../../../render/protocol.ts';
 import { Renderer } from '../../../render/renderer.worker.ts';
 import { Repositories } from '../../../render/repository.worker.ts';
@@ -34,6 +35,7 @@ export class Outputs {
       const output = await renderOutput(
         request,
         new Renderer({ ...request, env: this.#env, repositories, cache, signal }),
+        this.#latestOutput(request.path),
       );
       if ('reason' in output)
         return { sources: [], charts: [], skippedSources: [output], sets: [], templates: [] };
@@ -43,6 +45,11 @@ export class Outputs {
     });
     this.#queue = Promise.allSettled([rendered]);
     return rendered;
+  }
+
+  /** The editor closes a chart's output only when the next one has been rendered. */
+  #latestOutput(folder: string): ChartOutput | undefined {
+    return [...this.open.values()].findLast(({ chart }) => chart?.chart.request.folder === folder)?.chart;
   }
 
   async usersOf(path: string, workspace: readonly string[]): Promise<readonly string[]> {
@@ -66,8 +73,12 @@ export class Outputs {
   }
 }
 
-async function renderOutput({ type, path, chart, values, release }: RenderRequest, renderer: Renderer) {
-  if (type === 'chart') return renderer.chart({ folder: path, values, release });
+async function renderOutput(
+  { type, path, chart, values, release }: RenderRequest,
+  renderer: Renderer,
+  before: ChartOutput | undefined,
+) {
+  if (type === 'chart') return renderer.chart({ folder: path, values, release }, undefined, before);
   if (type === 'kustomization') return renderer.kustomization(path);
   if (chart) return renderer.values(chart, [path]);
   return renderer.manifest(

@@ -4,14 +4,7 @@ import { withoutAddedLabels } from '../../../domain/podLabels.ts';
 import { Collector } from '../../workspace/mentions/collector.ts';
 import { collectLintedHosts } from '../../workspace/mentions/hosts.ts';
 import type { Mention } from '../../workspace/occurrence.ts';
-import {
-  type KeysOf,
-  type Located,
-  type LocatedSet,
-  type LocatedWorkload,
-  mayShareNamespace,
-  type Scope,
-} from '../../workspace/scope.ts';
+import type { KeysOf, Located, LocatedSet, LocatedWorkload, Scope } from '../../workspace/scope.ts';
 import { hasAll, labelsIn, type Workload, workloadOf } from '../../workspace/workloads.ts';
 import { type JsonValue, mapAt, stringAt, toJs } from '../../yaml/nodes.ts';
 import type { SetView } from '../../yaml/objects.ts';
@@ -53,8 +46,8 @@ export function governedBy({ object, scope, file }: RuleContext): readonly Locat
   const key = [name, namespace, file.uri].join(' ');
   return memo(known, key, () => {
     const own = scope.namespaceOf({ object, file });
-    const sets = [...scope.governed(name)].filter(({ set, file: other }) =>
-      mayShareNamespace(scope.namespaceOf({ object: set.object, file: other }), own),
+    const sets = scope.within(scope.governed(name), own, ({ set, file: other }) =>
+      scope.namespaceOf({ object: set.object, file: other }),
     );
     const meant = new Map<string, boolean>();
     const together = sets.filter((set) => scope.isTogether(set));
@@ -70,17 +63,24 @@ export function governedBy({ object, scope, file }: RuleContext): readonly Locat
 export const selectorOf = ({ node }: KubeObject) => labelsIn(mapAt(node, 'spec', 'selector'));
 const selectedValues: KeysOf = (service) => [...selectorOf(service).values()];
 
+export const writtenNamespace = ({ object }: Located): string | undefined => object.namespace;
+
 /** Returns the Services in all files that select a workload's pods. */
 export function servicesFor(scope: Scope, { labels, object: { namespace } }: Workload): readonly Located[] {
   return scope
-    .by('Service', selectedValues, ...labels.values())
-    .filter(
-      ({ object }) => mayShareNamespace(object.namespace, namespace) && hasAll(labels, selectorOf(object)),
-    );
+    .within(scope.by('Service', selectedValues, ...labels.values()), namespace, writtenNamespace)
+    .filter(({ object }) => hasAll(labels, selectorOf(object)));
 }
 
-/** Returns the workloads of which a Service can select pods, also by the labels that pods get later. */
-export function workloadsBehind(scope: Scope, service: KubeObject): readonly LocatedWorkload[] {
+/**
+ * Returns the workloads of which a Service can select pods, also by the labels that pods get later. Without a
+ * `namespace`, looks in all.
+ */
+export function workloadsBehind(
+  scope: Scope,
+  service: KubeObject,
+  namespace?: string,
+): readonly LocatedWorkload[] {
   const selector = selectorOf(service);
   const wanted = withoutAddedLabels(selector);
   const set = parsePodName(selector.get('statefulset.kubernetes.io/pod-name') ?? '')?.parent;
@@ -88,9 +88,11 @@ export function workloadsBehind(scope: Scope, service: KubeObject): readonly Loc
   const candidates = set
     ? [...scope.workloads()].filter(({ object }) => object.kind === 'StatefulSet' && object.name === set)
     : scope.labelled(knownLabels);
-  return candidates.filter(({ workload: { labels } }) =>
-    [...selector].every(([key, value]) => (labels.has(key) ? labels.get(key) === value : !wanted.has(key))),
-  );
+  return scope
+    .within(candidates, namespace, writtenNamespace)
+    .filter(({ workload: { labels } }) =>
+      [...selector].every(([key, value]) => (labels.has(key) ? labels.get(key) === value : !wanted.has(key))),
+    );
 }
 
 /** Finds a headless Service that selects only the pods of this StatefulSet. */

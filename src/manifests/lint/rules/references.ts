@@ -33,19 +33,13 @@ export const keyMissing: Rule = {
   basis: 'runtime',
   kinds: ['StatefulSet', 'DaemonSet', 'Deployment', 'Job', 'CronJob', 'Pod'],
   *check(context) {
+    const sources = new Map<string, KeySource | false>();
     for (const named of requiredObjects(context)) {
       const { kind, name, namespace, keys: holders } = named;
       if (holders.length === 0) continue;
-      const found = context.scope.resolve(kind, namespace, name);
-      const keys = found.map(({ object }) => keysIn(object));
-      if (keys.includes(undefined)) continue;
-      const inCluster = keysInCluster(context, named, found.length > 0);
-      const known = new Set([...keys.flatMap((some) => some ?? []), ...(inCluster ?? [])]);
-      if (known.size === 0) continue;
-      // A distant object that has none of the keys probably belongs to another application.
-      const isDistant = found.some((source) => !context.scope.isTogether(source));
-      if (isDistant && !keysUsed(context, named).some((key) => nearest(key, known))) continue;
-      const hasUnknownKeys = !inCluster && namesInCluster(context, named)?.items.includes(name);
+      const source = memo(sources, [kind, namespace, name].join(' '), () => findKeys(context, named));
+      if (!source) continue;
+      const { found, known, hasUnknownKeys } = source;
       for (const key of holders.map((map) => filledAt(map, 'key'))) {
         if (!key || known.has(key.value)) continue;
         const meant = nearest(key.value, known);
@@ -69,6 +63,29 @@ export const keyMissing: Rule = {
     }
   },
 };
+
+interface KeySource {
+  readonly found: readonly Located[];
+  readonly known: ReadonlySet<string>;
+  /** Whether the cluster has the object, but its keys can't be read. */
+  readonly hasUnknownKeys: boolean;
+}
+
+/** Returns the keys of a ConfigMap or Secret, or false if they are unknown. */
+function findKeys(context: RuleContext, named: NamedObject): KeySource | false {
+  const { kind, name, namespace } = named;
+  const found = context.scope.resolve(kind, namespace, name);
+  const keys = found.map(({ object }) => keysIn(object));
+  if (keys.includes(undefined)) return false;
+  const inCluster = keysInCluster(context, named, found.length > 0);
+  const known = new Set([...keys.flatMap((some) => some ?? []), ...(inCluster ?? [])]);
+  if (known.size === 0) return false;
+  // A distant object that has none of the keys probably belongs to another application.
+  const isDistant = found.some((source) => !context.scope.isTogether(source));
+  if (isDistant && !keysUsed(context, named).some((key) => nearest(key, known))) return false;
+  const hasUnknownKeys = !inCluster && namesInCluster(context, named)?.items.includes(name) === true;
+  return { found, known, hasUnknownKeys };
+}
 
 /** Returns the keys that an object has in the cluster, and keeps if its manifest is applied. */
 function keysInCluster(

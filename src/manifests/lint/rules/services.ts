@@ -20,6 +20,7 @@ import {
   servicesFor,
   usesOfHost,
   workloadsBehind,
+  writtenNamespace,
 } from '../objects/services.ts';
 import { replicasOf } from '../objects/sets.ts';
 import {
@@ -201,9 +202,7 @@ export const serviceSelectsNothing: Rule = {
 };
 
 function selectsPods({ scope, object }: RuleContext, wanted: ReadonlyMap<string, string>): boolean {
-  return scope
-    .labelled(wanted)
-    .some(({ workload }) => mayShareNamespace(workload.object.namespace, object.namespace));
+  return scope.within(scope.labelled(wanted), object.namespace, writtenNamespace).length > 0;
 }
 
 /** Finds a workload whose labels differ from the selector only by typos. */
@@ -263,11 +262,10 @@ export const targetPortUnknown: Rule = {
 };
 
 function selectedBy({ object, scope }: RuleContext): readonly LocatedWorkload[] {
-  const selected = workloadsBehind(scope, object).filter(
+  const selected = workloadsBehind(scope, object, object.namespace).filter(
     ({ workload }) =>
       stringAt(workload.podSpec, 'containers', 0, 'image') !== undefined &&
-      !at(workload.object.node, 'metadata', 'annotations', 'helm.sh/hook') &&
-      mayShareNamespace(workload.object.namespace, object.namespace),
+      !at(workload.object.node, 'metadata', 'annotations', 'helm.sh/hook'),
   );
   const together = selected.filter((pods) => scope.isTogether(pods));
   return together.length > 0 ? together : scope.closest(selected);

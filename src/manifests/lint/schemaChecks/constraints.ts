@@ -50,21 +50,28 @@ export function createCheck<C extends Constraint>(key: string, check: Checker<C>
   const own = constraints.filter((constraint): constraint is C => key in constraint);
   return function* (context: RuleContext): Generator<LintProblem> {
     for (const constraint of own) {
-      const { type, when, whole, since, until, path, inputs } = constraint;
+      const { type, when, whole } = constraint;
       const parts = context.typed(type);
       if (parts.length === 0 || (whole && context.partial)) continue;
-      const more = {
-        ...(inputs === undefined ? {} : { inputs }),
-        ...(since === undefined ? {} : { since }),
-        ...(until === undefined ? {} : { until }),
-      };
       for (const part of parts) {
         if (when && !when(part)) continue;
-        for (const problem of check(constraint, part, context)) {
-          yield { ...problem, ...more, ...(path === undefined ? {} : { path: pathOf(part.node) + path }) };
-        }
+        for (const problem of check(constraint, part, context)) yield withDetails(problem, constraint, part);
       }
     }
+  };
+}
+
+function withDetails(
+  problem: LintProblem,
+  { inputs, since, until, path }: Constraint,
+  part: Typed,
+): LintProblem {
+  return {
+    ...problem,
+    ...(inputs === undefined ? {} : { inputs }),
+    ...(since === undefined ? {} : { since }),
+    ...(until === undefined ? {} : { until }),
+    ...(path === undefined ? {} : { path: pathOf(part.node) + path }),
   };
 }
 
@@ -170,15 +177,16 @@ export const notAllowed: Checker<NotAllowed> = function* ({ notAllowed: fields }
   }
 };
 
+const fieldsIn = (list: Unique['list']): readonly string[] => (typeof list === 'string' ? [list] : list);
+
 export const unique: Checker<Unique> = function* (constraint, part, context) {
   const { list, uniqueBy, rename, reports, items: counts } = constraint;
-  const type = fieldsOf(part.type)?.get([list].flat()[0] ?? '')?.type ?? '';
+  const fields = fieldsIn(list);
+  if (!fields.some((field) => part.node.byKey.has(field))) return;
+  const type = fieldsOf(part.type)?.get(fields[0] ?? '')?.type ?? '';
   const taken = new Set<string>();
   const { text } = context;
-  const items = [list]
-    .flat()
-    .flatMap((field) => seqAt(part.node, field)?.items ?? [])
-    .map(({ value }) => value);
+  const items = fields.flatMap((field) => seqAt(part.node, field)?.items ?? []).map(({ value }) => value);
   const maps = items.filter((item) => item.type === 'map');
   for (const item of items) {
     const keys = uniqueBy.length === 0 ? [item] : uniqueBy.map((key) => scalarAt(item, key));
@@ -191,7 +199,7 @@ export const unique: Checker<Unique> = function* (constraint, part, context) {
     const id = values.map(String).join(' ');
     const [key] = keys;
     if (taken.has(id) && key) {
-      const message = l10n.t('Duplicate {0} "{1}".', uniqueBy.join(', ') || [list].flat().join(', '), id);
+      const message = l10n.t('Duplicate {0} "{1}".', uniqueBy.join(', ') || fields.join(', '), id);
       yield problemAt(keys.length > 1 && reports !== 'field' ? item : key, message, {
         fixes: () => [
           ...(rename === undefined || key.type !== 'scalar'

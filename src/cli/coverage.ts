@@ -7,7 +7,7 @@ import { setOf } from '../manifests/yaml/objects.ts';
 import type { KubeObject, Manifest } from '../manifests/yaml/parse.ts';
 import type { SkippedSource } from '../render/protocol.ts';
 
-/** What a run has checked, and what it hasn't. The keys of the maps are reasons, except for `kinds`. */
+/** What a run has checked, and what it hasn't. The keys of the maps are reasons, unless noted. */
 export interface CoverageReport {
   /** The number of files that were checked. */
   readonly checked: number;
@@ -22,6 +22,8 @@ export interface CoverageReport {
   readonly releases: number;
   /** The charts that weren't rendered, once for each use. Their sets are unknown. */
   readonly charts: ReadonlyMap<string, readonly SkippedSource[]>;
+  /** By the address of a chart, the reason why its range wasn't resolved again. */
+  readonly failedUpdates: ReadonlyMap<string, string>;
   /** The number of objects of each kind that the linter doesn't validate. */
   readonly kinds: ReadonlyMap<string, number>;
 }
@@ -71,7 +73,7 @@ export class Coverage {
     }
   }
 
-  report(): CoverageReport {
+  report(failedUpdates: CoverageReport['failedUpdates']): CoverageReport {
     const skipped = new Map<string, string[]>();
     const skippedSets = new Map<string, number>();
     for (const [uri, { name, reason, sets }] of this.#skipped) {
@@ -92,6 +94,7 @@ export class Coverage {
       skippedSets,
       releases: this.releases,
       charts: Map.groupBy(this.#charts, ({ reason }) => reason),
+      failedUpdates,
       kinds: new Map(byKind.toSorted((a, b) => b[1] - a[1])),
     };
   }

@@ -55,6 +55,7 @@ class LintRun {
   readonly #lint: LintOptions;
   readonly #coverage = new Coverage();
   readonly #repositories = new Repositories();
+  readonly #cache: ChartCache;
   readonly #renderer: Renderer;
   /** By URI, like the other maps. */
   readonly #findings = new Map<string, (NotedFinding & { readonly overlay?: string | undefined })[]>();
@@ -71,12 +72,13 @@ class LintRun {
     this.#options = options;
     this.#lint = options.version === undefined ? {} : { version: options.version };
     this.given = new GivenFiles(options, this.#repositories, this.#coverage);
+    this.#cache = new ChartCache(process.env, { mayDownload: options.downloadsCharts });
     this.#renderer = new Renderer({
       env: process.env,
       workspace: this.given.workspace,
       version: versionText(options.version ?? newestVersion),
       repositories: this.#repositories,
-      cache: new ChartCache(process.env, { mayDownload: options.downloadsCharts }),
+      cache: this.#cache,
     });
   }
 
@@ -329,7 +331,7 @@ class LintRun {
       shown.sort((a, b) => a.range.start - b.range.start);
       return locate(file, shown, this.#mask);
     });
-    return { results, mask: this.#mask, ...this.#coverage.report() };
+    return { results, mask: this.#mask, ...this.#coverage.report(this.#cache.failedUpdates) };
   }
 }
 

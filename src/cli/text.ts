@@ -76,6 +76,8 @@ export function coverageText(report: CoverageReport): string {
   const others = count(Math.max(0, objects - sets), 'other object');
   const lines = objects + total > 0 ? [`Checked ${share} ${noun}, and ${others}`] : [];
   if (releases > 0) lines.push(`Checked the values of ${count(releases, 'release')}`);
+  for (const [address, reason] of report.failedUpdates)
+    lines.push(`Used an earlier download of ${address}: ${reason}`);
   for (const [reason, gaps] of charts) {
     const names = listed([...new Set(gaps.map(({ chart = '' }) => chart))], MAX_NAMES);
     const remedy = gaps.some(({ download }) => download) ? '; use --download-charts' : '';

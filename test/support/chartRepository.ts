@@ -15,6 +15,9 @@ export interface ChartRepository extends AsyncDisposable {
   readonly url: string;
   /** The paths of all requests. */
   readonly requests: readonly string[];
+  /** Replaces the charts. */
+  publish(...charts: readonly Files[]): Promise<void>;
+  requireLogin(user: string, password: string): void;
 }
 
 /**
@@ -22,10 +25,12 @@ export interface ChartRepository extends AsyncDisposable {
  * cache has its charts.
  */
 export async function chartRepository(...charts: readonly Files[]): Promise<ChartRepository> {
-  const served = await packaged(charts);
+  let served = await packaged(charts);
+  let login: string | undefined;
   const requests: string[] = [];
-  const server = createServer(({ url = '' }, response) => {
+  const server = createServer(({ url = '', headers }, response) => {
     requests.push(url);
+    if (login !== undefined && headers.authorization !== login) return void response.writeHead(401).end();
     const body = served.get(url.split('/').at(-1) ?? '');
     response.writeHead(body ? 200 : 404).end(body);
   });
@@ -33,6 +38,8 @@ export async function chartRepository(...charts: readonly Files[]): Promise<Char
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/${randomUUID().slice(0, 8)}`,
     requests,
+    publish: async (...next) => void (served = await packaged(next)),
+    requireLogin: (user, password) => void (login = `Basic ${btoa(`${user}:${password}`)}`),
     [Symbol.asyncDispose]: () => server[Symbol.asyncDispose](),
   };
 }

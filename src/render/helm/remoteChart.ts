@@ -27,6 +27,11 @@ export function parseChartAddress(address: string): RemoteChart | undefined {
 
 /** Reverses {@link parseChartAddress}, but leaves out a user name and password. */
 export function chartAddress({ repository, name, version }: RemoteChart): string {
-  const base = repository.replace(/^(\w+:\/\/)[^/]*@/, '$1').replace(/\/$/, '');
+  const base = repositoryAddress(repository);
   return version === '' ? `${base}/${name}` : `${base}/${name}@${version}`;
+}
+
+/** Returns a repository's URL without a user name, a password and a final slash. */
+export function repositoryAddress(repository: string): string {
+  return repository.replace(/^(\w+:\/\/)[^/]*@/, '$1').replace(/\/$/, '');
 }

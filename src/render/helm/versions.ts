@@ -12,6 +12,11 @@ export function isInRange(version: string, range: string): boolean {
   return valid !== undefined && satisfies(version, valid, { loose: true });
 }
 
+/** Helm treats an incomplete version, such as `1.2`, as a range. */
+export function isExactVersion(version: string): boolean {
+  return /^v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$/.test(version);
+}
+
 export function lowestVersion(range: string): string {
   return minVersion(npmRange(range) ?? '*')?.version ?? '0.0.0';
 }

@@ -176,14 +176,26 @@ for (const version of [3, 4]) {
       /^Skipped 1 chart \(db\): the chart isn't downloaded; use --download-charts$/m,
     );
     assert.deepEqual([before.objects, own.requests.length], [0, 0]);
-    for (const flags of [['--download-charts'], [], ['--download-charts']])
-      await assertFindings(root, files, [root, ...flags]);
+    for (const flags of [['--download-charts'], []]) await assertFindings(root, files, [root, ...flags]);
     assert.deepEqual(
       own.requests.map((path) => path.split('/').at(-1)),
       ['index.yaml', 'db-1.0.0.tgz'],
     );
   });
 }
+
+test('downloads an exact version once, and says if a range keeps an earlier download', async (t) => {
+  await using own = await chartRepository(chartFiles);
+  const range = withValues(WRONG, { 'sources/example.yaml': helmRepository(own.url) });
+  const exact = changed(range, 'app/release.yaml', '1.x', '1.0.0');
+  for (const files of [range, exact, exact]) await check(t, files, '--download-charts');
+  assert.equal(own.requests.length, 4);
+  own.requireLogin('reader', 'example');
+  assert.match(
+    coverageText(await check(t, range, '--download-charts')),
+    /^Used an earlier download of http:\S+\/db@1\.x: the download failed: .*401/m,
+  );
+});
 
 test('finds the chart of an OCIRepository', async (t) => {
   const files = {

@@ -46,7 +46,7 @@ export class OpenOutput {
     return this.#output.text;
   }
 
-  summary(): OutputSummary {
+  summary(): Omit<OutputSummary, 'ranges'> {
     const output = this.#output;
     const charts = output instanceof ChartOutput ? [output] : output.charts;
     const ofCharts = charts.flatMap((chart) =>

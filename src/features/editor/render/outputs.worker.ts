@@ -35,11 +35,12 @@ export class Outputs {
         request,
         new Renderer({ ...request, env: this.#env, repositories, cache, signal }),
       );
+      const { ranges } = cache;
       if ('reason' in output)
-        return { sources: [], charts: [], skippedSources: [output], sets: [], templates: [] };
+        return { sources: [], charts: [], skippedSources: [output], sets: [], templates: [], ranges };
       const open = new OpenOutput(output);
       this.open.set(request.id, open);
-      return open.summary();
+      return { ...open.summary(), ranges };
     });
     this.#queue = Promise.allSettled([rendered]);
     return rendered;
@@ -57,12 +58,12 @@ export class Outputs {
 
   async download(charts: readonly RemoteChart[], signal: AbortSignal): Promise<readonly string[]> {
     const cache = new ChartCache(this.#env, { mayDownload: true });
-    const reasons = new Set<string>();
+    const reasons: string[] = [];
     for (const chart of charts) {
       const result = await cache.findOrDownload(chart, signal);
-      if (typeof result !== 'string') reasons.add(result.reason);
+      if (typeof result !== 'string') reasons.push(result.reason);
     }
-    return [...reasons];
+    return [...new Set([...reasons, ...cache.failedUpdates.values()])];
   }
 }
 

@@ -33,6 +33,8 @@ export interface OutputSummary {
   /** The charts that were rendered, with labels such as `db 1.2.3`. */
   readonly charts: readonly (Pick<SkippedSource, 'owner'> & { readonly label: string })[];
   readonly skippedSources: readonly SkippedSource[];
+  /** The downloaded charts whose version is a range, which a new download resolves again. */
+  readonly ranges: readonly RemoteChart[];
   /** The first sets of a chart, each with its YAML and its start in a template. */
   readonly sets: readonly (ChartSet & {
     readonly text: string;

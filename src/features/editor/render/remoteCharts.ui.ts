@@ -35,11 +35,10 @@ export async function checkValues(deps: Deps, file?: unknown): Promise<void> {
     );
   for (const rendering of followed) rendering.update();
   await settled();
-  const charts = new Map(
-    skippedSourcesOf(followed).flatMap(({ download }) =>
-      download ? [[chartAddress(download), download]] : [],
-    ),
-  );
+  const missing = (): readonly RemoteChart[] =>
+    skippedSourcesOf(followed).flatMap(({ download }) => download ?? []);
+  const ranges = followed.flatMap(({ output }) => output?.ranges ?? []);
+  const charts = new Map([...missing(), ...ranges].map((chart) => [chartAddress(chart), chart]));
   if (charts.size > 0) {
     await confirmDownload([...charts.values()]);
     const reasons = await withProgress(vscode.l10n.t('Downloading charts…'), (_report, token) =>
@@ -47,11 +46,14 @@ export async function checkValues(deps: Deps, file?: unknown): Promise<void> {
     );
     renderings.update();
     await settled();
-    if (reasons[0] !== undefined)
-      throw uncheckedError(
-        reasons[0],
-        vscode.l10n.t('Check your connection and {0}, then try again.', shortListText([...charts.keys()])),
-      );
+    const [reason] = reasons;
+    if (reason !== undefined) {
+      const addresses = shortListText([...charts.keys()]);
+      const remedy = vscode.l10n.t('Check your connection and {0}, then try again.', addresses);
+      if (missing().length > 0) throw uncheckedError(reason, remedy);
+      const message = sentence(vscode.l10n.t('The values are checked with an earlier download: {0}', reason));
+      throw new UserError({ code: 'invalid', message, remedy });
+    }
   }
   const error = followed.find((rendering) => rendering.error)?.error;
   if (error) throw error;

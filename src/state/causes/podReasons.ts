@@ -34,7 +34,7 @@ import { withOutdatedObject } from './outdatedReasons.ts';
 import { pendingReasons } from './pendingReasons.ts';
 import type { Reason } from './reason.ts';
 import { settlingReasons } from './settlingReasons.ts';
-import { hasNewVolumes, withOwnSituation } from './situation.ts';
+import { hasNewVolumes, withHostNetwork, withOwnSituation } from './situation.ts';
 import { latestReason, minutesText, type PodSources, sinceText } from './sources.ts';
 import { startReasons } from './startReasons.ts';
 import { withMistake } from './symptoms.ts';
@@ -62,7 +62,8 @@ export function explainPod(
   exclusions: readonly Reason[] = [],
 ): StateFacts {
   try {
-    return withOwnSituation(pod, analyzePod(pod, minReadySeconds, sources, now, exclusions), sources);
+    const facts = analyzePod(pod, minReadySeconds, sources, now, exclusions);
+    return withHostNetwork(pod, withOwnSituation(pod, facts, sources));
   } catch (error) {
     return { state: 'notReady', reasons: [failedAnalysis(error)] };
   }

@@ -50,6 +50,16 @@ export function firstStartKiller(
 /** The labels of nodes that can't run DaemonSets. */
 const VIRTUAL_NODES = { 'eks.amazonaws.com/compute-type': 'fargate', type: 'virtual-kubelet' };
 
+/** Marks all causes of a pod that uses the node's network, even before the pod is investigated. */
+export function withHostNetwork({ hostNetwork }: Pod, facts: StateFacts): StateFacts {
+  if (!hostNetwork) return facts;
+  const reasons = facts.reasons.map((reason) => ({
+    ...reason,
+    situation: { ...reason.situation, hasHostNetwork: true },
+  }));
+  return { ...facts, reasons };
+}
+
 /** Adds to the root cause of an investigated pod what its node or its volumes mean for the remedy. */
 export function withOwnSituation(pod: Pod, facts: StateFacts, sources: PodSources): StateFacts {
   const podEvidence = sources.podEvidenceOf?.(pod.meta.uid);

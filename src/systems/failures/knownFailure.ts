@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 export interface Situation {
   /** The volume with the path that the error names. `type` is its field, such as `configMap`. */
   readonly mount?: { readonly type: string; readonly isReadOnly: boolean };
+  readonly hasHostNetwork?: boolean;
   /** True for a DaemonSet's pod that isn't scheduled. No other node can take it. */
   readonly isTiedToNode?: boolean;
   /** The label that shows that the node of such a pod is no machine, as `key=value`. */

@@ -55,13 +55,14 @@ const mongosh = 'HOME=/tmp mongosh --quiet -u root -p $MONGO_INITDB_ROOT_PASSWOR
 const kafkaConfigs =
   "java -XX:TieredStopAtLevel=1 -cp '/opt/lib/*' kafka.admin.ConfigCommand --bootstrap-server localhost:9092 --entity-type clients";
 
-/** Returns the variable with nginx's configuration. `user` has an effect only if it runs as root. */
-export function nginxListeningOn(address: string) {
+/** Returns the variable with nginx's configuration. If it runs as root, its workers switch to `nobody`. */
+export function nginxListeningOn(address: string, { hasWorkers = false } = {}) {
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (name) => `${name}_temp_path ${name};`,
   );
-  const http = `access_log off; ${paths.join(' ')} server { listen ${address}; }`;
-  const main = 'daemon off; master_process off; user root; pid nginx.pid; error_log stderr; events {}';
+  const http = `access_log off; ${paths.join(' ')} server { listen ${address}; return 200 up; }`;
+  const processes = hasWorkers ? '' : 'master_process off; user root;';
+  const main = `daemon off; ${processes} pid nginx.pid; error_log stderr; events {}`;
   return variables({ CONFIG: `${main} http { ${http} }` });
 }
 

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { after, before, describe, test, type TestContext } from 'node:test';
 import { startCluster, type Cluster } from '../../../dev/cluster/cluster.ts';
 import { kafka } from '../../../dev/cluster/realNode/images/kafka/image.ts';
@@ -150,6 +151,40 @@ describe('remedies for real servers', { skip, concurrency: 4 }, () => {
     await server.assertReadyWithData();
   });
 
+  test('RabbitMQ with a cookie in a Secret', async (t) => {
+    const { image, volumeMounts } = programs.rabbitmq.container;
+    const cookie = '/var/lib/rabbitmq/.erlang.cookie';
+    const volumes = [{ name: 'secret', secret: { secretName: 'db', defaultMode: 0o400 } }];
+    const server = await create(
+      t,
+      { ...programs.rabbitmq, pod: { securityContext: { fsGroup: 999 }, volumes } },
+      {
+        securityContext: { runAsUser: 999 },
+        volumeMounts: [...volumeMounts, { name: 'secret', mountPath: cookie, subPath: 'password' }],
+      },
+    );
+    await server.assertCause(
+      /\.erlang\.cookie/,
+      /chmod 600/,
+      /copy it/,
+      /chown the copy to the server's user/,
+    );
+    const copy = {
+      name: 'cookie',
+      image,
+      command: ['sh', '-ec', `cp /secret/password ${cookie}; chown 999 ${cookie}; chmod 600 ${cookie}`],
+      securityContext: { runAsUser: 0 },
+      volumeMounts: [...volumeMounts, { name: 'secret', mountPath: '/secret' }],
+    };
+    await server.edit(
+      { volumeMounts: [{ mountPath: cookie, $patch: 'delete' }] },
+      { initContainers: [copy] },
+    );
+    await server.write();
+    await server.deletePod();
+    await server.assertReadyWithData();
+  });
+
   test('nginx with a low port, which it changes', async (t) => {
     const server = await withData(t, programs.nginx);
     await server.edit({ env: nginxListeningOn('80') });
@@ -160,11 +195,29 @@ describe('remedies for real servers', { skip, concurrency: 4 }, () => {
 
   test('nginx with a low port, which it keeps', async (t) => {
     const server = await withData(t, programs.nginx);
-    const securityContext = { capabilities: { drop: ['ALL'], add: ['NET_BIND_SERVICE'] } };
+    const securityContext = { capabilities: { drop: ['ALL'] } };
     await server.edit({ env: nginxListeningOn('127.0.0.1:1023'), securityContext });
-    await server.assertCause(/port 1023\b/, /NET_BIND_SERVICE/, /root/);
-    await server.edit({ securityContext: { runAsUser: 0 } });
+    await server.assertCause(/port 1023\b/, /^To keep .* net\.ipv4\.ip_unprivileged_port_start to "1023"/);
+    const sysctls = variables({ 'net.ipv4.ip_unprivileged_port_start': '1023' });
+    await server.edit({}, { securityContext: { sysctls } });
     await server.assertReadyWithData();
+  });
+
+  test("nginx with a low port in the node's network, which it keeps", async (t) => {
+    const pod = { hostNetwork: true, securityContext: { runAsUser: 101, runAsNonRoot: true, fsGroup: 101 } };
+    // The capability alone doesn't help.
+    const securityContext = { capabilities: { drop: ['ALL'], add: ['NET_BIND_SERVICE'] } };
+    const env = nginxListeningOn('127.0.0.1:80', { hasWorkers: true });
+    const server = await create(t, { ...programs.nginx, pod }, { env, securityContext });
+    await server.assertCause(
+      /port 80\b/,
+      /^To keep .*runAsUser: 0 and runAsNonRoot: false.* NET_BIND_SERVICE, plus CHOWN, SETGID and SETUID/,
+      /every client/,
+    );
+    const capabilities = { add: ['NET_BIND_SERVICE', 'CHOWN', 'SETGID', 'SETUID'] };
+    await server.edit({ securityContext: { runAsUser: 0, runAsNonRoot: false, capabilities } });
+    await server.write();
+    assert.equal(await server.exec('timeout 10 wget -qO- http://127.0.0.1:80'), 'up');
   });
 
   test('nginx with a socket that it may not create', async (t) => {

@@ -90,6 +90,18 @@ function permissionRemedy(path: string, { mount }: Situation): string | undefine
   }
 }
 
+/** A pod can't set the sysctls of the node's network. */
+function portRemedy(port: string, { hasHostNetwork }: Situation): string {
+  return hasHostNetwork
+    ? l10n.t(
+        'To keep this port, set runAsUser: 0 and runAsNonRoot: false, and add the capability NET_BIND_SERVICE, plus CHOWN, SETGID and SETUID if the server switches to another user. A port above 1023 needs no root, but with hostNetwork, every client and probe must then use that port.',
+      )
+    : l10n.t(
+        `To keep this port, set the sysctl net.ipv4.ip_unprivileged_port_start to "{0}" in the pod's securityContext. If you use a port above 1023 instead, also change the probes, the Service's targetPort, and clients that connect directly to the pod.`,
+        port,
+      );
+}
+
 /** The runtime has one error for a directory over a file and the reverse. `source` is a path on the node. */
 function mountRemedy(source: string): string {
   if (source.includes('/volume-subpaths/'))
@@ -108,6 +120,19 @@ function mountRemedy(source: string): string {
 const NO_OTHER_RESOURCE = /^(?!.*(?:shared memory|\/dev\/shm|semget|inotify|is not full)).*?/i;
 const LINE_WITH_PATH = /^(?=(?:.*?[\s"'‘(])?\/\w).*?/i;
 const LINE_WITHOUT_PATH = /^(?!(?:.*?[\s"'‘(])?\/\w)/i;
+const LOW_PORT = inSequence(
+  /(?:\d\.\d{1,3}(?::|', |" port )|\]:|:::|(?:tcp|udp)[46]? :)/i,
+  /(?<port>[1-9]\d{0,2}|10[01]\d|102[0-3])\b/i,
+);
+const NO_OTHER_SOCKET = /^(?!.*(?:\bdial |\bunix\b|\.sock\b)).*?/i;
+/** A denial that belongs to the call, because no file stands between the two, or right after the denial. */
+const DENIED_BIND = anyOf(
+  inSequence(
+    /(?<![/.-])\b(?:bind|listen)\b(?![^/]{0,100}\bopen )/i,
+    /(?=[^/]{0,100}permission denied(?![:, ]{1,2}['"]?\/))/i,
+  ),
+  /permission denied - bind/i,
+);
 const FAILED_LOOKUP =
   /UnknownHostException: |translate host name "|ENOTFOUND |bad address '|resolve (?:host|address): /;
 const NO_HEAP_ERROR = /^(?!double free|\w+\(\): ).*/i;
@@ -248,15 +273,13 @@ export const containers = {
       inSequence(
         LINE_WITHOUT_PATH,
         /(?!.*\bdial )(?=.*\b(?:bind|listen)\b)(?=.*permission denied).*/i,
-        /(?:\d\.\d{1,3}(?::|', |" port )|\]:|:::|(?:tcp|udp)[46]? :)/i,
-        /(?<port>[1-9]\d{0,2}|10[01]\d|102[0-3])\b/i,
+        LOW_PORT,
       ),
+      // failed to load /etc/gate.yaml: cannot bind '0.0.0.0:80': Permission denied
+      inSequence(NO_OTHER_SOCKET, DENIED_BIND, /[^/]{0,100}?/i, LOW_PORT),
     ),
     summary: ({ port }) => l10n.t('Not allowed to listen on port {0}', port),
-    remedy: () =>
-      l10n.t(
-        "Use a port above 1023, also in probes and as the Service's targetPort. To keep this one, add the capability NET_BIND_SERVICE, which helps only if the program runs as root, or has that file capability.",
-      ),
+    remedy: ({ port }, situation) => portRemedy(port, situation),
   }),
   'permission-denied': defineCause<{ path: string }>({
     messages: from(

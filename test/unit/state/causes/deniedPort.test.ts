@@ -28,6 +28,22 @@ test('names a port below 1024 that a program may not listen on', () => {
   );
 });
 
+test('names the port if the line also has a file that is not denied', () => {
+  const lines = [
+    "failed to load '/conf/gate.yaml': cannot bind '0.0.0.0:80': Permission denied",
+    'Binding [/etc/proxy.cfg:12] for frontend web: cannot bind socket (Permission denied) for [0.0.0.0:80].',
+    'loading /etc/gate.json: listen tcp :80: bind: permission denied',
+    'listen tcp [::]:80: bind: permission denied (config: /etc/gate.json)',
+    `/usr/sbin/nginx: ${denied('0.0.0.0:80')}`,
+    '/app/server.js: listen EACCES: permission denied 0.0.0.0:80',
+    '/app/server.rb:7: Permission denied - bind(2) for "0.0.0.0" port 80',
+  ];
+  for (const line of lines) {
+    const match = errorMatch(line);
+    assert.equal(`${match?.cause} ${match?.values['port']}`, 'port-denied 80', line);
+  }
+});
+
 test('a denied connection is no denied port', () => {
   assert.equal(errorMatch('ldap bind failed: dial tcp 10.0.0.5:636: connect: permission denied'), undefined);
 });
@@ -40,6 +56,14 @@ test('a denied socket, file or higher port has another cause', () => {
     denied('[::1]:8080'),
     'listen unix /run/agent.sock: bind: permission denied',
     'failed to listen on 0.0.0.0:443: open /etc/tls/tls.key: permission denied',
+    "failed to load '/conf/gate.yaml': cannot bind '0.0.0.0:8080': Permission denied",
+    "failed to load '/conf/gate.yaml': cannot bind '/run/gate.sock': Permission denied",
+    '/etc/gate.yaml: failed to listen on 0.0.0.0:443: open tls.key: permission denied',
+    "cannot listen on 0.0.0.0:443: EACCES: permission denied, open '/etc/tls/tls.key'",
+    "cannot listen on 0.0.0.0:443: Permission denied: '/etc/tls/tls.key'",
+    'open /etc/tls/tls.key: permission denied, so the server cannot listen on 0.0.0.0:443',
+    'listen unix /run/agent.sock: bind: permission denied (upstream 10.0.0.5:80)',
+    'open /var/cache/bind: permission denied for the zone from 10.0.0.5:53',
   ];
   for (const line of lines) assert.equal(errorMatch(line)?.cause, 'permission-denied', line);
 });

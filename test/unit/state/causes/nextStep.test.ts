@@ -10,6 +10,7 @@ import { setRow } from '../../../../src/views/rows/setRows.ts';
 import { pod, rowSources, statefulSet } from '../support.ts';
 
 const situations: readonly Situation[] = [
+  { hasHostNetwork: true },
   {},
   { downPeer: 'web-1' },
   { hasReadyPeer: true },

@@ -50,7 +50,7 @@ export class OpenOutput {
     return this.#output instanceof ChartOutput ? this.#output : undefined;
   }
 
-  summary(): OutputSummary {
+  summary(): Omit<OutputSummary, 'ranges'> {
     const output = this.#output;
     const charts = output instanceof ChartOutput ? [output] : output.charts;
     const ofCharts = charts.flatMap((chart) =>

@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { logText } from './base/errors.ts';
+import type { Log } from './base/log.ts';
 import { pendingWork } from './base/pendingWork.ts';
 import { systemClock } from './base/timers.ts';
 import { commands } from './commands.ts';
@@ -22,6 +23,7 @@ import { whenIdleCommand, yamlScheme } from './host/contributions.ts';
 import { LiveCluster } from './host/liveCluster.ts';
 import { registerCommands } from './host/registerCommands.ts';
 import { Settings } from './host/settings.ts';
+import { StoredState } from './host/storedState.ts';
 import { requireTrust } from './host/trust.ts';
 import { WorkerClient } from './host/workerClient.ts';
 import type { ManifestFile } from './manifests/workspace/file.ts';
@@ -30,6 +32,7 @@ import { savedSetChanged } from './operations/volumes/protocol.ts';
 import { SavedSets } from './operations/volumes/savedSets.ui.ts';
 import type { WorkerThread } from './rpc/thread.ts';
 import { clusterIdAssigned } from './state/protocol.ts';
+import { globalFormats, workspaceFormats } from './storedFormats.ts';
 
 /** Disposes of a part when the extension is deactivated. Returns the part. */
 type Register = <T extends vscode.Disposable>(part: T) => T;
@@ -68,9 +71,12 @@ export async function activate(context: vscode.ExtensionContext): Promise<void> 
 function createServices(context: vscode.ExtensionContext, register: Register) {
   const log = register(vscode.window.createOutputChannel('Kube Sets', { log: true }));
   const settings = new Settings();
-  const choices = new Choices(context.workspaceState);
-  const clusterIds = new ClusterIds(context.globalState);
-  const savedSets = new SavedSets(context.globalState);
+  const writeLog: Log = (level, message) => log[level](message);
+  const workspaceState = new StoredState(context.workspaceState, workspaceFormats, writeLog);
+  const globalState = new StoredState(context.globalState, globalFormats, writeLog);
+  const choices = new Choices(workspaceState);
+  const clusterIds = new ClusterIds(globalState);
+  const savedSets = new SavedSets(globalState);
   const worker = register(
     new WorkerClient({
       spawn: () => spawnWorker(log),
@@ -82,23 +88,23 @@ function createServices(context: vscode.ExtensionContext, register: Register) {
         permissions: collectPermissions(commands),
         clusterIds: clusterIds.all,
       }),
-      log: (level, message) => log[level](message),
+      log: writeLog,
     }),
   );
   register(worker.on(clusterIdAssigned, ({ own, id }) => void clusterIds.add(own, id)));
-  const forwards = new ForwardClient(worker, (level, message) => log[level](message));
+  const forwards = new ForwardClient(worker, writeLog);
   const cluster = register(
     new LiveCluster({ worker, clock: systemClock, log: (message) => log.error(message) }),
   );
   const configureWorker = () => worker.configure().catch((error: unknown) => log.error(logText(error)));
   register(settings.onDidChange(() => void configureWorker()));
-  return { log, settings, choices, savedSets, worker, forwards, cluster };
+  return { log, settings, workspaceState, globalState, choices, savedSets, worker, forwards, cluster };
 }
 
 /** Registers what must work before any command has run, such as the editor's features and the views. */
 function registerFeatures(context: vscode.ExtensionContext, register: Register, services: Services) {
-  const { extensionUri, workspaceState, globalState } = context;
-  const { log, settings, choices, worker, forwards, cluster } = services;
+  const { extensionUri } = context;
+  const { log, settings, workspaceState, globalState, choices, worker, forwards, cluster } = services;
   const editor = register(
     registerEditor({ commands, extensionUri, worker, log, cluster, settings, choices, globalState }),
   );
@@ -111,7 +117,7 @@ function registerFeatures(context: vscode.ExtensionContext, register: Register, 
   );
   // Register these early, because VS Code can restore editors before a command runs.
   register(registerInstallGuides());
-  const liveEdits = register(new LiveEdits(globalState));
+  const liveEdits = register(new LiveEdits());
   register(offerMongoDB());
   register(registerTools({ worker, lint: editor.lintText }));
   register(rememberForwards({ worker, forwards, views, workspaceState, log }));

@@ -8,6 +8,7 @@ import type { ExtensionContext } from 'vscode';
 import type * as Extension from '../../src/extension.ts';
 import type * as Worker from '../../src/host/workerClient.ts';
 import { stateRequests } from '../../src/state/protocol.ts';
+import { FakeMemento } from '../support/fakeMemento.ts';
 
 /**
  * A fake for any value. Its properties, return values and instances are the fake itself. Iterating over it
@@ -29,10 +30,14 @@ const names = new Set(
   texts.flatMap((text) => [...text.matchAll(/\bvscode\.(\w+)/g)].map(([, name]) => name)),
 );
 const anythingWith = (values: object): unknown => Object.assign(Object.create(anything as object), values);
+const warnings: string[] = [];
 Object.assign(globalThis, {
   fakes: {
     anything,
     workspace: anythingWith({ isTrusted: false }),
+    window: anythingWith({
+      createOutputChannel: () => anythingWith({ warn: (text: string) => warnings.push(text) }),
+    }),
     // Don't load translations, because other tests in this process would use them, too.
     l10n: anythingWith({ bundle: undefined }),
     // Some editors have no API for language models.
@@ -55,15 +60,24 @@ registerHooks({
 const url = `${pathToFileURL(join(src, 'extension.ts')).href}?fake`;
 const { activate } = (await import(url)) as typeof Extension;
 
-const context = (): ExtensionContext =>
+const context = (stored: Record<string, unknown> = {}): ExtensionContext =>
   ({
     subscriptions: [],
-    workspaceState: { get: () => undefined },
-    globalState: { get: () => undefined, keys: () => [] },
+    workspaceState: new FakeMemento(stored),
+    globalState: new FakeMemento(stored),
   }) as unknown as ExtensionContext;
 
 test('exports nothing to other extensions', async () => {
   assert.equal(await activate(context()), undefined);
+});
+
+test('activates with damaged stored values, and reports them in the log', async () => {
+  for (const value of [null, 7, 'text', {}, [null], [[1, 2]]]) {
+    for (const key of ['forwards', 'unclosedVolumes', 'replacements']) {
+      await activate(context({ [key]: value }));
+      assert.match(warnings.splice(0).join(), new RegExp(`"${key}" is damaged`));
+    }
+  }
 });
 
 test('starts no worker in Restricted Mode, even on request', async () => {

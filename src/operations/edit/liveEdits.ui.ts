@@ -32,10 +32,7 @@ export class LiveEdits implements vscode.FileSystemProvider, Disposable {
   readonly onDidChangeFile = this.#store.add(new vscode.EventEmitter<vscode.FileChangeEvent[]>()).event;
   readonly #quiet = new WeakSet<vscode.TextDocument>();
 
-  constructor(globalState: vscode.Memento) {
-    // Earlier versions stored edits.
-    for (const key of globalState.keys())
-      if (key.startsWith('liveEdit.')) void globalState.update(key, undefined);
+  constructor() {
     // VS Code restores the editors of the previous window. Only unsaved ones still have their text.
     void vscode.window.tabGroups.close(allTabs().filter((tab) => editIdsIn(tab).length > 0 && !tab.isDirty));
     // A user who saves while closing the editor still gets the plan.

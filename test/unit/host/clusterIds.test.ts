@@ -1,19 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Memento } from 'vscode';
 import { ClusterIds } from '../../../src/host/clusterIds.ts';
-
-function fakeMemento(): Memento {
-  const values = new Map<string, string>();
-  return {
-    keys: () => [...values.keys()],
-    get: (key: string, fallback?: unknown): unknown => JSON.parse(values.get(key) ?? 'null') ?? fallback,
-    update: (key, value) => Promise.resolve(void values.set(key, JSON.stringify(value))),
-  };
-}
+import { FakeMemento } from '../../support/fakeMemento.ts';
 
 test('keeps the latest ID of each credential for the next window', async () => {
-  const state = fakeMemento();
+  const state = new FakeMemento();
   const ids = new ClusterIds(state);
   assert.deepEqual(ids.all, {});
   await Promise.all([ids.add('a', 'first'), ids.add('b', 'first'), ids.add('a', 'second')]);
@@ -21,7 +12,7 @@ test('keeps the latest ID of each credential for the next window', async () => {
 });
 
 test('forgets the least recently assigned of more than 100 IDs', async () => {
-  const ids = new ClusterIds(fakeMemento());
+  const ids = new ClusterIds(new FakeMemento());
   for (let i = 0; i < 100; i++) await ids.add(`token-${i}`, 'ann');
   await ids.add('token-1', 'ann');
   await ids.add('token-100', 'ann');

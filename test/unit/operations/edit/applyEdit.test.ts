@@ -48,7 +48,7 @@ function openEditor({ text = `${base}spec: {replicas: 2}`, plan = () => planWith
       return register();
     },
   });
-  const liveEdits = new LiveEdits({ keys: () => [] } as never);
+  const liveEdits = new LiveEdits();
   liveEdits.put(edit);
   const { services, runs } = fakePlanner({ plan });
   const deps = {

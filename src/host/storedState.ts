@@ -1,0 +1,84 @@
+import type { Memento } from 'vscode';
+import { isMap } from '../base/json.ts';
+import type { Log } from '../base/log.ts';
+import type { Shape } from '../base/shapes.ts';
+
+/** Returns the intact part of a stored value. That is the value itself if nothing is damaged. */
+export type Format = (value: unknown) => unknown;
+
+/** The format of each key. `name.*` stands for all keys that start with `name.`. */
+export type Formats = Readonly<Record<string, Format>>;
+
+/** Returns the format of a value that is only usable as a whole. */
+export function whole<T>(shape: Shape<T>): Format {
+  return (value) => (shape(value) ? value : undefined);
+}
+
+/** Returns the format of a list whose items are independent of each other. */
+export function eachItem<T>(shape: Shape<T>): Format {
+  return (value) => {
+    if (!Array.isArray(value)) return undefined;
+    return value.every(shape) ? value : value.filter(shape);
+  };
+}
+
+/** Returns the format of an object whose entries are independent of each other. */
+export function eachEntry<T>(key: Shape<string>, shape: Shape<T>): Format {
+  return (value) => {
+    if (!isMap(value)) return undefined;
+    const intact = Object.entries(value).filter(([name, item]) => key(name) && shape(item));
+    return intact.length === Object.keys(value).length ? value : Object.fromEntries(intact);
+  };
+}
+
+/**
+ * VS Code's global or workspace state, without its damaged parts. A damaged value may be the only copy of a
+ * StatefulSet, so it is added to the list `damaged.<key>` before it is overwritten.
+ */
+export class StoredState implements Memento {
+  readonly #memento: Memento;
+  readonly #formats: Formats;
+  readonly #log: Log;
+  readonly #reported = new Set<string>();
+
+  constructor(memento: Memento, formats: Formats, log: Log) {
+    this.#memento = memento;
+    this.#formats = formats;
+    this.#log = log;
+  }
+
+  keys(): readonly string[] {
+    return this.#memento.keys();
+  }
+
+  get<T>(key: string): T | undefined;
+  get<T>(key: string, fallback: T): T;
+  get(key: string, fallback?: unknown): unknown {
+    return this.#read(key).intact ?? fallback;
+  }
+
+  async update(key: string, value: unknown): Promise<void> {
+    const { stored, intact } = this.#read(key);
+    const backup = `damaged.${key}`;
+    // Both writes start at once, so that the next caller already reads the new value.
+    await Promise.all([
+      stored !== intact && this.#memento.update(backup, [...[this.#memento.get(backup, [])].flat(), stored]),
+      this.#memento.update(key, value),
+    ]);
+  }
+
+  #read(key: string): { readonly stored: unknown; readonly intact: unknown } {
+    const format = this.#formats[key] ?? this.#formats[key.replace(/\..*/s, '.*')];
+    if (!format) throw new Error(`The key "${key}" has no stored format`);
+    const stored = this.#memento.get(key);
+    const intact = format(stored);
+    if (stored !== intact && !this.#reported.has(key)) {
+      this.#reported.add(key);
+      this.#log(
+        'warn',
+        `The stored value "${key}" is damaged. Only its intact entries are used. Before it is overwritten, it is copied to "damaged.${key}".`,
+      );
+    }
+    return { stored, intact };
+  }
+}

@@ -1,0 +1,89 @@
+import { isMap } from './base/json.ts';
+import {
+  anyOf,
+  entryOf,
+  exactly,
+  isNumber,
+  isString,
+  listOf,
+  mapOf,
+  objectWith,
+  optional,
+  type Shape,
+} from './base/shapes.ts';
+import type { Volume } from './features/files/protocol.ts';
+import type { StartForward } from './features/forward/protocol.ts';
+import { eachEntry, eachItem, type Formats, whole } from './host/storedState.ts';
+import type { SavedSet } from './plans/model/savedSet.ts';
+
+// Every later release must open what a release has stored: see "Stored state" in docs/architecture.md.
+
+/** Accepts only texts for which `Uri.parse` doesn't throw. */
+const isUri: Shape<string> = (value): value is string =>
+  isString(value) && /^\w[\w+.-]*:(?!\/{4})/.test(value);
+
+function isDefinition(value: unknown): value is string {
+  try {
+    return isString(value) && objectWith({ spec: isMap })(JSON.parse(value));
+  } catch {
+    // The parser's message would quote the text.
+    return false;
+  }
+}
+
+const inNamespace = { context: isString, clusterId: optional(isString), namespace: isString };
+const objectRef = { ...inNamespace, name: isString, uid: isString };
+const setKind = exactly('StatefulSet', 'DaemonSet');
+
+const forward = objectWith<StartForward>({
+  identity: objectWith<StartForward['identity']>({
+    ...inNamespace,
+    member: anyOf(
+      objectWith({ type: exactly('ordinal'), set: isString, ordinal: isNumber }),
+      objectWith({ type: exactly('node'), set: isString, node: isString }),
+      objectWith({ type: exactly('pod'), name: isString }),
+      objectWith({ type: exactly('set'), set: isString, setKind }),
+    ),
+    podUid: optional(isString),
+    remotePort: anyOf(isNumber, isString),
+  }),
+  localPort: isNumber,
+  memberPorts: optional(mapOf(isNumber)),
+});
+
+const volume = objectWith<Volume>({
+  ...objectRef,
+  podVolume: optional(isString),
+  subPath: optional(isString),
+});
+
+const chart = objectWith({
+  values: listOf(isUri),
+  release: optional(anyOf(exactly('none'), objectWith({ name: isString, namespace: isString }))),
+});
+
+const savedSet = objectWith<SavedSet>({
+  set: objectWith<SavedSet['set']>({ ...objectRef, kind: setKind }),
+  manifest: isDefinition,
+  heldTemplate: optional(isMap),
+  savedAt: optional(isNumber),
+});
+
+export const workspaceFormats: Formats = {
+  forwards: eachItem(entryOf(forward)),
+  unclosedVolumes: eachItem(entryOf(volume)),
+  context: whole(isString),
+  namespaces: eachItem(isString),
+  namespacesByContext: eachItem(entryOf(listOf(isString))),
+  'overlays.*': eachItem(isUri),
+  'scaffold.*': eachEntry(isString, isString),
+  lastScaffold: whole(isUri),
+  charts: eachEntry(isUri, chart),
+  'remoteChart.*': whole(objectWith({ repository: isString, name: isString, version: isString })),
+};
+
+export const globalFormats: Formats = {
+  replacements: eachItem(savedSet),
+  'kubesets.clusterIds': eachEntry(isString, isString),
+  helmMentioned: whole(exactly(true)),
+};

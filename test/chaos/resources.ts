@@ -5,11 +5,6 @@ import { within } from './within.ts';
 
 /** The maximum number of idle tunnels per port forward. They stay open for half a minute. */
 const spareTunnels = 12;
-/**
- * The number of extra timers and connections allowed for reading events. The worker reads events only while a
- * pod isn't ready.
- */
-const forEvents = 1;
 /** How long to wait for idle connections to close, in ms. They outlast the idle tunnels of port forwards. */
 const patience = IDLE_MS + 10_000;
 /**
@@ -31,7 +26,8 @@ export class Resources {
 
   /** Records the current resources as the baseline. */
   async begin(): Promise<void> {
-    await sleep(5_000); // wait until idle connections are closed
+    // The timer of the port forward's first idle tunnel would hide a leaked one.
+    await sleep(32_000);
     this.#first = await this.#now();
   }
 
@@ -40,9 +36,9 @@ export class Resources {
     return within(patience, () => this.#more(spareTunnels));
   }
 
-  /** Describes any resource or memory leak after the last round. Returns undefined if there is none. */
+  /** Describes any leak of resources or memory. The cluster must have the same objects as at the baseline. */
   async end(): Promise<string | undefined> {
-    const open = await within(patience, () => this.#more(forEvents));
+    const open = await within(patience, () => this.#more(0));
     const grown = (await this.#now()).heap - (this.#first?.heap ?? 0);
     return open ?? (grown > growth ? `the heap has grown by ${Math.round(grown / 1e6)} MB` : undefined);
   }

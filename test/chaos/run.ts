@@ -29,7 +29,10 @@ export async function runChaos(seed: number, rounds: number, print: (text: strin
   }
   // Check for leaks only once, at the end. The check takes half a minute, and it also finds the leaks of
   // earlier rounds.
-  const left = rounds < 10 ? undefined : await world.resources.end();
+  if (rounds < 10) return failed;
+  // The worker rightly polls for retained claims and for pods that aren't ready, so restore the first rows.
+  await workload.undo(world.api);
+  const left = await world.resources.end();
   if (left === undefined) return failed;
   print(`Not released after the last round: ${left}\n`);
   return failed + 1;

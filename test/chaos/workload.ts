@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiError, type Api } from '../../dev/cluster/api.ts';
 import { notReadyLabel } from '../../dev/cluster/kwok.ts';
 import { nodeObject } from '../../dev/cluster/nodes.ts';
+import { eventually } from '../../dev/lib/waiting.ts';
 import type { Draw } from './draw.ts';
 
 export const namespaces = ['chaos-a', 'chaos-b', 'chaos-c'] as const;
@@ -100,6 +101,36 @@ export class Workload {
       if (step) return step;
     }
   }
+
+  /** Removes everything that the steps have left in the cluster. */
+  async undo(api: Api): Promise<void> {
+    const remove = (path: string): Promise<void> =>
+      // Without a grace period, a pod also disappears from a broken or deleted node.
+      runWithRetries(api, { what: `delete ${path}`, run: () => api.delete(path, { gracePeriodSeconds: 0 }) });
+    for (const path of [...this.sets.map(pathOf), ...this.nodes.map(nodePath)]) await remove(path);
+    await api.mergePatch(nodePath(firstNode), {
+      metadata: { labels: { [notReadyLabel]: null } },
+      spec: { unschedulable: null, taints: null },
+    });
+    await eventually('only the pod and the claim of db are left', async () => {
+      const paths = await leftovers(api);
+      for (const path of paths) await remove(path);
+      return paths.length === 0;
+    });
+  }
+}
+
+/** Returns the paths of all pods and claims, except those of {@link database}. */
+async function leftovers(api: Api): Promise<readonly string[]> {
+  const paths: string[] = [];
+  for (const namespace of namespaces) {
+    for (const resource of ['pods', 'persistentvolumeclaims']) {
+      const path = `/api/v1/namespaces/${namespace}/${resource}`;
+      const { items } = await api.get<{ items: { metadata: { name: string } }[] }>(path);
+      paths.push(...items.map(({ metadata }) => `${path}/${metadata.name}`));
+    }
+  }
+  return paths.filter((path) => !path.endsWith('db-0'));
 }
 
 const pathOf = ({ kind, namespace, name }: Live): string =>

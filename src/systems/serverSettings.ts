@@ -151,21 +151,23 @@ function isDirectorySetting(name: string, server: Server): boolean {
 
 /** Returns the absolute paths in a configuration file or a script, each with its key. Lists have commas. */
 function parseFile(text: string, { env }: Container): readonly Setting[] {
-  const code = codeIn(text);
-  return settingsIn(expansionsOf(code)(JSON.stringify(Object.fromEntries(env))));
+  const { variables, settingsWith } = readFile(text);
+  return settingsWith(JSON.stringify(Object.fromEntries([...env].filter(([name]) => variables.has(name)))));
 }
 
-const codeIn = recently((text) => withoutClients(text.replace(/(?<!\S)#.*|^;.*/gm, '')));
+/** Many sets can share a file. Its settings differ only with the values of the variables that it mentions. */
+const readFile = recently((text) => {
+  const code = withoutClients(text.replace(/(?<!\S)#.*|^;.*/gm, ''));
+  return {
+    variables: new Set(code.match(/(?<=\$[({]?)\w+/g)),
+    settingsWith: recently((values) => {
+      const env = new Map(Object.entries(JSON.parse(values) as Record<string, string>));
+      return settingsIn(new Expansion().expandScript(code, withAssignments(env, code)));
+    }),
+  };
+});
 
-/** Returns a script's text for the variables of a container, which are JSON. */
-const expansionsOf = recently((code) =>
-  recently((variables) => {
-    const env = new Map(Object.entries(JSON.parse(variables) as Record<string, string>));
-    return new Expansion().expandScript(code, withAssignments(env, code));
-  }),
-);
-
-const settingsIn = recently((code): readonly Setting[] => {
+function settingsIn(code: string): readonly Setting[] {
   const words = code
     // The rest of `${UNKNOWN}/db` isn't an absolute path.
     .replace(/(?<=[\w})])[})"']\//g, '_')
@@ -184,7 +186,7 @@ const settingsIn = recently((code): readonly Setting[] => {
     else settings.push({ name: isNested ? 'path.data' : key, value });
   }
   return settings;
-});
+}
 
 /** Returns the setting for the data directory that takes precedence. */
 export function findSetting({ server, settings }: ServerContainer, layout: DataLayout): Setting | undefined {

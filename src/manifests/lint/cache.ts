@@ -15,10 +15,17 @@ function runRule(rule: Rule, context: ObjectContext): readonly LintProblem[] {
   return problems;
 }
 
+const noFixes = (): never[] => [];
+
+/** A problem's fixes would keep the whole file alive. The cache only needs to know that there are some. */
+function withoutContext(problem: LintProblem): LintProblem {
+  return problem.fixes ? { ...problem, fixes: noFixes } : problem;
+}
+
 interface CachedObject {
   /** The problems by rule index. Undefined if the rule hasn't run, or reads outside the document. */
   readonly problems: (readonly LintProblem[] | undefined)[];
-  /** The indexes of rules that found problems or must run again. Undefined until all rules have run. */
+  /** The indexes of rules that found problems, were off, or must run again. */
   relevant?: readonly number[];
 }
 
@@ -73,16 +80,13 @@ class DocumentCache {
     report: (rule: Rule, problem: LintProblem) => void,
   ): void {
     const cached = memo(this.#cached.objects, index, () => ({ problems: [] }));
-    let checked = 0;
     const check = (rule: Rule | undefined, n: number): void => {
       if (!rule || isOff(rule)) return;
-      checked++;
       for (const problem of this.#problems(rule, n, context, cached)) report(rule, problem);
     };
     if (cached.relevant) return cached.relevant.forEach((n) => check(rules[n], n));
     rules.forEach(check);
-    if (checked === rules.length)
-      cached.relevant = [...rules.keys()].filter((n) => cached.problems[n]?.length !== 0);
+    cached.relevant = [...rules.keys()].filter((n) => cached.problems[n]?.length !== 0);
   }
 
   #problems(rule: Rule, n: number, context: ObjectContext, cached: CachedObject): readonly LintProblem[] {
@@ -97,7 +101,7 @@ class DocumentCache {
     const problems = runRule(rule, context);
     // Ranges in the cache are based on the document's original offset, so don't cache the problems of a
     // document that has moved.
-    if (!context.usedOutside && this.#shift === 0) cached.problems[n] = problems;
+    if (!context.usedOutside && this.#shift === 0) cached.problems[n] = problems.map(withoutContext);
     return problems;
   }
 

@@ -1,4 +1,5 @@
 // A chart without a release is rendered with a placeholder as its name, which can make other names too long.
+import type { LintCache } from '../../manifests/lint/cache.ts';
 import { lint } from '../../manifests/lint/lint.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
 import { rules } from '../../manifests/lint/rules.ts';
@@ -11,8 +12,11 @@ import type { RenderedChart } from './renderedChart.ts';
 /** The name that `helm template` uses by default. */
 export const PLACEHOLDER = 'release-name';
 
-/** Only these rules limit the length of names. Other errors are mistakes, even if a release avoids them. */
-const LENGTH_RULES = ['name-invalid', 'invalid-format', 'set-name-too-long'];
+/**
+ * The rules that a name breaks if it is too long, or is cut to the same text as another one. Other errors are
+ * mistakes, even if a release avoids them.
+ */
+const LENGTH_RULES = ['name-invalid', 'invalid-format', 'set-name-too-long', 'duplicate-item'];
 const severities = Object.fromEntries(
   rules.filter(({ code }) => !LENGTH_RULES.includes(code)).map(({ code }) => [code, 'off'] as const),
 );
@@ -33,10 +37,11 @@ const pathKey = (finding: Finding): string => fieldKey({ ...finding, code: '' })
 export async function findPlaceholderErrors(
   chart: RenderedChart,
   file: ManifestFile,
+  cache: LintCache,
   render: (releaseName: string) => Promise<RenderedChart>,
 ): Promise<ReadonlySet<string>> {
   const avoidable = new Set<string>();
-  const own = lintLengths(file);
+  const own = lintLengths(file, cache);
   const suspects = own.errors.filter(({ range }) =>
     chart.text.slice(range.start, range.end).includes(PLACEHOLDER),
   );
@@ -52,8 +57,8 @@ export async function findPlaceholderErrors(
   return avoidable;
 }
 
-function lintLengths(file: ManifestFile): { kinds: string; errors: readonly Finding[] } {
-  const findings = lint(file, [], { severities, isRendered: true, isChartOutput: true });
+function lintLengths(file: ManifestFile, cache?: LintCache): { kinds: string; errors: readonly Finding[] } {
+  const findings = lint(file, [], { severities, cache, isRendered: true, isChartOutput: true });
   return {
     kinds: file.manifest.documents.map(({ root }) => stringAt(root, 'kind')).join(),
     errors: findings.filter(({ severity, code }) => severity === 'error' && LENGTH_RULES.includes(code)),

@@ -106,3 +106,23 @@ spec:
   assert.equal(errors.length, 1);
   assert.match(errors[0]?.message ?? '', /release-name-ledger-data/);
 });
+
+test('two names that only the placeholder cuts to the same text are a warning', async (t) => {
+  const port = (suffix: string, port: number) =>
+    `{name: {{ printf "%s-${suffix}" .Release.Name | trunc 15 }}, port: ${port}}`;
+  const root = await temporaryFolder(t, {
+    'Chart.yaml': 'apiVersion: v2\nname: app\nversion: 1.0.0\n',
+    'templates/service.yaml': `apiVersion: v1
+kind: Service
+metadata: {name: app}
+spec:
+  ports: [${port('http', 80)}, ${port('https', 443)}]
+`,
+  });
+  const { lintPaths, parseOptions } = await builtCliParts();
+  const { results } = await lintPaths(parseOptions([root]));
+  assert.deepEqual(
+    results.flatMap(({ findings }) => findings).map(({ code, severity }) => `${severity} ${code}`),
+    ['warning duplicate-item'],
+  );
+});

@@ -89,7 +89,7 @@ async function check({ client }: TestWorker, id: number, path: string): Promise<
     workspace: [path],
     version: '1.34',
   });
-  const report = await client.request(outputRequests.lint, { id, hasRelease: false });
+  const report = await client.request(outputRequests.lint, { id, hasRelease: false, version: 34 });
   client.notify(closeOutput, { id });
   if (!report?.findings.some(({ code }) => code === 'quantity-invalid'))
     throw new Error('The finding is missing.');

@@ -47,7 +47,7 @@ export class LintCache {
    * Starts checking a version of the file. Returns a function that looks up the cache of a document. Call it
    * in file order. A document stays in the cache only if this run requests it.
    */
-  startRun({ manifest, uri }: ManifestFile, version: Version | undefined, isPatch: boolean) {
+  startRun({ manifest, uri }: ManifestFile, version: Version, isPatch: boolean) {
     const previous = version === this.#version && isPatch === this.#isPatch ? this.#documents : undefined;
     this.#documents = new Map();
     this.#version = version;

@@ -42,6 +42,7 @@ export class ObjectContext implements RuleContext {
   readonly parts: readonly Typed[];
   readonly typed: RuleContext['typed'];
   readonly #scope: Scope;
+  readonly #shared = new Map<object, { readonly value: unknown; readonly usedOutside: boolean }>();
   readonly #options: Environment;
 
   constructor(object: KubeObject, file: ManifestFile, scope: Scope, options: Environment) {
@@ -76,6 +77,16 @@ export class ObjectContext implements RuleContext {
       const range = 'gate' in versionLimit ? undefined : owner.node.byKey.get(field)?.value.range;
       return range !== undefined && range.start <= start && start < range.end;
     });
+  }
+
+  shared<T>(compute: (context: RuleContext) => T): T {
+    const wasOutside = this.usedOutside;
+    const { value, usedOutside } = memo(this.#shared, compute, () => {
+      this.usedOutside = false;
+      return { value: compute(this), usedOutside: this.usedOutside };
+    });
+    this.usedOutside = wasOutside || usedOutside;
+    return value as T;
   }
 
   get scope(): Scope {

@@ -100,6 +100,8 @@ export interface RuleContext {
   readonly facts: ClusterFacts | undefined;
   /** The previous version of the object, if known. */
   readonly before: KubeObject | undefined;
+  /** Computes a value only once for all rules. Pass a constant: it is the key. */
+  shared<T>(compute: (context: RuleContext) => T): T;
 }
 
 /** A check for one kind of problem. The linter uses every rule exported from `rules/`. */

@@ -40,8 +40,7 @@ export class ChartOutput implements Output {
   readonly tracer: ChartTracer;
   readonly file: ManifestFile;
   readonly #uncertainties: ChartUncertainties;
-  /** For all rules, and for those that check the placeholder. */
-  readonly #caches: { readonly all: LintCache; readonly lengths: LintCache };
+  readonly #lintCache: LintCache;
   #placeholderErrors: ReadonlySet<string> = new Set();
 
   /**
@@ -49,7 +48,7 @@ export class ChartOutput implements Output {
    * @param before the chart's previous output. Its unchanged documents aren't parsed or checked again
    */
   constructor(chart: RenderedChart, use?: ChartUse, before?: ChartOutput) {
-    this.#caches = before ? before.#caches : { all: new LintCache(), lengths: new LintCache() };
+    this.#lintCache = before ? before.#lintCache : new LintCache();
     this.chart = chart;
     this.text = chart.text;
     this.error = chart.error;
@@ -67,12 +66,7 @@ export class ChartOutput implements Output {
 
   /** Turns the errors into warnings that only the length of the release's placeholder causes. */
   async excusePlaceholder(render: (releaseName: string) => Promise<RenderedChart>): Promise<void> {
-    this.#placeholderErrors = await findPlaceholderErrors(
-      this.chart,
-      this.file,
-      this.#caches.lengths,
-      render,
-    );
+    this.#placeholderErrors = await findPlaceholderErrors(this.chart, this.file, this.#lintCache, render);
   }
 
   get skippedSources(): readonly SkippedSource[] {
@@ -136,7 +130,7 @@ export class ChartOutput implements Output {
   ): readonly TracedFinding[] {
     const own = lint(this.file, neighbors, {
       ...options,
-      cache: this.#caches.all,
+      cache: this.#lintCache,
       isRendered: true,
       isChartOutput: true,
     });

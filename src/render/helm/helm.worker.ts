@@ -20,6 +20,9 @@ import { findRemoteSchema } from './schemas.worker.ts';
 /** The time limit of one run of Helm, in ms. */
 const TIMEOUT = 30_000;
 
+/** By default, Helm spends up to a quarter of its time on garbage. Near the limit, it collects more often. */
+const FEWER_COLLECTIONS = { GOGC: '400', GOMEMLIMIT: '512MiB' };
+
 interface Options {
   readonly env: Env;
   readonly findDependency: FindDependency;
@@ -48,7 +51,13 @@ export async function renderChart(
   { env, findDependency, signal, timeout = TIMEOUT }: Options,
 ): Promise<RenderedChart> {
   const helm = await findHelm(env);
-  const isolated = { ...env, KUBECONFIG: devNull, HELM_NO_PLUGINS: '1', HELM_DEBUG: 'false' };
+  const isolated = {
+    ...env,
+    KUBECONFIG: devNull,
+    HELM_NO_PLUGINS: '1',
+    HELM_DEBUG: 'false',
+    ...FEWER_COLLECTIONS,
+  };
   const contents = new ChartContents(request.folder, request.workspace, findDependency);
   try {
     return await render(request, contents, (args, plugins) =>

@@ -1,8 +1,9 @@
 // A chart without a release is rendered with a placeholder as its name, which can make other names too long.
 import type { LintCache } from '../../manifests/lint/cache.ts';
-import { lint } from '../../manifests/lint/lint.ts';
+import { lint, type LintOptions } from '../../manifests/lint/lint.ts';
 import type { Finding } from '../../manifests/lint/rule.ts';
 import { rules } from '../../manifests/lint/rules.ts';
+import { parseVersion } from '../../manifests/schema/versions.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { stringAt } from '../../manifests/yaml/nodes.ts';
 import { outputFile } from '../output.ts';
@@ -41,14 +42,16 @@ export async function findPlaceholderErrors(
   render: (releaseName: string) => Promise<RenderedChart>,
 ): Promise<ReadonlySet<string>> {
   const avoidable = new Set<string>();
-  const own = lintLengths(file, cache);
+  // With the same version, the later run of all rules reuses these results.
+  const version = parseVersion(chart.request.version);
+  const own = lintLengths(file, { cache, version });
   const suspects = own.errors.filter(({ range }) =>
     chart.text.slice(range.start, range.end).includes(PLACEHOLDER),
   );
   if (suspects.length === 0) return avoidable;
   const chartName = stringAt(rootOf(indexSources(chart.sources).get(`${chart.uri}Chart.yaml`)), 'name');
   for (const name of new Set(['a', chartName ?? 'a'])) {
-    const other = lintLengths(outputFile(chart.uri, (await render(name)).text));
+    const other = lintLengths(outputFile(chart.uri, (await render(name)).text), { version });
     // If Helm fails, or prints other objects, the fields can't be compared.
     if (other.kinds !== own.kinds) continue;
     const remaining = new Set(other.errors.map(pathKey));
@@ -57,8 +60,11 @@ export async function findPlaceholderErrors(
   return avoidable;
 }
 
-function lintLengths(file: ManifestFile, cache?: LintCache): { kinds: string; errors: readonly Finding[] } {
-  const findings = lint(file, [], { severities, cache, isRendered: true, isChartOutput: true });
+function lintLengths(
+  file: ManifestFile,
+  options: LintOptions,
+): { kinds: string; errors: readonly Finding[] } {
+  const findings = lint(file, [], { ...options, severities, isRendered: true, isChartOutput: true });
   return {
     kinds: file.manifest.documents.map(({ root }) => stringAt(root, 'kind')).join(),
     errors: findings.filter(({ severity, code }) => severity === 'error' && LENGTH_RULES.includes(code)),

@@ -19,6 +19,7 @@ export class Templates {
   /** By decoded URI. */
   readonly #sources: ReadonlyMap<string | undefined, SourceFile>;
   readonly #lines = new Map<SourceFile, readonly SourceLine[]>();
+  readonly #words = new Map<string, ReadonlyMap<string, number>>();
   #named: ReadonlyMap<string | undefined, readonly SourceLine[]> | undefined;
 
   constructor(chart: RenderedChart, parts: readonly ChartPart[]) {
@@ -50,6 +51,11 @@ export class Templates {
    * actions on the lines and around them, and 1 more for each variable or named template in between.
    */
   collectWords(lines: readonly SourceLine[]): ReadonlyMap<string, number> {
+    const key = lines.map(({ source, start }) => `${source.uri} ${start}`).join();
+    return memo(this.#words, key, () => this.#findWords(lines));
+  }
+
+  #findWords(lines: readonly SourceLine[]): ReadonlyMap<string, number> {
     const words = new Map<string, number>();
     const seen = new Set(lines);
     let ring = lines;

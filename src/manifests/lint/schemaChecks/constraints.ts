@@ -48,13 +48,12 @@ export type Checker<C extends Constraint> = (
 /** Returns a check for all constraints that have the property `key`. */
 export function createCheck<C extends Constraint>(key: string, check: Checker<C>) {
   const own = constraints.filter((constraint): constraint is C => key in constraint);
+  const byType = Map.groupBy(own, ({ type }): string => type);
   return function* (context: RuleContext): Generator<LintProblem> {
-    for (const constraint of own) {
-      const { type, when, whole } = constraint;
-      const parts = context.typed(type);
-      if (parts.length === 0 || (whole && context.partial)) continue;
-      for (const part of parts) {
-        if (when && !when(part)) continue;
+    for (const part of context.parts) {
+      for (const constraint of byType.get(part.type) ?? []) {
+        const { when, whole } = constraint;
+        if ((whole && context.partial) || (when && !when(part))) continue;
         for (const problem of check(constraint, part, context)) yield withDetails(problem, constraint, part);
       }
     }

@@ -13,7 +13,8 @@ import { type Checker, removal } from './constraints.ts';
 
 export const format: Checker<Format> = function* (constraint, part, { text }) {
   const check = constraint.keys ? invalidKeys : invalidValues;
-  for (const field of constraint.fields) yield* check(constraint, part, field, text);
+  for (const field of constraint.fields)
+    if (field.includes('.') || part.node.byKey.has(field)) yield* check(constraint, part, field, text);
 };
 
 function* invalidValues(constraint: Format, part: Typed, field: string, manifest: string) {

@@ -285,7 +285,7 @@ class LintRun {
   /** Keeps nothing that refers to the output, which can be large. */
   #addTraced(
     { uri, rendered, via, fixes: _fixes, ...finding }: TracedFinding,
-    output: Output,
+    output: ChartOutput | BuildOutput,
     overlay?: string,
   ): void {
     if (this.given.isExcluded(fileURLToPath(uri))) return;
@@ -305,8 +305,9 @@ class LintRun {
   }
 
   /** Passes an output and its inputs to the mask. Returns the parsed output. */
-  #learnValues({ text, files }: Output): Manifest {
-    const manifest = parse(text);
+  #learnValues(output: ChartOutput | BuildOutput): Manifest {
+    const { text, files } = output;
+    const manifest = parse(text, ('build' in output ? output.build.output : output.file).manifest);
     this.#mask.learn(manifest);
     for (const [uri, file] of files) if (!uri.includes('/templates/')) this.#mask.learn(file.manifest);
     return manifest;

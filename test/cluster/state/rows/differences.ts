@@ -114,7 +114,10 @@ export function* inNodesView(
 }
 
 export function* onPage(set: SetOnServer, { content: page, rows, tiles }: TestPage): Generator<string> {
-  if (typeof page !== 'object') return yield `the page says "${page}"`;
+  if (typeof page !== 'object') {
+    yield `the page says "${page}"`;
+    return;
+  }
   yield* ofSummary(set, rowOfSet(set, rows), page.status);
   const hasRow = ({ uid }: PodOnServer) => rows.filter(isMember).some(({ pod }) => pod?.ref.uid === uid);
   const listed = page.total > PAGE_SIZE ? set.pods.filter(hasRow) : set.pods;

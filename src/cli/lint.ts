@@ -49,6 +49,22 @@ export async function lintPaths(options: Options): Promise<LintResult> {
   return run.result();
 }
 
+/** Yields each input with its result, after starting the next one. So a program runs while we lint. */
+function* startAhead<T>(
+  inputs: Iterable<string>,
+  start: (input: string) => Promise<T>,
+): Generator<readonly [string, Promise<T>]> {
+  let current: readonly [string, Promise<T>] | undefined;
+  for (const input of inputs) {
+    const result = start(input);
+    // It can fail before its turn, when the caller gets the error.
+    void Promise.allSettled([result]);
+    if (current) yield current;
+    current = [input, result];
+  }
+  if (current) yield current;
+}
+
 class LintRun {
   readonly given: GivenFiles;
   readonly #options: Options;
@@ -100,11 +116,15 @@ class LintRun {
     const kustomizations = kustomizationsIn(scope);
     this.#hasFlux = scope.some(({ manifest }) => manifest.text.includes('kustomize.toolkit.fluxcd.io/v'));
     const overlays = new Set([...this.#plain.keys()].flatMap((uri) => kustomizations.outermost(uri)));
-    for (const uri of overlays) await this.#lintKustomization(uri);
+    const build = (uri: string): Promise<BuildOutput> =>
+      this.#renderer.kustomization(dirname(fileURLToPath(uri)));
+    for (const [uri, built] of startAhead(overlays, build)) await this.#lintKustomization(uri, built);
     for (const file of this.#plain.values()) await this.#lintFile(file, scope, kustomizations);
     // The defaults of a chart aren't what its releases apply.
-    for (const folder of charts)
-      if (!this.#released.has(folder) || this.#isNamed(folder)) await this.#lintChart(folder);
+    const wanted = charts.filter((folder) => !this.#released.has(folder) || this.#isNamed(folder));
+    const values = this.#options.values.map((path) => resolve(path));
+    const render = (folder: string): Promise<ChartOutput> => this.#renderer.chart({ folder, values });
+    for (const [folder, rendered] of startAhead(wanted, render)) await this.#lintChart(folder, rendered);
   }
 
   /** Returns the folders of the charts, without their dependencies. */
@@ -145,9 +165,9 @@ class LintRun {
       .filter(({ uri }) => !this.given.files.has(uri) && !this.given.isExcluded(fileURLToPath(uri)));
   }
 
-  async #lintKustomization(uri: string): Promise<void> {
+  async #lintKustomization(uri: string, built: Promise<BuildOutput>): Promise<void> {
     try {
-      const output = await this.#renderer.kustomization(dirname(fileURLToPath(uri)));
+      const output = await built;
       this.#addBuild(output, this.#plain.has(uri));
       const kustomizations = kustomizationsIn([...output.build.sources.values()]);
       const gap = output.skippedSources.find(({ chart }) => chart === undefined);
@@ -233,10 +253,9 @@ class LintRun {
     return values.length > 0 || paths.some((path) => resolve(path) === folder);
   }
 
-  async #lintChart(folder: string): Promise<void> {
+  async #lintChart(folder: string, rendered: Promise<ChartOutput>): Promise<void> {
     try {
-      const values = this.#options.values.map((path) => resolve(path));
-      this.#addChart(await this.#renderer.chart({ folder, values }));
+      this.#addChart(await rendered);
     } catch (error) {
       if (this.#isNamed(folder) || !hasCode(error, 'not-found')) throw error;
       const prefix = pathToFileURL(join(folder, sep)).href;

@@ -62,16 +62,18 @@ journey(
     await languageStatus(window, /not checked.*The settings turn off/, 'excluded');
     await problems(/^$/);
 
-    // A plain values file uses the chart that is already there.
+    // A plain values file uses the downloaded chart. If the user agrees, its range is resolved again.
     await window.openFile('test-values.yaml');
     await lens('Check Chart Values').click();
     await window.choose('Chart in a Repository');
     await window.page.locator('.quick-input-title', { hasText: 'Select Chart for Values' }).waitFor();
     await window.type(`${repository.url}/db@1.x`);
     await problems(/^test-values\.yaml: replica: The chart ignores "replica"[^\n]*$/);
+    assert.equal(repository.requests.length, 2);
+    await window.dialog('Download');
+    await untilPasses(async () => assert.equal(repository.requests.length, 4));
     await lens('Chart: db').waitFor();
     await window.milestone('values');
-    assert.equal(repository.requests.length, 2);
 
     // Only the Application tells that this file has values.
     await window.openFile('staging.yaml');

@@ -28,10 +28,8 @@ export function repeatsFailure(rollout: Rollout, pod: PodItem): boolean {
     revisionOf(peer) === revision &&
     !rollout.model.retried.has(peer) &&
     !peer.failures.some((failure) => endsWithPredecessor(rollout, pod, peer, failure));
-  return (
-    brokenPredecessor(rollout, pod) !== undefined ||
-    (!rollout.servingRevisions.has(revision) && rollout.failingPods.some(hasFailed))
-  );
+  const peers = rollout.servingRevisions.has(revision) ? [] : rollout.failingPods;
+  return [brokenPredecessor(rollout, pod) ?? [], peers].flat().some(hasFailed);
 }
 
 /** Finds a pod of the set whose failure shows that the new pod's image or revision doesn't work. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { Model } from '../../../../src/plans/model/model.ts';
 import { Rollout } from '../../../../src/plans/simulation/rollout.ts';
-import { item, patch, predicted, templateWith } from '../support.ts';
+import { codesOf, item, patch, predicted, templateWith } from '../support.ts';
 
 const PENDING_PODS = 5;
 const NO_PORT = "0/9 nodes are available: 1 node(s) didn't have free ports for the requested pod ports.";
@@ -56,4 +56,9 @@ function countLookups(t: TestContext, nodeCount: number): number {
 test('the work of a simulation grows linearly with the nodes of a DaemonSet that has pending pods', (t) => {
   const [small, large] = [countLookups(t, 25), countLookups(t, 100)];
   assert.ok(large < 5 * small, `${small} lookups for 25 nodes, and ${large} for 100`);
+});
+
+test('turning off maxSurge waits for nothing, even if the nodes with pending pods come first', () => {
+  const plan = turnOffSurge(PENDING_PODS + 2);
+  assert.deepEqual([plan.effects.filter(({ isDelayed }) => isDelayed), codesOf(plan)], [[], ['revision']]);
 });

@@ -12,6 +12,7 @@ import type { RenderedChart } from './renderedChart.ts';
 
 /** The name that `helm template` uses by default. */
 export const PLACEHOLDER = 'release-name';
+const SHORTEST = 'a';
 
 /**
  * The rules that a name breaks if it is too long, or is cut to the same text as another one. Other errors are
@@ -50,12 +51,14 @@ export async function findPlaceholderErrors(
   );
   if (suspects.length === 0) return avoidable;
   const chartName = stringAt(rootOf(indexSources(chart.sources).get(`${chart.uri}Chart.yaml`)), 'name');
-  for (const name of new Set(['a', chartName ?? 'a'])) {
+  for (const name of new Set([SHORTEST, chartName ?? SHORTEST])) {
     const other = lintLengths(outputFile(chart.uri, (await render(name)).text), { version });
     // If Helm fails, or prints other objects, the fields can't be compared.
     if (other.kinds !== own.kinds) continue;
     const remaining = new Set(other.errors.map(pathKey));
-    for (const one of suspects) if (!remaining.has(pathKey(one))) avoidable.add(fieldKey(one));
+    // With the chart's name, two names can differ for another reason than their length.
+    for (const one of suspects.filter(({ code }) => name === SHORTEST || code !== 'duplicate-item'))
+      if (!remaining.has(pathKey(one))) avoidable.add(fieldKey(one));
   }
   return avoidable;
 }

@@ -126,3 +126,21 @@ spec:
     ['warning duplicate-item'],
   );
 });
+
+test("two names that differ only for a release with the chart's name are an error", async (t) => {
+  const root = await temporaryFolder(t, {
+    'Chart.yaml': 'apiVersion: v2\nname: app\nversion: 1.0.0\n',
+    'templates/service.yaml': `apiVersion: v1
+kind: Service
+metadata: {name: app}
+spec:
+  ports: [{name: ${FULL_NAME}, port: 80}, {name: ${PREFIXED}, port: 443}]
+`,
+  });
+  const { lintPaths, parseOptions } = await builtCliParts();
+  const { results } = await lintPaths(parseOptions([root]));
+  assert.deepEqual(
+    results.flatMap(({ findings }) => findings).map(({ code, severity }) => `${severity} ${code}`),
+    ['error duplicate-item'],
+  );
+});

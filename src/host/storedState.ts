@@ -33,7 +33,7 @@ export function eachEntry<T>(key: Shape<string>, shape: Shape<T>): Format {
 
 /**
  * VS Code's global or workspace state, without its damaged parts. A damaged value may be the only copy of a
- * StatefulSet, so it is added to the list `damaged.<key>` before it is overwritten.
+ * StatefulSet, so these parts are added to the list `damaged.<key>` before they are overwritten.
  */
 export class StoredState implements Memento {
   readonly #memento: Memento;
@@ -60,9 +60,10 @@ export class StoredState implements Memento {
   async update(key: string, value: unknown): Promise<void> {
     const { stored, intact } = this.#read(key);
     const backup = `damaged.${key}`;
+    const earlier = [this.#memento.get(backup, [])].flat();
     // Both writes start at once, so that the next caller already reads the new value.
     await Promise.all([
-      stored !== intact && this.#memento.update(backup, [...[this.#memento.get(backup, [])].flat(), stored]),
+      stored !== intact && this.#memento.update(backup, [...earlier, damagedPart(stored, intact)]),
       this.#memento.update(key, value),
     ]);
   }
@@ -76,9 +77,16 @@ export class StoredState implements Memento {
       this.#reported.add(key);
       this.#log(
         'warn',
-        `The stored value "${key}" is damaged. Only its intact entries are used. Before it is overwritten, it is copied to "damaged.${key}".`,
+        `The stored value "${key}" is damaged. Only its intact entries are used. Before the others are overwritten, they are copied to "damaged.${key}".`,
       );
     }
     return { stored, intact };
   }
+}
+
+/** An intact entry can contain passwords, and must not outlive its purpose in a copy. */
+function damagedPart(stored: unknown, intact: unknown): unknown {
+  if (Array.isArray(stored) && Array.isArray(intact)) return stored.filter((item) => !intact.includes(item));
+  if (!isMap(stored) || !isMap(intact)) return stored;
+  return Object.fromEntries(Object.entries(stored).filter(([name]) => !Object.hasOwn(intact, name)));
 }

@@ -220,6 +220,14 @@ test('keeps each damaged saved set when other re-creations are saved', async () 
   assert.deepEqual(memento.get('damaged.replacements'), [cut, first]);
 });
 
+test('keeps no copy of an intact saved set beside a damaged one', async () => {
+  const [first = assert.fail(), second = assert.fail()] = open().savedSets.unfinished;
+  const cut = { ...first, manifest: first.manifest.slice(0, -1) };
+  const { savedSets, memento } = open({ replacements: [cut, second] });
+  await savedSets.update({ saved: second, isDone: true });
+  assert.deepEqual(memento.get('damaged.replacements'), [[cut]]);
+});
+
 test('rejects a key that has no format', () => {
   assert.throws(() => open().get('other'), /no stored format/);
 });

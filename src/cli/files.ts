@@ -128,7 +128,7 @@ async function readLimited(name: string, input: AsyncIterable<Buffer>): Promise<
     size += chunk.length;
     if (size > MAX_FILE_MB << 20)
       throw new UsageError(
-        `${name} is larger than ${MAX_FILE_MB} MB. Split it, or leave it out with --exclude.`,
+        `${name} is larger than ${MAX_FILE_MB} MB. Split it, or leave it out, for example with --exclude.`,
       );
     chunks.push(chunk);
   }

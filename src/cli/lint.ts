@@ -30,6 +30,7 @@ import { Coverage, type CoverageReport, embeddedSets, setsInText } from './cover
 import { GivenFiles } from './files.ts';
 import { type Options, severities, UsageError } from './options.ts';
 import { type FileResult, locate, type NamedFile, type NotedFinding } from './result.ts';
+import { startAhead } from './startAhead.ts';
 
 export interface LintResult extends CoverageReport {
   readonly results: readonly FileResult[];
@@ -47,22 +48,6 @@ export async function lintPaths(options: Options): Promise<LintResult> {
   await run.given.read();
   await (options.chart ? run.lintValues(options.chart) : run.lintAll());
   return run.result();
-}
-
-/** Yields each input with its result, after starting the next one. So a program runs while we lint. */
-function* startAhead<T>(
-  inputs: Iterable<string>,
-  start: (input: string) => Promise<T>,
-): Generator<readonly [string, Promise<T>]> {
-  let current: readonly [string, Promise<T>] | undefined;
-  for (const input of inputs) {
-    const result = start(input);
-    // It can fail before its turn, when the caller gets the error.
-    void Promise.allSettled([result]);
-    if (current) yield current;
-    current = [input, result];
-  }
-  if (current) yield current;
 }
 
 class LintRun {

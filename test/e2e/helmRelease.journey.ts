@@ -67,6 +67,9 @@ journey(
     await lens('Check Chart Values').click();
     await window.choose('Chart in a Repository');
     await window.page.locator('.quick-input-title', { hasText: 'Select Chart for Values' }).waitFor();
+    await window.input.fill('https://reader:example@example.com/db');
+    await window.validation('Leave out the login');
+    await window.milestone('login');
     await window.type(`${repository.url}/db@1.x`);
     await problems(/^test-values\.yaml: replica: The chart ignores "replica"[^\n]*$/);
     assert.equal(repository.requests.length, 2);

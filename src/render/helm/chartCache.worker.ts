@@ -11,7 +11,7 @@ import { ifReadable } from '../links.worker.ts';
 import type { RemoteChart } from '../protocol.ts';
 import { run } from '../run.worker.ts';
 import { findHelm } from './helm.worker.ts';
-import { chartAddress, isChartName, isDownloadable, repositoryAddress } from './remoteChart.ts';
+import { chartAddress, hasLogin, isChartName, isDownloadable, repositoryAddress } from './remoteChart.ts';
 import type { Unavailable } from './renderedChart.ts';
 import { isExactVersion } from './versions.ts';
 
@@ -49,7 +49,7 @@ export class ChartCache {
   /**
    * Returns the folder of the unpacked chart, or why there is none. If downloads are allowed, a range is
    * resolved again.
-   * @throws UserError if a download needs Helm and that is missing, or if the cache can't be written
+   * @throws UserError if a download needs Helm and that is missing, or if a missing chart can't be saved
    */
   async findOrDownload(chart: RemoteChart, signal?: AbortSignal): Promise<string | Unavailable> {
     if (!isDownloadable(chart)) return { reason: l10n.t('the chart has no plain HTTP or OCI address') };
@@ -67,6 +67,7 @@ export class ChartCache {
       }
       const result = await this.#download(chart, folder, signal).catch((error: unknown) => {
         if (!(error instanceof Error && 'syscall' in error)) throw error;
+        if (isCached) return { reason: error.message };
         throw new UserError({
           code: 'invalid',
           message: l10n.t("The chart can't be saved: {0}.", error.message),
@@ -117,7 +118,7 @@ async function pull(chart: RemoteChart, folder: string, helm: Helm): Promise<str
   if (repository.startsWith('oci:')) return pullFrom(`${repository.replace(/\/$/, '')}/${name}`);
   // Helm uses a repository's login and certificates only if it gets the repository's name.
   const added = isChartName(repository) ? repository : await findAddedRepository(repository, helm);
-  if (added === undefined) return pullFrom(`--repo=${repository}`, name);
+  if (added === undefined || hasLogin(chart)) return pullFrom(`--repo=${repository}`, name);
   // The user's copy of the index may be outdated, and isn't ours to change.
   const cache = `--repository-cache=${folder}-index`;
   const { text, error } = await helm('repo', 'update', cache, '--', added);

@@ -52,11 +52,11 @@ export async function renderChart(
 ): Promise<RenderedChart> {
   const helm = await findHelm(env);
   const isolated = {
+    ...FEWER_COLLECTIONS,
     ...env,
     KUBECONFIG: devNull,
     HELM_NO_PLUGINS: '1',
     HELM_DEBUG: 'false',
-    ...FEWER_COLLECTIONS,
   };
   const contents = new ChartContents(request.folder, request.workspace, findDependency);
   try {

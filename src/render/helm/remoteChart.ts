@@ -31,7 +31,13 @@ export function chartAddress({ repository, name, version }: RemoteChart): string
   return version === '' ? `${base}/${name}` : `${base}/${name}@${version}`;
 }
 
+const LOGIN = /^(\w+:\/\/)[^/]*@/;
+
+export function hasLogin({ repository }: RemoteChart): boolean {
+  return LOGIN.test(repository);
+}
+
 /** Returns a repository's URL without a user name, a password and a final slash. */
 export function repositoryAddress(repository: string): string {
-  return repository.replace(/^(\w+:\/\/)[^/]*@/, '$1').replace(/\/$/, '');
+  return repository.replace(LOGIN, '$1').replace(/\/$/, '');
 }

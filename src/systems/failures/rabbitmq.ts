@@ -8,7 +8,7 @@ export const rabbitmqFailures = {
     summary: () => l10n.t(".erlang.cookie's permissions are too open"),
     remedy: ({ file = '' }) =>
       l10n.t(
-        "Let an init container run chmod 600 {0} if that file exists, because fsGroup opens it to the group at each mount. If the cookie is in a Secret, first copy it to a writable volume, and chown the copy to the server's user.",
+        "Let an init container run chmod 600 {0} if that file exists, because fsGroup opens it to the group at each mount. If the cookie is in a Secret, first copy it to a writable volume instead of mounting it there, and chown the copy to the server's user.",
         file,
       ),
     source: 'https://www.rabbitmq.com/docs/cli#cookie-file-locations',

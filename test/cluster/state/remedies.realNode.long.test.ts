@@ -207,16 +207,19 @@ describe('remedies for real servers', { skip, concurrency: 4 }, () => {
     const pod = { hostNetwork: true, securityContext: { runAsUser: 101, runAsNonRoot: true, fsGroup: 101 } };
     // The capability alone doesn't help.
     const securityContext = { capabilities: { drop: ['ALL'], add: ['NET_BIND_SERVICE'] } };
-    const env = nginxListeningOn('127.0.0.1:80', { hasWorkers: true });
-    const server = await create(t, { ...programs.nginx, pod }, { env, securityContext });
+    const write = `umask 077; ${programs.nginx.write}`;
+    const listeningOn = (address: string) => nginxListeningOn(address, { hasWorkers: true });
+    const env = listeningOn('unix:/tmp/nginx.sock');
+    const server = await withData(t, { ...programs.nginx, pod, write }, { env, securityContext });
+    await server.edit({ env: listeningOn('127.0.0.1:80') });
     await server.assertCause(
       /port 80\b/,
-      /^To keep .*runAsUser: 0 and runAsNonRoot: false.* NET_BIND_SERVICE, plus CHOWN, SETGID and SETUID/,
+      /^To keep .*runAsUser: 0 and runAsNonRoot: false.* NET_BIND_SERVICE and DAC_OVERRIDE .*, plus CHOWN, SETGID and SETUID/,
       /every client/,
     );
-    const capabilities = { add: ['NET_BIND_SERVICE', 'CHOWN', 'SETGID', 'SETUID'] };
+    const capabilities = { add: ['NET_BIND_SERVICE', 'DAC_OVERRIDE', 'CHOWN', 'SETGID', 'SETUID'] };
     await server.edit({ securityContext: { runAsUser: 0, runAsNonRoot: false, capabilities } });
-    await server.write();
+    await server.assertReadyWithData();
     assert.equal(await server.exec('timeout 10 wget -qO- http://127.0.0.1:80'), 'up');
   });
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { chmod, readdir, readFile } from 'node:fs/promises';
+import fs, { chmod, readdir, readFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
@@ -91,6 +92,8 @@ for (const major of ['3', '4'] as const) {
     const reason = (await user.find(db(repository.url, '1.x'))) ?? '';
     assert.match(reason, /401/);
     assert.ok(!reason.includes(PASSWORD));
+    // A manifest's own login wins.
+    assert.equal(await user.find(db(repository.url.replace('//', '//reader:changed@'), '1.x')), '1.0.0');
   });
 
   test(`an approved download resolves a range again (Helm ${major})`, async (t) => {
@@ -135,3 +138,16 @@ for (const major of ['3', '4'] as const) {
     for (const chart of charts) assert.equal(await user.find(chart), '1.0.0');
   });
 }
+
+test("uses the earlier download of a range if the cache can't be written (fake mkdtemp)", async (t) => {
+  await using repository = await chartRepository(chartFiles);
+  const user = await newUser(t, await helmFolder());
+  assert.equal(await user.find(db(repository.url, '1.x')), '1.0.0');
+  // Root can write to any folder.
+  const denied = Object.assign(new Error('EROFS'), { syscall: 'mkdtemp' });
+  const { mock } = t.mock.method(fs, 'mkdtemp', () => Promise.reject(denied));
+  syncBuiltinESMExports();
+  t.after(() => (mock.restore(), syncBuiltinESMExports()));
+  assert.equal(await user.find(db(repository.url, '1.x')), '1.0.0');
+  await assert.rejects(user.find(db(repository.url, '2.x')), /can't be saved: EROFS/);
+});

@@ -7,7 +7,7 @@ import { showDialog, showStatus, withProgress, withStatus } from '../../../host/
 import { askText, pick } from '../../../host/quickInput.ts';
 import { requireTrust } from '../../../host/trust.ts';
 import type { WorkerClient } from '../../../host/workerClient.ts';
-import { chartAddress, parseChartAddress } from '../../../render/helm/remoteChart.ts';
+import { chartAddress, hasLogin, parseChartAddress } from '../../../render/helm/remoteChart.ts';
 import type { RemoteChart } from '../../../render/protocol.ts';
 import { sourceOf } from './commands.ui.ts';
 import { outputRequests } from './protocol.ts';
@@ -49,7 +49,8 @@ export async function checkValues(deps: Deps, file?: unknown): Promise<void> {
     const [reason] = reasons;
     if (reason !== undefined) {
       const addresses = shortListText([...charts.keys()]);
-      const remedy = vscode.l10n.t('Check your connection and {0}, then try again.', addresses);
+      const check = vscode.l10n.t('Check your connection and {0}, then try again.', addresses);
+      const remedy = `${check} ${howToLogIn()}`;
       if (missing().length > 0) throw uncheckedError(reason, remedy);
       const message = sentence(vscode.l10n.t('The values are checked with an earlier download: {0}', reason));
       throw new UserError({ code: 'invalid', message, remedy });
@@ -99,8 +100,13 @@ async function askForChart(before: RemoteChart | undefined): Promise<RemoteChart
     prompt: vscode.l10n.t('Repository, name and optional version. Examples: {0}', examples),
     value: before ? chartAddress(before) : '',
     ignoreFocusOut: true,
-    validate: (text) =>
-      parseChartAddress(text.trim()) ? undefined : vscode.l10n.t('Use an address like these: {0}', examples),
+    validate: (text) => {
+      const chart = parseChartAddress(text.trim());
+      if (!chart) return vscode.l10n.t('Use an address like these: {0}', examples);
+      return hasLogin(chart)
+        ? vscode.l10n.t('Leave out the login, because the address is stored. {0}', howToLogIn())
+        : undefined;
+    },
   });
   return parseChartAddress(address.trim());
 }
@@ -120,6 +126,10 @@ async function confirmDownload(charts: readonly RemoteChart[]): Promise<void> {
     actions: [vscode.l10n.t('Download')],
   });
   if (answer === undefined) throw cancelled();
+}
+
+function howToLogIn(): string {
+  return vscode.l10n.t('For a private repository, run "helm repo add" or "helm registry login".');
 }
 
 function uncheckedError(reason: string, remedy?: string): UserError {

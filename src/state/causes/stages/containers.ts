@@ -94,7 +94,7 @@ function permissionRemedy(path: string, { mount }: Situation): string | undefine
 function portRemedy(port: string, { hasHostNetwork }: Situation): string {
   return hasHostNetwork
     ? l10n.t(
-        'To keep this port, set runAsUser: 0 and runAsNonRoot: false, and add the capability NET_BIND_SERVICE, plus CHOWN, SETGID and SETUID if the server switches to another user. A port above 1023 needs no root, but with hostNetwork, every client and probe must then use that port.',
+        "To keep this port, set runAsUser: 0 and runAsNonRoot: false, and add the capabilities NET_BIND_SERVICE and DAC_OVERRIDE (for the former user's files), plus CHOWN, SETGID and SETUID if the server switches to another user. A port above 1023 needs no root, but with hostNetwork, every client and probe must then use that port.",
       )
     : l10n.t(
         `To keep this port, set the sysctl net.ipv4.ip_unprivileged_port_start to "{0}" in the pod's securityContext. If you use a port above 1023 instead, also change the probes, the Service's targetPort, and clients that connect directly to the pod.`,

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { anyOf } from '../base/patterns.ts';
 import { decodeText } from '../base/text.ts';
 import { ignoring } from '../manifests/workspace/gitIgnore.ts';
-import { parse } from '../manifests/yaml/parse.ts';
+import { MAX_MANIFEST_MB, parse } from '../manifests/yaml/parse.ts';
 import { filesBelow, isYaml, pathFrom, readTextFile } from '../render/files.worker.ts';
 import { Boundary, ifReadable } from '../render/links.worker.ts';
 import type { Repositories } from '../render/repository.worker.ts';
@@ -18,9 +18,6 @@ const OTHER_SOURCE = anyOf(
   /\.(?:j2|jinja2?|jsonnet|libsonnet|cue|tf|tftpl|tpl|tmpl|gotmpl|template|erb)$/i, // db.jsonnet
   /\.(?:dhall|pkl|k|nix|sh|json|ya?ml\.\w+)$/i, // db.yaml.in
 );
-
-/** The same limit as for the output of Helm and Kustomize. */
-const MAX_FILE_MB = 32;
 
 /** The files in the arguments. */
 export class GivenFiles {
@@ -126,9 +123,9 @@ async function readLimited(name: string, input: AsyncIterable<Buffer>): Promise<
   let size = 0;
   for await (const chunk of input) {
     size += chunk.length;
-    if (size > MAX_FILE_MB << 20)
+    if (size > MAX_MANIFEST_MB << 20)
       throw new UsageError(
-        `${name} is larger than ${MAX_FILE_MB} MB. Split it, or leave it out, for example with --exclude.`,
+        `${name} is larger than ${MAX_MANIFEST_MB} MB. Split it, or leave it out, for example with --exclude.`,
       );
     chunks.push(chunk);
   }

@@ -6,6 +6,7 @@ import { memo } from '../base/memo.ts';
 import { childEnv } from '../kube/auth/environment.ts';
 import { findCommand } from '../kube/auth/execPlugin.ts';
 import type { Env } from '../kube/auth/types.ts';
+import { MAX_MANIFEST_MB } from '../manifests/yaml/parse.ts';
 import type { Rendered } from './protocol.ts';
 
 /** Nothing can listen on port 0. */
@@ -19,7 +20,6 @@ const UNSHARE_FLAGS = [['--net'], ['--user', '--net']];
 const PROBE_TIMEOUT = 10_000;
 
 /** The limits for a program's output and memory. */
-const MAX_OUTPUT_MB = 32;
 const MAX_MEMORY_MB = 2048;
 
 type Result = Pick<Rendered, 'text' | 'error' | 'wasStopped'>;
@@ -80,7 +80,7 @@ function execute(
       env: childEnv(env),
       timeout,
       killSignal: 'SIGKILL',
-      maxBuffer: MAX_OUTPUT_MB << 20,
+      maxBuffer: MAX_MANIFEST_MB << 20,
       signal,
     } as const;
     execFile(command, args, options, (failure, text, stderr) => {
@@ -103,7 +103,7 @@ function exceededLimit(
   timeout: number,
 ): string | undefined {
   if (failure.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER')
-    return l10n.t('Stopped {0} after {1} MB of output.', name, MAX_OUTPUT_MB);
+    return l10n.t('Stopped {0} after {1} MB of output.', name, MAX_MANIFEST_MB);
   if (failure.killed) return l10n.t('Stopped {0} after {1} seconds.', name, timeout / 1000);
   if (/^fatal error: (?:runtime: )?(?:out of|cannot allocate) memory/m.test(stderr))
     return l10n.t('Stopped {0}, because it needs more than {1} MB of memory.', name, MAX_MEMORY_MB);

@@ -137,6 +137,9 @@ export interface Manifest {
   readonly templated: boolean;
 }
 
+/** The size limit of a manifest, and of the output of Helm and Kustomize. */
+export const MAX_MANIFEST_MB = 32;
+
 /**
  * Parses a file. Never throws; errors are recorded in the returned documents. Unchanged documents are reused
  * from `before`, even if they have moved.

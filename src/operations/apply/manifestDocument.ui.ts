@@ -5,7 +5,7 @@ import type { WorkerClient } from '../../host/workerClient.ts';
 import type { ManifestObject } from '../../kube/api/types.ts';
 import { kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import { seqAt } from '../../manifests/yaml/nodes.ts';
-import { type Manifest, parse } from '../../manifests/yaml/parse.ts';
+import { type Manifest, MAX_MANIFEST_MB, parse } from '../../manifests/yaml/parse.ts';
 import { invalidError } from '../../plans/model/errors.ts';
 import type { FileSource, Source, Target } from '../../targets/target.ui.ts';
 import { buildOverlay } from './buildOverlay.ui.ts';
@@ -55,7 +55,14 @@ async function openFile(source: FileSource, needs: Needs): Promise<readonly Open
       throw invalidError(vscode.l10n.t("Can't read the file: {0}", toErrorData(error).message));
     },
   );
-  const manifest = parse(document.getText());
+  const text = document.getText();
+  if (text.length > MAX_MANIFEST_MB << 20) {
+    throw invalidError(
+      vscode.l10n.t('This file is larger than {0} MB.', MAX_MANIFEST_MB),
+      vscode.l10n.t('Use kubectl instead.'),
+    );
+  }
+  const manifest = parse(text);
   assertNotForKustomize(manifest);
   assertValid(document, manifest);
   if (source.mayBeEmpty && manifest.documents.every(({ root }) => !root || root.type === 'scalar')) return [];

@@ -7,6 +7,7 @@ import { UserError } from '../../base/errors.ts';
 import { decodeText } from '../../base/text.ts';
 import { isKustomization, kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import type { YamlNode } from '../../manifests/yaml/nodes.ts';
+import { MAX_MANIFEST_MB } from '../../manifests/yaml/parse.ts';
 import { Boundary, ifReadable } from '../links.worker.ts';
 import type { SourceFile } from '../protocol.ts';
 import { unambiguousYaml } from './unambiguousYaml.ts';
@@ -125,8 +126,13 @@ class Walk {
 
   async #read(file: string): Promise<string | undefined> {
     const real = await this.#boundary.resolve(file);
+    const found = real === undefined ? undefined : await ifReadable(stat(real));
     // Reading a pipe or a device never ends.
-    if (real === undefined || !(await ifReadable(stat(real)))?.isFile()) return undefined;
+    if (real === undefined || !found?.isFile()) return undefined;
+    if (found.size > MAX_MANIFEST_MB << 20) {
+      const message = l10n.t('{0} is larger than {1} MB.', file, MAX_MANIFEST_MB);
+      throw new UserError({ code: 'invalid', message });
+    }
     const bytes = await ifReadable(readFile(real));
     const uri = pathToFileURL(file).href;
     this.files.add(uri);

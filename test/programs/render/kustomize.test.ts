@@ -129,6 +129,12 @@ test("doesn't read a device", async (t) => {
   assert.match((await build()).error ?? '', /leaves the workspace/);
 });
 
+test('refuses a resource over the limit without building', async (t) => {
+  const { write, build } = await workspace(t);
+  await write({ 'app/kustomization.yaml': 'resources: [a.yaml]', 'app/a.yaml': `#${'x'.repeat(32 << 20)}` });
+  assert.match((await build()).error ?? '', /a\.yaml is larger than 32 MB/);
+});
+
 test("a downloaded repository can't run a command", async (t) => {
   const { root, write, marker, attack, build } = await workspace(t);
   const base = `${(await serve(t, root)).origin}/base.git`;

@@ -137,6 +137,7 @@ test("explains why a file can't be applied, without a dialog", async () => {
       /^Correct it/,
     ],
     ['Dear diary,\n\ttoday: [I learned "YAML\n', /^Invalid YAML on line 2: /, /^Correct it/],
+    [`${configMap('a')}#${'x'.repeat(32 << 20)}`, /^This file is larger than 32 MB\./, /kubectl/],
   ] as const) {
     fake.files = { '/a.yaml': text };
     await assert.rejects(applyManifest(deps().deps, new Uri('/a.yaml')), { message, remedy });

@@ -73,7 +73,7 @@ journey(
     await window.type(`${repository.url}/db@1.x`);
     await problems(/^test-values\.yaml: replica: The chart ignores "replica"[^\n]*$/);
     assert.equal(repository.requests.length, 2);
-    await window.dialog('Download');
+    assert.match((await window.dialog('Download')).detail, /db@1\.x \(again, in case/);
     await untilPasses(async () => assert.equal(repository.requests.length, 4));
     await lens('Chart: db').waitFor();
     await window.milestone('values');

@@ -40,7 +40,7 @@ export async function checkValues(deps: Deps, file?: unknown): Promise<void> {
   const ranges = followed.flatMap(({ output }) => output?.ranges ?? []);
   const charts = new Map([...missing(), ...ranges].map((chart) => [chartAddress(chart), chart]));
   if (charts.size > 0) {
-    await confirmDownload([...charts.values()]);
+    await confirmDownload([...charts.values()], ranges);
     const reasons = await withProgress(vscode.l10n.t('Downloading charts…'), (_report, token) =>
       deps.worker.request(outputRequests.download, { charts: [...charts.values()] }, token),
     );
@@ -111,14 +111,21 @@ async function askForChart(before: RemoteChart | undefined): Promise<RemoteChart
   return parseChartAddress(address.trim());
 }
 
-async function confirmDownload(charts: readonly RemoteChart[]): Promise<void> {
+/** @param ranges those of the charts that have been downloaded before */
+async function confirmDownload(
+  charts: readonly RemoteChart[],
+  ranges: readonly RemoteChart[],
+): Promise<void> {
+  const known = new Set(ranges.map(chartAddress));
+  const describe = (address: string): string =>
+    known.has(address) ? vscode.l10n.t('{0} (again, in case there is a newer version)', address) : address;
   const answer = await showDialog({
     message:
       charts.length === 1
         ? vscode.l10n.t('Download chart {0}?', charts[0]?.name ?? '')
         : vscode.l10n.t('Download {0} charts?', charts.length),
     detail: [
-      charts.map(chartAddress),
+      charts.map(chartAddress).map(describe),
       vscode.l10n.t(
         'Helm downloads with your credentials, and Kube Sets keeps a copy. Your values stay on this machine.',
       ),

@@ -1,4 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import { memo } from '../base/memo.ts';
+import { LintCache } from '../manifests/lint/cache.ts';
 import { lint, type LintOptions } from '../manifests/lint/lint.ts';
 import { withUncertainty } from '../manifests/lint/rule.ts';
 import { type BuildResults, canChange } from '../manifests/lint/sources.ts';
@@ -53,8 +55,12 @@ export class BuildOutput implements Output {
   readonly skippedSources: readonly SkippedSource[];
   /** The verdicts of the last {@link lint}, by the URI of the source. Empty if nothing was built. */
   verdicts: ReadonlyMap<string, BuildResults> = new Map();
+  /** By the URI of a source, or the index of a variant in `applied`. */
+  readonly #lintCaches: Map<string | number, LintCache>;
 
-  constructor(build: Build) {
+  /** @param before the previous output of this build. Its unchanged documents aren't checked again */
+  constructor(build: Build, before?: BuildOutput) {
+    this.#lintCaches = before ? before.#lintCaches : new Map<string | number, LintCache>();
     this.build = build;
     this.charts = build.applied.flatMap(({ charts }) => charts);
     const parts = build.applied.flatMap(({ file, charts }) => [file.manifest, ...charts]);
@@ -68,18 +74,27 @@ export class BuildOutput implements Output {
     ];
   }
 
+  /** Returns the output of the release that an object in a file declares. */
+  chartOf(uri: string, owner: string | undefined): ChartOutput | undefined {
+    return this.charts.find(({ use }) => use?.at.uri === uri && use.owner === owner);
+  }
+
   lint(options: LintOptions): readonly TracedFinding[] {
     const { kustomization, output, sources, applied } = this.build;
-    const own = new SourceFindings(sources, [...sources.values()], options);
+    const cached = (key: string | number): LintOptions => ({
+      ...options,
+      cache: memo(this.#lintCaches, key, () => new LintCache()),
+    });
+    const own = new SourceFindings(sources, [...sources.values()], cached);
     const trace: Trace = kustomization
       ? kustomizationTracer(sources, output.manifest, (finding, place) => own.like(finding, place).length > 0)
       : ({ range }) => [{ uri: output.uri, range }];
     const findings = kustomization ? buildFailures(kustomization, sources).map(failureFinding) : [];
     const isBuilt = findings.length === 0;
     let offset = 0;
-    for (const variant of applied) {
+    for (const [i, variant] of applied.entries()) {
       const parts = [
-        { text: variant.file.manifest.text, found: this.#lintApplied(variant, options) },
+        { text: variant.file.manifest.text, found: this.#lintApplied(variant, cached(i)) },
         // The cluster's facts are about the context's namespace, not that of the release.
         ...variant.charts.map((chart) => ({
           text: chart.text,

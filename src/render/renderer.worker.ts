@@ -12,7 +12,7 @@ import { parse } from '../manifests/yaml/parse.ts';
 import { replacePlaceholders } from '../manifests/yaml/placeholders.ts';
 import { type Applied, type Build, BuildOutput } from './buildOutput.ts';
 import { foldersAround, readTextFile } from './files.worker.ts';
-import { findAppliers } from './gitops/appliers.worker.ts';
+import { type Applier, findAppliers } from './gitops/appliers.worker.ts';
 import type { DeclaredRelease } from './gitops/declaredRelease.ts';
 import { helmChartsIn, releasesIn } from './gitops/releases.worker.ts';
 import { substituted } from './gitops/substitution.ts';
@@ -44,6 +44,7 @@ const RELEASE_NAME = /^[a-z\d](?:[a-z\d.-]{0,51}[a-z\d])?$/;
 /**
  * Turns files into the objects that will be applied. The errors of Helm and Kustomize are part of the output.
  * All methods throw a UserError if the program that they need is missing, and paths are absolute.
+ * `before` is the previous output of the same request. What hasn't changed since then is reused.
  */
 export class Renderer {
   readonly #deps: RendererDeps;
@@ -52,7 +53,6 @@ export class Renderer {
     this.#deps = deps;
   }
 
-  /** @param before the previous output of this request, to reuse what hasn't changed */
   async chart(
     request: Omit<ChartRequest, 'workspace' | 'version'>,
     use?: ChartUse,
@@ -85,38 +85,47 @@ export class Renderer {
     );
   }
 
-  async kustomization(folder: string): Promise<BuildOutput> {
+  async kustomization(folder: string, before?: BuildOutput): Promise<BuildOutput> {
     const { workspace, env, signal } = this.#deps;
-    let kustomization = await kustomize({ folder, workspace, approved: [] }, env, signal);
-    const missing = missingPath(kustomization.error ?? '');
     const repository = await this.#deps.repositories.around(folder, workspace);
+    // A large repository takes about as long to search as a build takes.
+    const [built, appliers] = await Promise.all([
+      kustomize({ folder, workspace, approved: [] }, env, signal),
+      findAppliers(folder, repository),
+    ]);
+    let kustomization = built;
+    const missing = missingPath(kustomization.error ?? '');
     // Keys and generated manifests are added before the real build.
     if (missing !== undefined && repository.contains(missing) && (await repository.ignores(missing, true)))
       kustomization = {
         ...kustomization,
         uncertainty: l10n.t('it needs a file that .gitignore keeps out of the repository'),
       };
-    const output = outputFile(kustomization.uri, kustomization.text);
-    const sources = indexSources(kustomization.sources);
+    const output = outputFile(kustomization.uri, kustomization.text, before?.build.output);
+    const sources = indexSources(kustomization.sources, before?.build.sources);
     const skipReason = whyNotBuilt(kustomization);
     const skippedSources: SkippedSource[] = [];
     if (skipReason) skippedSources.push({ reason: l10n.t('not built, because {0}', skipReason.reason) });
     else if (kustomization.error !== undefined)
       skippedSources.push({ reason: l10n.t("Kustomize can't build it") });
-    return this.#applied({ kustomization, output, sources, skippedSources }, folder, folder);
+    return this.#applied({ kustomization, output, sources, skippedSources }, repository, appliers, before);
   }
 
   /** Renders a manifest that no kustomization uses. */
-  manifest(file: ManifestFile): Promise<BuildOutput> {
+  async manifest(file: ManifestFile, before?: BuildOutput): Promise<BuildOutput> {
     const path = fileURLToPath(file.uri);
-    const sources = new Map([[file.uri, file]]);
-    return this.#applied({ output: file, sources, skippedSources: [] }, path, dirname(path));
+    const repository = await this.#deps.repositories.around(dirname(path), this.#deps.workspace);
+    const build = { output: file, sources: new Map([[file.uri, file]]), skippedSources: [] };
+    return this.#applied(build, repository, await findAppliers(path, repository), before);
   }
 
   /** Adds Flux's variables and the releases to a build. */
-  async #applied(build: Omit<Build, 'applied'>, path: string, folder: string): Promise<BuildOutput> {
-    const repository = await this.#deps.repositories.around(folder, this.#deps.workspace);
-    const appliers = await findAppliers(path, repository);
+  async #applied(
+    build: Omit<Build, 'applied'>,
+    repository: Repository,
+    appliers: readonly Applier[],
+    before: BuildOutput | undefined,
+  ): Promise<BuildOutput> {
     const skippedSources = [...build.skippedSources];
     const applied = new Map<string, Applied>();
     for (const applier of appliers.length > 0 ? appliers : [undefined]) {
@@ -130,20 +139,25 @@ export class Renderer {
       for (const { uri, release } of declared) {
         const namespace = release.namespace ?? stringAt(applier?.spec, 'targetNamespace');
         const isPatched = release.isPatched === true || canChange(applier?.spec, 'HelmRelease', '');
-        const chart = await this.#release({ ...release, namespace, isPatched }, uri);
+        const chart = await this.#release({ ...release, namespace, isPatched }, uri, before);
         if (chart instanceof ChartOutput) charts.push(chart);
         else skippedSources.push(chart);
       }
       const neighbors = [result.file, ...charts.map(({ file }) => file)];
       if (build.skippedSources.length > 0) neighbors.push(...build.sources.values());
-      if (!build.kustomization && charts.length > 0) neighbors.push(...(await repository.filesIn(folder)));
+      if (!build.kustomization && charts.length > 0)
+        neighbors.push(...(await repository.filesIn(dirname(fileURLToPath(build.output.uri)))));
       applied.set(result.file.manifest.text, { ...result, applier: applier?.spec, charts, neighbors });
     }
-    return new BuildOutput({ ...build, skippedSources, applied: [...applied.values()] });
+    return new BuildOutput({ ...build, skippedSources, applied: [...applied.values()] }, before);
   }
 
   /** @param uri the file that declares the release */
-  async #release(declared: DeclaredRelease, uri: string): Promise<ChartOutput | SkippedSource> {
+  async #release(
+    declared: DeclaredRelease,
+    uri: string,
+    before?: BuildOutput,
+  ): Promise<ChartOutput | SkippedSource> {
     const { chart, range, owner, isPatched } = declared;
     if (typeof chart !== 'string' && 'reason' in chart) return { owner, chart: declared.name, ...chart };
     const isRemote = typeof chart !== 'string';
@@ -160,7 +174,7 @@ export class Renderer {
       };
       const skipsSchema = hasUnknownValues || declared.skipsSchema === true;
       const use = { name, owner, at: { uri, range }, isRemote, hasUnknownName, hasUnknownValues, isPatched };
-      return await this.chart({ folder, values, release, skipsSchema }, use);
+      return await this.chart({ folder, values, release, skipsSchema }, use, before?.chartOf(uri, owner));
     } catch (error) {
       if (!(error instanceof UserError) || hasCode(error, 'cancelled')) throw error;
       return { owner, chart: name, reason: withRemedy(error) };

@@ -10,16 +10,16 @@ import { lineAround, type SourceLocation, type Sources } from './trace.ts';
 export class SourceFindings {
   readonly #sources: Sources;
   readonly #scope: readonly ManifestFile[];
-  readonly #options: LintOptions;
+  readonly #optionsFor: (uri: string) => LintOptions;
   /** By URI and document. */
   readonly #known = new Map<string, ReadonlyMap<number, readonly Finding[]>>();
   readonly #confirmed = new Set<Finding>();
 
   /** @param scope the files in which references are resolved */
-  constructor(sources: Sources, scope: readonly ManifestFile[], options: LintOptions) {
+  constructor(sources: Sources, scope: readonly ManifestFile[], optionsFor: (uri: string) => LintOptions) {
     this.#sources = sources;
     this.#scope = scope;
-    this.#options = options;
+    this.#optionsFor = optionsFor;
   }
 
   /** Returns those that are the same as a finding of the output whose cause is at `place`. */
@@ -55,7 +55,7 @@ export class SourceFindings {
 
   #of(file: ManifestFile): ReadonlyMap<number, readonly Finding[]> {
     return memo(this.#known, file.uri, () =>
-      Map.groupBy(lint(file, this.#scope, this.#options), ({ document }) => document),
+      Map.groupBy(lint(file, this.#scope, this.#optionsFor(file.uri)), ({ document }) => document),
     );
   }
 }

@@ -35,8 +35,17 @@ export function rootOf(file: ManifestFile | undefined): YamlNode | undefined {
   return file?.manifest.documents[0]?.root;
 }
 
-export function indexSources(sources: readonly SourceFile[]): Sources {
-  return new Map(sources.map((source) => [source.uri, parseLazily(source)]));
+/** @param before earlier sources. The unchanged ones aren't parsed again */
+export function indexSources(sources: readonly SourceFile[], before?: Sources): Sources {
+  return new Map(
+    sources.map((source) => {
+      const known = before?.get(source.uri);
+      return [
+        source.uri,
+        known && 'text' in known && known.text === source.text ? known : parseLazily(source),
+      ];
+    }),
+  );
 }
 
 /** Returns the node that a finding is about. Returns undefined for a syntax error. */

@@ -12,7 +12,7 @@ import { findReferenced } from './references.worker.ts';
 import type { Variables } from './substitution.ts';
 
 /** What a Flux Kustomization or an Argo CD Application does to the objects at its path. */
-interface Applier {
+export interface Applier {
   /** Has fields like those of a kustomization, such as `patches`. */
   readonly spec: YamlNode | undefined;
   /** Undefined if it substitutes nothing. */
@@ -43,7 +43,10 @@ export async function hasKustomization(folder: string): Promise<boolean> {
 
 async function indexAppliers(repository: Repository): Promise<ReadonlyMap<string, readonly Located[]>> {
   const byPath = new Map<string, Located[]>();
-  const all = [...(await repository.objects('Kustomization')), ...(await repository.objects('Application'))];
+  const all = [
+    ...(await repository.objects('Kustomization', 'kustomize.toolkit.fluxcd.io')),
+    ...(await repository.objects('Application', 'argoproj.io')),
+  ];
   for (const located of all) {
     const spec = at(located.object.node, 'spec');
     const path = stringAt(spec, 'path') ?? stringAt(spec, 'source', 'path');

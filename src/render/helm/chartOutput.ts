@@ -27,6 +27,7 @@ import { MisspelledValues } from './misspelledValues.ts';
 import { fieldKey, findPlaceholderErrors, PLACEHOLDER } from './releaseName.ts';
 import type { ForeignDependency, RenderedChart } from './renderedChart.ts';
 import { ChartTracer } from './traceChart.ts';
+import type { ValueReads } from './valueReads.ts';
 import { versionFindings } from './versionLabels.ts';
 
 /** The output of a chart. */
@@ -41,6 +42,7 @@ export class ChartOutput implements Output {
   readonly file: ManifestFile;
   readonly #uncertainties: ChartUncertainties;
   readonly #lintCache: LintCache;
+  #valueReads: ValueReads | undefined;
   #placeholderErrors: ReadonlySet<string> = new Set();
 
   /**
@@ -49,6 +51,7 @@ export class ChartOutput implements Output {
    */
   constructor(chart: RenderedChart, use?: ChartUse, before?: ChartOutput) {
     this.#lintCache = before ? before.#lintCache : new LintCache();
+    this.#valueReads = before && before.#valueReads;
     this.chart = chart;
     this.text = chart.text;
     this.error = chart.error;
@@ -57,7 +60,7 @@ export class ChartOutput implements Output {
     this.objects = objectsOf(this.file.manifest);
     const inline = chart.values.flatMap((values) => (typeof values === 'string' ? [] : (values.file ?? [])));
     this.files = new Map([
-      ...indexSources(chart.sources),
+      ...indexSources(chart.sources, before?.files),
       ...inline.map((file) => [file.uri, file] as const),
     ]);
     this.tracer = new ChartTracer(chart, this.files, this.file.manifest, (uri) => this.isForeign(uri));
@@ -150,7 +153,7 @@ export class ChartOutput implements Output {
       ...this.#misspelledValues(),
     ];
     const distinct = selectReported(findings, this.files, options, (finding) => this.#variantOf(finding));
-    const inSources = new SourceFindings(this.files, [], options);
+    const inSources = new SourceFindings(this.files, [], () => options);
     const shown = distinct.map((finding) => {
       // A template can be a plain manifest.
       const isOwnTemplate = finding.uri.startsWith(this.chart.uri) && !this.isForeign(finding.uri);
@@ -214,7 +217,8 @@ export class ChartOutput implements Output {
 
   #misspelledValues(): readonly TracedFinding[] {
     if (this.chart.otherTemplates === undefined || this.#uncertainties.lacksHelpers) return [];
-    const misspelled = new MisspelledValues(this.tracer);
+    const misspelled = new MisspelledValues(this.tracer, this.#valueReads);
+    this.#valueReads = misspelled.reads;
     const layers = this.tracer.values.layers.filter(({ uri }) => !this.isForeign(uri));
     return layers.flatMap((layer) => misspelled.in(layer, this.#uncertainties.unknownKeys));
   }

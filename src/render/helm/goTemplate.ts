@@ -61,15 +61,9 @@ export function indents({ literal, actions }: TemplateLine): boolean {
 
 /** Returns the offset after the `}}` that ends an action. Strings and comments can contain `}}`, too. */
 function actionEnd(text: string, start: number): number {
-  const closers: Readonly<Record<string, string>> = { '"': '"', "'": "'", '`': '`', '/*': '*/' };
-  let closer: string | undefined;
-  for (let at = start; at < text.length; at++) {
-    const [character, two] = [text.charAt(at), text.slice(at, at + 2)];
-    if (closer === undefined) {
-      if (two === '}}') return at + 2;
-      closer = closers[character] ?? closers[two];
-    } else if (character === '\\' && /["']/.test(closer)) at++;
-    else if (text.startsWith(closer, at)) closer = undefined;
-  }
+  const token = /\}\}|"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|`[^`]*`?|\/\*.*?(?:\*\/|$)/gs;
+  token.lastIndex = start;
+  for (let found = token.exec(text); found; found = token.exec(text))
+    if (found[0] === '}}') return token.lastIndex;
   return text.length;
 }

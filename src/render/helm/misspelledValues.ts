@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isSameJson } from '../../base/json.ts';
 import { memo } from '../../base/memo.ts';
 import { wholeWord } from '../../base/text.ts';
 import { nearest } from '../../manifests/lint/fixes.ts';
@@ -11,24 +12,22 @@ import type { Layer } from './values.ts';
 
 /** Finds the keys of values that no template can read, and that are close to one that templates do read. */
 export class MisspelledValues {
+  readonly reads: ValueReads;
   readonly #tracer: ChartTracer;
-  readonly #reads: ValueReads;
   /** The texts that can name a key in another way: strings in values, and the conditions of dependencies. */
   readonly #otherTexts: readonly string[];
   readonly #isMentioned = new Map<string, boolean>();
 
-  constructor(tracer: ChartTracer) {
+  /** @param before is reused if the templates are the same */
+  constructor(tracer: ChartTracer, before: ValueReads | undefined) {
     const { chart } = tracer;
     this.#tracer = tracer;
     const textsOf = (path: RegExp): readonly string[] =>
       chart.sources.filter(({ uri }) => path.test(uri.slice(chart.uri.length - 1))).map(({ text }) => text);
     const strings = tracer.values.layers.flatMap(({ root }) => scalarsIn(root)).map(({ text }) => text);
     const withActions = strings.filter((text) => text.includes('{{'));
-    this.#reads = new ValueReads([
-      ...textsOf(/\/templates\//),
-      ...(chart.otherTemplates ?? []),
-      ...withActions,
-    ]);
+    const templates = [...textsOf(/\/templates\//), ...(chart.otherTemplates ?? []), ...withActions];
+    this.reads = before && isSameJson(before.templates, templates) ? before : new ValueReads(templates);
     this.#otherTexts = [strings.join('\n'), ...textsOf(/\/(?:Chart|requirements)\.yaml$/)];
   }
 
@@ -36,7 +35,7 @@ export class MisspelledValues {
   in(layer: Layer, unknown: readonly string[]): readonly TracedFinding[] {
     const visit = (map: MapNode | undefined, keys: readonly string[]): readonly TracedFinding[] => {
       const parent = keys.at(-1) ?? 'Values';
-      if (!map || this.#reads.wholes.has(parent) || unknown.includes(parent)) return [];
+      if (!map || this.reads.wholes.has(parent) || unknown.includes(parent)) return [];
       return map.entries.flatMap((entry) => {
         if (entry.alias || this.#hasAnchor(layer, entry)) return [];
         const meant = this.#meantBy(entry.key, map, keys, layer);
@@ -44,11 +43,11 @@ export class MisspelledValues {
         return visit(mapAt(entry.value), [...keys, entry.key]);
       });
     };
-    return this.#reads.wholes.has('Values') ? [] : visit(mapAt(layer.root), layer.prefix);
+    return this.reads.wholes.has('Values') ? [] : visit(mapAt(layer.root), layer.prefix);
   }
 
   #meantBy(key: string, map: MapNode, keys: readonly string[], layer: Layer): string | undefined {
-    const { words, keysBelow } = this.#reads;
+    const { words, keysBelow } = this.reads;
     if (words.has(key) || !/^[\w-]+$/.test(key)) return undefined;
     const defaults = this.#tracer.values.layers
       .filter(

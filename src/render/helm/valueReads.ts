@@ -15,6 +15,7 @@ const OPERAND = /[$.][\w.]*/g;
 const STRING = /"(?:[^"\\]|\\.)*(?:"|\\?$)/gs;
 
 export class ValueReads {
+  readonly templates: readonly string[];
   /** All words in actions. */
   readonly words = new Set<string>();
   /** For each key, the keys that templates read below it. The root is `Values`. */
@@ -28,6 +29,7 @@ export class ValueReads {
   readonly #looped = new Set<string>();
 
   constructor(templates: readonly string[]) {
+    this.templates = templates;
     for (const [file, text] of templates.entries()) {
       for (const line of templateLines(text)) this.#addLine(line, file);
     }

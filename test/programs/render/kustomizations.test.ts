@@ -2,7 +2,15 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { ensureKubectl } from '../../../dev/cluster/binaries.ts';
-import { assertFindings, changed, convertToUtf16, temporaryFolder, type Files } from './support.ts';
+import { Outputs } from '../../../src/features/editor/render/outputs.worker.ts';
+import {
+  assertFindings,
+  changed,
+  convertToUtf16,
+  temporaryFolder,
+  writeFiles,
+  type Files,
+} from './support.ts';
 
 // Lints the output of the real kubectl.
 
@@ -117,6 +125,26 @@ for (const [name, files] of Object.entries(cases)) {
     await assertFindings(root, files, [join(root, 'prod')]);
   });
 }
+
+test('a later save has the findings of a first one, and reuses unchanged sources', async (t) => {
+  const root = await temporaryFolder(t);
+  const request = { type: 'kustomization', path: join(root, 'prod'), values: [], workspace: [root] } as const;
+  let id = 0;
+  async function save(outputs: Outputs) {
+    await outputs.render({ ...request, id: ++id, version: '1.34' }, t.signal);
+    const open = outputs.open.get(id) ?? assert.fail();
+    const agent = [...(open.build?.files.values() ?? [])].find(({ uri }) => uri.endsWith('/agent.yaml'));
+    return { agent, report: open.lint({ id, hasRelease: false }) };
+  }
+  const outputs = new Outputs(process.env);
+  for (const [name, files] of Object.entries(cases)) {
+    await writeFiles(root, files);
+    assert.deepEqual((await save(outputs)).report, (await save(new Outputs(process.env))).report, name);
+  }
+  await writeFiles(root, overlay(''));
+  const [first, second] = [await save(outputs), await save(outputs)];
+  assert.ok(first.agent && first.agent === second.agent);
+});
 
 test('reports the line that causes a finding in a UTF-16 resource', async (t) => {
   const files = changed(overlay(''), 'base/agent.yaml', 'emptyDir: {}', 'emptydir: {} ← unknown-field');

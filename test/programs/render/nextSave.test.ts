@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Outputs } from '../../../src/features/editor/render/outputs.worker.ts';
+import { rules } from '../../../src/manifests/lint/rules.ts';
 import { chartFiles } from '../../support/helm.ts';
 import { temporaryFolder, useRealPrograms } from './support.ts';
 
@@ -25,7 +26,7 @@ test('a later save has the findings of a first one, and reuses unchanged objects
     await outputs.render(request, new AbortController().signal);
     const open = outputs.open.get(id) ?? assert.fail();
     const service = open.chart?.objects.find(({ kind }) => kind === 'Service');
-    return { service, findings: open.lint({ id, hasRelease: false }).findings };
+    return { service, findings: open.lint({ id, hasRelease: false, version: 34 }).findings };
   }
   const outputs = new Outputs(process.env);
   const first = await save(outputs);
@@ -39,4 +40,19 @@ test('a later save has the findings of a first one, and reuses unchanged objects
     await writeFile(join(path, 'values.yaml'), changed);
     assert.deepEqual((await save(outputs)).findings, (await save(new Outputs(process.env))).findings);
   }
+
+  const check = t.mock.method(
+    rules.find(({ code }) => code === 'quantity-invalid') ?? assert.fail(),
+    'check',
+  );
+  await save(outputs);
+  assert.equal(check.mock.callCount(), 0, 'unchanged objects are checked only once');
+
+  // The template now reads the key that was misspelled.
+  await writeFile(join(path, 'values.yaml'), `${values}prot: 1\n`);
+  const isMisspelled = async () =>
+    (await save(outputs)).findings.some(({ message }) => message.includes('"prot"'));
+  assert.ok(await isMisspelled());
+  await writeFile(join(path, 'templates/NOTES.txt'), '{{ .Values.prot }}');
+  assert.ok(!(await isMisspelled()));
 });

@@ -33,13 +33,16 @@ type OutputFinding = TracedFinding & Pick<UpgradeFinding, 'remedy'>;
 
 /** An output that the editor shows. It stays in the worker, so that its size can't block the editor. */
 export class OpenOutput {
+  /** The folder or file that was rendered. */
+  readonly path: string;
   readonly #output: ChartOutput | BuildOutput;
   readonly #lineMaps = new Map<string, LineMap>();
   #verdicts: readonly (readonly [KubeObject, UpgradeResult])[] = [];
   #findings = new Map<string, OutputFinding>();
 
-  constructor(output: ChartOutput | BuildOutput) {
+  constructor(output: ChartOutput | BuildOutput, path: string) {
     this.#output = output;
+    this.path = path;
   }
 
   get text(): string {
@@ -48,6 +51,10 @@ export class OpenOutput {
 
   get chart(): ChartOutput | undefined {
     return this.#output instanceof ChartOutput ? this.#output : undefined;
+  }
+
+  get build(): BuildOutput | undefined {
+    return this.#output instanceof BuildOutput ? this.#output : undefined;
   }
 
   summary(): Omit<OutputSummary, 'ranges'> {

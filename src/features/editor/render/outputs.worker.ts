@@ -5,7 +5,6 @@ import type { Env } from '../../../kube/auth/types.ts';
 import { readTextFile } from '../../../render/files.worker.ts';
 import { applicationReleases } from '../../../render/gitops/applications.worker.ts';
 import { ChartCache } from '../../../render/helm/chartCache.worker.ts';
-import type { ChartOutput } from '../../../render/helm/chartOutput.ts';
 import type { RemoteChart } from '../../../render/protocol.ts';
 import { Renderer } from '../../../render/renderer.worker.ts';
 import { Repositories } from '../../../render/repository.worker.ts';
@@ -40,7 +39,7 @@ export class Outputs {
       const { ranges } = cache;
       if ('reason' in output)
         return { sources: [], charts: [], skippedSources: [output], sets: [], templates: [], ranges };
-      const open = new OpenOutput(output);
+      const open = new OpenOutput(output, request.path);
       this.open.set(request.id, open);
       return { ...open.summary(), ranges };
     });
@@ -48,15 +47,15 @@ export class Outputs {
     return rendered;
   }
 
-  /** The editor closes a chart's output only when the next one has been rendered. */
-  #latestOutput(folder: string): ChartOutput | undefined {
-    return [...this.open.values()].findLast(({ chart }) => chart?.chart.request.folder === folder)?.chart;
+  /** The editor closes an output only when the next one has been rendered. */
+  #latestOutput(path: string): OpenOutput | undefined {
+    return [...this.open.values()].findLast((open) => open.path === path);
   }
 
   async usersOf(path: string, workspace: readonly string[]): Promise<readonly string[]> {
     const repository = await new Repositories().around(dirname(path), workspace);
     const users = new Set<string>();
-    for (const { object, file } of await repository.objects('Application')) {
+    for (const { object, file } of await repository.objects('Application', 'argoproj.io')) {
       const releases = await applicationReleases(object, { file, repository });
       if (releases.some(({ values }) => values.includes(path))) users.add(file.uri);
     }
@@ -77,12 +76,13 @@ export class Outputs {
 async function renderOutput(
   { type, path, chart, values, release }: RenderRequest,
   renderer: Renderer,
-  before: ChartOutput | undefined,
+  before: OpenOutput | undefined,
 ) {
-  if (type === 'chart') return renderer.chart({ folder: path, values, release }, undefined, before);
-  if (type === 'kustomization') return renderer.kustomization(path);
+  if (type === 'chart') return renderer.chart({ folder: path, values, release }, undefined, before?.chart);
+  if (type === 'kustomization') return renderer.kustomization(path, before?.build);
   if (chart) return renderer.values(chart, [path]);
   return renderer.manifest(
     parseLazily({ uri: pathToFileURL(path).href, text: (await readTextFile(path)) ?? '' }),
+    before?.build,
   );
 }

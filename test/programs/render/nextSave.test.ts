@@ -49,7 +49,7 @@ test('a later save has the findings of a first one, and reuses unchanged objects
   assert.equal(check.mock.callCount(), 0, 'unchanged objects are checked only once');
 
   // The template now reads the key that was misspelled.
-  await writeFile(join(path, 'values.yaml'), `${values}prot: 1\n`);
+  await writeFile(join(path, 'values.yaml'), values.replace('port:', 'prot:'));
   const isMisspelled = async () =>
     (await save(outputs)).findings.some(({ message }) => message.includes('"prot"'));
   assert.ok(await isMisspelled());

@@ -29,6 +29,8 @@ import { Rendering, type RenderInput } from './rendering.ui.ts';
 
 /** The delay (ms) after a file has changed. Saving all files or switching branches changes many at once. */
 const DELAY = 150;
+/** Outputs are rendered in turn, so those that may only refer to the file by name come after its own. */
+const SHARED_DELAY = 1000;
 /** The interval (ms) at which the watched sets are searched for changes of a release. */
 const POLL_INTERVAL = 2000;
 /** The maximum number of overlays that are built when their base is saved. */
@@ -131,9 +133,12 @@ export class Renderings extends DisposableStore {
   changed(file: vscode.Uri, isShared = false): void {
     for (const entry of this.#entries.values()) {
       const isAffected = isShared && entry.rendering.input.type !== 'chart';
-      if (!isAffected && !uses(entry.rendering, file)) continue;
+      const isUsed = uses(entry.rendering, file);
+      if (!isAffected && !isUsed) continue;
       entry.delay?.dispose();
-      entry.delay = pendingWork.trackTimers(this.#deps.clock).after(DELAY, () => entry.rendering.update());
+      entry.delay = pendingWork
+        .trackTimers(this.#deps.clock)
+        .after(isUsed ? DELAY : SHARED_DELAY, () => entry.rendering.update());
     }
   }
 

@@ -85,7 +85,8 @@ function endsWithPredecessor(rollout: Rollout, pod: PodItem, peer: PodItem, fail
   if (failure.type !== 'unschedulable') return false;
   const { set, servingMembers } = rollout;
   const predecessor = servingMembers.get(rollout.memberOf(pod));
-  if (!predecessor) return false;
+  // With maxSurge, it stays until the new one is ready.
+  if (!predecessor?.isTerminating) return false;
   // If the peer's node has no old pod of the DaemonSet, another workload is in the way.
   if (set.kind === 'DaemonSet' && !servingMembers.has(rollout.memberOf(peer))) return false;
   if (!lacksOnlyHostPort(failure.message)) return makesRoom(predecessor.spec, pod.spec, failure.message);

@@ -1,15 +1,17 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import { stepObject } from '../../../../src/plans/model/item.ts';
 import { Model } from '../../../../src/plans/model/model.ts';
 import { Rollout } from '../../../../src/plans/simulation/rollout.ts';
 import { codesOf, item, patch, predicted, templateWith } from '../support.ts';
 
 const PENDING_PODS = 5;
 const NO_PORT = "0/9 nodes are available: 1 node(s) didn't have free ports for the requested pod ports.";
+const NO_ROOM = "0/9 nodes are available: 1 node(s) didn't satisfy existing pods anti-affinity rules.";
 
-/** Predicts the remedy for a DaemonSet whose new pods wait for the host port of the old ones. */
-function turnOffSurge(nodeCount: number) {
-  const template = (image: string) => templateWith({ image, ports: [{ containerPort: 80, hostPort: 80 }] });
+/** Returns a DaemonSet whose new pods can't run beside the old ones, followed by its other objects. */
+function stuckSurge(nodeCount: number, message: string, container: object = {}) {
+  const template = (image: string) => templateWith({ image, ...container });
   const updateStrategy = { rollingUpdate: { maxSurge: PENDING_PODS, maxUnavailable: 0 } };
   const set = item('DaemonSet', 'agent', {}, { spec: { template: template('agent:2'), updateStrategy } });
   const metadata = (hash: string) => ({
@@ -30,14 +32,20 @@ function turnOffSurge(nodeCount: number) {
     const affinity = {
       nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
     };
-    const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: NO_PORT }];
+    const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
     return item('Pod', `new-${node}`, metadata('r2'), {
       spec: { affinity },
       status: { phase: 'Pending', conditions },
     });
   });
+  return [set, ...revisions, ...oldPods, ...newPods] as const;
+}
+
+/** Predicts the remedy for new pods that wait for the host port of the old ones. */
+function turnOffSurge(nodeCount: number) {
+  const items = stuckSurge(nodeCount, NO_PORT, { ports: [{ containerPort: 80, hostPort: 80 }] });
   const remedy = patch({ updateStrategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } });
-  return predicted([set, ...revisions, ...oldPods, ...newPods], remedy);
+  return predicted(items, remedy);
 }
 
 /** Returns how often the simulation looks at a pod's node or readiness. */
@@ -61,4 +69,14 @@ test('the work of a simulation grows linearly with the nodes of a DaemonSet that
 test('turning off maxSurge waits for nothing, even if the nodes with pending pods come first', () => {
   const plan = turnOffSurge(PENDING_PODS + 2);
   assert.deepEqual([plan.effects.filter(({ isDelayed }) => isDelayed), codesOf(plan)], [[], ['revision']]);
+});
+
+test("a pending pod's successor doesn't start either while the old pod stays", () => {
+  const items = stuckSurge(PENDING_PODS + 2, NO_ROOM);
+  const object = stepObject(items.find(({ name }) => name === 'new-n0') ?? assert.fail());
+  const { effects } = predicted(items, () => ({ type: 'deletePod', object }));
+  assert.deepEqual(
+    effects.filter(({ name, isDelayed }) => name.startsWith('old-') && !isDelayed),
+    [],
+  );
 });

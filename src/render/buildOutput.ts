@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isSameJson } from '../base/json.ts';
 import { memo } from '../base/memo.ts';
 import { LintCache } from '../manifests/lint/cache.ts';
 import { lint, type LintOptions } from '../manifests/lint/lint.ts';
@@ -20,7 +21,7 @@ import {
   selectReported,
   type TracedFinding,
 } from './output.ts';
-import type { RenderedKustomization, SkippedSource } from './protocol.ts';
+import type { Release, RenderedKustomization, SkippedSource } from './protocol.ts';
 import { SourceFindings } from './sourceFindings.ts';
 import type { Sources, Trace } from './trace.ts';
 
@@ -74,9 +75,11 @@ export class BuildOutput implements Output {
     ];
   }
 
-  /** Returns the output of the release that an object in a file declares. */
-  chartOf(uri: string, owner: string | undefined): ChartOutput | undefined {
-    return this.charts.find(({ use }) => use?.at.uri === uri && use.owner === owner);
+  /** Returns the output of a release of the chart in a folder. */
+  chartOf(folder: string, release: Release): ChartOutput | undefined {
+    return this.charts.find(
+      ({ chart: { request } }) => request.folder === folder && isSameJson(request.release, release),
+    );
   }
 
   lint(options: LintOptions): readonly TracedFinding[] {

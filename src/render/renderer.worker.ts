@@ -89,10 +89,13 @@ export class Renderer {
     const { workspace, env, signal } = this.#deps;
     const repository = await this.#deps.repositories.around(folder, workspace);
     // A large repository takes about as long to search as a build takes.
-    const [built, appliers] = await Promise.all([
+    const runs = [
       kustomize({ folder, workspace, approved: [] }, env, signal),
       findAppliers(folder, repository),
-    ]);
+    ] as const;
+    // The search for a cancelled build must not overlap with the next one.
+    await Promise.allSettled(runs);
+    const [built, appliers] = await Promise.all(runs);
     let kustomization = built;
     const missing = missingPath(kustomization.error ?? '');
     // Keys and generated manifests are added before the real build.
@@ -174,7 +177,11 @@ export class Renderer {
       };
       const skipsSchema = hasUnknownValues || declared.skipsSchema === true;
       const use = { name, owner, at: { uri, range }, isRemote, hasUnknownName, hasUnknownValues, isPatched };
-      return await this.chart({ folder, values, release, skipsSchema }, use, before?.chartOf(uri, owner));
+      return await this.chart(
+        { folder, values, release, skipsSchema },
+        use,
+        before?.chartOf(folder, release),
+      );
     } catch (error) {
       if (!(error instanceof UserError) || hasCode(error, 'cancelled')) throw error;
       return { owner, chart: name, reason: withRemedy(error) };

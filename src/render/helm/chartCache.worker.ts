@@ -67,7 +67,7 @@ export class ChartCache {
       }
       const result = await this.#download(chart, folder, signal).catch((error: unknown) => {
         if (!(error instanceof Error && 'syscall' in error)) throw error;
-        if (isCached) return { reason: error.message };
+        if (isCached) return { reason: l10n.t("the chart can't be saved: {0}", error.message) };
         throw new UserError({
           code: 'invalid',
           message: l10n.t("The chart can't be saved: {0}.", error.message),
@@ -118,11 +118,14 @@ async function pull(chart: RemoteChart, folder: string, helm: Helm): Promise<str
   if (repository.startsWith('oci:')) return pullFrom(`${repository.replace(/\/$/, '')}/${name}`);
   // Helm uses a repository's login and certificates only if it gets the repository's name.
   const added = isChartName(repository) ? repository : await findAddedRepository(repository, helm);
-  if (added === undefined || hasLogin(chart)) return pullFrom(`--repo=${repository}`, name);
+  const pullByUrl = (): Promise<string | undefined> => pullFrom(`--repo=${repository}`, name);
+  if (added === undefined) return pullByUrl();
   // The user's copy of the index may be outdated, and isn't ours to change.
   const cache = `--repository-cache=${folder}-index`;
   const { text, error } = await helm('repo', 'update', cache, '--', added);
-  return FAILED_UPDATE.exec(text)?.[1] ?? error ?? pullFrom(cache, '--', `${added}/${name}`);
+  const failure = FAILED_UPDATE.exec(text)?.[1] ?? error;
+  if (failure === undefined) return pullFrom(cache, '--', `${added}/${name}`);
+  return hasLogin(chart) ? pullByUrl() : failure;
 }
 
 /** Returns the name that `helm repo add` has given to a URL. */

@@ -87,12 +87,12 @@ for (const major of ['3', '4'] as const) {
     repository.requireLogin('reader', PASSWORD);
     const user = await newUser(t, folder);
     await user.addRepository('private', repository.url.replace('//', `//reader:${PASSWORD}@`));
-    assert.equal(await user.find(db(repository.url, '1.0.0')), '1.0.0');
+    assert.equal(await user.find(db(repository.url.replace('//', '//reader:old@'), '1.0.0')), '1.0.0');
     repository.requireLogin('reader', 'changed');
     const reason = (await user.find(db(repository.url, '1.x'))) ?? '';
     assert.match(reason, /401/);
     assert.ok(!reason.includes(PASSWORD));
-    // A manifest's own login wins.
+    // A manifest's own login is the second choice.
     assert.equal(await user.find(db(repository.url.replace('//', '//reader:changed@'), '1.x')), '1.0.0');
   });
 

@@ -98,8 +98,8 @@ function dashWidth({ expects }: Cursor): number {
 
 /** Splits the lines of a map at its keys. A comment belongs to the key below it. */
 function entriesOf(lines: readonly string[]): readonly { key: string; lines: readonly string[] }[] {
-  const entries = lines.join('\n').matchAll(/^(?:#.*\n)*(\w+):.*(?:\n .*)*/gm);
-  return [...entries].map(([text, key = '']) => ({ key, lines: text.split('\n') }));
+  const entries = lines.join('\n').matchAll(/^(?:#.*\n)*(?:(\w+):.*(?:\n .*)*)?/gm);
+  return [...entries].flatMap(([text, key]) => (key === undefined ? [] : { key, lines: text.split('\n') }));
 }
 
 /** The lines of each variable. */

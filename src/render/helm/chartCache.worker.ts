@@ -22,7 +22,7 @@ const TIMEOUT = 120_000;
 const UNREACHABLE = /\bdial tcp\b|\bproxyconnect\b|TLS handshake timeout/;
 
 /** Helm prints this before the reason why `repo update` has failed, and may still exit with 0. */
-const FAILED_UPDATE = /Unable to get an update from .*\n\t(.*)/;
+const FAILED_UPDATE = /^\.{3}Unable to get an update from .*\n\t(.*)/m;
 
 type Helm = (...args: readonly string[]) => ReturnType<typeof run>;
 

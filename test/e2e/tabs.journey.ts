@@ -4,6 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { root } from '../../dev/lib/paths.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import * as contributions from '../../src/host/contributions.ts';
@@ -273,6 +274,8 @@ async function refusal(window: JourneyWindow): Promise<string> {
   const text = await window.page.locator('.notification-toast').first().innerText();
   await window.command('notifications.clearAll');
   await window.page.locator('.notification-toast').waitFor({ state: 'detached' });
+  // VS Code shows no fourth toast within 800 ms.
+  await sleep(300);
   return text;
 }
 

@@ -12,7 +12,9 @@ import { freePorts } from './processes.ts';
 interface EnvVar {
   readonly name: string;
   readonly value?: string;
-  readonly valueFrom?: { readonly secretKeyRef?: { readonly name: string; readonly key: string } };
+  readonly valueFrom?: {
+    readonly secretKeyRef?: { readonly name: string; readonly key: string; readonly optional?: boolean };
+  };
 }
 
 interface Container {
@@ -65,6 +67,8 @@ export class LocalDatabases {
   readonly #dir: string;
   /** The UID of each pod that has a server, keyed by `namespace/name`. */
   readonly #served = new Map<string, string>();
+  /** The UIDs of the pods that aren't being deleted. */
+  readonly #living = new Set<string>();
   /**
    * The last operation on each pod, by `namespace/name`. Operations on one pod must run one after the other.
    */
@@ -82,6 +86,7 @@ export class LocalDatabases {
     for (;;) {
       try {
         const list = await this.#api.get<PodList>('/api/v1/pods');
+        this.#living.clear();
         const names = new Set(list.items.map(keyOf));
         for (const key of this.#served.keys()) if (!names.has(key)) this.#then(key, () => this.#end(key));
         for (const pod of list.items) this.#see('MODIFIED', pod);
@@ -101,6 +106,8 @@ export class LocalDatabases {
     const key = keyOf(pod);
     const dying = type === 'DELETED' || pod.metadata.deletionTimestamp !== undefined;
     const served = this.#served.get(key);
+    if (dying) this.#living.delete(pod.metadata.uid);
+    else this.#living.add(pod.metadata.uid);
     if (dying) {
       if (served === pod.metadata.uid) this.#then(key, () => this.#end(key));
     } else if (served !== pod.metadata.uid) {
@@ -121,7 +128,8 @@ export class LocalDatabases {
     const { namespace, name, uid } = pod.metadata;
     if (this.#served.get(key) !== uid) return;
     const folder = await this.#volume(pod, container);
-    const env = await this.#environment(namespace, container.env ?? []);
+    const env = await this.#untilEnvironment(pod, container);
+    if (!env) return;
     await mkdir(folder, { recursive: true });
     const [port = 0] = await freePorts(1);
     await this.#keeper.kill(processName(key));
@@ -198,15 +206,31 @@ export class LocalDatabases {
     return join(folder, mount?.subPath ?? '');
   }
 
-  async #environment(namespace: string, variables: readonly EnvVar[]): Promise<Record<string, string>> {
+  /** Like a kubelet, waits for the Secrets and their keys. Returns undefined if the pod ends first. */
+  async #untilEnvironment(pod: Pod, container: Container): Promise<Record<string, string> | undefined> {
+    while (this.#living.has(pod.metadata.uid)) {
+      const env = await this.#environment(pod.metadata.namespace, container.env ?? []);
+      if (env) return env;
+      await sleep(500);
+    }
+    return undefined;
+  }
+
+  /** Returns undefined if a Secret or a key is missing. */
+  async #environment(
+    namespace: string,
+    variables: readonly EnvVar[],
+  ): Promise<Record<string, string> | undefined> {
     const env: Record<string, string> = {};
     for (const { name, value, valueFrom } of variables) {
       const from = valueFrom?.secretKeyRef;
       if (value !== undefined) env[name] = value;
       else if (from) {
-        const path = `/api/v1/namespaces/${namespace}/secrets/${from.name}`;
-        const { data } = await this.#api.get<{ data?: Record<string, string> }>(path);
-        env[name] = Buffer.from(data?.[from.key] ?? '', 'base64').toString();
+        const path = `/api/v1/namespaces/${namespace}/secrets?fieldSelector=metadata.name=${from.name}`;
+        const { items } = await this.#api.get<{ items: { data?: Record<string, string> }[] }>(path);
+        const encoded = items[0]?.data?.[from.key];
+        if (encoded !== undefined) env[name] = Buffer.from(encoded, 'base64').toString();
+        else if (!from.optional) return undefined;
       }
     }
     return env;

@@ -120,7 +120,6 @@ async function animate(window: JourneyWindow): Promise<void> {
   await page.waitForTimeout(2000);
   await show(1.6);
 
-  await window.command('notifications.clearAll');
   await caption('Apply it');
   await window.palette('Apply Manifest');
   await click(button('Apply'), 1.8);

@@ -16,6 +16,8 @@ export interface PlannedStep extends Pick<Step, 'type' | 'object'> {
   readonly isSlow: boolean;
   /** True if the step deletes an object whose deletion is already under way. */
   readonly isUnderWay?: boolean | undefined;
+  /** The keys of a Secret that get random values. */
+  readonly generatedKeys?: readonly string[] | undefined;
 }
 
 export type DescribedEffect = Omit<Effect, 'changes'> & { readonly changes?: readonly FieldChange[] };

@@ -107,12 +107,13 @@ export function plannedStep(step: Step): Step & PlannedStep {
 
 /** Returns the plan as it may leave the worker: its steps lack their patches and manifests. */
 export function withoutContents({ findNews: _findNews, trials: _trials, ...plan }: RunnablePlan): Plan {
-  const steps = plan.steps.map(({ type, object, text, isSlow, isUnderWay }) => ({
+  const steps = plan.steps.map(({ type, object, text, isSlow, isUnderWay, generatedKeys }) => ({
     type,
     object,
     text,
     isSlow,
     isUnderWay,
+    generatedKeys,
   }));
   return { ...plan, steps };
 }

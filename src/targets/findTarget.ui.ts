@@ -3,11 +3,9 @@ import { cancelled, UserError } from '../base/errors.ts';
 import { shortListText } from '../base/listText.ts';
 import type { Choices } from '../host/choices.ts';
 import { editScheme, renderedScheme } from '../host/contributions.ts';
-import { exists } from '../host/files.ts';
 import { notify } from '../host/notify.ts';
 import { requireTrust } from '../host/trust.ts';
 import type { WorkerClient } from '../host/workerClient.ts';
-import { includedFiles } from '../manifests/yaml/includes.ts';
 import { isKustomization } from '../manifests/yaml/kustomization.ts';
 import { looksLikeManifest } from '../manifests/yaml/looksLikeManifest.ts';
 import { parse } from '../manifests/yaml/parse.ts';
@@ -37,7 +35,6 @@ export interface ManifestCommand {
 /**
  * Returns what a manifest command acts on: the selection in the Explorer, or else the tab in front, or else
  * an open manifest. The file of a kustomization stands for its overlay, and a diff for what it was made from.
- * A manifest brings the files that it includes.
  * @param args the clicked file or tab, and the selected files
  * @throws UserError if the tab must not be applied, or `cancelled`
  */
@@ -60,8 +57,7 @@ export async function findTarget(
 
 /** Returns the names of the sources for a dialog, or undefined if they are the files that the user sees. */
 export function sourcesText({ sources, isIndirect }: Target): string | undefined {
-  if (!isIndirect && sources.every((source) => source.type === 'file' && !source.isIncluded))
-    return undefined;
+  if (!isIndirect && sources.every(({ type }) => type === 'file')) return undefined;
   const overlays = sources.filter(({ type }) => type === 'overlay');
   const files = sources.filter(({ type }) => type === 'file');
   return shortListText([
@@ -100,7 +96,7 @@ async function ofTab(
   if (uri.scheme === renderedScheme) return ofOutput(deps, uri, command);
   // A diff keeps the cluster that it shows, also after the user has selected another context.
   const compared = deps.differences.targetOf(uri);
-  return compared && { ...compared, sources: await withIncluded(compared.sources), isIndirect: true };
+  return compared && { ...compared, isIndirect: true };
 }
 
 /** Includes broken manifests, so that the user gets their error instead of the plan of another file. */
@@ -147,30 +143,10 @@ async function ofFiles(
     return uri ? { type: 'overlay', uri } : file;
   });
   return {
-    sources: await withIncluded(sources),
+    sources: [...new Map(sources.map((source) => [String(source.uri), source])).values()],
     where: await worker.request(stateRequests.where),
     isIndirect,
   };
-}
-
-/** Returns each source once, with the files that the manifests include now. */
-async function withIncluded(sources: readonly Source[]): Promise<readonly Source[]> {
-  const selected = sources.filter((source) => source.type !== 'file' || !source.isIncluded);
-  const included = (await Promise.all(selected.map(includedBy))).flat();
-  const byUri = Map.groupBy([...selected, ...included], ({ uri }) => String(uri));
-  return [...byUri.values()].flatMap(([first]) => first ?? []);
-}
-
-/** Returns the files that a manifest includes, such as a scaffold's Secret. A clone may lack them. */
-async function includedBy({ type, uri }: Source): Promise<readonly FileSource[]> {
-  if (type !== 'file' || uri.scheme === 'untitled') return [];
-  // If the manifest can't be read, the command says so.
-  const [opened] = await Promise.allSettled([vscode.workspace.openTextDocument(uri)]);
-  const names = opened.status === 'fulfilled' ? includedFiles(opened.value.getText()) : [];
-  const found: FileSource[] = [];
-  for (const file of names.map((name) => vscode.Uri.joinPath(uri, '..', name)))
-    if (await exists(file)) found.push({ type: 'file', uri: file, isIncluded: true, mayBeEmpty: true });
-  return found;
 }
 
 /** Returns a file itself. For a folder, returns its kustomization, or else its manifests. */
@@ -184,7 +160,7 @@ async function filesIn(uri: vscode.Uri): Promise<readonly FileSource[]> {
   if (kustomization) return [{ type: 'file', uri: kustomization }];
   return files
     .filter(({ path }) => MANIFEST_FILE.test(path))
-    .map((file) => ({ type: 'file', uri: file, mayBeEmpty: true }));
+    .map((file) => ({ type: 'file', uri: file, isInFolder: true }));
 }
 
 async function isFolder(uri: vscode.Uri): Promise<boolean> {

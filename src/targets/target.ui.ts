@@ -8,10 +8,8 @@ export const MANIFEST_FILE = /\.(?:ya?ml|json)$/i;
 export interface FileSource {
   readonly type: 'file';
   readonly uri: vscode.Uri;
-  /** True for included files and, as with kubectl, for those of a selected folder. */
-  readonly mayBeEmpty?: boolean;
-  /** True for a file that the user hasn't selected, but that a manifest includes. */
-  readonly isIncluded?: boolean;
+  /** True for the files of a selected folder. As with kubectl, these may be empty. */
+  readonly isInFolder?: boolean;
   /** The document of an untitled file. Once it is closed, VS Code gives its URI to the next one. */
   readonly untitled?: vscode.TextDocument;
 }

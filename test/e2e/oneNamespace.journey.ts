@@ -121,8 +121,6 @@ journey(
     }
     await untilPasses(async () => assert.match(await window.editorText(), /^ {2}namespace: mongodb$/m));
     assert.doesNotMatch(await window.editorText(), /^kind: Namespace$/m);
-    await window.toast(/\.gitignore/);
-    await window.command('notifications.clearAll');
     await window.palette('Select Namespaces');
     await window.validation("You don't have permission to list namespaces");
     await window.type('');

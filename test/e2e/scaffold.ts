@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { spawnSync } from 'node:child_process';
+import { dirname } from 'node:path';
+import type { Cluster } from '../../dev/cluster/cluster.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
+import { secretValues } from '../support/scaffoldSecret.ts';
 import type { JourneyWindow } from './window.ts';
 
 export function applyButton({ page }: JourneyWindow) {
@@ -27,21 +29,25 @@ export async function finishScaffold(window: JourneyWindow): Promise<string> {
       isSelected: editor?.selection.isEmpty === false,
     }));
     assert.match(inSight, /^kind: (?:Stateful|Daemon)Set$/m);
-    assert.doesNotMatch(inSight, /^ *password: "\w/m);
-    if (/^kind: Secret$/m.test(await window.editorText())) assert.match(inSight, /Don't commit it/);
     assert.equal(isSelected, false);
     assert.ok(await applyButton(window).isVisible(), 'Apply Manifest is in the title');
   });
-  const text = await window.editorText();
-  if (text.includes('# kubesets-include:')) {
-    await window.toast(/_secret\.yaml, which is now in \.gitignore/);
-    await window.command('notifications.clearAll');
-  }
-  return text;
+  return window.editorText();
 }
 
-/** Returns the generated password from the file that Git ignores. */
-export async function scaffoldedPassword({ folder }: JourneyWindow): Promise<string> {
-  const text = await readFile(join(folder, 'mongodb_secret.yaml'), 'utf8');
-  return /password: "(\w+)"/.exec(text)?.[1] ?? assert.fail('No password');
+/** Returns the password that Apply Manifest has generated for the scaffold of MongoDB. */
+export async function generatedPassword(cluster: Cluster): Promise<string> {
+  return (await secretValues(cluster, 'mongodb', 'mongodb-root'))['password'] ?? assert.fail('No password');
+}
+
+/** Searches the workspace, and VS Code's storage and logs, for values as they are and in base64. */
+export function assertNotOnDisk({ folder }: JourneyWindow, values: readonly string[]): void {
+  const search = (texts: readonly string[]) =>
+    spawnSync('grep', ['-rlF', '-D', 'skip', ...texts.flatMap((text) => ['-e', text]), dirname(folder)], {
+      encoding: 'utf8',
+    }).stdout;
+  const files = search(['mongodb.yaml', 'kubesets/generate-secret']);
+  assert.match(files, /workspace\/mongodb\.yaml$/m, 'the search includes the workspace');
+  assert.match(files, /\/(?:logs|workspaceStorage)\//, "the search includes VS Code's files");
+  assert.equal(search(values.flatMap((value) => [value, btoa(value)])), '');
 }

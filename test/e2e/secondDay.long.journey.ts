@@ -4,7 +4,7 @@ import { startCluster } from '../../dev/cluster/cluster.ts';
 import { realNodeSupport } from '../../dev/cluster/realNode/support.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { journey } from './journey.ts';
-import { finishScaffold, scaffoldedPassword } from './scaffold.ts';
+import { finishScaffold, generatedPassword } from './scaffold.ts';
 import type { JourneyWindow } from './window.ts';
 
 const realNode = await realNodeSupport();
@@ -33,16 +33,16 @@ async function saveText(window: JourneyWindow, text: string): Promise<void> {
 
 journey(
   'second-day',
-  'keeps a database readable after a second scaffold, a new password, a restart and a clean-up',
+  'keeps a database readable after a second scaffold, a lost Secret, a restart and a clean-up',
   { ownCluster: () => startCluster({ nodes: 0, realNode: realNode.ok }) },
   async ({ window, cluster, t }) => {
     if (!realNode.ok) return t.skip(realNode.why);
     await window.openView('Kube Sets');
     const manifest = await scaffoldMongo(window);
-    const password = await scaffoldedPassword(window);
     await window.palette('Apply Manifest');
     await window.dialog('Apply');
     await window.until('mongodb-0', /^Ready/, START_TIMEOUT_MS);
+    const password = await generatedPassword(cluster);
     await using client = await connect(window, password);
     const order = { item: 'book' };
     await client.db('shop').collection('orders').insertOne(order);
@@ -53,21 +53,25 @@ journey(
     await scaffoldMongo(window);
     await window.palette('Apply Manifest');
     const second = await window.dialog('Apply');
-    assert.equal(second.message, 'Apply mongodb2.yaml, mongodb2_secret.yaml to kube-sets?');
-    assert.match(second.detail, /^This creates namespace mongodb2.*$/);
+    assert.equal(second.message, 'Apply mongodb2.yaml to kube-sets?');
+    assert.match(second.detail, /^This creates namespace mongodb2/);
     await window.until('mongodb2-0', /^Ready/, START_TIMEOUT_MS);
     await assertReadable(client);
 
-    await window.openFile('mongodb_secret.yaml');
-    await saveText(window, (await window.editorText()).replace(password, 'another'));
+    // The Secret is lost, so Apply Manifest would generate another password.
+    await cluster.delete('secret', 'mongodb-root', 'mongodb');
     await window.openFile('mongodb.yaml');
     await saveText(window, manifest.replace('replicas: 1', 'replicas: 2'));
     await window.palette('Apply Manifest');
     const defaultButton = window.page.locator('.monaco-dialog-box .monaco-button:focus');
     assert.notEqual(await defaultButton.innerText(), 'Apply');
-    const changed = await window.dialog('Apply');
-    assert.match(changed.message, /Logins to MongoDB may fail\.$/);
-    assert.doesNotMatch(changed.detail, /restart/i);
+    await window.milestone('lost-secret');
+    const changed = await window.dialog('Cancel');
+    assert.match(changed.message, /The new password may not open the existing data\.$/);
+    const literal = `--from-literal=password=${password}`;
+    await cluster.must(['-n', 'mongodb', 'create', 'secret', 'generic', 'mongodb-root', literal]);
+    await window.palette('Apply Manifest');
+    assert.doesNotMatch((await window.dialog('Apply')).detail, /password/);
     await window.row('mongodb-1').waitFor();
     await window.noToasts();
     await window.until('mongodb-1', /^Ready/, START_TIMEOUT_MS);
@@ -89,13 +93,13 @@ journey(
       async () =>
         assert.equal(
           await cluster.must(['-n', 'mongodb', 'get', 'sts,pods,secrets,services', '-o=name']),
-          '',
+          'secret/mongodb-root\n',
         ),
       START_TIMEOUT_MS,
     );
 
     await window.palette('Apply Manifest');
-    assert.match((await window.dialog('Apply')).detail, /existing volumes keeps its first password/);
+    assert.doesNotMatch((await window.dialog('Apply')).detail, /password/);
     await window.until('mongodb-1', /^Ready/, START_TIMEOUT_MS);
     await using laterClient = await connect(window, password);
     await assertReadable(laterClient);

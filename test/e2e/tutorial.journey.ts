@@ -11,7 +11,7 @@ import { untilPasses } from '../../dev/lib/waiting.ts';
 import { errors } from './findings.ts';
 import { journey, type Journey } from './journey.ts';
 import { observe } from './observe.ts';
-import { applyButton, finishScaffold, scaffoldedPassword } from './scaffold.ts';
+import { applyButton, assertNotOnDisk, finishScaffold, generatedPassword } from './scaffold.ts';
 import type { JourneyWindow } from './window.ts';
 
 // Runs the complete tutorial in one window, from an empty folder to a clean cluster. If this machine can run
@@ -109,8 +109,11 @@ journey(
       await window.page.locator('.monaco-dialog-box').waitFor();
       await window.milestone('apply');
       const asked = await window.dialog('Apply');
-      assert.match(asked.message, /Apply mongodb\.yaml, mongodb_secret\.yaml to kube-sets\?$/);
-      assert.match(asked.detail, /^This creates .*StatefulSet mongodb.*$/);
+      assert.match(asked.message, /Apply mongodb\.yaml to kube-sets\?$/);
+      assert.match(
+        asked.detail,
+        /^This creates .*StatefulSet mongodb[^]* generates a random password in Secret mongodb-root\.$/,
+      );
 
       // The pods appear in order, including those that don't exist yet.
       await window.row('mongodb-2').waitFor();
@@ -129,7 +132,7 @@ journey(
     assert.equal((await window.lenses())[0], 'Port Forward');
     assert.ok(await applyButton(window).isVisible(), 'Apply Manifest stays in sight');
     await assertNoFindings(window);
-    const password = await scaffoldedPassword(window);
+    const password = await generatedPassword(cluster);
     const created = await Promise.all(
       ordinals.map(async (member) => {
         const pod = await cluster.get<{ metadata: { creationTimestamp: string } }>('pod', member, 'mongodb');
@@ -170,6 +173,8 @@ journey(
     assert.notEqual(second.uid, first.uid, 'a new pod');
     assert.equal(second.claim, first.claim, 'the same claim');
     assert.equal(await untilPasses(() => orders.countDocuments(), 30_000), 100, 'the data is still there');
+
+    assertNotOnDisk(window, [password]);
 
     // Fluentd runs on all eligible nodes. Excluded nodes show their taint.
     await window.palette('Scaffold DaemonSet');

@@ -241,9 +241,7 @@ export const workspace = {
         ? Promise.resolve(Buffer.from(fake.files[path] ?? ''))
         : Promise.reject(new FileSystemError()),
     stat: ({ path }: Uri) =>
-      /\.ya?ml$/.test(path) && !(path in fake.files)
-        ? Promise.reject(new FileSystemError())
-        : Promise.resolve({ type: path in fake.files ? FileType.File : FileType.Directory }),
+      Promise.resolve({ type: path in fake.files ? FileType.File : FileType.Directory }),
     readDirectory: ({ path }: Uri) =>
       Promise.resolve(
         Object.keys(fake.files)

@@ -3,10 +3,8 @@ import { DisposableStore } from '../../base/disposable.ts';
 import { Emitter } from '../../base/emitter.ts';
 import { pendingWork } from '../../base/pendingWork.ts';
 import { decodeText } from '../../base/text.ts';
-import { exists } from '../../host/files.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { isSnapshot } from '../../manifests/workspace/snapshots.ts';
-import { includedFiles } from '../../manifests/yaml/includes.ts';
 import { isKustomization, kustomizationNames } from '../../manifests/yaml/kustomization.ts';
 import { parse } from '../../manifests/yaml/parse.ts';
 import type { WorkspaceSearch } from './workspaceSearch.ui.ts';
@@ -45,8 +43,6 @@ export class WorkspaceManifests extends DisposableStore {
   #search: Promise<WorkspaceSearch> | undefined;
   #isComplete = true;
   readonly #included = new Set<string>();
-  /** The files that manifests include. They are indexed even if Git ignores them. */
-  readonly #wanted = new Set<string>();
   #reading: Promise<void> | undefined;
 
   readonly onDidChange = this.#changed.event;
@@ -144,18 +140,11 @@ export class WorkspaceManifests extends DisposableStore {
     if (this.#files.size > before) this.#changed.fire();
   }
 
-  async #readIncluded(manifest: vscode.Uri, text: string): Promise<void> {
-    for (const uri of includedFiles(text).map((name) => vscode.Uri.joinPath(manifest, '..', name))) {
-      this.#wanted.add(uri.toString());
-      if (!this.#files.has(uri.toString()) && (await exists(uri))) await this.#read(uri);
-    }
-  }
-
   async #read(uri: vscode.Uri): Promise<void> {
     if (/\/(node_modules|\.git|vendor|dist)\//.test(uri.path) || isExcluded(uri)) return;
     if (isSnapshot(vscode.workspace.asRelativePath(uri, false))) return;
+    if (await (await this.#searching()).isIgnored(uri)) return;
     const key = uri.toString();
-    if (!this.#wanted.has(key) && (await (await this.#searching()).isIgnored(uri))) return;
     try {
       const bytes = await vscode.workspace.fs.readFile(uri);
       const manifest = bytes.length > largestFile ? undefined : parse(decodeText(bytes));
@@ -163,7 +152,6 @@ export class WorkspaceManifests extends DisposableStore {
         isKustomization(key) || manifest?.documents.some((document) => document.objects.length > 0);
       if (manifest && isRelevant) this.#files.set(key, { uri: key, manifest });
       else this.#files.delete(key);
-      if (manifest && isRelevant) await this.#readIncluded(uri, manifest.text);
     } catch (error) {
       if (!(error instanceof vscode.FileSystemError)) throw error;
       this.#files.delete(key);

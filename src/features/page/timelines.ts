@@ -35,7 +35,7 @@ function orphan(set: StatefulSet, { ordinal }: OrdinalMember, sources: RowSource
   const { view, now } = sources;
   const [pod] = podsAt(view, set.meta.namespace, memberAt(set.kind, set.meta.name, ordinal));
   if (!pod) return {};
-  const facts = explainPod(pod, set.minReadySeconds, podSources(sources), now);
+  const facts = explainPod(pod, set, podSources(sources), now);
   expectStateChange(facts, sources);
   return { pod, ...facts };
 }

@@ -1,12 +1,8 @@
 import * as vscode from 'vscode';
 import { toErrorData, UserError } from '../../base/errors.ts';
-import { decodeText } from '../../base/text.ts';
 import { documentUri } from '../../host/documentUri.ts';
-import { ifFound, statOf } from '../../host/files.ts';
-import { notify } from '../../host/notify.ts';
-import type { ManifestText, Scaffold } from '../../manifests/scaffold/scaffold.ts';
-import { secretFileOf, withEarlierValues } from '../../manifests/scaffold/secretFile.ts';
-import { ignoreInGit } from './gitIgnore.ui.ts';
+import { statOf } from '../../host/files.ts';
+import type { Scaffold } from '../../manifests/scaffold/scaffold.ts';
 
 /**
  * Returns the folder for new files: the selected folder, or the folder of the selected file. Without a
@@ -38,8 +34,7 @@ function numbered(name: string, n: number): string {
 }
 
 /**
- * Writes a new manifest, and opens it. Its Secret goes into a second file, which Git ignores. If writing
- * fails, opens an unsaved editor instead.
+ * Writes a new manifest, and opens it. If writing fails, opens an unsaved editor instead.
  * @param name the file's name, without the extension. It gets a number if it is taken.
  * @returns the URI of the manifest
  * @throws `UserError` with the reason
@@ -49,57 +44,24 @@ export async function saveScaffold(
   scaffold: Scaffold,
   name: string,
 ): Promise<vscode.Uri> {
-  const created: vscode.Uri[] = [];
-  const create = async (file: string, text: string): Promise<void> => {
-    const uri = vscode.Uri.joinPath(folder, file);
-    created.push(uri);
-    await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(text));
-  };
-  const save = async (): Promise<Place & ManifestText> => {
-    const place = await freePlace(folder, name, scaffold.apart?.secret);
-    const secretFile = secretFileOf(place.file);
-    const manifest = scaffold.apart?.manifest(secretFile) ?? scaffold;
-    await create(place.file, manifest.text);
-    if (scaffold.apart) await ignoreInGit(folder, secretFile);
-    if (place.secret !== undefined) await create(secretFile, place.secret);
-    return { ...place, ...manifest };
-  };
-  const { file, workloadLine } = await save().catch(async (error: unknown) => {
+  let uri: vscode.Uri | undefined;
+  try {
+    uri = await freeFile(folder, name);
+    await vscode.workspace.fs.writeFile(uri, new TextEncoder().encode(scaffold.text));
+  } catch (error) {
     // A full disk leaves an empty file behind. Only the original failure is reported.
-    await Promise.allSettled(created.map(async (uri) => vscode.workspace.fs.delete(uri)));
+    if (uri) await Promise.allSettled([vscode.workspace.fs.delete(uri)]);
     await openUnsaved(scaffold, name);
     throw notSaved(folder, error);
-  });
-  const uri = vscode.Uri.joinPath(folder, file);
-  showWorkload(await vscode.window.showTextDocument(uri, { preview: false }), workloadLine);
-  if (scaffold.apart) {
-    const message = vscode.l10n.t('The password is in {0}, which is now in .gitignore.', secretFileOf(file));
-    void notify('information', message);
   }
+  showWorkload(await vscode.window.showTextDocument(uri, { preview: false }), scaffold.workloadLine);
   return uri;
 }
 
-interface Place {
-  readonly file: string;
-  /** The text of the Secret's file, unless there is no Secret or the file is already there. */
-  readonly secret: string | undefined;
-}
-
-/** Finds a name that overwrites no file. The Secret keeps the values that it has in the files on the way. */
-async function freePlace(folder: vscode.Uri, name: string, newSecret: string | undefined): Promise<Place> {
-  const read = async (file: string): Promise<string | undefined> => {
-    const uri = vscode.Uri.joinPath(folder, file);
-    if (!(await isInUse(uri))) return undefined;
-    return decodeText((await ifFound(vscode.workspace.fs.readFile(uri))) ?? new Uint8Array());
-  };
-  let secret = newSecret;
+async function freeFile(folder: vscode.Uri, name: string): Promise<vscode.Uri> {
   for (let n = 1; ; n++) {
-    const file = numbered(name, n);
-    const [oldManifest, oldSecret] = [await read(file), secret && (await read(secretFileOf(file)))];
-    secret &&= withEarlierValues(secret, [oldSecret, oldManifest].join('\n---\n'));
-    if (oldManifest !== undefined) continue;
-    if (oldSecret === undefined) return { file, secret };
-    if (oldSecret === secret) return { file, secret: undefined };
+    const uri = vscode.Uri.joinPath(folder, numbered(name, n));
+    if (!(await isInUse(uri))) return uri;
   }
 }
 

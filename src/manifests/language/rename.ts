@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { memo } from '../../base/memo.ts';
 import { addTo } from '../../base/multiMap.ts';
-import { applyEdits, type TextEdit, type TextRange } from '../../base/text.ts';
+import { applyEdits, type TextEdit } from '../../base/text.ts';
 import { base64Stop, decodeBase64, decodeText, encodeBase64 } from '../schema/formats/base64.ts';
 import { labelKeyFault, labelValueFault } from '../schema/formats/labels.ts';
 import {
@@ -112,7 +112,6 @@ export function rename(files: readonly ManifestFile[], uri: string, offset: numb
     const { file, range } = occurrence;
     const own = memo(edits, file.uri, () => new Map());
     for (const edit of editsOf(occurrence, name)) own.set(range.start, edit);
-    for (const word of inSecretCommand(occurrence)) own.set(word.start, { range: word, text: name });
   }
   const renaming = new Map([...edits].map(([file, own]) => [file, [...own.values()]]));
   assertUnused(names, same, name);
@@ -189,24 +188,6 @@ function checkOf(kind: NameKind): Check {
 function editsOf({ file, range, written, part }: Occurrence, name: string): readonly TextEdit[] {
   if (part) return [{ range, text: name }];
   return 'keyRange' in written ? setKey(file.manifest.text, written, name) : setScalar(written, name);
-}
-
-/** The comment in which a scaffold says how to create its Secret. */
-const secretCommand = /^# +kubectl -n (\S+) create secret generic (\S+).*(?:\r?\n# +--from-literal=.*)*/m;
-
-/** Finds the name in that comment, whose command would otherwise create a Secret that nothing uses. */
-function inSecretCommand({ file, kind, name, of }: Occurrence): readonly TextRange[] {
-  const command = secretCommand.exec(file.manifest.text);
-  if (!command) return [];
-  const [text, namespace, secret] = command;
-  const after = (prefix: string, suffix = ''): readonly TextRange[] => {
-    const index = text.indexOf(prefix + name + suffix);
-    const start = command.index + index + prefix.length;
-    return index < 0 ? [] : [{ start, end: start + name.length }];
-  };
-  if (kind === 'Namespace' && name === namespace) return after(' -n ');
-  if (kind === 'Secret' && name === secret) return after(' generic ');
-  return kind === 'SecretKey' && of === secret ? after('--from-literal=', '=') : [];
 }
 
 function assertUnused(names: Names, same: readonly Occurrence[], name: string): void {

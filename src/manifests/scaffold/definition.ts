@@ -50,6 +50,13 @@ export interface ScaffoldInput {
   readonly answer: (id: string) => string;
 }
 
+/** A Secret that exists only in the cluster. */
+export interface GeneratedSecret {
+  readonly name: string;
+  /** The keys that the pods read. */
+  readonly keys: readonly string[];
+}
+
 /** A system that can be scaffolded. Each system has its own file and is listed in `catalogue.ts`. */
 export interface ScaffoldDefinition {
   readonly id: string;
@@ -63,6 +70,8 @@ export interface ScaffoldDefinition {
   readonly sharedNamespace?: (answers: Answers) => string | undefined;
   /** A comment that says why the namespace needs the Pod Security level `privileged`, if it does. */
   readonly whyPrivileged?: Fragment;
+  /** Returns the Secret that the workload's annotation names. */
+  readonly secret?: (input: ScaffoldInput) => GeneratedSecret;
   /** Returns all objects except the Namespace. */
   render(input: ScaffoldInput): Objects;
 }

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
 import { destinationQuestions } from './common.ts';
-import type { Destination, ScaffoldDefinition } from './definition.ts';
+import type { Destination, GeneratedSecret, ScaffoldDefinition, ScaffoldInput } from './definition.ts';
 import * as parts from './parts.ts';
-import { nameScalar, password } from './template.ts';
+import { metadataWithSecret } from './secret.ts';
+import { nameScalar } from './template.ts';
 import { type Fragment, yaml } from './yamlTag.ts';
 
 const facts = recommended('elasticsearch');
@@ -60,24 +61,22 @@ export function elasticsearch(): ScaffoldDefinition {
       # password. They mount folders of their nodes, which the Pod Security level
       # "baseline" forbids. Elasticsearch itself doesn't need the label.
     `,
-    render({ destination, answer, random }) {
+    secret,
+    render(input) {
+      const { destination, answer } = input;
       const several = answer('replicas') !== '1';
-      const credentials = yaml`
-        # For the user "${login.user}".
-        # A change takes effect at the next restart, unless the password was set through
-        # the API.
-        ${login.key}: "${password(random)}"
-      `;
-      const secret = parts.secret(destination, secretSuffix, credentials);
       return [
-        secret.object,
         parts.headlessService(destination, ports, { peers: several }),
         parts.clientService(destination, [http]),
         several && parts.disruptionBudget(destination),
-        statefulSet(destination, answer('replicas'), several, secret.name),
+        statefulSet(destination, answer('replicas'), several, secret(input).name),
       ];
     },
   };
+}
+
+function secret({ destination }: ScaffoldInput): GeneratedSecret {
+  return { name: destination.name + secretSuffix, keys: [login.key] };
 }
 
 function discovery({ name }: Destination): Fragment {
@@ -128,7 +127,7 @@ function statefulSet(
     ${several && certificateCommands(destination)}
     apiVersion: apps/v1
     kind: StatefulSet
-    ${parts.metadata(destination)}
+    ${metadataWithSecret(destination, secretName)}
     spec:
       serviceName: ${nameScalar(name)}
       ${several && scaleDown}
@@ -169,6 +168,8 @@ function statefulSet(
                 # To enable it, also set xpack.security.http.ssl.key and .certificate.
                 - name: xpack.security.http.ssl.enabled
                   value: "false"
+                # For the user "${login.user}". A change takes effect at the next restart,
+                # unless the password was set through the API.
                 ${parts.loginVariables(facts, secretName)}
               startupProbe:
                 tcpSocket:

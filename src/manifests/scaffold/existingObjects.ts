@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { parsePodName } from '../../domain/names.ts';
+import { GENERATE_SECRET } from '../../domain/secrets.ts';
 import { systemFacts } from '../../systems/images.ts';
-import { mapAt, type MapNode } from '../yaml/nodes.ts';
+import { mapAt, type MapNode, stringAt } from '../yaml/nodes.ts';
 import { containersOf } from '../yaml/objects.ts';
 import type { Manifest } from '../yaml/parse.ts';
 import type { Answers, ScaffoldDefinition, ScaffoldQuestion, SuggestedKind } from './definition.ts';
@@ -117,7 +118,12 @@ export function nameConflictWarning(
   if (!valid) return undefined;
   const created = previewObjects(system, answers);
   const { namespace: target } = created.find(({ namespace }) => namespace !== undefined) ?? {};
-  for (const { kind, name, namespace } of [...created.filter((o) => o.kind === system.kind), ...created]) {
+  const sets = created.filter(({ kind }) => kind === system.kind);
+  const secrets = sets.flatMap(({ node, namespace }) => {
+    const name = stringAt(node, 'metadata', 'annotations', GENERATE_SECRET);
+    return name === undefined ? [] : { kind: 'Secret', name, namespace };
+  });
+  for (const { kind, name, namespace } of [...sets, ...secrets, ...created]) {
     // Objects without a namespace count as being in the scaffold's namespace.
     const existing = objects.find(
       (o) => o.kind === kind && o.name === name && (o.namespace ?? target) === (namespace ?? target),

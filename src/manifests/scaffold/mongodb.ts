@@ -1,14 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
 import { destinationQuestions } from './common.ts';
-import type { Destination, ScaffoldDefinition } from './definition.ts';
+import type { Destination, GeneratedSecret, ScaffoldDefinition, ScaffoldInput } from './definition.ts';
 import * as parts from './parts.ts';
-import { nameScalar, password, type RandomBytes } from './template.ts';
+import { metadataWithSecret } from './secret.ts';
+import { nameScalar } from './template.ts';
 import { type Fragment, yaml } from './yamlTag.ts';
 
 const facts = recommended('mongodb');
 const client = parts.namedPort(facts, 'mongodb');
 const ports = [client];
+const username = 'root';
 const temporary = parts.temporaryFolders({ tmp: '/tmp' });
 
 type Topology = '1' | '3' | 'replicaSet';
@@ -43,32 +45,23 @@ export function mongodb(): ScaffoldDefinition {
         ],
       },
     ],
-    render({ destination, answer, random }) {
+    secret,
+    render(input) {
+      const { destination, answer } = input;
       const topology = answer('replicas') as Topology;
       const isReplicaSet = topology === 'replicaSet';
-      const secret = parts.secret(destination, '-root', credentials(random, isReplicaSet));
       return [
-        secret.object,
         parts.headlessService(destination, ports, { peers: isReplicaSet }),
         isReplicaSet && parts.disruptionBudget(destination),
-        statefulSet(destination, topology, secret.name),
+        statefulSet(destination, topology, secret(input).name),
       ];
     },
   };
 }
 
-function credentials(random: RandomBytes, isReplicaSet: boolean): Fragment {
-  const keyfile = yaml`
-    # Authenticates the members to each other. Restart all of them after a change.
-    keyfile: "${password(random, 96)}"
-  `;
-  return yaml`
-    username: root
-    # Takes effect only if a volume is empty.
-    # Later, change a password both here and in the database.
-    password: "${password(random)}"
-    ${isReplicaSet && keyfile}
-  `;
+function secret({ destination, answer }: ScaffoldInput): GeneratedSecret {
+  const keys = answer('replicas') === 'replicaSet' ? ['password', 'keyfile'] : ['password'];
+  return { name: `${destination.name}-root`, keys };
 }
 
 const independent = yaml`
@@ -97,7 +90,7 @@ function statefulSet(destination: Destination, topology: Topology, secretName: s
   return yaml`
     apiVersion: apps/v1
     kind: StatefulSet
-    ${parts.metadata(destination)}
+    ${metadataWithSecret(destination, secretName)}
     spec:
       serviceName: ${nameScalar(name)}
       ${topology === '3' && independent}
@@ -123,8 +116,9 @@ function statefulSet(destination: Destination, topology: Topology, secretName: s
                 # which MongoDB otherwise recommends.
                 - name: GLIBC_TUNABLES
                   value: glibc.pthread.rseq=1
-                # The container exits if only one of these is set.
-                ${parts.loginVariables(facts, secretName)}
+                ${parts.firstStartOnly}
+                # The container exits if only one of them is set.
+                ${parts.loginVariables(facts, secretName, { username })}
               ${parts.probes(portCheck, 60)}
               ${parts.resources('250m', '1Gi')}
               ${parts.readOnlyContainer}
@@ -173,6 +167,7 @@ const keyMount = yaml`
 
 function keyVolumes(secretName: string): Fragment {
   return yaml`
+    # The key file authenticates the members. Restart all of them after a change.
     - name: secret
       secret:
         secretName: ${nameScalar(secretName)}
@@ -256,7 +251,7 @@ function initiateContainer({ name, namespace, domain }: Destination, secretName:
       env:
         - name: HOME
           value: /tmp
-        ${parts.fromSecret('USERNAME', secretName, 'username')}
+        ${parts.plainVariable('USERNAME', username)}
         ${parts.fromSecret('PASSWORD', secretName, 'password')}
         ${parts.fromSecret('KEYFILE', secretName, 'keyfile')}
       resources:

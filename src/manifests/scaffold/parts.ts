@@ -135,26 +135,6 @@ function containerPort({ name, port }: Port): Fragment {
   `;
 }
 
-/** Returns the Secret with a system's credentials, and its name. */
-export function secret(
-  destination: Destination,
-  suffix: string,
-  stringData: Fragment,
-): { readonly name: string; readonly object: Fragment } {
-  const object = yaml`
-    # Contains plain-text credentials. To commit it, encrypt it with SOPS or Sealed
-    # Secrets. To use an existing Secret with the same keys, delete this object and
-    # update the references to it.
-    apiVersion: v1
-    kind: Secret
-    ${metadata(destination, suffix)}
-    type: Opaque
-    stringData:
-      ${stringData}
-  `;
-  return { name: destination.name + suffix, object };
-}
-
 export function fromSecret(variable: string, secretName: string, key: string): Fragment {
   return yaml`
     - name: ${variable}
@@ -165,10 +145,33 @@ export function fromSecret(variable: string, secretName: string, key: string): F
   `;
 }
 
-/** Returns the variables for an image's credentials. The Secret has the same keys as `login`. */
-export function loginVariables({ login = {} }: RecommendedImage, secretName: string): readonly Fragment[] {
-  return Object.entries(login).map(([key, [variable = '']]) => fromSecret(variable, secretName, key));
+/**
+ * Returns the variables for an image's credentials. Each key of `login` is either in `names`, such as the
+ * user's name, or in the Secret.
+ */
+export function loginVariables(
+  { login = {} }: RecommendedImage,
+  secretName: string,
+  names: Readonly<Record<string, string>> = {},
+): readonly Fragment[] {
+  return Object.entries(login).map(([key, [variable = '']]) => {
+    const value = names[key];
+    return value === undefined ? fromSecret(variable, secretName, key) : plainVariable(variable, value);
+  });
 }
+
+export function plainVariable(variable: string, value: string): Fragment {
+  return yaml`
+    - name: ${variable}
+      value: ${value}
+  `;
+}
+
+/** The comment above the credentials of a system that reads them only at its first start. */
+export const firstStartOnly = yaml`
+  # These take effect only on an empty volume.
+  # Later, change a password both in the Secret and in the database.
+`;
 
 /**
  * Returns a startup and a readiness probe with the same check. It must pass without the right password,

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
 import { destinationQuestions } from './common.ts';
-import type { Destination, ScaffoldDefinition } from './definition.ts';
+import type { Destination, GeneratedSecret, ScaffoldDefinition, ScaffoldInput } from './definition.ts';
 import * as parts from './parts.ts';
-import { nameScalar, password, type RandomBytes } from './template.ts';
+import { metadataWithSecret } from './secret.ts';
+import { nameScalar } from './template.ts';
 import { type Fragment, yaml } from './yamlTag.ts';
 
 const facts = recommended('postgres');
@@ -18,25 +19,19 @@ export function postgresql(): ScaffoldDefinition {
     title: 'PostgreSQL',
     description: l10n.t('Official image, one server'),
     questions: destinationQuestions(['StatefulSet', 'Service'], 'postgresql', 'postgresql'),
-    render({ destination, random }) {
-      const secret = parts.secret(destination, '-credentials', credentials(random));
+    secret,
+    render(input) {
+      const { destination } = input;
       return [
-        secret.object,
         parts.headlessService(destination, ports, { peers: false }),
-        statefulSet(destination, secret.name),
+        statefulSet(destination, secret(input).name),
       ];
     },
   };
 }
 
-function credentials(random: RandomBytes): Fragment {
-  return yaml`
-    username: app
-    database: app
-    # Takes effect only if the volume is empty.
-    # Later, change a password both here and in the database.
-    password: "${password(random)}"
-  `;
+function secret({ destination }: ScaffoldInput): GeneratedSecret {
+  return { name: `${destination.name}-credentials`, keys: ['password'] };
 }
 
 const ping = yaml`
@@ -49,7 +44,7 @@ function statefulSet(destination: Destination, secretName: string): Fragment {
   return yaml`
     apiVersion: apps/v1
     kind: StatefulSet
-    ${parts.metadata(destination)}
+    ${metadataWithSecret(destination, secretName)}
     spec:
       serviceName: ${nameScalar(name)}
       # More replicas would be independent databases.
@@ -68,7 +63,8 @@ function statefulSet(destination: Destination, secretName: string): Fragment {
               image: ${parts.image(facts)}
               ${parts.containerPorts(ports)}
               env:
-                ${parts.loginVariables(facts, secretName)}
+                ${parts.firstStartOnly}
+                ${parts.loginVariables(facts, secretName, { username: 'app', database: 'app' })}
               ${parts.probes(ping, 60)}
               ${parts.resources('250m', '1Gi')}
               ${parts.readOnlyContainer}

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { recommended } from '../../systems/images.ts';
 import { destinationQuestions } from './common.ts';
-import type { Destination, ScaffoldDefinition } from './definition.ts';
+import type { Destination, GeneratedSecret, ScaffoldDefinition, ScaffoldInput } from './definition.ts';
 import * as parts from './parts.ts';
-import { nameScalar, password } from './template.ts';
+import { metadataWithSecret } from './secret.ts';
+import { nameScalar } from './template.ts';
 import { type Fragment, yaml } from './yamlTag.ts';
 
 const facts = recommended('redis');
@@ -17,19 +18,19 @@ export function redis(): ScaffoldDefinition {
     title: 'Redis',
     description: l10n.t('Official image, one server with append-only persistence'),
     questions: destinationQuestions(['StatefulSet', 'Service'], 'redis', 'redis'),
-    render({ destination, random }) {
-      const credentials = yaml`
-        # Restart the StatefulSet after a change.
-        password: "${password(random)}"
-      `;
-      const secret = parts.secret(destination, '-credentials', credentials);
+    secret,
+    render(input) {
+      const { destination } = input;
       return [
-        secret.object,
         parts.headlessService(destination, ports, { peers: false }),
-        statefulSet(destination, secret.name),
+        statefulSet(destination, secret(input).name),
       ];
     },
   };
+}
+
+function secret({ destination }: ScaffoldInput): GeneratedSecret {
+  return { name: `${destination.name}-credentials`, keys: ['password'] };
 }
 
 const ping = yaml`
@@ -42,7 +43,7 @@ function statefulSet(destination: Destination, secretName: string): Fragment {
   return yaml`
     apiVersion: apps/v1
     kind: StatefulSet
-    ${parts.metadata(destination)}
+    ${metadataWithSecret(destination, secretName)}
     spec:
       serviceName: ${nameScalar(name)}
       # More replicas would be independent servers with separate data.
@@ -61,6 +62,7 @@ function statefulSet(destination: Destination, secretName: string): Fragment {
               args: ["--requirepass", "$(REDIS_PASSWORD)", "--appendonly", "yes", "--maxmemory", "128mb"]
               ${parts.containerPorts(ports)}
               env:
+                # Restart the StatefulSet after you change the password.
                 ${parts.loginVariables(facts, secretName)}
                 # Used by redis-cli in the probes.
                 ${parts.fromSecret('REDISCLI_AUTH', secretName, 'password')}

@@ -5,33 +5,19 @@ import { LineMap } from '../../base/text.ts';
 import { type KubeObject, parse } from '../yaml/parse.ts';
 import type { Answers, Objects, ScaffoldDefinition, ScaffoldQuestion } from './definition.ts';
 import { isBuiltIn, namespaceAdvice, namespaceObject } from './namespace.ts';
-import { inclusion } from './secretFile.ts';
+import { secretCommand } from './secret.ts';
 import type { RandomBytes } from './template.ts';
 import { documents, type Fragment, yaml } from './yamlTag.ts';
 
-export interface ManifestText {
+export interface Scaffold {
   readonly text: string;
   /** The first line of the document that has the workload, starting at 0. */
   readonly workloadLine: number;
 }
 
-/** All objects in one text. */
-export interface Scaffold extends ManifestText {
-  /** The same in two files. Absent if there is no Secret. */
-  readonly apart?: {
-    readonly secret: string;
-    /** Returns the other objects, with a reference to the Secret's file. */
-    manifest(secretFile: string): ManifestText;
-  };
-}
-
-const secretWarning = yaml`
-  # This file has a Secret with plain-text credentials. Don't commit it unencrypted.
-`;
-
 /**
  * Returns the manifest for `system`. The same answers produce the same output, except for
- * generated passwords and IDs. It has a Namespace object unless its namespace is in `existingNamespaces`, is
+ * generated IDs. It has a Namespace object unless its namespace is in `existingNamespaces`, is
  * built in, or belongs to another scaffold.
  * @throws `UserError` ('invalid') if an answer isn't valid
  */
@@ -42,40 +28,13 @@ export function scaffold(
   existingNamespaces: readonly string[] = [],
 ): Scaffold {
   const allAnswers = completeAnswers(system, answers);
-  const render = (bytes: RandomBytes): Objects =>
-    renderObjects(system, allAnswers, bytes, existingNamespaces);
-  const objects = render(random);
-  const secret = objects.find(hasKind('Secret'));
-  if (!secret) return manifestText(system, objects);
-  const others = objects.filter((object) => object !== secret);
-  const samples = () => [0, 1].map((byte) => documents(render((count) => new Uint8Array(count).fill(byte))));
-  return {
-    ...manifestText(system, objects, secretWarning),
-    apart: {
-      secret: documents([secret]),
-      manifest: (secretFile) => manifestText(system, others, inclusion(secretFile, samples())),
-    },
-  };
-}
-
-function hasKind(kind: string): (object: Fragment | false) => boolean {
-  return (object) => object && object.lines.includes(`kind: ${kind}`);
-}
-
-/** The file opens at the workload, so that is where a comment is seen. */
-function manifestText({ kind }: ScaffoldDefinition, objects: Objects, comment?: Fragment): ManifestText {
-  const index = objects.findIndex(hasKind(kind));
-  const commented = yaml`
-    ${comment}
-    ${objects[index]}
-  `;
-  const text = documents(objects.with(index, commented));
-  const workload = parse(text).documents.find(({ objects: [first] }) => first?.kind === kind);
+  const text = documents(renderObjects(system, allAnswers, random, existingNamespaces));
+  const workload = parse(text).documents.find(({ objects: [first] }) => first?.kind === system.kind);
   return { text, workloadLine: new LineMap(text).positionAt(workload?.range.start ?? 0).line };
 }
 
 /**
- * Returns the objects that a scaffold would have. Their passwords aren't random.
+ * Returns the objects that a scaffold would have. Their IDs aren't random.
  * @throws `UserError` ('invalid') if an answer isn't valid
  */
 export function previewObjects(system: ScaffoldDefinition, answers: Answers): readonly KubeObject[] {
@@ -103,21 +62,27 @@ function renderObjects(
     return text;
   };
   const destination = { name: answer('name'), namespace: answer('namespace'), domain: answer('domain') };
-  const objects = system.render({ destination, random, answer });
+  const input = { destination, random, answer };
+  const objects = system.render(input);
+  const secret = system.secret?.(input);
+  const command = secret && secretCommand(destination, secret);
   const { namespace } = destination;
   const namespaceExists =
     isBuiltIn(namespace) ||
     existingNamespaces.includes(namespace) ||
     system.sharedNamespace?.(answers) !== undefined;
-  if (!namespaceExists) return [namespaceObject(namespace, system), ...objects];
+  if (!namespaceExists) return withComment(command, [namespaceObject(namespace, system), ...objects]);
   // With a Namespace object, applying the manifest could change the namespace's policy, and deleting the
   // manifest would delete everything else in it.
-  const [firstObject, ...otherObjects] = objects;
-  const withAdvice = yaml`
-    ${namespaceAdvice(namespace, system)}
+  return withComment(command, withComment(namespaceAdvice(namespace, system), objects));
+}
+
+function withComment(comment: Fragment | undefined, [firstObject, ...otherObjects]: Objects): Objects {
+  const commented = yaml`
+    ${comment}
     ${firstObject}
   `;
-  return [withAdvice, ...otherObjects];
+  return [commented, ...otherObjects];
 }
 
 function answerTo(question: ScaffoldQuestion, answers: Answers): string {

@@ -1,3 +1,4 @@
+import { GENERATE_SECRET, secretCreators } from '../../domain/secrets.ts';
 import { isBuiltIn, kindOf, type Reference, references } from '../schema/references.ts';
 import type { Typed } from '../schema/typed.ts';
 import { at, mapAt, type MapNode, mapsAt, stringAt } from '../yaml/nodes.ts';
@@ -76,7 +77,7 @@ export function isDefined(scope: Scope, named: NamedObject): boolean {
   );
 }
 
-/** Returns whether something in scope creates the object: kustomize, an operator or a StatefulSet. */
+/** Returns whether something in scope creates the object: kustomize, an operator or a set. */
 export function isCreated(scope: Scope, { object, kind, name, namespace, holder }: NamedObject): boolean {
   switch (kind) {
     case 'Secret':
@@ -100,25 +101,20 @@ export function isCreated(scope: Scope, { object, kind, name, namespace, holder 
 
 const classOfVolume: KeysOf = ({ node }) => [stringAt(node, 'spec', 'storageClassName')];
 
-type Field = readonly [kind: string, path: readonly string[]];
-
-/** The custom resource fields that tell an operator which Secret to create. */
-export const secretCreators: readonly Field[] = [
-  ['SealedSecret', ['metadata', 'name']],
-  ['ExternalSecret', ['metadata', 'name']],
-  ['ExternalSecret', ['spec', 'target', 'name']],
-  ['Certificate', ['spec', 'secretName']],
-  ['VaultStaticSecret', ['spec', 'destination', 'name']],
-  ['OnePasswordItem', ['metadata', 'name']],
-];
-
 const certificateAnnotations = [
   'cert-manager.io/cluster-issuer',
   'cert-manager.io/issuer',
   'kubernetes.io/tls-acme',
 ];
 
-const kindsOfMakers: ReadonlySet<string> = new Set(secretCreators.map(([kind]) => kind));
+const makers = [
+  ...secretCreators,
+  ...['StatefulSet', 'DaemonSet'].map(
+    (kind) => [kind, ['metadata', 'annotations', GENERATE_SECRET]] as const,
+  ),
+];
+
+const kindsOfMakers: ReadonlySet<string> = new Set(makers.map(([kind]) => kind));
 
 const madeSecrets: KeysOf = ({ kind, node }) =>
-  secretCreators.map(([maker, path]) => (maker === kind ? stringAt(node, ...path) : undefined));
+  makers.map(([maker, path]) => (maker === kind ? stringAt(node, ...path) : undefined));

@@ -3,6 +3,7 @@ import { notify, showStatus } from '../../host/notify.ts';
 import { completeStep } from '../../host/walkthrough.ts';
 import type { Manifest } from '../../manifests/yaml/parse.ts';
 import { hasRisk } from '../../plans/dialog/planText.ts';
+import { sentences } from '../../plans/dialog/riskType.ts';
 import { conflictError } from '../../plans/model/errors.ts';
 import { type NamedSet, stepObjects } from '../../plans/model/refs.ts';
 import type { Plan } from '../../plans/plan.ts';
@@ -38,9 +39,10 @@ export async function applyManifest(deps: Deps, ...args: readonly unknown[]): Pr
     .map((error) => vscode.l10n.t('Pods may not start: {0}', error));
   const plan = await confirmRecreation(deps, question(deps, target, manifests, [...new Set(problems)]));
   completeStep('apply');
-  const applied = stepObjects(plan.steps, 'apply');
+  const applied = [...stepObjects(plan.steps, 'apply'), ...stepObjects(plan.steps, 'generateSecret')];
   if (applied.length === 0) {
-    void notify('information', unchangedText(target));
+    const unchecked = plan.risks.filter(({ code }) => code === 'unchecked').map(({ message }) => message);
+    void notify('information', sentences(unchangedText(target), ...unchecked));
     return;
   }
   showStatus(

@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { ManifestObject, RawObject } from '../../kube/api/types.ts';
 import type { Client } from '../../kube/client.ts';
 import { toYaml } from '../../manifests/yaml/scalars.ts';
+import { generationClauses } from '../../plans/dialog/effectsText.ts';
 import { findRefusal } from '../../plans/dialog/planText.ts';
 import type { DescribedRisk } from '../../plans/dialog/riskTypes.ts';
 import { LAST_APPLIED } from '../../plans/model/lastApplied.ts';
@@ -42,13 +43,16 @@ export async function diffAll(
     refusal:
       refusal &&
       (firstFailure(objects, plan.outcomes ?? []) ?? { code: 'invalid', message: refusal.message }),
-    remarks: plan.risks.filter(qualifiesDiff).map(({ message }) => message),
+    remarks: [
+      ...generationClauses(plan).map((clause) => l10n.t('Applying {0}.', clause)),
+      ...plan.risks.filter(qualifiesDiff).map(({ message }) => message),
+    ],
   };
 }
 
 /** Returns whether a risk says that the apply does more or less than the diff shows. */
 function qualifiesDiff(risk: DescribedRisk): boolean {
-  if (risk.code === 'unchecked') return risk.type === 'admission';
+  if (risk.code === 'unchecked') return risk.type === 'admission' || risk.type === 'secret';
   return ['only-recorded', 'not-applied', 'immutable'].includes(risk.code);
 }
 

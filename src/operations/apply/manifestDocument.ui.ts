@@ -41,7 +41,7 @@ export async function openManifests(
       assertNoPlaceholders(manifest, needs);
       return [{ source, manifest, objects: extractObjects(manifest), isEdited }];
     };
-    const isInSight = sources.length === 1 && source.type === 'file' && !source.mayBeEmpty && !isIndirect;
+    const isInSight = sources.length === 1 && source.type === 'file' && !source.isInFolder && !isIndirect;
     manifests.push(...(await (isInSight ? open() : named(source.uri, open))));
   }
   if (manifests.length === 0) throw invalidError(vscode.l10n.t('The folder has no manifests.'));
@@ -65,7 +65,7 @@ async function openFile(source: FileSource, needs: Needs): Promise<readonly Open
   const manifest = parse(text);
   assertNotForKustomize(manifest);
   assertValid(document, manifest);
-  if (source.mayBeEmpty && manifest.documents.every(({ root }) => !root || root.type === 'scalar')) return [];
+  if (source.isInFolder && manifest.documents.every(({ root }) => !root || root.type === 'scalar')) return [];
   assertNoPlaceholders(manifest, needs);
   const isEdited = (): boolean => document.getText() !== manifest.text;
   return [{ source, document, manifest, objects: extractObjects(manifest), isEdited }];

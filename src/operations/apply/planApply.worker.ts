@@ -18,9 +18,10 @@ import { parseDefinition, REPLACEABLE } from '../../plans/model/savedSet.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { isTerminating, type Trial, tryAll } from '../../plans/steps/helpers/clientSideApply.worker.ts';
 import type { KubectlCommand } from '../../plans/steps/helpers/kubectl.ts';
-import { parseDocument } from '../../plans/steps/helpers/parseDocument.ts';
+import { parseDocument, withoutNulls } from '../../plans/steps/helpers/parseDocument.ts';
 import type { RecreateSetStep } from '../../plans/steps/recreateSet.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
+import { isSetKind } from '../../state/objects/refs.ts';
 import type { OperationOf } from '../operation.ts';
 import { withUnblocking } from '../rollout/unblocking.worker.ts';
 import {
@@ -30,6 +31,7 @@ import {
   standInVolumes,
 } from '../volumes/planRecreation.worker.ts';
 import { firstFailure } from './applyOutcomes.ts';
+import { planSecrets } from './planSecrets.worker.ts';
 
 /** A dry run, and the step that has to come first if the manifest changes immutable fields. */
 interface Planned extends Trial {
@@ -68,7 +70,8 @@ async function planTrials(
     const message = sentences(failure.message, objects.length > 1 && l10n.t('Nothing was applied.'));
     return rejected({ ...failure, message }, outcomes);
   }
-  if (all.every(isUnchanged)) return { steps: [], outcomes };
+  const secrets = await planSecrets(snapshot, applicable, namespace);
+  if (all.every(isUnchanged)) return { ...secrets, outcomes };
   const steps: Step[] = [];
   const documents = new Map<string, ManifestObject>();
   for (const planned of applyOrder(applicable.map((trial) => ({ ...trial, kind: trial.object.kind })))) {
@@ -80,9 +83,13 @@ async function planTrials(
     if (!earlier) steps.push(...more);
     documents.set(nameKey(object), planned.object);
   }
+  // Like those of the manifest, a Secret follows its namespace, and comes before the pods that read it.
+  const firstSet = steps.findIndex(({ object }) => isSetKind(object.kind));
+  steps.splice(firstSet, 0, ...secrets.steps);
   const warnings = outcomes.filter((outcome) => 'warnings' in outcome).flatMap((outcome) => outcome.warnings);
   for (const warning of warnings) snapshot.warnings.add(warning);
   const risks = [
+    ...(secrets.risks ?? []),
     ...(steps.every(changesNoField) ? [{ code: 'only-recorded' } as const] : []),
     ...(all.some(({ isEstimate }) => isEstimate) ? [{ code: 'unchecked', type: 'admission' } as const] : []),
     ...skipped.map(({ object }): Risk => ({ code: 'not-applied', label: objectLabel(object) })),
@@ -134,7 +141,7 @@ async function planSteps(
   const namespace = resource?.namespaced === false ? undefined : (manifest.namespace ?? defaultNamespace);
   const named = { apiVersion, kind, namespace, name, resource: resource?.name ?? kind.toLowerCase() };
   const live = before && stepObject(snapshot.include(named, before));
-  const after = merged(planned.after ?? parseDocument(manifest), {
+  const after = merged(planned.after ?? withoutNulls(parseDocument(manifest)), {
     metadata: { namespace, name },
   }) as RawObject;
   const current = recreation ? { ...before, spec: parseDefinition(recreation.saved).spec } : before;

@@ -100,7 +100,7 @@ async function deleteObjects(
     losingAction:
       wanted.objects.length > 1 ? vscode.l10n.t('Delete Everything') : vscode.l10n.t('Delete with Data'),
     action: (plan) =>
-      plan.steps.some(({ object }) => !isSelected(object))
+      plan.steps.some(({ object }) => !isSelected(object) && object.kind !== 'Secret')
         ? vscode.l10n.t('Delete with Claims')
         : vscode.l10n.t('Delete'),
   };
@@ -151,7 +151,7 @@ function keepingLabel(plan: Plan): string {
 
 function keepsClaims(plan: Plan): boolean {
   const isAtRisk = losesData(plan) || mayOthersDelete(plan);
-  return plan.kept.length > 0 && !isAtRisk;
+  return plan.kept.some(({ kind }) => kind !== 'Secret') && !isAtRisk;
 }
 
 /** Offers the deletions that differ from `plan`, which is the one that skips data. */

@@ -5,19 +5,22 @@ import { missingError } from '../../plans/model/errors.ts';
 import type { SetItem, SimulatedObject } from '../../plans/model/item.ts';
 import { createItem, hasType, isClaim, isPod, isSet, stepObject, types } from '../../plans/model/item.ts';
 import type { ClusterState } from '../../plans/model/model.ts';
+import { stepObjects } from '../../plans/model/refs.ts';
 import { deletesClaims, isTemplateClaim } from '../../plans/model/sets.ts';
 import { predict } from '../../plans/preflight/predict.worker.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import { deletedPasswordsOf, generatedSecretOf } from '../../plans/risks/generatedSecretRisks.ts';
 import { isSnapshot } from '../../plans/simulation/differences.ts';
 import { hasUnknownContents } from '../../plans/simulation/effects.ts';
 import { simulate } from '../../plans/simulation/simulate.worker.ts';
 import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
-import { parseDocument } from '../../plans/steps/helpers/parseDocument.ts';
+import { parseDocument, withoutNulls } from '../../plans/steps/helpers/parseDocument.ts';
 import { type RetainClaimsStep, retainedOwners } from '../../plans/steps/retainClaims.worker.ts';
 import type { Step } from '../../plans/steps/table.worker.ts';
 import type { OperationOf } from '../operation.ts';
+import { findUnusedSecrets } from './unusedSecrets.worker.ts';
 
-/** Plans to delete objects, with their StatefulSets' claims at any ordinal. */
+/** Plans to delete objects, with their StatefulSets' claims at any ordinal, and their generated Secrets. */
 export async function planDelete(snapshot: Snapshot, operation: OperationOf<'delete'>): Promise<Draft> {
   const { found, sets, risks } = await findObjects(snapshot, operation);
   const { all } = snapshot;
@@ -36,6 +39,7 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
   }
   const objects = deleteOrder([...new Set([...claims.toReversed(), ...found])]);
   const { model } = await predict(snapshot, objects.map(deletion));
+  const secrets = await findUnusedSecrets(snapshot, sets, model);
   if (operation.keep === 'data') {
     // Each object is simulated, so leave out the many that none of them affects.
     const affected = new Set([...model.changed.keys()].map(({ uid }) => uid));
@@ -45,15 +49,31 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
     const items = new Map([...snapshot.items].filter(([, item]) => isRelevant(item)));
     const state: ClusterState = { items, nodes, hasAllNodes, unchecked, checkResults, minorVersion, date };
     const candidates = objects.filter((item) => !isClaim(item) || !item.isTerminating);
-    const { steps, kept } = keepingData(state, candidates);
-    return { steps, kept, risks };
+    const { steps, kept = [] } = keepingData(state, candidates);
+    return { steps, kept: [...kept, ...remaining(secrets, steps)], risks };
   }
   // A claim in a deleted namespace goes with it, after the other pods that may use it.
   const emptied = new Set(objects.filter((item) => hasType(item, types.Namespace)).map(({ name }) => name));
   const deletions = objects
     .filter((item) => !isClaim(item) || !emptied.has(item.namespace ?? ''))
     .map(deletion);
-  return { steps: deletions, risks };
+  // A Secret goes last, so that it stays if the deletion of a claim fails.
+  const steps = [...deletions, ...remaining(secrets, deletions).map(deletion)];
+  // The checks of a plan don't see the sets that an earlier deletion has left only in the manifest.
+  const earlierSets = sets.filter((set) => !found.includes(set) && generatedSecretOf(set));
+  if (earlierSets.length === 0) return { steps, risks };
+  return { steps, risks: [...risks, ...deletedPasswordsOf(simulate(snapshot, steps).model, earlierSets)] };
+}
+
+/** Leaves out the Secrets that the steps delete, by name or with their namespace. */
+function remaining(secrets: readonly SimulatedObject[], steps: readonly Step[]): readonly SimulatedObject[] {
+  const deleted = stepObjects(steps, 'delete');
+  return secrets.filter(
+    ({ uid, namespace }) =>
+      !deleted.some(
+        (object) => object.uid === uid || (hasType(object, types.Namespace) && object.name === namespace),
+      ),
+  );
 }
 
 function deletion(item: SimulatedObject): DeleteStep {
@@ -120,7 +140,7 @@ function lostData(state: ClusterState, steps: readonly Step[]): readonly Simulat
 
 interface Selection {
   readonly found: readonly SimulatedObject[];
-  /** Includes the StatefulSets that exist only in the manifest, because their claims may still exist. */
+  /** Includes the sets that exist only in the manifest, because their claims and Secrets may still exist. */
   readonly sets: readonly SetItem[];
   readonly risks: readonly Risk[];
 }
@@ -144,9 +164,11 @@ async function findObjects(
     if (object.uid !== undefined && live && live.uid !== object.uid) throw missingError(ref, live);
     if (live) found.add(live);
     if (namespace !== undefined) await snapshot.loadNamespace(namespace);
-    if (!hasType(ref, types.StatefulSet)) continue;
-    const metadata = { namespace, name: ref.name };
-    sets.push((live ?? createItem(types.StatefulSet, { ...parseDocument(object), metadata })) as SetItem);
+    const setType = [types.StatefulSet, types.DaemonSet].find((type) => hasType(ref, type));
+    if (!setType) continue;
+    const document = withoutNulls(parseDocument(object));
+    const metadata = { namespace, name: ref.name, annotations: document.metadata?.annotations };
+    sets.push((live ?? createItem(setType, { ...document, metadata })) as SetItem);
   }
   const risks: Risk[] = unknown.length > 0 ? [{ code: 'unknown-kind', names: unknown }] : [];
   return { found: [...found], sets, risks };

@@ -173,6 +173,26 @@ export const dataRiskTypes = {
         : l10n.t('{0} may start on another node, without the files in hostPath {1} on {2}.', ...names);
     },
   }),
+  'password-deleted': defineRisk<{ namespace: string | undefined; name: string }>({
+    meaning: 'A [generated Secret](manifests.md#passwords) is deleted, but volumes that it opens stay',
+    level: 'data',
+    headline: () => l10n.t('The password for the remaining data will be lost.'),
+    message: ({ name }) =>
+      l10n.t(
+        'Secret {0} will be deleted, but volumes that need its password stay. Keep a copy of it first.',
+        name,
+      ),
+  }),
+  'password-regenerated': defineRisk<{ namespace: string | undefined; name: string }>({
+    meaning: 'A password is [generated](manifests.md#passwords) for volumes that already exist',
+    level: 'data',
+    headline: () => l10n.t('The new password may not open the existing data.'),
+    message: ({ name }) =>
+      l10n.t(
+        'The volumes already exist. If they have data, first restore Secret {0} with its old password.',
+        name,
+      ),
+  }),
   'first-password': defineRisk<{ title: string; kind: string; name: string; isChanged: boolean }>({
     meaning: 'A password that a system reads only at its first start meets existing data',
     level: 'availability',

@@ -12,7 +12,7 @@ import {
 } from '../model/changeText.ts';
 import type { Condition } from '../model/consequences.ts';
 import { nameKey } from '../model/item.ts';
-import type { ObjectRef } from '../model/refs.ts';
+import { type ObjectRef, stepObjects } from '../model/refs.ts';
 import type { DescribedEffect, Plan } from '../plan.ts';
 import type { Extra } from './extrasText.ts';
 import { emptiedNamespaces, hasRisk, isDerived } from './planText.ts';
@@ -107,6 +107,7 @@ export function effectClauses(
     ...changes.slice(0, 1),
     recreated.length > 0 && recreationClause(plan, recreated, textOf(recreated)),
     created.length > 0 && l10n.t('creates {0}', textOf(created, true)),
+    ...generationClauses(plan),
     later('delete', (objects) => l10n.t('may later delete {0}', objects)),
     later('recreate', (objects) => l10n.t('may later re-create {0}', objects)),
     later('create', (objects) => l10n.t('may later create {0}', objects)),
@@ -116,6 +117,16 @@ export function effectClauses(
     effects: effects.filter((clause) => clause !== false),
     kept: plan.kept.length > 0 ? [l10n.t('keeps {0}', textOf(plan.kept, true))] : [],
   };
+}
+
+/** Returns a clause for each Secret that gets random values. */
+export function generationClauses({ steps }: Plan): readonly string[] {
+  return steps.flatMap(({ object: { name }, generatedKeys: keys = [] }) => {
+    if (keys.length === 0) return [];
+    return keys.length === 1
+      ? l10n.t('generates a random {0} in Secret {1}', namesText(keys), name)
+      : l10n.t('generates random values for {0} in Secret {1}', namesText(keys, 3), name);
+  });
 }
 
 /** Returns false if the extras and risks already name all of these pods. */
@@ -182,6 +193,7 @@ function shownEffects(plan: Plan): readonly DescribedEffect[] {
   const { effects, steps, risks, extras } = plan;
   const named = new Set(steps.map(({ object }) => object.uid));
   const written = new Set(steps.map(({ object }) => nameKey(object)));
+  const generated = new Set(stepObjects(steps, 'generateSecret').map(nameKey));
   const emptied = emptiedNamespaces(effects);
   // These pods may never be re-created, and their risk names them.
   const queued = new Set(
@@ -204,7 +216,7 @@ function shownEffects(plan: Plan): readonly DescribedEffect[] {
   const happensAnyway = ({ kind, cause, uid, condition }: DescribedEffect): boolean =>
     !named.has(uid) && (condition === 'rollout' || (kind === 'Pod' && cause === 'terminating'));
   return effects
-    .filter((effect) => !happensAnyway(effect))
+    .filter((effect) => !happensAnyway(effect) && !generated.has(nameKey(effect)))
     .filter((effect) => !isDerived(effect) && effect.cause !== 'reclaim' && !isLostClaim(effect))
     .filter(({ uid, namespace = '' }) => named.has(uid) || !emptied.has(namespace))
     .filter((effect) => isCertain(effect) && !isInRisk(effect) && !isInExtra(effect));

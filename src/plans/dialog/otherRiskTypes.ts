@@ -15,7 +15,7 @@ type Unknown =
       includesPlacement: boolean;
     }
   | { type: 'admission' | 'version' }
-  | ({ type: 'replicas' | 'claimRef' | 'eviction' } & Objects)
+  | ({ type: 'replicas' | 'claimRef' | 'eviction' | 'secret' } & Objects)
   | ({ type: 'owners'; dependent: string } & Objects);
 
 export const otherRiskTypes = {
@@ -140,7 +140,7 @@ export const otherRiskTypes = {
     level(unknown) {
       if (unknown.type === 'kinds') return unknown.endangers;
       if (unknown.type === 'new-pods') return unknown.hasFailed ? 'other' : 'detail';
-      return ['admission', 'version', 'eviction'].includes(unknown.type) ? 'other' : 'data';
+      return ['admission', 'version', 'eviction', 'secret'].includes(unknown.type) ? 'other' : 'data';
     },
     message: uncheckedText,
   }),
@@ -194,6 +194,8 @@ function uncheckedText(unknown: Unknown): string {
       return l10n.t('{0} has too many replicas to predict what happens to its pods.', names);
     case 'eviction':
       return l10n.t("Couldn't check whether {0} can be evicted: no permission.", names);
+    case 'secret':
+      return l10n.t("Couldn't check or generate {0}. Pods can't start if it is missing.", names);
     case 'claimRef':
       return l10n.t(
         "Can't read the claim of {0}. Unless it has the UID in spec.claimRef, the volume is deleted with its data.",

@@ -38,7 +38,7 @@ export interface SimulatedObject<Raw = RawObject> extends ObjectRef {
   finalizers: readonly string[];
   readonly trackedBy?: readonly TrackingResource[];
   /** When a ConfigMap or Secret was last written, in ms since 1970. */
-  readonly writtenAt?: number;
+  writtenAt?: number;
   owners: readonly OwnerRef[];
   isTerminating: boolean;
   /** The whole object. Empty for pods, and if only the metadata was read. */

@@ -232,6 +232,11 @@ async function checkReference(
   await snapshot.loadMetadata(type, namespace);
   const unread = unreadResult(snapshot, type, namespace);
   if (unread) return unread;
+  const generation = steps
+    .filter((step) => step.type === 'generateSecret')
+    .find((step) => nameKey(step.object) === nameKey(object));
+  if (generation && (key === undefined || generation.generatedKeys.includes(key))) return {};
+  if (generation?.isNew) return keyMissing;
   // The controller of a custom resource, such as a Certificate or an ExternalSecret, may create it.
   const exists = snapshot.all.some((item) => item.name === name && nameKey(item) === nameKey(object));
   if (!exists) return steps.some((step) => hasCustomGroup(step.object)) ? UNCHECKED : {};

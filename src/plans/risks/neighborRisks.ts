@@ -3,7 +3,7 @@ import { isSameJson } from '../../base/json.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { workloadUsesClaim } from '../../state/needs/claims.ts';
 import { selects } from '../../state/needs/placement.ts';
-import { findPodReferences } from '../../state/needs/references.ts';
+import { findGeneratedSecret, findPodReferences } from '../../state/needs/references.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import type { Effect } from '../model/consequences.ts';
 import type { AnySet, PodItem, SimulatedObject, Type } from '../model/item.ts';
@@ -44,7 +44,9 @@ function editedConfigMaps({ steps, model }: Outcome): readonly SimulatedObject[]
   return edits.flatMap(({ object }) => model.find(object) ?? []);
 }
 
-function podSpecOf({ kind, raw }: SimulatedObject): Json<V1PodSpec> {
+function podSpecOf(workload: SimulatedObject): Json<V1PodSpec> {
+  if (isPod(workload)) return workload.spec;
+  const { kind, raw } = workload;
   const spec = kind === 'CronJob' ? (raw as Json<V1CronJob>).spec?.jobTemplate?.spec : (raw as AnySet).spec;
   return spec?.template?.spec ?? {};
 }
@@ -55,7 +57,8 @@ function reads(workload: SimulatedObject, { kind, namespace, name }: SimulatedOb
   return workload.namespace === namespace && references.some((one) => one.kind === kind && one.name === name);
 }
 
-function refersTo(workload: SimulatedObject, object: SimulatedObject): boolean {
+/** Returns whether a workload or a pod needs an object. */
+export function refersTo(workload: SimulatedObject, object: SimulatedObject): boolean {
   const { kind, namespace, name } = object;
   if (workload.namespace !== namespace) return false;
   if (kind === 'Service') return (workload.raw as AnySet).spec?.serviceName === name;
@@ -97,7 +100,9 @@ export function* deletedCredentials(prediction: Prediction): Iterable<Risk> {
     const isUsed = ({ namespace, name }: SimulatedObject): boolean =>
       namespace === set.namespace &&
       (isTemplateClaim(name, set) || workloadUsesClaim(set.name, set.raw.spec ?? {}, name));
-    const objects = secrets.filter((secret) => reads(set, secret));
+    // A generated Secret has a graver risk of its own.
+    const generated = findGeneratedSecret(set.raw)?.name;
+    const objects = secrets.filter((secret) => reads(set, secret) && secret.name !== generated);
     if (objects.length > 0 && claims.some(isUsed)) yield { code: 'credentials-deleted', objects };
   }
 }

@@ -1,4 +1,5 @@
 import { isSameJson } from '../../base/json.ts';
+import { findGeneratedSecret } from '../../state/needs/references.ts';
 import { type KeySource, readVariable } from '../../state/needs/variables.ts';
 import { fieldsOf, textOf } from '../../systems/container.ts';
 import { systemFacts } from '../../systems/images.ts';
@@ -51,9 +52,30 @@ export function* findIgnoredPasswords({ model, steps }: Outcome): Iterable<Ignor
     const oldSet = oldSets.get(nameKey(set));
     for (const variable of firstStartVariables(set)) {
       const password = findNewPassword(model, set, oldSet, variable);
-      if (password && hasData(model, set, oldSet, variable)) yield password;
+      if (!password || isSettled(password, steps, oldSet)) continue;
+      if (hasData(model, set, oldSet, variable)) yield password;
     }
   }
+}
+
+/** A generated Secret needs no reminder if it has stayed with the claims. A new one has a risk of its own. */
+function isSettled(
+  { set, source }: IgnoredPassword,
+  steps: Outcome['steps'],
+  oldSet: SetItem | undefined,
+): boolean {
+  if (source?.kind !== 'Secret' || source.name !== findGeneratedSecret(set.raw)?.name) return false;
+  const key = nameKey({ ...types.Secret, namespace: set.namespace, name: source.name });
+  const write = steps.find(({ object }) => nameKey(object) === key);
+  return write ? write.type === 'generateSecret' : oldSet === undefined;
+}
+
+/** Returns the keys of a Secret that a set's servers read only at their first start. */
+export function firstStartKeys(set: SetItem, secretName: string): readonly string[] {
+  return firstStartVariables(set)
+    .flatMap((variable) => readPassword(set, variable, () => undefined)?.keys ?? [])
+    .filter(({ source }) => source.kind === 'Secret' && source.name === secretName)
+    .map(({ source }) => source.key);
 }
 
 function firstStartVariables({ raw }: SetItem): readonly Variable[] {

@@ -28,6 +28,7 @@ import {
 } from './admissionRisks.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
 import { asFact, asLoss, type Check } from './futures.ts';
+import { deletedPasswords, regeneratedPasswords } from './generatedSecretRisks.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { managedPods, managerRisks } from './managerRisks.ts';
 import { memberRisks } from './memberRisks.ts';
@@ -58,6 +59,8 @@ const checks: readonly Check[] = [
   asLoss(hostPaths),
   forcedDeletion,
   unknownControllers,
+  deletedPasswords,
+  regeneratedPasswords,
   firstPasswords,
   asFact(networkRisks),
   obstacleRisks,

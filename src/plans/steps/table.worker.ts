@@ -8,6 +8,7 @@ import { deletePodHandler } from './deletePod.worker.ts';
 import { editSetHandler } from './editSet.worker.ts';
 import { endRepairHandler } from './endRepair.worker.ts';
 import { evictPodHandler } from './evictPod.worker.ts';
+import { generateSecretHandler } from './generateSecret.worker.ts';
 import { growClaimHandler } from './growClaim.worker.ts';
 import { patchHandler } from './patch.worker.ts';
 import { recreateSetHandler } from './recreateSet.worker.ts';
@@ -27,6 +28,7 @@ const handlers = [
   editSetHandler,
   endRepairHandler,
   evictPodHandler,
+  generateSecretHandler,
   growClaimHandler,
   patchHandler,
   recreateSetHandler,

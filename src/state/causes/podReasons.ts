@@ -15,7 +15,7 @@ import {
 import { isDeparture, isNetworkTaint, isOutage } from '../needs/placement.ts';
 import { detectDeparture } from '../objects/departure.ts';
 import { networkFault } from '../objects/network.ts';
-import type { Pod, Warning } from '../objects/objects.ts';
+import type { Pod, Warning, SetBase } from '../objects/objects.ts';
 import type { PodEvidence } from '../objects/podEvidence.ts';
 import { repairSince } from '../objects/repair.ts';
 import { failedAnalysis, found, lookUpCause, matchInnerReason, matchReason } from './cause.ts';
@@ -34,7 +34,7 @@ import { withOutdatedObject } from './outdatedReasons.ts';
 import { pendingReasons } from './pendingReasons.ts';
 import type { Reason } from './reason.ts';
 import { settlingReasons } from './settlingReasons.ts';
-import { hasNewVolumes, withHostNetwork, withOwnSituation } from './situation.ts';
+import { hasNewVolumes, withOwnSituation, withSpecSituation } from './situation.ts';
 import { latestReason, minutesText, type PodSources, sinceText } from './sources.ts';
 import { startReasons } from './startReasons.ts';
 import { withMistake } from './symptoms.ts';
@@ -56,14 +56,14 @@ export function isResolved({ reason, last }: Warning, pod: Pod): boolean {
  */
 export function explainPod(
   pod: Pod,
-  minReadySeconds: number,
+  set: Pick<SetBase, 'minReadySeconds' | 'generatedSecret'> | undefined,
   sources: PodSources,
   now: number,
   exclusions: readonly Reason[] = [],
 ): StateFacts {
   try {
-    const facts = analyzePod(pod, minReadySeconds, sources, now, exclusions);
-    return withHostNetwork(pod, withOwnSituation(pod, facts, sources));
+    const facts = analyzePod(pod, set?.minReadySeconds ?? 0, sources, now, exclusions);
+    return withSpecSituation(pod, set?.generatedSecret, withOwnSituation(pod, facts, sources));
   } catch (error) {
     return { state: 'notReady', reasons: [failedAnalysis(error)] };
   }

@@ -50,12 +50,20 @@ export function firstStartKiller(
 /** The labels of nodes that can't run DaemonSets. */
 const VIRTUAL_NODES = { 'eks.amazonaws.com/compute-type': 'fargate', type: 'virtual-kubelet' };
 
-/** Marks all causes of a pod that uses the node's network, even before the pod is investigated. */
-export function withHostNetwork({ hostNetwork }: Pod, facts: StateFacts): StateFacts {
-  if (!hostNetwork) return facts;
+/** Adds to all causes of a pod what the specs say, even before the pod is investigated. */
+export function withSpecSituation(
+  { hostNetwork }: Pod,
+  generatedSecret: string | undefined,
+  facts: StateFacts,
+): StateFacts {
+  if (!hostNetwork && generatedSecret === undefined) return facts;
+  const situation = {
+    ...(hostNetwork && { hasHostNetwork: true }),
+    ...(generatedSecret && { generatedSecret }),
+  };
   const reasons = facts.reasons.map((reason) => ({
     ...reason,
-    situation: { ...reason.situation, hasHostNetwork: true },
+    situation: { ...reason.situation, ...situation },
   }));
   return { ...facts, reasons };
 }

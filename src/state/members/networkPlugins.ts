@@ -45,7 +45,7 @@ function failingPod(pods: readonly Pod[], sources: PodSources): PluginProblem | 
     // don't apply.
     .map((pod) => ({
       pod,
-      ...explainPod(pod, 0, sources, pod.phase === 'Running' && !pod.deletion ? Infinity : 0),
+      ...explainPod(pod, undefined, sources, pod.phase === 'Running' && !pod.deletion ? Infinity : 0),
     }))
     .filter(isProblem)
     .sort((a, b) => rank(a) - rank(b) || compareNames(a.pod.meta.name, b.pod.meta.name));

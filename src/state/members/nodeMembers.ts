@@ -127,7 +127,7 @@ function onNode(
   sources: MemberSources,
   now: number,
 ): NodeMember {
-  const facts = explainPod(pod, set.minReadySeconds, sources, now, exclusions);
+  const facts = explainPod(pod, set, sources, now, exclusions);
   return { node: pod.targetNode as string, pod, ...facts };
 }
 

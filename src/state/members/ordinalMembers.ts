@@ -50,7 +50,7 @@ export function ordinalMembers(set: StatefulSet, sources: OrdinalSources, now: n
     const pod = byOrdinal.get(ordinal);
     const awaited = outdated ?? (isOrdered ? blocker : undefined);
     const facts = pod
-      ? explainPod(pod, set.minReadySeconds, sources, now)
+      ? explainPod(pod, set, sources, now)
       : vacant(set, ordinal, awaited, sources, terminating.get(ordinal));
     const member: OrdinalMember = { ordinal, name, ...facts, ...(pod ? { pod } : {}) };
     if (!isAvailable(member)) blocker ??= member;
@@ -64,7 +64,7 @@ export function ordinalMembers(set: StatefulSet, sources: OrdinalSources, now: n
       ordinal,
       name: pod.meta.name,
       pod,
-      ...explainPod(pod, set.minReadySeconds, sources, now),
+      ...explainPod(pod, set, sources, now),
     }));
   return { ordinals: withSituations(inRange, sources), leftovers, retained: retained(set, sources) };
 }
@@ -82,7 +82,7 @@ function lastOutdatedPod(
   if (set.updateStrategy !== 'Recreate') return undefined;
   const outdated = [...byOrdinal].filter(([, pod]) => pod.revision !== set.status.updateRevision);
   const [, pod] = outdated.sort(([a], [b]) => a - b).at(-1) ?? [];
-  return pod && { name: pod.meta.name, ...explainPod(pod, set.minReadySeconds, sources, now) };
+  return pod && { name: pod.meta.name, ...explainPod(pod, set, sources, now) };
 }
 
 function withDeadlock(

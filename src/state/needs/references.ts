@@ -1,4 +1,12 @@
-import type { V1Container, V1PodSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
+import type {
+  V1Container,
+  V1DaemonSet,
+  V1PodSpec,
+  V1StatefulSet,
+  V1Volume,
+  V1VolumeMount,
+} from '@kubernetes/client-node';
+import { GENERATE_SECRET } from '../../domain/secrets.ts';
 import type { Json } from '../../kube/api/types.ts';
 
 /** An object in the pod's namespace that a pod refers to. For claims, see claims.ts. */
@@ -26,6 +34,23 @@ export function findPodReferences(spec: Json<V1PodSpec> | undefined): readonly P
 export function findConfigMaps(spec: Json<V1PodSpec> | undefined): readonly string[] {
   const configMaps = findPodReferences(spec).filter(({ kind }) => kind === 'ConfigMap');
   return [...new Set(configMaps.map(({ name }) => name))];
+}
+
+/**
+ * Returns the Secret that *Apply Manifest* generates for a set, with the keys that its pods name. Returns
+ * undefined if they name none, as after Kustomize has pointed them to the Secret of a generator.
+ */
+export function findGeneratedSecret({
+  metadata,
+  spec,
+}: Json<V1StatefulSet> | Json<V1DaemonSet>):
+  { readonly name: string; readonly keys: readonly string[] } | undefined {
+  const name = metadata?.annotations?.[GENERATE_SECRET];
+  if (name === undefined) return undefined;
+  const keys = findPodReferences(spec?.template?.spec)
+    .filter((reference) => reference.kind === 'Secret' && reference.name === name)
+    .flatMap(({ key }) => key ?? []);
+  return keys.length > 0 ? { name, keys: [...new Set(keys)] } : undefined;
 }
 
 function variableReferences({ env = [], envFrom = [] }: Json<V1Container>): readonly PodReference[] {

@@ -79,6 +79,8 @@ export interface SetBase {
   readonly ports: readonly PortFacts[];
   readonly containers: readonly string[];
   readonly configMaps: readonly string[];
+  /** The name of the Secret that *Apply Manifest* generates. */
+  readonly generatedSecret?: string;
 }
 
 export interface StatefulSet extends SetBase {

@@ -20,7 +20,7 @@ import { ROLE_LABELS } from '../../domain/podLabels.ts';
 import type { Json } from '../../kube/api/types.ts';
 import { votingSystem } from '../../systems/members.ts';
 import { claimsOfPod, ephemeralClaimsOfPod } from '../needs/claims.ts';
-import { findConfigMaps } from '../needs/references.ts';
+import { findConfigMaps, findGeneratedSecret } from '../needs/references.ts';
 import { literalCredentials } from './credentials.ts';
 import { intern, internValue } from './intern.ts';
 import { detectManager } from './managers.ts';
@@ -297,10 +297,12 @@ export function trimStatefulSet(raw: unknown): StatefulSet {
 }
 
 /** Returns the fields that both kinds of sets have. */
-function trimSet(kind: string, { metadata, spec }: Json<V1StatefulSet> | Json<V1DaemonSet>): SetBase {
+function trimSet(kind: string, set: Json<V1StatefulSet> | Json<V1DaemonSet>): SetBase {
+  const { metadata, spec } = set;
   const podSpec = spec?.template?.spec;
   const manager = detectManager(kind, metadata);
   const templateWrite = lastTemplateWrite(metadata);
+  const secret = findGeneratedSecret(set);
   const credentials = literalCredentials(podSpec);
   return {
     meta: trimMeta(metadata),
@@ -315,6 +317,7 @@ function trimSet(kind: string, { metadata, spec }: Json<V1StatefulSet> | Json<V1
     ports: trimPorts(podSpec),
     containers: containerNames(podSpec),
     configMaps: findConfigMaps(podSpec),
+    ...(secret && { generatedSecret: secret.name }),
   };
 }
 

@@ -5,6 +5,8 @@ export interface Situation {
   /** The volume with the path that the error names. `type` is its field, such as `configMap`. */
   readonly mount?: { readonly type: string; readonly isReadOnly: boolean };
   readonly hasHostNetwork?: boolean;
+  /** The name of the Secret that *Apply Manifest* generates for the set. */
+  readonly generatedSecret?: string | undefined;
   /** True for a DaemonSet's pod that isn't scheduled. No other node can take it. */
   readonly isTiedToNode?: boolean;
   /** The label that shows that the node of such a pod is no machine, as `key=value`. */

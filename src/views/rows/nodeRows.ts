@@ -144,5 +144,5 @@ export function podStateOnNode(pod: Pod, set: SetObject | undefined, sources: Ro
   const { view, now } = sources;
   const node = view.node(pod.targetNode ?? '');
   const exclusions = set?.kind === 'DaemonSet' && node ? placementOn(set.placement, node).reasons : [];
-  return explainPod(pod, set?.minReadySeconds ?? 0, podSources(sources), now, exclusions);
+  return explainPod(pod, set, podSources(sources), now, exclusions);
 }

@@ -83,6 +83,19 @@ describe('a simulated MongoDB', { concurrency: false, skip }, () => {
   const uid = async (namespace: string, pod: string): Promise<string | undefined> =>
     (await cluster.get<{ metadata: { uid: string } }>('pod', pod, namespace))?.metadata.uid;
 
+  test('starts once its Secret exists', async () => {
+    await using space = await testNamespace(cluster, 'late-secret');
+    const [secret = {}, set = {}] = database(space.name);
+    const wait = (condition: string) =>
+      cluster.must(['-n', space.name, 'wait', `--for=${condition}`, 'pod/mongodb-0', '--timeout=60s']);
+    await cluster.apply(set);
+    await wait('create');
+    await wait('jsonpath={.status.startTime}');
+    await cluster.apply(secret);
+    await wait('condition=Ready');
+    assert.equal(await connected(space.name, 'mongodb-0', count), 0);
+  });
+
   test("keeps each pod's data on its own volume, and requires the password", async () => {
     await using space = await testNamespace(cluster, 'db');
     await cluster.apply(...database(space.name));

@@ -13,6 +13,7 @@ import { freePorts } from '../../../dev/cluster/processes.ts';
 import { addDisk } from '../../../dev/cluster/realNode/disks.ts';
 import { busybox } from '../../../dev/cluster/realNode/images/busybox/image.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
+import { deployWithKubectl } from '../../support/scaffoldSecret.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
@@ -134,7 +135,7 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
   describe('MongoDB', { concurrency: false }, () => {
     test('MongoDB keeps its data when a pod is re-created', async () => {
       const input = manifest('mongodb', { name: 'mongodb', namespace: 'mongodb', replicas: '3' });
-      await cluster.must(['apply', '-f', '-'], { input });
+      await deployWithKubectl(cluster, input);
       await inNamespace('scale', 'sts/mongodb', '--replicas=2');
       await ready(2);
       const before = await facts('mongodb-0');
@@ -209,7 +210,7 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
 
   test('PostgreSQL keeps its data and its port forward when its pod is re-created', async () => {
     const input = manifest('postgresql', { name: 'pg', namespace: 'shop' });
-    await cluster.must(['apply', '-f', '-'], { input });
+    await deployWithKubectl(cluster, input);
     const readyAgain = (): Promise<string> =>
       cluster.must([
         '-n',
@@ -233,7 +234,7 @@ describe('scaffolds on a node with real containers', { skip, concurrency: true }
           await client.end();
         }
       };
-      assert.match(await copied(), /^postgresql:\/\/app:[A-Za-z0-9]{24}@localhost:\d+\/app$/);
+      assert.match(await copied(), /^postgresql:\/\/app:[\da-f]{32}@localhost:\d+\/app$/);
       await query('CREATE TABLE orders AS SELECT n FROM generate_series(1, 100) n');
 
       await cluster.must(['-n', 'shop', 'delete', 'pod', 'pg-0']);

@@ -9,6 +9,7 @@ import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
 import { type Cluster } from '../../../dev/cluster/cluster.ts';
 import { addDisk } from '../../../dev/cluster/realNode/disks.ts';
 import { eventually } from '../../../dev/lib/waiting.ts';
+import { deployWithKubectl } from '../../support/scaffoldSecret.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { realNodeCluster, skip, untilInitiated } from '../realNodeSupport.ts';
@@ -68,7 +69,7 @@ describe('Connect by Name to a MongoDB replica set', { skip }, () => {
     const answers = { name: 'db', namespace, replicas: 'replicaSet' };
     const { text } = scaffold(mongodb(), answers, (count) => randomBytes(count));
     for (const ordinal of [0, 1, 2]) await addDisk(cluster, namespace, `data-db-${ordinal}`);
-    await cluster.must(['apply', '-f', '-'], { input: text });
+    await deployWithKubectl(cluster, text);
     await wait('--for=jsonpath={.status.readyReplicas}=3', 'sts/db');
     await untilInitiated((...args) => cluster.must(['-n', namespace, ...args]), 'db');
     worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });

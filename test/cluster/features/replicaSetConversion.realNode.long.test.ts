@@ -8,18 +8,20 @@ import { addDisk } from '../../../dev/cluster/realNode/disks.ts';
 import { eventually, untilPasses } from '../../../dev/lib/waiting.ts';
 import { mongodb } from '../../../src/manifests/scaffold/mongodb.ts';
 import { scaffold } from '../../../src/manifests/scaffold/scaffold.ts';
+import { secretValues } from '../../support/scaffoldSecret.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { applying } from '../operations/clientSupport.ts';
-import { perform } from '../operations/commandSupport.ts';
-import { written } from '../operations/deleteSupport.ts';
+import { perform, riskCodes } from '../operations/commandSupport.ts';
+import { type Manifest, written } from '../operations/deleteSupport.ts';
 import { realNodeCluster, skip, untilInitiated } from '../realNodeSupport.ts';
 
 const ordinals = [0, 1, 2];
-const password = 'firstPassword';
 
 describe('the scaffold of a MongoDB replica set, applied over existing databases', { skip }, () => {
   let cluster: Cluster;
   let namespace: string;
+  /** The first password of the current namespace. */
+  let password: string | undefined;
 
   const kubectl = (...args: readonly string[]): Promise<string> => cluster.must(['-n', namespace, ...args]);
   const logOf = (ordinal: number): Promise<string> =>
@@ -36,12 +38,21 @@ describe('the scaffold of a MongoDB replica set, applied over existing databases
     await eventually('the rollout', check, 420_000, 1_000);
   }
 
-  async function apply(replicas: string, rootPassword = password): Promise<void> {
-    const { text } = scaffold(mongodb(), { name: 'db', namespace, replicas }, randomBytes);
-    const input = text.replace(/(?<= password: ")\w+/, rootPassword);
-    await cluster.must(['apply', '-f', '-'], { input });
+  /** Runs Apply Manifest, which must find no risk to the password. */
+  async function applyText(text: string): Promise<void> {
+    const worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
+    const objects = (loadAll(text) as Manifest[]).map(written);
+    const plan = await perform(worker, applying(namespace, ...objects)).finally(() => worker.dispose());
+    assert.doesNotMatch(riskCodes(plan).join(), /password/);
+    password ??= (await secretValues(cluster, namespace, 'db-root'))['password'];
     await untilRolledOut();
   }
+
+  const apply = (replicas: string): Promise<void> =>
+    applyText(scaffold(mongodb(), { name: 'db', namespace, replicas }, randomBytes).text);
+
+  const setPassword = (value: string | undefined): Promise<string> =>
+    kubectl('patch', 'secret', 'db-root', `--patch={"stringData":{"password":"${value}"}}`);
 
   async function start(name: string, replicas: string): Promise<void> {
     namespace = name;
@@ -83,7 +94,10 @@ describe('the scaffold of a MongoDB replica set, applied over existing databases
   before(async () => {
     cluster = await realNodeCluster();
   });
-  afterEach(() => cluster.removeNamespace(namespace));
+  afterEach(() => {
+    password = undefined;
+    return cluster.removeNamespace(namespace);
+  });
   after(() => cluster.stop());
 
   test('keeps the documents of three independent databases', async () => {
@@ -101,9 +115,7 @@ describe('the scaffold of a MongoDB replica set, applied over existing databases
     namespace = 'init-script';
     for (const ordinal of ordinals) await addDisk(cluster, namespace, `data-db-${ordinal}`);
     const { text } = scaffold(mongodb(), { name: 'db', namespace, replicas: 'replicaSet' }, randomBytes);
-    const objects = loadAll(text.replace(/(?<= password: ")\w+/, password)).filter(
-      Boolean,
-    ) as V1StatefulSet[];
+    const objects = loadAll(text) as V1StatefulSet[];
     const set = objects.find(({ kind }) => kind === 'StatefulSet') ?? assert.fail();
     const {
       volumes,
@@ -113,9 +125,7 @@ describe('the scaffold of a MongoDB replica set, applied over existing databases
     server?.volumeMounts?.push({ name: 'init', mountPath: '/docker-entrypoint-initdb.d' });
     const data = { 'user.js': 'db.createUser({ user: "app", pwd: "example", roles: ["readWrite"] });' };
     const script = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'init', namespace }, data };
-    const input = [...objects, script].map((object) => dump(object)).join('---\n');
-    await cluster.must(['apply', '-f', '-'], { input });
-    await untilRolledOut();
+    await applyText([...objects, script].map((object) => dump(object)).join('---\n'));
     await assertRefused(/this command erases all their data, and copies that of db-0: kubectl /);
 
     await cluster.must(/: kubectl (.*)/.exec(await logOf(2))?.[1]?.split(' ') ?? assert.fail());
@@ -148,7 +158,7 @@ describe('the scaffold of a MongoDB replica set, applied over existing databases
     await assertRefused(/Not initiated: that would erase .* of db-1 and db-2\./);
   });
 
-  test('replicates the data if only the first of three databases has any', async () => {
+  test('replicates the data if only the first of three databases has any, and keeps their password', async () => {
     await start('first-with-data', '3');
     await write(0);
     await apply('replicaSet');
@@ -158,10 +168,11 @@ describe('the scaffold of a MongoDB replica set, applied over existing databases
   test('names a wrong password, and replicates one database once the Secret has the right one', async () => {
     await start('other-password', '1');
     await write(0);
-    await apply('replicaSet', 'otherPassword');
+    await setPassword('otherPassword');
+    await apply('replicaSet');
     await assertRefused(/Not initiated: could not log in to the first pod: Authentication failed/);
 
-    await kubectl('patch', 'secret', 'db-root', `--patch={"stringData":{"password":"${password}"}}`);
+    await setPassword(password);
     await kubectl('delete', 'pod', 'db-2');
     await eventually('the new pod', async () => (await cluster.list('pods', namespace)).length === 3);
     await kubectl('wait', '--for=condition=Ready', '--timeout=300s', 'pod/db-2');

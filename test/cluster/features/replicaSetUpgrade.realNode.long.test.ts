@@ -17,6 +17,7 @@ import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import { recommended } from '../../../src/systems/images.ts';
 import { applyManifest } from '../../support/scaffoldEdits.ts';
+import { deployWithKubectl } from '../../support/scaffoldSecret.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { perform } from '../operations/commandSupport.ts';
 import { realNodeCluster, skip, untilInitiated } from '../realNodeSupport.ts';
@@ -71,7 +72,7 @@ describe('the scaffold of a MongoDB replica set', { skip }, () => {
     cluster = await realNodeCluster();
     await addNextTag();
     for (const ordinal of [0, 1, 2]) await addDisk(cluster, namespace, `data-db-${ordinal}`);
-    await cluster.must(['apply', '-f', '-'], { input: text });
+    await deployWithKubectl(cluster, text);
     await untilRunning(tag);
     worker = new TestWorker({ kubeconfig: [cluster.kubeconfig], namespaces: [namespace] });
     const { context } = await worker.client.request(stateRequests.where);

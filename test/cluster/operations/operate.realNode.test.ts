@@ -12,6 +12,7 @@ import type { PodFacts } from '../../../src/state/members/podState.ts';
 import { viewRequests } from '../../../src/views/protocol.ts';
 import { fake } from '../../support/fakeVscode.ts';
 import { claimsIn, fakeResizer } from '../../support/fakeResizer.ts';
+import { deployWithKubectl } from '../../support/scaffoldSecret.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { forwardRequests } from '../../../src/features/forward/protocol.ts';
 import { realNodeCluster, skip } from '../realNodeSupport.ts';
@@ -165,7 +166,7 @@ describe('commands while a client writes to PostgreSQL through a port forward', 
     await cluster.must(['patch', 'storageclass', 'standard', '-p', '{"allowVolumeExpansion": true}']);
     const answers = { name: 'pg', namespace };
     const { text } = scaffold(postgresql(), answers, (count) => randomBytes(count));
-    await cluster.must(['apply', '-f', '-'], { input: text.replace('storage: 10Gi', 'storage: 1Gi') });
+    await deployWithKubectl(cluster, text.replace('storage: 10Gi', 'storage: 1Gi'));
     proxy = await proxied(cluster);
     worker = new TestWorker({ kubeconfig: [proxy.kubeconfig], namespaces: [namespace] });
     await worker.client.show('sets', true);

@@ -17,6 +17,7 @@ import type { SetRef } from '../../../src/state/objects/refs.ts';
 import { stateRequests } from '../../../src/state/protocol.ts';
 import type { ForwardRow, ForwardSetRow, NamesRow } from '../../../src/views/rows/rows.ts';
 import { fake } from '../../support/fakeVscode.ts';
+import { runSecretCommand } from '../../support/scaffoldSecret.ts';
 import { TestWorker } from '../../support/worker.ts';
 import { untilInitiated } from '../realNodeSupport.ts';
 import { output } from './clients.ts';
@@ -80,6 +81,7 @@ export class Deployment implements AsyncDisposable {
     if (this.#target instanceof Cluster && (await this.#target.get('node', realNodeName)))
       for (const claim of this.#claims()) await addDisk(this.#target, this.namespace, claim);
     await this.#kubectl(['apply', '--filename=-'], this.#text);
+    await runSecretCommand(this.#target, this.#text);
     await this.#runComments();
   }
 
@@ -128,11 +130,12 @@ export class Deployment implements AsyncDisposable {
       await untilInitiated((...args) => this.kubectl(...args), 'mongodb');
   }
 
-  /** Applies the scaffold with another value for its passwords and key files. */
-  async applyWithPassword(password: string): Promise<void> {
-    const text = this.#text.replace(/(password|keyfile): "\w+"/g, `$1: "${password}"`);
-    assert.notEqual(text, this.#text);
-    await this.#kubectl(['apply', '--filename=-'], text);
+  /** Gives all keys of the scaffold's Secret another value. */
+  async changeSecret(password: string): Promise<void> {
+    const [name = ''] = /(?<= create secret generic )\S+/.exec(this.#text) ?? [];
+    const keys = this.#text.match(/(?<=--from-literal=)[\w-]+/g) ?? assert.fail('No Secret');
+    const stringData = Object.fromEntries(keys.map((key) => [key, password]));
+    await this.kubectl('patch', 'secret', name, `--patch=${JSON.stringify({ stringData })}`);
   }
 
   /** Restarts all sets, one after the other. */

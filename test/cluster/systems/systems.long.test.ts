@@ -161,7 +161,7 @@ async function checkPasswords(t: TestContext, setup: Setup, system: Case, orders
   assert.equal(systemFacts(image)?.keepsFirstPassword ?? false, keepsFirstPassword);
 
   await step(t, 'starts again after the password is changed only in the Secret', async () => {
-    await deployment.applyWithPassword('onlyInSecret');
+    await deployment.changeSecret('onlyInSecret');
     await deployment.restart();
     await deployment.untilReady();
     if (!keepsFirstPassword) orders.usePassword('onlyInSecret');

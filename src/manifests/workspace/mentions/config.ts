@@ -1,6 +1,6 @@
+import { GENERATE_SECRET, secretCreators } from '../../../domain/secrets.ts';
 import { type Typed, within } from '../../schema/typed.ts';
 import { mapAt, type MapNode, mapsAt, seqAt, stringAt } from '../../yaml/nodes.ts';
-import { secretCreators } from '../references.ts';
 import { type Collector, type Meaning, namespaceReference } from './collector.ts';
 
 type ConfigKind = 'Secret' | 'ConfigMap';
@@ -17,6 +17,9 @@ export function collectConfig(into: Collector): void {
     collectKeys(into, kind, name);
   }
   collectGenerated(into);
+  // This is no definition, because a Secret in the files takes the place of the generated one.
+  const annotations = mapAt(into.object.node, 'metadata', 'annotations');
+  into.field(annotations, GENERATE_SECRET, { kind: 'Secret', role: 'reference' });
   for (const mount of into.typed('VolumeMount')) collectSubPath(into, mount);
 }
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { type ErrorCode, UserError } from '../../../base/errors.ts';
-import { isMap, isSameJson } from '../../../base/json.ts';
+import { isSameJson } from '../../../base/json.ts';
 import { maskValues } from '../../../base/mask.ts';
 import { type Api, type ApiRequest, MERGE_PATCH, STRATEGIC_MERGE_PATCH } from '../../../kube/api/api.ts';
 import { objectPath } from '../../../kube/api/discovery.ts';
@@ -17,7 +17,7 @@ import { goJson, lastApplied, withLastApplied } from '../../model/lastApplied.ts
 import { stableContent } from '../../model/mergePatch.ts';
 import { replacesList, threeWayPatch } from '../../model/threeWayPatch.ts';
 import { failedOutcome, isDecodingFailure } from './applyErrors.worker.ts';
-import { parseDocument, parseExactly } from './parseDocument.ts';
+import { parseDocument, parseExactly, withoutNulls } from './parseDocument.ts';
 import { boundRoleKey, kindKey, namespaceKey, providedBy } from './provided.ts';
 import { maskError, secretValues } from './secretValues.worker.ts';
 
@@ -165,14 +165,6 @@ async function send(
   const type =
     !isEstimate && isSameJson(stableContent(before), stableContent(after)) ? 'unchanged' : 'configured';
   return { outcome: { type, warnings }, before, after, isEstimate, differsFromKubectl: replacesList(patch) };
-}
-
-/** In a new object, the server would turn a null into '' or 0, for example into a CPU limit of 0. */
-function withoutNulls(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutNulls);
-  if (!isMap(value)) return value;
-  const entries = Object.entries(value).filter(([, inner]) => inner !== null);
-  return Object.fromEntries(entries.map(([key, inner]) => [key, withoutNulls(inner)]));
 }
 
 const WRITE_QUERY = { fieldManager: CLIENT_SIDE_MANAGER, fieldValidation: 'Strict' };

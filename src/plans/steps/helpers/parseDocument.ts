@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isMap } from '../../../base/json.ts';
 import type { ManifestObject, RawObject } from '../../../kube/api/types.ts';
 import type { ScalarNode, YamlNode } from '../../../manifests/yaml/nodes.ts';
 import { parse } from '../../../manifests/yaml/parse.ts';
@@ -21,6 +22,14 @@ export function parseExactly({ text }: ManifestObject): RawObject {
   const [problem] = document?.problems ?? [];
   if (problem) throw invalidError(l10n.t('Invalid YAML ({0}). See the Problems view.', problem.code));
   return (document?.root ? exactValue(document.root) : {}) as RawObject;
+}
+
+/** Returns an object as it is created. The server would turn a null into '' or 0, such as a CPU limit of 0. */
+export function withoutNulls<T>(value: T): T {
+  if (Array.isArray(value)) return value.map(withoutNulls) as T;
+  if (!isMap(value)) return value;
+  const entries = Object.entries(value).filter(([, inner]) => inner !== null);
+  return Object.fromEntries(entries.map(([key, inner]) => [key, withoutNulls(inner)])) as T;
 }
 
 function exactValue(node: YamlNode): unknown {

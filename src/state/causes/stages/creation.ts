@@ -74,10 +74,15 @@ export const creation = {
       /\b(?<kind>serviceaccount|RuntimeClass|secret|configmap)s? "(?<name>[^"]+)" not found/,
     ),
     summary: ({ kind, name }) => l10n.t('{0} "{1}" not found', KINDS[kind] ?? kind, name),
-    remedy: ({ kind }) =>
-      kind === 'secret'
-        ? l10n.t('Create it, with its old values if it had any, or correct the name in the pod template.')
-        : l10n.t('Create it, or correct the name in the pod template.'),
+    remedy({ kind, name }, { generatedSecret }) {
+      if (kind.toLowerCase() !== 'secret')
+        return l10n.t('Create it, or correct the name in the pod template.');
+      return name === generatedSecret
+        ? l10n.t(
+            'If the volumes have data, restore the Secret with its old values. Otherwise, generate it with Apply Manifest, or with "kubectl create secret" as at the top of the manifest.',
+          )
+        : l10n.t('Create it, with its old values if it had any, or correct the name in the pod template.');
+    },
     scope: 'namespace',
     responsibleObject: ({ kind: resource, name }) => {
       const kind = KINDS[resource];

@@ -24,7 +24,12 @@ export const volumes = {
       /couldn't find key (?<key>\S+) in (?<kind>Secret|ConfigMap) [^/\s]*\/(?<name>\S+)/,
     ),
     summary: ({ key, kind, name }) => l10n.t('Key "{0}" not in {1} "{2}"', key, kind, name),
-    remedy: () => l10n.t('Add the key, with its old value if it had one, or correct its name.'),
+    remedy: ({ kind, name }, { generatedSecret }) =>
+      kind === 'Secret' && name === generatedSecret
+        ? l10n.t(
+            'If the key had a value, restore it. Otherwise, generate one with Apply Manifest, or add one with kubectl.',
+          )
+        : l10n.t('Add the key, with its old value if it had one, or correct its name.'),
     fix: 'key',
     scope: 'namespace',
     responsibleObject: ({ kind, name }) => editCommand(kind, name),

@@ -291,25 +291,20 @@ describe('links', () => {
   });
 });
 
-describe("the command that creates a scaffold's Secret", () => {
-  const { apart } = scaffold(mongodb(), {}, (count) => new Uint8Array(count));
-  const text = apart?.manifest('db_secret.yaml').text ?? '';
+describe("a scaffold's generated Secret", () => {
+  const { text } = scaffold(mongodb(), {}, (count) => new Uint8Array(count));
   const uri = 'file:///db.yaml';
-  const files = [
-    { uri, manifest: parse(text) },
-    { uri: 'file:///db_secret.yaml', manifest: parse(apart?.secret ?? '') },
-  ];
+  const secret = 'apiVersion: v1\nkind: Secret\nmetadata: { name: mongodb-root, namespace: mongodb }\n';
 
-  for (const [place, expected] of [
-    ['namespace: mongodb', '-n new mongodb-root username password'],
-    ['name: mongodb-root', '-n mongodb new username password'],
-    ['key: password', '-n mongodb mongodb-root username new'],
-    ['serviceName: mongodb', '-n mongodb mongodb-root username password'],
-  ] as const) {
-    it(`fits after a rename at ${place}`, () => {
-      const edits = rename(files, uri, text.indexOf(place) + place.length - 1, 'new').get(uri) ?? [];
-      const names = applyEdits(text, edits).match(/(?<=kubectl )-n \S+|(?<=generic |literal=)[\w-]+/g);
-      assert.equal(names?.join(' '), expected);
+  for (const place of ['generate-secret: mongodb-root', 'name: mongodb-root']) {
+    it(`is renamed from ${place} in the annotation, the variable, and a file that defines it`, () => {
+      const all = files({ 'db.yaml': text, 'secret.yaml': secret });
+      for (const some of [all.slice(0, 1), all]) {
+        const renaming = rename(some, uri, text.indexOf(place) + place.length - 1, 'login');
+        assert.equal(renaming.size, some.length);
+        const renamed = applyEdits(text, renaming.get(uri) ?? []);
+        assert.deepEqual(renamed.match(/\S+: login$/gm), ['kubesets/generate-secret: login', 'name: login']);
+      }
     });
   }
 });

@@ -40,6 +40,7 @@ test('reference-missing: accepts generated objects and optional references', () 
     'apiVersion: bitnami.com/v1alpha1\nkind: SealedSecret\nmetadata:\n  name: db\n',
     'apiVersion: external-secrets.io/v1\nkind: ExternalSecret\nmetadata:\n  name: x\nspec:\n  target:\n    name: db\n',
     'apiVersion: cert-manager.io/v1\nkind: Certificate\nmetadata:\n  name: x\nspec:\n  secretName: db\n',
+    'apiVersion: apps/v1\nkind: StatefulSet\nmetadata:\n  name: x\n  annotations: {kubesets/generate-secret: db}\n',
   ];
   for (const maker of makers) assert.deepEqual(missing(text, [maker]), [], maker);
   assert.deepEqual(missing(text.replace(/ *image: .*\n/, '')), [], 'a patch');

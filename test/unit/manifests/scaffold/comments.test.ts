@@ -19,8 +19,7 @@ describe('comments fit into the editor', () => {
     it(`in the scaffold ${system.id}, in a new and in an existing namespace`, () => {
       const namespace = system.questions.find(({ id }) => id === 'namespace')?.default ?? assert.fail();
       for (const answers of allAnswers(system)) {
-        const { text, apart } = scaffold(system, answers, random);
-        assert.deepEqual(longComments(text + (apart?.manifest('db_secret.yaml').text ?? '')), []);
+        assert.deepEqual(longComments(scaffold(system, answers, random).text), []);
         assert.deepEqual(longComments(scaffold(system, answers, random, [namespace]).text), []);
       }
     });

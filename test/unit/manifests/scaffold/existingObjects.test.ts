@@ -17,6 +17,12 @@ const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Ar
 const known = listExistingObjects([
   { where: 'db/mongodb.yaml', manifest: parse(scaffold(mongodb, {}, random).text) },
   {
+    where: 'db/login.yaml',
+    manifest: parse(
+      'apiVersion: v1\nkind: Secret\nmetadata: {name: orders-root, namespace: mongodb}\ndata: {password: eA==}\n',
+    ),
+  },
+  {
     where: 'loose.yaml',
     manifest: parse('apiVersion: v1\nkind: Secret\nmetadata:\n  name: loose\ndata:\n  a: eA==\n  b: eA==\n'),
   },
@@ -26,7 +32,7 @@ describe('suggestions', () => {
   it('returns the objects of the namespace and those without a namespace', () => {
     assert.deepEqual(suggestions('Secret', 'mongodb', known), [
       { value: 'loose', detail: 'keys: a, b · loose.yaml' },
-      { value: 'mongodb-root', detail: 'keys: username, password · db/mongodb.yaml' },
+      { value: 'orders-root', detail: 'keys: password · db/login.yaml' },
     ]);
     assert.deepEqual(
       suggestions('Secret', 'other', known).map(({ value }) => value),
@@ -90,10 +96,17 @@ describe('existingObject', () => {
       'StatefulSet mongodb already exists in db/mongodb.yaml.',
     );
     assert.equal(
-      nameConflictWarning(mongodb, { name: 'orders' }, known),
+      nameConflictWarning(mongodb, { name: 'users' }, known),
       'Namespace mongodb already exists in db/mongodb.yaml.',
     );
     assert.equal(nameConflictWarning(mongodb, { namespace: 'orders' }, known), undefined);
+  });
+
+  it('names an existing Secret that the scaffold would take its password from', () => {
+    assert.equal(
+      nameConflictWarning(mongodb, { name: 'orders' }, known),
+      'Secret orders-root already exists in db/login.yaml.',
+    );
   });
 
   it('ignores invalid answers', () => {

@@ -5,7 +5,6 @@ import { describe, it } from 'node:test';
 import type {
   V1ConfigMap,
   V1Container,
-  V1Secret,
   V1Service,
   V1StatefulSet,
   V1Volume,
@@ -16,6 +15,7 @@ import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
 import type { Answers, ScaffoldDefinition } from '../../../../src/manifests/scaffold/definition.ts';
+import { findGeneratedSecret } from '../../../../src/state/needs/references.ts';
 
 type Settings = Readonly<Record<string, unknown>>;
 
@@ -223,7 +223,8 @@ for (const [id, reader] of Object.entries(readers)) {
           'elastic',
           server.variable('ELASTIC_PASSWORD'),
         ]);
-        assert.equal(agent.set.metadata?.namespace, server.all<V1Secret>('Secret')[0]?.metadata?.namespace);
+        assert.equal(agent.set.metadata?.namespace, server.set.metadata?.namespace);
+        assert.equal(findGeneratedSecret(agent.set), undefined);
       }
     });
 
@@ -289,13 +290,10 @@ describe('facts about the images', () => {
 
   it("elasticsearch: uses the image's user, data path and password variable", () => {
     const server = new Generated('elasticsearch');
-    const [secret] = server.all<V1Secret>('Secret');
+    const secret = findGeneratedSecret(server.set);
     assert.equal(server.set.spec?.template.spec?.securityContext?.runAsUser, 1000);
     assert.equal(server.container.volumeMounts?.[0]?.mountPath, '/usr/share/elasticsearch/data');
-    assert.equal(
-      server.variable('ELASTIC_PASSWORD'),
-      `${secret?.metadata?.name}/${Object.keys(secret?.stringData ?? {}).join()}`,
-    );
+    assert.equal(server.variable('ELASTIC_PASSWORD'), `${secret?.name}/${secret?.keys.join()}`);
   });
 
   it('Elasticsearch and all agents fit on a node with 2 CPUs', () => {

@@ -9,6 +9,7 @@ import { parse, type Manifest } from '../../../../src/manifests/yaml/parse.ts';
 import { catalogue } from '../../../../src/manifests/scaffold/catalogue.ts';
 import { scaffold } from '../../../../src/manifests/scaffold/scaffold.ts';
 import type { Answers, ScaffoldDefinition } from '../../../../src/manifests/scaffold/definition.ts';
+import { findGeneratedSecret } from '../../../../src/state/needs/references.ts';
 import { allAnswers } from '../../../support/answers.ts';
 
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
@@ -26,9 +27,8 @@ function findings(manifest: Manifest): string[] {
 }
 
 /** Returns true if the scaffold requires a Secret that the user must create. */
-function needsSecret(each: ScaffoldDefinition, answers: Answers): boolean {
-  const sendsLogs = (answers['output'] ?? 'stdout') !== 'stdout';
-  return each.id === 'elasticsearch' || sendsLogs;
+function needsSecret(answers: Answers): boolean {
+  return (answers['output'] ?? 'stdout') !== 'stdout';
 }
 
 describe('catalogue', () => {
@@ -50,7 +50,9 @@ describe('catalogue', () => {
         assert.ok(text.endsWith('\n') && !text.endsWith('\n\n'));
         assert.ok(!text.includes('\t'));
         assert.deepEqual(
-          text.split('\n').filter((line) => line.length > 120 || line.endsWith(' ')),
+          text
+            .split('\n')
+            .filter((line) => (line.length > 120 && !line.startsWith('# kubectl ')) || line.endsWith(' ')),
           [],
         );
       });
@@ -66,19 +68,36 @@ describe('catalogue', () => {
           const manifest = parse(scaffold(each, { ...answers, ...names }, random).text);
           assert.ok(manifest.documents.every(({ error, objects }) => !error && objects.length === 1));
           const unexpected = findings(manifest).filter(
-            (finding) => !(needsSecret(each, answers) && /^reference-missing .*[sS]ecret/.test(finding)),
+            (finding) => !(needsSecret(answers) && /^reference-missing .*[sS]ecret/.test(finding)),
           );
           assert.deepEqual(unexpected, []);
         }
       }
     });
-    it(`${each.id}: two scaffolds differ only in generated values`, () => {
+    it(`${each.id}: two scaffolds differ only in a cluster's ID`, () => {
       for (const answers of allAnswers(each)) {
         assert.equal(scaffold(each, answers, same).text, scaffold(each, answers, same).text);
         const [one = [], two = []] = [1, 2].map(() => scaffold(each, answers, random).text.split('\n'));
         const differing = one.filter((line, i) => line !== two[i]);
-        const generated = /^ +(?:[a-z-]*password|keyfile): "[A-Za-z0-9]{24,}"$|^ {14}value: "[\w-]{22}"$/;
-        for (const line of differing) assert.match(line, generated);
+        for (const line of differing) assert.match(line, /^ {14}value: "[\w-]{22}"$/);
+      }
+    });
+    it(`${each.id}: has no password, and its command creates the Secret that Apply would generate`, () => {
+      for (const answers of allAnswers(each)) {
+        const { text } = scaffold(each, answers, random);
+        assert.doesNotMatch(
+          text,
+          /^kind: Secret$|changeme|admin123|password: "?(?:password|root|secret)\b/im,
+        );
+        const set =
+          (loadAll(text) as V1StatefulSet[]).find(({ kind }) => kind === each.kind) ?? assert.fail();
+        const secret = findGeneratedSecret(set);
+        const [, namespace, name] = /^# kubectl -n (\S+) create secret generic (\S+)/m.exec(text) ?? [];
+        const keys = [...text.matchAll(/--from-literal=([^=]+)/g)].map(([, key]) => key);
+        assert.deepEqual(
+          [namespace, name, keys.sort()],
+          [secret && set.metadata?.namespace, secret?.name, secret?.keys.toSorted() ?? []],
+        );
       }
     });
     it(`${each.id}: has valid defaults`, () => {
@@ -96,16 +115,6 @@ describe('scaffold', () => {
     assert.throws(() => scaffold(system('mongodb'), { name: 'Mongo' }, random), invalid);
     assert.throws(() => scaffold(system('mongodb'), { name: 'x\ny: z' }, random), invalid);
     assert.throws(() => scaffold(system('mongodb'), { replicas: '2' }, random), invalid);
-  });
-
-  it('contains no well-known password', () => {
-    for (const each of catalogue()) {
-      const { text } = scaffold(each, {}, random);
-      for (const [, value] of text.matchAll(/^ +[a-z-]*password: "?([^"\n]*)/gm)) {
-        assert.match(value ?? '', /^[A-Za-z0-9]{24}$/);
-      }
-      assert.doesNotMatch(text, /changeme|admin123|password: "?(?:password|root|secret)\b/i);
-    }
   });
 
   it("probes MySQL as a known user, so that the server doesn't log warnings", () => {

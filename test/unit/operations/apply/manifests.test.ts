@@ -5,7 +5,6 @@ import type { Step } from '../../../../src/plans/steps/table.worker.ts';
 import { fake, TabInputText, Uri, window, workspace } from '../../../support/fakeVscode.ts';
 import { applyRequests } from '../../../../src/operations/apply/protocol.ts';
 import { Emitter } from '../../../../src/base/emitter.ts';
-import { diffScheme } from '../../../../src/host/contributions.ts';
 import { parse } from '../../../../src/manifests/yaml/parse.ts';
 import { renderRequests } from '../../../../src/render/protocol.ts';
 import { stateRequests } from '../../../../src/state/protocol.ts';
@@ -15,7 +14,6 @@ import type { Plan } from '../../../../src/plans/plan.ts';
 const { applyManifest } = await import('../../../../src/operations/apply/applyManifest.ui.ts');
 const { openManifests } = await import('../../../../src/operations/apply/manifestDocument.ui.ts');
 const { deleteManifest } = await import('../../../../src/operations/delete/delete.ui.ts');
-const { findTarget } = await import('../../../../src/targets/findTarget.ui.ts');
 const { Overlays } = await import('../../../../src/targets/overlays.ui.ts');
 
 beforeEach(() => fake.reset());
@@ -294,25 +292,6 @@ test('applies nothing if the manifest was edited while the dialog was open', asy
   fake.reset('Show Plan', 'Back to Dialog', 'Apply');
   await assert.rejects(applyManifest(all, new Uri('/a.yaml')), { code: 'conflict' });
   assert.deepEqual(runs, []);
-});
-
-test("a diff's tab stands for the files that its manifest includes now", async () => {
-  const manifest = `# kubesets-include: b.yaml\n${configMap('a')}`;
-  const side = Object.create(new Uri('/a'), { scheme: { value: diffScheme } }) as Uri;
-  const { planned, services, deps: all } = deps();
-  const applyDiff = async (before: typeof fake.files, after: typeof fake.files): Promise<void> => {
-    fake.files = before;
-    const target = await findTarget(all, [new Uri('/a.yaml')], { title: '', changes: false });
-    Object.assign(services.differences, { targetOf: () => target });
-    fake.files = after;
-    fake.reset('Apply');
-    await applyManifest(all, side);
-  };
-  const both = { '/a.yaml': manifest, '/b.yaml': configMap('b') };
-  await applyDiff({ '/a.yaml': manifest }, both);
-  await applyDiff(both, { ...both, '/a.yaml': configMap('a') });
-  await applyDiff(both, { '/a.yaml': manifest });
-  assert.deepEqual(planned.map(namesOf), ['a,b', 'a', 'a']);
 });
 
 test('Show Plan also opens the diff', async () => {

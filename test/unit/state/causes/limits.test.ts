@@ -20,7 +20,7 @@ function problemOf(situation: Situation): string | undefined {
   const subject = pod('web-0', statefulSet(), { uid: 'web-0', ...situation.pod });
   const facts = explainPod(
     subject,
-    0,
+    undefined,
     {
       node: () => situation.node ?? node('n1'),
       claim: (_, name) => claim(name, { phase: 'Pending' }),

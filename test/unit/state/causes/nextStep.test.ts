@@ -105,3 +105,27 @@ test('a failure that programs share gets the advice for only one of them', () =>
     assert.doesNotMatch(remedy, foreign);
   }
 });
+
+for (const [message, otherAdvice] of [
+  ['secret "login" not found', /^Create it/],
+  ["couldn't find key password in Secret shop/login", /^Add the key/],
+] as const) {
+  test(`${message}: the next step names both ways to generate it, only if the set asks for that`, () => {
+    const remedy = (name: string): string => {
+      const env = [{ name: 'PASSWORD', valueFrom: { secretKeyRef: { name, key: 'password' } } }];
+      const owner = statefulSet({
+        metadata: { annotations: { 'kubesets/generate-secret': name } },
+        template: { containers: [{ name: 'main', env }] },
+      });
+      const state = { waiting: { reason: 'CreateContainerConfigError', message } };
+      const waiting = pod('web-0', owner, {
+        phase: 'Pending',
+        status: { containerStatuses: [{ name: 'main', state }] },
+      });
+      const rows = rowSources({ statefulsets: [owner], pods: [waiting] });
+      return explainSet(setRow(owner, rows), rows)[0]?.cause.remedy ?? '';
+    };
+    assert.match(remedy('login'), /restore .* Apply Manifest, or .*kubectl/);
+    assert.match(remedy('other'), otherAdvice);
+  });
+}

@@ -73,7 +73,7 @@ function causesOf(example: Case, name = 'main'): readonly Cause[] {
         containerStatuses: [{ name, started: true, ...phase }],
       },
     });
-    return lookUpCause(explainPod(pod, 0, sources, now).reasons[0] ?? assert.fail('no reason'));
+    return lookUpCause(explainPod(pod, undefined, sources, now).reasons[0] ?? assert.fail('no reason'));
   });
 }
 

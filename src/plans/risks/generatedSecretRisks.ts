@@ -1,0 +1,78 @@
+import { workloadUsesClaim } from '../../state/needs/claims.ts';
+import { selects } from '../../state/needs/placement.ts';
+import { findGeneratedSecret } from '../../state/needs/references.ts';
+import type { Risk } from '../dialog/riskTypes.ts';
+import {
+  hasType,
+  isClaim,
+  isSet,
+  nameKey,
+  type SetItem,
+  type SimulatedObject,
+  types,
+} from '../model/item.ts';
+import { type ClusterState, isUnchecked, type Model, reclaimPolicyOf, volumeOf } from '../model/model.ts';
+import type { ObjectRef } from '../model/refs.ts';
+import { isTemplateClaim } from '../model/sets.ts';
+import type { Outcome } from '../simulation/simulate.worker.ts';
+import { firstStartKeys } from './passwordRisks.ts';
+
+// A generated password exists only in the cluster, so it has to live as long as the data that it opens.
+
+export function generatedSecretOf({ raw, namespace }: SetItem): ObjectRef | undefined {
+  const name = findGeneratedSecret(raw)?.name;
+  return name === undefined ? undefined : { ...types.Secret, namespace, name };
+}
+
+/** Returns the claims that a set's password may open. Those of an earlier name still have its labels. */
+export function claimsOpenedBy({ items }: ClusterState, set: SetItem): readonly SimulatedObject[] {
+  const { spec = {} } = set.raw;
+  return [...items.values()]
+    .filter((item) => isClaim(item) && item.namespace === set.namespace)
+    .filter(
+      (claim) =>
+        isTemplateClaim(claim.name, set) ||
+        workloadUsesClaim(set.name, spec, claim.name) ||
+        selects(spec.selector, claim),
+    );
+}
+
+/** Finds the passwords that are generated for existing data. A further key, such as a key file, is harmless. */
+export function* regeneratedPasswords({ steps, model }: Outcome): Iterable<Risk> {
+  const { state } = model;
+  for (const { object, isNew, generatedKeys } of steps.filter((step) => step.type === 'generateSecret')) {
+    const getsPassword = (set: SetItem): boolean =>
+      set.namespace === object.namespace &&
+      generatedSecretOf(set)?.name === object.name &&
+      (isNew || firstStartKeys(set, object.name).some((key) => generatedKeys.includes(key)));
+    const hasVolumes = (set: SetItem): boolean =>
+      isUnchecked(state, types.Claim, set.namespace)
+        ? model.original(set) !== undefined
+        : claimsOpenedBy(state, set).some(volumeOf);
+    if (model.sets.filter(getsPassword).some(hasVolumes))
+      yield { code: 'password-regenerated', namespace: object.namespace, name: object.name };
+  }
+}
+
+export function deletedPasswords({ model }: Outcome): Iterable<Risk> {
+  return deletedPasswordsOf(model, model.deleted().filter(isSet));
+}
+
+/** Finds the generated Secrets that are deleted while volumes of these sets stay. */
+export function* deletedPasswordsOf(model: Model, sets: readonly SetItem[]): Iterable<Risk> {
+  const deleted = model.deleted();
+  const deletedUids = new Set(deleted.map(({ uid }) => uid));
+  const keepsVolume = (claim: SimulatedObject): boolean =>
+    volumeOf(claim) !== undefined &&
+    (!deletedUids.has(claim.uid) || reclaimPolicyOf(model.boundVolume(claim)) === 'Retain');
+  for (const set of sets) {
+    const secret = generatedSecretOf(set);
+    // The Secrets of a namespace go with it, even if they couldn't be read.
+    const takesSecret = (item: SimulatedObject): boolean =>
+      hasType(item, types.Namespace)
+        ? item.name === set.namespace
+        : nameKey(item) === (secret && nameKey(secret));
+    if (secret && deleted.some(takesSecret) && claimsOpenedBy(model.state, set).some(keepsVolume))
+      yield { code: 'password-deleted', namespace: set.namespace, name: secret.name };
+  }
+}

@@ -1,0 +1,205 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { Operation } from '../../../src/operations/operation.ts';
+import { makePlan } from '../../../src/operations/planners.worker.ts';
+import { findHeadline } from '../../../src/plans/dialog/dialogText.ts';
+import { merged } from '../../../src/plans/model/mergePatch.ts';
+import { addClaim, apiError, apiWithSet, db, deleting, FakeApi, ref } from '../plans/fakeApi.ts';
+
+const env = [{ name: 'POSTGRES_PASSWORD', valueFrom: { secretKeyRef: { name: 'login', key: 'password' } } }];
+const podSpec = { containers: [{ name: 'main', image: 'postgres:18', env }] };
+const spec = { template: { spec: podSpec } };
+// The names of the annotation and the label are stored in clusters, so they must not change.
+const annotations = { 'kubesets/generate-secret': 'login' };
+const generated = { metadata: { labels: { 'kubesets/generated': 'true' } }, data: { password: 'YQ==' } };
+
+function apiWithLogin(): FakeApi {
+  const api = apiWithSet();
+  api.put('StatefulSet', 'db', { metadata: { annotations }, spec });
+  api.put('Secret', 'login', generated);
+  return api;
+}
+
+const set = {
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: { name: 'db', annotations },
+  spec: apiWithLogin().get('StatefulSet', 'db')?.spec,
+};
+
+function applying(...objects: readonly object[]): Operation {
+  const written = (objects as (typeof set)[]).map((object) => ({
+    apiVersion: object.apiVersion,
+    kind: object.kind,
+    namespace: undefined,
+    name: object.metadata.name,
+    text: JSON.stringify(object),
+  }));
+  return { type: 'apply', namespace: 'shop', objects: written };
+}
+
+describe('Apply', () => {
+  const secretSteps = async (api: FakeApi, operation: Operation) =>
+    (await api.plan(operation)).steps.filter(({ type }) => type === 'generateSecret');
+
+  it('creates the Secret before the set, with its label and with values that the plan lacks', async () => {
+    const api = new FakeApi();
+    const plan = await api.plan(applying(set));
+    assert.equal(await api.run(plan), '');
+    assert.deepEqual(api.writes, ['POST login', 'POST db']);
+    const { metadata, data } = api.get('Secret', 'login') as typeof generated;
+    assert.deepEqual(metadata.labels, generated.metadata.labels);
+    assert.ok(!JSON.stringify(plan).includes(data.password));
+  });
+
+  it("doesn't apply the set if the Secret can't be created", async () => {
+    const api = new FakeApi();
+    const plan = await api.plan(applying(set));
+    api.beforeFirst('POST', () => {
+      throw apiError(403);
+    });
+    assert.notEqual(await api.run(plan), '');
+    assert.deepEqual(api.writes, []);
+  });
+
+  it('lets the server test that a key is missing, if the Secret has appeared since the plan', async () => {
+    const api = new FakeApi();
+    const plan = await api.plan(applying(set));
+    api.put('Secret', 'login', generated);
+    const patches: { op: string; value: unknown }[][] = [];
+    api.onRequest = ({ method, path, body }) => {
+      if (method !== 'PATCH' || !path.endsWith('/login')) return;
+      patches.push(body as never);
+      throw apiError(422);
+    };
+    assert.equal(await api.run(plan), '');
+    assert.deepEqual(api.writes, ['POST db']);
+    assert.deepEqual(
+      patches.map(([first]) => first),
+      ['/data', '/data/password'].map((path) => ({ op: 'test', path, value: null })),
+    );
+  });
+
+  it('reads no Secret if that is turned off', async () => {
+    const api = new FakeApi();
+    api.onRequest = (request) => assert.ok(!request.path.includes('/secrets') || request.method === 'POST');
+    const plan = await api.during(makePlan(api.client, applying(set), undefined, false));
+    assert.equal(await api.run(plan), '');
+    assert.deepEqual(api.writes, ['POST login', 'POST db']);
+  });
+
+  it('sends no write for a complete Secret, not even a dry run', async () => {
+    const api = apiWithLogin();
+    api.onRequest = (request) => assert.ok(!request.path.includes('/secrets') || !request.method);
+    assert.deepEqual(await secretSteps(api, applying(set)), []);
+  });
+
+  it('generates nothing if the files define the Secret', async () => {
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'login' }, data: {} };
+    assert.deepEqual(await secretSteps(new FakeApi(), applying(set, secret)), []);
+  });
+
+  it('generates nothing if the files ask an operator for the Secret', async () => {
+    const api = new FakeApi();
+    const sealed = { apiVersion: 'bitnami.com/v1alpha1', kind: 'SealedSecret', metadata: { name: 'login' } };
+    const definition = {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'sealedsecrets.bitnami.com' },
+      spec: {
+        group: 'bitnami.com',
+        scope: 'Namespaced',
+        names: { kind: 'SealedSecret', plural: 'sealedsecrets' },
+        versions: [{ name: 'v1alpha1', served: true }],
+      },
+    };
+    const { steps } = await api.plan(applying(definition, set, sealed));
+    assert.deepEqual(
+      steps.map(({ type }) => type),
+      ['apply', 'apply', 'apply'],
+    );
+  });
+
+  it('generates nothing that the pods do not read', async () => {
+    const renamed = merged(set, { metadata: { annotations: { 'kubesets/generate-secret': 'other' } } });
+    assert.deepEqual(await secretSteps(new FakeApi(), applying(renamed as object)), []);
+  });
+
+  for (const [what, claim, isDangerous] of [
+    ['its claims', 'data-db-0', true],
+    ['the claims of another set', 'data-web-0', false],
+  ] as const) {
+    it(`${isDangerous ? 'warns' : "doesn't warn"} of a new password beside ${what}`, async () => {
+      const api = new FakeApi();
+      addClaim(api, claim);
+      assert.equal(/new password/.test(findHeadline(await api.plan(applying(set))) ?? ''), isDangerous);
+    });
+  }
+});
+
+describe('Delete', () => {
+  const retain = (api: FakeApi) =>
+    api.put('Volume', 'pv-data-db-0', { spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+  const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Vault', name: 'a', uid: 'a' }];
+
+  const cases: Record<string, (api: FakeApi) => void> = {
+    "it wasn't generated": (api) => api.put('Secret', 'login', { metadata: { labels: null } }),
+    'an operator has adopted it': (api) => api.put('Secret', 'login', { metadata: { ownerReferences } }),
+    'a DaemonSet reads it': (api) => api.put('DaemonSet', 'agent', { spec }),
+    'a Deployment reads it': (api) => api.put('Deployment', 'app', { spec }),
+    'a CronJob reads it': (api) => api.put('CronJob', 'backup', { spec: { jobTemplate: { spec } } }),
+    'a pod reads it': (api) => api.put('Pod', 'client', { spec: podSpec }),
+    "Deployments can't be listed": (api) => api.failLists('Deployment', 403),
+    'claims of an earlier name stay': (api) =>
+      addClaim(api, 'data-old-0', { metadata: { labels: { app: 'db' } } }),
+  };
+  for (const [reason, prepare] of Object.entries(cases)) {
+    it(`with data keeps the Secret if ${reason}`, async () => {
+      const api = apiWithLogin();
+      prepare(api);
+      const { steps } = await api.plan(deleting('nothing', db));
+      assert.deepEqual(steps.map(({ object }) => object.name).sort(), ['data-db-0', 'data-db-1', 'db']);
+    });
+  }
+
+  it('with data deletes the Secret last', async () => {
+    const { steps, risks } = await apiWithLogin().plan(deleting('nothing', db));
+    assert.equal(steps.at(-1)?.object.name, 'login');
+    assert.ok(!risks.some(({ code }) => code === 'password-deleted'));
+  });
+
+  it('keeps the Secret with the claims', async () => {
+    const { steps, kept } = await apiWithLogin().plan(deleting('data', db));
+    assert.deepEqual(
+      steps.map(({ object }) => object.name),
+      ['db'],
+    );
+    assert.ok(kept.some(({ name }) => name === 'login'));
+  });
+
+  const ofManifest = { ...applying(set), type: 'delete', keep: 'nothing' } as Operation;
+  const warnings: Record<string, readonly [Operation, (api: FakeApi) => void]> = {
+    'a volume is retained': [deleting('nothing', db), retain],
+    'the claims are kept': [deleting('data', db, ref('Secret', 'login')), () => undefined],
+    'the namespace goes, and a volume is retained': [
+      deleting('nothing', ref('Namespace', 'shop')),
+      (api) => (api.put('Namespace', 'shop'), retain(api)),
+    ],
+    'the set is already gone, and a volume is retained': [
+      ofManifest,
+      (api) => {
+        api.remove('StatefulSet', 'db');
+        for (const pod of ['db-0', 'db-1']) api.remove('Pod', pod);
+        retain(api);
+      },
+    ],
+  };
+  for (const [when, [operation, prepare]] of Object.entries(warnings)) {
+    it(`warns that the password is lost if ${when}`, async () => {
+      const api = apiWithLogin();
+      prepare(api);
+      const { risks } = await api.plan(operation);
+      assert.equal(risks.find(({ code }) => code === 'password-deleted')?.level, 'data');
+    });
+  }
+});

@@ -28,6 +28,12 @@ interface PodOutput {
   readonly evidence: PodEvidence | undefined;
 }
 
+interface RereadOutput {
+  readonly output: PodOutput;
+  /** False if a value may have been missed. */
+  readonly isComplete: boolean;
+}
+
 interface MaskOptions {
   readonly readSecrets?: boolean | undefined;
   /** Leaves out the output of a pod if a value may have been missed. For texts that nobody checks. */
@@ -59,6 +65,11 @@ export class SecretMask {
     return [...this.#isSetComplete.values()].every(Boolean);
   }
 
+  /** Returns false if a value may have been missed in a pod of this set. */
+  isCompleteFor(setUid: string): boolean {
+    return this.#isSetComplete.get(setUid) !== false;
+  }
+
   /** Says why output is left out. */
   get omission(): string {
     return this.#options.readSecrets === false
@@ -71,7 +82,7 @@ export class SecretMask {
    * is treated like that of their set, so that pods with the same cause still look alike.
    */
   async view(pods: readonly Pod[]): Promise<StoreView> {
-    const outputs = new Map<string, PodOutput>();
+    const outputs = new Map<string, RereadOutput>();
     const { store } = this.#session;
     const speaks = (pod: Pod): boolean => hasOutput(this.#stored(pod));
     const owners = new Set(pods.map(({ meta }) => meta.owner?.uid ?? ''));
@@ -82,7 +93,7 @@ export class SecretMask {
         const { output, isComplete } = await this.#reread(pod);
         const set = pod.meta.owner?.uid;
         this.#isSetComplete.set(set, isComplete && this.#isSetComplete.get(set) !== false);
-        outputs.set(pod.meta.uid, output);
+        outputs.set(pod.meta.uid, { output, isComplete });
       }
     };
     await Promise.all(Array.from({ length: PARALLEL_PODS }, read));
@@ -90,9 +101,12 @@ export class SecretMask {
     const masked = new Map<string, PodOutput>();
     return withOutputs(store, (pod) =>
       memo(masked, pod.meta.uid, () => {
-        const output = outputs.get(pod.meta.uid) ?? this.#stored(pod);
+        const { output, isComplete } = outputs.get(pod.meta.uid) ?? {
+          output: this.#stored(pod),
+          isComplete: this.#isSetComplete.get(pod.meta.owner?.uid),
+        };
         if (!hasOutput(output)) return output;
-        const isOmitted = this.#options.omitsUnmasked && !this.#isSetComplete.get(pod.meta.owner?.uid);
+        const isOmitted = this.#options.omitsUnmasked && !isComplete;
         return isOmitted ? withoutOutput(output, this.omission) : withoutValues(output, values);
       }),
     );
@@ -103,7 +117,7 @@ export class SecretMask {
     return { pod, warnings: store.warningsOf(pod.meta.uid), evidence: store.podEvidenceOf(pod.meta.uid) };
   }
 
-  async #reread(pod: Pod): Promise<{ output: PodOutput; isComplete: boolean }> {
+  async #reread(pod: Pod): Promise<RereadOutput> {
     const stored = this.#stored(pod);
     const raw = await this.#read<Json<V1Pod>>('pods', pod.meta);
     if (raw === 'failed' || !raw?.spec || raw.metadata?.uid !== pod.meta.uid)
@@ -205,24 +219,44 @@ function withoutOutput(output: PodOutput, reason: string): PodOutput {
   };
 }
 
-/** Returns a view in which each pod, its warnings and its evidence are replaced. */
+/**
+ * Returns a view in which each pod, its warnings and its evidence are replaced. It names each member of the
+ * store, so a new one doesn't compile until it is added to one of the two groups.
+ */
 function withOutputs(store: StoreView, outputOf: (pod: Pod) => PodOutput): StoreView {
   const replace = (pod: Pod): Pod => outputOf(pod).pod;
   const find = (pod: Pod | undefined): PodOutput | undefined => pod && outputOf(pod);
-  const overrides: Partial<StoreView> = {
+  return {
+    // These can quote a program.
     pod: (uid) => find(store.pod(uid))?.pod,
     podNamed: (namespace, name) => find(store.podNamed(namespace, name))?.pod,
     podsOf: (uid) => store.podsOf(uid).map(replace),
     podsOn: (node) => store.podsOn(node).map(replace),
     unreadyPodsOn: (node) => store.unreadyPodsOn(node).map(replace),
+    podsWithTerminatingClaims: () => store.podsWithTerminatingClaims().map(replace),
     // Sets have warnings, too.
     warningsOf: (uid) => find(store.pod(uid))?.warnings ?? store.warningsOf(uid),
     podEvidenceOf: (uid) => find(store.pod(uid))?.evidence,
-  };
-  return new Proxy(store, {
-    get(_, name: keyof StoreView): unknown {
-      const member = overrides[name] ?? store[name];
-      return typeof member === 'function' ? member.bind(store) : member;
+
+    // These have only names, specs, and the words of controllers and the kubelet.
+    context: store.context,
+    clusterId: store.clusterId,
+    get nodes() {
+      return store.nodes;
     },
-  });
+    sets: store.sets.bind(store),
+    set: store.set.bind(store),
+    setNamed: store.setNamed.bind(store),
+    networkPlugins: store.networkPlugins.bind(store),
+    podNames: store.podNames.bind(store),
+    nodesWithPods: store.nodesWithPods.bind(store),
+    node: store.node.bind(store),
+    claim: store.claim.bind(store),
+    claimsOf: store.claimsOf.bind(store),
+    retainedClaims: store.retainedClaims.bind(store),
+    vacancyOf: store.vacancyOf.bind(store),
+    historyOf: store.historyOf.bind(store),
+    currentHashesOf: store.currentHashesOf.bind(store),
+    evictionsLike: store.evictionsLike.bind(store),
+  } satisfies Record<keyof StoreView, unknown> & StoreView;
 }

@@ -4,7 +4,6 @@ import { visible } from '../base/visible.ts';
 import { typedClients } from '../kube/api/typedClients.ts';
 import type { Client } from '../kube/client.ts';
 import { setResources } from '../state/objects/refs.ts';
-import { SecretMask } from '../state/session/secretMask.ts';
 import { Session } from '../state/session/session.ts';
 import { VolumeUsage } from '../views/polls/volumeUsage.worker.ts';
 import {
@@ -16,6 +15,11 @@ import {
 } from '../views/status.worker.ts';
 import { connect } from './connect.ts';
 import { type Options, UsageError } from './options.ts';
+
+interface PrintedStatus extends WorkloadStatus {
+  /** Says why the output of a pod is left out. */
+  readonly note?: string;
+}
 
 const log: Log = (level, message) => {
   if (level === 'error') process.stderr.write(`${message}\n`);
@@ -35,15 +39,12 @@ export async function printStatus(options: Options): Promise<boolean> {
   try {
     session.setNamespaces(namespace === undefined ? undefined : [namespace], []);
     session.start();
-    const mask = new SecretMask(session, log);
-    const { rows, sources, findings } = await investigateSets(
-      session,
-      volumes,
-      await listedSets(session),
-      log,
-      { mask },
-    );
-    const statuses = rows.map((row) => toWorkloadStatus(row, sources, findings.get(row.set.uid)));
+    const sets = await listedSets(session);
+    const { rows, sources, findings, mask } = await investigateSets(session, volumes, sets, log);
+    const statuses = rows.map((row): PrintedStatus => ({
+      ...toWorkloadStatus(row, sources, findings.get(row.set.uid)),
+      ...(!mask.isCompleteFor(row.set.uid) && { note: mask.omission }),
+    }));
     if (statuses.length === 0 && namespace !== undefined) await checkNamespace(client, namespace);
     for (const denial of setResources.flatMap((name) => session.denied(name, undefined) ?? []))
       process.stderr.write(`${visible(denial.message)}\n`);
@@ -55,10 +56,6 @@ export async function printStatus(options: Options): Promise<boolean> {
     else
       process.stdout.write(
         statuses.map(statusText).join('') || `No StatefulSets or DaemonSets in ${visible(where)}.\n`,
-      );
-    if (format === 'text' && !mask.isComplete)
-      process.stdout.write(
-        "Check this text for passwords before you share it: a pod's Secrets couldn't be read to mask them.\n",
       );
     return statuses.some(({ severity }) => severity === 'warning' || severity === 'error');
   } finally {
@@ -78,7 +75,7 @@ async function checkNamespace(client: Client, name: string): Promise<void> {
   }
 }
 
-function statusText(status: WorkloadStatus): string {
+function statusText(status: PrintedStatus): string {
   const { kind, namespace, name, ready, desired, severity, cause, otherCauses = [], findings = [] } = status;
   const title = `${severity.padEnd(11)} ${kind} ${namespace}/${name}  ${ready}/${desired} ready`;
   const details = [
@@ -86,6 +83,8 @@ function statusText(status: WorkloadStatus): string {
     ...otherCauses.flatMap((other) => [`Also: ${other.summary}`, ...causeLines(other)]),
     ...findings.map(({ message }) => `Note: ${message}`),
   ];
+  const { note } = status;
+  if (note !== undefined && !details.some((line) => line.includes(note))) details.push(`Note: ${note}`);
   const lines = [
     cause ? `${title}  ${cause.summary}` : title,
     ...details.map((line) => `${' '.repeat(12)}${line}`),

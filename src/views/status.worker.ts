@@ -5,7 +5,7 @@ import type { Cause } from '../state/causes/cause.ts';
 import type { SetObject } from '../state/objects/objects.ts';
 import { type SetKind, setResources } from '../state/objects/refs.ts';
 import { Investigator } from '../state/session/investigator.ts';
-import type { SecretMask } from '../state/session/secretMask.ts';
+import { SecretMask } from '../state/session/secretMask.ts';
 import { allSets, type Session } from '../state/session/session.ts';
 import { type LiveFinding, readFindings } from '../state/session/setFindings.ts';
 import { resourceNames } from '../state/store/resources.ts';
@@ -59,18 +59,20 @@ interface Investigation {
   readonly sources: RowSources;
   /** By the UID of a set. */
   readonly findings: ReadonlyMap<string, readonly LiveFinding[]>;
+  readonly mask: SecretMask;
 }
 
 /**
- * Investigates the sets, and returns their rows and findings, in which the values of Secrets are masked. The
- * session must have listed its resources.
+ * Investigates the sets, and returns their rows and findings, in which the values of Secrets are masked.
+ * Nobody checks the result before it reaches a CI log or a model, so a pod's output is left out if its
+ * Secrets can't be read. The session must have listed its resources.
  */
 export async function investigateSets(
   session: Session,
   volumes: VolumeUsage,
   sets: readonly SetObject[],
   log: Log,
-  { signal, mask }: { signal?: AbortSignal; mask: SecretMask },
+  { signal, readSecrets }: { signal?: AbortSignal; readSecrets?: boolean | undefined } = {},
 ): Promise<Investigation> {
   const { store, client } = session;
   const sources = (): RowSources => ({
@@ -94,8 +96,9 @@ export async function investigateSets(
   const pods = sets
     .map(current)
     .flatMap((set) => quotedPods(set, explainSet(setRow(set, stored), stored), stored));
+  const mask = new SecretMask(session, log, { readSecrets, omitsUnmasked: true });
   const masked = await maskedSources(stored, mask, pods);
-  return { rows: rows(masked).map((row) => volumes.addTo(row)), sources: masked, findings };
+  return { rows: rows(masked).map((row) => volumes.addTo(row)), sources: masked, findings, mask };
 }
 
 /** Investigates the rows, and then the pods that have changed in the meantime, such as by a restart. */

@@ -19,7 +19,6 @@ import {
   toWorkloadStatus,
   type WorkloadStatus,
 } from '../../src/views/status.worker.ts';
-import { SecretMask } from '../../src/state/session/secretMask.ts';
 import { builtFile } from './built.ts';
 
 const fixtures = fileURLToPath(new URL('../fixtures/causes', import.meta.url));
@@ -138,10 +137,7 @@ async function statusesIn(
   try {
     session.setNamespaces(namespaces, []);
     session.start();
-    const mask = new SecretMask(session, log);
-    const { rows, sources } = await investigateSets(session, volumes, await listedSets(session), log, {
-      mask,
-    });
+    const { rows, sources } = await investigateSets(session, volumes, await listedSets(session), log);
     return rows.map((row) => toWorkloadStatus(row, sources));
   } finally {
     volumes.dispose();

@@ -7,7 +7,6 @@ import { summarizePlan } from '../../plans/dialog/dialogText.ts';
 import { findRefusal, mayLoseData } from '../../plans/dialog/planText.ts';
 import { setResources } from '../../state/objects/refs.ts';
 import { selectedNamespaces } from '../../state/protocol.ts';
-import { SecretMask } from '../../state/session/secretMask.ts';
 import { Session } from '../../state/session/session.ts';
 import { CLUSTER_SCOPE } from '../../state/session/sessions.ts';
 import type { LiveFinding } from '../../state/session/setFindings.ts';
@@ -138,11 +137,8 @@ async function inspect<T>(
       session === shown
         ? rows.of(shown).polls.volumes
         : store.add(new VolumeUsage({ session, clock, log, changed: () => undefined }));
-    const mask = new SecretMask(session, log, {
-      readSecrets: sessions.settings.readSecrets,
-      omitsUnmasked: true,
-    });
-    const found = await investigateSets(session, volumes, sets, log, { signal, mask });
+    const { readSecrets } = sessions.settings;
+    const found = await investigateSets(session, volumes, sets, log, { signal, readSecrets });
     const items = await Promise.all(
       found.rows.map(async (row) =>
         describe(row, found.sources, found.findings.get(row.set.uid) ?? [], session),
@@ -152,7 +148,7 @@ async function inspect<T>(
     const denied = [...setResources, 'pods' as const].map((resource) => session.denied(resource, namespace));
     const namespaces = namespace ?? session.namespaces?.join() ?? '*';
     const incomplete = denied.find(Boolean)?.message;
-    return { overview: { context: session.store.context, namespaces, incomplete }, items, mask };
+    return { overview: { context: session.store.context, namespaces, incomplete }, items, mask: found.mask };
   } finally {
     store.dispose();
   }

@@ -5,7 +5,12 @@ import { hasCode, UserError, withRemedy } from '../base/errors.ts';
 import { memo } from '../base/memo.ts';
 import { addTo } from '../base/multiMap.ts';
 import { LineMap } from '../base/text.ts';
-import { FindingMask, markedParts, withoutOwnValues } from '../manifests/lint/findingMask.ts';
+import {
+  FindingMask,
+  markedParts,
+  withoutChartValues,
+  withoutOwnValues,
+} from '../manifests/lint/findingMask.ts';
 import { isForKubernetes, lint, type LintOptions } from '../manifests/lint/lint.ts';
 import { type BuildResults, mergedOverlays, reconcileWithBuilds } from '../manifests/lint/sources.ts';
 import { isValidated } from '../manifests/schema/kinds.ts';
@@ -257,7 +262,10 @@ class LintRun {
 
   #countChart(output: ChartOutput, origin: string): void {
     const printed = output.printedTemplates();
-    const failure = output.text === '' && output.error !== undefined && output.whyNotRendered();
+    const failure =
+      output.text === '' &&
+      output.error !== undefined &&
+      withoutChartValues(output.whyNotRendered(), output.quotableValues());
     const schema = output.chart.remoteSchema;
     if (schema)
       this.#coverage.skipPath(this.#nameOf(output.chart.uri + schema), 'a schema that may need a download');
@@ -298,9 +306,9 @@ class LintRun {
     const line = via && new LineMap(textAt(via.uri)).positionAt(via.range.start).line + 1;
     const from = via ? ` (${this.#nameOf(via.uri)}:${line})` : '';
     const manifest = memo(this.#parsedOutputs, output, () => this.#learnValues(output));
-    const { message, path } = rendered
-      ? withoutOwnValues({ ...finding, range: rendered.range }, manifest)
-      : finding;
+    const masked = rendered ? withoutOwnValues({ ...finding, range: rendered.range }, manifest) : finding;
+    const { path } = masked;
+    const message = withoutQuotedValues(masked, output);
     const marked = textAt(uri).slice(finding.range.start, finding.range.end);
     const parts = rendered ? markedParts(manifest, rendered.range) : [];
     const isConfidential = parts.some(({ value }) => via !== undefined || (value && marked.includes(value)));
@@ -338,6 +346,17 @@ class LintRun {
     });
     return { results, mask: this.#mask, ...this.#coverage.report(this.#cache.failedUpdates) };
   }
+}
+
+/** A finding without a path has the words of Helm, a template or the parser. */
+function withoutQuotedValues({ message, path }: NotedFinding, output: ChartOutput | BuildOutput): string {
+  const charts = 'build' in output ? output.charts : [output];
+  return path === ''
+    ? withoutChartValues(
+        message,
+        charts.flatMap((chart) => chart.quotableValues()),
+      )
+    : message;
 }
 
 /** Returns the folder of the chart that has this template, templates folder or `values.yaml`, if any. */

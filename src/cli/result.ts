@@ -19,6 +19,8 @@ export interface NotedFinding extends Finding {
   readonly note?: string | undefined;
   /** True if the marked text becomes a Secret's value or a credential, which only the output shows. */
   readonly isConfidential?: boolean;
+  /** True if the marked text is in the values of a chart. */
+  readonly isInValues?: boolean;
 }
 
 export interface LocatedFinding extends NotedFinding {
@@ -35,7 +37,7 @@ export interface FileResult {
 /** The characters on each side of a finding that an excerpt can use. JSON can be one long line. */
 const MAX_CONTEXT = 2_000;
 
-/** Prepares findings for any format. The result has no value of a Secret, and no credential. */
+/** Prepares findings for any format. Masks the values of Secrets and charts, and recognizable credentials. */
 export function locate(
   file: NamedFile,
   findings: readonly NotedFinding[],
@@ -59,7 +61,7 @@ export function locate(
       ...mask.finding(finding, manifest),
       start: positionOf(finding.range.start),
       end: positionOf(finding.range.end),
-      excerpt: () => mask.excerpt(manifest, lineOf(finding.range.start), finding.range, confidential),
+      excerpt: () => mask.excerpt(manifest, lineOf(finding.range.start), finding, confidential),
     })),
   };
 }

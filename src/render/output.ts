@@ -18,6 +18,8 @@ export interface TracedFinding extends Omit<Finding, 'related'>, SourceLocation 
   readonly via?: SourceLocation | undefined;
   /** True if linting the source by itself gives this finding, too. */
   readonly isInSource?: boolean;
+  /** True if the cause is in the values of a chart: a values file, or the inline values of a release. */
+  readonly isInValues?: boolean;
 }
 
 /** The objects of a chart, kustomization or manifest as they will be applied, with their sources. */

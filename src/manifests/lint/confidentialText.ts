@@ -36,6 +36,10 @@ export function confidentialParts(document: ManifestDocument, text: string): rea
   });
 }
 
+export function overlaps(a: TextRange, b: TextRange): boolean {
+  return a.start < b.end && b.start < a.end;
+}
+
 function partsOf(node: YamlNode, text: string): readonly Confidential[] {
   if (node.type === 'map') return confidentialEntries(node).flatMap((entry) => wholeValue(entry, text));
   const { start, end } = node.range;
@@ -100,7 +104,7 @@ function wholeValue(entry: MapEntry, text: string): readonly Confidential[] {
 }
 
 /** For example, `{pin:1234}`, or the line `PIN 1234` of an env file. */
-function isValueAsKey({ key, value }: MapEntry): boolean {
+export function isValueAsKey({ key, value }: MapEntry): boolean {
   if (value.type !== 'scalar' || value.text !== '') return /[=:]./.test(key);
   return /[^\w.-]/.test(key) || value.parent?.node.flow === true;
 }
@@ -112,7 +116,7 @@ function withoutName({ range, text, parent }: ScalarNode): readonly Confidential
 }
 
 const SECRET_SIGN = /\bkind["']?: *["']?Secret\b|\bstringData\b|\bsecretGenerator\b|\bpath: *["']?\/data\b/i;
-const KEY = /^\s*(?:- +)*(?:([\w.-]+):(?:\s+|$))?/;
+export const LEADING_KEY = /^\s*(?:- +)*(?:([\w.-]+):(?:\s+|$))?/;
 const PUBLIC_LINE = /^(?:apiVersion|kind|type): [\w./-]+$/;
 
 /** Goes by lines, because the structure is unknown. In a Secret, only keys and Helm's actions are public. */
@@ -121,7 +125,7 @@ function inUnparsedText(file: string, { start, end }: TextRange): readonly TextR
   const hasSecret = SECRET_SIGN.test(text);
   const lines = [...text.matchAll(/.+/g)];
   const values = lines.flatMap(({ 0: line, index }, i) => {
-    const [key = '', name = ''] = KEY.exec(line) ?? [];
+    const [key = '', name = ''] = LEADING_KEY.exec(line) ?? [];
     const isVariable = name === 'value' && namesCredential(lines[i + 1]?.[0]);
     const isValue = hasSecret ? !PUBLIC_LINE.test(line) : isVariable || isCredentialName(name);
     return isValue

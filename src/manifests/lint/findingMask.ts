@@ -6,10 +6,17 @@ import { base64Stop, decodeBase64, decodeText } from '../schema/formats/base64.t
 import { documentAt, nodeAt } from '../yaml/locate.ts';
 import { scalarsIn } from '../yaml/nodes.ts';
 import type { Manifest } from '../yaml/parse.ts';
-import { type Confidential, confidentialParts } from './confidentialText.ts';
+import { allButKeys, hasInlineValues } from './chartValues.ts';
+import { type Confidential, confidentialParts, overlaps } from './confidentialText.ts';
 import type { Finding } from './rule.ts';
 
 type Texts = Pick<Finding, 'message' | 'path' | 'range'>;
+
+interface Place {
+  readonly range: TextRange;
+  /** True if the range is in the values of a chart. */
+  readonly isInValues?: boolean;
+}
 
 /** A line without its confidential parts, and the place of a finding in it. */
 export interface Excerpt extends TextRange {
@@ -68,12 +75,14 @@ export class FindingMask {
   }
 
   /**
-   * Returns a line of the file, with the place of `marked` in it.
+   * Returns a line of the file, with the finding's place in it. Of a chart's values, it has only the keys.
    * @param more further confidential ranges of the file
    */
-  excerpt(manifest: Manifest, line: TextRange, marked: TextRange, more: readonly TextRange[]): Excerpt {
+  excerpt(manifest: Manifest, line: TextRange, finding: Place, more: readonly TextRange[]): Excerpt {
+    const { range: marked, isInValues } = finding;
     const text = manifest.text.slice(line.start, line.end);
-    const own = [...partsAt(manifest, marked), ...more]
+    const values = isInValues || hasInlineValues(manifest, line) ? allButKeys(manifest, line) : [];
+    const own = [...partsAt(manifest, marked), ...values, ...more]
       .filter((part) => overlaps(part, line))
       .map(({ start, end }) => ({ start: Math.max(0, start - line.start), end: end - line.start }));
     const ranges = [...own, ...findValues(text, this.#distinctValues)];
@@ -113,6 +122,14 @@ export function withoutOwnValues<T extends Texts>(finding: T, manifest: Manifest
   return { ...finding, path, message };
 }
 
+/** Masks the values of a chart in the words of Helm or a template. An ordinary word must be in quotes. */
+export function withoutChartValues(message: string, values: readonly string[]): string {
+  const unquoted = message.replace(/"([^"]+)"/g, (quotation, text: string) =>
+    values.includes(text) ? `"${MASK}"` : quotation,
+  );
+  return maskValues(unquoted, values.filter(isDistinct));
+}
+
 /** Returns the confidential parts in a range. The key of a value with several lines stands for that value. */
 export function markedParts(manifest: Manifest, range: TextRange): readonly Confidential[] {
   const node = nodeAt(manifest, range.start)?.node;
@@ -123,10 +140,6 @@ export function markedParts(manifest: Manifest, range: TextRange): readonly Conf
 function partsAt(manifest: Manifest, { start }: TextRange): readonly Confidential[] {
   const document = documentAt(manifest, start);
   return document ? confidentialParts(document, manifest.text) : [];
-}
-
-function overlaps(a: TextRange, b: TextRange): boolean {
-  return a.start < b.end && b.start < a.end;
 }
 
 /** Returns a value, and the text that it encodes. Long ones are files, which nothing quotes as a whole. */

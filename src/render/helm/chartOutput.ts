@@ -4,6 +4,7 @@ import { lint, type LintOptions } from '../../manifests/lint/lint.ts';
 import { type Finding, withUncertainty } from '../../manifests/lint/rule.ts';
 import type { ManifestFile } from '../../manifests/workspace/file.ts';
 import { nodeAt } from '../../manifests/yaml/locate.ts';
+import { scalarsIn } from '../../manifests/yaml/nodes.ts';
 import { setOf } from '../../manifests/yaml/objects.ts';
 import type { KubeObject } from '../../manifests/yaml/parse.ts';
 import {
@@ -101,6 +102,20 @@ export class ChartOutput implements Output {
     return this.#isDownloaded(uri) || this.#dependencyWith(uri) !== undefined;
   }
 
+  /** Doesn't rely on the layers, because a file with a syntax error may have none. */
+  #hasValues(uri: string): boolean {
+    const given = this.chart.values.map((values) => (typeof values === 'string' ? values : values.file?.uri));
+    return !this.isForeign(uri) && (given.includes(uri) || uri.endsWith('/values.yaml'));
+  }
+
+  /** Returns the user's values if Helm has failed, because its error can quote any of them. */
+  quotableValues(): readonly string[] {
+    if (this.error === undefined) return [];
+    const inFiles = this.tracer.values.layers.filter(({ uri }) => !this.isForeign(uri));
+    const inline = this.chart.values.filter((values) => typeof values !== 'string');
+    return [...inFiles, ...inline].flatMap(({ root }) => scalarsIn(root)).map(({ text }) => text);
+  }
+
   #isDownloaded(uri: string): boolean {
     return this.use?.isRemote === true && uri.startsWith(this.chart.uri);
   }
@@ -160,6 +175,7 @@ export class ChartOutput implements Output {
       return {
         ...this.#onOwnLine(finding),
         isInSource: isOwnTemplate && inSources.confirm(finding, finding),
+        isInValues: this.#hasValues(finding.uri),
       };
     });
     return selectReported(shown, this.files, options, ({ message }) => message);

@@ -21,10 +21,31 @@ export function whyNotInstallable({ error = '', sources }: RenderedChart): strin
   return isGenerated ? l10n.t('a template of another tool') : undefined;
 }
 
+/** The places where Helm quotes a value or a part of one, each with the words that remain. */
+const QUOTED_VALUES: readonly (readonly [RegExp, string])[] = [
+  // - at '/a': 'abc' does not match pattern '^[0-9]+$'
+  [/^( *- at '[^'\n]*': )'.*' (does not match pattern )/gm, '$1value $2'],
+  // - at '/a': 'a b' is not valid uri: parse "a b": …
+  [/^( *- at '[^'\n]*': )'.*' (is not valid [\w-]+).*/gm, '$1value $2'],
+  // - at '/a': maximum: got 1,234, want 9
+  [/^( *- at '[^'\n]*': (?:\w*imum|multipleOf): )got .*, (want )/gm, '$1$2'],
+  // yaml: unknown anchor 'abc' referenced
+  [/(yaml: unknown anchor) '.*/g, '$1'],
+  // yaml: invalid map key: map[interface {}]interface {}{"abc":interface {}(nil)}
+  [/(yaml: invalid map key|unsupported map key)\b.*/g, '$1'],
+  // yaml: cannot decode !!str `abc` as a !!int
+  [/(yaml: cannot decode !!\w+) `[^]*`/g, '$1'],
+  // failed parsing --set data: key "abc" has no value
+  [/(failed parsing --set[\w-]* data: key(?: map)?) ".*"/g, '$1'],
+];
+
+function withoutQuotedValues(error: string): string {
+  return QUOTED_VALUES.reduce((text, [quotation, rest]) => text.replace(quotation, rest), error);
+}
+
 /** Finds the places that an error message of Helm 3 or 4 refers to. */
 export function helmFailures(stderr: string, tracer: ChartTracer): readonly RenderFailure[] {
-  const error = stderr
-    .slice(Math.max(0, stderr.search(/^Error: /m)))
+  const error = withoutQuotedValues(stderr.slice(Math.max(0, stderr.search(/^Error: /m))))
     .replace(/^Error: /, '')
     .replace('Use --debug flag to render out invalid YAML', '')
     .trim();

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { dirname } from 'node:path';
 import type { Cluster } from '../../dev/cluster/cluster.ts';
 import { untilPasses } from '../../dev/lib/waiting.ts';
 import { secretValues } from '../support/scaffoldSecret.ts';
@@ -41,13 +40,21 @@ export async function generatedPassword(cluster: Cluster): Promise<string> {
 }
 
 /** Searches the workspace, and VS Code's storage and logs, for values as they are and in base64. */
-export function assertNotOnDisk({ folder }: JourneyWindow, values: readonly string[]): void {
+export async function assertNotStored(
+  { folder, temp, page }: JourneyWindow,
+  values: readonly string[],
+): Promise<void> {
   const search = (texts: readonly string[]) =>
-    spawnSync('grep', ['-rlF', '-D', 'skip', ...texts.flatMap((text) => ['-e', text]), dirname(folder)], {
+    spawnSync('grep', ['-rlF', '-D', 'skip', ...texts.flatMap((text) => ['-e', text]), folder, temp], {
       encoding: 'utf8',
     }).stdout;
-  const files = search(['mongodb.yaml', 'kubesets/generate-secret']);
-  assert.match(files, /workspace\/mongodb\.yaml$/m, 'the search includes the workspace');
-  assert.match(files, /\/(?:logs|workspaceStorage)\//, "the search includes VS Code's files");
-  assert.equal(search(values.flatMap((value) => [value, btoa(value)])), '');
+  // In a browser, VS Code keeps its state in IndexedDB.
+  const state = JSON.stringify(await page.context().storageState({ indexedDB: true }));
+  const files = search(['mongodb']);
+  assert.match(files, /\/mongodb\.yaml$/m, 'the search includes the workspace');
+  assert.match(files, /\/logs\//, "the search includes VS Code's logs");
+  assert.ok(state.includes('kube-sets'), "the search includes VS Code's state");
+  const forms = values.flatMap((value) => [value, btoa(value)]);
+  assert.equal(search(forms), '');
+  assert.ok(!forms.some((form) => state.includes(form)));
 }

@@ -4,7 +4,7 @@ import { untilPasses } from '../../dev/lib/waiting.ts';
 import { catalogue } from '../../src/manifests/scaffold/catalogue.ts';
 import { secretValues } from '../support/scaffoldSecret.ts';
 import { journey } from './journey.ts';
-import { assertNotOnDisk, finishScaffold } from './scaffold.ts';
+import { assertNotStored, finishScaffold } from './scaffold.ts';
 
 journey(
   'scaffolds',
@@ -35,7 +35,7 @@ journey(
       await window.closeEditors();
     }
     assert.equal(values.length, 6);
-    assertNotOnDisk(window, values);
+    await assertNotStored(window, values);
     await window.noToasts();
   },
 );

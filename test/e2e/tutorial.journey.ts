@@ -11,7 +11,7 @@ import { untilPasses } from '../../dev/lib/waiting.ts';
 import { errors } from './findings.ts';
 import { journey, type Journey } from './journey.ts';
 import { observe } from './observe.ts';
-import { applyButton, assertNotOnDisk, finishScaffold, generatedPassword } from './scaffold.ts';
+import { applyButton, assertNotStored, finishScaffold, generatedPassword } from './scaffold.ts';
 import type { JourneyWindow } from './window.ts';
 
 // Runs the complete tutorial in one window, from an empty folder to a clean cluster. If this machine can run
@@ -174,7 +174,7 @@ journey(
     assert.equal(second.claim, first.claim, 'the same claim');
     assert.equal(await untilPasses(() => orders.countDocuments(), 30_000), 100, 'the data is still there');
 
-    assertNotOnDisk(window, [password]);
+    await assertNotStored(window, [password]);
 
     // Fluentd runs on all eligible nodes. Excluded nodes show their taint.
     await window.palette('Scaffold DaemonSet');

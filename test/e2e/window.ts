@@ -47,7 +47,8 @@ export class JourneyWindow extends Driver {
   /** Closes the window and removes its temporary folders. */
   readonly close: () => Promise<void>;
   readonly consoleLines: readonly string[];
-  readonly #temp: string;
+  /** The folder with VS Code's profile and logs. */
+  readonly temp: string;
   #artifacts = '';
   #shots = 0;
 
@@ -57,7 +58,7 @@ export class JourneyWindow extends Driver {
     this.kubeconfig = kubeconfig;
     this.close = close;
     this.consoleLines = consoleLines;
-    this.#temp = temp;
+    this.temp = temp;
     page.setDefaultTimeout(patience);
   }
 
@@ -110,7 +111,7 @@ export class JourneyWindow extends Driver {
   /** Waits until VS Code has stored the unsaved text of an editor. An earlier reload would lose it. */
   async untilBackedUp(text: string): Promise<void> {
     const backups = () =>
-      globSync(join(this.#temp, 'user/User/Backups/*/*/*')).filter((path) => !path.endsWith('.vsctmp'));
+      globSync(join(this.temp, 'user/User/Backups/*/*/*')).filter((path) => !path.endsWith('.vsctmp'));
     await eventually('the backup', () => backups().some((path) => readFileSync(path, 'utf8').includes(text)));
   }
 
@@ -131,8 +132,8 @@ export class JourneyWindow extends Driver {
     await mkdir(logs, { recursive: true });
     if (!this.page.isClosed()) await this.screenshot('failed');
     await writeFile(join(logs, 'console.log'), this.consoleLines.join('\n'));
-    await cp(join(this.#temp, 'server.log'), join(logs, 'server.log'));
-    const kept = join(this.#temp, 'user/logs');
+    await cp(join(this.temp, 'server.log'), join(logs, 'server.log'));
+    const kept = join(this.temp, 'user/logs');
     for (const file of await readdir(kept, { recursive: true })) {
       // `20261123T160747/exthost1/publisher.name/Channel.log` → `exthost1.publisher.name.Channel.log`
       const name = file.split('/').slice(1).join('.');

@@ -37,7 +37,7 @@ export function claimsOpenedBy({ items }: ClusterState, set: SetItem): readonly 
     );
 }
 
-/** Finds the passwords that are generated for existing data. A further key, such as a key file, is harmless. */
+/** Finds the passwords that are generated for existing data. Another key, such as a key file, is harmless. */
 export function* regeneratedPasswords({ steps, model }: Outcome): Iterable<Risk> {
   const { state } = model;
   for (const { object, isNew, generatedKeys } of steps.filter((step) => step.type === 'generateSecret')) {

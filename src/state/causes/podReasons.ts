@@ -15,7 +15,7 @@ import {
 import { isDeparture, isNetworkTaint, isOutage } from '../needs/placement.ts';
 import { detectDeparture } from '../objects/departure.ts';
 import { networkFault } from '../objects/network.ts';
-import type { Pod, Warning, SetBase } from '../objects/objects.ts';
+import type { Pod, SetBase, Warning } from '../objects/objects.ts';
 import type { PodEvidence } from '../objects/podEvidence.ts';
 import { repairSince } from '../objects/repair.ts';
 import { failedAnalysis, found, lookUpCause, matchInnerReason, matchReason } from './cause.ts';

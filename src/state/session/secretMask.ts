@@ -73,8 +73,8 @@ export class SecretMask {
   /** Says why output is left out. */
   get omission(): string {
     return this.#options.readSecrets === false
-      ? l10n.t("The pod's output is left out: kubesets.readSecrets is off, so its Secrets can't be masked.")
-      : l10n.t("The pod's output is left out: its Secrets couldn't be read to mask their values.");
+      ? l10n.t("The pod's output is left out, because kubesets.readSecrets is off and nothing can be masked.")
+      : l10n.t("The pod's output is left out, because its Secrets couldn't be read for masking.");
   }
 
   /**

@@ -68,6 +68,10 @@ describe('generated passwords with real databases', { skip, concurrency: true },
         await eventually('the rollout', check, 300_000, 500);
       },
       async copyConnectionString(remotePort: number): Promise<string> {
+        await worker.client.show('sets', true);
+        await eventually('the pod to be listed', async () =>
+          (await worker.all('sets')).some(({ type }) => type === 'ordinal'),
+        );
         const { context } = await worker.client.request(stateRequests.where);
         const member = { type: 'ordinal', set: 'db', ordinal: 0 } as const;
         const identity = { context, namespace, member, remotePort };

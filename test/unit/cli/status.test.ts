@@ -32,7 +32,7 @@ for (const format of ['text', 'json']) {
     const output = await status(format, { secretStatus: 403 });
     assert.doesNotMatch(output, /tried/);
     assert.match(output, /exit code 1/i);
-    assert.match(output, /The pod's output is left out: its Secrets couldn't be read/);
+    assert.match(output, /The pod's output is left out, because its Secrets couldn't be read/);
     assert.equal(output.includes('"note":"The pod'), format === 'json');
   });
 

@@ -24,7 +24,7 @@ export function parseExactly({ text }: ManifestObject): RawObject {
   return (document?.root ? exactValue(document.root) : {}) as RawObject;
 }
 
-/** Returns an object as it is created. The server would turn a null into '' or 0, such as a CPU limit of 0. */
+/** Returns an object to create. The server would turn a null into '' or 0, such as a CPU limit of 0. */
 export function withoutNulls<T>(value: T): T {
   if (Array.isArray(value)) return value.map(withoutNulls) as T;
   if (!isMap(value)) return value;

@@ -50,7 +50,7 @@ export async function assertNotStored(
     }).stdout;
   // In a browser, VS Code keeps its state in IndexedDB.
   const state = JSON.stringify(await page.context().storageState({ indexedDB: true }));
-  const files = search(['mongodb']);
+  const files = search(['mongodb', 'kube-sets']);
   assert.match(files, /\/mongodb\.yaml$/m, 'the search includes the workspace');
   assert.match(files, /\/logs\//, "the search includes VS Code's logs");
   assert.ok(state.includes('kube-sets'), "the search includes VS Code's state");

@@ -5,7 +5,7 @@ import { secretCreators } from '../../domain/secrets.ts';
 import { dryRun } from '../../kube/api/api.ts';
 import { isUnanswered } from '../../kube/api/failedReads.ts';
 import { assertPathSegment } from '../../kube/api/paths.ts';
-import { combined, type Draft, refused } from '../../plans/draft.worker.ts';
+import { combined, type Draft, isAllowed, refused } from '../../plans/draft.worker.ts';
 import { hasType, nameKey, types } from '../../plans/model/item.ts';
 import type { StepObject } from '../../plans/model/refs.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
@@ -13,6 +13,7 @@ import { isRejection } from '../../plans/preflight/trySteps.worker.ts';
 import { generate, type GenerateSecretStep } from '../../plans/steps/generateSecret.worker.ts';
 import type { Trial } from '../../plans/steps/helpers/clientSideApply.worker.ts';
 import { parseDocument, withoutNulls } from '../../plans/steps/helpers/parseDocument.ts';
+import { permissionOn } from '../../plans/steps/helpers/requests.worker.ts';
 import { findGeneratedSecret } from '../../state/needs/references.ts';
 import { fieldsOf } from '../../systems/container.ts';
 
@@ -65,7 +66,9 @@ function definedSecrets(object: Trial['object']): readonly string[] {
 
 async function planSecret(snapshot: Snapshot, { object, keys, isDeferred }: WantedSecret): Promise<Draft> {
   const step: GenerateSecretStep = { type: 'generateSecret', object, generatedKeys: keys, isNew: true };
-  if (isDeferred) return { steps: [step] };
+  const unchecked: Draft = { steps: [], risks: [{ code: 'unchecked', type: 'secret', objects: [object] }] };
+  if (isDeferred)
+    return (await isAllowed(snapshot, permissionOn(object, 'create'))) ? { steps: [step] } : unchecked;
   const existingKeys = await readKeys(snapshot, object);
   if (keys.every((key) => existingKeys?.includes(key))) return { steps: [] };
   try {
@@ -75,8 +78,7 @@ async function planSecret(snapshot: Snapshot, { object, keys, isDeferred }: Want
   } catch (error) {
     if (!isRejection(error) && !isUnanswered(error)) throw error;
     // The Secret may be complete, and kubectl would apply the manifest.
-    if (!existingKeys)
-      return { steps: [], risks: [{ code: 'unchecked', type: 'secret', objects: [object] }] };
+    if (!existingKeys) return unchecked;
     const message = l10n.t(
       "Can't generate the values of Secret {0}: {1} Nothing was applied.",
       object.name,

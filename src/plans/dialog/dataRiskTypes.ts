@@ -173,15 +173,21 @@ export const dataRiskTypes = {
         : l10n.t('{0} may start on another node, without the files in hostPath {1} on {2}.', ...names);
     },
   }),
-  'password-deleted': defineRisk<{ namespace: string | undefined; name: string }>({
+  'password-deleted': defineRisk<{ namespace: string | undefined; name: string; isCertain: boolean }>({
     meaning: 'A [generated Secret](manifests.md#passwords) is deleted, but volumes that it opens stay',
     level: 'data',
-    headline: () => l10n.t('The password for the remaining data will be lost.'),
-    message: ({ name }) =>
-      l10n.t(
-        'Secret {0} will be deleted, but volumes that need its password stay. Keep a copy of it first.',
-        name,
-      ),
+    headline: ({ isCertain }) =>
+      isCertain ? l10n.t('The password for the remaining data will be lost.') : undefined,
+    message: ({ name, isCertain }) =>
+      isCertain
+        ? l10n.t(
+            'Secret {0} will be deleted, but volumes that need its password stay. Keep a copy of it first.',
+            name,
+          )
+        : l10n.t(
+            'If the volumes are retained, keep a copy of Secret {0} first: it has their password.',
+            name,
+          ),
   }),
   'password-regenerated': defineRisk<{ namespace: string | undefined; name: string }>({
     meaning: 'A password is [generated](manifests.md#passwords) for volumes that already exist',

@@ -55,7 +55,7 @@ export function* regeneratedPasswords({ steps, model }: Outcome): Iterable<Risk>
 }
 
 export function deletedPasswords({ model }: Outcome): Iterable<Risk> {
-  return deletedPasswordsOf(model, model.deleted().filter(isSet));
+  return deletedPasswordsOf(model, [...model.state.items.values()].filter(isSet));
 }
 
 /** Finds the generated Secrets that are deleted while volumes of these sets stay. */
@@ -63,8 +63,7 @@ export function* deletedPasswordsOf(model: Model, sets: readonly SetItem[]): Ite
   const deleted = model.deleted();
   const deletedUids = new Set(deleted.map(({ uid }) => uid));
   const keepsVolume = (claim: SimulatedObject): boolean =>
-    volumeOf(claim) !== undefined &&
-    (!deletedUids.has(claim.uid) || reclaimPolicyOf(model.boundVolume(claim)) === 'Retain');
+    !deletedUids.has(claim.uid) || reclaimPolicyOf(model.boundVolume(claim)) === 'Retain';
   for (const set of sets) {
     const secret = generatedSecretOf(set);
     // The Secrets of a namespace go with it, even if they couldn't be read.
@@ -72,7 +71,10 @@ export function* deletedPasswordsOf(model: Model, sets: readonly SetItem[]): Ite
       hasType(item, types.Namespace)
         ? item.name === set.namespace
         : nameKey(item) === (secret && nameKey(secret));
-    if (secret && deleted.some(takesSecret) && claimsOpenedBy(model.state, set).some(keepsVolume))
-      yield { code: 'password-deleted', namespace: set.namespace, name: secret.name };
+    if (!secret || !deleted.some(takesSecret)) continue;
+    const boundClaims = claimsOpenedBy(model.state, set).filter((claim) => volumeOf(claim) !== undefined);
+    const isCertain = boundClaims.some(keepsVolume);
+    if (isCertain || (boundClaims.length > 0 && isUnchecked(model.state, types.Volume)))
+      yield { code: 'password-deleted', namespace: set.namespace, name: secret.name, isCertain };
   }
 }

@@ -67,7 +67,9 @@ function isSettled(
   if (source?.kind !== 'Secret' || source.name !== findGeneratedSecret(set.raw)?.name) return false;
   const key = nameKey({ ...types.Secret, namespace: set.namespace, name: source.name });
   const write = steps.find(({ object }) => nameKey(object) === key);
-  return write ? write.type === 'generateSecret' : oldSet === undefined;
+  if (!write) return oldSet === undefined;
+  const hasClaims = claimTemplatesOf(set).length > 0;
+  return write.type === 'generateSecret' && write.generatedKeys.includes(source.key) && hasClaims;
 }
 
 /** Returns the keys of a Secret that a set's servers read only at their first start. */

@@ -26,7 +26,7 @@ interface Generated {
 
 export const generateSecretHandler: StepHandler<GenerateSecretStep> = {
   type: 'generateSecret',
-  // The dry run has checked the permission.
+  // The planner has checked the permission.
   skipsAccessReview: true,
   text: ({ object, generatedKeys }) =>
     l10n.t('Generate random values in {0}: {1}', objectLabel(object), namesText(generatedKeys)),

@@ -125,6 +125,35 @@ describe('Apply', () => {
     assert.deepEqual(await secretSteps(new FakeApi(), applying(renamed as object)), []);
   });
 
+  it("doesn't promise a Secret in a new namespace without the permission for it", async () => {
+    const api = new FakeApi();
+    api.isAllowed = ({ resource }) => resource !== 'secrets';
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } };
+    const { steps, risks } = await api.plan(applying(namespace, set));
+    assert.deepEqual(
+      steps.map(({ object }) => object.name),
+      ['shop', 'db'],
+    );
+    assert.ok(risks.some(({ message }) => message.startsWith("Couldn't check or generate")));
+  });
+
+  it('warns of a generated password for a running server with its data in a hostPath', async () => {
+    const api = apiWithSet();
+    const volumeMounts = [{ name: 'files', mountPath: '/var/lib/postgresql' }];
+    const onHost = (variables: object) => ({
+      volumeClaimTemplates: null,
+      template: {
+        spec: {
+          containers: [{ ...podSpec.containers[0], env: variables, volumeMounts }],
+          volumes: [{ name: 'files', hostPath: { path: '/srv' } }],
+        },
+      },
+    });
+    api.put('StatefulSet', 'db', { spec: onHost([{ name: 'POSTGRES_PASSWORD', value: 'old' }]) });
+    const { risks } = await api.plan(applying(merged(set, { spec: onHost(env) }) as object));
+    assert.ok(risks.some(({ code }) => code === 'first-password'));
+  });
+
   for (const [what, claim, isDangerous] of [
     ['its claims', 'data-db-0', true],
     ['the claims of another set', 'data-web-0', false],
@@ -150,6 +179,11 @@ describe('Delete', () => {
     'a CronJob reads it': (api) => api.put('CronJob', 'backup', { spec: { jobTemplate: { spec } } }),
     'a pod reads it': (api) => api.put('Pod', 'client', { spec: podSpec }),
     "Deployments can't be listed": (api) => api.failLists('Deployment', 403),
+    "it can't be deleted": (api) => (api.isAllowed = ({ resource }) => resource !== 'secrets'),
+    'claims of another overlay stay': (api) => {
+      api.put('StatefulSet', 'db', { spec: { selector: { matchLabels: { app: 'db', env: 'dev' } } } });
+      addClaim(api, 'data-prod-db-0', { metadata: { labels: { app: 'db', env: 'prod' } } });
+    },
     'claims of an earlier name stay': (api) =>
       addClaim(api, 'data-old-0', { metadata: { labels: { app: 'db' } } }),
   };
@@ -180,6 +214,15 @@ describe('Delete', () => {
   const ofManifest = { ...applying(set), type: 'delete', keep: 'nothing' } as Operation;
   const warnings: Record<string, readonly [Operation, (api: FakeApi) => void]> = {
     'a volume is retained': [deleting('nothing', db), retain],
+    'only the Secret is deleted': [deleting('nothing', ref('Secret', 'login')), () => undefined],
+    "the volumes can't be read": [
+      deleting('nothing', db),
+      (api) => {
+        api.onRequest = ({ path }) => {
+          if (path.includes('/persistentvolumes')) throw apiError(403);
+        };
+      },
+    ],
     'the claims are kept': [deleting('data', db, ref('Secret', 'login')), () => undefined],
     'the namespace goes, and a volume is retained': [
       deleting('nothing', ref('Namespace', 'shop')),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { isSameJson } from '../../../src/base/json.ts';
 import { type Api, type ApiRequest, type ApiResponse, changes } from '../../../src/kube/api/api.ts';
 import { apiPath, apiRoot } from '../../../src/kube/api/paths.ts';
-import type { RawObject } from '../../../src/kube/api/types.ts';
+import type { Permission, RawObject } from '../../../src/kube/api/types.ts';
 import type { Client } from '../../../src/kube/client.ts';
 import { ServerClock } from '../../../src/kube/http/serverClock.ts';
 import { fromResponse } from '../../../src/kube/http/serverErrors.ts';
@@ -65,6 +65,8 @@ export class FakeApi implements Api {
   observesChanges = true;
   /** Runs before each request. It can change objects, or throw. */
   onRequest: (request: ApiRequest) => void = () => undefined;
+  /** Answers access reviews. */
+  isAllowed = (_permission: Permission): boolean => true;
   /** Changes a patched object before it is stored, like a mutating webhook. */
   admit = (object: RawObject): unknown => object;
 
@@ -168,9 +170,12 @@ export class FakeApi implements Api {
 
   #write(request: ApiRequest): object {
     const { method, body: sent } = request;
-    if (request.path.endsWith('accessreviews')) return { status: { allowed: true } };
     const text = typeof sent === 'string' ? sent : JSON.stringify(sent);
     const body = JSON.parse(text) as AnySet & { preconditions?: AnySet['metadata'] };
+    if (request.path.endsWith('accessreviews')) {
+      const { resourceAttributes } = body.spec as { resourceAttributes: Permission };
+      return { status: { allowed: this.isAllowed(resourceAttributes) } };
+    }
     const path =
       method === 'POST'
         ? `${request.path}/${body.metadata?.name}`

@@ -9,10 +9,12 @@ import type { Change } from './model/diff.ts';
 import { hasType, isClaim, isPod, nameKey, type PodItem, stepObject, types } from './model/item.ts';
 import type { ObjectRef } from './model/refs.ts';
 import type { Confirmed } from './plan.ts';
-import type { Prediction } from './risks/prediction.ts';
+import { type Forecast, type Prediction, predictionOf } from './risks/prediction.ts';
 import { findRisks } from './risks/risks.ts';
-import { computeAvailability, computeEffects, deletesClaimOrData } from './simulation/effects.ts';
-import { type Outcome, simulate } from './simulation/simulate.worker.ts';
+import { combineEffects } from './simulation/combineFutures.ts';
+import { deletesClaimOrData } from './simulation/dataAtStake.ts';
+import type { Future } from './simulation/future.ts';
+import { simulate } from './simulation/simulate.worker.ts';
 import { handlerOf, type Step } from './steps/table.worker.ts';
 
 // The user confirms a decision, not a forecast. Its terms are the data at stake, the dangers and the writes.
@@ -35,22 +37,22 @@ export interface Confirmation extends Pick<Confirmed, 'terms' | 'sparedPods'> {
 }
 
 /** Returns the terms of a plan, and the check of an earlier confirmation against them. Reads nothing. */
-export function confirmationOf(prediction: Prediction, risks: readonly Risk[], draft: Draft): Confirmation {
+export function confirmationOf({ healed }: Prediction, risks: readonly Risk[], draft: Draft): Confirmation {
   const described = risks.map(describeRisk);
   const terms = [
-    ...deletedData(prediction),
+    ...deletedData(healed),
     ...described.flatMap(dataRiskTerms),
     ...described.flatMap(dangerTerms),
-    ...lostPods(prediction),
-    ...prediction.steps.flatMap(stepTerms),
-    ...overwrittenFields(prediction),
-    ...stagedTemplates(prediction),
+    ...lostPods(healed),
+    ...healed.steps.flatMap(stepTerms),
+    ...overwrittenFields(healed),
+    ...stagedTemplates(healed),
     ...draftTerms(draft),
   ];
   const podsWithData = described.some(affectsEachPod)
-    ? prediction.rollouts.flatMap(({ initialPods }) => initialPods)
+    ? healed.rollouts.flatMap(({ initialPods }) => initialPods)
     : [];
-  const deletedPods = deletedPodUids(prediction);
+  const deletedPods = deletedPodUids(healed);
 
   const findNews = (confirmed: Confirmed): readonly string[] => {
     const confirmedKeys = new Set(confirmed.terms);
@@ -58,7 +60,7 @@ export function confirmationOf(prediction: Prediction, risks: readonly Risk[], d
     const furtherPods = podsWithData.filter(({ uid }) => spared.has(uid) && deletedPods.has(uid));
     const newTerms = [...terms.filter(({ key }) => !confirmedKeys.has(key)), ...furtherPods.map(podDataTerm)];
     if (newTerms.length === 0) return [];
-    const unavoidable = unavoidableKeys(prediction);
+    const unavoidable = unavoidableKeys(healed);
     const ownTerms = newTerms.filter(({ key }) => !unavoidable.has(key));
     const bySubject = Map.groupBy(ownTerms, ({ subject, news }) => subject ?? news);
     return [...bySubject.values()].flatMap(([first]) => first?.news ?? []);
@@ -82,7 +84,7 @@ export function withoutNewUnblocking(draft: Draft, { terms }: Confirmed): Draft 
   return { ...draft, steps, risks };
 }
 
-function deletedPodUids({ model }: Outcome): ReadonlySet<string> {
+function deletedPodUids({ model }: Future): ReadonlySet<string> {
   return new Set(
     model
       .deleted({ exceptTerminating: true })
@@ -100,7 +102,7 @@ function keyOf(...parts: readonly unknown[]): string {
 }
 
 /** A volume counts with its claim, and an ephemeral claim with its pod. */
-function deletedData({ effects, model }: Prediction): readonly Term[] {
+function deletedData({ effects, model }: Forecast): readonly Term[] {
   const ephemeralClaims = model.ephemeralClaimUids();
   return effects
     .filter(deletesClaimOrData)
@@ -164,8 +166,8 @@ function dangerTerms(risk: DescribedRisk): readonly Term[] {
 }
 
 /** Returns the terms for the pods that a step deletes, and that don't come back. */
-function lostPods(prediction: Prediction): readonly Term[] {
-  const pods = effectsOfSteps(prediction).filter(
+function lostPods(healed: Forecast): readonly Term[] {
+  const pods = effectsOfSteps(healed).filter(
     (effect) => hasType(effect, types.Pod) && effect.action === 'delete',
   );
   return pods.map(({ uid, name, node, obstacle }) => {
@@ -183,33 +185,29 @@ function lostPods(prediction: Prediction): readonly Term[] {
 }
 
 /** Returns the keys of what the controllers would do to pods without the change, too. */
-function unavoidableKeys(prediction: Prediction): ReadonlySet<string> {
+function unavoidableKeys(healed: Forecast): ReadonlySet<string> {
   // An empty patch lets the controller of a set run.
-  const steps = prediction.rollouts.map(({ set }): Step => ({
+  const steps = healed.rollouts.map(({ set }): Step => ({
     type: 'patch',
     object: stepObject(set),
     patch: {},
   }));
-  const outcome = simulate(prediction.model.state, steps);
-  const effects = computeEffects(outcome);
-  const risks = findRisks({
-    ...prediction,
-    ...outcome,
-    steps,
-    effects,
-    availability: computeAvailability(outcome),
-  });
+  const outcome = simulate(healed.model.state, steps);
+  const { related, externalDeletions, claimUsers } = healed;
+  const effects = combineEffects(outcome);
+  const unchanged = predictionOf(outcome, { effects, related, externalDeletions, claimUsers });
+  const risks = findRisks(unchanged);
   const described = risks.map(describeRisk);
-  const doomedPods = deletedPodUids(outcome);
-  const deletesOtherPods = [...deletedPodUids(prediction)].some((uid) => !doomedPods.has(uid));
+  const doomedPods = deletedPodUids(outcome.healed);
+  const deletesOtherPods = [...deletedPodUids(healed)].some((uid) => !doomedPods.has(uid));
   // A controller waits for the other pods, but a deletion takes its ready pod at once.
-  const deletesPodNow = prediction.steps.some(({ type }) => type === 'deletePod');
+  const deletesPodNow = healed.steps.some(({ type }) => type === 'deletePod');
   const isOwn = ({ code }: DescribedRisk) =>
     deletesPodNow && (code === 'majority' || code === 'no-ready-pod');
   const terms = [
     ...described.filter((risk) => !isOwn(risk)).flatMap(dangerTerms),
     ...described.filter((risk) => affectsEachPod(risk) && !deletesOtherPods).flatMap(dataRiskTerms),
-    ...stagedTemplates({ ...outcome, effects }),
+    ...stagedTemplates(unchanged.healed),
   ];
   return new Set([...doomedPods, ...terms.map(({ key }) => key)]);
 }
@@ -233,9 +231,9 @@ function stepTerms(step: Step): readonly Term[] {
 }
 
 /** New values follow from the operation, or a webhook generates them, so only the old ones are compared. */
-function overwrittenFields(prediction: Prediction): readonly Term[] {
+function overwrittenFields(healed: Forecast): readonly Term[] {
   // The changes of a replaced pod are those of its template.
-  const updates = effectsOfSteps(prediction).filter(
+  const updates = effectsOfSteps(healed).filter(
     (effect) => effect.action === 'update' || !hasType(effect, types.Pod),
   );
   return updates.flatMap(({ changes = [], ...object }) =>
@@ -255,7 +253,7 @@ function overwrittenFields(prediction: Prediction): readonly Term[] {
  * A new template can wait for its pods: with OnDelete, or behind a partition. A plan that re-creates them
  * installs it, although no step writes it.
  */
-function stagedTemplates({ rollouts, effects }: Pick<Prediction, 'rollouts' | 'effects'>): readonly Term[] {
+function stagedTemplates({ rollouts, effects }: Forecast): readonly Term[] {
   const changesByUid = new Map(effects.map(({ uid, changes }) => [uid, changes]));
   return rollouts.flatMap(({ set, initialPods, initial, update }) => {
     const writesTemplate = update !== initial;
@@ -296,7 +294,7 @@ function draftTerms({ kept = [], debugContainer }: Draft): readonly Term[] {
   }));
 }
 
-function effectsOfSteps({ steps, effects }: Prediction): readonly Effect[] {
+function effectsOfSteps({ steps, effects }: Forecast): readonly Effect[] {
   const written = new Set(steps.map(({ object }) => nameKey(object)));
   return effects.filter((effect) => written.has(nameKey(effect)));
 }

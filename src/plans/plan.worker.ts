@@ -16,9 +16,10 @@ import { readRelatedObjects } from './preflight/relatedObjects.worker.ts';
 import type { Snapshot } from './preflight/snapshot.worker.ts';
 import { requiredPermissions, trySteps } from './preflight/trySteps.worker.ts';
 import { certainlyKept, findExternalDeletions, volumesAtRisk } from './risks/external/externalDeletions.ts';
-import type { Prediction } from './risks/prediction.ts';
+import { type Forecast, type Prediction, predictionOf } from './risks/prediction.ts';
 import { findRisks } from './risks/risks.ts';
-import { computeAvailability, computeEffects, keptClaims } from './simulation/effects.ts';
+import { combineEffects } from './simulation/combineFutures.ts';
+import { keptClaims } from './simulation/dataAtStake.ts';
 import type { KubectlCommand } from './steps/helpers/kubectl.ts';
 import { handlerOf, type Step } from './steps/table.worker.ts';
 
@@ -43,8 +44,9 @@ export async function completePlan(
   const retainDraft = await trySteps(snapshot, volumeSteps);
   const { steps, risks: stepRisks = [] } = combined([retainDraft, triedDraft]);
   const prediction = await assess(snapshot, steps, { isPreview });
-  const missingOwners = await ownerRisks(snapshot, prediction);
-  const effects = describeEffects(prediction.effects);
+  const { healed } = prediction;
+  const missingOwners = await ownerRisks(snapshot, healed);
+  const effects = describeEffects(healed.effects);
   const risks = [
     ...findRisks(prediction).filter(({ code }) => code !== draft.intendedRisk),
     ...missingOwners,
@@ -52,12 +54,12 @@ export async function completePlan(
     ...stepRisks,
     ...serverRisks(snapshot),
   ];
-  const kept = keptObjects(snapshot, draft, prediction);
+  const kept = keptObjects(snapshot, draft, healed);
   return {
     steps: steps.map((step) => ({ ...plannedStep(step), isUnderWay: isUnderWay(snapshot, step) })),
     effects,
     risks: describeRisks(risks),
-    availability: prediction.availability,
+    availability: healed.availability,
     outcomes: draft.outcomes,
     trials: draft.trials,
     debugContainer: draft.debugContainer,
@@ -87,12 +89,12 @@ function serverRisks({ isVersionUnknown, warnings }: Snapshot): readonly Risk[] 
 }
 
 /** Returns the objects that the plan can promise to keep, each only once. */
-function keptObjects(snapshot: Snapshot, draft: Draft, prediction: Prediction): Plan['kept'] {
-  const leavingUids = deletedUids(prediction.effects);
+function keptObjects(snapshot: Snapshot, draft: Draft, healed: Forecast): Plan['kept'] {
+  const leavingUids = deletedUids(healed.effects);
   const isUncertain = snapshot.unchecked.some((read) => hidesClaimDeletion(snapshot, read));
-  const claims = isUncertain ? [] : keptClaims(prediction, prediction.effects);
+  const claims = isUncertain ? [] : keptClaims(healed, healed.effects);
   const candidates = [...(draft.kept ?? []), ...claims];
-  const objects = certainlyKept(prediction, candidates)
+  const objects = certainlyKept(healed, candidates)
     .filter(({ uid = '' }) => !leavingUids.has(uid))
     .map(refOf);
   const objectsByUid = new Map(objects.map((object) => [object.uid, object]));
@@ -140,27 +142,27 @@ export async function assess(
 ): Promise<Prediction> {
   let outcome = await predict(snapshot, steps, options);
   // A custom resource can take seconds to read, so this comes before the last look at pods and claims.
-  const related = await readRelatedObjects(snapshot, outcome);
-  const needsLastLook = !options?.skipsDependents && !options?.isPreview && outcome.model.drained.size === 0;
+  const related = await readRelatedObjects(snapshot, outcome.healed);
+  const needsLastLook =
+    !options?.skipsDependents && !options?.isPreview && outcome.healed.model.drained.size === 0;
   if (needsLastLook) {
     await snapshot.reloadPodsAndClaims();
     outcome = await predict(snapshot, steps, options);
   }
-  const effects = computeEffects(outcome);
+  const effects = combineEffects(outcome);
   const isDeletion = steps.some(({ type }) => type === 'delete');
   const claimUsers = isDeletion ? await usersOfDeletedClaims(snapshot, effects) : [];
-  const externalDeletions = findExternalDeletions(outcome, related.operators);
-  const availability = computeAvailability(outcome);
-  return { ...outcome, effects, availability, claimUsers, related, externalDeletions };
+  const externalDeletions = findExternalDeletions(outcome.healed, related.operators);
+  return predictionOf(outcome, { effects, claimUsers, related, externalDeletions });
 }
 
 async function usersOfDeletedClaims(
   { client, signal }: Snapshot,
   effects: readonly Effect[],
-): Promise<Prediction['claimUsers']> {
+): Promise<Forecast['claimUsers']> {
   const deletedClaims = effects.filter((effect) => effect.action === 'delete' && isClaim(effect));
   const claimsByNamespace = Map.groupBy(deletedClaims, (claim) => claim.namespace ?? '');
-  const claimUsers: Prediction['claimUsers'][number][] = [];
+  const claimUsers: Forecast['claimUsers'][number][] = [];
   for (const [namespace, claims] of claimsByNamespace) {
     const names = claims.map(({ name }) => name);
     const users = await workloadsUsing(client, namespace, names, signal);
@@ -171,12 +173,12 @@ async function usersOfDeletedClaims(
 
 /** Returns the steps that retain the volumes which Kubernetes will delete, or others may delete. */
 async function retainSteps(snapshot: Snapshot, steps: readonly Step[]): Promise<readonly Step[]> {
-  const prediction = await assess(snapshot, steps);
-  const reclaimedVolumes = prediction.effects
+  const { healed } = await assess(snapshot, steps);
+  const reclaimedVolumes = healed.effects
     .filter(({ cause }) => cause === 'reclaim')
     .flatMap(({ uid = '' }) => snapshot.items.get(uid) ?? []);
   const patch = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };
-  const volumes = [...reclaimedVolumes, ...volumesAtRisk(prediction)];
+  const volumes = [...reclaimedVolumes, ...volumesAtRisk(healed)];
   return volumes.map((volume) => ({ type: 'patch', object: stepObject(volume), patch }));
 }
 

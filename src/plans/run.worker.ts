@@ -13,9 +13,9 @@ import type { DescribedEffect, Failure, Plan, Progress, StepResults } from './pl
 import { assess, type RunnablePlan } from './plan.worker.ts';
 import { withDataReads } from './preflight/dataReads.worker.ts';
 import { inParallel, Snapshot } from './preflight/snapshot.worker.ts';
-import type { Prediction } from './risks/prediction.ts';
+import type { Forecast } from './risks/prediction.ts';
 import { claimsInUse } from './risks/risks.ts';
-import { deletesClaimOrData } from './simulation/effects.ts';
+import { deletesClaimOrData } from './simulation/dataAtStake.ts';
 import { FATAL } from './steps/helpers/clientSideApply.worker.ts';
 import type { StepRunner } from './steps/stepHandler.ts';
 import { handlerOf } from './steps/table.worker.ts';
@@ -62,16 +62,16 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
     if (!isDirect && (isFresh || isInHurry)) return;
     // The other steps are checked when their turn comes.
     const stepsToCheck = isDirect ? [step] : [step, ...queue];
-    const prediction = await withDataReads(
+    const forecast = await withDataReads(
       new Snapshot(client, signal, runner.readSecrets),
       async (snapshot) => {
         await readDeletedObjects(snapshot, stepsToCheck);
-        return assess(snapshot, stepsToCheck, { skipsDependents: isDirect });
+        return (await assess(snapshot, stepsToCheck, { skipsDependents: isDirect })).healed;
       },
-      (_prediction, { resource }) => resource !== types.Volume.resource && !wasUnread(plan, resource),
+      (_forecast, { resource }) => resource !== types.Volume.resource && !wasUnread(plan, resource),
     );
-    assertNoMoreLoss(prediction, plan);
-    if (step.type === 'replacePod') assertComesBack(step.object, prediction, plan);
+    assertNoMoreLoss(forecast, plan);
+    if (step.type === 'replacePod') assertComesBack(step.object, forecast, plan);
     if (!isDirect) predictionTime = clock.now();
   };
 
@@ -150,10 +150,9 @@ function requeue(queue: RunnableStep[], step: RunnableStep): void {
 }
 
 /** @throws UserError (`conflict`) if a pod's successor has an obstacle that the confirmed plan didn't name */
-function assertComesBack({ name, uid }: StepObject, prediction: Prediction, confirmedPlan: Plan): void {
-  const obstacleIn = ({ effects }: Plan | Prediction) =>
-    effects.find((effect) => effect.uid === uid)?.obstacle;
-  const obstacle = obstacleIn(prediction);
+function assertComesBack({ name, uid }: StepObject, forecast: Forecast, confirmedPlan: Plan): void {
+  const obstacleIn = ({ effects }: Plan | Forecast) => effects.find((effect) => effect.uid === uid)?.obstacle;
+  const obstacle = obstacleIn(forecast);
   if (!obstacle || obstacleIn(confirmedPlan)) return;
   throw conflictError(
     l10n.t("Stopped, because {0} wouldn't come back now: {1}", name, sentence(obstacle.summary)),
@@ -162,11 +161,11 @@ function assertComesBack({ name, uid }: StepObject, prediction: Prediction, conf
 }
 
 /** @throws UserError (`conflict`) if the steps would now delete unconfirmed data, or a claim in use */
-function assertNoMoreLoss(prediction: Prediction, confirmedPlan: Plan): void {
+function assertNoMoreLoss(forecast: Forecast, confirmedPlan: Plan): void {
   const remedy = l10n.t('Run the command again to see what it will do now.');
   // The garbage collector may not have reached everything that earlier steps have deleted.
   const leavingUids = deletedUids(confirmedPlan.effects);
-  const inUseRisk = [...claimsInUse(prediction)].find(
+  const inUseRisk = [...claimsInUse(forecast)].find(
     ({ objects: [user] = [] }) => !leavingUids.has(user?.uid ?? ''),
   );
   if (inUseRisk) throw conflictError(inUseRisk.message);
@@ -178,7 +177,7 @@ function assertNoMoreLoss(prediction: Prediction, confirmedPlan: Plan): void {
   const keysOf = (effect: DescribedEffect) =>
     [effect.uid, nameKey(effect)].map((id) => `${id} ${effect.losesData}`);
   const confirmedKeys = new Set(confirmedPlan.effects.flatMap(keysOf));
-  const newLosses = prediction.effects
+  const newLosses = forecast.effects
     .filter(deletesClaimOrData)
     .filter((effect) => effect.cause !== 'reclaim' && !confirmedKeys.has(keyOf(effect)));
   const [firstLoss] = newLosses;

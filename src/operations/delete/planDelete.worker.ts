@@ -10,8 +10,8 @@ import { deletesClaims, isTemplateClaim } from '../../plans/model/sets.ts';
 import { predict } from '../../plans/preflight/predict.worker.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { deletedPasswordsOf, generatedSecretOf } from '../../plans/risks/generatedSecretRisks.ts';
-import { isSnapshot } from '../../plans/simulation/differences.ts';
-import { hasUnknownContents } from '../../plans/simulation/effects.ts';
+import { isSnapshot } from '../../plans/simulation/dataAtStake.ts';
+import { hasUnknownContents } from '../../plans/simulation/dataAtStake.ts';
 import { simulate } from '../../plans/simulation/simulate.worker.ts';
 import type { DeleteStep } from '../../plans/steps/delete.worker.ts';
 import { parseDocument, withoutNulls } from '../../plans/steps/helpers/parseDocument.ts';
@@ -38,7 +38,7 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
     return { steps, kept: [...pods, ...claims], risks: [{ code: 'orphaned' }] };
   }
   const objects = deleteOrder([...new Set([...claims.toReversed(), ...found])]);
-  const { model } = await predict(snapshot, objects.map(deletion));
+  const { model } = (await predict(snapshot, objects.map(deletion))).healed;
   const secrets = await findUnusedSecrets(snapshot, sets, model);
   if (operation.keep === 'data') {
     // Each object is simulated, so leave out the many that none of them affects.
@@ -62,7 +62,10 @@ export async function planDelete(snapshot: Snapshot, operation: OperationOf<'del
   // The checks of a plan don't see the sets that an earlier deletion has left only in the manifest.
   const earlierSets = sets.filter((set) => !found.includes(set) && generatedSecretOf(set));
   if (earlierSets.length === 0) return { steps, risks };
-  return { steps, risks: [...risks, ...deletedPasswordsOf(simulate(snapshot, steps).model, earlierSets)] };
+  return {
+    steps,
+    risks: [...risks, ...deletedPasswordsOf(simulate(snapshot, steps).healed.model, earlierSets)],
+  };
 }
 
 /** Leaves out the Secrets that the steps delete, by name or with their namespace. */
@@ -127,7 +130,7 @@ function keepingData(
 
 /** Returns the data that the steps delete, except ephemeral and terminating claims, which can't be kept. */
 function lostData(state: ClusterState, steps: readonly Step[]): readonly SimulatedObject[] {
-  const { model } = simulate(state, steps);
+  const { model } = simulate(state, steps).healed;
   const ephemeral = model.ephemeralClaimUids();
   const lost = model.deleted({ exceptTerminating: true }).filter((item) => {
     const { cause } = model.changeOf(item);

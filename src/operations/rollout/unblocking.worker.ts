@@ -28,7 +28,7 @@ export async function withUnblocking(snapshot: Snapshot, draft: Draft): Promise<
     return draft;
   const { steps } = await trySteps(snapshot, draft.steps);
   const drafts = [draft];
-  for (const rollout of (await predict(snapshot, steps)).rollouts) {
+  for (const rollout of (await predict(snapshot, steps)).healed.rollouts) {
     const change = changes.findLast(({ object }) => nameKey(object) === nameKey(rollout.set));
     if (change) drafts.push(await unblock(snapshot, rollout, steps, change));
   }

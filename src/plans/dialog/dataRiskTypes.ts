@@ -22,20 +22,23 @@ export const dataRiskTypes = {
     message: (loss) => (loss.type === 'contents' ? lossText(loss) : l10n.t('Data loss: {0}', lossText(loss))),
     brief: lossText,
   }),
-  'volume-released': defineRisk<Objects & { volumes: Names }>({
+  'volume-released': defineRisk<Objects<{ volume?: string }>>({
     meaning: 'A claim will be deleted, but its data stays in a released PersistentVolume',
     level: 'data',
     headline: () => l10n.t('The old data will no longer be mounted.'),
-    message: ({ objects, volumes }) =>
+    message: ({ objects }) =>
       l10n.t(
         "Volume claims will be deleted: {0}. Their data stays in released PersistentVolumes (reclaim policy Retain), which new pods won't use: {1}.",
         objectsText(objects),
-        namesText(volumes, 3),
+        namesText(
+          objects.flatMap(({ volume }) => volume ?? []),
+          3,
+        ),
       ),
-    brief: ({ volumes }) =>
-      volumes.length === 1
+    brief: ({ objects }) =>
+      objects.length === 1
         ? l10n.t('The old data stays in a released PersistentVolume.')
-        : l10n.t('The old data stays in {0} released PersistentVolumes.', volumes.length),
+        : l10n.t('The old data stays in {0} released PersistentVolumes.', objects.length),
   }),
   'volume-gone': defineRisk<Objects>({
     meaning: 'A Lost claim will be deleted',
@@ -158,12 +161,13 @@ export const dataRiskTypes = {
           : l10n.t('The data that {0} has now may be lost with the pod.', name),
       ),
   }),
-  'host-path': defineRisk<Objects & { paths: Names; nodes: Names; isClosed: boolean }>({
+  'host-path': defineRisk<Objects<{ node?: string }> & { paths: Names; isClosed: boolean }>({
     meaning: "A StatefulSet's pod may leave its data behind in a `hostPath`",
     level: 'data',
     headline: ({ isClosed }) =>
       isClosed ? l10n.t('Its hostPath data stays behind.') : l10n.t('Its hostPath data may stay behind.'),
-    message: ({ objects, paths, nodes, isClosed }) => {
+    message: ({ objects, paths, isClosed }) => {
+      const nodes = [...new Set(objects.flatMap(({ node }) => node ?? []))];
       const names = [objectsText(objects), namesText(paths), namesText(nodes)];
       return isClosed
         ? l10n.t(

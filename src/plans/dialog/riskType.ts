@@ -26,8 +26,8 @@ export function defineRisk<Values = object>(type: RiskType<Values>): RiskType<Va
 export type Names = readonly string[];
 
 /** The objects that a risk is about. They are reduced to references before they leave the worker. */
-export interface Objects {
-  readonly objects: readonly ObjectRef[];
+export interface Objects<Values = object> {
+  readonly objects: readonly (ObjectRef & Values)[];
 }
 
 /** Joins the sentences that apply. */

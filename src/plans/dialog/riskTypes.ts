@@ -82,9 +82,10 @@ export function describeRisk(risk: Risk): DescribedRisk {
   if (isRefusal(values)) return { ...values, rank: 0 };
   const type = typeOf(values.code);
   const level = levelOf(risk);
-  const rank = type.rank?.(values) ?? (level === 'data' ? 0 : 2);
-  const [headline, brief] = [type.headline?.(values), type.brief?.(values)];
-  const described = { ...values, level, rank, headline, brief, message: type.message(values) };
+  const all = { ...risk };
+  const rank = type.rank?.(all) ?? (level === 'data' ? 0 : 2);
+  const [headline, brief] = [type.headline?.(all), type.brief?.(all)];
+  const described = { ...values, level, rank, headline, brief, message: type.message(all) };
   return { ...described, ...(risk.condition && asConditional(described)) };
 }
 

@@ -3,7 +3,7 @@ import { unreadError } from '../model/errors.ts';
 import { types } from '../model/item.ts';
 import type { Unchecked } from '../model/model.ts';
 import { hidesClaimDeletion } from '../model/unreadData.ts';
-import { deletesClaimOrData } from '../simulation/effects.ts';
+import { deletesClaimOrData } from '../simulation/dataAtStake.ts';
 import type { Snapshot } from './snapshot.worker.ts';
 
 /**

@@ -11,19 +11,19 @@ import { affects } from '../model/diff.ts';
 import { hasType, isClaim, ownerRef, types } from '../model/item.ts';
 import { type ObjectRef, stepObjects } from '../model/refs.ts';
 import { isTemplateClaim } from '../model/sets.ts';
-import type { Prediction } from '../risks/prediction.ts';
+import type { Forecast } from '../risks/prediction.ts';
 import { parseDocument } from '../steps/helpers/parseDocument.ts';
 import type { Step } from '../steps/table.worker.ts';
 import type { Snapshot } from './snapshot.worker.ts';
 
 /** Finds the written objects that the garbage collector would delete, because all their owners are gone. */
-export async function ownerRisks(snapshot: Snapshot, prediction: Prediction): Promise<readonly Risk[]> {
-  const { steps } = prediction;
+export async function ownerRisks(snapshot: Snapshot, forecast: Forecast): Promise<readonly Risk[]> {
+  const { steps } = forecast;
   // A re-created set gets a new UID.
   const replaced = new Set(stepObjects(steps, 'recreateSet').map(({ uid }) => uid));
   const dependents = [
     ...steps.map((step) => ({ object: step.object, references: newOwners(step) })),
-    ...newClaims(prediction),
+    ...newClaims(forecast),
   ];
   const risks: Risk[] = [];
   for (const step of steps) risks.push(...(await staleClaimRef(snapshot, step)));
@@ -47,7 +47,7 @@ export async function ownerRisks(snapshot: Snapshot, prediction: Prediction): Pr
 }
 
 /** Returns the first new claim of each claim template. It gets the owners of that template. */
-function newClaims({ rollouts, effects }: Prediction) {
+function newClaims({ rollouts, effects }: Forecast) {
   const created = effects.filter((effect) => effect.action === 'create' && isClaim(effect));
   return rollouts.flatMap(({ set }) =>
     (set.raw.spec?.volumeClaimTemplates ?? []).flatMap(({ metadata = {} }) => {

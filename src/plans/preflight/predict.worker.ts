@@ -1,7 +1,8 @@
 import { hasType, isClaim, isPod, type SimulatedObject, types } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { configMapsOfServers } from '../risks/localDataRisks.ts';
-import { type Outcome, simulate } from '../simulation/simulate.worker.ts';
+import type { Future, Outcome } from '../simulation/future.ts';
+import { simulate } from '../simulation/simulate.worker.ts';
 import type { Step } from '../steps/table.worker.ts';
 import { runCheck } from './runCheck.worker.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
@@ -24,13 +25,14 @@ export async function predict(
   const isPreview = steps.some(({ type }) => type === 'evictPod');
   for (;;) {
     const outcome = simulate(snapshot, steps);
+    const { expected, healed } = outcome;
     const { loads } = snapshot;
     await Promise.all([
-      loadAffected(snapshot, outcome),
-      !isPreview && !skipsDependents && loadDependents(snapshot, outcome.model, steps),
+      loadAffected(snapshot, healed),
+      !isPreview && !skipsDependents && loadDependents(snapshot, healed.model, steps),
     ]);
     if (snapshot.loads !== loads) continue;
-    const checks = new Map([...outcome.expected.model.checks, ...outcome.model.checks]);
+    const checks = new Map([...expected.model.checks, ...healed.model.checks]);
     const open = [...checks].filter(([key]) => !snapshot.checkResults.has(key));
     if (open.length === 0) return outcome;
     await inParallel(open, async ([key, check]) =>
@@ -39,8 +41,8 @@ export async function predict(
   }
 }
 
-async function loadAffected(snapshot: Snapshot, outcome: Outcome): Promise<void> {
-  const { model, rollouts } = outcome;
+async function loadAffected(snapshot: Snapshot, future: Future): Promise<void> {
+  const { model, rollouts } = future;
   const deleted = model.deleted();
   const namespaces = new Set(deleted.flatMap((item) => affectedNamespace(item) ?? []));
   const pods = [...deleted.filter(isPod), ...rollouts.flatMap(({ initialPods }) => initialPods)];
@@ -56,9 +58,7 @@ async function loadAffected(snapshot: Snapshot, outcome: Outcome): Promise<void>
     changesNode && snapshot.loadNetworkPlugins(),
     snapshot.loadNodes(hasDaemonSet || changesNode ? undefined : pods),
     snapshot.loadVolumes(claims),
-    inParallel(configMapsOfServers(outcome), ({ namespace, name }) =>
-      snapshot.loadConfigMap(namespace, name),
-    ),
+    inParallel(configMapsOfServers(future), ({ namespace, name }) => snapshot.loadConfigMap(namespace, name)),
     rollouts.length > 0 && snapshot.loadVersion(),
     ...[...namespaces].map((namespace) => snapshot.loadNamespace(namespace)),
   ]);

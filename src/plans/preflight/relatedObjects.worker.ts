@@ -6,7 +6,7 @@ import { podsLeavingHostPaths } from '../risks/localDataRisks.ts';
 import { managedChanges } from '../risks/managerRisks.ts';
 import { neighborsToRead } from '../risks/neighborRisks.ts';
 import type { RelatedObjects } from '../risks/prediction.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { Future } from '../simulation/future.ts';
 import { readOperatorState } from './operatorState.worker.ts';
 import { inParallel, type Snapshot } from './snapshot.worker.ts';
 
@@ -15,7 +15,7 @@ import { inParallel, type Snapshot } from './snapshot.worker.ts';
  * `snapshot.unchecked`.
  * @throws UserError if the server can't be reached
  */
-export async function readRelatedObjects(snapshot: Snapshot, change: Outcome): Promise<RelatedObjects> {
+export async function readRelatedObjects(snapshot: Snapshot, change: Future): Promise<RelatedObjects> {
   const changed = changedResources(change);
   const [operators, neighbors] = await Promise.all([
     readOperators(snapshot, change),
@@ -32,7 +32,7 @@ export async function readRelatedObjects(snapshot: Snapshot, change: Outcome): P
   return { operators, neighbors: neighbors.flat() };
 }
 
-async function readOperators(snapshot: Snapshot, change: Outcome): Promise<RelatedObjects['operators']> {
+async function readOperators(snapshot: Snapshot, change: Future): Promise<RelatedObjects['operators']> {
   const operators = new Map<string, OperatorState>();
   await inParallel([...managedChanges(change)], async ({ item, manager }) => {
     const state = manager.type === 'operator' && (await readOperatorState(snapshot, item, manager));

@@ -4,13 +4,13 @@ import { describeChanges, namesText } from '../model/changeText.ts';
 import { affects, type Change } from '../model/diff.ts';
 import { nameKey, type SetItem } from '../model/item.ts';
 import { type BlockedPod, blockedPods } from '../simulation/blockedPods.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { Future } from '../simulation/future.ts';
 import type { Step } from '../steps/table.worker.ts';
 import { conditionOf } from './futures.ts';
 import type { Prediction } from './prediction.ts';
 
 /** Refuses steps that fit a quota one by one, but not together. */
-export function* exceededQuotas({ expected: { model }, steps }: Outcome): Iterable<Risk> {
+export function* exceededQuotas({ model, steps }: Future): Iterable<Risk> {
   const written = new Set(steps.map(({ object }) => nameKey(object)));
   const rejected = model.marked('exceeded').filter((item) => written.has(nameKey(item)));
   const resources = rejected.flatMap((item) => model.changeOf(item).exceeded ?? []);
@@ -26,7 +26,7 @@ const ENFORCE_LABEL = 'pod-security.kubernetes.io/enforce';
 const LEVELS_BY_STRICTNESS = ['privileged', 'baseline', 'restricted'];
 
 /** Finds existing namespaces whose Pod Security level may become less strict. */
-export function* relaxedPodSecurity({ model }: Outcome): Iterable<Risk> {
+export function* relaxedPodSecurity({ model }: Future): Iterable<Risk> {
   for (const [item, { isCreated, isDeleted }] of model.changed) {
     if (item.kind !== 'Namespace' || isCreated || isDeleted) continue;
     const before = model.original(item)?.raw.metadata?.labels?.[ENFORCE_LABEL];
@@ -40,7 +40,7 @@ export function* relaxedPodSecurity({ model }: Outcome): Iterable<Risk> {
 }
 
 /** Says what admission changes beyond the steps. The effects already include it. */
-export function* mutationRisks({ model }: Outcome): Iterable<Risk> {
+export function* mutationRisks({ model }: Future): Iterable<Risk> {
   for (const [{ kind, name }, { mutations = [] }] of model.changed) {
     const changes = mutations.filter((change) => !isDefault(change));
     if (changes.length === 0) continue;
@@ -57,15 +57,13 @@ function isDefault(change: Change): boolean {
 const WORKLOAD_KINDS = ['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob', 'Pod'];
 
 /** Finds the pods that won't come back or won't start, and why. */
-export function obstacleRisks({ expected, steps }: Outcome): Iterable<Risk> {
-  return expected.rollouts.flatMap((rollout) => [
-    ...risksOf(rollout.set, [...blockedPods(rollout).values()], steps),
-  ]);
+export function obstacleRisks({ rollouts, steps }: Future): Iterable<Risk> {
+  return rollouts.flatMap((rollout) => [...risksOf(rollout.set, [...blockedPods(rollout).values()], steps)]);
 }
 
 /** Finds the obstacles that new pods meet only after something else has healed. */
-export function laterObstacles(prediction: Prediction): Iterable<Risk> {
-  const { expected, atObstacles, steps } = prediction;
+export function laterObstacles({ expected, healed }: Prediction): Iterable<Risk> {
+  const { atObstacles, steps } = healed;
   const known = new Map(expected.rollouts.flatMap((rollout) => [...blockedPods(rollout)]));
   const isNews = ([member, pod]: readonly [string, BlockedPod]): boolean => {
     const earlier = known.get(member);
@@ -79,7 +77,7 @@ export function laterObstacles(prediction: Prediction): Iterable<Risk> {
         steps,
       ),
     ])
-    .map((risk) => ({ ...risk, condition: conditionOf(prediction) }));
+    .map((risk) => ({ ...risk, condition: conditionOf(healed) }));
 }
 
 function isWaiting({ reason }: BlockedPod): boolean {

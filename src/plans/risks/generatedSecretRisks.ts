@@ -14,7 +14,7 @@ import {
 import { type ClusterState, isUnchecked, type Model, reclaimPolicyOf, volumeOf } from '../model/model.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import { isTemplateClaim } from '../model/sets.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { Future } from '../simulation/future.ts';
 import { firstStartKeys } from './passwordRisks.ts';
 
 // A generated password exists only in the cluster, so it has to live as long as the data that it opens.
@@ -38,7 +38,7 @@ export function claimsOpenedBy({ items }: ClusterState, set: SetItem): readonly 
 }
 
 /** Finds the passwords that are generated for existing data. Another key, such as a key file, is harmless. */
-export function* regeneratedPasswords({ steps, model }: Outcome): Iterable<Risk> {
+export function* regeneratedPasswords({ steps, model }: Future): Iterable<Risk> {
   const { state } = model;
   for (const { object, isNew, generatedKeys } of steps.filter((step) => step.type === 'generateSecret')) {
     const getsPassword = (set: SetItem): boolean =>
@@ -54,7 +54,7 @@ export function* regeneratedPasswords({ steps, model }: Outcome): Iterable<Risk>
   }
 }
 
-export function deletedPasswords({ model }: Outcome): Iterable<Risk> {
+export function deletedPasswords({ model }: Future): Iterable<Risk> {
   return deletedPasswordsOf(model, [...model.state.items.values()].filter(isSet));
 }
 

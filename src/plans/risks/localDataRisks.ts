@@ -20,7 +20,7 @@ import type { Model } from '../model/model.ts';
 import type { ObjectRef } from '../model/refs.ts';
 import { revisionOf } from '../model/sets.ts';
 import type { Rollout } from '../simulation/rollout.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { Future } from '../simulation/future.ts';
 
 // What a pod has, but doesn't pass on to its successor: files outside claims, and resources from a resize.
 
@@ -48,20 +48,20 @@ export function leavingPods(rollout: Rollout): readonly DeletedPod[] {
     });
 }
 
-function statefulSetsOf({ rollouts }: Outcome): readonly Rollout[] {
+function statefulSetsOf({ rollouts }: Future): readonly Rollout[] {
   return rollouts.filter(({ set }) => set.kind === 'StatefulSet');
 }
 
 /** Groups the deleted pods that may have data by their controller's name, or else by their own. */
-function podsWithState(outcome: Outcome): readonly (readonly [name: string, pods: readonly DeletedPod[]])[] {
-  const ofSets = new Set(outcome.rollouts.flatMap(({ initialPods }) => initialPods));
-  const others = outcome.model
+function podsWithState(future: Future): readonly (readonly [name: string, pods: readonly DeletedPod[]])[] {
+  const ofSets = new Set(future.rollouts.flatMap(({ initialPods }) => initialPods));
+  const others = future.model
     .deleted({ exceptTerminating: true })
     .filter(isPod)
     .filter((pod) => !ofSets.has(pod) && pod.isScheduled && !pod.hasEnded)
     .map((pod) => ({ pod, spec: pod.spec, nextSpec: undefined }));
   return [
-    ...statefulSetsOf(outcome).map((rollout) => [rollout.set.name, leavingPods(rollout)] as const),
+    ...statefulSetsOf(future).map((rollout) => [rollout.set.name, leavingPods(rollout)] as const),
     ...Map.groupBy(others, ({ pod }) => controllerOf(pod)?.name ?? pod.name),
   ];
 }
@@ -70,7 +70,7 @@ function podsWithState(outcome: Outcome): readonly (readonly [name: string, pods
 export function configMapsOfServers({
   model,
   rollouts,
-}: Outcome): readonly Pick<ObjectRef, 'namespace' | 'name'>[] {
+}: Future): readonly Pick<ObjectRef, 'namespace' | 'name'>[] {
   const namespaces = new Map<PodSpec | undefined, string | undefined>();
   for (const rollout of rollouts) {
     const { set, initialPods, template } = rollout;
@@ -151,9 +151,9 @@ function dataIn(model: Model, storage: Storage, { pod, spec }: DeletedPod): read
 }
 
 /** Finds pods that keep their data in `emptyDir` volumes, as many charts do if persistence is off. */
-export function* emptyDirs(outcome: Outcome): Iterable<Risk> {
-  for (const [name, pods] of podsWithState(outcome)) {
-    const mounts = pods.flatMap((leaving) => dataIn(outcome.model, 'emptyDir', leaving));
+export function* emptyDirs(future: Future): Iterable<Risk> {
+  for (const [name, pods] of podsWithState(future)) {
+    const mounts = pods.flatMap((leaving) => dataIn(future.model, 'emptyDir', leaving));
     const volumes = new Set(mounts.map(({ volume }) => volume));
     const hasClaims = pods.some(({ pod }) => pod.claims.length > 0);
     if (volumes.size > 0) yield { code: 'empty-dir', name, volumes: [...volumes], hasClaims };
@@ -161,9 +161,9 @@ export function* emptyDirs(outcome: Outcome): Iterable<Risk> {
 }
 
 /** Finds the data directories outside all volumes. */
-export function* containerFiles(outcome: Outcome): Iterable<Risk> {
-  const { model } = outcome;
-  for (const [name, pods] of podsWithState(outcome)) {
+export function* containerFiles(future: Future): Iterable<Risk> {
+  const { model } = future;
+  for (const [name, pods] of podsWithState(future)) {
     const found = pods
       // A container that crashes or can't start has no files left to lose.
       .filter(({ pod }) => !pod.unsettled || !isFailing(pod.unsettled, model.state.date))
@@ -222,10 +222,10 @@ function findHostPaths(model: Model, leaving: DeletedPod): readonly string[] {
 }
 
 /** Returns the re-created pods of StatefulSets whose data is in a `hostPath` volume. */
-export function podsLeavingHostPaths(outcome: Outcome): readonly DeletedPod[] {
-  return statefulSetsOf(outcome)
+export function podsLeavingHostPaths(future: Future): readonly DeletedPod[] {
+  return statefulSetsOf(future)
     .flatMap(leavingPods)
-    .filter((leaving) => leaving.nextSpec !== undefined && findHostPaths(outcome.model, leaving).length > 0);
+    .filter((leaving) => leaving.nextSpec !== undefined && findHostPaths(future.model, leaving).length > 0);
 }
 
 /** Without a list of all nodes, only a template that names the node rules out the others. */
@@ -241,20 +241,19 @@ function canMove(model: Model, { pod, nextSpec }: DeletedPod): boolean {
 }
 
 /** Unlike a local PersistentVolume, a `hostPath` volume doesn't tie a pod to its node. */
-export function* hostPaths(outcome: Outcome): Iterable<Risk> {
-  const { model } = outcome;
-  const moving = podsLeavingHostPaths(outcome).filter((leaving) => canMove(model, leaving));
+export function* hostPaths(future: Future): Iterable<Risk> {
+  const { model } = future;
+  const moving = podsLeavingHostPaths(future).filter((leaving) => canMove(model, leaving));
   for (const [isClosed, all] of Map.groupBy(moving, ({ pod }) => model.isClosed(pod.node))) {
     const objects = all.map(({ pod }) => pod);
-    const nodes = [...new Set(objects.map(({ node = '' }) => node))];
     const paths = new Set(all.flatMap((leaving) => findHostPaths(model, leaving)));
-    yield { code: 'host-path', objects, paths: [...paths], nodes, isClosed };
+    yield { code: 'host-path', objects, paths: [...paths], isClosed };
   }
 }
 
 /** Finds the pods that were resized in place. Their successors get the resources of the template. */
-export function* lostResizes(outcome: Outcome): Iterable<Risk> {
-  const resized = outcome.rollouts
+export function* lostResizes(future: Future): Iterable<Risk> {
+  const resized = future.rollouts
     .flatMap(leavingPods)
     // Only a resize increases the generation. Changes by admission apply to the successor, too.
     .filter(({ pod }) => pod.generation > 1);

@@ -6,9 +6,9 @@ import type { Risk } from '../dialog/riskTypes.ts';
 import { type AnySet, isSet, nameKey, type SimulatedObject } from '../model/item.ts';
 import type { Model, ObjectChange } from '../model/model.ts';
 import { deletesClaims } from '../model/sets.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { Future } from '../simulation/future.ts';
 import type { Step } from '../steps/table.worker.ts';
-import type { Prediction } from './prediction.ts';
+import type { Forecast } from './prediction.ts';
 
 interface ManagedChange extends Managed {
   readonly item: SimulatedObject;
@@ -18,7 +18,7 @@ interface ManagedChange extends Managed {
 }
 
 /** Returns the managed objects that the steps change. Replacing pods leaves a manager nothing to undo. */
-export function* managedChanges({ steps, model }: Outcome): Iterable<ManagedChange> {
+export function* managedChanges({ steps, model }: Future): Iterable<ManagedChange> {
   const writes = Map.groupBy(steps, ({ object }) => object.uid);
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
   const isApply = steps.some(({ type }) => type === 'apply');
@@ -70,9 +70,9 @@ function isConcerned(model: Model, manager: ManagedChange['manager'], isSetOrEdi
 }
 
 /** Says who manages the changed objects, and refuses to fight a running operator. */
-export function* managerRisks(prediction: Prediction): Iterable<Risk> {
-  for (const { item, before, manager, action, fightsOperator } of managedChanges(prediction)) {
-    const state = prediction.related.operators.get(item.uid);
+export function* managerRisks(forecast: Forecast): Iterable<Risk> {
+  for (const { item, before, manager, action, fightsOperator } of managedChanges(forecast)) {
+    const state = forecast.related.operators.get(item.uid);
     const after: AnySet = item.raw;
     const growth = (after.spec?.replicas ?? 1) - (before.spec?.replicas ?? 1);
     if (growth > 0 && deletesClaims(after, 'whenScaled') && state?.type !== 'gone')
@@ -86,7 +86,7 @@ export function* managerRisks(prediction: Prediction): Iterable<Risk> {
 }
 
 /** Names the managers of the sets of which only pods are replaced. */
-export function* managedPods({ rollouts, steps }: Prediction): Iterable<Risk> {
+export function* managedPods({ rollouts, steps }: Forecast): Iterable<Risk> {
   for (const { set } of rollouts) {
     const manager = detectManager(set.kind, set.raw.metadata);
     const isChanged = steps.some((step) => nameKey(step.object) === nameKey(set) && !isRestart(step));

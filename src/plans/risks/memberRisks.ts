@@ -1,10 +1,10 @@
 import { detectMembership, type Membership } from '../../systems/members.ts';
 import type { Risk } from '../dialog/riskTypes.ts';
 import type { AnySet } from '../model/item.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { Future } from '../simulation/future.ts';
 
 /** Finds the StatefulSets whose system doesn't follow a new number of replicas. */
-export function* memberRisks({ model, rollouts }: Outcome): Iterable<Risk> {
+export function* memberRisks({ model, rollouts }: Future): Iterable<Risk> {
   for (const { set } of rollouts) {
     const before: AnySet | undefined = model.original(set)?.raw;
     if (!before || set.kind !== 'StatefulSet' || set.isTerminating) continue;

@@ -10,36 +10,36 @@ import type { AnySet, PodItem, SimulatedObject, Type } from '../model/item.ts';
 import { groupOf, hasType, isClaim, isPod, isSet, types } from '../model/item.ts';
 import type { Model } from '../model/model.ts';
 import { isTemplateClaim } from '../model/sets.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
-import type { Prediction } from './prediction.ts';
+import type { Future } from '../simulation/future.ts';
+import type { Forecast } from './prediction.ts';
 
 // What a change breaks in objects that it doesn't touch.
 
 type Labels = SimulatedObject['labels'];
 
 /** Returns the lists that the risks in this file need. Sets have already been read. */
-export function neighborsToRead(outcome: Outcome): readonly { type: Type; namespace: string }[] {
+export function neighborsToRead(future: Future): readonly { type: Type; namespace: string }[] {
   const lists = (items: readonly SimulatedObject[], ...wanted: readonly Type[]) => {
     const namespaces = new Set(items.flatMap(({ namespace }) => namespace ?? []));
     return [...namespaces].flatMap((namespace) => wanted.map((type) => ({ type, namespace })));
   };
   return [
-    ...lists([...deletedReferences(outcome), ...editedConfigMaps(outcome)], types.Deployment, types.CronJob),
-    ...lists(relabeledWorkloads(outcome.model), types.Service),
+    ...lists([...deletedReferences(future), ...editedConfigMaps(future)], types.Deployment, types.CronJob),
+    ...lists(relabeledWorkloads(future.model), types.Service),
   ];
 }
 
 /** Returns the deleted objects that a workload can refer to. */
-function deletedReferences(outcome: Outcome): readonly SimulatedObject[] {
-  return outcome.model.deleted({ exceptTerminating: true }).filter((item) => {
-    if (groupOf(item) !== '' || outcome.model.changeOf(item).cause === 'namespace') return false;
+function deletedReferences(future: Future): readonly SimulatedObject[] {
+  return future.model.deleted({ exceptTerminating: true }).filter((item) => {
+    if (groupOf(item) !== '' || future.model.changeOf(item).cause === 'namespace') return false;
     // A controller creates this ServiceAccount again.
     if (item.kind === 'ServiceAccount') return item.name !== 'default';
     return ['ConfigMap', 'Secret', 'Service'].includes(item.kind);
   });
 }
 
-function editedConfigMaps({ steps, model }: Outcome): readonly SimulatedObject[] {
+function editedConfigMaps({ steps, model }: Future): readonly SimulatedObject[] {
   const edits = steps.filter(({ type, object }) => type === 'editSet' && hasType(object, types.ConfigMap));
   return edits.flatMap(({ object }) => model.find(object) ?? []);
 }
@@ -69,9 +69,9 @@ export function refersTo(workload: SimulatedObject, object: SimulatedObject): bo
 }
 
 /** Finds the deleted or edited objects that a remaining workload refers to. */
-export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
-  const { model, related } = prediction;
-  const objects = [...deletedReferences(prediction), ...editedConfigMaps(prediction)];
+export function* objectsInUse(forecast: Forecast): Iterable<Risk> {
+  const { model, related } = forecast;
+  const objects = [...deletedReferences(forecast), ...editedConfigMaps(forecast)];
   if (objects.length === 0) return;
   const gone = new Set(model.deleted({ exceptTerminating: true }).map(({ uid }) => uid));
   const workloads = [...model.sets, ...related.neighbors].filter(
@@ -91,9 +91,9 @@ export function* objectsInUse(prediction: Prediction): Iterable<Risk> {
 }
 
 /** Finds the Secrets that go with a set whose claims stay. A database keeps its password with its data. */
-export function* deletedCredentials(prediction: Prediction): Iterable<Risk> {
-  const { model } = prediction;
-  const secrets = deletedReferences(prediction).filter(({ kind }) => kind === 'Secret');
+export function* deletedCredentials(forecast: Forecast): Iterable<Risk> {
+  const { model } = forecast;
+  const secrets = deletedReferences(forecast).filter(({ kind }) => kind === 'Secret');
   if (secrets.length === 0) return;
   const claims = [...model.items.values()].filter(isClaim).filter(({ isTerminating }) => !isTerminating);
   for (const set of model.deleted().filter(isSet)) {
@@ -156,7 +156,7 @@ function matches(selector: Labels, labels: Labels): boolean {
 }
 
 /** Finds the Services that stop selecting pods, because labels or their selector change. */
-export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
+export function* lostEndpoints({ model, related }: Forecast): Iterable<Risk> {
   const isService = (item: SimulatedObject): boolean => hasType(item, types.Service);
   const relabeled = relabeledWorkloads(model);
   const changed = model
@@ -185,7 +185,7 @@ export function* lostEndpoints({ model, related }: Prediction): Iterable<Risk> {
 }
 
 /** On full nodes, the scheduler evicts pods with a lower priority. Checks only the pods that were read. */
-export function* preemptions({ model, effects }: Prediction): Iterable<Risk> {
+export function* preemptions({ model, effects }: Forecast): Iterable<Risk> {
   const priorityOf = ({ spec }: PodItem): number => spec.priority ?? 0;
   const needsRoom = ({ action, changes = [] }: Effect): boolean =>
     action === 'create' ||

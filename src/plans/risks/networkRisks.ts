@@ -13,8 +13,9 @@ import {
   types,
 } from '../model/item.ts';
 import { isUnchecked, type Model } from '../model/model.ts';
+import { blockedPods } from '../simulation/blockedPods.ts';
 import { isPlacementChange } from '../simulation/rollout.ts';
-import type { Prediction } from './prediction.ts';
+import type { Forecast } from './prediction.ts';
 
 /**
  * Says what happens to the network of nodes that lose the pod of their network plugin, for good or for a
@@ -22,7 +23,7 @@ import type { Prediction } from './prediction.ts';
  * Cilium's proxies is interrupted ("Upgrade Impact" in its Upgrade Guide), and Calico marks the node as
  * NetworkUnavailable (node/pkg/lifecycle/shutdown).
  */
-export function* networkRisks({ model, rollouts, atObstacles }: Prediction): Iterable<Risk> {
+export function* networkRisks({ model, rollouts, atObstacles }: Forecast): Iterable<Risk> {
   for (const set of [...model.state.items.values()].filter(isSet)) {
     if (set.kind !== 'DaemonSet' || !isNetworkPlugin(set.raw)) continue;
     const isOwn = (item: SimulatedObject): item is PodItem =>
@@ -37,7 +38,8 @@ export function* networkRisks({ model, rollouts, atObstacles }: Prediction): Ite
     const hasUnknownNodes =
       (isDeleted && isUnchecked(model.state, types.Pod, set.namespace)) ||
       (isMoved && !model.state.hasAllNodes);
-    const hasObstacle = atObstacles?.blocked.some((one) => one.set.uid === set.uid && one.pods.size > 0);
+    const blocked = atObstacles?.blocked ?? rollouts.map((one) => ({ set: one.set, pods: blockedPods(one) }));
+    const hasObstacle = blocked.some((one) => one.set.uid === set.uid && one.pods.size > 0);
     if (lost.length > 0 || hasUnknownNodes) yield { code: 'network-plugin', set: set.name, nodes: lost };
     else if (!hasObstacle && deleted.some((pod) => model.wasServing(pod)))
       yield { code: 'network-pause', set: set.name };

@@ -8,7 +8,7 @@ import type { Risk } from '../dialog/riskTypes.ts';
 import { isSet, nameKey, type SetItem, type SimulatedObject, types } from '../model/item.ts';
 import { isUnchecked, type Model, volumeOf } from '../model/model.ts';
 import { claimTemplatesOf } from '../model/sets.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { Future } from '../simulation/future.ts';
 import { claimsUsedBy } from './external/ownership.ts';
 import { nextStorage } from './localDataRisks.ts';
 
@@ -37,14 +37,14 @@ interface IgnoredPassword {
   readonly isChanged: boolean;
 }
 
-export function* firstPasswords(change: Outcome): Iterable<Risk> {
+export function* firstPasswords(change: Future): Iterable<Risk> {
   for (const { set, title, source, isChanged } of findIgnoredPasswords(change)) {
     const { kind, name } = source ?? set;
     yield { code: 'first-password', title, kind, name, isChanged };
   }
 }
 
-export function* findIgnoredPasswords({ model, steps }: Outcome): Iterable<IgnoredPassword> {
+export function* findIgnoredPasswords({ model, steps }: Future): Iterable<IgnoredPassword> {
   if (!steps.some(({ type }) => type === 'apply' || type === 'editSet')) return;
   // A re-created set has a new UID.
   const oldSets = new Map([...model.state.items.values()].filter(isSet).map((set) => [nameKey(set), set]));
@@ -61,7 +61,7 @@ export function* findIgnoredPasswords({ model, steps }: Outcome): Iterable<Ignor
 /** A generated Secret needs no reminder if it has stayed with the claims. A new one has a risk of its own. */
 function isSettled(
   { set, source }: IgnoredPassword,
-  steps: Outcome['steps'],
+  steps: Future['steps'],
   oldSet: SetItem | undefined,
 ): boolean {
   if (source?.kind !== 'Secret' || source.name !== findGeneratedSecret(set.raw)?.name) return false;

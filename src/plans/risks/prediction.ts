@@ -2,16 +2,41 @@ import type { ClaimUser } from '../../state/session/claimUsers.ts';
 import type { KnownRule, OperatorState } from '../dialog/managerRiskTypes.ts';
 import type { Availability, Effect } from '../model/consequences.ts';
 import type { SimulatedObject } from '../model/item.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
+import { computeAvailability } from '../simulation/availability.ts';
+import type { Future, Outcome } from '../simulation/future.ts';
 
-/** What is known about a change. */
-export interface Prediction extends Outcome {
+/** What is known about a change, in both of its futures. */
+export interface Prediction {
+  readonly expected: Forecast;
+  readonly healed: Forecast;
+}
+
+/** One future, with what follows from it. */
+export interface Forecast extends Future {
   readonly related: RelatedObjects;
   readonly externalDeletions: readonly ExternalDeletion[];
+  /** Those of the healed future are the plan's effects. The expected one lacks those with a condition. */
   readonly effects: readonly Effect[];
   readonly availability: readonly Availability[];
   /** The workloads whose next pods need claims that the change deletes. */
   readonly claimUsers: readonly (ClaimUser & { readonly namespace: string })[];
+}
+
+/** `findings.effects` are the result of `combineEffects`. */
+export function predictionOf(
+  outcome: Outcome,
+  findings: Omit<Forecast, keyof Future | 'availability'>,
+): Prediction {
+  const forecast = (future: Future, effects: readonly Effect[]): Forecast => ({
+    ...future,
+    ...findings,
+    effects,
+    availability: computeAvailability(future),
+  });
+  const healed = forecast(outcome.healed, findings.effects);
+  if (outcome.expected === outcome.healed) return { expected: healed, healed };
+  const facts = findings.effects.filter(({ condition }) => condition === undefined);
+  return { expected: forecast(outcome.expected, facts), healed };
 }
 
 interface UnknownController {

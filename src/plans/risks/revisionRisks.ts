@@ -8,12 +8,12 @@ import { controllerOf } from '../model/item.ts';
 import { revisionOf } from '../model/sets.ts';
 import type { Rollout } from '../simulation/rollout.ts';
 import type { Step } from '../steps/table.worker.ts';
-import type { Prediction } from './prediction.ts';
+import type { Forecast, Prediction } from './prediction.ts';
 
 // Which revision the pods have after a change.
 
 /** Finds the pods whose successors get an older revision, because they are below the partition. */
-export function* downgrades({ rollouts, effects }: Prediction): Iterable<Risk> {
+export function* downgrades({ rollouts, effects }: Forecast): Iterable<Risk> {
   for (const rollout of rollouts) {
     const { name: set, namespace } = rollout.set;
     for (const [changes = [], objects] of Map.groupBy(findDowngrades(rollout, effects), (pod) => pod.changes))
@@ -37,7 +37,7 @@ function findDowngrades(
 }
 
 /** Finds the pods that pick up an earlier template change that hadn't reached them yet. */
-export function* pendingRevisions({ steps, rollouts, effects, model }: Prediction): Iterable<Risk> {
+export function* pendingRevisions({ steps, rollouts, effects, model }: Forecast): Iterable<Risk> {
   const isResumed = steps.some((step) => step.type === 'recreateSet' && step.isResumed);
   for (const rollout of rollouts) {
     const { set, initial, initialPods } = rollout;
@@ -61,7 +61,10 @@ export function* pendingRevisions({ steps, rollouts, effects, model }: Predictio
 }
 
 /** Finds the pods that are updated with or without this change. */
-export function* runningRollouts({ steps, effects, expected: { model } }: Prediction): Iterable<Risk> {
+export function* runningRollouts({
+  healed: { steps, effects },
+  expected: { model },
+}: Prediction): Iterable<Risk> {
   const startsNoRollout = (step: Step): boolean =>
     (step.type === 'deletePod' && !step.after) || (step.type === 'patch' && step.subresource === 'scale');
   if (!steps.every(startsNoRollout)) return;
@@ -75,7 +78,7 @@ export function* runningRollouts({ steps, effects, expected: { model } }: Predic
 }
 
 /** Finds the pods that a new template or a new partition leaves as they are. */
-export function* outdatedPods({ rollouts, model }: Prediction): Iterable<Risk> {
+export function* outdatedPods({ rollouts, model }: Forecast): Iterable<Risk> {
   for (const { set, pods, update, initial } of rollouts) {
     const outdated = pods.filter((pod) => revisionOf(pod) !== update);
     if (update === initial || outdated.length === 0 || set.isTerminating) continue;

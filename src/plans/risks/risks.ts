@@ -15,8 +15,8 @@ import { isUnchecked, type Model, reclaimPolicyOf, volumeOf } from '../model/mod
 import { stepObjects } from '../model/refs.ts';
 import { offsetIn, resolvePercentage, revisionOf } from '../model/sets.ts';
 import { contestedPort } from '../simulation/daemonSetController.ts';
-import { hasLostVolume } from '../simulation/differences.ts';
-import { hasUnknownContents, readyPods } from '../simulation/effects.ts';
+import { readyPods } from '../simulation/availability.ts';
+import { hasLostVolume, hasUnknownContents } from '../simulation/dataAtStake.ts';
 import { lacksClaims } from '../simulation/statefulSetController.ts';
 import type { Step } from '../steps/table.worker.ts';
 import {
@@ -27,7 +27,7 @@ import {
   relaxedPodSecurity,
 } from './admissionRisks.ts';
 import { claimsAtRisk, unknownControllers } from './external/externalDeletions.ts';
-import { asFact, asLoss, type Check } from './futures.ts';
+import { asFact, asLoss, type Check, inExpected, inHealed } from './futures.ts';
 import { deletedPasswords, regeneratedPasswords } from './generatedSecretRisks.ts';
 import { containerFiles, emptyDirs, hostPaths, lostResizes } from './localDataRisks.ts';
 import { managedPods, managerRisks } from './managerRisks.ts';
@@ -35,63 +35,63 @@ import { memberRisks } from './memberRisks.ts';
 import { deletedCredentials, lostEndpoints, objectsInUse, preemptions } from './neighborRisks.ts';
 import { networkRisks } from './networkRisks.ts';
 import { findIgnoredPasswords, firstPasswords } from './passwordRisks.ts';
-import type { Prediction } from './prediction.ts';
+import type { Forecast, Prediction } from './prediction.ts';
 import { downgrades, outdatedPods, pendingRevisions, runningRollouts } from './revisionRisks.ts';
 import { uncheckedKinds, uncheckedPods } from './uncheckedRisks.ts';
 import { reconfiguredDirectories, shiftedOrdinals, unmountedVolumes } from './unmountRisks.ts';
 import { delays } from './waitRisks.ts';
 
-/** To add a risk to every plan, dialog and `cli plan`, add a function here. */
+/** To add a risk to every plan, dialog and `cli plan`, add a function here, and name its future. */
 const checks: readonly Check[] = [
-  claimsInUse,
-  exceededQuotas,
+  inHealed(claimsInUse),
+  inExpected(exceededQuotas),
   asLoss(dataLoss),
-  claimsAtRisk,
+  inHealed(claimsAtRisk),
   asLoss(releasedVolumes),
-  retention,
-  terminatingClaims,
+  inHealed(retention),
+  inHealed(terminatingClaims),
   asFact(endedRepairs),
-  unmountedVolumes,
-  shiftedOrdinals,
-  reconfiguredDirectories,
+  inHealed(unmountedVolumes),
+  inHealed(shiftedOrdinals),
+  inHealed(reconfiguredDirectories),
   asLoss(emptyDirs),
   asLoss(containerFiles),
   asLoss(hostPaths),
-  forcedDeletion,
-  unknownControllers,
-  deletedPasswords,
-  regeneratedPasswords,
-  firstPasswords,
+  inHealed(forcedDeletion),
+  inHealed(unknownControllers),
+  inHealed(deletedPasswords),
+  inHealed(regeneratedPasswords),
+  inHealed(firstPasswords),
   asFact(networkRisks),
-  obstacleRisks,
-  downgrades,
-  orderedReturns,
+  inExpected(obstacleRisks),
+  inHealed(downgrades),
+  inHealed(orderedReturns),
   asFact(readiness),
   asFact(vacatedNodes),
-  mutationRisks,
-  relaxedPodSecurity,
-  memberRisks,
+  inHealed(mutationRisks),
+  inHealed(relaxedPodSecurity),
+  inHealed(memberRisks),
   asFact(budgets),
   asFact(primaries),
-  newClaimTemplates,
-  takenNames,
-  hostPorts,
-  objectsInUse,
-  deletedCredentials,
-  lostEndpoints,
-  preemptions,
+  inHealed(newClaimTemplates),
+  inHealed(takenNames),
+  inHealed(hostPorts),
+  inHealed(objectsInUse),
+  inHealed(deletedCredentials),
+  inHealed(lostEndpoints),
+  inHealed(preemptions),
   asFact(lostResizes),
   delays,
   laterObstacles,
-  pendingRevisions,
+  inHealed(pendingRevisions),
   runningRollouts,
-  outdatedPods,
-  staleEnvironment,
-  managerRisks,
-  managedPods,
-  autoscalers,
-  uncheckedPods,
-  uncheckedKinds,
+  inHealed(outdatedPods),
+  inHealed(staleEnvironment),
+  inHealed(managerRisks),
+  inHealed(managedPods),
+  inHealed(autoscalers),
+  inHealed(uncheckedPods),
+  inHealed(uncheckedKinds),
 ];
 
 /** Returns the risks of a change, as values. `describeRisks` adds the texts. */
@@ -104,7 +104,7 @@ function deletesObjects(steps: readonly Step[]): boolean {
 }
 
 /** Refuses to delete a claim that a remaining pod or workload needs. */
-export function* claimsInUse({ steps, model, claimUsers }: Prediction): Iterable<Refusal> {
+export function* claimsInUse({ steps, model, claimUsers }: Forecast): Iterable<Refusal> {
   if (!deletesObjects(steps)) return;
   const leaving = new Set(model.deleted().map(({ uid }) => uid));
   for (const claim of model.deleted({ exceptTerminating: true }).filter(isClaim)) {
@@ -135,7 +135,7 @@ export function* claimsInUse({ steps, model, claimUsers }: Prediction): Iterable
   }
 }
 
-function* dataLoss({ effects, model, rollouts }: Prediction): Iterable<Risk> {
+function* dataLoss({ effects, model, rollouts }: Forecast): Iterable<Risk> {
   const lost = effects.filter(({ losesData, cause }) => losesData && cause !== 'reclaim');
   const ephemeral = model.ephemeralClaimUids();
   const claims = Map.groupBy(lost.filter(isClaim), ({ cause, uid }) => {
@@ -158,7 +158,7 @@ function* dataLoss({ effects, model, rollouts }: Prediction): Iterable<Risk> {
   }
 }
 
-function* releasedVolumes({ effects, model }: Prediction): Iterable<Risk> {
+function* releasedVolumes({ effects, model }: Forecast): Iterable<Risk> {
   const deleted = effects.filter(({ action, losesData }) => action === 'delete' && !losesData);
   const bound = deleted
     .filter(isClaim)
@@ -166,13 +166,14 @@ function* releasedVolumes({ effects, model }: Prediction): Iterable<Risk> {
     .filter(volumeOf);
   const lost = bound.filter((claim) => hasLostVolume(model.state, claim));
   if (lost.length > 0) yield { code: 'volume-gone', objects: lost };
-  const claims = bound.filter((claim) => !lost.includes(claim));
-  const volumes = claims.flatMap((claim) => volumeOf(claim) ?? []);
-  if (claims.length > 0) yield { code: 'volume-released', objects: claims, volumes };
+  const objects = bound
+    .filter((claim) => !lost.includes(claim))
+    .map((claim) => ({ ...claim, volume: volumeOf(claim) }));
+  if (objects.length > 0) yield { code: 'volume-released', objects };
 }
 
 /** Finds policies that now delete data, even if nothing is deleted yet. */
-function* retention({ model, rollouts }: Prediction): Iterable<Risk> {
+function* retention({ model, rollouts }: Forecast): Iterable<Risk> {
   const policiesOf = (set: SetItem | undefined) => set?.raw.spec?.persistentVolumeClaimRetentionPolicy ?? {};
   for (const { set, initialPods } of rollouts) {
     const before = model.original(set);
@@ -190,7 +191,7 @@ function* retention({ model, rollouts }: Prediction): Iterable<Risk> {
 }
 
 /** Finds the claims that are being deleted, but that other pods still keep. */
-function* terminatingClaims({ model }: Prediction): Iterable<Risk> {
+function* terminatingClaims({ model }: Forecast): Iterable<Risk> {
   const deleted = model.deleted();
   const ofPods = deleted.filter(isPod).flatMap((pod) => model.claimsOf(pod));
   for (const claim of new Set([...ofPods, ...deleted.filter(isClaim)])) {
@@ -200,7 +201,7 @@ function* terminatingClaims({ model }: Prediction): Iterable<Risk> {
   }
 }
 
-function* forcedDeletion({ steps, model }: Prediction): Iterable<Risk> {
+function* forcedDeletion({ steps, model }: Forecast): Iterable<Risk> {
   const pods = steps
     .filter((step) => step.type === 'deletePod' && step.force)
     .flatMap(({ object }) => model.state.items.get(object.uid ?? '') ?? [])
@@ -220,7 +221,7 @@ function* forcedDeletion({ steps, model }: Prediction): Iterable<Risk> {
  * Finds the deleted pods that return only after another deleted pod is ready again. The simulation assumes
  * that it will be, but many systems need their peers for that.
  */
-function* orderedReturns({ steps, rollouts, effects }: Prediction): Iterable<Risk> {
+function* orderedReturns({ steps, rollouts, effects }: Forecast): Iterable<Risk> {
   const deleted = new Set(stepObjects(steps, 'deletePod').map(({ uid }) => uid));
   const returning = new Set(effects.filter(({ action }) => action === 'recreate').map(({ uid }) => uid));
   for (const { set, initialPods } of rollouts) {
@@ -232,7 +233,7 @@ function* orderedReturns({ steps, rollouts, effects }: Prediction): Iterable<Ris
   }
 }
 
-function* readiness({ availability, rollouts, model }: Prediction): Iterable<Risk> {
+function* readiness({ availability, rollouts, model }: Forecast): Iterable<Risk> {
   for (const { set, pods } of rollouts) {
     const { now = 0, fewest: ready = 0 } = availability.find((entry) => entry.set.uid === set.uid) ?? {};
     if (ready >= now) continue;
@@ -266,7 +267,7 @@ function votingPeers(model: Model, set: SetItem): readonly SimulatedObject[] {
 }
 
 /** Follows `getExpectedPodCount` in pkg/controller/disruption. */
-function* budgets({ model, steps }: Prediction): Iterable<Risk> {
+function* budgets({ model, steps }: Forecast): Iterable<Risk> {
   const isDrain = model.drained.size > 0;
   const { pods } = model;
   for (const budget of model.items.values()) {
@@ -308,14 +309,14 @@ function expectedPods(model: Model, pods: readonly PodItem[]): number {
   return count;
 }
 
-function* endedRepairs({ model, steps }: Prediction): Iterable<Risk> {
+function* endedRepairs({ model, steps }: Forecast): Iterable<Risk> {
   const repair = steps.find(({ type }) => type === 'beginRepair' || type === 'endRepair');
   const inRepair = model.deleted().filter((item) => isPod(item) && repairSince(item.labels) !== undefined);
   const objects = inRepair.filter(({ uid }) => uid !== repair?.object.uid);
   if (objects.length > 0) yield { code: 'ends-repair', objects };
 }
 
-function* primaries({ model, steps, rollouts }: Prediction): Iterable<Risk> {
+function* primaries({ model, steps, rollouts }: Forecast): Iterable<Risk> {
   if (deletesObjects(steps)) return;
   const templates = new Map(
     rollouts.flatMap((rollout) =>
@@ -329,7 +330,7 @@ function* primaries({ model, steps, rollouts }: Prediction): Iterable<Risk> {
 }
 
 /** Finds pods that have an ordinal's name but aren't in its set, for example after a change of labels. */
-function* takenNames({ model, rollouts }: Prediction): Iterable<Risk> {
+function* takenNames({ model, rollouts }: Forecast): Iterable<Risk> {
   for (const { set } of rollouts.filter(({ set }) => set.kind === 'StatefulSet' && !set.isTerminating)) {
     const pods = model.pods
       .filter((pod) => pod.namespace === set.namespace && !pod.isTerminating)
@@ -339,7 +340,7 @@ function* takenNames({ model, rollouts }: Prediction): Iterable<Risk> {
 }
 
 /** Finds the nodes that lose a working DaemonSet pod for good, for example because of a newer taint. */
-function* vacatedNodes({ model, rollouts }: Prediction): Iterable<Risk> {
+function* vacatedNodes({ model, rollouts }: Forecast): Iterable<Risk> {
   for (const { set, initialPods, pods, uncreated } of rollouts) {
     if (set.kind !== 'DaemonSet' || set.isTerminating) continue;
     const wanted = new Set([...pods.map(({ node }) => node), ...uncreated.keys()]);
@@ -349,14 +350,14 @@ function* vacatedNodes({ model, rollouts }: Prediction): Iterable<Risk> {
   }
 }
 
-function* hostPorts({ rollouts }: Prediction): Iterable<Risk> {
+function* hostPorts({ rollouts }: Forecast): Iterable<Risk> {
   for (const rollout of rollouts) {
     const port = rollout.pods.map((pod) => contestedPort(rollout, pod)).find(Boolean);
     if (port !== undefined) yield { code: 'host-port', set: rollout.set.name, port };
   }
 }
 
-function* newClaimTemplates({ rollouts }: Prediction): Iterable<Risk> {
+function* newClaimTemplates({ rollouts }: Forecast): Iterable<Risk> {
   for (const rollout of rollouts) {
     const pods = rollout.pods.filter((pod) => lacksClaims(rollout, pod));
     if (pods.length > 0) yield { code: 'claim-template', set: rollout.set.name, objects: pods };
@@ -364,9 +365,9 @@ function* newClaimTemplates({ rollouts }: Prediction): Iterable<Risk> {
 }
 
 /** The kubelet reads variables and mounts with a `subPath` only when a container starts. */
-function* staleEnvironment(prediction: Prediction): Iterable<Risk> {
-  const { effects, model } = prediction;
-  const passwords = [...findIgnoredPasswords(prediction)];
+function* staleEnvironment(forecast: Forecast): Iterable<Risk> {
+  const { effects, model } = forecast;
+  const passwords = [...findIgnoredPasswords(forecast)];
   for (const { kind, namespace, name, changes = [], action } of effects) {
     // A restart doesn't change these passwords in the database, and locks out the clients that read them.
     const ignoredKeys: readonly unknown[] = passwords
@@ -392,7 +393,7 @@ function readsAtStart({ raw }: SetItem, kind: string, name: string, keys: readon
     .some(({ key }) => key === undefined || keys.includes(key));
 }
 
-function* autoscalers({ effects, model }: Prediction): Iterable<Risk> {
+function* autoscalers({ effects, model }: Forecast): Iterable<Risk> {
   const scaledSets = effects.filter(({ changes = [] }) => affects(changes, 'spec', 'replicas'));
   for (const autoscaler of [...model.items.values()].filter((item) => hasType(item, types.Autoscaler))) {
     const target = (autoscaler.raw as Json<V1HorizontalPodAutoscaler>).spec?.scaleTargetRef;

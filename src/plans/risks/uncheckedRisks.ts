@@ -4,11 +4,11 @@ import { isClaim, isPod, type Type, types } from '../model/item.ts';
 import { type ClusterState, isUnchecked, type Unchecked, volumeOf } from '../model/model.ts';
 import { hidesDataLoss } from '../model/unreadData.ts';
 import { isPlacementChange } from '../simulation/rollout.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { Future } from '../simulation/future.ts';
 import { isTooLarge } from '../simulation/statefulSetController.ts';
 
 /** Finds out whether it is unknown if the new pods can start. */
-export function* uncheckedPods({ model, rollouts }: Outcome): Iterable<Risk> {
+export function* uncheckedPods({ model, rollouts }: Future): Iterable<Risk> {
   const { state } = model;
   for (const { set } of rollouts.filter(isTooLarge))
     yield { code: 'unchecked', type: 'replicas', objects: [set] };
@@ -37,9 +37,9 @@ export function* uncheckedPods({ model, rollouts }: Outcome): Iterable<Risk> {
 }
 
 /** Groups the kinds that couldn't be read by what depends on them. */
-export function* uncheckedKinds(outcome: Outcome): Iterable<Risk> {
-  const { unchecked } = outcome.model.state;
-  const groups = Map.groupBy(unchecked, (kind) => levelOfUnread(kind, outcome));
+export function* uncheckedKinds(future: Future): Iterable<Risk> {
+  const { unchecked } = future.model.state;
+  const groups = Map.groupBy(unchecked, (kind) => levelOfUnread(kind, future));
   for (const [endangers, kinds] of groups) {
     const resources = [...new Set(kinds.map(({ resource }) => resource))];
     const isForbidden = kinds.every((kind) => kind.isForbidden);
@@ -49,15 +49,15 @@ export function* uncheckedKinds(outcome: Outcome): Iterable<Risk> {
 }
 
 /** The dialog names every read that has failed. */
-function levelOfUnread(kind: Unchecked, outcome: Outcome): RiskLevel {
-  if (hidesDataLoss(outcome.model, kind)) return 'data';
-  return endangeredBy(kind, outcome) || (kind.failure ? 'other' : 'detail');
+function levelOfUnread(kind: Unchecked, future: Future): RiskLevel {
+  if (hidesDataLoss(future.model, kind)) return 'data';
+  return endangeredBy(kind, future) || (kind.failure ? 'other' : 'detail');
 }
 
 /** A role lacks the same permissions in every plan. That is news only if it can hide a loss. */
 function endangeredBy(
   { resource, namespace, isForbidden }: Unchecked,
-  { model, rollouts }: Outcome,
+  { model, rollouts }: Future,
 ): RiskLevel | false {
   const deleted = model.deleted();
   if (resource === types.Volume.resource) return false;

@@ -8,7 +8,7 @@ import { isPod, isSet, type PodItem, type SetItem, types } from '../model/item.t
 import { isUnchecked, type Model } from '../model/model.ts';
 import { claimTemplatesOf, revisionOf } from '../model/sets.ts';
 import type { Rollout } from '../simulation/rollout.ts';
-import type { Outcome } from '../simulation/simulate.worker.ts';
+import type { Future } from '../simulation/future.ts';
 import { replicaLimit } from '../simulation/statefulSetController.ts';
 import { claimsUsedBy } from './external/ownership.ts';
 import { currentStorage, leavingPods, nextStorage, storageOfPod } from './localDataRisks.ts';
@@ -21,7 +21,7 @@ interface Replacement {
   readonly after: readonly ContainerStorage[];
 }
 
-export function* unmountedVolumes({ model, rollouts }: Outcome): Iterable<Risk> {
+export function* unmountedVolumes({ model, rollouts }: Future): Iterable<Risk> {
   const ofSets = new Set(rollouts.flatMap(({ initialPods }) => initialPods));
   const others = [...model.changed].flatMap(([pod, { successor }]) =>
     isPod(pod) && !ofSets.has(pod) && successor && isPod(successor)
@@ -92,7 +92,7 @@ function* missingPods(
 }
 
 /** Finds the claims that are left behind when `ordinals.start` gives the pods other names. */
-export function* shiftedOrdinals({ model, rollouts }: Outcome): Iterable<Risk> {
+export function* shiftedOrdinals({ model, rollouts }: Future): Iterable<Risk> {
   for (const rollout of rollouts) {
     const { set } = rollout;
     const old = model.original(set) ?? set;
@@ -108,7 +108,7 @@ export function* shiftedOrdinals({ model, rollouts }: Outcome): Iterable<Risk> {
 }
 
 /** Finds the sets whose data directory changes in a ConfigMap or Secret. */
-export function* reconfiguredDirectories({ model }: Outcome): Iterable<Risk> {
+export function* reconfiguredDirectories({ model }: Future): Iterable<Risk> {
   for (const [item, { changes }] of model.changed) {
     const { kind, namespace, name } = item;
     if (!changes || (kind !== 'ConfigMap' && kind !== 'Secret')) continue;

@@ -5,7 +5,8 @@ import type { Prediction } from './prediction.ts';
 
 /** Says what had to heal before the delayed effects could happen. */
 export function* delays(prediction: Prediction): Iterable<Risk> {
-  const { model, expected, effects } = prediction;
+  const { expected, healed } = prediction;
+  const { model, effects } = healed;
   const delayed = effects.filter(({ isDelayed }) => isDelayed);
   if (delayed.length === 0) return;
   const reasons = [...model.waitReasons.values()];
@@ -32,7 +33,7 @@ function labelOf({ name, node }: PodItem): string {
 }
 
 /** Returns whether the change deletes a pod right away, but its successor is delayed. */
-function delaysSuccessor({ expected, effects, steps }: Prediction): boolean {
+function delaysSuccessor({ expected, healed: { effects, steps } }: Prediction): boolean {
   const uids = new Set(
     [...stepObjects(steps, 'deletePod'), ...expected.model.deleted()].map(({ uid }) => uid),
   );

@@ -1,6 +1,5 @@
 import { memo } from '../../base/memo.ts';
 import type { RawObject } from '../../kube/api/types.ts';
-import type { Effect } from '../model/consequences.ts';
 import { affects, diff } from '../model/diff.ts';
 import { type PodItem, type SetItem, type SimulatedObject, types } from '../model/item.ts';
 import { merged } from '../model/mergePatch.ts';
@@ -8,54 +7,31 @@ import { type ClusterState, isUnchecked, Model } from '../model/model.ts';
 import { controllingSet } from '../model/sets.ts';
 import type { Simulation } from '../steps/stepHandler.ts';
 import { handlerOf, type Step } from '../steps/table.worker.ts';
-import { type BlockedPod, blockedPods } from './blockedPods.ts';
+import { blockedPods } from './blockedPods.ts';
 import { syncDaemonSet } from './daemonSetController.ts';
-import { differences, type Future } from './differences.ts';
+import { effectsIn } from './effectsInFuture.ts';
+import type { Future, Outcome, Standstill } from './future.ts';
 import { preparePod } from './podStart.ts';
 import { Rollout } from './rollout.ts';
 import { syncStatefulSet } from './statefulSetController.ts';
-
-/**
- * The two futures of a change. Its own members are those of the *healed* future, in which everything that is
- * broken recovers, and the change goes as far as it ever can. It gives conditions, and all possible losses.
- */
-export interface Outcome extends Future {
-  readonly steps: readonly Step[];
-  /** The future in which nothing heals. It gives facts and obstacles. If nothing waits, both are the same. */
-  readonly expected: Future;
-  /** How far the healed future has come before it had to remove the obstacles of new pods. */
-  readonly atObstacles: Standstill | undefined;
-  /** Simulates the healed future without the change, for the sets that keep their template. */
-  readonly withoutChange: () => Future;
-}
-
-interface Standstill {
-  readonly effects: readonly Effect[];
-  readonly blocked: readonly { readonly set: SetItem; readonly pods: ReadonlyMap<string, BlockedPod> }[];
-}
 
 /**
  * Simulates the steps and all reactions of the controllers. It assumes that new pods become ready unless
  * `preparePod` finds a reason against it, and that controllers act at the worst moment for availability.
  */
 export function simulate(state: ClusterState, steps: readonly Step[]): Outcome {
-  const healed = new ControllerSimulation(state, 'healed').run(steps);
-  const { model, rollouts, atObstacles } = healed;
-  const expected = healed.hasWaited ? new ControllerSimulation(state, 'expected').run(steps) : healed;
-  const withoutChange = (): Future => {
-    const simulation = new ControllerSimulation(state, 'healed');
-    for (const { set } of rollouts)
-      if (!affects(model.changeOf(set).changes ?? [], 'spec', 'template')) simulation.model.activate(set);
-    return simulation.run([]);
-  };
-  return {
-    steps,
-    model,
-    rollouts,
-    expected: { model: expected.model, rollouts: expected.rollouts },
-    atObstacles,
-    withoutChange,
-  };
+  const simulation = new ControllerSimulation(state, 'healed');
+  const healed = simulation.run(steps);
+  const expected = simulation.hasWaited ? new ControllerSimulation(state, 'expected').run(steps) : healed;
+  return { expected, healed };
+}
+
+/** Simulates the healed future again without its steps, for the sets that keep their template. */
+export function simulateWithoutChange({ model, rollouts }: Future): Future {
+  const simulation = new ControllerSimulation(model.state, 'healed');
+  for (const { set } of rollouts)
+    if (!affects(model.changeOf(set).changes ?? [], 'spec', 'template')) simulation.model.activate(set);
+  return simulation.run([]);
 }
 
 /** Makes the changes that the server has added in the dry run of a step. */
@@ -71,7 +47,7 @@ function mutate(model: Model, { object, mutation }: Step): void {
 /** Real controllers can re-create pods forever. A simulation that did so would block the worker. */
 const MAX_CHANGED = 200_000;
 
-class ControllerSimulation implements Simulation, Future {
+class ControllerSimulation implements Simulation {
   readonly model: Model;
   /** True if the steps or the controllers had to wait for something that is broken. */
   hasWaited = false;
@@ -91,7 +67,7 @@ class ControllerSimulation implements Simulation, Future {
     return [...this.model.active].map((set) => this.#rolloutOf(set));
   }
 
-  run(steps: readonly Step[]): this {
+  run(steps: readonly Step[]): Future {
     for (const step of steps) {
       if (this.#stalled.has(step.group)) continue;
       this.#group = step.group;
@@ -99,7 +75,7 @@ class ControllerSimulation implements Simulation, Future {
       mutate(this.model, step);
     }
     this.waitUntil(() => false);
-    return this;
+    return { steps, model: this.model, rollouts: this.rollouts, atObstacles: this.atObstacles };
   }
 
   waitUntil(condition: () => boolean): boolean {
@@ -126,7 +102,7 @@ class ControllerSimulation implements Simulation, Future {
     if (this.model.healed === 'obstacles') return;
     const blocked = this.rollouts.map((rollout) => ({ set: rollout.set, pods: blockedPods(rollout) }));
     if (this.model.obstacles.size === 0 && blocked.every(({ pods }) => pods.size === 0)) return;
-    this.atObstacles = { effects: differences(this), blocked };
+    this.atObstacles = { effects: effectsIn(this), blocked };
     this.model.healed = 'obstacles';
     this.hasWaited = true;
   }

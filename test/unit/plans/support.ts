@@ -1,4 +1,5 @@
-import { computeAvailability, computeEffects } from '../../../src/plans/simulation/effects.ts';
+import { predictionOf } from '../../../src/plans/risks/prediction.ts';
+import { combineEffects } from '../../../src/plans/simulation/combineFutures.ts';
 import { createItem, stepObject, types, type SimulatedObject } from '../../../src/plans/model/item.ts';
 import type { ClusterState } from '../../../src/plans/model/model.ts';
 import { findExternalDeletions } from '../../../src/plans/risks/external/externalDeletions.ts';
@@ -103,14 +104,14 @@ export function predicted(
     ...more,
   };
   const outcome = simulate(state, steps);
-  const [effects, availability] = [computeEffects(outcome), computeAvailability(outcome)];
+  const effects = combineEffects(outcome);
   const related = { operators: new Map(), neighbors: [] };
-  const externalDeletions = findExternalDeletions(outcome, related.operators);
-  const prediction = { ...outcome, effects, availability, claimUsers: [], related, externalDeletions };
+  const externalDeletions = findExternalDeletions(outcome.healed, related.operators);
+  const prediction = predictionOf(outcome, { effects, claimUsers: [], related, externalDeletions });
   return planWith({
     steps,
     effects: describeEffects(effects),
-    availability,
+    availability: prediction.healed.availability,
     risks: describeRisks(findRisks(prediction)),
   });
 }

@@ -3,14 +3,14 @@ import type { Risk } from '../../dialog/riskTypes.ts';
 import { hasType, isClaim, type SimulatedObject, types } from '../../model/item.ts';
 import { type Model, reclaimPolicyOf, volumeOf } from '../../model/model.ts';
 import type { ObjectRef } from '../../model/refs.ts';
-import type { Outcome } from '../../simulation/simulate.worker.ts';
-import type { ExternalDeletion, Prediction, RelatedObjects } from '../prediction.ts';
+import type { Future } from '../../simulation/future.ts';
+import type { ExternalDeletion, Forecast, RelatedObjects } from '../prediction.ts';
 import { finalizerDeletions, resourceDeletions, revisionDeletions } from './ownership.ts';
 import { autoscalerDeletions, managerDeletions, scaleDownDeletions } from './policy.ts';
 
 /** Returns what others may delete, of the objects that the simulation keeps. docs/plans.md has the rules. */
 export function findExternalDeletions(
-  change: Outcome,
+  change: Future,
   operators: RelatedObjects['operators'],
 ): readonly ExternalDeletion[] {
   const gone = new Set(change.model.marked('isDeleted').map(({ uid }) => uid));
@@ -39,14 +39,14 @@ function boundVolumes(model: Model, claims: readonly SimulatedObject[]): readonl
 
 const isRetained = (volume: SimulatedObject): boolean => reclaimPolicyOf(volume) === 'Retain';
 
-export function volumesAtRisk({ model, externalDeletions }: Prediction): readonly SimulatedObject[] {
+export function volumesAtRisk({ model, externalDeletions }: Forecast): readonly SimulatedObject[] {
   return boundVolumes(model, claimsIn(externalDeletions)).filter((volume) => !isRetained(volume));
 }
 
 /** Returns those of the objects that a plan can promise to keep. */
-export function certainlyKept(prediction: Prediction, objects: readonly ObjectRef[]): readonly ObjectRef[] {
-  const { externalDeletions } = prediction;
-  const atRisk = [...externalDeletions.flatMap((deletion) => deletion.objects), ...volumesAtRisk(prediction)];
+export function certainlyKept(forecast: Forecast, objects: readonly ObjectRef[]): readonly ObjectRef[] {
+  const { externalDeletions } = forecast;
+  const atRisk = [...externalDeletions.flatMap((deletion) => deletion.objects), ...volumesAtRisk(forecast)];
   const uids = new Set(atRisk.map(({ uid }) => uid));
   const isUnknown = externalDeletions.some(({ rule }) => rule === 'unknown');
   return objects.filter((object) => !uids.has(object.uid ?? '') && !(isUnknown && isClaim(object)));
@@ -67,14 +67,14 @@ function mayReachClaims({ objects, isIncomplete = false }: ExternalDeletion): bo
   return isIncomplete || objects.some(isClaim);
 }
 
-export function* claimsAtRisk({ model, externalDeletions }: Prediction): Iterable<Risk> {
+export function* claimsAtRisk({ model, externalDeletions }: Forecast): Iterable<Risk> {
   for (const deletion of externalDeletions.filter(mayReachClaims)) {
     if (deletion.rule !== 'unknown')
       yield { code: 'claims-at-risk', ...deletion, ...claimValues(model, [deletion]) };
   }
 }
 
-export function* unknownControllers({ model, externalDeletions }: Prediction): Iterable<Risk> {
+export function* unknownControllers({ model, externalDeletions }: Forecast): Iterable<Risk> {
   const deletions = externalDeletions.filter((deletion) => deletion.rule === 'unknown');
   if (deletions.length === 0) return;
   yield {

@@ -7,7 +7,7 @@ import { groupOf, hasCustomGroup, hasType, isClaim, isPod, isSet, types } from '
 import { type ClusterState, isUnchecked } from '../../model/model.ts';
 import type { ObjectRef } from '../../model/refs.ts';
 import { isTemplateClaim } from '../../model/sets.ts';
-import type { Outcome } from '../../simulation/simulate.worker.ts';
+import type { Future } from '../../simulation/future.ts';
 import type { ExternalDeletion } from '../prediction.ts';
 
 // The rules "ownership" and "unknown controller". The second takes over where the first finds nothing.
@@ -25,7 +25,7 @@ export function isGitOps(item: SimulatedObject): boolean {
 }
 
 /** Returns the custom resources, Jobs and CronJobs of which more than the metadata changes. */
-export function changedResources({ model }: Outcome): readonly SimulatedObject[] {
+export function changedResources({ model }: Future): readonly SimulatedObject[] {
   const content = ({ raw }: SimulatedObject): object => ({
     ...raw,
     apiVersion: '',
@@ -39,7 +39,7 @@ export function changedResources({ model }: Outcome): readonly SimulatedObject[]
 }
 
 /** Finds what the controllers of the deleted and changed resources can delete. */
-export function* resourceDeletions(change: Outcome): Iterable<ExternalDeletion> {
+export function* resourceDeletions(change: Future): Iterable<ExternalDeletion> {
   const { state } = change.model;
   const deleted = new Set(change.model.deleted({ exceptTerminating: true }).filter(isCustomResource));
   const resources = [...deleted, ...changedResources(change)];
@@ -75,7 +75,7 @@ export function* resourceDeletions(change: Outcome): Iterable<ExternalDeletion> 
 }
 
 /** Finds the foreign finalizers of built-in objects. To them, re-creating a set is a deletion. */
-export function* finalizerDeletions(change: Outcome): Iterable<ExternalDeletion> {
+export function* finalizerDeletions(change: Future): Iterable<ExternalDeletion> {
   const { state } = change.model;
   const recreated = change.model.marked('successor').filter(isSet);
   for (const item of [...change.model.deleted({ exceptTerminating: true }), ...recreated]) {
@@ -90,7 +90,7 @@ export function* finalizerDeletions(change: Outcome): Iterable<ExternalDeletion>
 }
 
 /** Finds what the old revisions of a set own. The simulation doesn't follow revisionHistoryLimit. */
-export function* revisionDeletions({ model, rollouts }: Outcome): Iterable<ExternalDeletion> {
+export function* revisionDeletions({ model, rollouts }: Future): Iterable<ExternalDeletion> {
   for (const { set, revisions } of rollouts.filter(({ initial, update }) => update !== initial)) {
     for (const { name } of revisions) {
       const revision = model.named(types.Revision, set.namespace, name);
@@ -129,7 +129,7 @@ function objectsBeside({ items }: ClusterState, objects: readonly ObjectRef[]): 
 
 /** Returns the claims in the namespaces of these objects and of the steps. */
 function claimsBeside(
-  { model, steps }: Outcome,
+  { model, steps }: Future,
   objects: readonly SimulatedObject[],
 ): readonly SimulatedObject[] {
   return objectsBeside(model.state, [...objects, ...steps.map(({ object }) => object)]).filter(isClaim);

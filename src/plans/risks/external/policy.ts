@@ -12,7 +12,7 @@ import {
 } from '../../model/item.ts';
 import { isUnchecked, type Model } from '../../model/model.ts';
 import { claimTemplatesOf, deletesClaims, isAvailable, isTemplateClaim } from '../../model/sets.ts';
-import type { Outcome } from '../../simulation/simulate.worker.ts';
+import type { Future } from '../../simulation/future.ts';
 import { managedChanges } from '../managerRisks.ts';
 import type { ExternalDeletion, RelatedObjects } from '../prediction.ts';
 import { claimsUsedBy } from './ownership.ts';
@@ -35,7 +35,7 @@ function claimsGivenUp({ state }: Model, set: SetItem, from: AnySet, to: AnySet)
 
 /** Finds the claims that can go when a manager undoes the change. An operator needs no policy for that. */
 export function* managerDeletions(
-  change: Outcome,
+  change: Future,
   operators: RelatedObjects['operators'],
 ): Iterable<ExternalDeletion> {
   const { model } = change;
@@ -69,7 +69,7 @@ type Autoscaler = Json<V1HorizontalPodAutoscaler> & {
 };
 
 /** Finds the claims that come within reach of an autoscaler. */
-export function* autoscalerDeletions({ model }: Outcome): Iterable<ExternalDeletion> {
+export function* autoscalerDeletions({ model }: Future): Iterable<ExternalDeletion> {
   for (const set of setsDeletingWhenScaled(model)) {
     const before: AnySet | undefined = model.original(set)?.raw;
     const replicasBefore = before?.spec?.replicas ?? 0;
@@ -100,7 +100,7 @@ function minReplicas({ raw, owners }: SimulatedObject): number {
 }
 
 /** Finds the stalled scale-downs of other sets. They may be waiting for a node, a Secret or a quota. */
-export function* scaleDownDeletions({ model, steps }: Outcome): Iterable<ExternalDeletion> {
+export function* scaleDownDeletions({ model, steps }: Future): Iterable<ExternalDeletion> {
   if (steps.length === 0) return;
   if (steps.some(({ type }) => ['evictPod', 'addDebugContainer', 'createHelper'].includes(type))) return;
   const isCordon = steps.every(({ type, object }) => type === 'patch' && object.namespace === undefined);

@@ -1,27 +1,18 @@
-import type { V1PersistentVolumeClaim } from '@kubernetes/client-node';
 import { memo } from '../../base/memo.ts';
-import type { Json } from '../../kube/api/types.ts';
 import { lookUpCause } from '../../state/causes/cause.ts';
 import type { Effect } from '../model/consequences.ts';
 import type { Change } from '../model/diff.ts';
-import type { PodItem, SimulatedObject } from '../model/item.ts';
-import { groupOf, hasType, isClaim, isPod, refOf, types } from '../model/item.ts';
-import type { ClusterState, Model, ObjectChange } from '../model/model.ts';
-import { isUnchecked, reclaimPolicyOf, volumeOf } from '../model/model.ts';
+import { isPod, type PodItem, refOf, type SimulatedObject } from '../model/item.ts';
+import type { ObjectChange } from '../model/model.ts';
 import { revisionOf } from '../model/sets.ts';
 import { type BlockedPod, blockedPods } from './blockedPods.ts';
+import { holdsData } from './dataAtStake.ts';
+import type { Future } from './future.ts';
 import { templateChanges } from './revisions.ts';
 import type { Rollout } from './rollout.ts';
 
-/** The cluster at the end of one simulation. */
-export interface Future {
-  readonly model: Model;
-  /** The sets that the steps affect. */
-  readonly rollouts: readonly Rollout[];
-}
-
 /** Compares the end of a simulation with its beginning. Objects that exist only in between have no effect. */
-export function differences({ model, rollouts }: Future): readonly Effect[] {
+export function effectsIn({ model, rollouts }: Pick<Future, 'model' | 'rollouts'>): readonly Effect[] {
   const isLasting = (item: SimulatedObject): boolean =>
     !(model.changeOf(item).isCreated && model.changeOf(item).isDeleted);
   const newPods = new Map(model.newPods.filter(isLasting).map((pod) => [model.changeOf(pod).member, pod]));
@@ -104,26 +95,4 @@ function revisionChanges(
     if (old && next) return templateChanges(old, next);
     return [{ type: 'value', path: ['spec', 'template'], before: old ?? {}, after: next ?? {} }];
   });
-}
-
-export function isSnapshot(item: Pick<SimulatedObject, 'apiVersion' | 'kind'>): boolean {
-  return groupOf(item) === 'snapshot.storage.k8s.io' && /^VolumeSnapshot(Content)?$/.test(item.kind);
-}
-
-/** Returns whether a claim's volume is known to be gone. Lost can also mean that it has another claim. */
-export function hasLostVolume(state: ClusterState, claim: SimulatedObject | undefined): boolean {
-  const name = volumeOf(claim);
-  return (
-    (claim?.raw as Json<V1PersistentVolumeClaim> | undefined)?.status?.phase === 'Lost' &&
-    !isUnchecked(state, types.Volume) &&
-    ![...state.items.values()].some((item) => item.name === name && hasType(item, types.Volume))
-  );
-}
-
-/** Returns whether deleting an object loses data. An unread volume is assumed to go with its claim. */
-function holdsData(model: Model, item: SimulatedObject): boolean {
-  if (hasType(item, types.Volume)) return reclaimPolicyOf(item) !== 'Retain';
-  if (!isClaim(item)) return isSnapshot(item) || model.changeOf(item).cause === 'definition';
-  if (hasLostVolume(model.state, item)) return false;
-  return volumeOf(item) !== undefined && reclaimPolicyOf(model.boundVolume(item)) !== 'Retain';
 }

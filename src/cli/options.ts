@@ -63,7 +63,7 @@ Usage: kube-sets status [options]
   Prints the state of each StatefulSet and DaemonSet, with the cause of a problem and its remedy.
   Without -n, covers all namespaces that you may read.
 
-Usage: kube-sets plan <restart|scale|rollback|delete> <kind>/<name> [options]
+Usage: kube-sets plan <restart|scale|rollback|delete|drain> <kind>/<name> [options]
 
   Prints what the change would do, without making it.
 

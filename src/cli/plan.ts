@@ -2,7 +2,7 @@ import { hasCode } from '../base/errors.ts';
 import { namedOperation } from '../operations/namedOperation.ts';
 import type { Operation } from '../operations/operation.ts';
 import { makePlan } from '../operations/planners.worker.ts';
-import { findRefusal, mayLoseData, planText } from '../plans/dialog/planText.ts';
+import { findRefusal, hasRisk, mayLoseData, planText } from '../plans/dialog/planText.ts';
 import { types } from '../plans/model/item.ts';
 import type { Plan } from '../plans/plan.ts';
 import { connect } from './connect.ts';
@@ -14,10 +14,12 @@ const kinds = [
   [types.DaemonSet, /^(?:ds|daemonsets?(?:\.apps)?)$/i],
   [types.Pod, /^(?:po|pods?)$/i],
   [types.Claim, /^(?:pvc|persistentvolumeclaims?)$/i],
+  [types.Node, /^(?:no|nodes?)$/i],
 ] as const;
 
 /**
- * Prints the plan of an operation without running it. Returns whether it may lose data or is refused.
+ * Prints the plan of an operation without running it. Returns whether it may lose data, is refused,
+ * or is a drain that can't finish.
  * @throws UsageError for invalid arguments, or UserError if the cluster or the object can't be read
  */
 export async function printPlan(options: Options): Promise<boolean> {
@@ -26,9 +28,8 @@ export async function printPlan(options: Options): Promise<boolean> {
   const namespace = options.namespace ?? target.context.namespace;
   try {
     const operation = operationIn(namespace);
-    const missing = new UsageError(
-      `${options.paths[1]} doesn't exist in namespace ${namespace} of context ${target.context.name}.`,
-    );
+    const place = operation.type === 'drain' ? 'context' : `namespace ${namespace} of context`;
+    const missing = new UsageError(`${options.paths[1]} doesn't exist in ${place} ${target.context.name}.`);
     const plan = await makePlan(client, operation).catch((error: unknown) => {
       throw hasCode(error, 'not-found') ? missing : error;
     });
@@ -36,7 +37,7 @@ export async function printPlan(options: Options): Promise<boolean> {
     process.stdout.write(
       options.format === 'json' ? `${JSON.stringify(toJson(plan))}\n` : planText(plan) || 'No changes.\n',
     );
-    return mayLoseData(plan) || findRefusal(plan) !== undefined;
+    return mayLoseData(plan) || findRefusal(plan) !== undefined || hasRisk(plan, 'drain-blocked');
   } finally {
     client.dispose();
   }
@@ -48,7 +49,7 @@ function parseOperation({ paths, replicas, format }: Options): (namespace: strin
   const type = kinds.find(([, pattern]) => pattern.test(kindName))?.[0];
   if (!type || name === '' || rest.length + more.length > 0 || format === 'sarif')
     throw new UsageError(
-      'Usage: plan <restart|scale|rollback|delete> <kind>/<name>, for example: plan restart statefulset/db\nKinds: statefulset, daemonset, pod, pvc. Formats: text, json.',
+      'Usage: plan <restart|scale|rollback|delete|drain> <kind>/<name>, for example: plan restart statefulset/db\nKinds: statefulset, daemonset, pod, pvc, node. Formats: text, json.',
     );
   if ((verb === 'scale') !== (replicas !== undefined))
     throw new UsageError('Use --replicas with scale, and only with scale.');

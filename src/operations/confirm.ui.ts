@@ -64,6 +64,7 @@ export interface Question {
   onPlan?(plan: Plan): Question | undefined | Promise<Question | undefined>;
   /** Called after *Show Plan*, and after the confirmation. Throws to prevent the run. */
   beforeRun?(): void;
+  readonly progressTitle?: string;
   onProgress?(progress: Progress): void;
   /** Offers *Try Again* if only some steps fail. */
   readonly canRetry?: boolean;
@@ -185,7 +186,7 @@ export async function assertPossible(
   if (refusal) refuse(refusal, cluster);
 }
 
-async function requestPlan({ worker }: ConfirmDeps, target: ClusterRef, operation: Operation) {
+export async function requestPlan({ worker }: ConfirmDeps, target: ClusterRef, operation: Operation) {
   return withStatus(vscode.l10n.t('Checking the effects…'), () =>
     worker.request(planRequests.plan, { target: clusterRef(target), operation }),
   );
@@ -392,7 +393,7 @@ async function requestRun(
     confirmed: { terms, sparedPods: plan.sparedPods },
     id,
   };
-  const title = vscode.l10n.t('Changing {0}', cluster.label);
+  const title = question.progressTitle ?? vscode.l10n.t('Changing {0}', cluster.label);
   if (!plan.steps.some(({ isSlow }) => isSlow))
     return withStatus(title, () => worker.request(planRequests.run, request));
   return withProgress(title, async (report, token) => {

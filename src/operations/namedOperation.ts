@@ -15,8 +15,14 @@ export interface NamedOperation {
 export function namedOperation(named: NamedOperation): (namespace: string) => Operation {
   const { verb, kind, name, replicas = '' } = named;
   if (verb === 'delete') return deletion(named);
+  if (verb === 'drain') {
+    if (kind !== 'Node') throw unsupported(named);
+    return () => ({ type: 'drain', node: name });
+  }
   if (!['restart', 'scale', 'rollback'].includes(verb))
-    throw invalidError(l10n.t('Unknown operation "{0}". Use restart, scale, rollback or delete.', verb));
+    throw invalidError(
+      l10n.t('Unknown operation "{0}". Use restart, scale, rollback, delete or drain.', verb),
+    );
   if (kind !== 'StatefulSet' && (kind !== 'DaemonSet' || verb === 'scale')) throw unsupported(named);
   if (verb === 'scale' && !/^\d{1,9}$/.test(replicas))
     throw invalidError(l10n.t('Invalid number of replicas "{0}".', replicas));

@@ -64,8 +64,8 @@ export type Operation = (
       readonly keep: 'data' | 'pods' | 'nothing';
     }
   | { readonly type: 'cordon'; readonly nodes: readonly Named[]; readonly unschedulable: boolean }
-  /** Can be planned, but not run. */
-  | { readonly type: 'drain'; readonly node: string }
+  /** With `onlyPreviews`, the plan needs no permission to drain, and can't run. */
+  | { readonly type: 'drain'; readonly node: string; readonly onlyPreviews?: boolean }
 ) & {
   /** First sets the reclaim policy of the volumes that would or may be deleted to `Retain`. */
   readonly retainVolumes?: boolean;

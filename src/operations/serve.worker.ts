@@ -18,6 +18,8 @@ import { everyMemberRow } from '../views/rows/memberRows.ts';
 import { isSecondPod } from '../views/rows/rows.ts';
 import type { ViewServices } from '../views/services.ts';
 import { present } from '../views/text/present.ts';
+import { SessionEvictionWatches } from './nodes/evictionWatches.worker.ts';
+import type { Operation } from './operation.ts';
 import { makePlan } from './planners.worker.ts';
 import { deletionEnded, planProgress, type PlanRequest, planRequests, type RunRequest } from './protocol.ts';
 import { savedSetChanged } from './volumes/protocol.ts';
@@ -32,7 +34,7 @@ export function servePlans(services: ViewServices, forwards: ForwardList): void 
   const openSession = async ({ target, operation }: PlanRequest): Promise<Session> => {
     const session = await sessions.openForCluster(target);
     const { context } = session.target;
-    if (operation.type !== 'drain' && sessions.isReadOnly(context)) throw readOnlyError(context.name);
+    if (!isPreview(operation) && sessions.isReadOnly(context)) throw readOnlyError(context.name);
     if (operation.type === 'drill' && isProtected(session)) {
       const message = l10n.t('{0} is a protected context. Run failover drills elsewhere.', context.name);
       throw new UserError({ code: 'forbidden', message });
@@ -57,6 +59,7 @@ export function servePlans(services: ViewServices, forwards: ForwardList): void 
     return { cluster, plan: withoutContents(plan) };
   });
   router.on(planRequests.run, async (request, signal) => {
+    if (isPreview(request.operation)) throw new Error("A preview can't run");
     const session = await openSession(request);
     return sessions.keepAliveDuring(session, () =>
       runIfConfirmed(services, forwards, session, request, signal),
@@ -66,6 +69,10 @@ export function servePlans(services: ViewServices, forwards: ForwardList): void 
     const { client } = await sessions.openForCluster(set);
     return readSet(repeating(client), set, signal);
   });
+}
+
+function isPreview(operation: Operation): boolean {
+  return operation.type === 'drain' && operation.onlyPreviews === true;
 }
 
 /** Plans again, and runs the new plan. Returns it instead if it is refused or has unconfirmed terms. */
@@ -90,7 +97,9 @@ async function runIfConfirmed(
   // Replacing pods needs the watches of their namespace, even if the window shows another context.
   const namespaces = new Set(stepObjects(plan.steps, 'replacePod').map(({ namespace }) => namespace));
   const keepAlives = [...namespaces].map((namespace) => sessions.keepAlive(session, namespace));
+  const watches = new SessionEvictionWatches(services, session);
   const runner: Runner = {
+    watches,
     client,
     signal,
     readSecrets,
@@ -107,7 +116,7 @@ async function runIfConfirmed(
       const objects = plan.effects.filter(({ action }) => action === 'delete');
       router.notify(deletionEnded, { cluster: clusterRef(store), objects, isComplete });
     }
-    for (const keepAlive of keepAlives) keepAlive.dispose();
+    for (const disposable of [...keepAlives, watches]) disposable.dispose();
   }
 }
 

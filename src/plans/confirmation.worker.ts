@@ -44,7 +44,8 @@ export function confirmationOf({ healed }: Prediction, risks: readonly Risk[], d
     ...described.flatMap(dataRiskTerms),
     ...described.flatMap(dangerTerms),
     ...lostPods(healed),
-    ...healed.steps.flatMap(stepTerms),
+    // Pods come and go on a node. If the eviction of one has a price, that is a term of its own.
+    ...healed.steps.filter(({ type }) => type !== 'evictPod').flatMap(stepTerms),
     ...overwrittenFields(healed),
     ...stagedTemplates(healed),
     ...draftTerms(draft),
@@ -167,8 +168,10 @@ function dangerTerms(risk: DescribedRisk): readonly Term[] {
 
 /** Returns the terms for the pods that a step deletes, and that don't come back. */
 function lostPods(healed: Forecast): readonly Term[] {
+  const isFinished = ({ uid = '' }: Effect): boolean =>
+    (healed.model.state.items.get(uid) as PodItem | undefined)?.hasEnded === true;
   const pods = effectsOfSteps(healed).filter(
-    (effect) => hasType(effect, types.Pod) && effect.action === 'delete',
+    (effect) => hasType(effect, types.Pod) && effect.action === 'delete' && !isFinished(effect),
   );
   return pods.map(({ uid, name, node, obstacle }) => {
     const subject = node ?? name;
@@ -201,7 +204,7 @@ function unavoidableKeys(healed: Forecast): ReadonlySet<string> {
   const doomedPods = deletedPodUids(outcome.healed);
   const deletesOtherPods = [...deletedPodUids(healed)].some((uid) => !doomedPods.has(uid));
   // A controller waits for the other pods, but a deletion takes its ready pod at once.
-  const deletesPodNow = healed.steps.some(({ type }) => type === 'deletePod');
+  const deletesPodNow = healed.steps.some(({ type }) => type === 'deletePod' || type === 'evictPod');
   const isOwn = ({ code }: DescribedRisk) =>
     deletesPodNow && (code === 'majority' || code === 'no-ready-pod');
   const terms = [

@@ -2,7 +2,7 @@ import { hasCode } from '../base/errors.ts';
 import { isUnanswered } from '../kube/api/failedReads.ts';
 import { accessReview } from '../kube/api/typedClients.ts';
 import type { Permission } from '../kube/api/types.ts';
-import type { RefusalCode, Risk, RiskCode } from './dialog/riskTypes.ts';
+import type { RefusalCode, Risk } from './dialog/riskTypes.ts';
 import { type SetItem, stepObject } from './model/item.ts';
 import type { ObjectRef } from './model/refs.ts';
 import type { Plan } from './plan.ts';
@@ -13,7 +13,7 @@ import type { PatchStep } from './steps/patch.worker.ts';
 import type { Step } from './steps/table.worker.ts';
 
 /** The part of a plan that is specific to an operation. Everything else follows from the steps. */
-export interface Draft extends Pick<Plan, 'outcomes' | 'debugContainer' | 'greeting'> {
+export interface Draft extends Pick<Plan, 'outcomes' | 'drain' | 'debugContainer' | 'greeting'> {
   readonly steps: readonly Step[];
   /** The objects of a manifest before and after the plan. Their Secret values must stay in the worker. */
   readonly trials?: readonly Trial[] | undefined;
@@ -21,8 +21,8 @@ export interface Draft extends Pick<Plan, 'outcomes' | 'debugContainer' | 'greet
   readonly kept?: readonly ObjectRef[];
   /** The one command that does what all `apply` or `evictPod` steps do. */
   readonly command?: KubectlCommand;
-  /** A risk that would only repeat what the user has asked for. */
-  readonly intendedRisk?: RiskCode;
+  /** The risks that would only repeat what the user has asked for, or what the draft says better. */
+  readonly omittedRisks?: readonly Risk['code'][];
 }
 
 /** Returns the draft of an operation that isn't possible in the current state. */

@@ -22,6 +22,18 @@ export interface PlannedStep extends Pick<Step, 'type' | 'object'> {
 
 export type DescribedEffect = Omit<Effect, 'changes'> & { readonly changes?: readonly FieldChange[] };
 
+/** How a drain goes, if nothing heals. If it can't finish, the plan has the risk `drain-blocked`. */
+export interface Drain {
+  readonly node: string;
+  readonly isCordoned: boolean;
+  /** The pods that the drain leaves on the node, although it has to evict them. */
+  readonly held: readonly ObjectRef[];
+  /** The pods that can't start until the node is uncordoned, including those of an earlier drain. */
+  readonly waiting: readonly ObjectRef[];
+  /** The StatefulSets that lose a ready pod, at least for a while. */
+  readonly sets: readonly (Availability & { readonly replicas: number })[];
+}
+
 /** A plan as it leaves the worker: with texts, and without the contents of objects. */
 export interface Plan {
   readonly steps: readonly PlannedStep[];
@@ -39,6 +51,7 @@ export interface Plan {
   readonly kubectl: readonly KubectlCommand[];
   /** For manifests, the result of each object's dry run. */
   readonly outcomes?: readonly ApplyOutcome[];
+  readonly drain?: Drain | undefined;
   /** For debugging and repairs, the name of the container that the plan adds or reuses. */
   readonly debugContainer?: string;
   /** For a repair, the first lines of its terminal. */

@@ -44,11 +44,13 @@ export async function completePlan(
   const retainDraft = await trySteps(snapshot, volumeSteps);
   const { steps, risks: stepRisks = [] } = combined([retainDraft, triedDraft]);
   const prediction = await assess(snapshot, steps, { isPreview });
-  const { healed } = prediction;
+  const { expected, healed } = prediction;
+  const { drain } = draft;
+  const heldPods = new Set(drain?.held.map(({ uid }) => uid));
   const missingOwners = await ownerRisks(snapshot, healed);
-  const effects = describeEffects(healed.effects);
+  const effects = describeEffects(healed.effects.filter(({ uid }) => !heldPods.has(uid)));
   const risks = [
-    ...findRisks(prediction).filter(({ code }) => code !== draft.intendedRisk),
+    ...findRisks(prediction).filter(({ code }) => !draft.omittedRisks?.includes(code)),
     ...missingOwners,
     ...(draft.risks ?? []),
     ...stepRisks,
@@ -59,7 +61,9 @@ export async function completePlan(
     steps: steps.map((step) => ({ ...plannedStep(step), isUnderWay: isUnderWay(snapshot, step) })),
     effects,
     risks: describeRisks(risks),
-    availability: healed.availability,
+    // A drain doesn't wait until a broken pod has healed.
+    availability: (drain ? expected : healed).availability,
+    drain,
     outcomes: draft.outcomes,
     trials: draft.trials,
     debugContainer: draft.debugContainer,
@@ -144,7 +148,7 @@ export async function assess(
   // A custom resource can take seconds to read, so this comes before the last look at pods and claims.
   const related = await readRelatedObjects(snapshot, outcome.healed);
   const needsLastLook =
-    !options?.skipsDependents && !options?.isPreview && outcome.healed.model.drained.size === 0;
+    !options?.skipsDependents && !options?.isPreview && outcome.healed.model.drainedNode === undefined;
   if (needsLastLook) {
     await snapshot.reloadPodsAndClaims();
     outcome = await predict(snapshot, steps, options);

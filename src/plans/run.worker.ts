@@ -15,6 +15,7 @@ import { withDataReads } from './preflight/dataReads.worker.ts';
 import { inParallel, Snapshot } from './preflight/snapshot.worker.ts';
 import type { Forecast } from './risks/prediction.ts';
 import { claimsInUse } from './risks/risks.ts';
+import { runConcurrently } from './runConcurrently.worker.ts';
 import { deletesClaimOrData } from './simulation/dataAtStake.ts';
 import { FATAL } from './steps/helpers/clientSideApply.worker.ts';
 import type { StepRunner } from './steps/stepHandler.ts';
@@ -40,14 +41,33 @@ type RunnableStep = RunnablePlan['steps'][number];
  * @throws UserError (`cancelled`)
  */
 export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepResults> {
+  const isConcurrent = (step: RunnableStep): boolean => handlerOf(step).isConcurrent === true;
+  const start = await runInOrder(
+    runner,
+    plan,
+    plan.steps.filter((step) => !isConcurrent(step)),
+  );
+  if (start.failures.length > 0) return start;
+  const groups = Map.groupBy(plan.steps.filter(isConcurrent), ({ group }) => group);
+  return runConcurrently(runner, start.done, [...groups.values()], (own, steps) =>
+    runInOrder(own, plan, steps),
+  );
+}
+
+async function runInOrder(
+  runner: Runner,
+  plan: RunnablePlan,
+  steps: readonly RunnableStep[],
+): Promise<StepResults> {
   const { client, signal } = runner;
   const { clock } = client;
   const stepRunner: StepRunner = { ...runner, client: repeating(client) };
   const failures: Failure[] = [];
   const failedGroups = new Set<string | undefined>();
   let done = 0;
+  let previousStep: RunnableStep | undefined;
   let predictionTime = clock.now();
-  const queue = [...plan.steps];
+  const queue = [...steps];
   const unfinishedSteps: RunnableStep[] = [];
   const report = (message: string): void => runner.report({ done, message });
 
@@ -79,8 +99,12 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
   const tryToRun = async (step: RunnableStep) => {
     const handler = handlerOf(step);
     const awaitedName = await handler.findAwaited?.(step, stepRunner);
-    report(awaitedName === undefined ? step.text : l10n.t('Waiting for {0}', awaitedName));
+    // A step that waits by itself has said why it has lost its turn.
+    if (!handler.untilTurn || step !== previousStep)
+      report(awaitedName === undefined ? step.text : l10n.t('Waiting for {0}', awaitedName));
+    previousStep = step;
     if (awaitedName !== undefined) return 'lostTurn';
+    await handler.untilTurn?.(step, stepRunner, report);
     await assertStillConfirmed(step);
     return handler.run(step, stepRunner, report);
   };
@@ -99,7 +123,7 @@ export async function runPlan(runner: Runner, plan: RunnablePlan): Promise<StepR
       const outcome = await tryToRun(step);
       if (outcome === 'lostTurn') {
         requeue(queue, step);
-        await delay(clock, TURN_POLL_MS, signal);
+        if (handlerOf(step).findAwaited) await delay(clock, TURN_POLL_MS, signal);
         continue;
       }
       if (handlerOf(step).finish) unfinishedSteps.push(step);

@@ -38,7 +38,14 @@ import type { Fact, Icon, Page, PageProblem, PageRows } from './page.ts';
 import { type MemberDetails, type MemberLine, type Meter, PAGE_SIZE, type PageChoices } from './page.ts';
 import { claimFact, fact } from './podDetails.ts';
 import { readEvents } from './readEvents.worker.ts';
-import { type PageSources, readAround, readConditions, readPod, readVersions } from './readPage.worker.ts';
+import {
+  type PageSources,
+  readAround,
+  readDrainState,
+  readNode,
+  readPod,
+  readVersions,
+} from './readPage.worker.ts';
 import { timelines } from './timelines.ts';
 
 /** A member, before its row is computed. A set can have thousands of them. */
@@ -191,7 +198,8 @@ function nodeHeader(node: Node, from: PageSources): Header {
     problem: cause && { ...causeTexts(cause), ...describeSince(since, now) },
     facts: [
       ...fact(l10n.t('Pods'), ...podDenials(from.sources)),
-      ...fact(l10n.t('Conditions'), ...readConditions(name, from)),
+      ...(row.unschedulable ? fact(l10n.t('Drained'), readDrainState(name, from)) : []),
+      ...readNode(name, from),
       ...fact(l10n.t('Taints'), row.taints.join(', ')),
       ...fact(l10n.t('Usage'), ...shareLines(row.usage)),
     ],

@@ -12,7 +12,8 @@ const HEADER_BUTTONS = {
   scaleSet: 'arrow-both',
   restartSet: 'sync',
   uncordon: 'unlock',
-  previewDrain: 'sign-out',
+  drain: 'sign-out',
+  previewDrain: 'eye',
 };
 
 /** Returns the buttons for the commands in a row's `contextValue`, and for those that get `help`. */

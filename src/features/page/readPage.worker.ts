@@ -2,11 +2,15 @@ import type { V1ListMeta, V1Pod } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/errors.ts';
 import { visible } from '../../base/visible.ts';
+import { listAll, METADATA_LIST } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { getObject, ifExists, typedClients } from '../../kube/api/typedClients.ts';
-import type { Json } from '../../kube/api/types.ts';
+import type { Json, RawObject } from '../../kube/api/types.ts';
+import { namesText, qualifiedName } from '../../plans/model/changeText.ts';
+import type { Named } from '../../plans/model/refs.ts';
 import { realContainers } from '../../plans/steps/helpers/podContainers.ts';
 import type { Pod } from '../../state/objects/objects.ts';
+import { isMirrorPod } from '../../state/objects/podStatus.ts';
 import type { Session } from '../../state/session/session.ts';
 import { readSurroundings, type Surroundings } from '../../state/session/setFindings.ts';
 import type { PodRow } from '../../views/rows/rows.ts';
@@ -97,17 +101,44 @@ function readImages(
   return reads.get(`images ${pod?.meta.namespace ?? namespace}/${revision}`, read, Infinity).value;
 }
 
-/** Returns the conditions of a node that indicate a problem, such as `DiskPressure`. */
-export function readConditions(name: string, from: PageSources): readonly string[] {
+/** Describes a node's versions, and its conditions that indicate a problem, such as `DiskPressure`. */
+export function readNode(name: string, from: PageSources): readonly Fact[] {
   const read = async (signal: AbortSignal) => {
     const { core } = await typedClients(from.session.client, { signal });
     return ifExists(core.readNode({ name }));
   };
   const { value, problem = '' } = from.reads.get(`node ${name}`, read);
-  const active = value?.status?.conditions?.filter(
-    ({ type, status }) => type !== 'Ready' && status === 'True',
+  const { conditions = [], nodeInfo } = value?.status ?? {};
+  const active = conditions.filter(({ type, status }) => type !== 'Ready' && status === 'True');
+  return [
+    ...fact(l10n.t('Conditions'), ...active.map(({ type, message }) => join(type, message)), problem),
+    ...fact(l10n.t('Kernel'), nodeInfo?.kernelVersion),
+    ...fact(l10n.t('Kubelet'), nodeInfo?.kubeletVersion),
+  ];
+}
+
+/** Says whether a cordoned node has only pods of DaemonSets and static pods. */
+export function readDrainState(
+  name: string,
+  { session: { client }, reads }: PageSources,
+): string | undefined {
+  const trim = (raw: unknown): Named | undefined => {
+    const { metadata = {} } = raw as RawObject;
+    const isDaemon = metadata.ownerReferences?.some(
+      ({ kind, controller }) => controller && kind === 'DaemonSet',
+    );
+    return isDaemon || isMirrorPod(metadata)
+      ? undefined
+      : { namespace: metadata.namespace, name: metadata.name ?? '' };
+  };
+  const query = { fieldSelector: `spec.nodeName=${name}` };
+  const { value, problem } = reads.get(`pods on ${name}`, (signal) =>
+    listAll({ client, path: apiPath('v1', 'pods', {}), query, accept: METADATA_LIST, trim, signal }),
   );
-  return [...(active ?? []).map(({ type, message }) => join(type, message)), problem];
+  if (problem !== undefined || !value) return problem;
+  return value.objects.length === 0
+    ? l10n.t('Yes. Only pods of DaemonSets and static pods are left.')
+    : l10n.t('No. Still on the node: {0}.', namesText(value.objects.map(qualifiedName)));
 }
 
 /** Returns the Services of a namespace, and the findings of its sets. Undefined until they have been read. */

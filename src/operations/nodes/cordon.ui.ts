@@ -26,21 +26,11 @@ function blockingNode(row: Row | undefined): NodeRef | undefined {
   return { ...clusterRef(row.set), name: object.name };
 }
 
-export async function previewDrain(deps: ConfirmDeps, arg?: unknown): Promise<void> {
-  const [node] = await selectedNodes(deps, [arg], vscode.l10n.t('Preview Drain'));
-  await confirmPlan(deps, {
-    target: node,
-    operation: { type: 'drain', node: node.name },
-    message: (place) => vscode.l10n.t('Drain preview for node {0} in {1}', node.name, place),
-    action: undefined,
-  });
-}
-
 type Node = NodeRef & Named;
 type Nodes = readonly [Node, ...Node[]];
 
 /** Returns the selected nodes, or else asks for one. `cordoned` limits the choice to nodes in this state. */
-async function selectedNodes(
+export async function selectedNodes(
   { worker }: { worker: WorkerClient },
   [clicked, selected]: readonly unknown[],
   title: string,

@@ -10,8 +10,7 @@ import {
   types,
 } from '../../plans/model/item.ts';
 import { inParallel, type Snapshot } from '../../plans/preflight/snapshot.worker.ts';
-import { claimsOfPod } from '../../state/needs/claims.ts';
-import { hasEnded } from '../../state/objects/podStatus.ts';
+import { hasEnded, isMirrorPod } from '../../state/objects/podStatus.ts';
 
 // Follows k8s.io/kubectl/pkg/drain/filters.go with --ignore-daemonsets. A terminating pod is no exception.
 
@@ -25,7 +24,7 @@ interface Verdict {
   readonly problem?: string;
 }
 
-/** Returns the pods that kubectl evicts, the options that it needs for them, and a risk for each option. */
+/** Returns the UIDs of the pods that kubectl evicts, the options that it needs, and a risk for each. */
 export async function filterPods(snapshot: Snapshot, podsOnNode: readonly V1Pod[]) {
   const verdicts: Verdict[] = [];
   await inParallel(
@@ -43,12 +42,13 @@ export async function filterPods(snapshot: Snapshot, podsOnNode: readonly V1Pod[
   const withData = verdicts.filter(({ emptyDirs }) => emptyDirs?.length);
   if (withData.length > 0) {
     options.push('--delete-emptydir-data');
-    const volumes = withData.map(({ emptyDirs = [] }) => emptyDirs);
-    risks.push({ code: 'drain-empty-dir', objects: podsOf(withData), volumes });
+    const objects = withData.map(({ pod, emptyDirs: volumes = [] }) => ({ ...pod, volumes }));
+    risks.push({ code: 'drain-empty-dir', objects });
   }
   for (const [problem, blocked] of Map.groupBy(verdicts, ({ problem }) => problem))
     if (problem !== undefined) risks.push({ code: 'eviction-blocked', objects: podsOf(blocked), problem });
-  return { pods: podsOf(verdicts.filter(({ isEvicted }) => isEvicted)), options, risks };
+  const uids = new Set(verdicts.filter(({ isEvicted }) => isEvicted).map(({ pod }) => pod.uid));
+  return { uids, options, risks };
 }
 
 async function judge(
@@ -56,9 +56,9 @@ async function judge(
   { metadata, spec = { containers: [] }, status }: V1Pod,
 ): Promise<Verdict> {
   const pod = metadataItem(types.Pod, { metadata });
-  const isMirror = metadata?.annotations?.['kubernetes.io/config.mirror'] !== undefined;
-  // kubectl evicts finished pods without any option. That matters only if a claim can go with them.
-  if (hasEnded(status?.phase)) return { pod, isEvicted: claimsOfPod(pod.name, spec).length > 0 };
+  const isMirror = isMirrorPod(metadata);
+  // kubectl evicts finished pods without any option.
+  if (hasEnded(status?.phase)) return { pod, isEvicted: !isMirror };
   const controller = controllerOf(pod);
   const isDaemon = controller?.kind === 'DaemonSet' && controller.apiVersion === 'apps/v1';
   if (isDaemon) {

@@ -112,23 +112,16 @@ export const availabilityRiskTypes = {
         remove && l10n.t('Removed pods count as failed members. First remove them with "{0}".', remove),
       ),
   }),
-  budget: defineRisk<{ budget: string; needed: number; ready: number; isDrain: boolean }>({
-    meaning: 'A PodDisruptionBudget will be violated, or delays a drain',
+  budget: defineRisk<{ budget: string; needed: number; ready: number }>({
+    meaning: 'A PodDisruptionBudget will be violated',
     level: 'availability',
-    message: ({ budget, needed, ready, isDrain }) =>
-      isDrain
-        ? l10n.t(
-            'PodDisruptionBudget {0} delays or blocks the drain. Ready pods: {1} required, {2} on other nodes.',
-            budget,
-            needed,
-            ready,
-          )
-        : l10n.t(
-            'PodDisruptionBudget {0} will be violated. Ready pods: {1} required, {2} left.',
-            budget,
-            needed,
-            ready,
-          ),
+    message: ({ budget, needed, ready }) =>
+      l10n.t(
+        'PodDisruptionBudget {0} will be violated. Ready pods: {1} required, {2} left.',
+        budget,
+        needed,
+        ready,
+      ),
   }),
   primary: defineRisk<Objects>({
     meaning: 'The [primary](plans.md#roles) will be deleted or re-created, while its workload stays',
@@ -165,7 +158,7 @@ export const availabilityRiskTypes = {
   obstacle: defineRisk<BlockedPods>({
     meaning: "A pod won't come back, or a [new pod](plans.md#new-pods) won't start",
     level: 'availability',
-    headline: (pods) => (pods.isLost ? obstacleText(pods) : undefined),
+    headline: (pods) => (pods.isLost && !pods.awaitsUncordon ? obstacleText(pods) : undefined),
     message: (pods) =>
       sentences(
         obstacleText(pods),
@@ -377,6 +370,7 @@ function obstacleText(pods: BlockedPods): string {
   const { reason, peer, lacksNode, isLost } = pods;
   const subject = blockedPodsText(pods);
   if (reason.type === 'waitsForOrdinal') return waitingText(subject, reason.pod);
+  if (pods.awaitsUncordon) return l10n.t('{0} will wait until the node is uncordoned.', subject);
   const awaited = awaitedObject(pods);
   if (awaited && isLost) return l10n.t("{0} won't come back until {1} exists.", subject, awaited);
   if (awaited) return l10n.t('{0} will wait until {1} exists.', subject, awaited);

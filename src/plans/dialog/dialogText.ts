@@ -4,6 +4,7 @@ import { visible } from '../../base/visible.ts';
 import { namesText, objectsText, qualifiedName, shortChangeText } from '../model/changeText.ts';
 import type { Named } from '../model/refs.ts';
 import type { Plan } from '../plan.ts';
+import { evictionText, remainingRisks, verdictText } from './drainText.ts';
 import { clauseSentences, effectClauses, isAmong, type Known, podsReturn } from './effectsText.ts';
 import { extraLines } from './extrasText.ts';
 import { availabilityLines, hasRisk } from './planText.ts';
@@ -27,7 +28,8 @@ const MAX_SELECTED_NAMES = 10;
 export function findHeadline(plan: Plan): string | undefined {
   const [worst] = plan.risks.filter(isDangerous).sort((a, b) => a.rank - b.rank);
   if (worst) return worst.headline ?? l10n.t('Data is at risk.');
-  return endedPodsText(plan);
+  // A drain has a risk for each pod that it loses, and also evicts finished ones.
+  return plan.drain ? undefined : endedPodsText(plan);
 }
 
 /** Describes pods that are deleted for good on request. That isn't a risk, but Enter must not confirm it. */
@@ -51,7 +53,8 @@ function isDangerous({ headline, level }: DescribedRisk): boolean {
 }
 
 /** Returns the namespace of a plan's steps, or undefined if there are none or several. */
-export function commonNamespace({ steps }: Plan): string | undefined {
+export function commonNamespace({ steps, drain }: Plan): string | undefined {
+  if (drain) return undefined;
   const [namespace, ...others] = new Set(steps.flatMap(({ object }) => object.namespace ?? []));
   return others.length === 0 ? namespace : undefined;
 }
@@ -88,25 +91,20 @@ interface TextOptions {
 export function dialogText(plan: Plan, { news = [], note, known }: TextOptions = {}): readonly string[] {
   const preface = newsText(news);
   const [first, ...extras] = extraLines(plan.extras, podsReturn(plan));
-  const warnings = [sentences(preface, first), ...extras, ...seriousLines(plan, known, news[0])].filter(
-    Boolean,
-  );
-  const others = plan.risks.filter((risk) => risk.level === 'other' && !isDangerous(risk));
+  const { drain } = plan;
+  const risks = drain ? remainingRisks(plan) : plan.risks;
+  const opening = sentences(preface, first, drain && verdictText(plan, drain));
+  const warnings = [opening, ...extras, ...seriousLines(plan, risks, known, news[0])].filter(Boolean);
+  const others = risks.filter((risk) => risk.level === 'other' && !isDangerous(risk));
   const remarks = [...others.map((risk) => riskText(risk, plan, known)), note ?? ''].filter(Boolean);
 
-  const limits = { maxNames: MAX_NAMES, maxLength: SHORT_LINE_LENGTH - LIST_MARGIN, hasShortFields: true };
-  const { effects, kept } = effectClauses(plan, known, limits);
-  const needed = clauseSentences(effects, SHORT_LINE_LENGTH);
+  const { needed, allEffects } = effectLines(plan, known);
   // The first line of the effects has what is deleted, and the second one what is re-created.
   const roomForSerious = MAX_LINES - Math.min(1, needed.length);
   const serious = joinedToFit(warnings, roomForSerious);
   const shownSerious = serious.slice(0, roomForSerious);
   const shownRemarks = remarks.slice(0, Math.max(0, MAX_LINES - Math.min(2, needed.length) - serious.length));
   const room = MAX_LINES - shownSerious.length - shownRemarks.length;
-  const allEffects = [
-    ...clauseSentences(mentionsKept(plan) ? [...effects, ...kept] : effects, SHORT_LINE_LENGTH),
-    ...readinessLines(plan),
-  ];
 
   const position = needed.length === 1 && !preface && startsWithChange(plan) ? 1 : 0;
   const lines = [...allEffects.slice(0, room).toSpliced(position, 0, ...shownSerious), ...shownRemarks];
@@ -115,6 +113,24 @@ export function dialogText(plan: Plan, { news = [], note, known }: TextOptions =
   const isComplete = needed.length <= room && lines.every(({ length }) => length <= MAX_LINE_LENGTH);
   if (hiddenRisks === 0 && isComplete) return shown;
   return [...shown.slice(0, -1), `${sentence(shown.at(-1) ?? '')} ${moreText(hiddenRisks)}`];
+}
+
+/** Returns the lines about the effects: those that are needed, and all that may fill the room. */
+function effectLines(
+  plan: Plan,
+  known: Known | undefined,
+): Record<'needed' | 'allEffects', readonly string[]> {
+  if (plan.drain) {
+    const lines = [evictionText(plan, plan.drain)];
+    return { needed: lines, allEffects: lines };
+  }
+  const limits = { maxNames: MAX_NAMES, maxLength: SHORT_LINE_LENGTH - LIST_MARGIN, hasShortFields: true };
+  const { effects, kept } = effectClauses(plan, known, limits);
+  const clauses = mentionsKept(plan) ? [...effects, ...kept] : effects;
+  return {
+    needed: clauseSentences(effects, SHORT_LINE_LENGTH),
+    allEffects: [...clauseSentences(clauses, SHORT_LINE_LENGTH), ...readinessLines(plan)],
+  };
 }
 
 /** Adds a line with the names of several selected objects, unless the text has them. */
@@ -145,14 +161,19 @@ function newsText([gravest, ...others]: readonly string[]): string | undefined {
 
 /** The button already says that a set is re-created. Unless a warning comes first, its reason does. */
 function startsWithChange(plan: Plan): boolean {
-  return plan.extras.some(({ type }) => type === 'recreateSets') && seriousRisks(plan).length === 0;
+  return plan.extras.some(({ type }) => type === 'recreateSets') && seriousRisks(plan.risks).length === 0;
 }
 
 /** Returns a line for each serious risk. The updates that the user has asked for share one. */
-function seriousLines(plan: Plan, known: Known = {}, shownMessage?: string): readonly string[] {
+function seriousLines(
+  plan: Plan,
+  risks: readonly DescribedRisk[],
+  known: Known = {},
+  shownMessage?: string,
+): readonly string[] {
   const lines: string[] = [];
   const updates: string[] = [];
-  for (const risk of seriousRisks(plan)) {
+  for (const risk of seriousRisks(risks)) {
     if (risk.message === shownMessage) continue;
     if (risk.code === 'revision' && !risk.condition && known.continuesRollout && podsReturn(plan))
       updates.push(l10n.t('{0} ({1})', objectsText(risk.objects), shortChangeText(risk.changes)));
@@ -237,9 +258,10 @@ export function isRoutine({ risks, effects }: Plan): boolean {
 }
 
 /** Returns the risks to data and availability, the dangerous ones first. */
-function seriousRisks({ risks }: Plan): readonly DescribedRisk[] {
+function seriousRisks(risks: readonly DescribedRisk[]): readonly DescribedRisk[] {
   const others = risks.filter((risk) => risk.level === 'availability' && !isDangerous(risk));
-  return [...risks.filter(isDangerous), ...others];
+  const isVerdict = ({ code }: DescribedRisk): number => Number(code === 'drain-blocked');
+  return [...risks.filter(isDangerous).sort((a, b) => isVerdict(b) - isVerdict(a)), ...others];
 }
 
 /** Returns as much of a list as fits in a dialog, and counts the rest. */

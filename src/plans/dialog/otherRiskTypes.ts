@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { namesText, objectLabel, objectsText, qualifiedName } from '../model/changeText.ts';
+import { namesText, objectLabel, objectsText } from '../model/changeText.ts';
 import { defineRisk, type Names, type Objects, type RiskLevel, sentences } from './riskType.ts';
 
 /** Something that a plan couldn't check. */
@@ -42,25 +42,6 @@ export const otherRiskTypes = {
         'Namespace {0} already exists, and the change affects all of its pods. To keep its policy, leave the Namespace object out.',
         namespace,
       ),
-  }),
-  'drain-force': defineRisk<Objects>({
-    meaning: '`kubectl drain` refuses pods without a controller, or whose DaemonSet is gone',
-    level: 'availability',
-    ...drainOption('--force', ({ objects }: Objects, most) =>
-      l10n.t('No controller will re-create {0}.', objectsText(objects, most, true)),
-    ),
-  }),
-  /** `volumes` has the names for each of the pods. */
-  'drain-empty-dir': defineRisk<Objects & { volumes: readonly Names[] }>({
-    meaning: '`kubectl drain` refuses pods with `emptyDir` volumes',
-    level: 'availability',
-    ...drainOption(
-      '--delete-emptydir-data',
-      ({ objects, volumes }: Objects & { volumes: readonly Names[] }, most) => {
-        const pods = objects.map((pod, at) => `${qualifiedName(pod)} (${volumes[at]?.join(', ')})`);
-        return l10n.t('The files in these emptyDir volumes will be lost: {0}.', namesText(pods, most));
-      },
-    ),
   }),
   'network-pause': defineRisk<{ set: string }>({
     meaning: 'A ready pod of a network plugin is replaced',
@@ -145,18 +126,6 @@ export const otherRiskTypes = {
     message: uncheckedText,
   }),
 };
-
-/** The dialog names three of the pods that need an option, and Show Plan names all. */
-function drainOption<Values>(option: string, consequence: (values: Values, most: number) => string) {
-  const headline = (): string => l10n.t('kubectl drain needs {0}.', option);
-  return {
-    // Lost data and pods that won't come back matter more.
-    rank: () => 3,
-    headline,
-    message: (values: Values) => sentences(headline(), consequence(values, Infinity)),
-    brief: (values: Values) => consequence(values, 3),
-  };
-}
 
 function unreadKindsText({
   resources,

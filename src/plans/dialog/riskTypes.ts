@@ -3,6 +3,7 @@ import type { Condition } from '../model/consequences.ts';
 import { refOf } from '../model/item.ts';
 import { availabilityRiskTypes } from './availabilityRiskTypes.ts';
 import { dataRiskTypes } from './dataRiskTypes.ts';
+import { drainRiskTypes } from './drainRiskTypes.ts';
 import { managerRiskTypes } from './managerRiskTypes.ts';
 import { otherRiskTypes } from './otherRiskTypes.ts';
 import { type Objects, type RiskLevel, riskLevels, type RiskType } from './riskType.ts';
@@ -12,6 +13,7 @@ import { stepRiskTypes } from './stepRiskTypes.ts';
 export const riskTypes = {
   ...dataRiskTypes,
   ...availabilityRiskTypes,
+  ...drainRiskTypes,
   ...managerRiskTypes,
   ...otherRiskTypes,
   ...stepRiskTypes,

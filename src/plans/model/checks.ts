@@ -41,4 +41,6 @@ export interface Obstacle {
   readonly peer?: string;
   /** Set if none of the current nodes can take the pod. A node autoscaler may add one that can. */
   readonly lacksNode?: true;
+  /** Set if the pod only waits until the drained node is uncordoned. */
+  readonly awaitsUncordon?: true;
 }

@@ -75,9 +75,9 @@ export interface ObjectChange {
   successor?: SimulatedObject;
 }
 
-/** Something that makes controllers wait, and that can end without this change. */
+/** Something that makes controllers or a drain wait, and that can end without this change. */
 export type WaitReason =
-  | { readonly type: 'node'; readonly name: string }
+  | { readonly type: 'node' | 'eviction'; readonly name: string }
   | { readonly type: 'pod'; readonly name: string; readonly pod: PodItem }
   | { readonly type: 'finalizer'; readonly name: string; readonly object: ObjectRef };
 
@@ -96,8 +96,10 @@ export class Model {
   /** Each time that a pod started or stopped serving, in order. */
   readonly timeline: { readonly pod: PodItem; readonly change: 1 | -1 }[] = [];
   readonly waitReasons = new Map<string, WaitReason>();
-  /** The nodes that a drain closes to new pods. */
-  readonly drained = new Set<string | undefined>();
+  /** The node that a drain closes to new pods. */
+  drainedNode: string | undefined;
+  /** A node that the scheduler may choose for each new pod of a StatefulSet. */
+  readonly assumedNodes = new Map<PodItem, string>();
   /** The new pods that can't start. */
   readonly obstacles = new Map<PodItem, Obstacle>();
   /** The checks that the simulation needs, by key. */
@@ -203,7 +205,7 @@ export class Model {
   }
 
   /** Returns the claims of a pod that exist. */
-  claimsOf({ namespace, claims }: PodItem): readonly SimulatedObject[] {
+  claimsOf({ namespace, claims }: Pick<PodItem, 'namespace' | 'claims'>): readonly SimulatedObject[] {
     return claims.flatMap((name) => this.named(types.Claim, namespace, name) ?? []);
   }
 
@@ -256,8 +258,8 @@ export class Model {
   isClosed(name: string | undefined): boolean {
     const { nodes, hasAllNodes } = this.state;
     const node = nodes.get(name ?? '');
-    if (!node) return name !== undefined && (hasAllNodes || nodes.has(name) || this.drained.has(name));
-    return node.unschedulable || !isNodeReady(node) || this.drained.has(name);
+    if (!node) return name !== undefined && (hasAllNodes || nodes.has(name) || name === this.drainedNode);
+    return node.unschedulable || !isNodeReady(node) || name === this.drainedNode;
   }
 
   /** Returns whether a pod was ready for clients when it was read. */

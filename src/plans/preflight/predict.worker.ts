@@ -21,15 +21,15 @@ export async function predict(
 ): Promise<Outcome> {
   const namespaces = new Set(steps.flatMap(({ object }) => object.namespace ?? []));
   await inParallel([...namespaces], (namespace) => snapshot.loadNamespace(namespace));
-  // The preview of a drain spans many namespaces, and deletes nothing.
-  const isPreview = steps.some(({ type }) => type === 'evictPod');
+  // A drain spans many namespaces, so it looks only for the claims of its pods.
+  const isDrain = steps.some(({ type }) => type === 'evictPod');
   for (;;) {
     const outcome = simulate(snapshot, steps);
     const { expected, healed } = outcome;
     const { loads } = snapshot;
     await Promise.all([
       loadAffected(snapshot, healed),
-      !isPreview && !skipsDependents && loadDependents(snapshot, healed.model, steps),
+      !isDrain && !skipsDependents && loadDependents(snapshot, healed.model, steps),
     ]);
     if (snapshot.loads !== loads) continue;
     const checks = new Map([...expected.model.checks, ...healed.model.checks]);

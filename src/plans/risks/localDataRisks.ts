@@ -142,10 +142,12 @@ export function storageOfPod(model: Model, pod: PodItem, spec = pod.spec): reado
   return currentStorage(model, pod, spec, claimTemplatesOfPod(pod));
 }
 
-/** An unknown image is assumed to have data only in a StatefulSet. */
+/** An unknown image is assumed to have data only in a StatefulSet, or in a drain, as kubectl does. */
 function dataIn(model: Model, storage: Storage, { pod, spec }: DeletedPod): readonly Mount[] {
   const isStateful =
-    controllerOf(pod)?.kind === 'StatefulSet' || pod.labels['statefulset.kubernetes.io/pod-name'];
+    model.drainedNode !== undefined ||
+    controllerOf(pod)?.kind === 'StatefulSet' ||
+    pod.labels['statefulset.kubernetes.io/pod-name'];
   const containers = storageOfPod(model, pod, spec).filter(({ data }) => isStateful || data?.mount);
   return dataMounts(containers).filter((mount) => mount.storage === storage);
 }

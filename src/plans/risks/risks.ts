@@ -1,8 +1,7 @@
-import type { V1HorizontalPodAutoscaler, V1PodDisruptionBudget } from '@kubernetes/client-node';
+import type { V1HorizontalPodAutoscaler } from '@kubernetes/client-node';
 import * as l10n from '@vscode/l10n';
 import { detectRole } from '../../domain/podLabels.ts';
 import type { Json } from '../../kube/api/types.ts';
-import { selects } from '../../state/needs/placement.ts';
 import { findPodReferences } from '../../state/needs/references.ts';
 import { repairSince } from '../../state/objects/repair.ts';
 import { votingSystem } from '../../systems/members.ts';
@@ -13,7 +12,8 @@ import type { PodItem, SetItem, SimulatedObject } from '../model/item.ts';
 import { controllerOf, hasType, isClaim, isPod, isSet, types } from '../model/item.ts';
 import { isUnchecked, type Model, reclaimPolicyOf, volumeOf } from '../model/model.ts';
 import { stepObjects } from '../model/refs.ts';
-import { offsetIn, resolvePercentage, revisionOf } from '../model/sets.ts';
+import { offsetIn, revisionOf } from '../model/sets.ts';
+import { isCovered, requiredPods } from '../simulation/budgets.ts';
 import { contestedPort } from '../simulation/daemonSetController.ts';
 import { readyPods } from '../simulation/availability.ts';
 import { hasLostVolume, hasUnknownContents } from '../simulation/dataAtStake.ts';
@@ -268,13 +268,10 @@ function votingPeers(model: Model, set: SetItem): readonly SimulatedObject[] {
 
 /** Follows `getExpectedPodCount` in pkg/controller/disruption. */
 function* budgets({ model, steps }: Forecast): Iterable<Risk> {
-  const isDrain = model.drained.size > 0;
   const { pods } = model;
   for (const budget of model.items.values()) {
     if (!hasType(budget, types.Budget) || budget.isTerminating) continue;
-    const { spec = {}, status = {} } = budget.raw as Json<V1PodDisruptionBudget>;
-    const isSelected = (pod: PodItem): boolean =>
-      pod.namespace === budget.namespace && selects(spec.selector, pod);
+    const isSelected = (pod: PodItem): boolean => isCovered(pod, budget);
     // Controllers work in parallel, so add up each workload's lowest number of ready pods. Pods that are
     // replaced one at a time count as a single group.
     const isOneAtATime = steps.every(({ type }) => type === 'replacePod');
@@ -286,15 +283,9 @@ function* budgets({ model, steps }: Forecast): Iterable<Risk> {
       now += ready.now;
       fewest += ready.fewest;
     }
-    // A drain doesn't change the number of replicas, but the simulation re-creates only the pods of sets.
-    const expected = Math.max(expectedPods(model, all), isDrain ? (status.expectedPods ?? 0) : 0);
-    const { minAvailable = 0, maxUnavailable } = spec;
-    const needed =
-      maxUnavailable === undefined
-        ? resolvePercentage(minAvailable, expected)
-        : expected - resolvePercentage(maxUnavailable, expected);
+    const needed = requiredPods(budget, expectedPods(model, all));
     if (fewest >= now || fewest >= needed) continue;
-    yield { code: 'budget', budget: budget.name, needed, ready: fewest, isDrain };
+    yield { code: 'budget', budget: budget.name, needed, ready: fewest };
   }
 }
 

@@ -1,7 +1,9 @@
 import type { Obstacle } from '../model/checks.ts';
 import type { PodItem } from '../model/item.ts';
+import { offsetIn } from '../model/sets.ts';
 import { failingPeer } from './failingPeers.ts';
 import type { Rollout } from './rollout.ts';
+import { findNode } from './scheduler.ts';
 
 /** An ordinal or node whose new pod won't exist, or won't start. */
 export interface BlockedPod extends Obstacle, Pick<PodItem, 'name' | 'node'> {
@@ -28,7 +30,20 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
     const [old, next] = [deleted.get(member), created.get(member)];
     // Waiting is normal, unless a pod is gone and its successor waits for a repair.
     const isBlocked = !next && (reason.type !== 'waitsForOrdinal' || (old && !mayStart.has(reason.pod)));
-    if (isBlocked) blocked.set(member, { ...pod, reason, isLost: old !== undefined });
+    if (isBlocked) {
+      const awaited =
+        reason.type === 'waitsForOrdinal' && created.get(rollout.memberOf({ ...pod, name: reason.pod }));
+      const awaitsUncordon = awaited && model.obstacles.get(awaited)?.awaitsUncordon;
+      blocked.set(member, {
+        ...pod,
+        reason,
+        isLost: old !== undefined,
+        ...(awaitsUncordon && { awaitsUncordon }),
+      });
+    } else if (!old && !next) {
+      const obstacle = obstacleAfterWait(rollout, pod);
+      if (obstacle) blocked.set(member, { ...pod, ...obstacle, isLost: false });
+    }
   }
   for (const [member, pod] of created) {
     const obstacle = model.obstacles.get(pod);
@@ -45,6 +60,17 @@ export function blockedPods(rollout: Rollout): ReadonlyMap<string, BlockedPod> {
   return blocked;
 }
 
+/** Returns why no node would take a pod that a scale-up adds, even if it didn't have to wait for its turn. */
+function obstacleAfterWait(
+  { model, set, template }: Rollout,
+  pod: Pick<PodItem, 'name' | 'node'>,
+): Obstacle | undefined {
+  const before = model.original(set);
+  if (model.healed !== 'nothing' || !before || offsetIn(before, pod) >= 0) return undefined;
+  const result = findNode(model, set, { ...pod, namespace: set.namespace, claims: [], template });
+  return typeof result === 'string' ? undefined : result;
+}
+
 /** Returns the blocked pod of a node that loses one of its two pods in an update with maxSurge. */
 function besideKeptPod(
   rollout: Rollout,
@@ -54,7 +80,7 @@ function besideKeptPod(
 ): BlockedPod | undefined {
   const { model } = rollout;
   if (model.wasServing(kept)) return successor && { ...successor, keepsOldPod: true };
-  if (!model.wasServing(lost) || kept.failures.length === 0) return successor;
+  if (!model.wasServing(lost) || kept.isReady || kept.failures.length === 0) return successor;
   // The controller creates no successor for the old pod, because the new one is already there.
   const obstacle = failingPeer(rollout, kept);
   return obstacle && { name: kept.name, node: kept.node, ...obstacle, isLost: true };

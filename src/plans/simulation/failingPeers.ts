@@ -1,3 +1,5 @@
+import type { V1ContainerStateTerminated } from '@kubernetes/client-node';
+import type { Json } from '../../kube/api/types.ts';
 import { lookUpCause } from '../../state/causes/cause.ts';
 import { makesRoom } from '../../state/causes/outdatedReasons.ts';
 import type { Reason } from '../../state/causes/reason.ts';
@@ -46,9 +48,9 @@ export function failingPeer(rollout: Rollout, pod: PodItem): Obstacle | undefine
       failure.type === 'container'
         ? isReconfigured(rollout, peer)
         : endsWithPredecessor(rollout, pod, peer, failure);
-    const reason = peer.failures.find(
-      (failure) => (provesFailure && !mayHaveEnded(failure)) || hasSameBadImage(pod, peer, failure),
-    );
+    const reason = rollout
+      .failuresOf(peer)
+      .find((failure) => (provesFailure && !mayHaveEnded(failure)) || hasSameBadImage(pod, peer, failure));
     if (reason) return { reason, peer: peer.name };
   }
   return undefined;
@@ -62,7 +64,10 @@ function isReconfigured(rollout: Rollout, peer: PodItem): boolean {
   const runs = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
   // A container that couldn't be started has the start time 0.
   const attempts = runs
-    .flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? [])
+    .flatMap(
+      ({ state, lastState }): Json<V1ContainerStateTerminated> | [] =>
+        state?.terminated ?? lastState?.terminated ?? state?.running ?? [],
+    )
     .map(({ startedAt, finishedAt }) => time(startedAt) || time(finishedAt));
   // The kubelet keeps trying to create a container that has never run.
   const lastAttempt = Math.max(0, ...attempts) || model.state.date;

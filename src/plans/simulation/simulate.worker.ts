@@ -87,7 +87,7 @@ class ControllerSimulation implements Simulation {
       const { version } = this.model;
       remedy();
       this.#settle();
-      this.hasWaited ||= this.model.version !== version;
+      this.hasWaited ||= this.model.version !== version || condition();
     }
     if (condition()) return true;
     this.#stalled.add(this.#group);

@@ -4,10 +4,9 @@ import type { Event } from '../../base/emitter.ts';
 import { UserError } from '../../base/errors.ts';
 import { delay, onAbort, until } from '../../base/waiting.ts';
 import type { Api } from '../../kube/api/api.ts';
-import { listAll } from '../../kube/api/list.ts';
 import { apiPath } from '../../kube/api/paths.ts';
 import { readPod } from '../../kube/api/typedClients.ts';
-import type { Json, RawObject } from '../../kube/api/types.ts';
+import type { Json } from '../../kube/api/types.ts';
 import { changedObjects, ResourceWatch } from '../../kube/api/watch.ts';
 import { memberLabel, memberOf, predecessorsOf, successor } from '../../state/members/member.ts';
 import { podState } from '../../state/members/podState.ts';
@@ -18,12 +17,12 @@ import type { ForwardRow } from '../../views/rows/rows.ts';
 import { objectLabel } from '../model/changeText.ts';
 import { conflictError } from '../model/errors.ts';
 import { isFailing as isFailingPod } from '../model/failingPod.ts';
-import { type AnySet, controllerOf, createItem, type PodItem, types } from '../model/item.ts';
+import type { AnySet, PodItem } from '../model/item.ts';
 import type { StepObject } from '../model/refs.ts';
 import { isAvailable } from '../model/sets.ts';
 import { deletePod } from './deletePod.worker.ts';
 import { kubectlPath } from './helpers/kubectl.ts';
-import { permissionOn, readSame } from './helpers/requests.worker.ts';
+import { listReadyPods, permissionOn, readSame } from './helpers/requests.worker.ts';
 import type { BaseStep, Recovery, StepHandler, StepRunner } from './stepHandler.ts';
 
 /** Waits until all `pods` of the set are ready, deletes the pod, and waits until its successor is ready. */
@@ -107,20 +106,11 @@ async function findUnreadyOnServer(step: ReplacePodStep, { client, signal }: Ste
 /** Returns the name of the lowest pod of a StatefulSet that is missing or not ready. */
 async function findUnreadyOrdinal(
   client: Api,
-  { metadata: { namespace, name, uid } = {}, spec = {} }: AnySet,
+  set: AnySet,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const labels = Object.entries(spec.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
-  const { objects } = await listAll({
-    client,
-    path: apiPath('v1', 'pods', { namespace }),
-    query: { labelSelector: labels.join() },
-    signal,
-    trim: (raw) => createItem(types.Pod, raw as RawObject) as PodItem,
-  });
-  const ready = new Set(
-    objects.filter((pod) => isAvailable(pod) && controllerOf(pod)?.uid === uid).map((pod) => pod.name),
-  );
+  const { metadata: { name } = {}, spec = {} } = set;
+  const ready = await listReadyPods(client, set, signal);
   const { replicas = 1, ordinals: { start = 0 } = {} } = spec;
   // One more name than there are ready pods is enough to find a gap.
   const length = Math.min(replicas, ready.size + 1);

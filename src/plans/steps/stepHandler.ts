@@ -20,6 +20,8 @@ export interface StepHandler<S extends BaseStep> {
   readonly type: S['type'];
   /** True if the step waits for controllers. Users then see its progress, and can cancel it. */
   readonly isSlow?: true;
+  /** True if the groups of these steps run at the same time, after all other steps. */
+  readonly isConcurrent?: true;
   /** True if a plan lists the step's permissions without asking whether the user has them. */
   readonly skipsAccessReview?: true;
   /** Describes the step in the plan, and while it runs. */
@@ -50,6 +52,8 @@ export interface StepHandler<S extends BaseStep> {
   dryRun?(step: S, api: Api, signal: AbortSignal | undefined, set?: RawObject): Promise<object | void>;
   /** Returns the name of what the step must wait for, if anything. The check for lost data follows it. */
   findAwaited?(step: S, runner: StepRunner): Promise<string | undefined>;
+  /** Like {@link findAwaited}, but waits by itself, and reports for what. */
+  untilTurn?(step: S, runner: StepRunner, report: (message: string) => void): Promise<void>;
   /**
    * Makes the change in the cluster. `report` shows what it waits for. After `lostTurn`, nothing has changed,
    * and the step waits for its turn again.
@@ -75,10 +79,30 @@ export interface StepRunner {
   readonly client: Api;
   readonly signal: AbortSignal;
   readonly savedSets: SavedSetStore;
+  readonly watches: EvictionWatches;
   /** Returns the first member of a set that isn't ready according to the watches. */
   findUnready(set: StepObject): Promise<string | undefined>;
   /** Deletes a pod if `hasTurn` returns true, and waits until its successor is ready. */
   replacePod(pod: StepObject, hasTurn: () => Promise<boolean>): Promise<Recovery | 'lostTurn'>;
+}
+
+/** A wait that concerns an evicted pod. `report` shows which pod it is waiting for, and why. */
+export interface EvictionWait<Set = StepObject> {
+  readonly set: Set;
+  readonly pod: StepObject;
+  readonly signal: AbortSignal;
+  readonly report: (message: string) => void;
+}
+
+/** What an eviction waits for. No wait has a time limit. */
+export interface EvictionWatches {
+  /** Ends early if the pod itself isn't ready. */
+  untilPeersAreReady(wait: EvictionWait, count: number): Promise<void>;
+  /** Returns a function that waits until a budget of the namespace may allow more than it does now. */
+  expectBudget(namespace: string): (signal: AbortSignal) => Promise<void>;
+  untilGone(wait: EvictionWait<StepObject | undefined>, node: string): Promise<void>;
+  /** Ends early if the set no longer needs that pod. */
+  untilSuccessorIsReady(wait: EvictionWait): Promise<void>;
 }
 
 /** How a set recovered from the deletion of a pod. Times in ms. */

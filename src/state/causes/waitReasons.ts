@@ -143,7 +143,7 @@ function wasReadyInThisRun(pod: Pod, { startedAt = Infinity }: ContainerFacts): 
 }
 
 /** Returns whether a pod runs, and has neither restarted nor been ready since its init containers ended. */
-function isFirstStart(pod: Pod): boolean {
+export function isFirstStart(pod: Pod): boolean {
   const isFirstRun = (container: ContainerFacts) =>
     (container.init && !container.sidecar) ||
     (container.restarts === 0 && !wasReadyInThisRun(pod, container));

@@ -19,17 +19,19 @@ const CORDON = { key: 'node.kubernetes.io/unschedulable', value: '', effect: 'No
 
 /**
  * Returns the nodes that a pod may use: those that reach its volumes, that it selects, and whose taints it
- * tolerates. If there are none, returns the first of these steps that leaves no node. Ignores what depends on
- * other pods, such as resources, ports and pod affinity. The pod doesn't have to exist.
+ * tolerates. If there are none, returns the first of these steps that leaves no node. Ignores resources, ports
+ * and the affinity to other workloads. The pod doesn't have to exist.
  * @param placement the result of `placementSpec` for the pod's spec
  * @param nodes all nodes of the cluster; must not be empty
  * @param message the scheduler's message for the evidence, or '' if there is none
+ * @param isTaken tells whether the anti-affinity to a sibling excludes a node. It must exclude all to count.
  */
 export function usableNodes(
   placement: PlacementSpec,
   volumes: readonly VolumeFacts[],
   nodes: readonly Node[],
   message: string,
+  isTaken: (node: Node) => boolean = () => false,
 ): UsableNodes {
   const reachable = nodes.filter((node) => volumes.every(({ terms }) => canReach(node, terms)));
   if (reachable.length === 0) return blockedBy(unreachableVolume(volumes, nodes));
@@ -46,7 +48,25 @@ export function usableNodes(
   const evidence = [bound && volumeText(bound), message].filter(Boolean).join(' ');
   const tolerated = selected.filter((node) => exclusions.get(node)?.length === 0);
   if (tolerated.length === 0) return blockedBy(blockedReason(selected, exclusions, evidence));
-  return { type: 'usable', nodes: tolerated, evidence };
+  if (!tolerated.every(isTaken)) return { type: 'usable', nodes: tolerated, evidence };
+  // If a cordoned or failed node would take the pod, the rule is right.
+  const closed = selected.filter((node) => !isTaken(node) && exclusions.get(node)?.every(isTemporary));
+  if (closed.length > 0) return blockedBy(blockedReason(closed, exclusions, evidence));
+  return blockedBy(
+    found('pod-anti-affinity', { nodes: usableNodesText(tolerated.length, tolerated) }, evidence),
+  );
+}
+
+/** Names `count` of the usable nodes, such as `2 of 3 usable nodes`. */
+export function usableNodesText(count: number, usable: readonly Node[]): string {
+  if (usable.length === 1) return usable[0]?.meta.name ?? '';
+  if (count >= usable.length) return l10n.t('all {0} usable nodes', usable.length);
+  return l10n.t('{0} of {1} usable nodes', count, usable.length);
+}
+
+/** Kubernetes sets and removes these taints, as the state of a node changes. */
+function isTemporary(reason: Reason): boolean {
+  return reason.type === 'taint' && reason.key.startsWith('node.');
 }
 
 /** Returns whether a node is one of the {@link usableNodes}. */
@@ -124,7 +144,6 @@ function blockedReason(
   evidence: string,
 ): Reason {
   const taintsOf = (node: Node) => (exclusions.get(node) ?? []).filter((reason) => reason.type === 'taint');
-  const isTemporary = ({ key }: { key: string }): boolean => key.startsWith('node.');
   const rank = (node: Node): number => {
     const lasting = taintsOf(node).filter((taint) => !isTemporary(taint));
     return lasting.length + (lasting.some(({ key }) => key.startsWith('node-role.kubernetes.io/')) ? 10 : 0);

@@ -90,3 +90,8 @@ export function terminationReason(container: ContainerFacts): string {
 export function hasEnded(phase: string | undefined): boolean {
   return phase === 'Failed' || phase === 'Succeeded';
 }
+
+/** Returns whether a pod only stands for a static pod, which the kubelet runs from a file. */
+export function isMirrorPod(metadata: { readonly annotations?: object } | undefined): boolean {
+  return Object.hasOwn(metadata?.annotations ?? {}, 'kubernetes.io/config.mirror');
+}

@@ -5,6 +5,7 @@ import type { Client } from '../../../src/kube/client.ts';
 import type { Operation } from '../../../src/operations/operation.ts';
 import { findRefusal } from '../../../src/plans/dialog/planText.ts';
 import { runPlan, type Runner } from '../../../src/plans/run.worker.ts';
+import { fakeWatches } from '../../support/fakeWatches.ts';
 import { untilPlannable } from '../controllers.ts';
 import { makePlan } from '../../../src/operations/planners.worker.ts';
 import type { Plan } from '../../../src/plans/plan.ts';
@@ -29,6 +30,7 @@ export async function runSteps(
     client,
     signal: AbortSignal.timeout(120_000),
     savedSets: { save: () => Promise.resolve(), forget: () => Promise.resolve() },
+    watches: fakeWatches,
     report: () => undefined,
     findUnready: () => assert.fail('needs a worker'),
     replacePod: () => assert.fail('needs a worker'),

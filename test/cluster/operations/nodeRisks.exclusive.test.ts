@@ -21,7 +21,8 @@ import {
   type Pod,
 } from './scenarioSupport.ts';
 
-const { cordonNode, previewDrain, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
+const { previewDrain } = await import('../../../src/operations/nodes/drain.ui.ts');
+const { cordonNode, uncordonNode } = await import('../../../src/operations/nodes/cordon.ui.ts');
 const { deletePod, forceDeletePod } = await import('../../../src/operations/pods/deletePod.ui.ts');
 const { failoverDrill } = await import('../../../src/operations/pods/failoverDrill.ui.ts');
 

@@ -13,6 +13,7 @@ import { type AnySet, types } from '../../../src/plans/model/item.ts';
 import { merged } from '../../../src/plans/model/mergePatch.ts';
 import type { RunnablePlan } from '../../../src/plans/plan.worker.ts';
 import { type Runner, runPlan } from '../../../src/plans/run.worker.ts';
+import { fakeWatches } from '../../support/fakeWatches.ts';
 import { FakeClock } from '../fakeClock.ts';
 
 type TypeName = keyof typeof types;
@@ -122,6 +123,7 @@ export class FakeApi implements Api {
       client: this.client,
       signal: new AbortController().signal,
       savedSets: { save: () => Promise.resolve(), forget: () => Promise.resolve() },
+      watches: fakeWatches,
       report: () => undefined,
       findUnready: () => Promise.resolve(undefined),
       replacePod: () => assert.fail('No pod may be replaced'),
@@ -172,6 +174,13 @@ export class FakeApi implements Api {
     const { method, body: sent } = request;
     const text = typeof sent === 'string' ? sent : JSON.stringify(sent);
     const body = JSON.parse(text) as AnySet & { preconditions?: AnySet['metadata'] };
+    if (request.path.endsWith('/eviction')) {
+      const { deleteOptions } = body as { deleteOptions?: object };
+      const path = request.path.replace(/\/eviction$/, '');
+      const query = request.query ?? {};
+      this.#write({ ...request, method: 'DELETE', path, query, body: deleteOptions });
+      return { ...body, kind: 'Eviction' };
+    }
     if (request.path.endsWith('accessreviews')) {
       const { resourceAttributes } = body.spec as { resourceAttributes: Permission };
       return { status: { allowed: this.isAllowed(resourceAttributes) } };

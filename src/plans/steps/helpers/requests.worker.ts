@@ -1,6 +1,7 @@
 import { UserError } from '../../../base/errors.ts';
 import { poll } from '../../../base/waiting.ts';
 import { type Api, MERGE_PATCH, STRATEGIC_MERGE_PATCH } from '../../../kube/api/api.ts';
+import { listAll } from '../../../kube/api/list.ts';
 import { apiPath } from '../../../kube/api/paths.ts';
 import { getObject, METADATA } from '../../../kube/api/typedClients.ts';
 import type { Permission, RawObject } from '../../../kube/api/types.ts';
@@ -8,9 +9,10 @@ import { ApiError } from '../../../kube/http/serverErrors.ts';
 import type { SetRef } from '../../../state/objects/refs.ts';
 import { diff } from '../../model/diff.ts';
 import { changedError, missingError } from '../../model/errors.ts';
-import { type AnySet, groupOf, types } from '../../model/item.ts';
+import { type AnySet, controllerOf, createItem, groupOf, type PodItem, types } from '../../model/item.ts';
 import { difference, merged, stableContent } from '../../model/mergePatch.ts';
 import type { StepObject } from '../../model/refs.ts';
+import { isAvailable } from '../../model/sets.ts';
 
 // The requests that several steps share. They use raw JSON, because a step's object can be of any kind.
 
@@ -42,6 +44,25 @@ export async function readSame<T extends RawObject = RawObject>(
 /** @throws UserError (`conflict`) if the set was replaced or deleted */
 export function readSet(client: Api, set: SetRef, signal?: AbortSignal): Promise<AnySet> {
   return readSame(client, { ...set, ...types[set.kind] }, signal);
+}
+
+/** Returns the names of a set's pods that are ready, and aren't terminating. */
+export async function listReadyPods(
+  client: Api,
+  { metadata: { namespace, uid } = {}, spec = {} }: AnySet,
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  const labels = Object.entries(spec.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
+  const { objects } = await listAll({
+    client,
+    path: apiPath('v1', 'pods', { namespace }),
+    query: { labelSelector: labels.join() },
+    signal,
+    trim: (raw) => createItem(types.Pod, raw as RawObject) as PodItem,
+  });
+  return new Set(
+    objects.filter((pod) => isAvailable(pod) && controllerOf(pod)?.uid === uid).map((pod) => pod.name),
+  );
 }
 
 /** Creates an object, and returns the server's response. */

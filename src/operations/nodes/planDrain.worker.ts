@@ -1,0 +1,128 @@
+import type { V1Pod } from '@kubernetes/client-node';
+import { dryRun } from '../../kube/api/api.ts';
+import { isFromWebhook } from '../../kube/api/failedReads.ts';
+import { allItems, typedClients } from '../../kube/api/typedClients.ts';
+import { ApiError } from '../../kube/http/serverErrors.ts';
+import { permissionText } from '../../plans/dialog/planText.ts';
+import type { Risk } from '../../plans/dialog/riskTypes.ts';
+import { type Draft, refused } from '../../plans/draft.worker.ts';
+import { isPod, type PodItem, stepObject, types } from '../../plans/model/item.ts';
+import { Model } from '../../plans/model/model.ts';
+import { predict } from '../../plans/preflight/predict.worker.ts';
+import { inParallel, type Snapshot } from '../../plans/preflight/snapshot.worker.ts';
+import { deniedText } from '../../plans/preflight/trySteps.worker.ts';
+import { budgetsOf } from '../../plans/simulation/budgets.ts';
+import { evict, rejectionText } from '../../plans/steps/evictPod.worker.ts';
+import { permissionOn } from '../../plans/steps/helpers/requests.worker.ts';
+import { trimNode } from '../../state/objects/trim.ts';
+import type { OperationOf } from '../operation.ts';
+import { filterPods } from './drainFilters.worker.ts';
+import { evictionSteps, findNodeObstacle, withWaits } from './drainSteps.worker.ts';
+import { blockerRisks, summarizeDrain } from './drainVerdict.worker.ts';
+import { planCordon } from './planCordon.worker.ts';
+
+/** Plans to cordon a node, and to evict the same pods as `kubectl drain --ignore-daemonsets`. */
+export async function planDrain(
+  snapshot: Snapshot,
+  { node, onlyPreviews }: OperationOf<'drain'>,
+): Promise<Draft> {
+  const [nodeItem, podsOnNode] = await Promise.all([
+    snapshot.existing(types.Node, { name: node }),
+    listPods(snapshot, node),
+    snapshot.loadNodes(),
+  ]);
+  const isCordoned = trimNode(nodeItem.raw).unschedulable;
+  const [filtered, unscheduled] = await Promise.all([
+    filterPods(snapshot, podsOnNode),
+    // An earlier drain may have left pods that wait for the node.
+    isCordoned ? listPods(snapshot, '', 'statefulset.kubernetes.io/pod-name') : [],
+  ]);
+  const [pods, pendingPods] = await Promise.all([
+    loadPods(
+      snapshot,
+      podsOnNode.filter(({ metadata }) => filtered.uids.has(metadata?.uid ?? '')),
+    ),
+    loadPods(snapshot, unscheduled),
+  ]);
+  const errors = new Map<PodItem, ApiError | undefined>();
+  await inParallel(pods, async (pod) => errors.set(pod, await tryEviction(snapshot, pod)));
+  const denied = pods.filter((pod) => isDenial(errors.get(pod)));
+  if (denied.length > 0 && !onlyPreviews) {
+    const permissions = new Set(denied.map((pod) => permissionText(permissionOn(pod, 'create', 'eviction'))));
+    return refused('forbidden', deniedText([...permissions].join(', ')));
+  }
+  const unchecked: Risk[] =
+    denied.length > 0 ? [{ code: 'unchecked', type: 'eviction', objects: denied }] : [];
+
+  const start = new Model(snapshot);
+  start.drainedNode = node;
+  const evictions = evictionSteps(start, pods, (pod) => describeRejection(snapshot, pod, errors.get(pod)));
+  const { expected } = await predict(snapshot, evictions);
+  const waitingAlready = pendingPods.filter((pod) => findNodeObstacle(start, pod)?.awaitsUncordon);
+  const cordon = { type: 'cordon', nodes: [nodeItem], unschedulable: true } as const;
+  const cordonSteps = isCordoned || onlyPreviews ? [] : (await planCordon(snapshot, cordon)).steps;
+  // kubectl evicts all pods at once.
+  const isKubectlAsSafe = evictions.every(({ previous }) => !previous);
+  const options = [...filtered.options, ...(onlyPreviews ? ['--dry-run=server'] : [])];
+  return {
+    steps: [...cordonSteps, ...evictions.map((step) => withWaits(step, start, expected.model))],
+    drain: { node, isCordoned, ...summarizeDrain(expected, waitingAlready) },
+    risks: [...blockerRisks(expected), ...filtered.risks, ...unchecked],
+    // An eviction never violates a budget, and the verdict says what the drain waits for.
+    omittedRisks: ['budget', 'waits-for-node', 'waits-for-pod'],
+    command: isKubectlAsSafe ? ['drain', node, '--ignore-daemonsets', ...options] : undefined,
+  };
+}
+
+/** The node '' has the pods that aren't scheduled. */
+async function listPods(
+  { client, signal }: Snapshot,
+  node: string,
+  labelSelector?: string,
+): Promise<readonly V1Pod[]> {
+  const { core } = await typedClients(client, { signal });
+  const fieldSelector = `spec.nodeName=${node}`;
+  return allItems((page) => core.listPodForAllNamespaces({ fieldSelector, labelSelector, ...page }));
+}
+
+/** Reads the namespaces and volumes of pods. Returns the snapshot's copies of those that still exist. */
+async function loadPods(snapshot: Snapshot, pods: readonly V1Pod[]): Promise<readonly PodItem[]> {
+  const namespaces = new Set(pods.map(({ metadata }) => metadata?.namespace ?? ''));
+  await inParallel([...namespaces], async (namespace) => {
+    await snapshot.loadNamespace(namespace);
+    await snapshot.require(types.Pod, namespace);
+  });
+  const loaded = pods.flatMap(({ metadata }) => snapshot.items.get(metadata?.uid ?? '') ?? []).filter(isPod);
+  const model = new Model(snapshot);
+  await snapshot.loadVolumes(loaded.flatMap((pod) => model.claimsOf(pod)));
+  return loaded;
+}
+
+/** Returns the error with which the server or a webhook rejects the dry run of an eviction. */
+async function tryEviction({ client, signal }: Snapshot, pod: PodItem): Promise<ApiError | undefined> {
+  try {
+    await evict(dryRun(client), stepObject(pod), signal);
+    return undefined;
+  } catch (error) {
+    // If a pod has several disruption budgets, the server rejects its eviction with status 500.
+    if (!(error instanceof ApiError) || error.status > 500) throw error;
+    if (error.code === 'unauthorized' || error.code === 'busy') throw error;
+    return error;
+  }
+}
+
+/** A 403 from admission control applies to every user. */
+function isDenial(error: ApiError | undefined): boolean {
+  return error?.status === 403 && !/denied (the )?request/.test(error.body?.message ?? '');
+}
+
+/** Leaves out the answers of the budgets that were read: the simulation knows how they will change. */
+function describeRejection(
+  snapshot: Snapshot,
+  pod: PodItem,
+  error: ApiError | undefined,
+): string | undefined {
+  if (!error || isDenial(error) || error.code === 'conflict') return undefined;
+  const isFromBudget = /disruption ?budget/i.test(error.message) && !isFromWebhook(error);
+  return isFromBudget && budgetsOf(snapshot, pod).length > 0 ? undefined : rejectionText(error);
+}

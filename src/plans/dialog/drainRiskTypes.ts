@@ -1,0 +1,89 @@
+import * as l10n from '@vscode/l10n';
+import { sentence } from '../../base/text.ts';
+import { namesText, objectsText, qualifiedName } from '../model/changeText.ts';
+import { defineRisk, type Names, type Objects, sentences } from './riskType.ts';
+
+/** What keeps pods on a node. */
+export type DrainBlocker =
+  /** `awaited` are the pods that have to be ready first. With `isDeadlock`, they wait for the node. */
+  | { type: 'budget'; budget: string; awaited: Names; isDeadlock: boolean }
+  | { type: 'budgets'; budgets: Names }
+  | { type: 'rejection'; problem: string }
+  | { type: 'termination'; pod: string; isNodeDown: boolean };
+
+export const drainRiskTypes = {
+  'drain-blocked': defineRisk<Objects & DrainBlocker>({
+    meaning: "A [drain](plans.md#drains) can't finish, for example because of a PodDisruptionBudget",
+    level: 'availability',
+    rank: () => -1,
+    headline: blockedHeadline,
+    message: (blocker) => sentences(blockedHeadline(blocker), blockerText(blocker)),
+    brief: blockerText,
+  }),
+  'drain-force': defineRisk<Objects>({
+    meaning: 'A drain evicts pods without a controller, or whose DaemonSet is gone. kubectl needs `--force`',
+    level: 'availability',
+    headline: ({ objects }) => l10n.t("{0} won't come back.", objectsText(objects, 3)),
+    message: ({ objects }) =>
+      l10n.t('No controller will re-create {0}.', objectsText(objects, Infinity, true)),
+    brief: ({ objects }) =>
+      objects.length === 1 ? l10n.t('It has no controller.') : l10n.t('They have no controller.'),
+  }),
+  'drain-empty-dir': defineRisk<Objects<{ volumes?: Names }>>({
+    meaning: 'A drain evicts pods with `emptyDir` volumes. kubectl needs `--delete-emptydir-data`',
+    level: 'detail',
+    message({ objects }) {
+      const pods = objects.map((pod) => `${qualifiedName(pod)} (${pod.volumes?.join(', ')})`);
+      return l10n.t('The files in these emptyDir volumes will be lost: {0}.', namesText(pods, Infinity));
+    },
+  }),
+  'eviction-blocked': defineRisk<Objects & { problem: string }>({
+    meaning: "A drain leaves a pod on the node, because its DaemonSet can't be read",
+    level: 'availability',
+    message: ({ objects, problem }) =>
+      l10n.t("{0} can't be evicted now: {1}", objectsText(objects, undefined, true), problem),
+  }),
+};
+
+function blockedHeadline(blocker: DrainBlocker): string {
+  return blocker.type === 'budget' && blocker.awaited.length > 0 && !blocker.isDeadlock
+    ? l10n.t("The drain can't finish without {0}.", namesText(blocker.awaited, 3))
+    : l10n.t("The drain can't finish.");
+}
+
+function blockerText(blocker: Objects & DrainBlocker): string {
+  const pods = objectsText(blocker.objects, 3);
+  switch (blocker.type) {
+    case 'budget':
+      return budgetText(blocker, pods);
+    case 'budgets':
+      return l10n.t(
+        'The server evicts no pod with several PodDisruptionBudgets: {0} ({1}).',
+        pods,
+        namesText(blocker.budgets, 3),
+      );
+    case 'rejection':
+      return l10n.t('The server rejects the eviction of {0}: {1}', pods, sentence(blocker.problem));
+    case 'termination':
+      return blocker.isNodeDown
+        ? l10n.t("{0} can't end while the node isn't ready.", pods)
+        : l10n.t('A finalizer keeps {0} from ending.', blocker.pod);
+  }
+}
+
+function budgetText(
+  { budget, awaited, isDeadlock }: DrainBlocker & { type: 'budget' },
+  pods: string,
+): string {
+  const names = namesText(awaited, 3);
+  if (awaited.length === 0)
+    return l10n.t("PodDisruptionBudget {0} doesn't allow the eviction of {1}.", budget, pods);
+  return isDeadlock
+    ? l10n.t(
+        "PodDisruptionBudget {0} keeps {1} on the node, because {2} can't start elsewhere.",
+        budget,
+        pods,
+        names,
+      )
+    : l10n.t('PodDisruptionBudget {0} keeps {1} on the node until more pods are ready.', budget, pods);
+}

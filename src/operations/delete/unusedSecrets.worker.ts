@@ -1,15 +1,14 @@
 import { GENERATED_LABEL } from '../../domain/secrets.ts';
-import { isAllowed } from '../../plans/draft.worker.ts';
 import {
   isClaim,
   isPod,
   nameKey,
   type SetItem,
   type SimulatedObject,
-  stepObject,
   types,
 } from '../../plans/model/item.ts';
 import { isUnchecked, type Model } from '../../plans/model/model.ts';
+import { isTemplateClaim } from '../../plans/model/sets.ts';
 import type { Snapshot } from '../../plans/preflight/snapshot.worker.ts';
 import { claimsOpenedBy, generatedSecretOf } from '../../plans/risks/generatedSecretRisks.ts';
 import { refersTo } from '../../plans/risks/neighborRisks.ts';
@@ -30,12 +29,15 @@ export async function findUnusedSecrets(
   const deleted = new Set(model.deleted().map(({ uid }) => uid));
   const stays = (item: SimulatedObject): boolean =>
     !deleted.has(item.uid) && !item.isTerminating && !(isPod(item) && item.hasEnded);
+  const leftClaims = snapshot.all.filter(
+    (item) =>
+      isClaim(item) &&
+      stays(item) &&
+      !model.sets.some((set) => set.namespace === item.namespace && isTemplateClaim(item.name, set)),
+  );
   const isUnused = async (secret: SimulatedObject, readers: readonly SetItem[]): Promise<boolean> => {
-    const claims = readers.flatMap((set) => [
-      ...claimsOpenedBy(snapshot, set),
-      ...claimsOfVariants(model, set),
-    ]);
-    if (claims.some(stays)) return false;
+    if (readers.some((set) => claimsOpenedBy(snapshot, set).some(stays))) return false;
+    if (readers.some((set) => leftClaims.some((claim) => mayShare(claim, set, secret)))) return false;
     const lists = await Promise.all(OTHER_USERS.map((type) => snapshot.list(type, secret.namespace)));
     const neededLists = [...OTHER_USERS, types.StatefulSet, types.DaemonSet, types.Claim];
     if (neededLists.some((type) => isUnchecked(snapshot, type, secret.namespace))) return false;
@@ -58,12 +60,17 @@ export async function findUnusedSecrets(
   return unused;
 }
 
-/** Returns the unused claims with one of the set's labels. Overlays with a `namePrefix` share one Secret. */
-function claimsOfVariants(model: Model, { namespace, raw }: SetItem): readonly SimulatedObject[] {
-  const selector = Object.entries(raw.spec?.selector?.matchLabels ?? {});
-  return [...model.items.values()]
-    .filter((item) => isClaim(item) && item.namespace === namespace && model.usersOf(item).length === 0)
-    .filter(({ labels }) => selector.some(([key, value]) => labels[key] === value));
+/**
+ * Returns whether the claim of a deleted set may need the Secret of another set. Overlays of one base have a
+ * label in common, and a copy can still use the Secret that is named after the original.
+ */
+function mayShare({ namespace, labels }: SimulatedObject, set: SetItem, secret: SimulatedObject): boolean {
+  return (
+    namespace === set.namespace &&
+    Object.entries(set.raw.spec?.selector?.matchLabels ?? {}).some(
+      ([key, value]) => labels[key] === value || secret.name.startsWith(`${labels[key]}-`),
+    )
+  );
 }
 
 /** An operator that has adopted the Secret now decides about it. */

@@ -186,6 +186,10 @@ describe('Delete', () => {
     },
     'claims of an earlier name stay': (api) =>
       addClaim(api, 'data-old-0', { metadata: { labels: { app: 'db' } } }),
+    'the claims of another overlay stay': (api) => {
+      api.put('StatefulSet', 'db', { spec: { selector: { matchLabels: { env: 'test' } } } });
+      addClaim(api, 'data-prod-db-0', { metadata: { labels: { app: 'db', env: 'prod' } } });
+    },
   };
   for (const [reason, prepare] of Object.entries(cases)) {
     it(`with data keeps the Secret if ${reason}`, async () => {
@@ -193,6 +197,25 @@ describe('Delete', () => {
       prepare(api);
       const { steps } = await api.plan(deleting('nothing', db));
       assert.deepEqual(steps.map(({ object }) => object.name).sort(), ['data-db-0', 'data-db-1', 'db']);
+    });
+  }
+
+  for (const [whose, app, hasSet, isDeleted] of [
+    ['the deleted set that it is named after', 'shop', false, false],
+    ['an unrelated deleted set', 'web', false, true],
+    ["a set that doesn't read it", 'shop', true, true],
+  ] as const) {
+    it(`with data ${isDeleted ? 'deletes' : 'keeps'} a Secret beside the claims of ${whose}`, async () => {
+      const api = apiWithSet();
+      const { metadata, spec } = JSON.parse(
+        JSON.stringify(set).replaceAll('login', 'shop-root'),
+      ) as typeof set;
+      if (hasSet) api.put('StatefulSet', app, { spec: api.get('StatefulSet', 'db')?.spec });
+      api.put('StatefulSet', 'db', { metadata, spec });
+      api.put('Secret', 'shop-root', generated);
+      addClaim(api, `data-${app}-0`, { metadata: { labels: { app } } });
+      const { steps } = await api.plan(deleting('nothing', db));
+      assert.equal(steps.at(-1)?.object.name === 'shop-root', isDeleted);
     });
   }
 

@@ -45,10 +45,12 @@ export function* regeneratedPasswords({ steps, model }: Future): Iterable<Risk> 
       set.namespace === object.namespace &&
       generatedSecretOf(set)?.name === object.name &&
       (isNew || firstStartKeys(set, object.name).some((key) => generatedKeys.includes(key)));
-    const hasVolumes = (set: SetItem): boolean =>
-      isUnchecked(state, types.Claim, set.namespace)
-        ? model.original(set) !== undefined
-        : claimsOpenedBy(state, set).some(volumeOf);
+    const hasVolumes = (set: SetItem): boolean => {
+      const exists = model.original(set) !== undefined;
+      if (isUnchecked(state, types.Claim, set.namespace)) return exists;
+      // The pods of a new set can't use a claim that is being deleted.
+      return claimsOpenedBy(state, set).some((claim) => volumeOf(claim) && (exists || !claim.isTerminating));
+    };
     if (model.sets.filter(getsPassword).some(hasVolumes))
       yield { code: 'password-regenerated', namespace: object.namespace, name: object.name };
   }

@@ -164,6 +164,20 @@ describe('Apply', () => {
       assert.equal(/new password/.test(findHeadline(await api.plan(applying(set))) ?? ''), isDangerous);
     });
   }
+
+  for (const hasSet of [false, true]) {
+    it(`warns of a new password for terminating claims only if their set exists (${hasSet})`, async () => {
+      const api = hasSet ? apiWithLogin() : new FakeApi();
+      api.remove('Secret', 'login');
+      const metadata = { deletionTimestamp: '2026-01-01T00:00:00Z' };
+      for (const claim of ['data-db-0', 'data-db-1']) addClaim(api, claim, { metadata });
+      const { risks } = await api.plan(applying(set));
+      assert.equal(
+        risks.some(({ code }) => code === 'password-regenerated'),
+        hasSet,
+      );
+    });
+  }
 });
 
 describe('Delete', () => {
